@@ -3,8 +3,8 @@
 use std::fmt;
 use std::time::Duration;
 
-/// The longest forecast. Anything longer counts as never.
-const LONGEST: Duration = Duration::from_secs(100 * 365 * 86_400);
+/// The longest drain time that is forecast. A backlog that takes longer counts as never draining.
+const MAX_DRAIN_TIME: Duration = Duration::from_secs(100 * 365 * 86_400);
 
 /// Why there is no drain time although there is a backlog.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -17,7 +17,7 @@ pub enum NoDrain {
     Rewound,
     /// Part of the lag is not known.
     NotKnown,
-    /// The lag is an upper bound.
+    /// The lag is only an upper bound, because some of its offsets may have no record.
     UpperBound,
     /// The rates vary too much, or have just changed.
     Uncertain,
@@ -31,25 +31,25 @@ pub enum Drain {
     In(Duration),
     /// Records arrive at least as fast as they can be consumed.
     Never,
-    /// There is no drain time, for this reason.
+    /// No drain time is given, for the enclosed reason.
     None(NoDrain),
     #[default]
     Unknown,
 }
 
 impl Drain {
-    /// The time for a backlog at these rates, in records per second.
+    /// The time to drain `backlog` records. `capacity` and the input rate `written` are in records per second.
     pub(crate) fn of(backlog: f64, capacity: f64, written: f64) -> Self {
         // Rates are rounded, so a smaller surplus means nothing.
         if capacity <= written * 1.002 {
             return Self::Never;
         }
         let time = Duration::try_from_secs_f64(backlog / (capacity - written)).unwrap_or(Duration::MAX);
-        if time > LONGEST { Self::Never } else { Self::In(time) }
+        if time > MAX_DRAIN_TIME { Self::Never } else { Self::In(time) }
     }
 
-    /// The same drain time, or [`Drain::None`] if there is a reason to withhold it. `Unknown` never changes. `Done`
-    /// changes only if part of the lag is not known.
+    /// Replaces the drain time by [`Drain::None`] if `why` gives a reason to withhold it. `Unknown` never changes.
+    /// `Done` changes only if part of the lag is not known.
     #[must_use]
     pub fn withheld(self, why: Option<NoDrain>) -> Self {
         match (self, why) {
@@ -60,7 +60,7 @@ impl Drain {
 }
 
 impl NoDrain {
-    /// The reverse of [`Self::name`]. A reason that a later version has added still withholds the forecast.
+    /// Parses a name that [`Self::name`] returned. An unknown name, from a later version, gives `Uncertain`.
     pub(crate) fn named(name: &str) -> Self {
         let reasons = [Self::Stopped, Self::Stalled, Self::Rewound, Self::NotKnown, Self::UpperBound];
         reasons.into_iter().find(|reason| reason.name() == name).unwrap_or(Self::Uncertain)
@@ -92,6 +92,7 @@ impl fmt::Display for NoDrain {
     }
 }
 
+/// The forecast of when one member will have drained its backlog.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct MemberForecast {
     pub drain: Drain,
@@ -100,7 +101,7 @@ pub struct MemberForecast {
 }
 
 impl MemberForecast {
-    /// The same forecast, with the drain time withheld if there is a reason to.
+    /// Returns this forecast without its drain time if `why` gives a reason to withhold the time.
     #[must_use]
     pub fn withheld(self, why: Option<NoDrain>) -> Self {
         let drain = self.drain.withheld(why);
@@ -139,19 +140,20 @@ impl fmt::Display for MemberForecast {
     }
 }
 
-/// When a group drains its lag, and how even it is until then.
+/// When a group will have drained its lag, and how evenly the lag is spread over the members until then.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct DrainView {
     /// The forecast for the last member to finish, including the time of a rebalance if one is needed.
     pub group: MemberForecast,
-    /// The index of that member.
+    /// The index of the member that finishes last.
     pub last: Option<usize>,
-    /// How many of the `of` members have a measured capacity. For the others it is assumed.
+    /// The number of members whose capacity is measured. The capacity of the other members is assumed.
     pub measured: usize,
+    /// The number of members that the forecast covers.
     pub of: usize,
     /// The time that is added for the rebalance.
     pub rebalance: Option<Duration>,
-    /// The lag of the members at the times [`crate::plan::forecast::outlook::AHEAD`]; `None` if it cannot be foretold.
+    /// The forecast lag of the members in 10 minutes and in an hour; `None` if there is no forecast.
     pub ahead: [Option<Outlook>; 2],
 }
 
@@ -160,9 +162,9 @@ pub struct DrainView {
 pub struct Outlook {
     /// The largest lag of a member, without records in flight.
     pub largest_lag: u128,
-    /// That lag ÷ the mean; `None` if no member has a lag.
+    /// The largest lag of a member divided by the mean lag; `None` if no member has a lag.
     pub over_mean: Option<f64>,
-    /// Whether a capacity is assumed.
+    /// Whether the forecast rests on a member's capacity that is assumed, not measured.
     pub assumed: bool,
 }
 

@@ -5,51 +5,51 @@ use std::time::Duration;
 use crate::model::{At, Progress};
 
 /// The number of polls in a row that may fail before facts are stale.
-const MISSED: u32 = 3;
+const MAX_MISSED_POLLS: u32 = 3;
 /// Extra time for a slow answer, so that a short interval does not make facts stale.
-const SLACK: Duration = Duration::from_secs(5);
+const SLOW_RESPONSE_ALLOWANCE: Duration = Duration::from_secs(5);
 
 /// How long a fact stays fresh if every poll reads it. A longer gap between two samples is an outage.
 pub fn fresh(interval: Duration) -> Duration {
-    interval.saturating_mul(MISSED).saturating_add(SLACK)
+    interval.saturating_mul(MAX_MISSED_POLLS).saturating_add(SLOW_RESPONSE_ALLOWANCE)
 }
 
-/// How long a fact stays fresh after this poll. While a broker is slow, its facts are old when they arrive, and the next
-/// ones take as long.
+/// How long a fact stays fresh after this poll. A slow broker's delay is added to the poll interval, because its
+/// responses are already old when they arrive.
 pub(crate) fn fresh_after(poll: Progress) -> Duration {
     fresh(Duration::from_millis(poll.interval_ms.saturating_add(poll.delay_ms)))
 }
 
-/// The times at which lagtop read a group's commits. If there are many groups, lagtop reads some of them in turn, and
-/// so only rarely.
+/// When and how often lagtop reads a group's commits. In a cluster with many groups, some groups are not read in every
+/// poll.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Looks {
-    newest: Option<At>,
+    last_read_at: Option<At>,
     /// The usual time between two reads.
-    every: Duration,
+    usual_interval: Duration,
 }
 
 impl Looks {
-    /// Sets when the commits were last known to be current. If the gap before that was an outage, returns its length.
-    /// `fresh` is the result of [`fresh`].
+    /// Records that the commits were current at `at`. If the gap since the previous read was an outage, returns its
+    /// length. `fresh` is the result of [`fresh`].
     pub fn look(&mut self, at: Option<At>, fresh: Duration) -> Option<Duration> {
-        let gap = at.zip(self.newest).filter(|(at, before)| at > before).map(|(at, before)| at.since(before));
-        let longest = self.longest(fresh);
+        let gap = at.zip(self.last_read_at).filter(|(at, before)| at > before).map(|(at, before)| at.since(before));
+        let longest_normal_gap = self.longest_normal_gap(fresh);
         // One long gap is an outage. If gaps stay long, the group is read less often than assumed.
-        self.every = gap.map_or(self.every, |gap| gap.min(longest));
-        self.newest = self.newest.max(at);
-        gap.filter(|gap| *gap > longest)
+        self.usual_interval = gap.map_or(self.usual_interval, |gap| gap.min(longest_normal_gap));
+        self.last_read_at = self.last_read_at.max(at);
+        gap.filter(|gap| *gap > longest_normal_gap)
     }
 
     /// When the commits were last known to be current, if that is too long ago. They may have changed since. Log end
     /// offsets move on even while the group's coordinator does not answer.
     pub fn stale_since(&self, now: At, fresh: Duration) -> Option<At> {
-        self.newest.filter(|newest| now.since(*newest) > self.longest(fresh))
+        self.last_read_at.filter(|last_read_at| now.since(*last_read_at) > self.longest_normal_gap(fresh))
     }
 
     /// The longest gap between two reads that is no outage.
-    pub(crate) fn longest(&self, fresh: Duration) -> Duration {
-        fresh.max(self.every.saturating_mul(MISSED))
+    pub(crate) fn longest_normal_gap(&self, fresh: Duration) -> Duration {
+        fresh.max(self.usual_interval.saturating_mul(MAX_MISSED_POLLS))
     }
 }
 

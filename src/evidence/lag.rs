@@ -18,20 +18,20 @@ pub struct PartitionFacts {
     pub exists: bool,
     pub has_leader: bool,
     pub commit: Option<i64>,
-    /// When lagtop learned of the commit, or of what a share group has done. The commit itself may be older.
+    /// When lagtop read the commit, or a share group's progress. The commit itself may be older.
     pub told: Option<At>,
-    /// The commit from before the end was asked for, if `commit` is newer than that.
+    /// The previous commit, if `commit` was read after the log end offset was requested.
     pub earlier: Option<i64>,
-    /// When lagtop last asked for the commit that goes with the end, and when it had the answer. `None` if the
-    /// end was read right after that.
+    /// When lagtop last requested the commit that is compared with the log end offset, and when the response came.
+    /// `None` if the log end offset was read right after the commit.
     pub confirmed: Option<(At, At)>,
     /// Log start offset.
     pub start: Option<i64>,
     /// High watermark, and when it was read.
     pub end: Option<(i64, At)>,
-    /// Whether lagtop asked for the end again since then and got no answer.
+    /// Whether a later request for the log end offset got no response.
     pub unanswered: bool,
-    /// The last known lag or backlog in this log, and when its end was read.
+    /// The last known lag or backlog of this partition in records, and when the log end offset was read for it.
     pub before: Option<(u64, At)>,
     /// The last stable offset, and when it was read. It is set for a consumer that reads only committed records, which
     /// cannot read past this offset yet.
@@ -40,7 +40,7 @@ pub struct PartitionFacts {
     pub past_end_before: bool,
     /// How far a share group has read; `None` for other groups. A share group commits nothing.
     pub share: Option<SharePartition>,
-    /// Whether the commit, or what a share group has done, has not been read. There may be one.
+    /// Whether lagtop has not yet read the commit, or a share group's progress. A commit may exist all the same.
     pub unread: bool,
     /// When the group's commits were last read, if that is so long ago that they may have changed.
     pub stale_since: Option<At>,
@@ -52,12 +52,12 @@ pub struct PartitionFacts {
     pub at_rest: bool,
 }
 
-/// A lag or backlog, and when its end was read.
+/// A lag or backlog in records, and when the log end offset was read for it.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Measured {
+pub(crate) struct MeasuredLag {
     records: u64,
     pub at: At,
-    /// The position that it counts from, or `None` if it is the lag of an earlier poll.
+    /// The offset that the lag counts from; `None` if the lag is carried over from an earlier poll.
     pub position: Option<i64>,
 }
 
@@ -70,19 +70,20 @@ impl PartitionFacts {
         }
     }
 
-    /// How far the group can read, and when lagtop asked for that.
+    /// The offset up to which the group can read (the high watermark or the last stable offset), and when lagtop
+    /// requested that offset.
     pub(crate) fn readable_end(&self, now: At, fresh: Duration) -> Option<(i64, At)> {
         let (end, read_at) = self.end?;
         let stable = self.stable.filter(|(_, at)| self.share.is_none() && now.since(*at) <= fresh);
         Some(stable.map_or((end, read_at), |(stable, at)| (stable.min(end), at.min(read_at))))
     }
 
-    /// The position that the group had when lagtop asked for an end, if that is known.
+    /// The group's position at `read_at`, the time at which lagtop requested the log end offset; `None` if unknown.
     fn position_at(&self, read_at: At) -> Option<i64> {
         if self.told.is_some_and(|told| told > read_at) { self.earlier } else { self.position() }
     }
 
-    /// The commit that can be compared with the log end offset.
+    /// The commit that the group had when the log end offset was requested, so that the two can be compared.
     pub(crate) fn commit_at_end(&self) -> Option<i64> {
         self.commit.and(self.position_at(self.end?.1))
     }
@@ -92,15 +93,18 @@ impl PartitionFacts {
     /// A later commit minus an earlier end may be any number below the real lag, and an old commit minus a new end any
     /// number above it. So an end goes only with the commit that was read last before it, and only if it is the first
     /// end since then and follows within `fresh`. Otherwise the lag stays the one of an earlier poll.
-    pub(crate) fn measure(&self, now: At, fresh: Duration) -> Option<Measured> {
+    pub(crate) fn measure(&self, now: At, fresh: Duration) -> Option<MeasuredLag> {
         let (end, at) = self.readable_end(now, fresh)?;
         let is_close = self.confirmed.is_none_or(|(asked, answered)| {
             at.since(asked) <= fresh && self.before.is_none_or(|(_, since)| since < answered || since == at)
         });
-        let position = self.position_at(at).filter(|_| is_close);
-        let paired =
-            position.map(|position| Measured { records: distance(position, end), at, position: Some(position) });
-        let before = self.before.map(|(records, at)| Measured { records, at, position: None });
+        let position = if is_close { self.position_at(at) } else { None };
+        let paired = position.map(|position| MeasuredLag {
+            records: records_between(position, end),
+            at,
+            position: Some(position),
+        });
+        let before = self.before.map(|(records, at)| MeasuredLag { records, at, position: None });
         // An end that is stale when it arrives may have been read at any time since it was asked for.
         if now.since(at) <= fresh { paired.or(before) } else { before.or(paired) }
     }
@@ -138,7 +142,7 @@ pub enum PartitionLag {
     /// The last known lag or backlog, and when it was current. Since then the end or the commit could not be read, or
     /// not together. The lag may now be larger or smaller.
     Stale { last: u64, since: At },
-    /// Not read yet, or not readable with our rights.
+    /// The offsets have not been read yet, or the ACLs do not allow lagtop to read them.
     #[default]
     Unknown,
 }
@@ -147,7 +151,7 @@ impl PartitionLag {
     /// The state of a partition at the time `now`. An end that was read longer than `fresh` ago is stale. No other code
     /// decides the state.
     pub fn of(facts: &PartitionFacts, now: At, fresh: Duration) -> Self {
-        let state = Self::by_offsets(facts, now, fresh);
+        let state = Self::from_offsets(facts, now, fresh);
         let Some(records) = state.records() else { return state };
         if let Some(since) = facts.stale_since {
             return Self::Stale { last: records, since };
@@ -159,7 +163,7 @@ impl PartitionLag {
     }
 
     /// The state that follows from the commit and the log offsets.
-    fn by_offsets(facts: &PartitionFacts, now: At, fresh: Duration) -> Self {
+    fn from_offsets(facts: &PartitionFacts, now: At, fresh: Duration) -> Self {
         match facts.presence {
             Presence::Gone => return Self::TopicGone,
             Presence::Present if !facts.exists => return Self::PartitionGone,
@@ -173,7 +177,7 @@ impl PartitionLag {
         };
         let is_current = |at: At| !facts.unanswered && now.since(at) <= fresh;
         if facts.position().is_none() {
-            let held = facts.start.filter(|_| is_current(read_at)).map(|start| distance(start, end));
+            let held = if is_current(read_at) { facts.start.map(|start| records_between(start, end)) } else { None };
             return match facts.share {
                 _ if facts.unread => Self::Unknown,
                 Some(share) if share.start.is_some() => Self::Unknown,
@@ -181,7 +185,7 @@ impl PartitionLag {
                 None => Self::NoCommit { held },
             };
         }
-        let Some(Measured { records, at, position }) = facts.measure(now, fresh) else { return Self::Unknown };
+        let Some(MeasuredLag { records, at, position }) = facts.measure(now, fresh) else { return Self::Unknown };
         if let Some(until) = facts.share.and_then(|share| share.until) {
             return Self::Stale { last: records, since: until.min(at) };
         }
@@ -191,16 +195,16 @@ impl PartitionLag {
         match (facts.commit, facts.start, position) {
             _ if facts.share.is_some() => Self::Backlog(records),
             (.., Some(commit)) if commit > high_watermark && facts.past_end_before => {
-                Self::PastEnd { by: distance(high_watermark, commit) }
+                Self::PastEnd { by: records_between(high_watermark, commit) }
             }
             (Some(commit), Some(start), _) if commit < start => {
-                Self::Expired { lost: distance(commit, start), readable: distance(start, end) }
+                Self::Expired { lost: records_between(commit, start), readable: records_between(start, end) }
             }
             _ => Self::Known(records),
         }
     }
 
-    /// Records that the group has not read and still can. Only these count in a total and for a plan.
+    /// The number of unread records that are still in the log. Only these records count in totals and plans.
     pub fn readable(&self) -> Option<u64> {
         match self {
             Self::Known(lag) | Self::Expired { readable: lag, .. } => Some(*lag),
@@ -244,19 +248,20 @@ impl PartitionLag {
 }
 
 /// `to − from`, or 0 if that is negative.
-fn distance(from: i64, to: i64) -> u64 {
+fn records_between(from: i64, to: i64) -> u64 {
     u64::try_from(i128::from(to) - i128::from(from)).unwrap_or(0)
 }
 
-/// The total lag of a group, a member or a topic. It is the sum of the known lags and of the readable part of expired
-/// ones. All other states are counted.
+/// The total lag of a group, a member or a topic: the sum of the known lags and of the readable part of expired lags.
+/// Each `usize` field counts the partitions in one state.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LagTotals {
-    /// Records behind. The type is wider than that of a single lag, so that the sum cannot overflow.
+    /// The total lag in records. The type is wider than that of a single lag, so that the sum cannot overflow.
     pub lag: u128,
     pub known: usize,
-    /// Share groups: records that are not done, over the partitions where that is known.
+    /// The total backlog of a share group in records, over the partitions whose backlog is known.
     pub backlog: u128,
+    /// The number of share partitions whose backlog is known.
     pub shared: usize,
     pub no_commit: usize,
     pub not_initialised: usize,
@@ -309,7 +314,7 @@ impl LagTotals {
         }
     }
 
-    /// Notes that this many records of the sum may not exist.
+    /// Marks this many records of the total lag as possibly not existing, as in a compacted topic.
     pub fn doubt(&mut self, records: u64) {
         self.doubtful += u128::from(records);
     }

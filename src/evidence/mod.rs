@@ -1,4 +1,28 @@
-//! What do the offsets show?
+//! The evidence stage answers: what do the offsets show? It turns the commits and log offsets of each poll into lags,
+//! rates and trends. It does not judge them: the rules in `verdict` do.
+//!
+//! | entry | subject |
+//! | --- | --- |
+//! | `tracker` | the entry point: takes in each poll of a group, and returns the evidence for its partitions |
+//! | `logs` | the log start and end offsets over time, shared by all groups |
+//! | `progress` | a consumer's throughput, capacity and trend, measured from commit to commit |
+//! | `learned` | the waits and commit pauses that are usual for a group, and their stored form |
+//! | `limits` | the thresholds and other settings that the user gives groups |
+//! | `lag` | the state and the lag in records of a partition, and totals |
+//! | `time_lag` | the lag in time |
+//! | `rate` | records per second, with the window of the measurement |
+//! | `trend` | the direction of a lag, and its sparkline |
+//! | `drain` | the time that a backlog takes to drain |
+//! | `freshness` | when facts become stale, and which gaps between reads are outages |
+//! | `samples` | a time series in bounded memory |
+//!
+//! # Example
+//!
+//! A partition receives 100 records a second, and its owner commits 400 records every 5 s. The commit is at offset
+//! 50,000 and the log ends at 56,000, so the lag is 6,000 records. The log end passed 50,000 a minute ago, so the time
+//! lag is 60 s. Between commits, the throughput is 80 records a second. That is 20 below the input, and more than the
+//! error of the measurement, so the lag is rising. The owner had a backlog for the whole window, so 80 records a second
+//! is also its capacity.
 
 mod drain;
 pub(crate) mod freshness;

@@ -26,7 +26,7 @@ impl Rate {
         rates.into_iter().flatten().reduce(add)
     }
 
-    /// Marks a sum as a lower bound if it lacks parts. No window covers all of them then, so it has none.
+    /// Marks a sum of rates as a lower bound if some of the rates were unknown. The mark is a window of zero.
     pub(crate) fn lacking_parts(self, lacks_parts: bool) -> Self {
         Self { window: if lacks_parts { Duration::ZERO } else { self.window }, ..self }
     }

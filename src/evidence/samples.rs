@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use crate::model::At;
 
-/// So many of the newest samples are searched one by one.
-const NEAR_END: usize = 8;
+/// How many of the newest samples are searched one by one before a binary search is used.
+const LINEAR_SEARCH_SAMPLES: usize = 8;
 
 /// A ring of values, oldest first. Each takes 16 bytes.
 ///
@@ -25,21 +25,21 @@ impl Samples {
         while self.ring.back().is_some_and(|(newest, _)| *newest >= at) {
             self.ring.pop_back();
         }
-        let same = |place: usize| self.ring.get(place).is_some_and(|(_, known)| *known == value);
+        let same = |index: usize| self.ring.get(index).is_some_and(|(_, known)| *known == value);
         let len = self.ring.len();
         if len >= 2 && same(len - 1) && same(len - 2) {
             self.ring.pop_back();
         }
         if self.ring.len() >= most.max(3) {
-            self.thin(at);
+            self.drop_densest_sample(at);
         }
         self.ring.push_back((at, value));
-        self.forget(at, keep);
+        self.drop_expired(at, keep);
     }
 
     /// Drops samples older than `keep`. If the value has not changed since, the oldest sample moves up to the age
     /// `keep` instead.
-    fn forget(&mut self, now: At, keep: Duration) {
+    fn drop_expired(&mut self, now: At, keep: Duration) {
         let old = |at: At| now.since(at) > keep;
         while let (Some((oldest, value)), Some((next, after))) = (self.ring.front().copied(), self.ring.get(1).copied())
             && old(oldest)
@@ -52,9 +52,9 @@ impl Samples {
         }
     }
 
-    /// Drops the sample whose neighbours are closest for its age. This runs for every partition in every poll, so it
-    /// compares the fractions without dividing.
-    fn thin(&mut self, now: At) {
+    /// Drops the sample with the smallest gap between its neighbours, relative to its age. This runs for every
+    /// partition in every poll, so the ratios are compared without a division.
+    fn drop_densest_sample(&mut self, now: At) {
         let ring = self.ring.make_contiguous();
         let (mut least, mut least_gap, mut least_age) = (1, 1.0, 0.0);
         for (index, three) in ring.windows(3).enumerate() {
@@ -68,10 +68,10 @@ impl Samples {
         self.ring.pop_back();
     }
 
-    /// The samples from the last one of at most `value` on. The values must ascend.
-    pub(super) fn since_value(&self, value: i64) -> impl Iterator<Item = (At, i64)> + '_ {
+    /// The samples from the last one whose value is at most `value` up to the newest. The values must ascend.
+    pub(super) fn samples_from_value(&self, value: i64) -> impl Iterator<Item = (At, i64)> + '_ {
         // Most commits are near the end, where the samples are in the processor's cache.
-        let near_end = self.ring.iter().rev().take(NEAR_END).position(|(_, sampled)| *sampled <= value);
+        let near_end = self.ring.iter().rev().take(LINEAR_SEARCH_SAMPLES).position(|(_, sampled)| *sampled <= value);
         let above = near_end.map_or_else(
             || self.ring.partition_point(|(_, sampled)| *sampled <= value),
             |newer| self.ring.len() - newer,
@@ -100,7 +100,7 @@ impl Samples {
         self.ring.front().copied()
     }
 
-    /// Oldest first.
+    /// All samples as pairs of time and value, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (At, i64)> + ExactSizeIterator + '_ {
         self.ring.iter().copied()
     }
@@ -109,7 +109,7 @@ impl Samples {
     /// linearly between samples. After the newest sample the value stays the same. Before the oldest it is `None`.
     pub(crate) fn backwards(&self, from: At, step: Duration) -> impl Iterator<Item = Option<f64>> + '_ {
         // Most times are recent, where the samples are in the processor's cache.
-        let is_recent = self.ring.iter().rev().nth(NEAR_END).is_none_or(|(at, _)| *at <= from);
+        let is_recent = self.ring.iter().rev().nth(LINEAR_SEARCH_SAMPLES).is_none_or(|(at, _)| *at <= from);
         let mut next = if is_recent { self.ring.len() } else { self.ring.partition_point(|(at, _)| *at <= from) };
         (0u32..).map(move |back| {
             let at = from.minus(step * back);
@@ -179,7 +179,9 @@ mod tests {
 
     proptest! {
         #[test]
-        fn times_ascend_and_memory_is_bounded(samples in proptest::collection::vec((-50_000i64..50_000, -5i64..5), 0..300)) {
+        fn times_ascend_and_memory_is_bounded(
+            samples in proptest::collection::vec((-50_000i64..50_000, -5i64..5), 0..300),
+        ) {
             let ring = filled(samples.clone(), 20);
             prop_assert!(ring.iter().len() <= 20);
             prop_assert!(ring.iter().zip(ring.iter().skip(1)).all(|(a, b)| a.0 < b.0));

@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 use crate::model::figures::duration;
 use crate::model::millis;
 
-/// How long ago the first record was written that the group has not committed past.
+/// A lag in time: the age of the oldest record that the group has not committed yet.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TimeLag {
-    /// Zero, because there is no lag.
+    /// The time lag is zero, because no record waits.
     None,
     /// Known to within `error`, the time between the two samples of the log end offset around the record.
     Known { time: Duration, error: Duration },
@@ -23,7 +23,7 @@ pub enum TimeLag {
 }
 
 impl TimeLag {
-    /// The time, or the part of it that is known.
+    /// The time lag or its lower bound; `None` if nothing is known.
     pub fn at_least(self) -> Option<Duration> {
         match self {
             Self::None => Some(Duration::ZERO),
@@ -32,18 +32,19 @@ impl TimeLag {
         }
     }
 
-    /// Whether it is known to be no longer than `limit`. A lower bound never is.
+    /// Whether the time lag is known to be no longer than `limit`. This is false for a lower bound.
     pub(crate) fn is_at_most(self, limit: Duration) -> bool {
         matches!(self, Self::None | Self::Known { .. }) && self.at_least() <= Some(limit)
     }
 
-    /// The lag divided by the write rate, unless the time is known.
+    /// Estimates the time lag as the lag divided by the input rate; `None` if the time lag is known, or nothing
+    /// arrives.
     pub(crate) fn estimate(self, lag: u128, written: Option<super::Rate>) -> Option<Duration> {
         let written = written.filter(|rate| rate.per_second > 0.0 && !matches!(self, Self::Known { .. }))?;
         Some(Duration::try_from_secs_f64(lag as f64 / written.per_second).unwrap_or(Duration::MAX))
     }
 
-    /// Its state, its time and the error of that, as JSON has them.
+    /// The state's name, the time lag in milliseconds and its error in milliseconds, as they appear in JSON.
     pub(crate) fn parts(self) -> (&'static str, Option<u64>, Option<u64>) {
         match self {
             Self::None => ("none", Some(0), None),
@@ -53,6 +54,7 @@ impl TimeLag {
         }
     }
 
+    /// The time lag as a JSON object.
     pub(crate) fn figures(self) -> serde_json::Value {
         let (state, ms, error_ms) = self.parts();
         serde_json::json!({ "state": state, "ms": ms, "error_ms": error_ms })
@@ -67,7 +69,7 @@ impl TimeLag {
         }
     }
 
-    /// The longest of several. It is only a lower bound if any of them is one, or is unknown.
+    /// The longest of several time lags. The result is only a lower bound if any of them is a lower bound or unknown.
     pub fn longest(all: impl IntoIterator<Item = Self>) -> Self {
         let mut open = false;
         let all = all.into_iter().inspect(|lag| open |= matches!(lag, Self::MoreThan(_) | Self::Unknown));

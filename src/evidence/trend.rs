@@ -9,12 +9,13 @@ use super::Samples;
 /// The time over which the direction of a lag is judged.
 pub const WINDOW: Duration = Duration::from_secs(60);
 
+/// Whether a lag is rising, falling or level.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Direction {
     Rising,
     Falling,
     Flat,
-    /// There are too few commits or polls to tell.
+    /// There are too few commits or polls to show a direction.
     #[default]
     Unknown,
 }
@@ -32,13 +33,14 @@ impl Direction {
     }
 }
 
-/// How much of the last `window` is known.
+/// The time that the samples of a lag cover, but at most `window`.
 pub fn known(lag: &Samples, window: Duration) -> Duration {
     let ends = lag.oldest().zip(lag.newest());
     ends.map_or(Duration::ZERO, |((oldest, _), (newest, _))| newest.since(oldest).min(window))
 }
 
-/// The lag at `cells` evenly spaced times over the last `window`, or over the part of it that is known. Oldest first.
+/// The values for a sparkline, oldest first: the lag at `cells` evenly spaced times over the known part of the last
+/// `window`.
 pub fn spark(lag: &Samples, window: Duration, cells: u32) -> Vec<u64> {
     let Some((newest, value)) = lag.newest() else { return Vec::new() };
     let whole = |value: f64| (value + 0.5) as u64;

@@ -1,7 +1,9 @@
-//! All that lagtop learns about a group, in one value. Nothing else may excuse records that are older than `--time-lag`.
+//! Everything that lagtop learns about a group, in one value. Nothing else may excuse records that are older than
+//! `--time-lag`.
 //!
-//! Its times are those of the wall clock, so that it still holds in the next process ([`saved`]), and each excuse expires.
-//! The tracker in `evidence` feeds it. docs/reference/health-rules.md states the rules that keep it from hiding a fault.
+//! All times are by the wall clock, so that they are still valid after a restart ([`saved`]), and each excuse expires.
+//! The [`tracker`](super::tracker) supplies the observations. docs/reference/health-rules.md states the rules that keep
+//! learning from hiding a fault.
 
 mod rest;
 pub(crate) mod saved;
@@ -12,55 +14,66 @@ use std::time::Duration;
 
 use crate::model::Wall;
 use crate::model::figures::duration;
-use crate::tuning::{AGE_MARGIN, LONGEST_EXCUSED_BACKLOG, PEAK_SPREAD, RHYTHM_MARGIN, RHYTHM_MEMORY, USUAL_FOR};
+use crate::tuning::{
+    AGE_MARGIN, COMMIT_PAUSE_DECAY_DIVISOR, COMMIT_PAUSE_TOLERANCE_FACTOR, MAX_EXCUSED_BACKLOG_AGE, USUAL_FOR,
+    USUAL_WAIT_TOLERANCE_FACTOR,
+};
 pub(crate) use rest::DailyRest;
 use saved::SavedGroup;
 use waits::WaitHistory;
 pub(crate) use waits::{Wait, WaitKind};
 
+/// What lagtop has learned to be normal for one group: its commit pauses, its waits and its schedule.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Learned {
-    rhythm: Option<Rhythm>,
+    rhythm: Option<CommitRhythm>,
     pub waits: WaitHistory,
-    /// The time from run to run of a job, by its rebalances. The coordinator log shows it before lagtop has watched a run.
+    /// The time between the runs of a job, as its rebalances show it. The coordinator log reveals this time before
+    /// lagtop has watched a run.
     pub run_period: Option<Duration>,
     /// When the group last had members, or a consumer that assigns itself.
     pub alive: Option<Wall>,
-    /// A member has committed the end of a log, so its commits are not one too low.
+    /// Whether a member has ever committed the log end offset, which proves that the group's commits are not one too
+    /// low.
     pub has_reached_end: bool,
-    /// What the process before this one knew at its end, with the incident that was open then.
+    /// The group's state as the previous lagtop process saved it, including the incident that was open then.
     pub resumed: Option<Box<SavedGroup>>,
 }
 
-/// The longest pause after which the group's commits catch up again and again.
+/// A group's commit rhythm: the longest pause between commits after which the group regularly catches up.
 #[derive(Debug, Clone, Copy)]
-struct Rhythm {
+struct CommitRhythm {
     pause: Duration,
     confirmed: Wall,
-    /// Polls were that far apart, so the pause may have been any shorter one.
-    is_of_polls: bool,
+    /// Whether the polls were at least as far apart as the pause, so that the real pause may have been shorter.
+    is_limited_by_poll_interval: bool,
 }
 
 impl Learned {
-    /// Zero while none is known.
+    /// The group's usual pause between commits; zero while none is known.
     pub(crate) fn rhythm(&self) -> Duration {
         self.rhythm.map_or(Duration::ZERO, |rhythm| rhythm.pause)
     }
 
-    /// Takes in a pause after which a commit caught up. `elapsed` is the time since the poll before. A moment of the
-    /// past is not `is_polled`: its commits are known one by one.
-    pub(super) fn confirm_pause(&mut self, pause: Duration, elapsed: Duration, is_polled: bool, now: Wall) {
+    /// Learns from a pause after which a commit caught up. `elapsed` is the time since the previous poll. `is_polled`
+    /// is false in a replay of the past, where each single commit is known.
+    pub(super) fn observe_commit_pause(&mut self, pause: Duration, elapsed: Duration, is_polled: bool, now: Wall) {
         // A sink that commits by size pauses longest at night, so shorter pauses only wear the rhythm down.
-        let known = self.rhythm.filter(|rhythm| !rhythm.is_of_polls).map_or(Duration::ZERO, |rhythm| rhythm.pause);
-        let pause = pause.max(known.saturating_sub(elapsed.max(pause) / RHYTHM_MEMORY));
-        self.rhythm = Some(Rhythm { pause, confirmed: now, is_of_polls: is_polled && pause <= elapsed });
+        let known = self
+            .rhythm
+            .filter(|rhythm| !rhythm.is_limited_by_poll_interval)
+            .map_or(Duration::ZERO, |rhythm| rhythm.pause);
+        let pause = pause.max(known.saturating_sub(elapsed.max(pause) / COMMIT_PAUSE_DECAY_DIVISOR));
+        self.rhythm =
+            Some(CommitRhythm { pause, confirmed: now, is_limited_by_poll_interval: is_polled && pause <= elapsed });
     }
 
-    /// Takes over the limits of the same group at the same time. What is under way stays its own.
+    /// Takes over the rhythm and the past waits from another record of the same group. Stops that are in progress are
+    /// not changed.
     pub(super) fn adopt(&mut self, other: Self) {
         (self.rhythm, self.waits.waits) = (other.rhythm, other.waits.waits);
-        self.waits.since_pause.time = other.waits.since_pause.time;
-        self.waits.since_absence.time = other.waits.since_absence.time;
+        self.waits.uptime_since_pause.time = other.waits.uptime_since_pause.time;
+        self.waits.uptime_since_absence.time = other.waits.uptime_since_absence.time;
         self.waits.runs_on_input = other.waits.runs_on_input;
         self.has_reached_end |= other.has_reached_end;
     }
@@ -75,10 +88,11 @@ impl Learned {
         self.waits.expire(now);
     }
 
-    /// The wait of this kind that is usual for the group.
+    /// The length of the group's usual wait of this kind; `None` if no such wait is usual.
     pub(crate) fn usual(&self, kind: WaitKind) -> Option<Duration> {
         // The period only stands in for waits that lagtop has not watched. Regular input makes regular runs, too.
-        let period = self.run_period.filter(|_| kind == WaitKind::Absence && !self.waits.runs_on_input);
+        let may_be_scheduled = kind == WaitKind::Absence && !self.waits.runs_on_input;
+        let period = if may_be_scheduled { self.run_period } else { None };
         let period = period.filter(|period| self.waits.may_be_by_design(kind, *period));
         self.waits.usual(kind).max(period)
     }
@@ -87,11 +101,12 @@ impl Learned {
 /// A limit above `--time-lag`, and what lagtop has learned to justify it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RaisedLimit {
-    /// The group has come back twice from such a wait.
+    /// The group has twice recovered from a wait of this kind and length.
     Usual(WaitKind, Duration),
-    /// Its commits catch up after a pause of this length.
+    /// The group's commits regularly catch up after a pause of this length.
     Rhythm(Duration),
-    /// The group has twice rested for `length` in these hours. The records will be `limit` old when it is overdue.
+    /// The group has twice stopped for `length` at this time of day. Its records will be `limit` old when the current
+    /// stop is overdue.
     Rest { kind: WaitKind, length: Duration, limit: Duration },
 }
 
@@ -100,14 +115,16 @@ impl RaisedLimit {
     pub(crate) fn time(self) -> Duration {
         match self {
             // Otherwise an overload that is a little worse each day would raise its own limit for ever.
-            Self::Usual(WaitKind::Backlog, peak) => peak.mul_f64(PEAK_SPREAD).min(LONGEST_EXCUSED_BACKLOG),
-            Self::Usual(_, peak) => peak.mul_f64(PEAK_SPREAD),
-            Self::Rhythm(pause) => pause.mul_f64(RHYTHM_MARGIN) + AGE_MARGIN,
+            Self::Usual(WaitKind::Backlog, peak) => {
+                peak.mul_f64(USUAL_WAIT_TOLERANCE_FACTOR).min(MAX_EXCUSED_BACKLOG_AGE)
+            }
+            Self::Usual(_, peak) => peak.mul_f64(USUAL_WAIT_TOLERANCE_FACTOR),
+            Self::Rhythm(pause) => pause.mul_f64(COMMIT_PAUSE_TOLERANCE_FACTOR) + AGE_MARGIN,
             Self::Rest { limit, .. } => limit,
         }
     }
 
-    /// The kind and the length of the waits that it was learned from.
+    /// The kind and the length of the waits that the limit was learned from; `None` for a commit rhythm.
     pub(crate) fn usual_wait(self) -> Option<(WaitKind, Duration)> {
         match self {
             Self::Usual(kind, length) | Self::Rest { kind, length, .. } => Some((kind, length)),
@@ -116,7 +133,7 @@ impl RaisedLimit {
     }
 }
 
-/// What the limit rests on.
+/// Prints the observation that justifies the limit.
 impl fmt::Display for RaisedLimit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {

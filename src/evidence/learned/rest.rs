@@ -1,16 +1,18 @@
-//! An absence or a pause that is far longer than a job's cycle, and recurs at one time of day. It excuses only those hours.
+//! A daily rest: an absence or a pause that is far longer than a job's cycle, and recurs at one time of day. A rest
+//! excuses only those hours.
 
 use std::time::Duration;
 
 use super::waits::{DAY, PastWait, WaitKind};
 use crate::model::Wall;
 
-/// Two such waits. Only the hours that both had count, because one may have begun or ended as an outage.
+/// Two long waits at the same time of day, such as a job's nights. Only the hours that both waits cover count, because
+/// one wait may have begun or ended as an outage.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct DailyRest {
     pub(super) waits: [PastWait; 2],
     /// How long records may wait for the job at any hour.
-    pub(super) usual_limit: Duration,
+    pub(super) any_hour_limit: Duration,
 }
 
 impl DailyRest {
@@ -22,16 +24,17 @@ impl DailyRest {
         self.waits[0].peak.min(self.waits[1].peak)
     }
 
-    /// Until when a record may wait that was written at this time; `None` if it is late before the rest begins.
+    /// The time until which a record that was written at `written` may stay unread; `None` if the record is late before
+    /// the rest begins.
     ///
-    /// An hourly job rests from 22:00 to 06:00, and its usual limit is 90 min. A record of 20:30 or later may wait until 07:30.
-    /// A record of noon gets nothing from the rest, even when it is still unread at night.
-    pub(crate) fn covers_until(self, written: Wall) -> Option<Wall> {
+    /// An hourly job rests from 22:00 to 06:00, and its usual limit is 90 min. A record written at 20:30 or later may
+    /// wait until 07:30. A record written at noon gets no extra time, even if it is still unread at night.
+    pub(crate) fn deadline_for_record(self, written: Wall) -> Option<Wall> {
         let [first, second] = self.waits.map(|wait| {
-            let opens = wait.began.minus(self.usual_limit);
+            let opens = wait.began.minus(self.any_hour_limit);
             let since_opening = written.0.saturating_sub(opens.0).rem_euclid(DAY.as_millis() as i64);
             let remaining = wait.ended.since(opens).checked_sub(Duration::from_millis(since_opening as u64))?;
-            Some(written.plus(remaining).plus(self.usual_limit))
+            Some(written.plus(remaining).plus(self.any_hour_limit))
         });
         Some(first?.min(second?))
     }
@@ -53,8 +56,8 @@ mod tests {
             ended: hour(until),
         };
         // From 22:00 to 07:00, and from 18:00 to 06:00.
-        let rest = DailyRest { waits: [wait(22, 31), wait(42, 54)], usual_limit: HOUR };
-        let until = [72 + 12, 72 + 19, 72 + 21, 96 + 5, 96 + 7].map(|written| rest.covers_until(hour(written)));
+        let rest = DailyRest { waits: [wait(22, 31), wait(42, 54)], any_hour_limit: HOUR };
+        let until = [72 + 12, 72 + 19, 72 + 21, 96 + 5, 96 + 7].map(|written| rest.deadline_for_record(hour(written)));
         assert_eq!(until, [None, None, Some(hour(96 + 7)), Some(hour(96 + 7)), None]);
     }
 }

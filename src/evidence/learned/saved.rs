@@ -1,4 +1,4 @@
-//! What a state file has of one group: what lagtop has learned, and what was under way when it last looked.
+//! What a state file stores for one group: what lagtop has learned, and what was in progress at the last poll.
 //!
 //! This is a stored format. Fields may be added, but none may change its name or its meaning. Points in time are
 //! milliseconds since the Unix epoch, and lengths of time whole seconds.
@@ -10,15 +10,16 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::waits::PastWait;
-use super::{Learned, Rhythm, Wait, WaitHistory, WaitKind};
+use super::{CommitRhythm, Learned, Wait, WaitHistory, WaitKind};
 use crate::model::{Name, Wall};
 use crate::rank::{Severity, Verdict};
-use crate::tuning::{LONG_CYCLE, USUAL_FOR};
+use crate::tuning::{MIN_RARE_COMMIT_INTERVAL, USUAL_FOR};
 
-/// The most members whose speed is saved. A few show whether all have slowed down.
-const MAX_SAVED_MEMBERS: usize = 8;
-/// Time closes no incident. This only keeps the file from growing for ever.
-const INCIDENT_KEPT_FOR: Duration = Duration::from_secs(366 * 24 * 3600);
+/// The most members whose speed is saved. A few members are enough to show whether all have slowed down.
+const MAX_SAVED_MEMBER_SPEEDS: usize = 8;
+/// How long a saved group with an open incident is kept. Time alone closes no incident: this limit only keeps the file
+/// from growing for ever.
+const OPEN_INCIDENT_RETENTION: Duration = Duration::from_secs(366 * 24 * 3600);
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct SavedGroup {
@@ -28,25 +29,28 @@ pub(crate) struct SavedGroup {
     alive: Option<Wall>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     reached_end: bool,
-    /// The pause, and when a commit last confirmed it.
+    /// The group's usual pause between commits, and when a commit last confirmed that pause.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     rhythm: Option<(Seconds, Wall)>,
-    /// How long it has run since its pauses, and since its absences if that differs.
+    /// How long the group has run on time since its last pauses.
     #[serde(default)]
     on_time: Seconds,
+    /// How long the group has run since its last absences, if that differs from `on_time`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     present: Option<Seconds>,
-    /// Without this, the coordinator log would show its runs as a schedule again after a restart.
+    /// Whether the group's runs start when records arrive. Without this flag, the coordinator log would make the runs
+    /// look like a schedule after a restart.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     runs_on_input: bool,
-    /// The kind, the peak and the end of each wait that it has come back from.
+    /// The kind, the highest record age and the end time of each wait that the group has recovered from.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     waits: Vec<(WaitKind, Seconds, Wall)>,
-    /// The beginning and the end of those that do not fit its schedule. Any other is taken to have ended at its peak.
+    /// The start and end times of the waits that do not fit the group's schedule. Any other wait is taken to have ended
+    /// at its highest record age.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     rests: Vec<(Wall, Wall)>,
-    /// The highest input that each member has kept up with, in records per second. A slowdown over days shows only
-    /// against that.
+    /// The highest input rate that each member has kept up with, in records per second. Only this baseline reveals a
+    /// slowdown over days.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     kept_up_with: Vec<(MemberHash, f32)>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -56,13 +60,13 @@ pub(crate) struct SavedGroup {
     /// The partitions that are worst off, the worst first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub partitions: Vec<SavedPartition>,
-    /// Only for a group with a `max-silence`.
+    /// When the group's topics last received a record. This is saved only for a group with a `max-silence`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_input: Option<LastInput>,
-    /// The topics whose last listener left without a deployment.
+    /// The topics whose last subscribed member left outside a deployment.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_listeners: Vec<Name>,
-    /// At `seen`, it vanished while it was critical.
+    /// Whether the group vanished at `seen`, while it was critical.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub vanished: bool,
 }
@@ -70,11 +74,11 @@ pub(crate) struct SavedGroup {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Seconds(u32);
 
-/// Stands for the id of a member, which is long and may name a host.
+/// A hash that is stored instead of a member id, which is long and may name a host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 struct MemberHash(u32);
 
-/// See [`Wait`].
+/// The stored form of a [`Wait`].
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 struct SavedWait {
     kind: WaitKind,
@@ -93,18 +97,18 @@ pub(crate) struct LastInput {
     pub log_ends: u64,
 }
 
-/// An incident that is open.
+/// The stored form of an open incident.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub(crate) struct SavedIncident {
     pub began: Wall,
     pub or_earlier: bool,
     pub worst: Severity,
     pub latest: (Severity, Verdict),
-    /// Since when it has had that verdict.
+    /// Since when the incident has had the verdict in `latest`.
     pub since: Wall,
-    /// It began to drain, and then stopped again.
+    /// Whether the backlog began to drain during the incident, and then stopped draining.
     pub relapsed: bool,
-    /// When the drain is due that it has promised, and its lowest backlog since.
+    /// When the backlog was forecast to be gone, and the lowest backlog in records since that forecast.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drain: Option<(Wall, u64)>,
 }
@@ -115,7 +119,8 @@ pub(crate) struct SavedPartition {
     pub topic: Name,
     pub partition: i32,
     pub commit: Option<i64>,
-    /// When the record at the commit was written, and whether that is exact or only the latest possible time.
+    /// When the record at the committed offset was written, and whether that time is exact (true) or the latest
+    /// possible.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub written: Option<(Wall, bool)>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -141,11 +146,14 @@ impl From<&Name> for MemberHash {
 }
 
 impl SavedGroup {
-    /// What was learned until `seen`, with the wait that was open then.
+    /// The stored form of what was learned until `seen`, with the wait that was open then.
     pub(crate) fn new(learned: &Learned, open_wait: Option<Wait>, seen: Wall) -> Self {
         // A short rhythm excuses nothing, and the next two commits show it again.
-        let rhythm = learned.rhythm.filter(|rhythm| rhythm.pause >= LONG_CYCLE && !rhythm.is_of_polls);
-        let (on_time, present) = (learned.waits.since_pause.time.into(), learned.waits.since_absence.time.into());
+        let rhythm = learned
+            .rhythm
+            .filter(|rhythm| rhythm.pause >= MIN_RARE_COMMIT_INTERVAL && !rhythm.is_limited_by_poll_interval);
+        let (on_time, present) =
+            (learned.waits.uptime_since_pause.time.into(), learned.waits.uptime_since_absence.time.into());
         Self {
             seen,
             alive: learned.alive,
@@ -155,7 +163,7 @@ impl SavedGroup {
             present: (present != on_time).then_some(present),
             runs_on_input: learned.waits.runs_on_input,
             waits: learned.waits.waits.iter().map(|wait| (wait.kind, wait.peak.into(), wait.ended)).collect(),
-            rests: learned.waits.off_schedule().map(|wait| (wait.began, wait.ended)).collect(),
+            rests: learned.waits.off_schedule_waits().map(|wait| (wait.began, wait.ended)).collect(),
             open_wait: open_wait.map(|Wait { kind, began, peak, silence, watched }| SavedWait {
                 kind,
                 began,
@@ -167,11 +175,11 @@ impl SavedGroup {
         }
     }
 
-    /// The same with the highest input that each member has kept up with.
+    /// Adds the highest input rate that each member has kept up with, in records per second.
     pub(crate) fn with_speeds<'a>(self, members: impl Iterator<Item = (&'a Name, f64)>) -> Self {
         // JSON has no infinity.
         let speeds = members.map(|(id, rate)| (id.into(), rate as f32)).filter(|(_, rate)| rate.is_finite());
-        Self { kept_up_with: speeds.take(MAX_SAVED_MEMBERS).collect(), ..self }
+        Self { kept_up_with: speeds.take(MAX_SAVED_MEMBER_SPEEDS).collect(), ..self }
     }
 
     pub(crate) fn kept_up_with(&self, member: &Name) -> Option<f64> {
@@ -179,7 +187,7 @@ impl SavedGroup {
         self.kept_up_with.iter().find(|(id, _)| *id == member).map(|(_, rate)| f64::from(*rate))
     }
 
-    /// Drops the partitions of other topics, and the incident if it was theirs alone.
+    /// Drops the partitions of topics that are not kept. The incident is dropped too if no troubled partition remains.
     pub(crate) fn retain_topics(&mut self, is_kept: impl Fn(&Name) -> bool) {
         let had_trouble = self.has_troubled_partition();
         self.partitions.retain(|partition| is_kept(&partition.topic));
@@ -189,13 +197,18 @@ impl SavedGroup {
         }
     }
 
-    /// The same with the partitions that a run with other topics has saved of the group, and with their incident.
+    /// Merges in the partitions and the incident that another lagtop process, which watched other topics, saved for
+    /// this group.
     pub(crate) fn inherit(mut self, mut other: Self) -> Self {
         other.partitions.retain(|new| {
             !self.partitions.iter().any(|own| (&own.topic, own.partition) == (&new.topic, new.partition))
         });
         if other.has_troubled_partition() {
-            self.incident = self.incident.into_iter().chain(other.incident).min_by_key(|it| (it.latest.0, it.began));
+            self.incident = self
+                .incident
+                .into_iter()
+                .chain(other.incident)
+                .min_by_key(|incident| (incident.latest.0, incident.began));
             (self.seen, self.vanished) = (self.seen.max(other.seen), false);
             self.open_wait = self.open_wait.or(other.open_wait);
         }
@@ -203,7 +216,7 @@ impl SavedGroup {
         other.lost_listeners.retain(|topic| !self.lost_listeners.contains(topic));
         self.lost_listeners.append(&mut other.lost_listeners);
         self.partitions.append(&mut other.partitions);
-        self.partitions.sort_by_key(|it| (it.trouble.is_none(), it.trouble));
+        self.partitions.sort_by_key(|partition| (partition.trouble.is_none(), partition.trouble));
         self
     }
 
@@ -211,7 +224,8 @@ impl SavedGroup {
         self.partitions.iter().any(|partition| partition.trouble.is_some())
     }
 
-    /// Takes out the worst partition of each topic in trouble, except for the very worst, which comes first.
+    /// Removes and returns the worst partition of each troubled topic, except for the topic of the worst partition
+    /// overall.
     pub(crate) fn take_other_troubled_topics(&mut self) -> Vec<SavedPartition> {
         let mut topics: BTreeSet<Name> = self.partitions.iter().take(1).map(|worst| worst.topic.clone()).collect();
         self.partitions
@@ -219,7 +233,8 @@ impl SavedGroup {
             .collect()
     }
 
-    /// Makes it smaller. The worst partition goes last, since it keeps the page. Returns false if nothing can go.
+    /// Drops one detail to make the saved group smaller, and returns false if nothing can be dropped. The worst
+    /// partition always stays, because it keeps the page open.
     pub(crate) fn drop_least_important(&mut self) -> bool {
         if self.kept_up_with.pop().is_some() {
             return true;
@@ -235,16 +250,16 @@ impl SavedGroup {
         lowest.map(|index| self.waits.remove(index)).is_some() || self.lost_listeners.pop().is_some()
     }
 
-    /// Whether it has anything that could change the group's limit.
+    /// Whether the saved group holds anything that could change the group's time lag limit.
     pub(crate) fn affects_limit(&self) -> bool {
         self.rhythm.is_some() || !self.waits.is_empty() || self.runs_on_input
     }
 
     pub(crate) fn is_expired(&self, now: Wall) -> bool {
-        now.since(self.seen) > if self.incident.is_some() { INCIDENT_KEPT_FOR } else { USUAL_FOR }
+        now.since(self.seen) > if self.incident.is_some() { OPEN_INCIDENT_RETENTION } else { USUAL_FOR }
     }
 
-    /// The wait that was open at `seen`.
+    /// The wait that was in progress when lagtop last read the group.
     pub(crate) fn open_wait(&self) -> Option<Wait> {
         let SavedWait { kind, began, peak, silence, watched } = self.open_wait?;
         Some(Wait { kind, began, peak: peak.into(), silence: silence.into(), watched: watched.into() })
@@ -254,8 +269,8 @@ impl SavedGroup {
 impl From<SavedGroup> for Learned {
     fn from(saved: SavedGroup) -> Self {
         let mut waits = WaitHistory::default();
-        waits.since_pause.time = saved.on_time.into();
-        waits.since_absence.time = saved.present.unwrap_or(saved.on_time).into();
+        waits.uptime_since_pause.time = saved.on_time.into();
+        waits.uptime_since_absence.time = saved.present.unwrap_or(saved.on_time).into();
         waits.runs_on_input = saved.runs_on_input;
         let past_wait = |&(kind, peak, ended): &(WaitKind, Seconds, Wall)| {
             let rest = saved.rests.iter().find(|(_, end)| *end == ended);
@@ -268,10 +283,10 @@ impl From<SavedGroup> for Learned {
         };
         waits.waits = saved.waits.iter().map(past_wait).collect();
         Self {
-            rhythm: saved.rhythm.map(|(pause, confirmed)| Rhythm {
+            rhythm: saved.rhythm.map(|(pause, confirmed)| CommitRhythm {
                 pause: pause.into(),
                 confirmed,
-                is_of_polls: false,
+                is_limited_by_poll_interval: false,
             }),
             waits,
             run_period: None,

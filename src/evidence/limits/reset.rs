@@ -1,7 +1,7 @@
 //! What consumers do with a partition that has no commit.
 
-/// `auto.offset.reset`, which decides what a partition without a commit counts for in a plan. No API reports the group's
-/// own setting.
+/// `auto.offset.reset`, which decides what a partition without a commit counts for in a plan. No API reports the
+/// group's own setting.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, clap::ValueEnum, serde::Serialize, serde::Deserialize)]
 pub enum Reset {
     /// New records alone: a lag of 0.

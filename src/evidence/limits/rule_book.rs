@@ -12,10 +12,11 @@ use crate::evidence::{Limit, Reset, Rule, Rules, Thresholds};
 use crate::model::Name;
 use crate::model::pattern::{LazyGlob, Pattern};
 
-/// Tools make groups with random ids, so the matches start over at this many.
-const MAX_MATCHED: usize = 250_000;
+/// The cache of group settings is cleared at this size. Some tools create groups with random ids, which would fill it
+/// without end.
+const MAX_CACHED_GROUPS: usize = 250_000;
 
-/// Whom to call about a group, and what they have written down.
+/// The team that owns a group, and the address of the group's runbook.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Ownership {
     pub owner: Option<Name>,
@@ -23,11 +24,11 @@ pub(crate) struct Ownership {
 }
 
 impl Ownership {
-    /// What is set, each with its name.
+    /// The owner and the runbook, if set, each with the name of its configuration key.
     pub(crate) fn fields(&self) -> impl Iterator<Item = (&'static str, &Name)> {
         [("owner", &self.owner), ("runbook", &self.runbook)]
             .into_iter()
-            .filter_map(|(key, it)| Some((key, it.as_ref()?)))
+            .filter_map(|(key, value)| Some((key, value.as_ref()?)))
     }
 
     /// The end of a line about the group: `; owner pay; runbook https://…`.
@@ -39,7 +40,7 @@ impl Ownership {
 /// A [`Rule`] with all keys of the configuration file.
 #[derive(Debug, Clone)]
 pub(crate) struct GroupRule {
-    /// The profiles of one file share it.
+    /// The glob for the group ids that the rule applies to. The profiles of one configuration file share the glob.
     pub groups: Arc<LazyGlob>,
     pub lag: Option<u64>,
     pub time_lag: Option<Duration>,
@@ -51,13 +52,14 @@ pub(crate) struct GroupRule {
 }
 
 impl GroupRule {
-    /// A rule that only names its groups, as `--group` does.
+    /// A rule that selects groups but sets nothing for them, as `--group` does.
     pub(crate) fn naming(groups: Glob) -> Self {
         let (lag, time_lag, abandoned_after, max_silence, reset, stack, ownership) = Default::default();
         Self { groups: Arc::new(groups.into()), lag, time_lag, abandoned_after, max_silence, reset, stack, ownership }
     }
 
-    /// Whether it singles its groups out. That a team owns a group does not say that the group is in use.
+    /// Whether the rule shows that the user cares about these particular groups. Naming an owner does not show that a
+    /// group is in use.
     fn singles_out_groups(&self) -> bool {
         let sets_something_else =
             self.reset.is_some() || self.stack.is_some() || self.ownership != Ownership::default();
@@ -79,18 +81,18 @@ impl From<&Rule> for GroupRule {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct GroupSettings {
     pub thresholds: Thresholds,
-    /// A longer time without input is critical.
+    /// The group is critical if its topics receive no record for longer than this.
     pub max_silence: Option<Duration>,
     pub reset: Option<Reset>,
-    /// Its own file has `auto.offset.reset=by_duration`.
+    /// The duration of `auto.offset.reset=by_duration`, if the consumer's properties file sets it.
     pub reset_by_duration: Option<Duration>,
-    /// What its consumers run, whatever their client ids say.
+    /// The client library or framework that the group's consumers run. This overrides what their client ids suggest.
     pub stack: Option<Stack>,
-    /// The user has singled it out, by any pattern but `*`.
+    /// Whether the user has selected the group by a pattern other than `*`.
     pub is_named: bool,
-    /// Its `time_lag` is its own, and so exact.
+    /// Whether a rule sets `time_lag` for this group. Nothing that lagtop learns raises such a limit.
     pub has_own_limit: bool,
-    /// The user has set its `abandoned_after`, which then also ends a page.
+    /// Whether the user has set `abandoned_after` for the group. Only then can an abandoned topic end a page.
     pub has_abandoned_after: bool,
     pub ownership: Option<Arc<Ownership>>,
 }
@@ -102,31 +104,33 @@ impl GroupSettings {
     }
 }
 
-/// The group of the consumer whose file lagtop connects with, or the one that a replay opens.
+/// The group named in the consumer properties file that lagtop connects with, or the group that a replay opens.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct OwnGroup {
     pub id: Name,
     pub reset: Option<Reset>,
     pub reset_by_duration: Option<Duration>,
     pub reads_committed: Option<bool>,
-    /// Set if the kind of the file reveals it.
+    /// The consumer's client library or framework, if the format of its properties file reveals that.
     pub stack: Option<Stack>,
 }
 
+/// All the user's rules for groups, with a cache of the settings that result for each group.
 #[derive(Debug, Default)]
 pub(crate) struct RuleBook {
-    /// Known only once lagtop connects: the file may be a pipe, and a replay never reads it.
+    /// The group of the consumer properties file. It is set only when lagtop connects, because the file may be a pipe,
+    /// and a replay never reads the file.
     own_group: OnceLock<OwnGroup>,
     default: Thresholds,
-    /// The user has set `assume-reset` for all groups, so lagtop does not infer it.
+    /// Whether the user has set `assume-reset` for all groups, so that lagtop does not infer it.
     pub has_default_reset: bool,
-    /// The same for `abandoned-after`.
+    /// Whether the user has set `abandoned-after` for all groups.
     pub has_default_abandoned_after: bool,
-    /// For each key, the last matching rule that sets it wins.
+    /// The rules in the order of the configuration. For each key, the last matching rule that sets the key wins.
     rules: Vec<GroupRule>,
     /// The patterns of `--owner`. Without any, all groups are selected.
-    owners: Vec<Pattern>,
-    matched: Mutex<HashMap<Name, GroupSettings>>,
+    owner_patterns: Vec<Pattern>,
+    settings_cache: Mutex<HashMap<Name, GroupSettings>>,
 }
 
 impl From<&Rules> for RuleBook {
@@ -136,18 +140,18 @@ impl From<&Rules> for RuleBook {
 }
 
 impl RuleBook {
-    pub(crate) fn new(default: Thresholds, rules: Vec<GroupRule>, owners: Vec<Pattern>) -> Self {
+    pub(crate) fn new(default: Thresholds, rules: Vec<GroupRule>, owner_patterns: Vec<Pattern>) -> Self {
         // A program that uses the library can only show its choice by another value.
         let has_default_abandoned_after = default.abandoned_after != Thresholds::default().abandoned_after;
-        Self { default, has_default_abandoned_after, rules, owners, ..Self::default() }
+        Self { default, has_default_abandoned_after, rules, owner_patterns, ..Self::default() }
     }
 
-    /// The same rules with other defaults, and over further rules, which they override.
+    /// A copy of this rule book with other default thresholds, and with the rules `below` added at a lower priority.
     pub(crate) fn over(&self, default: Thresholds, below: Vec<GroupRule>) -> Self {
         Self {
             has_default_reset: self.has_default_reset,
             has_default_abandoned_after: self.has_default_abandoned_after,
-            ..Self::new(default, [below, self.rules.clone()].concat(), self.owners.clone())
+            ..Self::new(default, [below, self.rules.clone()].concat(), self.owner_patterns.clone())
         }
     }
 
@@ -164,13 +168,13 @@ impl RuleBook {
         self.own_group.get()
     }
 
-    /// Whether the group reads only committed records, if its own file says so.
+    /// Whether the group uses `read_committed`; `None` unless its consumer properties file says so.
     pub(crate) fn reads_committed(&self, group: &Name) -> Option<bool> {
         self.own_group().filter(|own| own.id == *group)?.reads_committed
     }
 
     pub(crate) fn of(&self, group: &Name) -> GroupSettings {
-        let settings = self.of_rules(group);
+        let settings = self.settings_from_rules(group);
         let own = self.own_group().filter(|own| own.id == *group);
         GroupSettings {
             reset: settings.reset.or(own.and_then(|own| own.reset)),
@@ -181,62 +185,66 @@ impl RuleBook {
         }
     }
 
-    fn of_rules(&self, group: &Name) -> GroupSettings {
+    fn settings_from_rules(&self, group: &Name) -> GroupSettings {
         if self.rules.is_empty() {
             return GroupSettings { thresholds: self.default, ..GroupSettings::default() };
         }
-        let mut matched = self.matched.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(known) = matched.get(group) {
+        let mut settings_cache = self.settings_cache.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(known) = settings_cache.get(group) {
             return known.clone();
         }
-        if matched.len() == MAX_MATCHED {
-            matched.clear();
+        if settings_cache.len() == MAX_CACHED_GROUPS {
+            settings_cache.clear();
         }
-        matched.entry(group.clone()).insert_entry(self.match_all(group)).get().clone()
+        settings_cache.entry(group.clone()).insert_entry(self.merge_matching_rules(group)).get().clone()
     }
 
-    fn match_all(&self, group: &Name) -> GroupSettings {
-        let matching: Vec<&GroupRule> = self.rules.iter().rev().filter(|it| it.groups.is_match(group.raw())).collect();
+    fn merge_matching_rules(&self, group: &Name) -> GroupSettings {
+        let matching: Vec<&GroupRule> =
+            self.rules.iter().rev().filter(|rule| rule.groups.is_match(group.raw())).collect();
         let last = || matching.iter();
-        let time_lag = last().find_map(|it| it.time_lag);
+        let time_lag = last().find_map(|rule| rule.time_lag);
         let ownership = Ownership {
-            owner: last().find_map(|it| it.ownership.owner.clone()),
-            runbook: last().find_map(|it| it.ownership.runbook.clone()),
+            owner: last().find_map(|rule| rule.ownership.owner.clone()),
+            runbook: last().find_map(|rule| rule.ownership.runbook.clone()),
         };
         GroupSettings {
             thresholds: Thresholds {
-                lag: last().find_map(|it| it.lag).or(self.default.lag),
+                lag: last().find_map(|rule| rule.lag).or(self.default.lag),
                 time_lag: time_lag.unwrap_or(self.default.time_lag),
-                abandoned_after: last().find_map(|it| it.abandoned_after).unwrap_or(self.default.abandoned_after),
+                abandoned_after: last().find_map(|rule| rule.abandoned_after).unwrap_or(self.default.abandoned_after),
             },
-            max_silence: last().find_map(|it| it.max_silence),
-            reset: last().find_map(|it| it.reset),
+            max_silence: last().find_map(|rule| rule.max_silence),
+            reset: last().find_map(|rule| rule.reset),
             reset_by_duration: None,
             stack: last().find_map(|rule| rule.stack),
-            is_named: last().any(|it| it.singles_out_groups()),
+            is_named: last().any(|rule| rule.singles_out_groups()),
             has_own_limit: time_lag.is_some(),
-            has_abandoned_after: last().any(|it| it.abandoned_after.is_some()),
+            has_abandoned_after: last().any(|rule| rule.abandoned_after.is_some()),
             ownership: (ownership != Ownership::default()).then(|| Arc::new(ownership)),
         }
     }
 
     /// Whether `--owner` leaves out any group.
     pub(crate) fn selects_owners(&self) -> bool {
-        !self.owners.is_empty()
+        !self.owner_patterns.is_empty()
     }
 
-    fn is_selected(&self, ownership: &Ownership) -> bool {
-        ownership.owner.as_ref().is_some_and(|owner| self.owners.iter().any(|it| it.is_match(owner.raw())))
+    fn has_selected_owner(&self, ownership: &Ownership) -> bool {
+        ownership
+            .owner
+            .as_ref()
+            .is_some_and(|owner| self.owner_patterns.iter().any(|pattern| pattern.is_match(owner.raw())))
     }
 
     pub(crate) fn selects(&self, group: &Name) -> bool {
-        !self.selects_owners() || self.of(group).ownership.is_some_and(|it| self.is_selected(&it))
+        !self.selects_owners() || self.of(group).ownership.is_some_and(|ownership| self.has_selected_owner(&ownership))
     }
 
-    /// Globs for the collector that match at least the groups of the selected owners. None of them is a whole name: the
-    /// collector would miss a group that is named and does not exist.
+    /// Globs for the collector that match at least the groups of the selected owners. A literal name gets a `*`,
+    /// because the collector would otherwise report a named group that does not exist as missing.
     pub(crate) fn globs_of_selected(&self) -> Vec<String> {
-        let globs = self.rules.iter().filter(|rule| self.is_selected(&rule.ownership)).map(|rule| &rule.groups);
+        let globs = self.rules.iter().filter(|rule| self.has_selected_owner(&rule.ownership)).map(|rule| &rule.groups);
         globs.map(|glob| format!("{}{}", glob.text(), if glob.is_literal() { "*" } else { "" })).collect()
     }
 }
@@ -264,7 +272,7 @@ mod tests {
         let of = |group: &str| book.of(&Name::new(group));
         let suffixes = ["pay-eu", "audit"].map(|group| of(group).ownership.unwrap().suffix());
         assert_eq!(suffixes, ["; owner pay; runbook wiki", "; owner platform; runbook wiki"]);
-        assert_eq!([of("pay-eu"), of("pay-us")].map(|it| it.thresholds.time_lag.as_secs()), [5, 60]);
+        assert_eq!([of("pay-eu"), of("pay-us")].map(|settings| settings.thresholds.time_lag.as_secs()), [5, 60]);
     }
 
     #[test]

@@ -32,7 +32,7 @@ pub struct Rule {
     pub lag: Option<u64>,
     pub time_lag: Option<Duration>,
     pub abandoned_after: Option<Duration>,
-    /// What plans assume for these groups.
+    /// The `auto.offset.reset` that plans assume for these groups.
     pub reset: Option<Reset>,
 }
 
@@ -45,7 +45,7 @@ pub struct Rules {
 }
 
 impl Rules {
-    /// What plans assume for a group that a rule names.
+    /// The `auto.offset.reset` that plans assume for a group, if a rule sets one.
     pub fn reset_of(&self, group: &Name) -> Option<Reset> {
         let mut matching = self.rules.iter().rev().filter(|rule| rule.groups.is_match(group.raw()));
         matching.find_map(|rule| rule.reset)

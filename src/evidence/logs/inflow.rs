@@ -4,46 +4,49 @@ use std::time::Duration;
 
 use crate::model::{At, Name};
 
-/// Producers that write in batches pause for less.
-const SHORTEST_STOP: Duration = Duration::from_secs(60);
-/// A stop is this many times as long as the longest pause of the last day, so that a topic which is written every ten
-/// minutes has none.
-const LONGER_THAN_USUAL: u32 = 2;
-const PAUSES_COUNT_FOR: Duration = Duration::from_secs(24 * 3600);
-/// With fewer records missing, the silence may be chance.
-const LEAST_MISSING: f64 = 20.0;
-/// The input before a stop is the mean over one to two of these times.
+/// The shortest time without input that counts as a stop. Producers that write in batches pause for less.
+const MIN_INPUT_STOP_TIME: Duration = Duration::from_secs(60);
+/// A time without input is a stop only if it is this many times as long as the longest pause of the last day. So a
+/// topic that is written every ten minutes never counts as stopped.
+const MIN_STOP_TO_PAUSE_RATIO: u32 = 2;
+/// How long the longest pause of a topic's producers is remembered.
+const LONGEST_PAUSE_LIFETIME: Duration = Duration::from_secs(24 * 3600);
+/// The fewest records that must be missing, at the earlier input rate, for a stop. With fewer, the silence may be
+/// chance.
+const MIN_MISSING_RECORDS: f64 = 20.0;
+/// The input rate before a stop is averaged over at least this time, and about twice this time at most.
 const RATE_WINDOW: Duration = Duration::from_secs(300);
 
 /// The sum of a topic's log end offsets at a time.
-type Sample = (At, i128);
+type LogEndSum = (At, i128);
 
+/// The input of one topic over time: when its log ends last grew, and how long its producers usually pause.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Inflow {
     first_read: At,
     last_read: At,
-    /// The first sample that had all records so far.
-    last_growth: Sample,
-    /// Two earlier samples, for the rate.
-    checkpoints: [Sample; 2],
-    /// With the time at which it ended.
+    /// The sample at which the log ends were last seen to grow.
+    last_growth: LogEndSum,
+    /// Two earlier samples from which the input rate is computed.
+    rate_samples: [LogEndSum; 2],
+    /// The length of the longest recent pause in the input, and when that pause ended.
     longest_pause: (Duration, At),
 }
 
-/// A time without input that is unusual for a topic.
+/// A period without new records that is unusually long for a topic.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct InputStop {
     pub topic: Name,
     pub since: At,
     pub lasting: Duration,
-    /// Records per second.
+    /// The topic's input rate before the stop, in records per second.
     pub before: f64,
 }
 
 impl Inflow {
-    pub(crate) fn new(first: Sample) -> Self {
-        let (at, checkpoints) = (first.0, [first; 2]);
-        Self { first_read: at, last_read: at, last_growth: first, checkpoints, longest_pause: (Duration::ZERO, at) }
+    pub(crate) fn new(first: LogEndSum) -> Self {
+        let (at, rate_samples) = (first.0, [first; 2]);
+        Self { first_read: at, last_read: at, last_growth: first, rate_samples, longest_pause: (Duration::ZERO, at) }
     }
 
     pub(crate) fn first_read(&self) -> At {
@@ -54,22 +57,22 @@ impl Inflow {
         self.last_read
     }
 
-    /// Whether a record is known to have arrived. If not, the silence may be longer than it seems.
+    /// Whether lagtop has seen a record arrive in the topic. If not, the silence may have begun before lagtop started.
     pub(crate) fn has_grown(&self) -> bool {
         self.last_growth.0 > self.first_read
     }
 
-    /// The sum of its log end offsets.
+    /// The sum of the topic's log end offsets.
     pub(crate) fn records(&self) -> i128 {
         self.last_growth.1
     }
 
-    /// The samples that it has kept, oldest first.
-    pub(crate) fn samples(&self) -> [Sample; 4] {
-        [self.checkpoints[0], self.checkpoints[1], self.last_growth, (self.last_read, self.last_growth.1)]
+    /// The samples of the topic's log ends that are still kept, oldest first.
+    pub(crate) fn samples(&self) -> [LogEndSum; 4] {
+        [self.rate_samples[0], self.rate_samples[1], self.last_growth, (self.last_read, self.last_growth.1)]
     }
 
-    pub(crate) fn observe(&mut self, (at, records): Sample) {
+    pub(crate) fn observe(&mut self, (at, records): LogEndSum) {
         if at <= self.last_read {
             return;
         }
@@ -82,29 +85,32 @@ impl Inflow {
                 *self = Self { first_read: self.first_read, ..Self::new((self.last_read, 0)) };
             }
             let (longest, ended) = self.longest_pause;
-            if self.silence() >= longest || at.since(ended) > PAUSES_COUNT_FOR {
+            if self.silence() >= longest || at.since(ended) > LONGEST_PAUSE_LIFETIME {
                 self.longest_pause = (self.silence(), at);
             }
             self.last_growth = (at, records);
-            if at.since(self.checkpoints[1].0) >= RATE_WINDOW {
-                self.checkpoints = [self.checkpoints[1], self.last_growth];
+            if at.since(self.rate_samples[1].0) >= RATE_WINDOW {
+                self.rate_samples = [self.rate_samples[1], self.last_growth];
             }
         }
         self.last_read = at;
     }
 
-    /// For how long nothing is known to have arrived. A time in which the log ends could not be read is no silence.
+    /// How long no record has arrived. Time in which the log ends could not be read does not count.
     pub(crate) fn silence(&self) -> Duration {
         self.last_read.since(self.last_growth.0)
     }
 
+    /// The current stop of the topic's input; `None` if records arrive, or the pause is usual for the topic.
     pub(crate) fn stop(&self, topic: &Name) -> Option<InputStop> {
-        let (lasting, (since, records), (from, earlier)) = (self.silence(), self.last_growth, self.checkpoints[0]);
-        if lasting < SHORTEST_STOP.max(LONGER_THAN_USUAL * self.longest_pause.0) || since.since(from) < SHORTEST_STOP {
+        let (lasting, (since, records), (from, earlier)) = (self.silence(), self.last_growth, self.rate_samples[0]);
+        if lasting < MIN_INPUT_STOP_TIME.max(MIN_STOP_TO_PAUSE_RATIO * self.longest_pause.0)
+            || since.since(from) < MIN_INPUT_STOP_TIME
+        {
             return None;
         }
         let before = (records - earlier) as f64 / since.since(from).as_secs_f64();
-        (before * lasting.as_secs_f64() >= LEAST_MISSING).then(|| InputStop {
+        (before * lasting.as_secs_f64() >= MIN_MISSING_RECORDS).then(|| InputStop {
             topic: topic.clone(),
             since,
             lasting,

@@ -12,36 +12,40 @@ use super::LogHistory;
 use crate::model::{At, Column, Name, PastEnds, Snapshot};
 use inflow::Inflow;
 
-/// Log ends are only thinned out. If they expired, the age of records that wait for longer would stop growing.
-const KEEP_ENDS: Duration = Duration::MAX;
+/// Samples of log ends never expire, and are only thinned out. If they expired, the age of very old records would stop
+/// growing.
+const LOG_END_RETENTION: Duration = Duration::MAX;
 
 /// The history of every partition of the topics that groups read.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Logs {
-    topics: BTreeMap<Name, Topic>,
+    topics: BTreeMap<Name, TopicLogs>,
 }
 
 #[derive(Debug, Clone, Default)]
-struct Topic {
+struct TopicLogs {
     id: Option<Uuid>,
-    /// Index = partition number.
+    /// The history of each partition, indexed by partition number.
     partitions: Vec<LogHistory>,
     inflow: Option<Inflow>,
 }
 
-impl Topic {
-    /// Follows the sum of its log ends. Silence is only proven up to the partition that was read longest ago.
-    fn follow_inflow(&mut self, mut ends: impl Iterator<Item = Option<(i64, At)>>) {
+impl TopicLogs {
+    /// Records the sum of the topic's log ends. The sum is dated by the oldest read, because silence is only proven up
+    /// to that time.
+    fn observe_inflow(&mut self, mut ends: impl Iterator<Item = Option<(i64, At)>>) {
         let sum = ends.try_fold((At(i64::MAX), 0), |(oldest, sum): (At, i128), read| {
             read.map(|(end, at)| (oldest.min(at), sum + i128::from(end)))
         });
-        if let Some(sample) = sum.filter(|_| !self.partitions.is_empty()) {
+        if let Some(sample) = sum
+            && !self.partitions.is_empty()
+        {
             self.inflow.get_or_insert_with(|| Inflow::new(sample)).observe(sample);
         }
     }
 
-    /// Follows it anew from these times on, if they are before all that is known.
-    fn recall_inflow(&mut self, times: BTreeSet<At>) {
+    /// Rebuilds the topic's inflow with samples at these past times, if they precede the first known sample.
+    fn backfill_inflow(&mut self, times: BTreeSet<At>) {
         let Some(known) = self.inflow.filter(|known| times.first().is_some_and(|at| *at < known.first_read())) else {
             return;
         };
@@ -57,12 +61,12 @@ impl Topic {
 }
 
 impl Logs {
-    /// Takes the closer history of these topics.
-    pub(crate) fn take_over(&mut self, other: Self, topics: &std::collections::BTreeSet<Name>) {
+    /// Replaces the history of these topics by the more detailed history in `other`.
+    pub(crate) fn take_over(&mut self, other: Self, topics: &BTreeSet<Name>) {
         self.topics.extend(other.topics.into_iter().filter(|(name, _)| topics.contains(name)));
     }
 
-    /// Takes in the newest facts about these topics. Log starts expire after `keep`.
+    /// Records the newest log offsets of these topics. Samples of log starts expire after `keep`.
     pub(crate) fn take<'a>(&mut self, facts: &Snapshot, topics: impl IntoIterator<Item = &'a Name>, keep: Duration) {
         for name in topics {
             let Some(topic) = facts.topics.get(name) else { continue };
@@ -81,31 +85,32 @@ impl Logs {
                     if let Some((stable, at)) = read(&offsets.stable, number) {
                         log.stable(at, stable, end);
                     }
-                    log.end(at, end, KEEP_ENDS);
+                    log.end(at, end, LOG_END_RETENTION);
                 }
                 if let Some((start, at)) = read(&offsets.start, number) {
                     log.start(at, start, keep);
                 }
             }
-            known.follow_inflow((0..topic.partitions.len()).map(|number| read(&offsets.end, number)));
+            known.observe_inflow((0..topic.partitions.len()).map(|number| read(&offsets.end, number)));
         }
     }
 
-    /// Adds ends of the past, by topic and partition.
+    /// Adds the log end offsets that were found for past times, by topic and partition.
     pub(crate) fn apply_history(&mut self, ends: &PastEnds) {
         for (topic, partitions) in ends {
             let Some(known) = self.topics.get_mut(topic) else { continue };
             for (number, ends) in partitions {
                 if let Some(log) = usize::try_from(*number).ok().and_then(|number| known.partitions.get_mut(number)) {
-                    log.recall(ends, KEEP_ENDS);
+                    log.recall(ends, LOG_END_RETENTION);
                 }
             }
             // All partitions were asked about the same times.
-            known.recall_inflow(partitions.values().take(1).flatten().map(|(at, _)| *at).collect());
+            known.backfill_inflow(partitions.values().take(1).flatten().map(|(at, _)| *at).collect());
         }
     }
 
-    /// Adds when the record at an offset was written, or at the latest, if that is before the history of its log.
+    /// Records when the record at an offset was written, if the record is older than the history of its log. Unless
+    /// `is_exact`, `written` is only the latest possible time.
     pub(crate) fn date_record(&mut self, (topic, partition, offset): (&Name, i32, i64), written: At, is_exact: bool) {
         let topic = self.topics.get_mut(topic);
         let Some(log) = topic.and_then(|topic| topic.partitions.get_mut(usize::try_from(partition).ok()?)) else {
@@ -113,17 +118,17 @@ impl Logs {
         };
         if log.written(offset).is_some_and(|known| known.earliest.is_none() && written < known.latest) {
             let ends = [(At(written.0.saturating_sub(1)), offset), (written, offset.saturating_add(1))];
-            log.recall(&ends[usize::from(!is_exact)..], KEEP_ENDS);
+            log.recall(&ends[usize::from(!is_exact)..], LOG_END_RETENTION);
         }
     }
 
-    /// Drops a topic's ends before `at`.
+    /// Drops the samples of a topic's log ends that are older than `at`.
     pub(crate) fn forget_before(&mut self, topic: &Name, at: At) {
         let logs = self.topics.get_mut(topic).into_iter().flat_map(|topic| &mut topic.partitions);
         logs.for_each(|log| log.forget_before(at));
     }
 
-    /// Forgets topics that are no longer read.
+    /// Drops the history of topics that lagtop no longer polls.
     pub(crate) fn tidy(&mut self, facts: &Snapshot) {
         if self.topics.len() > facts.topics.len() {
             self.topics.retain(|name, _| facts.topics.contains_key(name));

@@ -1,64 +1,70 @@
 //! The speed of a member whose commits may be a batch ahead of its work, as with auto-commit in Java's KIP-848 client.
 //!
-//! That client commits only when it polls. The work that is done by then ends at this commit at the most. At the least, it
-//! ends at the commit before, or a batch before this one. So each pair of commits limits the speed from both sides.
+//! That client commits only when it polls. The finished work then ends at the new commit at most, and at least at the
+//! previous commit or one batch before the new one. So each pair of commits bounds the speed from both sides.
 
-use super::series::Sample;
-use crate::tuning::{LATENCY_SECONDS, POLL_BATCH};
+use super::series::CommitSample;
+use crate::tuning::{DEFAULT_MAX_POLL_RECORDS, MAX_CAUGHT_UP_LATENCY_SECONDS};
 
 /// The seconds by which the time between two commits may be wrong, besides what polls add.
-const TIMING_ERROR: f64 = 0.5;
-/// Two commits cannot tell a slow member from one that paused once.
-const MIN_COMMITS: usize = 3;
-/// The largest error of a capacity, as a share of it.
-const MAX_ERROR: f64 = 0.2;
+const COMMIT_TIMING_ERROR_SECONDS: f64 = 0.5;
+/// The fewest commits that give speed bounds. Two commits cannot distinguish a slow member from one that paused once.
+const MIN_COMMITS_FOR_BOUNDS: usize = 3;
+/// The largest relative error at which speed bounds still count as a measured capacity.
+const MAX_RELATIVE_CAPACITY_ERROR: f64 = 0.2;
 
-/// Records per second.
+/// The lowest and the highest speed that fit a member's commits, in records per second.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct SpeedBounds {
-    pub least: f64,
-    pub most: f64,
-    /// The index of the oldest sample that they rest on.
-    pub first: usize,
+    pub min_speed: f64,
+    pub max_speed: f64,
+    /// The index of the oldest sample that the bounds are based on.
+    pub first_sample: usize,
 }
 
 impl SpeedBounds {
-    /// Reaches back from the newest sample for as long as the member had work, and one speed fits all its commits.
-    pub(super) fn of(samples: &[Sample]) -> Option<Self> {
-        let surely_done = |index: usize| samples[index - 1].consumed.max(samples[index].consumed - POLL_BATCH);
+    /// Computes the bounds from the newest samples, going back for as long as the member had work and one speed fits
+    /// all its commits. `None` if that leaves too few commits.
+    pub(super) fn of(samples: &[CommitSample]) -> Option<Self> {
+        let surely_done =
+            |index: usize| samples[index - 1].consumed.max(samples[index].consumed - DEFAULT_MAX_POLL_RECORDS);
         let has_work = |index: &usize| {
             let (before, sample) = (&samples[index - 1], &samples[*index]);
             let input = (sample.written - before.written) / sample.at.since(before.at).as_secs_f64();
-            sample.lag > input * (LATENCY_SECONDS + sample.error)
+            sample.lag > input * (MAX_CAUGHT_UP_LATENCY_SECONDS + sample.error)
         };
-        let mut bounds = Self { least: 0.0, most: f64::INFINITY, first: samples.len() };
-        for first in (1..samples.len()).rev().take_while(has_work) {
-            let (from, mut narrowed) = (&samples[first], Self { first, ..bounds });
-            for (later, to) in samples.iter().enumerate().skip(first + 1) {
+        let mut bounds = Self { min_speed: 0.0, max_speed: f64::INFINITY, first_sample: samples.len() };
+        for first_sample in (1..samples.len()).rev().take_while(has_work) {
+            let (from, mut narrowed) = (&samples[first_sample], Self { first_sample, ..bounds });
+            for (later, to) in samples.iter().enumerate().skip(first_sample + 1) {
                 let seconds = to.at.since(from.at).as_secs_f64();
-                let (shortest, longest) = (seconds - TIMING_ERROR - to.error, seconds + TIMING_ERROR + from.error);
-                narrowed.least = narrowed.least.max((surely_done(later) - from.consumed) / longest);
-                narrowed.most = narrowed.most.min((to.consumed - surely_done(first)) / shortest.max(f64::EPSILON));
+                let (shortest, longest) = (
+                    seconds - COMMIT_TIMING_ERROR_SECONDS - to.error,
+                    seconds + COMMIT_TIMING_ERROR_SECONDS + from.error,
+                );
+                narrowed.min_speed = narrowed.min_speed.max((surely_done(later) - from.consumed) / longest);
+                narrowed.max_speed =
+                    narrowed.max_speed.min((to.consumed - surely_done(first_sample)) / shortest.max(f64::EPSILON));
             }
-            if narrowed.least > narrowed.most {
+            if narrowed.min_speed > narrowed.max_speed {
                 break;
             }
             bounds = narrowed;
         }
-        (samples.len() - bounds.first >= MIN_COMMITS).then_some(bounds)
+        (samples.len() - bounds.first_sample >= MIN_COMMITS_FOR_BOUNDS).then_some(bounds)
     }
 
-    pub(super) fn middle(self) -> f64 {
-        self.least.midpoint(self.most)
+    pub(super) fn midpoint_speed(self) -> f64 {
+        self.min_speed.midpoint(self.max_speed)
     }
 
     pub(super) fn error(self) -> f64 {
-        self.most - self.middle()
+        self.max_speed - self.midpoint_speed()
     }
 
-    /// Whether the middle is exact enough for a capacity.
-    pub(super) fn are_narrow(self) -> bool {
-        self.error() <= MAX_ERROR * self.middle()
+    /// Whether the bounds are close enough for their midpoint to count as the member's capacity.
+    pub(super) fn are_precise_enough(self) -> bool {
+        self.error() <= MAX_RELATIVE_CAPACITY_ERROR * self.midpoint_speed()
     }
 }
 
@@ -73,15 +79,15 @@ mod tests {
             let mut rng = fastrand::Rng::with_seed(seed);
             let (speed, mut done) = (2.0 + 20.0 * rng.f64(), 0.0);
             let commit = |_| {
-                let (batch, mut sample) = (f64::from(rng.u32(100..=500)), Sample::default());
+                let (batch, mut sample) = (f64::from(rng.u32(100..=500)), CommitSample::default());
                 (sample.at, sample.lag) = (At((1000.0 * done / speed) as i64), 1000.0);
                 sample.consumed = if rng.bool() { done + batch } else { done };
                 done += batch;
                 sample
             };
             let bounds = SpeedBounds::of(&(0..8).map(commit).collect::<Vec<_>>()).unwrap();
-            assert!((bounds.least..=bounds.most).contains(&speed), "seed {seed}: {speed} in {bounds:?}");
-            assert!(bounds.first == 1 && bounds.error() < speed / 2.0, "seed {seed}: {speed} in {bounds:?}");
+            assert!((bounds.min_speed..=bounds.max_speed).contains(&speed), "seed {seed}: {speed} in {bounds:?}");
+            assert!(bounds.first_sample == 1 && bounds.error() < speed / 2.0, "seed {seed}: {speed} in {bounds:?}");
         }
     }
 }

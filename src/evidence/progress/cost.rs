@@ -1,38 +1,46 @@
-//! Whether the records of one partition cost a consumer more than its others. A consumer with a backlog is always busy, so
-//! the time between two commits is the cost of what it read. Least squares splits that time, if the mix varies.
+//! Whether the records of one partition cost a consumer more than its others. A consumer with a backlog is always busy,
+//! so the time between two commits is the cost of what it read. Least squares splits that time, if the mix varies.
 
-/// What a step still counts after the next one. Costs change when a fault begins.
-const MEMORY: f64 = 0.97;
-/// Records are costly at this many times the cost of the others, if that is beyond so many standard errors.
-const COSTLY: f64 = 2.0;
-const SIGNIFICANT: f64 = 3.0;
-/// Two costs and their error take some steps.
-const MIN_STEPS: f64 = 4.0;
+/// The factor by which each new step reduces the weight of the older steps. Costs change when a fault begins.
+const STEP_WEIGHT_DECAY: f64 = 0.97;
+/// A partition's records are costly if they take more than this multiple of the time of the consumer's other records.
+const MIN_COST_RATIO: f64 = 2.0;
+/// The number of standard errors by which two costs must differ for the difference to count.
+const MIN_STANDARD_ERRORS: f64 = 3.0;
+/// The fewest steps from commit to commit that can give two costs and their error.
+const MIN_STEPS_FOR_FIT: f64 = 4.0;
 
-/// Weighted sums of the products of a partition's records, the others' records and the seconds of each step.
+/// A weighted least-squares fit of the time that a consumer spends on a record of one partition, and on its other
+/// records.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct CostFit {
-    products: [[f64; 3]; 3],
-    steps: f64,
+pub(crate) struct RecordCostFit {
+    weighted_products: [[f64; 3]; 3],
+    weighted_step_count: f64,
 }
 
-impl CostFit {
+impl RecordCostFit {
     pub(crate) fn add(&mut self, own: f64, others: f64, seconds: f64) {
         let step = [own, others, seconds];
-        for (row, a) in self.products.iter_mut().zip(step) {
-            row.iter_mut().zip(step).for_each(|(sum, b)| *sum = MEMORY * *sum + a * b);
+        for (row, a) in self.weighted_products.iter_mut().zip(step) {
+            row.iter_mut().zip(step).for_each(|(sum, b)| *sum = STEP_WEIGHT_DECAY * *sum + a * b);
         }
-        self.steps = MEMORY * self.steps + 1.0;
+        self.weighted_step_count = STEP_WEIGHT_DECAY * self.weighted_step_count + 1.0;
     }
 
-    /// How many of its records the consumer reads in a second, if they are known to be costly.
+    /// The records per second at which the consumer reads this partition, if its records are significantly costlier
+    /// than the consumer's other records.
     pub(crate) fn costly_speed(&self) -> Option<f64> {
-        let [[xx, xy, xt], [_, yy, yt], [_, _, tt]] = self.products;
-        let determinant = Some(xx * yy - xy * xy).filter(|it| *it > 1e-9 * xx * yy && self.steps >= MIN_STEPS)?;
+        let [[xx, xy, xt], [_, yy, yt], [_, _, tt]] = self.weighted_products;
+        let determinant = xx * yy - xy * xy;
+        // If the mix of records never varies, the two costs cannot be separated.
+        let is_solvable = determinant > 1e-9 * xx * yy && self.weighted_step_count >= MIN_STEPS_FOR_FIT;
+        if !is_solvable {
+            return None;
+        }
         let (own, others) = ((xt * yy - yt * xy) / determinant, (yt * xx - xt * xy) / determinant);
-        let variance = (tt - own * xt - others * yt).max(0.0) / (self.steps - 2.0);
+        let variance = (tt - own * xt - others * yt).max(0.0) / (self.weighted_step_count - 2.0);
         let error = (variance * (xx + yy + 2.0 * xy) / determinant).sqrt();
-        (own > COSTLY * others && own - others > SIGNIFICANT * error && own > 0.0).then(|| 1.0 / own)
+        (own > MIN_COST_RATIO * others && own - others > MIN_STANDARD_ERRORS * error && own > 0.0).then(|| 1.0 / own)
     }
 }
 
@@ -41,7 +49,7 @@ mod tests {
     use super::*;
 
     fn fit(cost: f64, mix: impl Fn(u32) -> (f64, f64)) -> Option<f64> {
-        let (mut fit, mut random) = (CostFit::default(), fastrand::Rng::with_seed(1));
+        let (mut fit, mut random) = (RecordCostFit::default(), fastrand::Rng::with_seed(1));
         for (own, others) in (0..30).map(mix) {
             fit.add(own, others, (own * cost + others * 0.01) * (0.9 + 0.2 * random.f64()));
         }

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use crate::model::At;
 use crate::tuning::{
-    BATCH_MARGIN, BUSY_SHARE, CYCLE_SAMPLES, FALLS_BEHIND, KEPT_PACE, LATENCY_SECONDS, LEAST_PATIENCE, MAX_SAMPLES,
-    MAX_SAMPLES_CAUGHT_UP, NEGLIGIBLE_LAG, SAMPLE_SPACING,
+    BATCH_GROWTH_FACTOR, COMMIT_INTERVAL_SAMPLES, LEAST_PATIENCE, MAX_CAUGHT_UP_LATENCY_SECONDS, MAX_SAMPLES_CAUGHT_UP,
+    MAX_SAMPLES_WITH_BACKLOG, MIN_BACKLOG_SHARE_WHEN_BUSY, MIN_SAMPLE_INTERVAL, MIN_SHARE_OF_INPUT_READ,
+    MIN_UNPAUSED_THROUGHPUT_SHARE, NEGLIGIBLE_LAG,
 };
 
 /// A partition's committed offset, and its log end offset at the time of the commit.
@@ -25,96 +26,100 @@ impl Offsets {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct CommitTime {
     pub at: At,
-    /// How much earlier it may have been, if only a poll saw it.
+    /// How much earlier than `at` the commit may have been made. This is zero if the commit's timestamp is known.
     pub error: Duration,
-    /// The number of commits since the last one that was seen, this one included.
+    /// The number of commits since the last commit that lagtop saw, including this commit.
     pub commits: u32,
-    /// How long records had waited for it, at most.
+    /// The longest time that records can have waited for this commit.
     pub waited: Duration,
 }
 
-/// A consumer at one of its commits.
+/// A consumer's totals at one of its commits.
 #[derive(Debug, Clone, Copy, Default)]
-pub(super) struct Sample {
+pub(super) struct CommitSample {
     pub at: At,
-    /// How many seconds earlier the commit may have been.
+    /// How many seconds before `at` the commit may have been made.
     pub error: f64,
-    /// Commits, consumed records and written records since the series began.
+    /// The number of commits since the series began.
     pub commits: u32,
+    /// The number of records that were consumed since the series began.
     pub consumed: f64,
+    /// The number of records that were written since the series began.
     pub written: f64,
-    /// The records that the commit left.
+    /// The consumer's lag in records right after the commit.
     pub lag: f64,
-    /// The seconds since then in which there was something to commit.
-    active: f64,
-    /// The commit left more lag than a consumer that keeps up would.
-    pub behind: bool,
-    /// It was busy and behind since the sample before, so its throughput was its capacity.
-    pub saturated: bool,
-    /// Commits paused since the sample before.
-    pub after_pause: bool,
+    /// The seconds since the series began in which records waited to be committed.
+    seconds_with_lag: f64,
+    /// Whether the commit left more lag than a consumer that keeps up would leave.
+    pub has_backlog: bool,
+    /// Whether the consumer was busy with a backlog since the previous sample, so that its throughput was its capacity.
+    pub is_saturated_throughout: bool,
+    /// Whether the consumer paused its commits between the previous sample and this sample.
+    pub follows_pause: bool,
 }
 
-impl Sample {
-    /// Records consumed per second from here to a later sample.
-    pub(super) fn pace_to(&self, later: &Self) -> f64 {
+impl CommitSample {
+    /// The records consumed per second between this sample and a later sample.
+    pub(super) fn throughput_until(&self, later: &Self) -> f64 {
         (later.consumed - self.consumed) / later.at.since(self.at).as_secs_f64().max(0.001)
     }
 }
 
-/// Samples, oldest first.
+/// A consumer's samples and the offsets of its partitions at each sample, oldest first.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Series {
-    samples: Vec<Sample>,
-    /// One row of `width` partitions for each sample.
+pub(super) struct CommitSeries {
+    samples: Vec<CommitSample>,
+    /// The offsets of all samples, as one row of `partition_count` entries for each sample.
     offsets: Vec<Offsets>,
-    width: usize,
-    /// The first sample was taken at an unknown point of a commit cycle.
+    partition_count: usize,
+    /// Whether the first sample was taken between two commits, and not at a commit.
     starts_mid_cycle: bool,
-    /// The newest sample is the first commit after a pause.
-    resuming: bool,
+    /// Whether the newest sample is the first commit after a pause.
+    has_just_resumed: bool,
 }
 
-impl Series {
+impl CommitSeries {
     pub(super) fn restart(&mut self, at: At, at_commit: bool, offsets: &[Offsets]) {
         *self = Self {
-            samples: vec![Sample { at, ..Sample::default() }],
+            samples: vec![CommitSample { at, ..CommitSample::default() }],
             offsets: offsets.to_vec(),
-            width: offsets.len(),
+            partition_count: offsets.len(),
             starts_mid_cycle: !at_commit,
-            resuming: false,
+            has_just_resumed: false,
         };
     }
 
     /// The samples that were taken at commits.
-    pub(super) fn samples(&self) -> &[Sample] {
+    pub(super) fn samples(&self) -> &[CommitSample] {
         &self.samples[usize::from(self.starts_mid_cycle)..]
     }
 
-    pub(super) fn newest(&self) -> Option<&Sample> {
+    pub(super) fn newest(&self) -> Option<&CommitSample> {
         self.samples.last()
     }
 
     /// A partition's offsets at one of [`Self::samples`].
     pub(super) fn offsets(&self, sample: usize, partition: usize) -> Option<Offsets> {
-        self.row(sample + usize::from(self.starts_mid_cycle)).get(partition).copied()
+        self.offsets_of_sample(sample + usize::from(self.starts_mid_cycle)).get(partition).copied()
     }
 
-    fn row(&self, sample: usize) -> &[Offsets] {
-        self.offsets.get(sample * self.width..(sample + 1) * self.width).unwrap_or_default()
+    fn offsets_of_sample(&self, sample: usize) -> &[Offsets] {
+        self.offsets.get(sample * self.partition_count..(sample + 1) * self.partition_count).unwrap_or_default()
     }
 
-    /// Adds a commit. If it took longer than `late_after`, the consumer has paused.
+    /// Adds a commit. A commit that came more than `late_after` after the previous commit may mark a pause.
     pub(super) fn push(&mut self, time: CommitTime, offsets: &[Offsets], late_after: Option<Duration>) {
-        let Some(last) = self.newest().copied().filter(|_| offsets.len() == self.width) else {
-            return self.restart(time.at, true, offsets);
+        let last = match self.newest() {
+            Some(last) if offsets.len() == self.partition_count => *last,
+            _ => return self.restart(time.at, true, offsets),
         };
-        let mut sample = self.measure(time, offsets, &last);
+        let mut sample = self.sample_for_commit(time, offsets, &last);
         let gap = sample.at.since(last.at) / time.commits.max(1);
         // Batches grow with a backlog. A commit that is late but as much larger follows no pause.
-        let kept_pace =
-            matches!(self.samples[..], [.., before, _] if last.pace_to(&sample) > KEPT_PACE * before.pace_to(&last));
-        let paused = (sample.behind || last.behind) && !kept_pace && late_after.is_some_and(|late| gap > late);
+        let kept_pace = matches!(self.samples[..], [.., before, _]
+            if last.throughput_until(&sample) > MIN_UNPAUSED_THROUGHPUT_SHARE * before.throughput_until(&last));
+        let paused =
+            (sample.has_backlog || last.has_backlog) && !kept_pace && late_after.is_some_and(|late| gap > late);
         if self.starts_mid_cycle && self.samples.len() == 2 {
             self.starts_mid_cycle = false;
             // The first step was a whole cycle only if it took as long as the second.
@@ -122,24 +127,26 @@ impl Series {
                 self.drop_oldest(1);
             }
         }
-        // The first commit after an outage is often a retry with old offsets, and the next one leaps. They count as one.
-        let crowded = matches!(self.samples[..], [.., before, _] if last.at.since(before.at) < SAMPLE_SPACING);
-        let replaces = !paused && self.samples.len() > 1 && (crowded || (self.resuming && gap < SAMPLE_SPACING));
+        // The first commit after an outage is often a retry with old offsets, and the next one leaps. They count as
+        // one.
+        let crowded = matches!(self.samples[..], [.., before, _] if last.at.since(before.at) < MIN_SAMPLE_INTERVAL);
+        let replaces =
+            !paused && self.samples.len() > 1 && (crowded || (self.has_just_resumed && gap < MIN_SAMPLE_INTERVAL));
         if replaces {
             self.samples.pop();
-            self.offsets.truncate(self.samples.len() * self.width);
+            self.offsets.truncate(self.samples.len() * self.partition_count);
         }
-        sample.after_pause = paused || (replaces && last.after_pause);
-        self.resuming = paused;
-        let lately_behind = self.samples.iter().rev().take(MAX_SAMPLES_CAUGHT_UP).any(|sample| sample.behind);
-        let most = if lately_behind { MAX_SAMPLES } else { MAX_SAMPLES_CAUGHT_UP };
+        sample.follows_pause = paused || (replaces && last.follows_pause);
+        self.has_just_resumed = paused;
+        let lately_behind = self.samples.iter().rev().take(MAX_SAMPLES_CAUGHT_UP).any(|sample| sample.has_backlog);
+        let most = if lately_behind { MAX_SAMPLES_WITH_BACKLOG } else { MAX_SAMPLES_CAUGHT_UP };
         self.drop_oldest((self.samples.len() + 1).saturating_sub(most));
         if !lately_behind {
             // Most consumers keep up, so their spare capacity would add up.
             self.samples.shrink_to(most);
             self.samples.reserve_exact(1);
-            self.offsets.shrink_to(most * self.width);
-            self.offsets.reserve_exact(self.width);
+            self.offsets.shrink_to(most * self.partition_count);
+            self.offsets.reserve_exact(self.partition_count);
         }
         self.samples.push(sample);
         self.offsets.extend_from_slice(offsets);
@@ -147,18 +154,19 @@ impl Series {
 
     fn drop_oldest(&mut self, count: usize) {
         self.samples.drain(..count);
-        self.offsets.drain(..count * self.width);
+        self.offsets.drain(..count * self.partition_count);
     }
 
-    /// The sample for a commit, compared with one that is at least [`SAMPLE_SPACING`] older if there is one.
-    fn measure(&self, time: CommitTime, offsets: &[Offsets], last: &Sample) -> Sample {
+    /// Builds the sample for a commit, by comparison with a sample that is at least [`MIN_SAMPLE_INTERVAL`] older if
+    /// one exists.
+    fn sample_for_commit(&self, time: CommitTime, offsets: &[Offsets], last: &CommitSample) -> CommitSample {
         let at = time.at.max(last.at.plus(Duration::from_millis(1)));
-        let index = self.samples.iter().rposition(|sample| at.since(sample.at) >= SAMPLE_SPACING).unwrap_or(0);
+        let index = self.samples.iter().rposition(|sample| at.since(sample.at) >= MIN_SAMPLE_INTERVAL).unwrap_or(0);
         let base = self.samples[index];
         let (mut consumed, mut written, mut lag, mut lag_before, mut had_waited) = (0.0, 0.0, 0.0, 0.0, 0.0);
         let mut unfinished = false;
         let backlog = |offsets: &Offsets| Some(offsets.lag()).filter(|lag| *lag > NEGLIGIBLE_LAG).unwrap_or(0) as f64;
-        for (now, before) in offsets.iter().zip(self.row(index)) {
+        for (now, before) in offsets.iter().zip(self.offsets_of_sample(index)) {
             let advance = now.commit.saturating_sub(before.commit) as f64;
             consumed += advance;
             written += now.end.saturating_sub(before.end).max(0) as f64;
@@ -171,44 +179,46 @@ impl Series {
         let seconds = at.since(base.at).as_secs_f64().max(0.001);
         // If every poll sees a new commit, that is probably only seconds old, however far apart the polls are.
         let every_poll = at.since(last.at) <= time.error + time.error / 2;
-        let error = if every_poll { time.error.min(SAMPLE_SPACING / 2) } else { time.error }.as_secs_f64();
+        let error = if every_poll { time.error.min(MIN_SAMPLE_INTERVAL / 2) } else { time.error }.as_secs_f64();
         // A consumer that commits after each batch is one batch behind when it does.
         let step = consumed / f64::from(commits.wrapping_sub(base.commits).max(1));
-        let normal_lag = BATCH_MARGIN * step + written.min(consumed) / seconds * (LATENCY_SECONDS + error);
+        let normal_lag =
+            BATCH_GROWTH_FACTOR * step + written.min(consumed) / seconds * (MAX_CAUGHT_UP_LATENCY_SECONDS + error);
         // With minutes between commits, a whole step of backlog would take too long to show.
         let over_a_minute = lag > (LEAST_PATIENCE.as_secs_f64() + error) * written / seconds;
-        let behind = lag > normal_lag
-            || (over_a_minute && (consumed < FALLS_BEHIND * written || (base.behind && lag > step / 2.0)));
-        let busy = unfinished || had_waited >= BUSY_SHARE * consumed;
-        Sample {
+        let has_backlog = lag > normal_lag
+            || (over_a_minute
+                && (consumed < MIN_SHARE_OF_INPUT_READ * written || (base.has_backlog && lag > step / 2.0)));
+        let busy = unfinished || had_waited >= MIN_BACKLOG_SHARE_WHEN_BUSY * consumed;
+        CommitSample {
             at,
             error,
             commits,
             consumed: base.consumed + consumed,
             written: base.written + written,
             lag,
-            active: last.active + at.since(last.at).min(time.waited).as_secs_f64(),
-            behind,
-            saturated: busy && behind && (base.behind || lag_before > normal_lag),
-            after_pause: false,
+            seconds_with_lag: last.seconds_with_lag + at.since(last.at).min(time.waited).as_secs_f64(),
+            has_backlog,
+            is_saturated_throughout: busy && has_backlog && (base.has_backlog || lag_before > normal_lag),
+            follows_pause: false,
         }
     }
 
-    /// The longer of its last two steps, without the time in which nothing waited.
-    pub(super) fn longest_recent_step(&self) -> Duration {
+    /// The longer of the consumer's last two commit intervals, without the time in which no record waited.
+    pub(super) fn longest_recent_commit_interval(&self) -> Duration {
         self.samples.windows(2).rev().take(2).map(time_per_commit).max().unwrap_or_default()
     }
 
-    /// The median time from commit to commit, or the longest that a batch of a backlog took. Time without lag does not
-    /// count, or a quiet topic would hide a hang.
-    pub(super) fn cycle(&self) -> Option<Duration> {
-        let mut cycles = [Duration::ZERO; CYCLE_SAMPLES];
+    /// The consumer's usual commit interval: the median, or the time of its longest recent batch under a backlog if
+    /// that is longer. Time without lag does not count, because a quiet topic would otherwise hide a hang.
+    pub(super) fn commit_interval(&self) -> Option<Duration> {
+        let mut cycles = [Duration::ZERO; COMMIT_INTERVAL_SAMPLES];
         let (mut count, mut longest_batch) = (0, Duration::ZERO);
-        for (cycle, pair) in cycles.iter_mut().zip(self.samples().windows(2).rev()) {
-            *cycle = time_per_commit(pair);
+        for (commit_interval, pair) in cycles.iter_mut().zip(self.samples().windows(2).rev()) {
+            *commit_interval = time_per_commit(pair);
             count += 1;
-            if pair[1].saturated && !pair[1].after_pause {
-                longest_batch = longest_batch.max(*cycle);
+            if pair[1].is_saturated_throughout && !pair[1].follows_pause {
+                longest_batch = longest_batch.max(*commit_interval);
             }
         }
         cycles[..count].sort_unstable();
@@ -216,9 +226,10 @@ impl Series {
     }
 }
 
-/// The time with lag that each commit between two successive samples took.
-fn time_per_commit(pair: &[Sample]) -> Duration {
-    Duration::from_secs_f64(pair[1].active - pair[0].active) / pair[1].commits.wrapping_sub(pair[0].commits).max(1)
+/// The mean commit interval between two successive samples, counting only the time in which records waited.
+fn time_per_commit(pair: &[CommitSample]) -> Duration {
+    Duration::from_secs_f64(pair[1].seconds_with_lag - pair[0].seconds_with_lag)
+        / pair[1].commits.wrapping_sub(pair[0].commits).max(1)
 }
 
 #[cfg(test)]
@@ -227,15 +238,15 @@ mod tests {
 
     #[test]
     fn memory_is_bounded_and_small_without_a_backlog() {
-        for (lag, most) in [(0, MAX_SAMPLES_CAUGHT_UP), (10_000, MAX_SAMPLES)] {
-            let mut series = Series::default();
+        for (lag, most) in [(0, MAX_SAMPLES_CAUGHT_UP), (10_000, MAX_SAMPLES_WITH_BACKLOG)] {
+            let mut series = CommitSeries::default();
             for second in 0..2000 {
                 let time =
                     CommitTime { at: At(1000 * second), error: Duration::ZERO, commits: 1, waited: Duration::MAX };
                 series.push(time, &[Offsets { commit: 10 * second, end: 10 * second + lag }; 3], None);
             }
             assert_eq!((series.samples.len(), series.offsets.len()), (most, 3 * most));
-            assert_eq!(series.cycle(), Some(Duration::from_secs(1)));
+            assert_eq!(series.commit_interval(), Some(Duration::from_secs(1)));
         }
     }
 }

@@ -1,28 +1,30 @@
 //! The window of whole commit cycles that a consumer's rates are measured over.
 //!
-//! A short window follows a change quickly, and a long one is exact. So the window starts short, and reaches back for as
-//! long as the rates were the same. If bursts or pauses recur, it covers whole periods of them.
+//! A short window follows a change quickly, and a long one is exact. So the window starts short, and reaches back for
+//! as long as the rates were the same. If bursts or pauses recur, it covers whole periods of them.
 
 use std::time::Duration;
 
 use super::bounds::SpeedBounds;
-use super::series::Sample;
+use super::series::CommitSample;
 use crate::evidence::Direction;
 use crate::tuning::{
-    BATCHES_FOR_CAPACITY, BURST, BURST_EDGE, CHANCE, CHANGE_OF_PACE, FALLS_WITHIN, JITTER, LONGEST_WINDOW, MIN_BURSTS,
-    MIN_COMMITS, MIN_PAUSES, MIN_RATE_ERROR, RECENT_WINDOW, SHORTEST,
+    BURST_STEP_INPUT_FACTOR, COMMIT_JITTER_FACTOR, COMMIT_JITTER_SAMPLES, FALLING_LAG_LOOKBACK, MAX_ABRUPT_RATE_CHANGE,
+    MAX_GRADUAL_RATE_CHANGE, MAX_LULL_INPUT_FACTOR, MAX_RATE_WINDOW, MIN_BATCHES_FOR_CAPACITY, MIN_BURST_INPUT_FACTOR,
+    MIN_COMMITS_IN_SHORT_WINDOW, MIN_RATE_ERROR, MIN_RECURRING_BURSTS, MIN_RECURRING_PAUSES, NOISE_STANDARD_DEVIATIONS,
+    RECENT_RATE_WINDOW, SHORTEST,
 };
 
 /// A range of samples, by index.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Span {
+pub(super) struct SampleRange {
     pub first: usize,
     pub last: usize,
     pub length: Duration,
 }
 
-impl Span {
-    fn new(samples: &[Sample], first: usize, last: usize) -> Self {
+impl SampleRange {
+    fn new(samples: &[CommitSample], first: usize, last: usize) -> Self {
         Self { first, last, length: samples[last].at.since(samples[first].at) }
     }
 
@@ -30,46 +32,58 @@ impl Span {
         self.length.as_secs_f64().max(0.001)
     }
 
-    fn input(self, samples: &[Sample]) -> f64 {
+    fn input_rate(self, samples: &[CommitSample]) -> f64 {
         (samples[self.last].written - samples[self.first].written).max(0.0) / self.seconds()
     }
 
-    fn throughput(self, samples: &[Sample]) -> f64 {
+    fn throughput(self, samples: &[CommitSample]) -> f64 {
         (samples[self.last].consumed - samples[self.first].consumed) / self.seconds()
     }
 
-    /// The median throughput of all pairs of its samples (Theil–Sen). A commit that is a batch ahead does not shift it.
-    fn median_throughput(self, samples: &[Sample]) -> f64 {
+    /// The median throughput over all pairs of samples in the range (Theil–Sen). One commit that is a batch ahead does
+    /// not shift the median.
+    fn median_throughput(self, samples: &[CommitSample]) -> f64 {
         let pairs = (self.first..self.last).flat_map(|from| (from + 1..=self.last).map(move |to| (from, to)));
-        let mut rates: Vec<f64> = pairs.map(|(from, to)| samples[from].pace_to(&samples[to])).collect();
+        let mut rates: Vec<f64> = pairs.map(|(from, to)| samples[from].throughput_until(&samples[to])).collect();
         rates.sort_unstable_by(f64::total_cmp);
         rates.get(rates.len() / 2).copied().unwrap_or_default()
     }
 
-    fn commits(self, samples: &[Sample]) -> u32 {
+    fn commits(self, samples: &[CommitSample]) -> u32 {
         samples[self.last].commits.wrapping_sub(samples[self.first].commits)
     }
 
-    /// Whether it has so many records that a commit which is `lead` ahead hardly changes its throughput.
-    pub(super) fn outweighs(self, lead: f64, samples: &[Sample]) -> bool {
-        samples[self.last].consumed - samples[self.first].consumed >= BATCHES_FOR_CAPACITY * lead
+    /// Whether the range covers so many records that a commit which is `lead` records ahead hardly changes the
+    /// throughput.
+    pub(super) fn is_large_relative_to_lead(self, lead: f64, samples: &[CommitSample]) -> bool {
+        samples[self.last].consumed - samples[self.first].consumed >= MIN_BATCHES_FOR_CAPACITY * lead
     }
 
-    fn is_enough(self, samples: &[Sample]) -> bool {
-        self.length >= RECENT_WINDOW || (self.length >= SHORTEST && self.commits(samples) >= MIN_COMMITS)
+    fn is_long_enough(self, samples: &[CommitSample]) -> bool {
+        self.length >= RECENT_RATE_WINDOW
+            || (self.length >= SHORTEST && self.commits(samples) >= MIN_COMMITS_IN_SHORT_WINDOW)
     }
 
-    /// Whether its rates are those of `other`, within `tolerance` and what timing, chance and `jitter` explain.
-    fn agrees(self, other: Self, samples: &[Sample], tolerance: f64, jitter: f64, with_input: bool) -> bool {
+    /// Whether this range has the same rates as `other`, within the relative `tolerance` and what timing, chance and
+    /// `jitter` explain.
+    fn has_similar_rates(
+        self,
+        other: Self,
+        samples: &[CommitSample],
+        tolerance: f64,
+        jitter: f64,
+        with_input: bool,
+    ) -> bool {
         let slack = tolerance + (1.0 + samples[self.last].error) / self.seconds();
-        let (input, throughput) = (other.input(samples), other.throughput(samples));
-        let chance = CHANCE * (input / self.seconds()).sqrt();
-        (self.throughput(samples) - throughput).abs() <= (slack * throughput).max(JITTER.1 * jitter / self.seconds())
-            && (!with_input || (self.input(samples) - input).abs() <= slack * input + chance)
+        let (input, throughput) = (other.input_rate(samples), other.throughput(samples));
+        let chance = NOISE_STANDARD_DEVIATIONS * (input / self.seconds()).sqrt();
+        (self.throughput(samples) - throughput).abs()
+            <= (slack * throughput).max(COMMIT_JITTER_FACTOR * jitter / self.seconds())
+            && (!with_input || (self.input_rate(samples) - input).abs() <= slack * input + chance)
     }
 
     /// The root mean square of how far a figure strays from a straight line through the span.
-    fn scatter(self, samples: &[Sample], figure: impl Fn(&Sample) -> f64) -> f64 {
+    fn deviation_from_line(self, samples: &[CommitSample], figure: impl Fn(&CommitSample) -> f64) -> f64 {
         let (first, within) = (&samples[self.first], &samples[self.first..=self.last]);
         let slope = (figure(&samples[self.last]) - figure(first)) / self.seconds();
         let residual = |sample| figure(sample) - figure(first) - slope * sample.at.since(first.at).as_secs_f64();
@@ -77,55 +91,59 @@ impl Span {
     }
 }
 
-/// A consumer's rates in records per second.
+/// A consumer's input rate and throughput in records per second, and the samples that they were measured over.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Window {
-    pub output_span: Span,
-    /// The same span, unless the input comes in recurring bursts (`has_bursts`).
-    pub input_span: Span,
+pub(super) struct RateWindow {
+    pub output_span: SampleRange,
+    /// The samples that the input rate is measured over. They differ from `output_span` only if bursts of input recur.
+    pub input_span: SampleRange,
     pub has_bursts: bool,
     pub commits: u32,
     pub input: f64,
     pub throughput: f64,
-    /// `throughput` divided by the rate between the first and the last commit.
-    pub correction: f64,
-    /// The uncertainty of `input − throughput`.
+    /// The ratio of `throughput` to the plain rate between the window's first and last commit.
+    pub throughput_correction: f64,
+    /// The uncertainty of `input − throughput`, in records per second.
     pub error: f64,
-    /// The consumer worked on a backlog all the time.
-    pub saturated: bool,
-    /// The lag has not fallen in its last part.
-    has_stalled: bool,
-    /// The longest of its recurring pauses.
-    pub usual_pause: Duration,
+    /// Whether the consumer worked on a backlog for the whole window.
+    pub is_saturated_throughout: bool,
+    /// Whether the lag has not fallen in the most recent part of the window.
+    has_stopped_falling: bool,
+    /// The longest of the consumer's recurring pauses; zero if its pauses do not recur.
+    pub longest_recurring_pause: Duration,
 }
 
-impl Window {
-    /// The window that ends at the newest sample; `None` if there are too few commits. Each commit may be
-    /// `commit_lead` records ahead.
-    pub(super) fn choose(samples: &[Sample], commit_lead: f64) -> Option<Self> {
+impl RateWindow {
+    /// The window that ends at the newest sample; `None` if there are too few commits. Each commit may be up to
+    /// `max_records_committed_ahead` records ahead of the work.
+    pub(super) fn ending_at_newest_sample(samples: &[CommitSample], max_records_committed_ahead: f64) -> Option<Self> {
         let newest = samples.last()?;
-        let backlog_from = samples.iter().rposition(|sample| !sample.behind).unwrap_or(0);
+        let backlog_from = samples.iter().rposition(|sample| !sample.has_backlog).unwrap_or(0);
         let pauses: Vec<usize> =
-            (backlog_from + 1..samples.len()).filter(|index| samples[*index].after_pause).collect();
-        let stop_and_go = whole_periods(samples, &pauses, MIN_PAUSES);
-        let bursts = whole_periods(samples, &burst_starts(samples, backlog_from), MIN_BURSTS);
-        let output_span = stop_and_go.or_else(|| steady_span(samples, bursts.is_none(), commit_lead))?;
+            (backlog_from + 1..samples.len()).filter(|index| samples[*index].follows_pause).collect();
+        let stop_and_go = range_of_whole_periods(samples, &pauses, MIN_RECURRING_PAUSES);
+        let bursts = range_of_whole_periods(samples, &burst_starts(samples, backlog_from), MIN_RECURRING_BURSTS);
+        let output_span =
+            stop_and_go.or_else(|| range_of_steady_rates(samples, bursts.is_none(), max_records_committed_ahead))?;
         let input_span = bursts.unwrap_or(output_span);
-        let saturated = samples[output_span.first + 1..=output_span.last].iter().all(|sample| sample.saturated);
-        let (input, committed) = (input_span.input(samples), output_span.throughput(samples));
-        let is_uneven = commit_lead > 0.0 && saturated && stop_and_go.is_none();
+        let is_saturated_throughout =
+            samples[output_span.first + 1..=output_span.last].iter().all(|sample| sample.is_saturated_throughout);
+        let (input, committed) = (input_span.input_rate(samples), output_span.throughput(samples));
+        let is_uneven = max_records_committed_ahead > 0.0 && is_saturated_throughout && stop_and_go.is_none();
         let throughput = if is_uneven { output_span.median_throughput(samples) } else { committed };
-        let step = |first: usize| Span::new(samples, first, first + 1);
+        let step = |first: usize| SampleRange::new(samples, first, first + 1);
         // A burst began somewhere between two samples.
         let burst_error = bursts.map_or(0.0, |span| input * step(span.last).seconds() / 2.0 / span.seconds());
-        let scatter = output_span
-            .scatter(samples, |sample| sample.consumed - if bursts.is_some() { 0.0 } else { sample.written });
+        let deviation_from_line = output_span.deviation_from_line(samples, |sample| {
+            sample.consumed - if bursts.is_some() { 0.0 } else { sample.written }
+        });
         let timing = throughput * (0.5 + newest.error / 2.0);
         // A long window is slow to show that a fall has ended.
-        let earlier = samples[output_span.first..].iter().rfind(|it| newest.at.since(it.at) >= FALLS_WITHIN);
-        let has_stalled = bursts.or(stop_and_go).is_none()
-            && earlier.is_some_and(|it| newest.consumed - it.consumed <= newest.written - it.written);
-        let usual_pause = stop_and_go.and_then(|_| pauses.iter().map(|pause| step(pause - 1).length).max());
+        let earlier =
+            samples[output_span.first..].iter().rfind(|sample| newest.at.since(sample.at) >= FALLING_LAG_LOOKBACK);
+        let has_stopped_falling = bursts.or(stop_and_go).is_none()
+            && earlier.is_some_and(|earlier| newest.consumed - earlier.consumed <= newest.written - earlier.written);
+        let longest_recurring_pause = stop_and_go.and_then(|_| pauses.iter().map(|pause| step(pause - 1).length).max());
         Some(Self {
             output_span,
             input_span,
@@ -133,101 +151,112 @@ impl Window {
             commits: output_span.commits(samples),
             input,
             throughput,
-            correction: if committed > 0.0 { throughput / committed } else { 1.0 },
-            error: (2.0 * scatter).max(timing).max(commit_lead).max(1.0) / output_span.seconds()
+            throughput_correction: if committed > 0.0 { throughput / committed } else { 1.0 },
+            error: (2.0 * deviation_from_line).max(timing).max(max_records_committed_ahead).max(1.0)
+                / output_span.seconds()
                 + burst_error
                 + MIN_RATE_ERROR * throughput,
-            saturated,
-            has_stalled,
-            usual_pause: usual_pause.unwrap_or_default(),
+            is_saturated_throughout,
+            has_stopped_falling,
+            longest_recurring_pause: longest_recurring_pause.unwrap_or_default(),
         })
     }
 
     /// The window of a member that was busy throughout, and whose speed is only known within these bounds.
-    pub(super) fn within(bounds: SpeedBounds, samples: &[Sample]) -> Self {
-        let span = Span::new(samples, bounds.first, samples.len() - 1);
-        let (committed, throughput) = (span.throughput(samples), bounds.middle());
+    pub(super) fn from_speed_bounds(bounds: SpeedBounds, samples: &[CommitSample]) -> Self {
+        let span = SampleRange::new(samples, bounds.first_sample, samples.len() - 1);
+        let (committed, throughput) = (span.throughput(samples), bounds.midpoint_speed());
         Self {
             output_span: span,
             input_span: span,
             has_bursts: false,
             commits: span.commits(samples),
-            input: span.input(samples),
+            input: span.input_rate(samples),
             throughput,
-            correction: if committed > 0.0 { throughput / committed } else { 1.0 },
+            throughput_correction: if committed > 0.0 { throughput / committed } else { 1.0 },
             error: bounds.error() + MIN_RATE_ERROR * throughput,
-            saturated: true,
-            has_stalled: false,
-            usual_pause: Duration::ZERO,
+            is_saturated_throughout: true,
+            has_stopped_falling: false,
+            longest_recurring_pause: Duration::ZERO,
         }
     }
 
     pub(super) fn direction(&self) -> Direction {
         match Direction::of_change(self.input - self.throughput, self.error) {
-            Direction::Falling if self.has_stalled => Direction::Flat,
+            Direction::Falling if self.has_stopped_falling => Direction::Flat,
             direction => direction,
         }
     }
 }
 
-/// The span up to the newest sample in which the rates did not change. It never includes a pause.
-fn steady_span(samples: &[Sample], with_input: bool, commit_lead: f64) -> Option<Span> {
+/// The range up to the newest sample in which the rates did not change. The range never includes a pause.
+fn range_of_steady_rates(
+    samples: &[CommitSample],
+    with_input: bool,
+    max_records_committed_ahead: f64,
+) -> Option<SampleRange> {
     let last = samples.len().checked_sub(1)?;
-    let mut span = Span::new(samples, last, last);
-    let (mut recent, jitter) = (None, commit_jitter(samples).max(commit_lead));
-    let is_short = |span: Span| span.length < LONGEST_WINDOW || !span.outweighs(commit_lead, samples);
-    while span.first > 0 && is_short(span) && !samples[span.first].after_pause {
+    let mut span = SampleRange::new(samples, last, last);
+    let (mut recent, jitter) = (None, commit_jitter(samples).max(max_records_committed_ahead));
+    let is_short = |span: SampleRange| {
+        span.length < MAX_RATE_WINDOW || !span.is_large_relative_to_lead(max_records_committed_ahead, samples)
+    };
+    while span.first > 0 && is_short(span) && !samples[span.first].follows_pause {
         let (longer, added) =
-            (Span::new(samples, span.first - 1, last), Span::new(samples, span.first - 1, span.first));
-        let backlog_began = samples[last].saturated && !samples[span.first].saturated;
-        let burst = with_input && added.input(samples) > BURST * span.input(samples).max(span.throughput(samples));
-        if (backlog_began || burst) && span.is_enough(samples) {
+            (SampleRange::new(samples, span.first - 1, last), SampleRange::new(samples, span.first - 1, span.first));
+        let backlog_began = samples[last].is_saturated_throughout && !samples[span.first].is_saturated_throughout;
+        let burst = with_input
+            && added.input_rate(samples)
+                > BURST_STEP_INPUT_FACTOR * span.input_rate(samples).max(span.throughput(samples));
+        if (backlog_began || burst) && span.is_long_enough(samples) {
             break;
         }
-        if span.length >= RECENT_WINDOW {
+        if span.length >= RECENT_RATE_WINDOW {
             // The added step shows an abrupt change, and the recent part a gradual one.
             let recent = *recent.get_or_insert(span);
-            if !samples[last].behind
-                || !added.agrees(span, samples, CHANGE_OF_PACE.0, jitter, with_input)
-                || !recent.agrees(longer, samples, CHANGE_OF_PACE.1, jitter, with_input)
+            if !samples[last].has_backlog
+                || !added.has_similar_rates(span, samples, MAX_ABRUPT_RATE_CHANGE, jitter, with_input)
+                || !recent.has_similar_rates(longer, samples, MAX_GRADUAL_RATE_CHANGE, jitter, with_input)
             {
                 break;
             }
         }
         span = longer;
     }
-    span.is_enough(samples).then_some(span)
+    span.is_long_enough(samples).then_some(span)
 }
 
-/// By how many records commits have lately run ahead and fallen back. The KIP-848 Java client commits in the background,
-/// so a batch may land in one commit or the next. A lasting change of pace does not count.
-fn commit_jitter(samples: &[Sample]) -> f64 {
-    let recent = samples.windows(4).rev().take(JITTER.0);
-    let steady = recent.take_while(|four| four[1..].iter().all(|sample| sample.saturated && !sample.after_pause));
+/// By how many records commits have lately run ahead and fallen back. The KIP-848 Java client commits in the
+/// background, so a batch may land in one commit or the next. A lasting change of pace does not count.
+fn commit_jitter(samples: &[CommitSample]) -> f64 {
+    let recent = samples.windows(4).rev().take(COMMIT_JITTER_SAMPLES);
+    let steady = recent
+        .take_while(|four| four[1..].iter().all(|sample| sample.is_saturated_throughout && !sample.follows_pause));
     let swings = steady.map(|four| {
-        let [before, pace, after] = [0, 1, 2].map(|index| four[index].pace_to(&four[index + 1]));
+        let [before, pace, after] = [0, 1, 2].map(|index| four[index].throughput_until(&four[index + 1]));
         (pace - before.max(after)).max(before.min(after) - pace) * four[2].at.since(four[1].at).as_secs_f64()
     });
     swings.fold(0.0, f64::max)
 }
 
-/// The samples since `from` after which the input went from well below its mean to well above it.
-fn burst_starts(samples: &[Sample], from: usize) -> Vec<usize> {
+/// The indices of the samples, from `from` on, after which the input jumped from well below its mean to well above.
+fn burst_starts(samples: &[CommitSample], from: usize) -> Vec<usize> {
     let last = samples.len() - 1;
-    let mean = Span::new(samples, from, last).input(samples);
-    let input = |index: usize| Span::new(samples, index, index + 1).input(samples);
+    let mean = SampleRange::new(samples, from, last).input_rate(samples);
+    let input = |index: usize| SampleRange::new(samples, index, index + 1).input_rate(samples);
     let mut quiet = false;
     let starts = (from..last).filter(|index| {
-        quiet |= input(*index) < BURST_EDGE.0 * mean;
-        input(*index) > BURST_EDGE.1 * mean && std::mem::take(&mut quiet)
+        quiet |= input(*index) < MAX_LULL_INPUT_FACTOR * mean;
+        input(*index) > MIN_BURST_INPUT_FACTOR * mean && std::mem::take(&mut quiet)
     });
     starts.collect()
 }
 
-/// The span from the first to the last of at least `least` events, unless the next one is overdue.
-fn whole_periods(samples: &[Sample], events: &[usize], least: usize) -> Option<Span> {
-    let span = Span::new(samples, *events.first()?, *events.last()?);
-    let period = events.windows(2).map(|pair| Span::new(samples, pair[0], pair[1]).length).max()?;
-    let since = Span::new(samples, span.last, samples.len() - 1).length;
+/// The range from the first to the last of some recurring events; `None` if there are fewer than `least` events, or the
+/// next event is overdue.
+fn range_of_whole_periods(samples: &[CommitSample], events: &[usize], least: usize) -> Option<SampleRange> {
+    let span = SampleRange::new(samples, *events.first()?, *events.last()?);
+    let period = events.windows(2).map(|pair| SampleRange::new(samples, pair[0], pair[1]).length).max()?;
+    let since = SampleRange::new(samples, span.last, samples.len() - 1).length;
     (events.len() >= least && since <= period + period / 4 + 2 * SHORTEST).then_some(span)
 }

@@ -1,100 +1,107 @@
-//! A partition beside its owner. Clients work through one partition's fetch before the next, so a partition may stand
-//! still for minutes and share the trend of its owner. This file decides when it may.
+//! Whether a stalled partition only waits for its turn. Clients work through one partition's fetch before the next, so
+//! a partition may stand still for minutes and still share the trend of its owner.
 
 use std::time::Duration;
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::consumer::{ConsumerState, Frontier, Reader};
-use super::limit::Standstill;
-use super::track::Reading;
-use super::{AgeTrend, Context};
+use super::consumer::{ConsumerKind, ConsumerState, ReadFrontier};
+use super::limit::StalledCommit;
+use super::track::PartitionReading;
+use super::{AgeTrend, PollContext};
 use crate::evidence::{Direction, TimeLag};
 use crate::model::{At, Name};
 use crate::tuning::{
-    BATCH_MARGIN, COMMIT_GRACE, DRAINS_FOR, FIRST_PATIENCE, LEAST_PATIENCE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE,
-    PAUSE_SPREAD,
+    BATCH_GROWTH_FACTOR, COMMIT_GRACE, COMMIT_PAUSES_UNTIL_OVERDUE, FALLING_TREND_HOLD_TIME,
+    FIRST_COMMIT_OVERDUE_AFTER, LEAST_PATIENCE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE,
 };
 
-/// What a partition remembers of its backlog. All of it outlasts a change of the owner.
+/// What lagtop remembers about a partition's backlog. This state outlasts a change of the owner.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct Backlog {
-    turn: Turn,
-    /// When an owner last worked on older records instead.
-    in_turn_at: Option<At>,
-    /// The last trend that an owner's commits showed, and when they last showed a fall.
+pub(super) struct BacklogState {
+    fetch_turn: FetchTurn,
+    /// When the partition's owner was last seen working on older records of other partitions.
+    last_waited_in_turn_at: Option<At>,
+    /// The last lag trend that the commits of an owner showed.
     trend: Direction,
-    fell_at: Option<At>,
+    /// When the commits of an owner last showed a falling lag.
+    last_falling_at: Option<At>,
     /// The longest time between two commits of an owner since the backlog began.
-    longest_batch: Duration,
-    /// The last two owners that worked on it, the newest first: a hash of the id, and the lowest throughput.
-    owners: [Option<(u64, f32)>; 2],
+    longest_batch_time: Duration,
+    /// The last two owners that worked on the backlog, newest first: a hash of the member id, and the member's lowest
+    /// throughput in records per second.
+    recent_owners: [Option<(u64, f32)>; 2],
 }
 
-/// What the owner's commits since the partition stopped say about it.
+/// Whether a stalled partition still waits for its turn, judging by its owner's commits in other partitions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Turn {
-    /// They fit a consumer that will come to it.
+enum FetchTurn {
+    /// The owner's commits suggest that it will still get to this partition.
     Waits,
     /// The owner reads much newer records, but the partition may have moved just before lagtop began to watch.
     Doubtful,
-    /// By this time, the owner had read records that arrived after the partition stopped. It may still come later in the
-    /// same fetch.
+    /// By this time, the owner had read records that arrived after the partition stopped. It may still come later in
+    /// the same fetch.
     Passed(At),
-    /// The owner has read records that arrived after that, so they are from a later fetch. If that rests on an assumed
-    /// frontier, a known one can take it back.
+    /// The owner has read records from a later fetch, so it has left this partition out. Unless `is_proven`, this rests
+    /// on an assumed write time, and a known write time can undo it.
     Overtaken { is_proven: bool },
-    /// That has gone on beyond the patience. It holds until the commit moves.
+    /// The partition has been overtaken for so long that its commit is overdue. This state lasts until the commit
+    /// moves.
     Stuck,
 }
 
-impl Backlog {
+impl BacklogState {
     pub(super) const NONE: Self = Self {
-        turn: Turn::Waits,
-        in_turn_at: None,
+        fetch_turn: FetchTurn::Waits,
+        last_waited_in_turn_at: None,
         trend: Direction::Unknown,
-        fell_at: None,
-        longest_batch: Duration::ZERO,
-        owners: [None; 2],
+        last_falling_at: None,
+        longest_batch_time: Duration::ZERO,
+        recent_owners: [None; 2],
     };
 
     pub(super) fn is_overtaken(&self) -> bool {
-        matches!(self.turn, Turn::Overtaken { .. } | Turn::Stuck)
+        matches!(self.fetch_turn, FetchTurn::Overtaken { .. } | FetchTurn::Stuck)
     }
 
     pub(super) fn is_stuck(&self) -> bool {
-        self.turn == Turn::Stuck
+        self.fetch_turn == FetchTurn::Stuck
     }
 
-    /// What stays when the backlog is gone.
-    pub(super) fn cleared(self) -> Self {
-        Self { turn: self.turn, in_turn_at: self.in_turn_at, ..Self::NONE }
+    /// The state that remains when the backlog is gone: only the partition's fetch turn.
+    pub(super) fn without_backlog(self) -> Self {
+        Self { fetch_turn: self.fetch_turn, last_waited_in_turn_at: self.last_waited_in_turn_at, ..Self::NONE }
     }
 
     /// Whether the owner has read nothing that arrived after the partition stopped.
-    pub(super) fn is_first_in_line(&self) -> bool {
-        matches!(self.turn, Turn::Waits | Turn::Doubtful)
+    pub(super) fn is_next_to_be_read(&self) -> bool {
+        matches!(self.fetch_turn, FetchTurn::Waits | FetchTurn::Doubtful)
     }
 
-    /// Forgets what an outage makes doubtful: that it drains and, if the brokers were away, that it was passed over.
-    pub(super) fn after_outage(&mut self, brokers_were_away: bool) {
-        if self.fell_at.take().is_some() {
+    /// Forgets what an outage makes doubtful: that the backlog was falling and, if the brokers were down, that the
+    /// partition was passed over.
+    pub(super) fn reset_after_outage(&mut self, brokers_were_away: bool) {
+        if self.last_falling_at.take().is_some() {
             self.trend = Self::NONE.trend;
         }
         if brokers_were_away {
-            self.turn = Turn::Waits;
+            self.fetch_turn = FetchTurn::Waits;
         }
     }
 
-    /// Adds the throughput of its owner. Returns the lowest one of that owner, and of the last other one.
-    pub(super) fn compare_owners(&mut self, id: &Name, throughput: Option<f64>) -> (Option<f32>, Option<f32>) {
+    /// Records the throughput of the partition's owner. Returns the lowest throughput of this owner and of the previous
+    /// owner, in records per second.
+    pub(super) fn record_owner_throughput(&mut self, id: &Name, throughput: Option<f64>) -> (Option<f32>, Option<f32>) {
         let id = xxh3_64(id.raw().as_bytes());
-        match (throughput.map(|it| it as f32), &mut self.owners) {
+        match (throughput.map(|rate| rate as f32), &mut self.recent_owners) {
             (Some(rate), [Some((last, lowest)), _]) if *last == id => *lowest = lowest.min(rate),
-            (Some(rate), owners) => *owners = [Some((id, rate)), owners[0]],
+            (Some(rate), recent_owners) => *recent_owners = [Some((id, rate)), recent_owners[0]],
             (None, _) => {}
         }
-        let of = |is_own| self.owners.iter().flatten().find(|(it, _)| (*it == id) == is_own).map(|(_, rate)| *rate);
+        let of = |is_own| {
+            self.recent_owners.iter().flatten().find(|(owner, _)| (*owner == id) == is_own).map(|(_, rate)| *rate)
+        };
         (of(true), of(false))
     }
 
@@ -102,191 +109,238 @@ impl Backlog {
         self.trend != Direction::Unknown
     }
 
-    /// The part of a standstill in which no owner was seen to work on older records.
-    fn out_of_turn(&self, stalled_for: Duration, now: At) -> Duration {
-        self.in_turn_at.filter(|_| !self.is_overtaken()).map_or(stalled_for, |at| stalled_for.min(now.since(at)))
-    }
-
-    /// A rebalance drops what was fetched, so the order of the partitions begins anew. Rebalances that never end do not
-    /// excuse it for ever.
-    fn refetched(&mut self, rebalanced_at: Option<At>, out_of_turn: Duration) {
-        if matches!(self.turn, Turn::Passed(at) if Some(at) <= rebalanced_at) && out_of_turn <= LONGEST_CYCLE {
-            self.turn = Turn::Waits;
+    /// The part of a stall in which no owner was seen working on older records of other partitions.
+    fn stalled_out_of_turn(&self, stalled_for: Duration, now: At) -> Duration {
+        match self.last_waited_in_turn_at {
+            Some(at) if !self.is_overtaken() => stalled_for.min(now.since(at)),
+            _ => stalled_for,
         }
     }
 
-    /// Adds a commit of the owner that left this partition out. Its oldest record is `age` old.
-    fn passed_over(&mut self, frontier: Frontier, stalled_for: Duration, age: Duration, has_moved: bool, now: At) {
-        let is_after = |time: At| matches!(frontier, Frontier::Known(at) | Frontier::Assumed(at) if at > time);
+    /// Lets the partition wait for its turn again after a rebalance, which discards fetched records. Endless rebalances
+    /// do not excuse a stall for ever.
+    fn reset_turn_after_rebalance(&mut self, rebalanced_at: Option<At>, stalled_out_of_turn: Duration) {
+        if matches!(self.fetch_turn, FetchTurn::Passed(at) if Some(at) <= rebalanced_at)
+            && stalled_out_of_turn <= LONGEST_CYCLE
+        {
+            self.fetch_turn = FetchTurn::Waits;
+        }
+    }
+
+    /// Records that the owner committed other partitions, but not this partition, whose oldest unread record is `age`
+    /// old.
+    fn observe_commit_elsewhere(
+        &mut self,
+        read_frontier: ReadFrontier,
+        stalled_for: Duration,
+        age: Duration,
+        has_moved: bool,
+        now: At,
+    ) {
+        let is_after =
+            |time: At| matches!(read_frontier, ReadFrontier::Known(at) | ReadFrontier::Assumed(at) if at > time);
         let is_newer = is_after(now.minus(stalled_for).plus(OVERTAKEN_BY));
-        let is_proven = matches!(frontier, Frontier::Known(_));
-        self.turn = match self.turn {
-            Turn::Overtaken { is_proven: was } if was || is_newer => Turn::Overtaken { is_proven: was || is_proven },
-            Turn::Passed(at) if is_after(at) => Turn::Overtaken { is_proven },
-            Turn::Passed(_) | Turn::Stuck => self.turn,
-            _ if is_newer => Turn::Passed(now),
-            _ if !has_moved && is_after(now.minus(age).plus(OVERTAKEN_BY.max(age / 2))) => Turn::Doubtful,
-            _ => Turn::Waits,
+        let is_proven = matches!(read_frontier, ReadFrontier::Known(_));
+        self.fetch_turn = match self.fetch_turn {
+            FetchTurn::Overtaken { is_proven: was } if was || is_newer => {
+                FetchTurn::Overtaken { is_proven: was || is_proven }
+            }
+            FetchTurn::Passed(at) if is_after(at) => FetchTurn::Overtaken { is_proven },
+            FetchTurn::Passed(_) | FetchTurn::Stuck => self.fetch_turn,
+            _ if is_newer => FetchTurn::Passed(now),
+            _ if !has_moved && is_after(now.minus(age).plus(OVERTAKEN_BY.max(age / 2))) => FetchTurn::Doubtful,
+            _ => FetchTurn::Waits,
         };
-        if self.turn == Turn::Waits && !is_after(now.minus(OVERTAKEN_BY)) {
-            self.in_turn_at = Some(now);
+        if self.fetch_turn == FetchTurn::Waits && !is_after(now.minus(OVERTAKEN_BY)) {
+            self.last_waited_in_turn_at = Some(now);
         }
     }
 
-    /// Adds the trend of the owner's lag, and returns the one that holds for this partition. A new owner needs some
-    /// commits for a trend of its own. Until then the last one holds.
-    fn follow(&mut self, owner: &ConsumerState<'_>, now: At) -> Direction {
-        if owner.frontier.is_some() && self.has_trend() {
-            self.longest_batch = self.longest_batch.max(owner.last_pause);
+    /// Records the trend of the owner's lag, and returns the trend that applies to this partition. A new owner needs
+    /// some commits to show a trend, so the previous trend applies until then.
+    fn observe_owner_trend(&mut self, owner: &ConsumerState<'_>, now: At) -> Direction {
+        if owner.read_frontier.is_some() && self.has_trend() {
+            self.longest_batch_time = self.longest_batch_time.max(owner.pause_before_poll);
         }
-        self.longest_batch = self.longest_batch.max(owner.background_batch().mul_f64(BATCH_MARGIN));
+        self.longest_batch_time =
+            self.longest_batch_time.max(owner.background_batch_time().mul_f64(BATCH_GROWTH_FACTOR));
         // An owner that has more to read than before may no longer gain.
-        let is_void = owner.stands_still || (owner.has_grown && self.fell_at.is_some());
+        let is_void = owner.is_stalled || (owner.has_gained_partitions && self.last_falling_at.is_some());
         let trend = if is_void { Direction::Unknown } else { owner.trend.unwrap_or(self.trend) };
         self.trend = trend;
-        self.fell_at = match trend {
+        self.last_falling_at = match trend {
             Direction::Falling => Some(now),
             Direction::Unknown => None,
-            _ => self.fell_at.filter(|at| now.since(*at) <= DRAINS_FOR),
+            _ => self.last_falling_at.filter(|at| now.since(*at) <= FALLING_TREND_HOLD_TIME),
         };
-        if self.fell_at.is_some() { Direction::Falling } else { trend }
+        if self.last_falling_at.is_some() { Direction::Falling } else { trend }
     }
 }
 
 /// How long a commit may take before it is overdue.
-fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, context: &Context<'_>) -> Duration {
+fn commit_overdue_after(
+    reading: &PartitionReading<'_>,
+    owner: &ConsumerState<'_>,
+    usual_commit_pause: Duration,
+    context: &PollContext<'_>,
+) -> Duration {
     let now = context.poll.now;
-    let usual = match (reading.track.rhythm(), owner.reader) {
-        (Some(_), _) => (rhythm * PAUSE_SPREAD).clamp(LEAST_PATIENCE, PATIENCE).max(2 * rhythm),
-        (None, Reader::Group) if owner.moved_alone_ago.is_some() && owner.late_after.is_none() => LONGEST_CYCLE,
-        (None, _) if owner.late_after.is_some() && reading.outlasts_any_cycle(now) => LEAST_PATIENCE.max(2 * rhythm),
-        (None, _) if owner.late_after.is_none() => FIRST_PATIENCE.max(2 * rhythm),
-        (None, _) => PATIENCE.max(2 * rhythm),
+    let usual = match (reading.track.usual_commit_pause(), owner.consumer_kind) {
+        (Some(_), _) => (usual_commit_pause * COMMIT_PAUSES_UNTIL_OVERDUE)
+            .clamp(LEAST_PATIENCE, PATIENCE)
+            .max(2 * usual_commit_pause),
+        (None, ConsumerKind::Group) if owner.since_standalone_commit.is_some() && owner.late_after.is_none() => {
+            LONGEST_CYCLE
+        }
+        (None, _) if owner.late_after.is_some() && reading.exceeds_any_commit_interval(now) => {
+            LEAST_PATIENCE.max(2 * usual_commit_pause)
+        }
+        (None, _) if owner.late_after.is_none() => FIRST_COMMIT_OVERDUE_AFTER.max(2 * usual_commit_pause),
+        (None, _) => PATIENCE.max(2 * usual_commit_pause),
     };
-    let batch = (2 * reading.track.trouble.backlog.longest_batch).min(LONGEST_CYCLE);
-    context.limits.patience(usual.max(batch).max(owner.late_after.unwrap_or_default()), reading, context)
+    let batch = (2 * reading.track.trouble.backlog.longest_batch_time).min(LONGEST_CYCLE);
+    context.limits.commit_overdue_after(usual.max(batch).max(owner.late_after.unwrap_or_default()), reading, context)
 }
 
 /// Notes whether the owner's last commit passed the partition over.
-fn follow_turn(
-    reading: &mut Reading<'_>,
+fn update_fetch_turn(
+    reading: &mut PartitionReading<'_>,
     owner: &ConsumerState<'_>,
     (stalled_for, patience): (Duration, Duration),
-    context: &Context<'_>,
+    context: &PollContext<'_>,
 ) {
     let (now, age) = (context.poll.now, reading.age.map_or(Duration::ZERO, |age| age.time));
-    let has_moved = reading.track.moved.is_some();
+    let has_moved = reading.track.moved_at.is_some();
     // In a rebalance, all partitions are unassigned. The last commits of their members pass over no other one.
-    let is_read = reading.poll.owner.is_some() || owner.moved_alone_ago.is_some_and(|ago| Some(ago) == owner.moved_ago);
-    match (owner.frontier, reading.advance) {
-        (Some(frontier), None) if !stalled_for.is_zero() && is_read => {
+    let is_read = reading.poll.owner.is_some()
+        || owner.since_standalone_commit.is_some_and(|ago| Some(ago) == owner.since_last_advance);
+    match (owner.read_frontier, reading.advance) {
+        (Some(read_frontier), None) if !stalled_for.is_zero() && is_read => {
             // A partition may miss the first fetch of its new owner, and come last in the second.
             let owned_for =
-                reading.track.anomalies.handover.map_or(Duration::MAX, |handover| now.since(handover.first));
+                reading.track.anomalies.handover.map_or(Duration::MAX, |handover| now.since(handover.first_owner_at));
             let backlog = &mut reading.track.trouble.to_mut().backlog;
-            backlog.refetched(context.rebalanced_at, backlog.out_of_turn(stalled_for, now));
-            backlog.passed_over(frontier, stalled_for, age, has_moved, now);
-            if backlog.turn == (Turn::Overtaken { is_proven: true }) && stalled_for.min(owned_for) > patience {
-                backlog.turn = Turn::Stuck;
+            backlog.reset_turn_after_rebalance(context.rebalanced_at, backlog.stalled_out_of_turn(stalled_for, now));
+            backlog.observe_commit_elsewhere(read_frontier, stalled_for, age, has_moved, now);
+            if backlog.fetch_turn == (FetchTurn::Overtaken { is_proven: true }) && stalled_for.min(owned_for) > patience
+            {
+                backlog.fetch_turn = FetchTurn::Stuck;
             }
         }
-        _ if reading.track.moved == Some(context.seen)
-            || reading.track.anomalies.held_at == Some(now)
+        _ if reading.track.moved_at == Some(context.commits_read_at)
+            || reading.track.anomalies.blocked_by_transaction_at == Some(now)
             || reading.time_lag == TimeLag::None =>
         {
-            reading.track.trouble.resolve(|it| (it.backlog.turn, it.backlog.in_turn_at) = (Turn::Waits, None));
+            reading.track.trouble.update_if_present(|trouble| {
+                (trouble.backlog.fetch_turn, trouble.backlog.last_waited_in_turn_at) = (FetchTurn::Waits, None);
+            });
         }
         _ => {}
     }
 }
 
-/// How long a commit has stood still, and what its owner did meanwhile.
+/// How long a commit has stood still, and what the partition's owner did meanwhile.
 #[derive(Clone, Copy)]
-pub(super) struct Stall {
-    pub standstill: Standstill,
-    /// The part of the standstill in which its owner could have committed.
+pub(super) struct CommitStall {
+    pub standstill: StalledCommit,
+    /// The part of the stall in which the current owner could have committed.
     pub silent: Duration,
+    /// How long the commit may stand still before it is overdue.
     pub patience: Duration,
     pub owner_moves: bool,
     pub is_overtaken: bool,
 }
 
-impl Stall {
-    /// Takes in a poll. `held_at` is when a transaction last held the commit.
-    pub(super) fn follow(
-        reading: &mut Reading<'_>,
+impl CommitStall {
+    /// Updates the partition's stall with one poll. `blocked_by_transaction_at` is when an open transaction last
+    /// blocked the commit.
+    pub(super) fn observe(
+        reading: &mut PartitionReading<'_>,
         owner: &ConsumerState<'_>,
-        held_at: Option<At>,
-        context: &Context<'_>,
+        blocked_by_transaction_at: Option<At>,
+        context: &PollContext<'_>,
     ) -> Self {
         let (now, age) = (context.poll.now, reading.age.unwrap_or_default().time);
         let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
-        let lasting = reading.track.stalled_for(now).min(if is_exact { age } else { Duration::MAX });
-        let rhythm = reading.track.rhythm().unwrap_or_default().max(context.rhythm);
-        let patience = patience(reading, owner, rhythm, context);
+        let stalled_for = reading.track.stalled_for(now).min(if is_exact { age } else { Duration::MAX });
+        let usual_commit_pause = reading.track.usual_commit_pause().unwrap_or_default().max(context.usual_commit_pause);
+        let patience = commit_overdue_after(reading, owner, usual_commit_pause, context);
 
         // An owner does not pass over what it cannot read.
-        let readable_for = held_at.map_or(lasting, |at| lasting.min(now.since(at)));
-        follow_turn(reading, owner, (readable_for, patience), context);
+        let readable_for = blocked_by_transaction_at.map_or(stalled_for, |at| stalled_for.min(now.since(at)));
+        update_fetch_turn(reading, owner, (readable_for, patience), context);
         let backlog = reading.track.trouble.backlog;
         let is_overtaken = backlog.is_overtaken();
 
         // The first new owner gets time for a commit of its own. So does one whose last commits may have been in the
         // partitions that it gave up. Neither takes back a proof.
         let within = |ago: Option<Duration>| ago.is_some_and(|ago| ago <= patience);
-        let handover = reading.track.anomalies.handover.map(|handover| handover.first);
-        let began = handover.max(owner.shrunk_at.filter(|_| !within(owner.moved_ago))).filter(|_| !backlog.is_stuck());
+        let handover = reading.track.anomalies.handover.map(|handover| handover.first_owner_at);
+        let gave_up_partitions_at = if within(owner.since_last_advance) { None } else { owner.lost_partitions_at };
+        let began = if backlog.is_stuck() { None } else { handover.max(gave_up_partitions_at) };
         let silent = began.map_or(readable_for, |since| readable_for.min(now.since(since)));
-        let is_handed_over =
-            reading.poll.owner.is_none() || handover.is_some() || within(owner.shrunk_at.map(|at| now.since(at)));
+        let is_handed_over = reading.poll.owner.is_none()
+            || handover.is_some()
+            || within(owner.lost_partitions_at.map(|at| now.since(at)));
         let owner_moves =
-            within(owner.moved_ago.map(|ago| ago + COMMIT_GRACE)) || (backlog.is_stuck() && is_handed_over);
-        let in_turn = within(owner.moved_ago)
+            within(owner.since_last_advance.map(|ago| ago + COMMIT_GRACE)) || (backlog.is_stuck() && is_handed_over);
+        let in_turn = within(owner.since_last_advance)
             && !is_overtaken
-            && !lasting.is_zero()
-            && reading.track.unmoved_for(now) > owner.standstill;
-        let standstill = Standstill { lasting, out_of_turn: backlog.out_of_turn(lasting, now), in_turn, rhythm };
+            && !stalled_for.is_zero()
+            && reading.track.unmoved_for(now) > owner.time_without_advance;
+        let standstill = StalledCommit {
+            stalled_for,
+            stalled_out_of_turn: backlog.stalled_out_of_turn(stalled_for, now),
+            in_turn,
+            usual_commit_pause,
+        };
         Self { standstill, silent, patience, owner_moves, is_overtaken }
     }
 
-    /// Whether something happened within the patience.
-    pub(super) fn is_recent(self, ago: Option<Duration>) -> bool {
+    /// Whether an event that happened `ago` is more recent than the time after which a commit is overdue.
+    pub(super) fn is_within_patience(self, ago: Option<Duration>) -> bool {
         ago.is_some_and(|ago| ago <= self.patience)
     }
 
-    /// Whether nobody works on the partition, so that only its input moves its lag.
-    pub(super) fn is_unread(self, owner: &ConsumerState<'_>) -> bool {
-        (self.is_overtaken && self.silent > self.patience) || owner.stands_still
+    /// Whether no consumer works on the partition, so that only new input changes its lag.
+    pub(super) fn is_unattended(self, owner: &ConsumerState<'_>) -> bool {
+        (self.is_overtaken && self.silent > self.patience) || owner.is_stalled
     }
 }
 
-/// The owner's trend, unless the partition may have been passed over.
-pub(super) fn shared_trend(reading: &Reading<'_>, trend: Direction, stall: Stall) -> Direction {
+/// The owner's lag trend as it applies to this partition; `Unknown` if the owner may have passed the partition over.
+pub(super) fn trend_shared_with_owner(
+    reading: &PartitionReading<'_>,
+    trend: Direction,
+    stall: CommitStall,
+) -> Direction {
     let is_older_than_watch =
-        reading.track.moved.is_none() && reading.age.unwrap_or_default().time > 2 * stall.standstill.lasting;
-    match (reading.track.trouble.backlog.turn, trend) {
-        (Turn::Passed(_), Direction::Falling) if is_older_than_watch => Direction::Unknown,
-        (Turn::Overtaken { .. } | Turn::Stuck, _) | (Turn::Doubtful, Direction::Falling) => Direction::Unknown,
+        reading.track.moved_at.is_none() && reading.age.unwrap_or_default().time > 2 * stall.standstill.stalled_for;
+    match (reading.track.trouble.backlog.fetch_turn, trend) {
+        (FetchTurn::Passed(_), Direction::Falling) if is_older_than_watch => Direction::Unknown,
+        (FetchTurn::Overtaken { .. } | FetchTurn::Stuck, _) | (FetchTurn::Doubtful, Direction::Falling) => {
+            Direction::Unknown
+        }
         _ => trend,
     }
 }
 
-/// The trend of a backlog by its owner's rates, and whether its age is steady.
-pub(super) fn trends(
-    reading: &mut Reading<'_>,
+/// The trend of a partition's backlog by the rates of its owner, and whether the age of its records is steady.
+pub(super) fn backlog_trends(
+    reading: &mut PartitionReading<'_>,
     owner: &ConsumerState<'_>,
     limit: Duration,
     now: At,
 ) -> (Direction, AgeTrend) {
     let (age, pause) = (reading.age.unwrap_or_default(), owner.late_after.unwrap_or_default() / 2);
     let trouble = reading.track.trouble.to_mut();
-    let trend = trouble.backlog.follow(owner, now);
+    let trend = trouble.backlog.observe_owner_trend(owner, now);
     // The age of a backlog that was growing hardly falls at first when it drains.
     let ages = trouble.ages.filter(|ages| !ages.has_grown || trend != Direction::Falling);
-    let Some(level) = ages.and_then(|ages| ages.steady(age, pause, limit)) else {
+    let Some(level) = ages.and_then(|ages| ages.steady_level(age, pause, limit)) else {
         return (trend, AgeTrend::Unsettled);
     };
     // What an owner reads at a steady age may be its input, not its limit.
-    trouble.backlog.owners = [None; 2];
+    trouble.backlog.recent_owners = [None; 2];
     (Direction::Flat, AgeTrend::Steady(level))
 }

@@ -1,8 +1,8 @@
-//! What of a tracker outlasts a replay of the past, a restart, or polls that were left out.
+//! The parts of a tracker that outlast a replay of the past, a restart, or skipped polls.
 
 use super::consumer::Consumer;
-use super::track::Track;
-use super::{Tracker, entry, position};
+use super::track::PartitionTrack;
+use super::{Tracker, get_or_insert_by_name, search_by_name};
 use crate::evidence::learned::Wait;
 use crate::evidence::learned::saved::SavedGroup;
 use crate::model::{At, Name};
@@ -13,20 +13,20 @@ impl Tracker {
         Self { learned: self.learned.clone(), ..Self::default() }
     }
 
-    /// Keeps what a replay of the past cannot know from the tracker that it replaces: capacities, waits, leaps, and
-    /// that the brokers were away just now, so that nobody could commit.
+    /// Copies from the tracker that this one replaces what a replay of the past cannot know: capacities, waits, skips,
+    /// and a recent broker outage in which no consumer could commit.
     pub(crate) fn inherit(&mut self, earlier: &Self, now: At) {
         self.has_committed |= earlier.has_committed;
         self.learned.has_reached_end = earlier.learned.has_reached_end;
-        self.start = self.start.and(earlier.start);
+        self.start = self.start.combined_with(earlier.start);
         self.usage = earlier.usage.clone();
-        self.broker_outage = earlier.broker_outage.filter(|_| earlier.brokers_were_away(now));
+        self.broker_outage = if earlier.brokers_were_away(now) { earlier.broker_outage } else { None };
         for (topic, tracks) in &mut self.topics {
-            let before = position(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);
+            let before = search_by_name(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);
             for (index, track) in tracks.iter_mut().enumerate() {
                 if let Some((since, until)) = self.broker_outage {
                     track.discount_outage(until.since(since), now);
-                    track.trouble.to_mut().backlog.after_outage(true);
+                    track.trouble.to_mut().backlog.reset_after_outage(true);
                 }
                 track.inherit(before.get(index));
             }
@@ -34,27 +34,30 @@ impl Tracker {
         // A replay follows commits. Since when records wait in a partition without one, only watching has shown.
         for (topic, tracks) in &earlier.topics {
             for (index, watched) in tracks.iter().enumerate().filter(|(_, track)| track.awaits_first_commit()) {
-                let replayed = entry(&mut self.topics, topic, 0, Vec::new);
-                replayed.resize_with(replayed.len().max(index + 1), Track::default);
-                if replayed[index].offset().is_none() {
+                let replayed = get_or_insert_by_name(&mut self.topics, topic, 0, Vec::new);
+                replayed.resize_with(replayed.len().max(index + 1), PartitionTrack::default);
+                if replayed[index].committed_offset().is_none() {
                     replayed[index] = watched.clone();
                 }
             }
         }
         for (id, consumer) in &earlier.members {
-            entry(&mut self.members, id, 0, Consumer::default).progress.inherit_capacity(&consumer.progress);
+            get_or_insert_by_name(&mut self.members, id, 0, Consumer::default)
+                .progress
+                .inherit_capacity(&consumer.progress);
         }
     }
 
-    /// Forgets its rates and the time between its commits. If polls were minutes apart, every consumer has seemed to commit
-    /// that rarely, which would excuse one that hangs.
+    /// Forgets the measured rates and commit intervals. If polls were minutes apart, every consumer seemed to commit
+    /// that rarely, which would excuse a consumer that hangs.
     pub(crate) fn forget_pace(&mut self) {
-        (self.members, self.unassigned, self.cycle, self.slowed_from, self.fastest) = Default::default();
+        (self.members, self.unassigned, self.commit_interval, self.rate_before_slowdown, self.peak_throughput) =
+            Default::default();
         self.learned.forget_rhythm();
-        self.topics.iter_mut().flat_map(|(_, tracks)| tracks).for_each(Track::forget_pauses);
+        self.topics.iter_mut().flat_map(|(_, tracks)| tracks).for_each(PartitionTrack::forget_pauses);
     }
 
-    /// Takes over what a tracker has learned that saw more of the same group.
+    /// Takes over what another tracker learned from a longer history of the same group.
     pub(crate) fn adopt(&mut self, saved: &SavedGroup) {
         self.learned.adopt(saved.clone().into());
         for (id, consumer) in &mut self.members {
@@ -62,25 +65,25 @@ impl Tracker {
         }
     }
 
-    /// When its commits were last read.
+    /// When the group's commits were last read.
     pub(crate) fn last_read(&self) -> Option<At> {
-        self.seen
+        self.last_read_at
     }
 
     /// Each partition with its committed offset.
     pub(crate) fn commits(&self) -> impl Iterator<Item = (&Name, i32, Option<i64>)> {
         self.topics.iter().flat_map(|(topic, tracks)| {
-            (0..).zip(tracks).map(move |(partition, track)| (topic, partition, track.offset()))
+            (0..).zip(tracks).map(move |(partition, track)| (topic, partition, track.committed_offset()))
         })
     }
 
-    /// The waits of all its partitions as one.
+    /// The open waits of all the group's partitions, combined into one wait.
     pub(crate) fn open_wait(&self) -> Option<Wait> {
         let tracks = self.topics.iter().flat_map(|(_, tracks)| tracks);
         tracks.filter_map(|track| track.trouble.wait).reduce(Wait::join)
     }
 
-    /// The highest input that each member has kept up with.
+    /// The highest input rate that each member has kept up with, in records per second.
     pub(crate) fn kept_up_with(&self) -> impl Iterator<Item = (&Name, f64)> {
         self.members.iter().filter_map(|(id, consumer)| Some((id, consumer.kept_up_with?)))
     }

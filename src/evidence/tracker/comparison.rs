@@ -5,9 +5,9 @@ use std::time::Duration;
 use super::{AgeTrend, Dormancy, PartitionEvidence, PartitionPoll};
 use crate::evidence::{Direction, TimeLag};
 
-/// A consumer that waits on purpose does so for a whole topic. A partition with few records takes long to show that by
-/// itself.
-pub(super) fn share_steady_levels(
+/// Extends a steady record age from most partitions of a topic to the other partitions of similar age. A consumer that
+/// waits on purpose does so for a whole topic, but a partition with few records is slow to show that.
+pub(super) fn share_steady_age_within_topics(
     evidence: &mut [PartitionEvidence],
     partitions: &[PartitionPoll<'_>],
     time_lag: Duration,
@@ -16,15 +16,15 @@ pub(super) fn share_steady_levels(
     for same in partitions.chunk_by(|a, b| a.topic == b.topic) {
         let of_topic;
         (of_topic, rest) = rest.split_at_mut(same.len());
-        let level = |it: &PartitionEvidence| match it.signs.age_trend {
+        let level = |partition: &PartitionEvidence| match partition.signs.age_trend {
             Some(AgeTrend::Steady(level)) => Some(level),
             _ => None,
         };
         let (steady, lowest) = (of_topic.iter().filter_map(level).count(), of_topic.iter().filter_map(level).min());
         let Some(lowest) = lowest else { continue };
         let is_common = 2 * steady >= of_topic.len();
-        let keeps_up = |it: &PartitionEvidence| {
-            it.signs.age_trend.is_none() && it.rates.consumed.is_some_and(|it| it.per_second > 0.0)
+        let keeps_up = |partition: &PartitionEvidence| {
+            partition.signs.age_trend.is_none() && partition.rates.consumed.is_some_and(|rate| rate.per_second > 0.0)
         };
         let may_wait = !of_topic.iter().any(keeps_up);
         for partition in of_topic {
@@ -39,7 +39,7 @@ pub(super) fn share_steady_levels(
     }
 }
 
-/// Concludes what only all partitions together show.
+/// Keeps the crash loop only on the partitions that lost the most owners, and marks all partitions of a dormant group.
 pub(super) fn compare_partitions(evidence: &mut [PartitionEvidence], dormancy: Option<Dormancy>) {
     // An owner that dies at one record also stops its other partitions, but those get other owners, too.
     let most_owners = evidence.iter().filter_map(|partition| partition.signs.crash_loop).max();

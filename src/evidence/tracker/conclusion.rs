@@ -2,55 +2,59 @@
 
 use std::time::Duration;
 
-use super::backlog::{self, Stall};
-use super::consumer::{ConsumerState, Reader};
-use super::limit::Allowance;
-use super::track::Reading;
-use super::{AgeTrend, CommitSigns, Context, PartitionEvidence, PartitionRates};
+use super::backlog::{self, CommitStall};
+use super::consumer::{ConsumerKind, ConsumerState};
+use super::limit::AppliedLimit;
+use super::track::PartitionReading;
+use super::{AgeTrend, CommitSigns, PartitionEvidence, PartitionRates, PollContext};
 use crate::evidence::{Direction, TimeLag};
 use crate::rebalances::membership::{self, StalledPartition};
 use crate::tuning::{
-    ARRIVES, COMMIT_GRACE, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, LEAST_PATIENCE, LONG_CYCLE, RHYTHM_MARGIN, SHORTEST,
+    ARRIVES, COMMIT_GRACE, COMMIT_PAUSE_TOLERANCE_FACTOR, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, LEAST_PATIENCE,
+    MIN_RARE_COMMIT_INTERVAL, SHORTEST,
 };
 
-/// Which way a partition's lag goes. Only a backlog has the last two.
-struct Trends {
+/// The trends of a partition's own lag, of its owner's lag and of its record age. The last two exist only for a
+/// backlog.
+struct LagTrends {
     own: Direction,
     of_owner: Option<Direction>,
     of_age: Option<AgeTrend>,
 }
 
 /// The evidence about the owner's partition with this index.
-pub(super) fn conclude(
-    reading: &mut Reading<'_>,
+pub(super) fn partition_evidence(
+    reading: &mut PartitionReading<'_>,
     index: usize,
     owner: &ConsumerState<'_>,
-    context: &Context<'_>,
+    context: &PollContext<'_>,
 ) -> PartitionEvidence {
     let (group, now) = (context.poll, context.poll.now);
     let (mut rates, direction) = owner.rates(reading, index, context);
     let open_transaction = if group.is_past { 0 } else { reading.log.open_transaction(group.fresh) };
-    let held_at = reading.follow_transaction(open_transaction, context);
-    let stall = Stall::follow(reading, owner, held_at, context);
+    let blocked_by_transaction_at = reading.observe_transaction(open_transaction, context);
+    let stall = CommitStall::observe(reading, owner, blocked_by_transaction_at, context);
     let allowance = context.limits.apply(reading, owner, stall.standstill, context);
-    decide_in_flight(&mut rates, reading, &allowance, stall.standstill.rhythm, context);
+    decide_in_flight(&mut rates, reading, &allowance, stall.standstill.usual_commit_pause, context);
 
     let trends = if reading.records() > 0 && !rates.in_flight {
-        follow_backlog(reading, (&mut rates, direction), owner, stall, allowance.limit.time(), context)
+        observe_backlog(reading, (&mut rates, direction), owner, stall, allowance.limit.time(), context)
     } else {
         clear_backlog(reading, context)
     };
     // A backlog without a trend leaves nothing to keep.
-    reading.track.trouble.resolve(|_| ());
+    reading.track.trouble.update_if_present(|_| ());
 
     let signs = CommitSigns {
         owner_trend: trends.of_owner,
         age_trend: trends.of_age,
-        crash_loop: (!rates.in_flight)
-            .then(|| crash_loop(reading, owner, stall.standstill.out_of_turn, context))
-            .flatten(),
+        crash_loop: if rates.in_flight {
+            None
+        } else {
+            crash_loop(reading, owner, stall.standstill.stalled_out_of_turn, context)
+        },
         run_period: allowance.run_period,
-        time_to_loss: follow_retention(reading, &rates, context),
+        time_to_loss: observe_retention(reading, &rates, context),
         ..commit_signs(reading, owner, stall, context)
     };
     PartitionEvidence {
@@ -62,7 +66,7 @@ pub(super) fn conclude(
         uncommitted: reading.uncommitted,
         open_transaction,
         open_for: if open_transaction > 0 { reading.log.open_for(now, group.fresh) } else { TimeLag::None },
-        awaits_transaction: stall.is_recent(held_at.map(|at| now.since(at))),
+        awaits_transaction: stall.is_within_patience(blocked_by_transaction_at.map(|at| now.since(at))),
         direction: trends.own,
         rates,
         signs,
@@ -72,86 +76,99 @@ pub(super) fn conclude(
     }
 }
 
-/// Decides whether the lag only waits for the next commit.
+/// Decides whether the partition's lag is only in flight, which means that it waits for the next regular commit.
 fn decide_in_flight(
     rates: &mut PartitionRates,
-    reading: &Reading<'_>,
-    allowance: &Allowance,
-    rhythm: Duration,
-    context: &Context<'_>,
+    reading: &PartitionReading<'_>,
+    allowance: &AppliedLimit,
+    usual_commit_pause: Duration,
+    context: &PollContext<'_>,
 ) {
     let (group, age) = (context.poll, reading.age.unwrap_or_default().time);
     let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
     // A lower bound does not show that records are young. Their number may show that they are not.
-    let is_young = || age <= group.thresholds.time_lag && (is_exact || !reading.outlasts_any_cycle(group.now));
-    rates.in_flight = allowance.in_rhythm || (rates.in_flight && is_young());
+    let is_young = || age <= group.thresholds.time_lag && (is_exact || !reading.exceeds_any_commit_interval(group.now));
+    rates.in_flight = allowance.is_commit_on_schedule || (rates.in_flight && is_young());
     rates.awaits_commit = allowance.awaits_commit;
-    if rhythm >= LONG_CYCLE {
-        rates.since_commit = reading.written_after_commit(rhythm.mul_f64(RHYTHM_MARGIN), group.now).unwrap_or(0);
+    if usual_commit_pause >= MIN_RARE_COMMIT_INTERVAL {
+        rates.since_commit = reading
+            .written_after_commit(usual_commit_pause.mul_f64(COMMIT_PAUSE_TOLERANCE_FACTOR), group.now)
+            .unwrap_or(0);
     }
 }
 
-/// Takes in a poll with a backlog, and adds to the rates how its owners compare.
-fn follow_backlog(
-    reading: &mut Reading<'_>,
+/// Updates a partition that has a backlog, and returns its trends. Also writes the lowest throughput of its last two
+/// owners into `rates`.
+fn observe_backlog(
+    reading: &mut PartitionReading<'_>,
     (rates, direction): (&mut PartitionRates, Direction),
     owner: &ConsumerState<'_>,
-    stall: Stall,
+    stall: CommitStall,
     limit: Duration,
-    context: &Context<'_>,
-) -> Trends {
-    let (trend, of_age) = backlog::trends(reading, owner, limit, context.poll.now);
+    context: &PollContext<'_>,
+) -> LagTrends {
+    let (trend, of_age) = backlog::backlog_trends(reading, owner, limit, context.poll.now);
     let arrives = rates.written.is_some_and(|rate| rate.per_second > 0.0);
     let by_input = if arrives { Direction::Rising } else { Direction::Flat };
-    let (own, of_owner) = if stall.is_unread(owner) {
+    let (own, of_owner) = if stall.is_unattended(owner) {
         (by_input, by_input)
     } else {
-        (direction, backlog::shared_trend(reading, trend, stall))
+        (direction, backlog::trend_shared_with_owner(reading, trend, stall))
     };
     if let Some(member) = reading.poll.owner.and_then(|index| context.poll.description.members.get(index)) {
         let backlog = &mut reading.track.trouble.to_mut().backlog;
-        (rates.slowest, rates.slowest_before) = backlog.compare_owners(&member.id, owner.busy_rate());
+        (rates.slowest, rates.slowest_before) =
+            backlog.record_owner_throughput(&member.id, owner.saturated_throughput());
     }
-    Trends { own, of_owner: Some(of_owner), of_age: Some(of_age) }
+    LagTrends { own, of_owner: Some(of_owner), of_age: Some(of_age) }
 }
 
-/// Takes in a poll without a backlog. A lag that is not known ends none.
-fn clear_backlog(reading: &mut Reading<'_>, context: &Context<'_>) -> Trends {
+/// Clears the backlog state of a partition that has no backlog in this poll. If the lag is unknown, the state stays.
+fn clear_backlog(reading: &mut PartitionReading<'_>, context: &PollContext<'_>) -> LagTrends {
     let is_known = reading.offset.is_some();
     if is_known {
-        reading.track.trouble.resolve(|trouble| (trouble.backlog, trouble.ages) = (trouble.backlog.cleared(), None));
+        reading
+            .track
+            .trouble
+            .update_if_present(|trouble| (trouble.backlog, trouble.ages) = (trouble.backlog.without_backlog(), None));
     }
     let own = if is_known && watched_for(reading, context) >= SHORTEST { Direction::Flat } else { Direction::Unknown };
-    Trends { own, of_owner: None, of_age: None }
+    LagTrends { own, of_owner: None, of_age: None }
 }
 
-fn watched_for(reading: &Reading<'_>, context: &Context<'_>) -> Duration {
-    reading.track.since.map_or(Duration::ZERO, |since| context.poll.now.since(since))
+fn watched_for(reading: &PartitionReading<'_>, context: &PollContext<'_>) -> Duration {
+    reading.track.watched_since.map_or(Duration::ZERO, |since| context.poll.now.since(since))
 }
 
-/// The signs that need no rates.
-fn commit_signs(reading: &Reading<'_>, owner: &ConsumerState<'_>, stall: Stall, context: &Context<'_>) -> CommitSigns {
+/// The fields of [`CommitSigns`] that can be computed without rates.
+fn commit_signs(
+    reading: &PartitionReading<'_>,
+    owner: &ConsumerState<'_>,
+    stall: CommitStall,
+    context: &PollContext<'_>,
+) -> CommitSigns {
     let (track, now, in_turn) = (&*reading.track, context.poll.now, stall.standstill.in_turn);
-    let (alone, handover) = (reading.is_read_alone(context), track.anomalies.handover);
-    let moves = stall.is_recent(track.moved.map(|at| now.since(at)));
+    let (alone, handover) = (reading.has_standalone_consumer(context), track.anomalies.handover);
+    let moves = stall.is_within_patience(track.moved_at.map(|at| now.since(at)));
     CommitSigns {
         watched: watched_for(reading, context),
         silent: stall.silent,
         patience: stall.patience,
         moves,
-        has_moved: track.moved.is_some(),
+        has_moved: track.moved_at.is_some(),
         // A new owner commits the offset at which it starts.
-        repeats: stall.is_recent(track.recommitted.map(|at| now.since(at) + COMMIT_GRACE))
-            && handover.is_none_or(|handover| now.since(handover.last) + COMMIT_GRACE >= LEAST_PATIENCE),
+        repeats: stall.is_within_patience(track.recommitted_at.map(|at| now.since(at) + COMMIT_GRACE))
+            && handover.is_none_or(|handover| now.since(handover.last_owner_at) + COMMIT_GRACE >= LEAST_PATIENCE),
         owner_moves: stall.owner_moves,
-        unheld: (alone && moves) || (stall.is_recent(owner.moved_alone_ago) && (in_turn || stall.is_overtaken)),
+        unheld: (alone && moves)
+            || (stall.is_within_patience(owner.since_standalone_commit) && (in_turn || stall.is_overtaken)),
         alone,
         in_turn,
-        stalled_for: stall.standstill.out_of_turn,
-        new_owners: handover.map_or(0, |handover| handover.owners),
+        stalled_for: stall.standstill.stalled_out_of_turn,
+        new_owners: handover.map_or(0, |handover| handover.owner_count),
         group_committed: context.has_committed,
         record_found: reading.poll.without_records == Some(0) && !(context.has_reached_end && reading.records() == 1),
-        away: reading.time_lag.at_least().and_then(|time| track.away_within(time, now)),
+        away: reading.time_lag.at_least().and_then(|time| track.outage_within(time, now)),
         arrives: reading.log.grew_before(ARRIVES, now),
         rewound: reading.rewound,
         skipped: track.anomalies.skip,
@@ -159,8 +176,8 @@ fn commit_signs(reading: &Reading<'_>, owner: &ConsumerState<'_>, stall: Stall, 
     }
 }
 
-/// The offsets of the lag that may have no record.
-fn doubtful_records(reading: &Reading<'_>) -> u64 {
+/// How many offsets of the lag may have no record, because of compaction or transaction markers.
+fn doubtful_records(reading: &PartitionReading<'_>) -> u64 {
     match (reading.lag.records(), reading.poll.without_records) {
         (Some(lag), _) if reading.poll.is_compacted => lag,
         (Some(lag), Some(offsets @ 1..)) => offsets.min(lag),
@@ -168,8 +185,13 @@ fn doubtful_records(reading: &Reading<'_>) -> u64 {
     }
 }
 
-/// Takes in the log start. Returns how long it will take to reach the commit, if it may.
-fn follow_retention(reading: &mut Reading<'_>, rates: &PartitionRates, context: &Context<'_>) -> Option<Duration> {
+/// Records the log start offset, and returns how long retention will take to reach the commit; `None` if there is no
+/// such risk.
+fn observe_retention(
+    reading: &mut PartitionReading<'_>,
+    rates: &PartitionRates,
+    context: &PollContext<'_>,
+) -> Option<Duration> {
     let pace = rates.consumed.map_or(0.0, |rate| rate.per_second);
     reading.track.purge.observe(reading.poll.facts.start, reading.offset, pace);
     let is_safe = rates.in_flight || reading.track.purge.follows_commit() || context.poll.is_past;
@@ -178,11 +200,11 @@ fn follow_retention(reading: &mut Reading<'_>, rates: &PartitionRates, context: 
 
 /// How long until retention reaches a commit that moves by `pace` records a second: by the speed of the log start, or
 /// by the age of the oldest record once that has used up half of `retention.ms`.
-fn time_to_loss(reading: &Reading<'_>, pace: f64) -> Option<Duration> {
+fn time_to_loss(reading: &PartitionReading<'_>, pace: f64) -> Option<Duration> {
     let offset = reading.offset.filter(|offset| reading.poll.facts.start <= Some(*offset))?;
     let near = reading.poll.retention.zip(reading.time_lag.at_least()).filter(|(retention, age)| *age > *retention / 2);
     let by_age = near.and_then(|(retention, age)| {
-        let ageing = Some(1.0 - pace * age.as_secs_f64() / reading.records() as f64).filter(|it| *it > 0.0)?;
+        let ageing = Some(1.0 - pace * age.as_secs_f64() / reading.records() as f64).filter(|ageing| *ageing > 0.0)?;
         Duration::try_from_secs_f64(retention.saturating_sub(age).as_secs_f64() / ageing).ok()
     });
     reading.log.time_to_loss(offset, pace).into_iter().chain(by_age).min()
@@ -190,18 +212,18 @@ fn time_to_loss(reading: &Reading<'_>, pace: f64) -> Option<Duration> {
 
 /// How many owners in a row stopped at the commit, if that is a crash loop.
 fn crash_loop(
-    reading: &Reading<'_>,
+    reading: &PartitionReading<'_>,
     owner: &ConsumerState<'_>,
     stalled_for: Duration,
-    context: &Context<'_>,
+    context: &PollContext<'_>,
 ) -> Option<usize> {
     let group = context.poll;
     if stalled_for < CRASH_LOOP_TIME || group.is_deploying {
         return None;
     }
     // The restarts of a static member cause no rebalance.
-    let is_static = owner.reader == Reader::StaticMember && reading.track.trouble.backlog.is_overtaken();
-    let restarts = reading.track.anomalies.handover.map(|handover| usize::from(handover.owners));
+    let is_static = owner.consumer_kind == ConsumerKind::StaticMember && reading.track.trouble.backlog.is_overtaken();
+    let restarts = reading.track.anomalies.handover.map(|handover| usize::from(handover.owner_count));
     let stalled = StalledPartition { topic: reading.poll.topic, partition: reading.poll.partition, stalled_for };
     let assignor = group.description.assignor.as_ref();
     let departures =

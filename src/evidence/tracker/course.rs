@@ -1,125 +1,153 @@
 //! Whether a late backlog grows or drains. This decides if a consumer that still commits is critical.
 //!
-//! It uses no throughput and no timer. The backlog of a consumer is taken at its commits, so that batches leave no sawtooth,
-//! and compared with its own high and low marks. Each partition keeps its part of the marks, so they outlast a rebalance.
+//! The decision uses no throughput and no timer. A consumer's backlog is sampled at its commits, so that batches leave
+//! no sawtooth, and is compared with its own high and low marks. Each partition keeps its part of the marks, so that
+//! the marks outlast a rebalance.
 
 use std::time::Duration;
 
-use crate::tuning::{AGE_MARGIN, CHANCE, FIRST_RISE, TURN, TURN_IN_LULL};
+use crate::tuning::{
+    AGE_MARGIN, BACKLOG_REVERSAL_DIVISOR, FIRST_BACKLOG_RISE_DIVISOR, LOW_INPUT_REVERSAL_DIVISOR,
+    NOISE_STANDARD_DEVIATIONS,
+};
 
-/// The worst comes first.
+/// Whether a late backlog grows or drains. The variants are ordered from worst to best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Course {
-    /// It rose above its low mark while its records got older. Only a turn ends this.
+pub(crate) enum BacklogCourse {
+    /// The backlog rose above its low mark while its records got older. Only a clear fall ends this state.
     Growing,
     Undecided,
-    /// It fell a tenth below its high mark.
+    /// The backlog fell a tenth below its high mark.
     Draining,
 }
 
 /// A consumer's backlog at one of its commits.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Sample {
+pub(crate) struct BacklogSample {
     pub records: u64,
     /// By how many records a commit may be ahead of the work.
-    pub error: u64,
-    /// The least and the most that its oldest record may have waited; `None` while it is not late.
+    pub max_records_ahead: u64,
+    /// The lowest and the highest likely age of the oldest unread record; `None` while that record is not late.
     pub age: Option<(Duration, Duration)>,
-    /// The records that arrive within the limit. A share of a day's backlog would take hours to arrive.
-    pub within_limit: Option<u64>,
-    /// Records arrive more slowly now than those in the backlog did.
-    pub is_lull: bool,
-    /// It began before a restart of lagtop, which no longer knows whether it grew, or at what input.
+    /// The number of records that arrive during one time lag limit. This caps the rise that counts as growth, because a
+    /// share of a day's backlog would take hours to arrive.
+    pub records_within_limit: Option<u64>,
+    /// Whether records arrive more slowly now than the records in the backlog did.
+    pub is_input_low: bool,
+    /// Whether the backlog began before lagtop restarted, so that its earlier growth and input rate are unknown.
     pub is_resumed: bool,
 }
 
+/// The highest and the lowest size of a backlog since it last changed direction, in records, and its current direction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Marks {
-    pub course: Course,
-    high: u64,
-    low: u64,
-    /// The lowest age since the low mark; `None` before the first late commit.
-    youngest: Option<Duration>,
+pub(crate) struct BacklogMarks {
+    pub course: BacklogCourse,
+    high_mark: u64,
+    low_mark: u64,
+    /// The lowest age of the oldest unread record since the low mark; `None` before the first late commit.
+    lowest_age: Option<Duration>,
 }
 
-impl Marks {
-    pub(crate) fn at(records: u64) -> Self {
-        Self { course: Course::Undecided, high: records, low: records, youngest: None }
+impl BacklogMarks {
+    pub(crate) fn starting_at(records: u64) -> Self {
+        Self { course: BacklogCourse::Undecided, high_mark: records, low_mark: records, lowest_age: None }
     }
 
     /// The marks of two partitions together.
     pub(crate) fn join(self, other: Self) -> Self {
         Self {
             course: self.course.min(other.course),
-            high: self.high.saturating_add(other.high),
-            low: self.low.saturating_add(other.low),
-            youngest: self.youngest.max(other.youngest),
+            high_mark: self.high_mark.saturating_add(other.high_mark),
+            low_mark: self.low_mark.saturating_add(other.low_mark),
+            lowest_age: self.lowest_age.max(other.lowest_age),
         }
     }
 
-    /// The marks of a partition with `records`, when those of its consumer have become `whole` at a backlog of `total`.
-    pub(crate) fn as_part(self, records: u64, whole: Self, total: u64) -> Self {
+    /// Updates the marks of one partition, which has a backlog of `records`. `whole` has the new marks of its consumer,
+    /// whose backlog is `total`.
+    pub(crate) fn for_partition(self, records: u64, whole: Self, total: u64) -> Self {
         let mark = |own, of_whole| if of_whole == total { records } else { own };
-        Self { high: mark(self.high, whole.high), low: mark(self.low, whole.low), ..whole }
+        Self {
+            high_mark: mark(self.high_mark, whole.high_mark),
+            low_mark: mark(self.low_mark, whole.low_mark),
+            ..whole
+        }
     }
 
     pub(crate) fn was_late(self) -> bool {
-        self.youngest.is_some()
+        self.lowest_age.is_some()
     }
 
-    /// Whether a tenth is gone since the high mark.
+    /// Whether a backlog of `records` is at least a tenth below the high mark.
     pub(crate) fn has_fallen_to(self, records: u64) -> bool {
-        records < self.high && self.high - records >= self.high / TURN
+        records < self.high_mark && self.high_mark - records >= self.high_mark / BACKLOG_REVERSAL_DIVISOR
     }
 
-    /// The marks of a consumer that has stopped. Its backlog must turn from here.
-    pub(crate) fn at_standstill(self, records: u64) -> Self {
-        Self { course: self.course.min(Course::Undecided), high: records, ..self }
+    /// The marks after the consumer has stalled. The backlog must fall from its current size to count as draining
+    /// again.
+    pub(crate) fn after_standstill(self, records: u64) -> Self {
+        Self { course: self.course.min(BacklogCourse::Undecided), high_mark: records, ..self }
     }
 
-    pub(crate) fn at_commit(self, Sample { records, error, age, within_limit, is_lull, is_resumed }: Sample) -> Self {
-        let high = self.high.max(records);
-        let at_low = |course| Self { course, high, low: records, youngest: age.map(|(_, most)| most) };
-        let Some((youngest, (least, most))) = self.youngest.zip(age) else {
-            return at_low(if self.has_fallen_to(records) { Course::Draining } else { Course::Undecided });
+    /// The marks and the direction after a commit that left this backlog.
+    pub(crate) fn at_commit(self, sample: BacklogSample) -> Self {
+        let BacklogSample { records, max_records_ahead, age, records_within_limit, is_input_low, is_resumed } = sample;
+        let high_mark = self.high_mark.max(records);
+        let at_low = |course| Self { course, high_mark, low_mark: records, lowest_age: age.map(|(_, most)| most) };
+        let Some((lowest_age, (least, most))) = self.lowest_age.zip(age) else {
+            return at_low(if self.has_fallen_to(records) {
+                BacklogCourse::Draining
+            } else {
+                BacklogCourse::Undecided
+            });
         };
-        let rise = records.saturating_sub(self.low);
-        let has_risen_by = |step: u64| rise > step.max(by_chance(self.low));
-        let (tenth, is_older) = (self.low / TURN, least > youngest + AGE_MARGIN);
-        let at_high = |course| Self { course, high: records, ..self };
-        let first_rise = (self.low / FIRST_RISE).min(within_limit.unwrap_or(u64::MAX)).max(error.min(tenth));
-        let turn = if is_resumed || (is_lull && self.course == Course::Growing) { TURN_IN_LULL } else { TURN };
-        let has_turned = high - records >= high / turn && high - records > error.max(by_chance(high));
+        let rise = records.saturating_sub(self.low_mark);
+        let has_risen_by = |step: u64| rise > step.max(random_variation(self.low_mark));
+        let (tenth, is_older) = (self.low_mark / BACKLOG_REVERSAL_DIVISOR, least > lowest_age + AGE_MARGIN);
+        let at_high = |course| Self { course, high_mark: records, ..self };
+        let first_rise = (self.low_mark / FIRST_BACKLOG_RISE_DIVISOR)
+            .min(records_within_limit.unwrap_or(u64::MAX))
+            .max(max_records_ahead.min(tenth));
+        let reversal_divisor = if is_resumed || (is_input_low && self.course == BacklogCourse::Growing) {
+            LOW_INPUT_REVERSAL_DIVISOR
+        } else {
+            BACKLOG_REVERSAL_DIVISOR
+        };
+        let has_turned = high_mark - records >= high_mark / reversal_divisor
+            && high_mark - records > max_records_ahead.max(random_variation(high_mark));
         match self.course {
-            Course::Draining if has_risen_by(tenth.max(error)) => {
-                at_high(if is_older { Course::Growing } else { Course::Undecided })
+            BacklogCourse::Draining if has_risen_by(tenth.max(max_records_ahead)) => {
+                at_high(if is_older { BacklogCourse::Growing } else { BacklogCourse::Undecided })
             }
-            Course::Undecided if is_older && has_risen_by(first_rise) => at_high(Course::Growing),
-            Course::Growing | Course::Undecided if has_turned => at_low(Course::Draining),
+            BacklogCourse::Undecided if is_older && has_risen_by(first_rise) => at_high(BacklogCourse::Growing),
+            BacklogCourse::Growing | BacklogCourse::Undecided if has_turned => at_low(BacklogCourse::Draining),
             course if rise == 0 => at_low(course),
-            _ => Self { high, youngest: Some(youngest.min(most)), ..self },
+            _ => Self { high_mark, lowest_age: Some(lowest_age.min(most)), ..self },
         }
     }
 }
 
-/// How far random arrivals move a backlog. Below 900 records, that is more than a tenth.
-fn by_chance(records: u64) -> u64 {
-    (CHANCE * (records as f64).sqrt()) as u64
+/// By how many records random arrivals can move a backlog of this size. Below 900 records, that is more than a tenth.
+fn random_variation(records: u64) -> u64 {
+    (NOISE_STANDARD_DEVIATIONS * (records as f64).sqrt()) as u64
 }
 
 #[cfg(test)]
 mod tests {
-    use super::Course::{Draining, Growing, Undecided};
+    use super::BacklogCourse::{Draining, Growing, Undecided};
     use super::*;
 
-    fn late(records: u64, seconds: u64) -> Sample {
+    fn late(records: u64, seconds: u64) -> BacklogSample {
         let age = Duration::from_secs(seconds);
-        Sample { records, age: Some((age, age)), ..Sample::default() }
+        BacklogSample { records, age: Some((age, age)), ..BacklogSample::default() }
     }
 
     /// The course after each commit. 100 records arrive in a second.
-    fn courses<const N: usize>(backlogs: [u64; N], adjust: impl Fn(Sample) -> Sample) -> [Course; N] {
-        let mut marks = Marks::at(backlogs[0]);
+    fn courses<const N: usize>(
+        backlogs: [u64; N],
+        adjust: impl Fn(BacklogSample) -> BacklogSample,
+    ) -> [BacklogCourse; N] {
+        let mut marks = BacklogMarks::starting_at(backlogs[0]);
         backlogs.map(|records| {
             marks = marks.at_commit(adjust(late(records, records / 100)));
             marks.course
@@ -129,50 +157,54 @@ mod tests {
     #[test]
     fn it_turns_by_a_tenth() {
         assert_eq!(
-            courses([20_000, 21_000, 21_100, 30_000, 27_001, 27_001, 27_000, 29_700, 29_701], |it| it),
+            courses([20_000, 21_000, 21_100, 30_000, 27_001, 27_001, 27_000, 29_700, 29_701], |sample| sample),
             [Undecided, Undecided, Growing, Growing, Growing, Growing, Draining, Draining, Growing]
         );
     }
 
     #[test]
     fn a_lull_must_take_a_quarter() {
-        let in_lull = |it| Sample { is_lull: true, ..it };
+        let in_lull = |sample| BacklogSample { is_input_low: true, ..sample };
         assert_eq!(courses([20_000, 40_000, 30_001, 30_000], in_lull), [Undecided, Growing, Growing, Draining]);
     }
 
     #[test]
     fn more_records_of_the_same_age_are_no_growth() {
-        assert_eq!(courses([20_000, 40_000], |it| late(it.records, 200)), [Undecided; 2]);
+        assert_eq!(courses([20_000, 40_000], |sample| late(sample.records, 200)), [Undecided; 2]);
     }
 
     #[test]
     fn growth_before_it_is_late_does_not_count() {
-        let late_from = |it: Sample| Sample { age: it.age.filter(|_| it.records > 6000), ..it };
+        let late_from = |sample: BacklogSample| BacklogSample {
+            age: if sample.records > 6000 { sample.age } else { None },
+            ..sample
+        };
         assert_eq!(courses([100, 5000, 50_000, 49_000], late_from), [Undecided; 4]);
     }
 
     #[test]
     fn a_huge_backlog_grows_once_it_has_lost_the_limit_again() {
-        let with_input = |it| Sample { within_limit: Some(6000), ..it };
+        let with_input = |sample| BacklogSample { records_within_limit: Some(6000), ..sample };
         assert_eq!(courses([1_000_000, 1_006_000, 1_006_001], with_input), [Undecided, Undecided, Growing]);
     }
 
     #[test]
     fn a_batch_that_is_committed_early_is_no_turn() {
-        let early = |it| Sample { error: 500, ..it };
+        let early = |sample| BacklogSample { max_records_ahead: 500, ..sample };
         assert_eq!(courses([1000, 3000, 2500, 2499], early), [Undecided, Growing, Growing, Draining]);
     }
 
     #[test]
     fn a_new_owner_goes_on_from_the_marks_of_its_partitions() {
-        let whole = Marks::at(10_000).at_commit(late(10_000, 100)).at_commit(late(30_000, 300));
-        let part = Marks::at(5000).as_part(20_000, whole, 30_000).join(Marks::at(0));
+        let whole = BacklogMarks::starting_at(10_000).at_commit(late(10_000, 100)).at_commit(late(30_000, 300));
+        let part =
+            BacklogMarks::starting_at(5000).for_partition(20_000, whole, 30_000).join(BacklogMarks::starting_at(0));
         assert_eq!([18_001, 18_000].map(|records| part.at_commit(late(records, 300)).course), [Growing, Draining]);
     }
 
     #[test]
     fn what_drained_before_a_stop_must_turn_again() {
-        let stopped = Marks::at(10_000).at_commit(late(5000, 100)).at_standstill(5200);
+        let stopped = BacklogMarks::starting_at(10_000).at_commit(late(5000, 100)).after_standstill(5200);
         assert_eq!([5000, 4680].map(|records| stopped.at_commit(late(records, 100)).course), [Undecided, Draining]);
     }
 }

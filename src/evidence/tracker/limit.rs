@@ -3,20 +3,21 @@
 
 use std::time::Duration;
 
-use super::consumer::{ConsumerState, Reader};
-use super::track::Reading;
-use super::{AgeTrend, Context, GroupPoll, waits};
+use super::consumer::{ConsumerKind, ConsumerState};
+use super::track::PartitionReading;
+use super::{AgeTrend, GroupPoll, PollContext, waits};
 use crate::evidence::learned::{DailyRest, Learned, RaisedLimit, WaitKind};
 use crate::evidence::{Direction, Thresholds};
-use crate::tuning::{FIRST_PATIENCE, LONG_CYCLE, LONGEST_EXCUSED_BACKLOG};
+use crate::tuning::{FIRST_COMMIT_OVERDUE_AFTER, MAX_EXCUSED_BACKLOG_AGE, MIN_RARE_COMMIT_INTERVAL};
 
-/// The age from which records are late, and where it comes from.
+/// The age above which records are late, and where that limit comes from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Limit {
-    /// `--time-lag` for all groups.
+    /// The `--time-lag` that applies to all groups.
     General(Duration),
-    /// The user gave it to this group, so nothing raises it.
+    /// A limit that the user set for this group. Nothing that lagtop learns raises such a limit.
     Own(Duration),
+    /// A limit above `--time-lag` that lagtop has learned from the group's past.
     Raised(RaisedLimit),
 }
 
@@ -26,131 +27,154 @@ impl Default for Limit {
     }
 }
 
-/// The limits that a group can have in one poll.
-pub(super) struct Limits {
-    given: Limit,
-    /// The usual wait of each kind.
-    usual: [Option<Duration>; 3],
-    rests: Vec<DailyRest>,
+/// The configured limit of a group, and the learned waits that may raise it, as of one poll.
+pub(super) struct GroupLimits {
+    configured: Limit,
+    /// The length of the group's usual wait of each kind, indexed by [`WaitKind`].
+    usual_waits: [Option<Duration>; 3],
+    daily_rests: Vec<DailyRest>,
 }
 
 /// A commit that stands still although records wait.
 #[derive(Clone, Copy)]
-pub(super) struct Standstill {
-    pub lasting: Duration,
-    /// The part of that in which no owner worked on older records.
-    pub out_of_turn: Duration,
+pub(super) struct StalledCommit {
+    pub stalled_for: Duration,
+    /// The part of the stall in which no owner worked on older records of other partitions.
+    pub stalled_out_of_turn: Duration,
     pub in_turn: bool,
-    /// The pause after which its commits catch up.
-    pub rhythm: Duration,
+    /// The usual pause after which the partition's commits catch up.
+    pub usual_commit_pause: Duration,
 }
 
-/// What the limits allow one partition.
-pub(super) struct Allowance {
+/// The time lag limit that applies to one partition, and what its commit rhythm excuses.
+pub(super) struct AppliedLimit {
     pub limit: Limit,
-    /// Its consumer commits rarely, and the next commit is not late.
+    /// Whether the partition's consumer commits rarely, and its next commit is not late yet.
     pub awaits_commit: bool,
-    /// The last commit also caught up, so its records are in flight.
-    pub in_rhythm: bool,
-    /// The usual wait for the next run, if it is a job. That is also known under the user's own limit.
+    /// Whether the next commit is not late and the last commit caught up, so that the lag is only in flight.
+    pub is_commit_on_schedule: bool,
+    /// The usual wait for the next run, if the group is a job. This is set even if the user gave the group its own
+    /// limit.
     pub run_period: Option<Duration>,
 }
 
-impl Limits {
+impl GroupLimits {
     pub(super) fn of(learned: &Learned, poll: &GroupPoll<'_>) -> Self {
-        let usual = WaitKind::ALL.map(|kind| learned.usual(kind));
-        Self { given: poll.limit, usual, rests: learned.waits.daily_rests() }
+        let usual_waits = WaitKind::ALL.map(|kind| learned.usual(kind));
+        Self { configured: poll.limit, usual_waits, daily_rests: learned.waits.daily_rests() }
     }
 
     fn is_raised_by(&self, learned: RaisedLimit) -> bool {
-        matches!(self.given, Limit::General(general) if learned.time() > general)
+        matches!(self.configured, Limit::General(general) if learned.time() > general)
     }
 
-    fn for_kind(&self, kind: WaitKind) -> Option<RaisedLimit> {
-        Some(RaisedLimit::Usual(kind, self.usual[kind as usize]?)).filter(|limit| self.is_raised_by(*limit))
+    fn limit_for_wait_kind(&self, kind: WaitKind) -> Option<RaisedLimit> {
+        Some(RaisedLimit::Usual(kind, self.usual_waits[kind as usize]?)).filter(|limit| self.is_raised_by(*limit))
     }
 
-    /// The daily rest of this kind that the partition's wait belongs to, unless that is over.
-    fn rest(&self, kind: WaitKind, reading: &Reading<'_>, context: &Context<'_>) -> Option<RaisedLimit> {
-        if self.rests.is_empty() {
+    /// The raised limit for a partition whose wait falls into a daily rest of this kind; `None` once that rest is over.
+    fn limit_for_daily_rest(
+        &self,
+        kind: WaitKind,
+        reading: &PartitionReading<'_>,
+        context: &PollContext<'_>,
+    ) -> Option<RaisedLimit> {
+        if self.daily_rests.is_empty() {
             return None;
         }
-        let (now, age) = (context.poll.wall(context.poll.now), reading.time_lag.at_least().unwrap_or_default());
+        let (now, age) = (context.poll.wall_time_at(context.poll.now), reading.time_lag.at_least().unwrap_or_default());
         // The oldest record gets younger during a drain, but the wait still began where it did.
         let began = now.minus(waits::open_wait(reading, context).map_or(age, |wait| wait.peak.max(age)));
-        let of_kind = self.rests.iter().filter(|rest| rest.kind() == kind);
-        let (until, length) = of_kind.filter_map(|rest| Some((rest.covers_until(began)?, rest.length()))).max()?;
+        let of_kind = self.daily_rests.iter().filter(|rest| rest.kind() == kind);
+        let (until, length) =
+            of_kind.filter_map(|rest| Some((rest.deadline_for_record(began)?, rest.length()))).max()?;
         (now <= until).then(|| RaisedLimit::Rest { kind, length, limit: age + until.since(now) })
     }
 
-    /// How long a commit may take, if the last commits suggest this time.
-    pub(super) fn patience(&self, by_commits: Duration, reading: &Reading<'_>, context: &Context<'_>) -> Duration {
-        if let Limit::Own(own) = self.given {
-            return by_commits.min(own.max(FIRST_PATIENCE));
+    /// How long a commit may take before it is overdue. `by_commits` is the time that recent commits suggest; a learned
+    /// pause can extend it, and the user's own limit can shorten it.
+    pub(super) fn commit_overdue_after(
+        &self,
+        by_commits: Duration,
+        reading: &PartitionReading<'_>,
+        context: &PollContext<'_>,
+    ) -> Duration {
+        if let Limit::Own(own) = self.configured {
+            return by_commits.min(own.max(FIRST_COMMIT_OVERDUE_AFTER));
         }
         // A job's absence is no reason to wait for a member that hangs.
-        let pauses = [self.for_kind(WaitKind::Pause), self.rest(WaitKind::Pause, reading, context)];
+        let pauses =
+            [self.limit_for_wait_kind(WaitKind::Pause), self.limit_for_daily_rest(WaitKind::Pause, reading, context)];
         pauses.into_iter().flatten().map(RaisedLimit::time).fold(by_commits, Duration::max)
     }
 
     pub(super) fn apply(
         &self,
-        reading: &Reading<'_>,
+        reading: &PartitionReading<'_>,
         owner: &ConsumerState<'_>,
-        standstill: Standstill,
-        context: &Context<'_>,
-    ) -> Allowance {
-        let (track, given, now) = (&*reading.track, self.given.time(), context.poll.now);
+        standstill: StalledCommit,
+        context: &PollContext<'_>,
+    ) -> AppliedLimit {
+        let (track, configured, now) = (&*reading.track, self.configured.time(), context.poll.now);
         let age = reading.age.unwrap_or_default().time;
-        let by_rhythm = RaisedLimit::Rhythm(standstill.rhythm);
-        let awaits_commit = standstill.rhythm >= LONG_CYCLE
+        let by_rhythm = RaisedLimit::Rhythm(standstill.usual_commit_pause);
+        let awaits_commit = standstill.usual_commit_pause >= MIN_RARE_COMMIT_INTERVAL
             && reading.offset.is_some()
-            && (owner.reader != Reader::Nobody || track.unassigned_for(now) <= given)
-            && standstill.lasting <= by_rhythm.time();
+            && (owner.consumer_kind != ConsumerKind::Nobody || track.unassigned_for(now) <= configured)
+            && standstill.stalled_for <= by_rhythm.time();
         // An outage is no silence, but it hides what commits did meanwhile. Only the age shows that they kept up.
-        let is_vouched = age <= by_rhythm.time() + given / 2 || track.away_within(age, now).is_none();
-        let is_allowed = age <= given || !self.given.is_own();
-        let in_rhythm = awaits_commit && is_vouched && is_allowed && track.had_caught_up(standstill.rhythm, given);
-        let raised = if in_rhythm && self.is_raised_by(by_rhythm) {
+        let is_vouched = age <= by_rhythm.time() + configured / 2 || track.outage_within(age, now).is_none();
+        let is_allowed = age <= configured || !self.configured.is_own();
+        let is_commit_on_schedule =
+            awaits_commit && is_vouched && is_allowed && track.had_caught_up(standstill.usual_commit_pause, configured);
+        let raised = if is_commit_on_schedule && self.is_raised_by(by_rhythm) {
             Some(by_rhythm)
         } else {
-            self.by_usual_wait(reading, owner, standstill, context)
+            self.limit_from_usual_waits(reading, owner, standstill, context)
         };
         // Runs that commit nothing are failed starts.
-        let run_period = self.usual[WaitKind::Absence as usize]
-            .filter(|usual| Limit::usual_stop_covers(*usual, standstill.out_of_turn))
-            .or_else(|| Some(self.rest(WaitKind::Absence, reading, context)?.usual_wait()?.1));
-        Allowance { limit: raised.map_or(self.given, Limit::Raised), awaits_commit, in_rhythm, run_period }
+        let run_period = self.usual_waits[WaitKind::Absence as usize]
+            .filter(|usual| Limit::usual_stop_covers(*usual, standstill.stalled_out_of_turn))
+            .or_else(|| Some(self.limit_for_daily_rest(WaitKind::Absence, reading, context)?.usual_wait()?.1));
+        AppliedLimit {
+            limit: raised.map_or(self.configured, Limit::Raised),
+            awaits_commit,
+            is_commit_on_schedule,
+            run_period,
+        }
     }
 
-    /// Each usual wait excuses only its own kind.
-    fn by_usual_wait(
+    /// The highest raised limit that a usual wait or a daily rest gives the partition. A usual wait excuses only waits
+    /// of its own kind.
+    fn limit_from_usual_waits(
         &self,
-        reading: &Reading<'_>,
+        reading: &PartitionReading<'_>,
         owner: &ConsumerState<'_>,
-        standstill: Standstill,
-        context: &Context<'_>,
+        standstill: StalledCommit,
+        context: &PollContext<'_>,
     ) -> Option<RaisedLimit> {
         let age = reading.time_lag.at_least().unwrap_or_default();
-        // At a first look, a commit that has not moved yet may be that of a sink.
-        let is_paused = !standstill.in_turn && (reading.track.moved.is_none() || standstill.lasting > age / 2);
+        // At startup, a commit that has not moved yet may be that of a sink.
+        let is_paused = !standstill.in_turn && (reading.track.moved_at.is_none() || standstill.stalled_for > age / 2);
         // The drain after a stop belongs to that stop.
         let (so_far, peak) = waits::open_wait(reading, context).map(|wait| (wait.kind, wait.peak)).unzip();
         let applies = |kind: &WaitKind| match kind {
-            WaitKind::Backlog => !owner.stands_still && !context.poll.is_absent(),
-            WaitKind::Pause => (is_paused || so_far == Some(*kind)) && owner.reader != Reader::Nobody,
+            WaitKind::Backlog => !owner.is_stalled && !context.poll.is_absent(),
+            WaitKind::Pause => (is_paused || so_far == Some(*kind)) && owner.consumer_kind != ConsumerKind::Nobody,
             WaitKind::Absence => context.poll.is_absent() || so_far == Some(*kind),
         };
         let kinds = || WaitKind::ALL.into_iter().filter(applies);
         // A wait that has exceeded its limit is a fault until it ends. A run that leaves a part of it does not cure it.
-        let usual = kinds().filter_map(|kind| self.for_kind(kind)).filter(|limit| peak <= Some(limit.time()));
-        let rests =
-            kinds().filter_map(|kind| self.rest(kind, reading, context)).filter(|rest| self.is_raised_by(*rest));
-        usual.chain(rests).max_by_key(|limit| limit.time())
+        let usual =
+            kinds().filter_map(|kind| self.limit_for_wait_kind(kind)).filter(|limit| peak <= Some(limit.time()));
+        let daily_rests = kinds()
+            .filter_map(|kind| self.limit_for_daily_rest(kind, reading, context))
+            .filter(|rest| self.is_raised_by(*rest));
+        usual.chain(daily_rests).max_by_key(|limit| limit.time())
     }
 }
 
-/// A usual wait that a backlog is still within.
+/// A learned wait that is normal for the group, and that the current backlog has not exceeded.
 #[derive(Clone, Copy)]
 pub(super) struct UsualWait {
     kind: WaitKind,
@@ -169,12 +193,13 @@ impl Limit {
         matches!(self, Self::Own(_))
     }
 
-    /// Whether a wait is within the limit of a group that usually stops for `usual`.
+    /// Whether `wait` is still normal for a job whose absences usually last `usual`.
     pub(crate) fn usual_stop_covers(usual: Duration, wait: Duration) -> bool {
         wait <= RaisedLimit::Usual(WaitKind::Absence, usual).time()
     }
 
-    /// The usual wait that covers records which are at least `age` old, and probably `likely_age`.
+    /// The learned wait that excuses a partition's oldest record, if any. The record is at least `age` old, and
+    /// probably `likely_age`.
     pub(super) fn usual_wait(self, age: Duration, likely_age: Duration) -> Option<UsualWait> {
         let Self::Raised(raised) = self else { return None };
         let (kind, peak) = raised.usual_wait()?;
@@ -185,11 +210,12 @@ impl Limit {
 }
 
 impl UsualWait {
-    /// The trend of a backlog within this wait. `by_rates` is the direction that its owner's rates show.
+    /// The age trend of a backlog that is within this usual wait. `by_rates` is the direction that the owner's rates
+    /// show.
     pub(super) fn age_trend(self, has_grown: bool, by_rates: Option<Direction>, age: Duration) -> AgeTrend {
         if has_grown {
             // A usual wait only delays the page for a backlog that grows. Until then it is a warning.
-            return if age > LONGEST_EXCUSED_BACKLOG { AgeTrend::Growing } else { AgeTrend::Unsettled };
+            return if age > MAX_EXCUSED_BACKLOG_AGE { AgeTrend::Growing } else { AgeTrend::Unsettled };
         }
         // The marks need a few commits to show growth. Until then, the rates must rule it out.
         let may_grow =

@@ -36,56 +36,59 @@ use crate::evidence::{Direction, Rate};
 use crate::model::figures::count;
 use crate::model::{At, Wall};
 
-/// What the commit of a partition shows about its consumer.
+/// What the commits of a partition show about its consumer.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub struct CommitSigns {
     /// How long lagtop has watched both the commit and the log end offset.
     pub watched: Duration,
-    /// How long the next commit has been due, at most.
+    /// An upper bound on how long the owner has gone without a commit while it had records to read.
     pub silent: Duration,
     /// How long a commit may take before it is overdue.
     pub patience: Duration,
     /// Whether the commit moved within `patience`.
     pub moves: bool,
-    /// Whether it was ever seen to move.
+    /// Whether lagtop has ever seen the commit move.
     pub has_moved: bool,
     /// Whether the same offset was committed again within `patience`. Only `__consumer_offsets` shows this.
     pub repeats: bool,
     /// Whether the owner moved the commit of any of its partitions within `patience`.
     pub owner_moves: bool,
-    /// Whether the commit moved within `patience` while the partition was unassigned. That is a consumer that assigns
-    /// itself.
+    /// Whether the commit moved within `patience` while the partition was unassigned, which shows a consumer that
+    /// assigns partitions itself.
     pub unheld: bool,
-    /// The same, at any time since the partition is unassigned.
+    /// Whether a consumer that is not a member has moved the commit at any time since the partition became unassigned.
     pub alone: bool,
-    /// Whether this partition waits its turn: its owner advances others, and has not passed it over.
+    /// Whether this partition waits for its turn: its owner advances other partitions, and has not passed this one
+    /// over.
     pub in_turn: bool,
-    /// The trend of its backlog, which is mostly that of its owner's total; `None` if it has no backlog.
+    /// The trend of the partition's backlog, which is usually the trend of its owner's total lag; `None` without a
+    /// backlog.
     pub owner_trend: Option<Direction>,
-    /// How the age of its oldest record develops; `None` if it has no backlog.
+    /// How the age of the partition's oldest unread record develops; `None` without a backlog.
     pub age_trend: Option<AgeTrend>,
-    /// How long the commit has stood still although records wait, under whatever owner. Waiting in turn does not count.
+    /// How long the commit has stood still while records waited, under any owner. Time in which the partition waited
+    /// for its turn does not count.
     pub stalled_for: Duration,
-    /// How many new owners it has had since its commit last moved.
+    /// How many new owners the partition has had since its commit last moved.
     pub new_owners: u8,
     /// How many owners in a row left the group at this commit, if they are in a crash loop.
     pub crash_loop: Option<usize>,
     /// The time from run to run, if the group is a job that comes and goes.
     pub run_period: Option<Duration>,
-    /// Set if nobody uses the group any more.
+    /// Why the group counts as no longer used; `None` if it is in use.
     pub dormancy: Option<Dormancy>,
     /// Whether the group was ever seen with a commit, in any partition.
     pub group_committed: bool,
-    /// Whether lagtop read at the commit and found a record. Not for the last record of a log, once the group has shown
-    /// that its commits are not one too low.
+    /// Whether lagtop fetched at the committed offset and found a real record. This is false for the last record of a
+    /// log, once the group has shown that its commits are not one too low.
     pub record_found: bool,
-    /// The outage within the time lag, if there was one.
+    /// The last gap in lagtop's reads of the commit, if that gap falls within the partition's time lag.
     pub away: Option<Away>,
     /// Whether records arrived in the log within [`ARRIVES`](crate::tuning::ARRIVES).
     pub arrives: bool,
     pub rewound: Option<Rewound>,
-    /// The last leap of the commit, if it is recent.
+    /// The last time that the commit skipped records, if that was recent.
     pub skipped: Option<Skip>,
     /// How long until retention reaches the commit.
     pub time_to_loss: Option<Duration>,
@@ -101,21 +104,22 @@ impl CommitSigns {
 /// How the age of a partition's oldest record develops.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AgeTrend {
-    /// It rose while its owner's backlog grew, which has neither turned nor settled since.
+    /// The age rose while the owner's backlog grew, and has neither fallen nor levelled off since.
     Growing,
-    /// Commits have come this long after their records for a while.
+    /// For a while, records have been committed at about this age.
     Steady(Duration),
-    /// It is not far beyond this peak, which the group has come back from twice.
+    /// The age is not far above this peak age, which the group has recovered from twice.
     Usual(Duration),
+    /// The age shows no clear trend yet.
     Unsettled,
 }
 
-/// Why a group counts as given up.
+/// Why a group counts as no longer used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Dormancy {
-    /// It has had no members or commits for this long.
+    /// The group has had no members or commits for this long.
     Unused(Duration),
-    /// Its id was generated for one run.
+    /// The group id was generated for a single run.
     Throwaway,
 }
 
@@ -124,24 +128,25 @@ pub enum Dormancy {
 pub struct Skip {
     pub records: u64,
     pub cause: SkipCause,
-    /// When lagtop saw it.
+    /// When lagtop saw the commit skip the records.
     pub at: At,
 }
 
+/// Why a commit skipped records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum SkipCause {
-    /// The consumer had fallen off the start of the log.
+    /// Retention deleted the records before the consumer read them.
     Retention,
     /// The commit moved while the group had no members.
     Reset,
-    /// It moved far faster than its consumer was seen to read. A sudden recovery looks the same.
+    /// The commit moved far faster than its consumer was ever seen to read. A sudden recovery looks the same.
     Leap,
 }
 
 impl SkipCause {
     pub(crate) const ALL: [Self; 3] = [Self::Retention, Self::Reset, Self::Leap];
 
-    /// What happened to this many records.
+    /// A phrase that says how this many records were skipped.
     pub(crate) fn describe(self, records: u128) -> String {
         let records = if records == 1 { "1 record".to_owned() } else { format!("{} records", count(records)) };
         match self {
@@ -166,18 +171,20 @@ impl SkipCause {
 pub struct PartitionRates {
     pub written: Option<Rate>,
     pub consumed: Option<Rate>,
-    /// The lag is in flight between two commits: there is no backlog.
+    /// Whether the lag consists only of records that wait for the next regular commit, and so is no backlog.
     pub in_flight: bool,
-    /// The records in two mean steps from commit to commit. `None` if no rhythm is known.
+    /// The number of records in two commits of average size; `None` if there are too few commits.
     pub two_steps: Option<u64>,
     /// The records of a backlog that the consumer has probably processed since its last commit.
     pub uncommitted: u64,
-    /// Its consumer commits rarely, and the next commit is not late.
+    /// Whether the partition's consumer commits rarely, and its next commit is not late yet.
     pub awaits_commit: bool,
-    /// The records that arrived within such a cycle after the last commit. Nothing shows yet whether they were read.
+    /// For a consumer that commits rarely, the records that arrived within one commit interval after its last commit.
+    /// Nothing shows yet whether they were read.
     pub since_commit: u64,
-    /// The lowest throughput of its owner during this backlog, and of the owner before, in records per second.
+    /// The lowest throughput of the partition's owner during this backlog, in records per second.
     pub slowest: Option<f32>,
+    /// The lowest throughput of the previous owner during this backlog, in records per second.
     pub slowest_before: Option<f32>,
 }
 
@@ -185,19 +192,19 @@ pub struct PartitionRates {
 #[derive(Debug, Clone, Copy)]
 pub struct Committed {
     pub offset: i64,
-    /// The time of its record, by the coordinator's clock; `None` if only polls saw the commit.
+    /// The timestamp of the commit's record, by the coordinator's clock; `None` if only polls saw the commit.
     pub recorded: Option<Wall>,
-    /// When lagtop last saw that it was the newest one.
+    /// When lagtop last confirmed that this was the newest commit.
     pub seen: At,
-    /// What happened since the last look, if that is known from the past. `None` means that lagtop watched.
+    /// In a replay of the past, the commits since the previous replayed moment; `None` in a live poll.
     pub since: Option<Between>,
 }
 
-/// The commits between two looks into the past.
+/// A summary of a partition's commits between two replayed moments of the past.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Between {
     pub count: u32,
-    /// The longest time that it took to move on.
+    /// The longest time that the commit took to advance.
     pub pause: Duration,
 }
 
@@ -206,7 +213,7 @@ pub struct Between {
 pub struct Rewound {
     pub from: i64,
     pub to: i64,
-    /// When lagtop saw it.
+    /// When lagtop saw the commit move back.
     pub at: At,
 }
 

@@ -4,19 +4,19 @@
 use std::time::Duration;
 
 use super::PartitionPoll;
-use super::track::Reading;
+use super::track::PartitionReading;
 use crate::evidence::progress::ConsumerProgress;
 use crate::evidence::{PartitionLag, Reset};
 use crate::model::At;
 
-/// What plans assume for partitions without a commit, and on what grounds.
+/// Where the group starts reading a partition without a commit, and how lagtop knows.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Start {
-    /// A flag, the configuration or the consumer's file says so.
+    /// A flag, the configuration or the consumer's properties file gives this `auto.offset.reset`.
     Given(Reset),
-    /// The group was seen to read records that were there before it.
+    /// The group was seen to read records that were written before the group existed.
     Oldest,
-    /// A member was seen to keep up while it left such records alone.
+    /// A member was seen to keep up without reading the records that were written before it started.
     Newest,
     #[default]
     Unknown,
@@ -31,21 +31,26 @@ impl Start {
         }
     }
 
-    /// Adds other evidence. What a group has read outweighs what it has not read yet.
-    pub(super) fn and(self, other: Self) -> Self {
+    /// Combines two findings. Having read old records outweighs not having read them yet.
+    pub(super) fn combined_with(self, other: Self) -> Self {
         if self == Self::Oldest || other == Self::Unknown { self } else { other }
     }
 
-    /// What the partitions of one member show. `created` is when the group began, if the coordinator log has that.
-    pub(super) fn shown_by(owned: &[Reading<'_>], progress: &ConsumerProgress, created: Option<At>) -> Self {
-        let is_before_group = |reading: &Reading<'_>| {
+    /// The start position that the partitions of one member reveal. `created` is when the group was created, if the
+    /// coordinator log shows that.
+    pub(super) fn inferred_from(
+        owned: &[PartitionReading<'_>],
+        progress: &ConsumerProgress,
+        created: Option<At>,
+    ) -> Self {
+        let is_before_group = |reading: &PartitionReading<'_>| {
             let written = created.and(reading.offset).and_then(|offset| reading.log.written(offset));
             written.is_some_and(|written| Some(written.latest) <= created)
         };
         if owned.iter().any(|reading| reading.began_near_log_start || is_before_group(reading)) {
             return Self::Oldest;
         }
-        let has_old_records = |reading: &Reading<'_>| {
+        let has_old_records = |reading: &PartitionReading<'_>| {
             matches!(reading.lag, PartitionLag::NoCommit { held: Some(1..) })
                 && reading.track.anomalies.uncommitted_from > reading.poll.facts.start
         };
@@ -53,9 +58,9 @@ impl Start {
         if keeps_up && owned.iter().any(has_old_records) { Self::Newest } else { Self::Unknown }
     }
 
-    /// What `auto.offset.reset=by_duration` comes to (KIP-1106) for a group that has shown this start. A consumer counts
-    /// back from the moment when it gets the partition, which was at `assigned` or earlier. So the ages of records can
-    /// prove that it will read them all, but not that it has skipped any.
+    /// The start position that results from `auto.offset.reset=by_duration` (KIP-1106). A consumer counts back from the
+    /// moment when it gets the partition, which was at `assigned` or earlier. So record ages can prove that the
+    /// consumer will read all records, but not that it has skipped any.
     pub(crate) fn by_duration(self, duration: Duration, partitions: &[PartitionPoll<'_>], assigned: At) -> Self {
         let is_covered = |partition: &PartitionPoll<'_>| {
             let oldest = partition.log.zip(partition.facts.start).and_then(|(log, start)| log.written(start));

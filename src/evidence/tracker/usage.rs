@@ -4,22 +4,24 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 
-use super::track::Reading;
-use super::{Context, Dormancy, GroupPoll, Tracker};
+use super::track::PartitionReading;
+use super::{Dormancy, GroupPoll, PollContext, Tracker};
 use crate::model::group_id::is_throwaway;
 use crate::model::{At, GroupState, Name, Wall};
 use crate::tuning::{CHANGE_LEAD, DORMANT_AFTER};
 
+/// What lagtop remembers to decide whether a group is still in use, and whether it skipped records after its offsets
+/// expired.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Usage {
-    /// Its first poll.
+    /// When lagtop first polled the group.
     appeared: Option<Wall>,
-    /// Another group with a generated id has taken its place.
+    /// Whether another group with a generated id has replaced this group.
     pub is_superseded: bool,
-    /// The time of its newest commit, and when a poll last had that.
+    /// The timestamp of the group's newest commit, and when a poll last reported that timestamp.
     newest_commit: Option<(Wall, At)>,
-    /// By topic and partition, until that has a commit again.
-    expired: BTreeMap<(Name, i32), Range<i64>>,
+    /// The offsets that were unread when a partition's commit expired, kept until the partition has a commit again.
+    unread_at_expiry: BTreeMap<(Name, i32), Range<i64>>,
 }
 
 impl Usage {
@@ -27,27 +29,31 @@ impl Usage {
         self.appeared
     }
 
-    /// Checks the first commits after its offsets expired for skipped records.
-    pub(super) fn resume(&mut self, readings: &mut [Reading<'_>], context: &Context<'_>) {
-        if self.expired.is_empty() {
+    /// Checks whether the first commits after the group's offsets expired have skipped records.
+    pub(super) fn detect_skips_after_expiry(
+        &mut self,
+        readings: &mut [PartitionReading<'_>],
+        context: &PollContext<'_>,
+    ) {
+        if self.unread_at_expiry.is_empty() {
             return;
         }
-        for reading in readings.iter_mut().filter(|it| it.offset.is_some()) {
-            if let Some(unread) = self.expired.remove(&(reading.poll.topic.clone(), reading.poll.partition)) {
-                reading.find_skip_after_expiry(&unread, context);
+        for reading in readings.iter_mut().filter(|reading| reading.offset.is_some()) {
+            if let Some(unread) = self.unread_at_expiry.remove(&(reading.poll.topic.clone(), reading.poll.partition)) {
+                reading.detect_skip_after_expiry(&unread, context);
             }
         }
     }
 
-    /// Remembers what waited behind a commit that is gone.
-    pub(super) fn expire(&mut self, topic: &Name, partition: i32, unread: Option<Range<i64>>) {
-        self.expired.extend(unread.map(|unread| ((topic.clone(), partition), unread)));
+    /// Remembers the offsets that were unread in a partition whose commit has expired.
+    pub(super) fn remember_unread(&mut self, topic: &Name, partition: i32, unread: Option<Range<i64>>) {
+        self.unread_at_expiry.extend(unread.map(|unread| ((topic.clone(), partition), unread)));
     }
 }
 
 impl Tracker {
-    /// Takes in a poll, and returns whether the group is dormant. `has_reader` says that a consumer commits without being
-    /// a member.
+    /// Updates the group's usage with one poll, and returns why the group is dormant, if it is. `has_reader` says that
+    /// a consumer commits without being a member.
     pub(super) fn observe_usage(
         &mut self,
         poll: &GroupPoll<'_>,
@@ -57,7 +63,7 @@ impl Tracker {
     ) -> Option<Dormancy> {
         let is_alive = has_reader || !poll.description.members.is_empty();
         if !poll.is_past {
-            let now = poll.wall(poll.now);
+            let now = poll.wall_time_at(poll.now);
             self.usage.appeared.get_or_insert(now);
             self.usage.is_superseded &= !is_alive;
             self.usage.newest_commit = newest_commit.map(|time| (time, poll.now)).or(self.usage.newest_commit);
@@ -77,31 +83,36 @@ impl Tracker {
         (self.usage.is_superseded || is_throwaway(poll.id)).then_some(Dormancy::Throwaway)
     }
 
-    /// A collector that starts over has no times of commits until it has read the coordinator log. In that moment a dormant
-    /// group would seem to have stopped, and the incident of its first look would reopen as a lasting one.
+    /// The age of the newest commit by an earlier poll, unless a commit has moved since. A restarted collector knows no
+    /// commit times until it has read the coordinator log. Without this age, a dormant group would seem to have just
+    /// stopped, and would open an incident.
     fn remembered_commit_age(&self, poll: &GroupPoll<'_>) -> Option<Duration> {
         let (committed, known_at) = self.usage.newest_commit?;
-        let has_moved = self.topics.iter().flat_map(|(_, tracks)| tracks).any(|track| track.moved > Some(known_at));
-        (!has_moved).then(|| poll.wall(poll.now).since(committed))
+        let has_moved = self.topics.iter().flat_map(|(_, tracks)| tracks).any(|track| track.moved_at > Some(known_at));
+        (!has_moved).then(|| poll.wall_time_at(poll.now).since(committed))
     }
 
-    /// Whether a group that appeared at this time may have come in its place. One that ran beside it for long has not.
+    /// Whether a group that appeared at the time `other` may have replaced this group. A group that ran beside this
+    /// group for long has not.
     pub(crate) fn may_precede(&self, other: Wall) -> bool {
         // Of the time before this process, it is not known which groups ran side by side.
         let alive = self.learned.alive.filter(|alive| self.usage.appeared.is_some_and(|appeared| *alive >= appeared));
         alive.is_none_or(|alive| Some(other) > self.usage.appeared && other >= alive.minus(CHANGE_LEAD))
     }
 
-    /// Drops the tracks of these topics, whose commits are gone.
+    /// Drops the tracks of the topics whose commits are gone, and remembers which of their offsets were unread.
     pub(super) fn expire_topics(&mut self, is_gone: impl Fn(&Name) -> bool) {
         for (topic, tracks) in self.topics.extract_if(.., |(topic, _)| is_gone(topic)) {
-            (0..).zip(tracks).for_each(|(partition, track)| self.usage.expire(&topic, partition, track.unread()));
+            (0..)
+                .zip(tracks)
+                .for_each(|(partition, track)| self.usage.remember_unread(&topic, partition, track.unread_offsets()));
         }
     }
 
-    /// What to remember of a group that is gone, in case it returns; `None` if it had read everything.
+    /// What to remember about a deleted group in case it returns; `None` if the group had read everything, or was
+    /// replaced.
     pub(crate) fn into_expired(mut self) -> Option<Usage> {
         self.expire_topics(|_| true);
-        Some(self.usage).filter(|usage| !usage.expired.is_empty() && !usage.is_superseded)
+        Some(self.usage).filter(|usage| !usage.unread_at_expiry.is_empty() && !usage.is_superseded)
     }
 }

@@ -1,12 +1,12 @@
-//! The mean of an input that comes in bursts. Between two of them, any consumer seems to gain on its backlog.
+//! The mean rate of an input that comes in bursts. Between two bursts, any consumer seems to gain on its backlog.
 
 use crate::evidence::Rate;
 use crate::model::At;
-use crate::tuning::{BURST_EDGE, CHANCE};
+use crate::tuning::{MAX_LULL_INPUT_FACTOR, MIN_BURST_INPUT_FACTOR, NOISE_STANDARD_DEVIATIONS};
 
-/// The records per second in the last whole cycle of these log ends, which are oldest first. `None` after a single burst,
-/// and once the next one is a whole cycle overdue.
-pub(super) fn input_per_cycle(ends: &[(At, i64)]) -> Option<f64> {
+/// The records per second between the starts of the last two bursts. `ends` are log end offsets, oldest first. `None`
+/// after a single burst, and once the next burst is a whole cycle overdue.
+pub(super) fn mean_input_of_last_cycle(ends: &[(At, i64)]) -> Option<f64> {
     let rate = |(from, before): (At, i64), (until, after): (At, i64)| {
         Rate::of(after.saturating_sub(before), until.since(from)).per_second
     };
@@ -17,10 +17,11 @@ pub(super) fn input_per_cycle(ends: &[(At, i64)]) -> Option<f64> {
         let (records, expected) =
             (step[1].1.abs_diff(step[0].1) as f64, mean * step[1].0.since(step[0].0).as_secs_f64());
         // In a quiet topic, each single record is far above the mean.
-        if is_lull && records > BURST_EDGE.1 * expected + CHANCE * expected.max(1.0).sqrt() {
+        if is_lull && records > MIN_BURST_INPUT_FACTOR * expected + NOISE_STANDARD_DEVIATIONS * expected.max(1.0).sqrt()
+        {
             starts.push(step[0]);
             is_lull = false;
-        } else if records < BURST_EDGE.0 * expected {
+        } else if records < MAX_LULL_INPUT_FACTOR * expected {
             is_lull = true;
         }
     }
@@ -35,7 +36,7 @@ mod tests {
     /// The input per cycle after an hour in which so many records arrive in each minute.
     fn per_cycle(input: impl Fn(i64) -> i64) -> Option<f64> {
         let ends = (0..=60).map(|minute| (At(60_000 * minute), (0..minute).map(&input).sum()));
-        input_per_cycle(&ends.collect::<Vec<_>>())
+        mean_input_of_last_cycle(&ends.collect::<Vec<_>>())
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! The history of a partition's log: its end and start offsets over time. All groups that read the log share it.
 //!
-//! Memory: at most [`ENDS`] ends and [`STARTS`] starts of 16 bytes, about 2.5 KB a partition.
+//! Memory: at most [`MAX_END_SAMPLES`] ends and [`MAX_START_SAMPLES`] starts of 16 bytes, about 2.5 KB a partition.
 
 mod bursts;
 
@@ -11,33 +11,34 @@ use crate::evidence::{Rate, Samples, TimeLag};
 use crate::model::At;
 use crate::tuning::SHORTEST;
 
-const ENDS: usize = 128;
-const STARTS: usize = 24;
-/// The divisor for the longest normal gap within a time lag: a quarter of it. A gap that is longer than this and than
-/// the usual interval is an outage.
-const LOOKED_AWAY: u32 = 4;
-/// How far back bursts of input count. Two that are half an hour apart always fit.
-const BURSTS_WITHIN: Duration = Duration::from_secs(3900);
+const MAX_END_SAMPLES: usize = 128;
+const MAX_START_SAMPLES: usize = 24;
+/// A time lag divided by this number is the longest normal gap between the two samples around its record. A gap that
+/// also exceeds the usual poll interval is an outage.
+const MAX_SAMPLE_GAP_DIVISOR: u32 = 4;
+/// How far back lagtop searches for recurring bursts of input. Two bursts that are half an hour apart always fit.
+const BURST_LOOKBACK: Duration = Duration::from_secs(3900);
 
-/// The history of one log.
+/// The start, end and last stable offsets of one partition's log over time.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LogHistory {
     ends: Samples,
     starts: Samples,
     /// The last stable offset, with the time it was read, and whether it stood still behind the end in two polls.
     stable: Option<(At, i64, bool)>,
-    /// How often another log has taken its place. That shows when the end falls, or when the topic has a new id.
-    life: u32,
+    /// How often the log was replaced by a new log of the same name. A lower end offset or a new topic id shows a
+    /// replacement.
+    generation: u32,
 }
 
 impl LogHistory {
-    /// An empty history of the same log.
+    /// A history without samples that keeps this log's generation.
     #[must_use]
     pub fn blank(&self) -> Self {
-        Self { life: self.life, ..Self::default() }
+        Self { generation: self.generation, ..Self::default() }
     }
 
-    /// Since when the end is known.
+    /// The time of the oldest sample of the log end offset.
     pub fn known_since(&self) -> Option<At> {
         self.ends.oldest().map(|(at, _)| at)
     }
@@ -47,37 +48,37 @@ impl LogHistory {
         self.ends.backwards(at, Duration::ZERO).next().flatten().map(|end| end as i64)
     }
 
-    /// Adds the log end offset (high watermark) that was read at `at`. If it is lower than before, it belongs to
-    /// another log.
+    /// Adds the log end offset (high watermark) that was read at `at`. An offset below the previous one means that the
+    /// log was replaced, so the history starts over.
     pub fn end(&mut self, at: At, end: i64, keep: Duration) {
         match self.ends.newest() {
             Some((_, last)) if end < last => self.renewed(),
             Some((last, _)) if at <= last => return,
             _ => {}
         }
-        self.ends.push(at, end, keep, ENDS);
+        self.ends.push(at, end, keep, MAX_END_SAMPLES);
     }
 
-    /// Adds ends from before lagtop looked, or from a time in which it could not. `past` is oldest first. An end that
-    /// was read counts more: no end of the past is above a later one, or below an earlier one.
+    /// Adds log end offsets from before lagtop started, or from an outage. `past` is oldest first. Offsets that lagtop
+    /// has polled take precedence: each past offset is clamped between its polled neighbours.
     pub fn recall(&mut self, past: &[(At, i64)], keep: Duration) {
         let read: Vec<(At, i64)> = std::mem::take(&mut self.ends).iter().collect();
         let Some((newest, _)) = read.last().copied() else { return };
         let mut all: BTreeMap<At, i64> = past.iter().copied().filter(|(at, _)| *at < newest).collect();
         for (at, end) in &mut all {
             let later = read.partition_point(|(read, _)| read <= at);
-            let before = later.checked_sub(1).and_then(|place| read.get(place)).map(|(_, end)| *end);
+            let before = later.checked_sub(1).and_then(|index| read.get(index)).map(|(_, end)| *end);
             let after = read.get(later).map(|(_, end)| *end);
             *end = before.map_or(*end, |before| before.max(*end));
             *end = after.map_or(*end, |after| after.min(*end));
         }
         all.extend(read);
         for (at, end) in all {
-            self.ends.push(at, end, keep, ENDS);
+            self.ends.push(at, end, keep, MAX_END_SAMPLES);
         }
     }
 
-    /// Drops the ends before `at`, because the timestamps that they came from are wrong.
+    /// Drops the samples of the log end before `at`, because they came from record timestamps that are wrong.
     pub(crate) fn forget_before(&mut self, at: At) {
         self.ends.forget_before(at);
     }
@@ -85,12 +86,13 @@ impl LogHistory {
     /// Adds the log start offset that was read at `at`.
     pub fn start(&mut self, at: At, start: i64, keep: Duration) {
         if self.starts.newest().is_none_or(|(last, _)| at > last) {
-            self.starts.push(at, start, keep, STARTS);
+            self.starts.push(at, start, keep, MAX_START_SAMPLES);
         }
     }
 
-    /// Adds the last stable offset, which was read just before `end`. If it stands still behind the end in two polls,
-    /// an open transaction holds it back. If it moves, it is only behind by what was written between the two reads.
+    /// Adds the last stable offset, which was read just before `end`. If that offset stays the same and below the end
+    /// in two polls, an open transaction blocks it. If the offset moves, it trails only by what was written between the
+    /// two reads.
     pub fn stable(&mut self, at: At, stable: i64, end: i64) {
         match self.stable {
             Some((last, ..)) if at <= last => {}
@@ -106,23 +108,22 @@ impl LogHistory {
         if read.since(at) > fresh { 0 } else { u64::try_from(end.saturating_sub(stable)).unwrap_or(0) }
     }
 
-    /// How long ago the first record behind the last stable offset was written. Its transaction has been open since
-    /// then.
+    /// How long the oldest open transaction has been open, which is the age of the record at the last stable offset.
     pub fn open_for(&self, now: At, interval: Duration) -> TimeLag {
         self.stable.map_or(TimeLag::Unknown, |(_, stable, _)| self.time_lag(stable, now, interval))
     }
 
-    /// Starts over, because another log has taken the name.
+    /// Clears the history, because the log was replaced by a new log of the same name.
     pub fn renewed(&mut self) {
         self.ends.clear();
         self.starts.clear();
         self.stable = None;
-        self.life += 1;
+        self.generation += 1;
     }
 
-    /// Which log this is. The number grows with each [`Self::renewed`].
+    /// The generation of the log, which grows by one with each call of [`Self::renewed`].
     pub fn life(&self) -> u32 {
-        self.life
+        self.generation
     }
 
     /// Whether the end moved within the last `window`.
@@ -144,8 +145,10 @@ impl LogHistory {
         let (now, end) = self.ends.newest()?;
         let from = now.minus(window.max(SHORTEST));
         let (then, before) = self.ends.iter().rev().find(|(at, _)| *at <= from)?;
-        // A log that stands still keeps only its first and last sample. Hours of that must not dilute the input after it.
-        let has_resumed = end > before && self.ends.since_value(before).next().is_some_and(|(last, _)| last >= from);
+        // A log that stands still keeps only its first and last sample. Hours of that must not dilute the input after
+        // it.
+        let has_resumed =
+            end > before && self.ends.samples_from_value(before).next().is_some_and(|(last, _)| last >= from);
         Some(Rate::of(end - before, now.since(if has_resumed { from } else { then })))
     }
 
@@ -161,7 +164,7 @@ impl LogHistory {
 
     /// When the record at `offset` was written; `None` if the log has not reached it.
     pub(crate) fn written(&self, offset: i64) -> Option<Written> {
-        let mut samples = self.ends.since_value(offset);
+        let mut samples = self.ends.samples_from_value(offset);
         let (first, first_end) = samples.next()?;
         if first_end > offset {
             return Some(Written { earliest: None, estimate: first, latest: first });
@@ -172,7 +175,8 @@ impl LogHistory {
         Some(Written { earliest: Some(first), estimate, latest })
     }
 
-    /// [`Self::grew_within`] for a moment that may be before the newest sample.
+    /// Whether the log end moved in the `window` before `now`. Unlike in [`Self::grew_within`], `now` may be in the
+    /// past.
     pub(crate) fn grew_before(&self, window: Duration, now: At) -> bool {
         if self.ends.newest().is_none_or(|(newest, _)| newest <= now) {
             return self.grew_within(window, now);
@@ -180,18 +184,18 @@ impl LogHistory {
         self.end_at(now) > self.end_at(now.minus(window)).or(self.ends.oldest().map(|(_, end)| end))
     }
 
-    /// [`Self::produced`] for a moment that may be before the newest sample.
-    pub(crate) fn produced_before(&self, window: Duration, now: At) -> Option<Rate> {
+    /// The input rate over the `window` before `now`. Unlike in [`Self::produced`], `now` may be in the past.
+    pub(crate) fn input_rate_before(&self, window: Duration, now: At) -> Option<Rate> {
         if self.ends.newest()?.0 <= now {
             return self.produced(window);
         }
         Some(Rate::of(self.end_at(now)? - self.end_at(now.minus(window))?, window))
     }
 
-    /// The records per second from the last burst but one to the last, if the input comes in bursts and they go on.
-    pub(crate) fn produced_per_cycle(&self, now: At) -> Option<f64> {
-        let recent = self.ends.iter().filter(|(at, _)| *at <= now && now.since(*at) <= BURSTS_WITHIN);
-        bursts::input_per_cycle(&recent.collect::<Vec<_>>())
+    /// The mean records per second between the last two bursts of input, if the input comes in bursts that still recur.
+    pub(crate) fn input_rate_per_burst_cycle(&self, now: At) -> Option<f64> {
+        let recent = self.ends.iter().filter(|(at, _)| *at <= now && now.since(*at) <= BURST_LOOKBACK);
+        bursts::mean_input_of_last_cycle(&recent.collect::<Vec<_>>())
     }
 
     /// How long until retention reaches the offset `commit`. This assumes that the log start keeps its speed, and that
@@ -213,13 +217,15 @@ impl LogHistory {
 /// When a record was written: between two samples of the log end offset.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Written {
-    /// `None` if the record is older than the first sample.
+    /// The earliest time at which the record can have been written; `None` if the record is older than the first
+    /// sample.
     pub earliest: Option<At>,
     pub estimate: At,
     pub latest: At,
 }
 
 impl Written {
+    /// The time between the two samples around the record; zero if the record is older than the first sample.
     pub(crate) fn gap(self) -> Duration {
         self.earliest.map_or(Duration::ZERO, |earliest| self.latest.since(earliest))
     }
@@ -227,13 +233,13 @@ impl Written {
     /// The record's age. It is a lower bound if it was written during an outage. Gaps up to `interval` are normal.
     pub(crate) fn time_lag(self, now: At, interval: Duration) -> TimeLag {
         let (time, error) = (now.since(self.estimate), self.gap());
-        if self.earliest.is_none() || error > interval.max(time / LOOKED_AWAY) {
+        if self.earliest.is_none() || error > interval.max(time / MAX_SAMPLE_GAP_DIVISOR) {
             return self.at_least(now);
         }
         TimeLag::Known { time, error }
     }
 
-    /// The lower bound of its age, or `Unknown` if that is too short to say anything.
+    /// The lower bound of the record's age, or `Unknown` if that bound is below a second.
     pub(crate) fn at_least(self, now: At) -> TimeLag {
         let age = now.since(self.latest);
         if age < Duration::from_secs(1) { TimeLag::Unknown } else { TimeLag::MoreThan(age) }
@@ -391,7 +397,8 @@ mod tests {
             prop_assert_eq!(here == TimeLag::None, commit >= end);
             if let TimeLag::Known { time, error } = here {
                 // This holds for any time at which the end may have passed the commit.
-                let exceeded = samples.iter().find(|(_, end)| *end > commit).map(|(seen, _)| at + later - seen).unwrap();
+                let (first_seen, _) = samples.iter().find(|(_, end)| *end > commit).unwrap();
+                let exceeded = at + later - first_seen;
                 let seen = Duration::from_millis(exceeded.unsigned_abs());
                 prop_assert!(seen <= time && time <= seen + error + Duration::from_millis(1), "{:?} {:?}", time, seen);
             }

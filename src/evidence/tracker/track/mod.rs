@@ -1,7 +1,8 @@
-//! One partition of one group over time: its state, when its commit moved and how far, and who had it. A partition
-//! that keeps up has a few plain fields. What only trouble needs is in boxes.
+//! One partition of one group over time: its state, when its commit moved and how far, and who owned it. A partition
+//! that keeps up needs only a few plain fields. The state that only a troubled partition needs is boxed.
 
 pub(super) mod ages;
+mod commits;
 mod pauses;
 mod purge;
 mod skips;
@@ -10,133 +11,142 @@ mod trouble;
 use std::ops::Range;
 use std::time::Duration;
 
-use super::backlog::Backlog;
-use super::course::Course;
-use super::{Away, Committed, Context, PartitionPoll, Rewound};
+use super::course::BacklogCourse;
+use super::{Away, PartitionPoll, PollContext, Rewound};
 use crate::evidence::progress::CommitTime;
 use crate::evidence::{LogHistory, PartitionFacts, PartitionLag, TimeLag};
 use crate::model::{At, GroupKind, Name, Wall};
 use crate::rebalances::membership;
-use crate::tuning::{CHECKPOINT_SHARE, MAX_CLOCK_LEAD, MAX_COMMIT_DELAY, MIN_ABSENCE, SHORTEST, SKIP_SHOWN};
-use ages::Age;
+use crate::tuning::{CHECKPOINT_TIME_DIVISOR, MIN_ABSENCE, SHORTEST, SKIP_SHOWN};
+use ages::RecordAge;
 use purge::{PurgeEvidence, is_repartition_topic};
-use trouble::{Anomalies, Handover, PastEnd, Sparse, Trouble};
+use trouble::{BoxedUnlessEmpty, CommitAnomalies, Handover, PastEnd, TroubleState};
 
+/// What the tracker remembers about one partition of a group from poll to poll.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Track {
-    /// The log that this is about. See [`LogHistory::life`].
-    life: u32,
-    /// When lagtop began to watch it.
-    pub since: Option<At>,
-    /// The newest commit, and the time of its record.
+pub(super) struct PartitionTrack {
+    /// The generation of the log that this track describes. See [`LogHistory::life`].
+    log_generation: u32,
+    /// When lagtop began to watch the partition.
+    pub watched_since: Option<At>,
+    /// The newest committed offset, and the timestamp of its record in `__consumer_offsets`.
     commit: Option<(i64, Option<Wall>)>,
-    /// When lagtop last saw a new commit record, with whatever offset.
-    pub recommitted: Option<At>,
-    /// When lagtop last saw the offset change.
-    pub moved: Option<At>,
-    /// Since when there is something to read.
-    lagging: Option<At>,
+    /// When lagtop last saw a new commit record, even one that repeated the offset.
+    pub recommitted_at: Option<At>,
+    /// When lagtop last saw the committed offset change.
+    pub moved_at: Option<At>,
+    /// Since when the partition has had unread records without a break.
+    lagging_since: Option<At>,
     /// The last known lag, and when the log end offset was read for it.
     last_lag: Option<(u64, At)>,
-    /// The last member that had it.
+    /// The id of the last member that the partition was assigned to.
     owner: Option<Name>,
     /// The last two pauses after which a commit caught up, in seconds, the newest first.
-    pauses: Option<[f32; 2]>,
-    /// The same, as far as they count as its rhythm.
-    counted: [f32; 2],
+    recent_pauses: Option<[f32; 2]>,
+    /// The last two pauses in seconds, each capped so that a single long pause does not become the commit rhythm.
+    counted_pauses: [f32; 2],
     /// The age of the oldest record that the last commit left, in seconds.
-    left: Option<f32>,
+    age_left_by_commit: Option<f32>,
     pub purge: PurgeEvidence,
-    pub trouble: Sparse<Trouble>,
-    pub anomalies: Sparse<Anomalies>,
+    pub trouble: BoxedUnlessEmpty<TroubleState>,
+    pub anomalies: BoxedUnlessEmpty<CommitAnomalies>,
 }
 
-/// A partition in one poll.
-pub(super) struct Reading<'a> {
-    /// Its place in the poll.
+/// One partition in one poll: the polled facts, the partition's history, and what follows from both.
+pub(super) struct PartitionReading<'a> {
+    /// The partition's index in the poll.
     pub index: usize,
     pub poll: &'a PartitionPoll<'a>,
     pub log: &'a LogHistory,
-    pub track: &'a mut Track,
+    pub track: &'a mut PartitionTrack,
     pub lag: PartitionLag,
+    /// If a request was slow: the time at which the lag was valid, and whether the lag counts from an older commit.
     pub measured: Option<(At, bool)>,
-    /// The lag is one record, which may be a transaction marker.
+    /// Whether the lag is a single offset that may be a transaction marker.
     pub control_record: bool,
     /// The group's position, if its lag is known.
     pub offset: Option<i64>,
     pub time_lag: TimeLag,
-    /// Without a commit: the records that are known to wait.
+    /// The number of records that are known to wait in a partition without a commit.
     pub uncommitted: u64,
     /// The best estimate of the time lag; `None` if nothing is known to wait.
-    pub age: Option<Age>,
-    /// Set if the position advanced since the last poll.
-    pub advance: Option<Advance>,
-    /// The position cannot be compared with the last one: after a rewind, an outage or a leap.
-    pub discontinuous: bool,
+    pub age: Option<RecordAge>,
+    /// How the commit advanced since the last poll; `None` if it did not.
+    pub advance: Option<CommitAdvance>,
+    /// Whether the position cannot be compared with the previous position, as after a rewind, an outage or a leap.
+    pub is_discontinuous: bool,
     /// How long the commit had stood still before this poll changed anything.
-    pub unmoved_before: Duration,
+    pub unmoved_before_poll: Duration,
     pub rewound: Option<Rewound>,
     /// The records that the commit leapt over in this poll.
     pub skipped: u64,
-    /// This poll has its first commit, which lies in the older half of the records that it had without one.
+    /// Whether this poll shows the partition's first commit, and that commit lies in the older half of the records that
+    /// were already in the log.
     pub began_near_log_start: bool,
 }
 
 /// A commit that moved forward.
 #[derive(Debug, Clone, Copy)]
 #[allow(clippy::struct_excessive_bools)] // they are independent
-pub(super) struct Advance {
+pub(super) struct CommitAdvance {
     pub time: CommitTime,
+    /// The offset that the commit advanced from.
     from: i64,
-    /// How long records had waited for it, and whether lagtop saw all of that time.
+    /// How long records waited for this commit.
     pause: Duration,
-    is_whole_pause: bool,
+    /// Whether `pause` is the whole time that records waited, and not only the part since lagtop started.
+    is_pause_fully_observed: bool,
     /// Whether lagtop had seen the commit move before.
-    is_repeated: bool,
+    has_moved_before: bool,
     is_new_owner: bool,
-    /// The partition had no commit before.
+    /// Whether this is the partition's first commit.
     is_first: bool,
-    /// If the partition had no owner for a part of the pause: how long it has had one since.
-    after_absence: Option<Duration>,
+    /// How long the partition has had an owner again, if it was unassigned for a part of the pause.
+    owned_since_absence_for: Option<Duration>,
 }
 
-impl Track {
-    /// Notes that the log grew by `records` until `read_at`, and that the commit stood still.
+impl PartitionTrack {
+    /// Adds `records` to the last known lag, because the log grew until `read_at` while the commit stayed the same.
     pub(super) fn add_to_lag(&mut self, records: u64, read_at: At) {
         self.last_lag = self.last_lag.map(|(lag, _)| (lag.saturating_add(records), read_at));
         let lag = self.last_lag.map(|(lag, _)| lag);
-        self.trouble.resolve(|it| it.marks = it.marks.zip(lag).map(|(marks, lag)| marks.at_standstill(lag)));
+        self.trouble.update_if_present(|trouble| {
+            trouble.marks = trouble.marks.zip(lag).map(|(marks, lag)| marks.after_standstill(lag));
+        });
     }
 
-    /// Takes in a poll.
+    /// Updates the track with one poll, and returns what the poll shows about the partition.
     pub(super) fn observe<'a>(
         &'a mut self,
         index: usize,
         poll: &'a PartitionPoll<'a>,
         log: &'a LogHistory,
-        context: &Context<'_>,
-    ) -> Reading<'a> {
+        context: &PollContext<'_>,
+    ) -> PartitionReading<'a> {
         let (group, now) = (context.poll, context.poll.now);
-        if self.life != log.life() {
+        if self.log_generation != log.life() {
             let past_end = self.anomalies.past_end;
-            *self = Self { life: log.life(), owner: self.owner.take(), ..Self::default() };
+            *self = Self { log_generation: log.life(), owner: self.owner.take(), ..Self::default() };
             self.anomalies.to_mut().past_end = past_end;
         }
-        if let Some(away) = context.away {
+        if let Some(away) = context.outage_before_poll {
             self.discount_outage(away, now);
         }
         if group.is_described {
-            self.assign(poll.owner.and_then(|index| group.description.members.get(index)).map(|it| &it.id), now);
+            self.observe_owner(
+                poll.owner.and_then(|index| group.description.members.get(index)).map(|member| &member.id),
+                now,
+            );
         }
-        let (before, unmoved_before) = (self.commit.map(|(offset, _)| offset), self.unmoved_for(now));
-        // A consumer that began at the end just before lagtop looked also commits below the end that lagtop saw, but not
-        // that far below.
+        let (before, unmoved_before_poll) = (self.commit.map(|(offset, _)| offset), self.unmoved_for(now));
+        // A consumer that began at the end just before lagtop started also commits below the end that lagtop saw, but
+        // not that far below.
         let middle = poll.facts.start.zip(self.anomalies.uncommitted_from).map(|(start, end)| start.midpoint(end));
         let began_near_log_start = poll.commit.is_some_and(|commit| Some(commit.offset) < middle);
-        let advance = if poll.facts.unread { None } else { self.commit(poll, log, context) };
+        let advance = if poll.facts.unread { None } else { self.observe_commit(poll, log, context) };
         // Read this before the lag clears it, so that a commit that moved back to the log end is reported once, too.
         let rewound = self.anomalies.rewound;
-        let facts = self.facts(poll, context);
+        let facts = self.facts_with_history(poll, context);
         let lag = PartitionLag::of(&facts, now, group.fresh);
         let measured = facts.confirmed.and(lag.behind()).and_then(|_| facts.measure(now, group.fresh));
         let control_record = lag.behind() == Some(1)
@@ -147,13 +157,12 @@ impl Track {
         // The time lag counts from the first record that the group can read.
         let oldest = match lag {
             PartitionLag::NoCommit { .. } => self.uncommitted_from(poll, context),
-            _ => offset
-                .filter(|_| lag.behind().is_some())
-                .map(|it| it.saturating_add_unsigned(poll.without_records.unwrap_or(0))),
+            _ if lag.behind().is_none() => None,
+            _ => offset.map(|offset| offset.saturating_add_unsigned(poll.without_records.unwrap_or(0))),
         };
         let waits =
             oldest.zip(poll.facts.end).is_some_and(|(oldest, (end, _))| oldest < end) && lag.behind() != Some(0);
-        let written = oldest.filter(|_| waits).and_then(|oldest| log.written(oldest));
+        let written = if waits { oldest.and_then(|oldest| log.written(oldest)) } else { None };
         let uncommitted = match (lag, oldest.zip(poll.facts.end)) {
             (PartitionLag::NoCommit { held }, Some((oldest, (end, _)))) if waits => {
                 end.abs_diff(oldest).min(held.unwrap_or(u64::MAX))
@@ -167,34 +176,44 @@ impl Track {
             (None, Some(written)) => written.at_least(now),
         };
         // A commit that goes missing does not show that the records behind it were read.
-        if lag.behind().is_some() || (matches!(lag, PartitionLag::NoCommit { .. }) && (waits || self.moved.is_none())) {
-            self.lagging = (waits && !control_record).then(|| self.lagging.unwrap_or(now));
+        if lag.behind().is_some()
+            || (matches!(lag, PartitionLag::NoCommit { .. }) && (waits || self.moved_at.is_none()))
+        {
+            self.lagging_since = (waits && !control_record).then(|| self.lagging_since.unwrap_or(now));
         }
         // A lag of the past is an estimate, and must never be shown as the last known one.
-        if let Some(lag) = lag.behind().filter(|_| !group.is_past) {
-            self.last_lag = Some((lag, measured.map(|it| it.at).or(facts.end.map(|(_, at)| at)).unwrap_or(now)));
+        if let Some(lag) = lag.behind()
+            && !group.is_past
+        {
+            self.last_lag =
+                Some((lag, measured.map(|measured| measured.at).or(facts.end.map(|(_, at)| at)).unwrap_or(now)));
         }
         let is_recent = |at: At, time: Duration| now.since(at) <= time;
-        self.anomalies.resolve(|it| {
+        self.anomalies.update_if_present(|anomalies| {
             // At the end of the log there is nothing to read again. A reset of a commit past the end leads there.
-            it.rewound = it.rewound.filter(|rewound| lag.behind() != Some(0) && is_recent(rewound.at, group.keep));
-            it.skip = it.skip.filter(|skip| is_recent(skip.at, SKIP_SHOWN));
-            it.away = it.away.filter(|(ended, _)| is_recent(*ended, group.keep));
+            anomalies.rewound =
+                anomalies.rewound.filter(|rewound| lag.behind() != Some(0) && is_recent(rewound.at, group.keep));
+            anomalies.skip = anomalies.skip.filter(|skip| is_recent(skip.at, SKIP_SHOWN));
+            anomalies.last_outage = anomalies.last_outage.filter(|(ended, _)| is_recent(*ended, group.keep));
         });
-        Reading {
+        PartitionReading {
             index,
             poll,
             log,
             lag,
-            measured: measured.map(|it| (it.at, it.position != facts.position())),
+            measured: measured.map(|measured| (measured.at, measured.position != facts.position())),
             control_record,
-            offset: offset.filter(|_| lag.records().is_some()),
+            offset: if lag.records().is_some() { offset } else { None },
             time_lag,
             uncommitted,
-            age: written.filter(|_| !control_record).map(|it| Age::new(now.since(it.estimate), it.gap())),
+            age: if control_record {
+                None
+            } else {
+                written.map(|written| RecordAge::new(now.since(written.estimate), written.gap()))
+            },
             advance,
-            discontinuous: context.away.is_some() || before.is_none() || offset < before,
-            unmoved_before,
+            is_discontinuous: context.outage_before_poll.is_some() || before.is_none() || offset < before,
+            unmoved_before_poll,
             rewound,
             skipped: 0,
             began_near_log_start,
@@ -202,118 +221,59 @@ impl Track {
         }
     }
 
-    fn assign(&mut self, owner: Option<&Name>, now: At) {
+    fn observe_owner(&mut self, owner: Option<&Name>, now: At) {
         let Some(owner) = owner else {
             self.trouble.to_mut().unassigned.get_or_insert((now, 0));
             // A run that found nothing to read has left no commit. The next one still gets its time for the first.
-            if self.lagging.is_none() {
-                self.anomalies.resolve(|it| it.handover = None);
+            if self.lagging_since.is_none() {
+                self.anomalies.update_if_present(|anomalies| anomalies.handover = None);
             }
             return;
         };
-        let follows_absence = self.unassigned_for(now) >= MIN_ABSENCE;
-        self.trouble.resolve(|it| it.unassigned = None);
+        let follows_unassigned_time = self.unassigned_for(now) >= MIN_ABSENCE;
+        self.trouble.update_if_present(|trouble| trouble.unassigned = None);
         if self.owner.as_ref() != Some(owner) {
             // The first owner that lagtop sees may have had it for long.
-            if self.since.is_some() {
+            if self.watched_since.is_some() {
                 let was_stuck = self.trouble.backlog.is_stuck();
-                let first = Handover { first: now, last: now, owners: 0, follows_absence, was_stuck };
+                let first = Handover {
+                    first_owner_at: now,
+                    last_owner_at: now,
+                    owner_count: 0,
+                    follows_unassigned_time,
+                    was_stuck,
+                };
                 let handover = self.anomalies.to_mut().handover.get_or_insert(first);
-                (handover.last, handover.owners) = (now, handover.owners.saturating_add(1));
+                (handover.last_owner_at, handover.owner_count) = (now, handover.owner_count.saturating_add(1));
             }
             self.owner = Some(owner.clone());
         }
     }
 
-    /// Takes in the newest commit.
-    fn commit(&mut self, poll: &PartitionPoll<'_>, log: &LogHistory, context: &Context<'_>) -> Option<Advance> {
-        self.since.get_or_insert(context.seen);
-        let Some(commit) = poll.commit else {
-            (self.commit, self.recommitted) = (None, None);
-            self.anomalies.resolve(|it| it.rewound = None);
-            return None;
-        };
-        let stalled_for = self.stalled_for(context.poll.now);
-        let last = self.commit.replace((commit.offset, commit.recorded));
-        if last.and_then(|(_, recorded)| recorded).zip(commit.recorded).is_some_and(|(last, new)| new > last) {
-            self.recommitted = Some(commit.seen);
-        }
-        let first = self.anomalies.uncommitted_from.filter(|from| *from < commit.offset);
-        self.anomalies.resolve(|it| {
-            it.rewound = it.rewound.filter(|rewound| commit.offset < rewound.from);
-            it.uncommitted_from = None;
-        });
-        let from = last.map(|(offset, _)| offset).or(first).filter(|from| *from != commit.offset)?;
-        let is_repeated = self.moved.replace(commit.seen).is_some();
-        let is_new_owner = self.anomalies.handover.is_some();
-        let returned = self.anomalies.handover.filter(|handover| handover.follows_absence);
-        let after_absence = returned.map(|handover| commit.seen.since(handover.first));
-        self.anomalies.resolve(|it| (it.handover, it.held_at) = (None, None));
-        if commit.offset < from {
-            // A share group's start offset is only a lower bound while it is not known which records above it are done.
-            if poll.facts.share.is_some_and(|share| share.unread_from.is_none() && share.done > Some(0)) {
-                return None;
-            }
-            let from = self.anomalies.rewound.map_or(from, |before| before.from.max(from));
-            let trouble = self.trouble.to_mut();
-            self.anomalies.to_mut().rewound = Some(Rewound { from, to: commit.offset, at: commit.seen });
-            // The old lag says nothing about the trend from here on.
-            (trouble.backlog, trouble.ages, trouble.pace, trouble.marks) = (Backlog::NONE, None, None, None);
-            self.left = None;
-            return None;
-        }
-        // The last commit of a member may be seen after it has left.
-        self.trouble.resolve(|it| {
-            if let Some((_, advances)) = it.unassigned.as_mut().filter(|(since, _)| Some(*since) < context.seen_before)
-            {
-                *advances = advances.saturating_add(1);
-            }
-        });
-        let time = commit_time(commit, stalled_for, context)?;
-        let written = if is_repeated { None } else { log.written(from).filter(|written| written.earliest.is_some()) };
-        let waited = written.map(|it| time.at.since(it.estimate));
-        // A pause that lagtop has watched in full is measured like every later one, or it would excuse more than they do.
-        // Before a partition's first commit, no standstill is counted.
-        let is_watched = last.is_some() && !context.poll.is_past && written.is_some_and(|it| it.earliest >= self.since);
-        let pause = waited.filter(|_| !is_watched).unwrap_or(stalled_for);
-        let pause = commit.since.map_or(pause, |since| pause.min(since.pause));
-        let is_whole_pause = is_repeated || waited.is_some();
-        Some(Advance {
-            time,
-            from,
-            pause,
-            is_whole_pause,
-            is_repeated,
-            is_new_owner,
-            is_first: last.is_none(),
-            after_absence,
-        })
-    }
-
-    /// The facts that decide the state of the partition, with those that only its history shows.
-    fn facts(&mut self, poll: &PartitionPoll<'_>, context: &Context<'_>) -> PartitionFacts {
+    /// The polled facts that decide the partition's state, completed by the facts that only its history shows.
+    fn facts_with_history(&mut self, poll: &PartitionPoll<'_>, context: &PollContext<'_>) -> PartitionFacts {
         let (group, facts) = (context.poll, poll.facts);
-        self.purge.by_name = is_repartition_topic(poll.topic, group.id);
+        self.purge.is_repartition_by_name = is_repartition_topic(poll.topic, group.id);
         // A purge can pass a commit that lagtop read a moment earlier.
-        let purged = facts.commit.filter(|_| self.purge.by_name && poll.owner.is_some());
+        let purged = if self.purge.is_repartition_by_name && poll.owner.is_some() { facts.commit } else { None };
         PartitionFacts {
             start: facts.start.map(|start| purged.map_or(start, |commit| commit.min(start))),
             before: self.last_lag,
             past_end_before: self.is_past_end(facts.commit_at_end(), facts.end),
             stale_since: context.stale_since,
             owned: poll.owner.is_some(),
-            at_rest: facts.subscribed == Some(false) && self.is_given_up(poll, context),
+            at_rest: facts.subscribed == Some(false) && self.is_abandoned(poll, context),
             ..facts
         }
     }
 
-    /// Whether the partition has had neither a commit nor an owner for `abandoned_after`.
-    fn is_given_up(&self, poll: &PartitionPoll<'_>, context: &Context<'_>) -> bool {
+    /// Whether the partition has had neither a new commit nor an owner for the time that `abandoned_after` sets.
+    fn is_abandoned(&self, poll: &PartitionPoll<'_>, context: &PollContext<'_>) -> bool {
         let (group, long) = (context.poll, context.poll.thresholds.abandoned_after);
         let recorded = context.newest_commit.zip(poll.commit.and_then(|commit| commit.recorded));
         let at_rest =
-            recorded.is_some_and(|(newest, it)| newest.since(it) >= long) || self.unmoved_for(group.now) >= long;
-        let unassigned = self.trouble.unassigned.filter(|_| self.owner.is_some());
+            recorded.is_some_and(|(newest, own)| newest.since(own) >= long) || self.unmoved_for(group.now) >= long;
+        let unassigned = if self.was_assigned() { self.trouble.unassigned } else { None };
         let moved_lately = |now| membership::moved_within(poll.topic, poll.partition, group.rebalances, long, now);
         at_rest
             && (group.may_abandon)(poll.topic)
@@ -325,7 +285,7 @@ impl Track {
     /// enough: a commit often passes an end that was read a moment before it.
     fn is_past_end(&mut self, commit: Option<i64>, end: Option<(i64, At)>) -> bool {
         let Some((commit, (_, end_read))) = commit.zip(end).filter(|(commit, (end, _))| commit > end) else {
-            self.anomalies.resolve(|it| it.past_end = None);
+            self.anomalies.update_if_present(|anomalies| anomalies.past_end = None);
             return false;
         };
         let past = match self.anomalies.past_end {
@@ -342,9 +302,9 @@ impl Track {
         self.anomalies.past_end.is_some_and(|past| !past.confirmed)
     }
 
-    /// The oldest offset that is known to wait in a partition without a commit. Its owner may have begun at the end of
-    /// the log, so only later records count. Without an owner, nobody has read any.
-    fn uncommitted_from(&mut self, poll: &PartitionPoll<'_>, context: &Context<'_>) -> Option<i64> {
+    /// The oldest offset that is known to be unread in a partition without a commit. An owner may have begun at the log
+    /// end, so only later records count. If the partition never had an owner, all its records count.
+    fn uncommitted_from(&mut self, poll: &PartitionPoll<'_>, context: &PollContext<'_>) -> Option<i64> {
         let (end, _) = poll.facts.end?;
         let from = *self.anomalies.to_mut().uncommitted_from.get_or_insert(end);
         if self.owner.is_none() && poll.facts.subscribed == Some(true) {
@@ -353,56 +313,64 @@ impl Track {
         context.has_committed.then_some(from)
     }
 
-    /// Adds an outage of length `away` that ended at `now`. That time counts neither as silence nor as time with lag or
-    /// without an owner.
+    /// Excludes an outage of length `away` that ended at `now` from the partition's timers. An outage counts neither as
+    /// time without commits, nor as time with lag or without an owner.
     pub(super) fn discount_outage(&mut self, away: Duration, now: At) {
         let (trouble, anomalies) = (self.trouble.to_mut(), self.anomalies.to_mut());
-        let counted =
-            [anomalies.handover.as_mut().map(|it| &mut it.first), trouble.unassigned.as_mut().map(|(at, _)| at)];
-        for at in [self.since.as_mut(), self.moved.as_mut(), self.lagging.as_mut()].into_iter().chain(counted).flatten()
+        let counted_pauses = [
+            anomalies.handover.as_mut().map(|handover| &mut handover.first_owner_at),
+            trouble.unassigned.as_mut().map(|(at, _)| at),
+        ];
+        for at in [self.watched_since.as_mut(), self.moved_at.as_mut(), self.lagging_since.as_mut()]
+            .into_iter()
+            .chain(counted_pauses)
+            .flatten()
         {
             *at = at.plus(away).min(now);
         }
-        (anomalies.away, trouble.pace) = (Some((now, away)), None);
-        trouble.backlog.after_outage(false);
-        trouble.marks.take_if(|marks| marks.course == Course::Draining);
+        (anomalies.last_outage, trouble.last_commit_rate) = (Some((now, away)), None);
+        trouble.backlog.reset_after_outage(false);
+        trouble.marks.take_if(|marks| marks.course == BacklogCourse::Draining);
     }
 
-    /// Its commit and the end of its log, if records waited when both were last known.
-    pub(super) fn unread(&self) -> Option<Range<i64>> {
+    /// The offsets from the commit to the log end, if the partition had a lag when both were last known.
+    pub(super) fn unread_offsets(&self) -> Option<Range<i64>> {
         let ((commit, _), (lag, _)) = self.commit.zip(self.last_lag)?;
         (lag > 0).then(|| commit..commit.saturating_add_unsigned(lag))
     }
 
-    pub(super) fn offset(&self) -> Option<i64> {
+    pub(super) fn committed_offset(&self) -> Option<i64> {
         self.commit.map(|(offset, _)| offset)
     }
 
-    /// Whether lagtop has watched it without a commit, and has seen none since.
+    /// Whether lagtop has seen the partition without a commit, and has seen no commit since.
     pub(super) fn awaits_first_commit(&self) -> bool {
         self.anomalies.uncommitted_from.is_some() && self.commit.is_none()
     }
 
-    /// Whether lagtop has ever seen it with an owner.
+    /// Whether lagtop has ever seen the partition with an owner.
     pub(super) fn was_assigned(&self) -> bool {
         self.owner.is_some()
     }
 
-    /// Keeps the leap that an earlier track of the same partition saw, and its wait if that is still the same one.
+    /// Copies the last skip from an earlier track of the same partition. Also copies the open wait if the commit has
+    /// not moved.
     pub(super) fn inherit(&mut self, earlier: Option<&Self>) {
         let Some(earlier) = earlier else { return };
         if let Some(skip) = earlier.anomalies.skip {
             self.anomalies.to_mut().skip = Some(skip);
         }
-        if let Some(watched) = earlier.trouble.wait.filter(|_| earlier.offset() == self.offset()) {
+        if let Some(watched) = earlier.trouble.wait
+            && earlier.committed_offset() == self.committed_offset()
+        {
             let wait = &mut self.trouble.to_mut().wait;
             *wait = Some(wait.map_or(watched, |replayed| replayed.join(watched)));
         }
     }
 
-    /// The part of the last outage that is within the last `window`, and how long ago the outage ended.
-    pub(super) fn away_within(&self, window: Duration, now: At) -> Option<Away> {
-        let (ended, away) = self.anomalies.away?;
+    /// How much of the last outage falls into the `window` before `now`, and how long ago the outage ended.
+    pub(super) fn outage_within(&self, window: Duration, now: At) -> Option<Away> {
+        let (ended, away) = self.anomalies.last_outage?;
         let since = now.since(ended);
         let within = window.checked_sub(since).filter(|rest| !rest.is_zero())?;
         Some(Away { time: away.min(within), since })
@@ -410,68 +378,59 @@ impl Track {
 
     /// How long the commit has been the same, as far as lagtop has watched.
     pub(super) fn unmoved_for(&self, now: At) -> Duration {
-        self.moved.or(self.since).map_or(Duration::ZERO, |at| now.since(at))
+        self.moved_at.or(self.watched_since).map_or(Duration::ZERO, |at| now.since(at))
     }
 
     /// How long the commit has been the same although records wait, under whatever owner.
     pub(super) fn stalled_for(&self, now: At) -> Duration {
-        self.lagging.map_or(Duration::ZERO, |at| now.since(at).min(self.unmoved_for(now)))
+        self.lagging_since.map_or(Duration::ZERO, |at| now.since(at).min(self.unmoved_for(now)))
     }
 
     pub(super) fn unassigned_for(&self, now: At) -> Duration {
         self.trouble.unassigned.map_or(Duration::ZERO, |(since, _)| now.since(since))
     }
 
-    /// How often the commit has advanced since the partition is unassigned.
-    pub(super) fn advances_alone(&self) -> u8 {
+    /// How often the commit has advanced since the partition became unassigned.
+    pub(super) fn advances_while_unassigned(&self) -> u8 {
         self.trouble.unassigned.map_or(0, |(_, advances)| advances)
     }
 
-    /// The pause after which its own commits catch up.
-    pub(super) fn rhythm(&self) -> Option<Duration> {
-        self.pauses.map(|_| Duration::from_secs_f32(self.counted[0].max(self.counted[1])))
+    /// The usual pause after which this partition's commits catch up; `None` while no rhythm is known.
+    pub(super) fn usual_commit_pause(&self) -> Option<Duration> {
+        self.recent_pauses.map(|_| Duration::from_secs_f32(self.counted_pauses[0].max(self.counted_pauses[1])))
     }
 
     pub(super) fn forget_pauses(&mut self) {
-        (self.pauses, self.counted, self.left) = Default::default();
+        (self.recent_pauses, self.counted_pauses, self.age_left_by_commit) = Default::default();
     }
 
-    /// Whether the last commit left only records that a consumer with this pause would: young ones.
+    /// Whether the last commit caught up: it left only records younger than half of `time_lag`, or than the checkpoint
+    /// of a consumer with this `pause`.
     pub(super) fn had_caught_up(&self, pause: Duration, time_lag: Duration) -> bool {
-        self.left.is_some_and(|left| left <= (time_lag / 2).max(pause / CHECKPOINT_SHARE).as_secs_f32())
+        self.age_left_by_commit.is_some_and(|age_left_by_commit| {
+            age_left_by_commit <= (time_lag / 2).max(pause / CHECKPOINT_TIME_DIVISOR).as_secs_f32()
+        })
     }
 }
 
-/// When a commit was made that this poll is the first to see; `None` if it may be of any age.
-fn commit_time(commit: Committed, stalled_for: Duration, context: &Context<'_>) -> Option<CommitTime> {
-    let commits = commit.since.map_or(1, |since| since.count);
-    let before = context.seen_before.filter(|_| context.away.is_none());
-    // The poll that saw the last commit may have seen no lag.
-    let waited = stalled_for + commit.seen.since(before.unwrap_or(commit.seen));
-    let plausible = before.unwrap_or(commit.seen).minus(MAX_COMMIT_DELAY)..=commit.seen.plus(MAX_CLOCK_LEAD);
-    let recorded = commit.recorded.zip(context.poll.started).map(|(wall, zero)| At(wall.0.saturating_sub(zero.0)));
-    match recorded.filter(|at| plausible.contains(at)) {
-        Some(at) => Some(CommitTime { at, error: Duration::ZERO, commits, waited }),
-        None => Some(CommitTime { at: commit.seen, error: commit.seen.since(before?), commits, waited }),
-    }
-}
-
-impl Reading<'_> {
+impl PartitionReading<'_> {
     pub(super) fn records(&self) -> u64 {
         self.lag.records().unwrap_or(0)
     }
 
-    /// How long the oldest record that its commit has just passed had waited, at least.
-    pub(super) fn waited(&self) -> Duration {
+    /// A lower bound on how long the oldest record that the commit has just passed had waited.
+    pub(super) fn age_of_first_committed_record(&self) -> Duration {
         let advance = self.advance.filter(|advance| advance.time.commits <= 1);
-        advance.and_then(|it| Some(it.time.at.since(self.log.written(it.from)?.latest))).unwrap_or_default()
+        advance
+            .and_then(|advance| Some(advance.time.at.since(self.log.written(advance.from)?.latest)))
+            .unwrap_or_default()
     }
 
-    /// The part of its lag that arrived within `span` after its commit last moved.
+    /// How many records of the lag arrived within `span` after the commit last moved.
     pub(super) fn written_after_commit(&self, span: Duration, now: At) -> Option<u64> {
-        let moved = self.track.moved?;
-        let until = if now.since(moved) > span { self.log.end_at(moved.plus(span)) } else { None };
-        let (end, then) = (until.or(self.poll.facts.end.map(|(end, _)| end))?, self.log.end_at(moved)?);
+        let moved_at = self.track.moved_at?;
+        let until = if now.since(moved_at) > span { self.log.end_at(moved_at.plus(span)) } else { None };
+        let (end, then) = (until.or(self.poll.facts.end.map(|(end, _)| end))?, self.log.end_at(moved_at)?);
         Some(u64::try_from(end.saturating_sub(then)).unwrap_or(0).min(self.records()))
     }
 }

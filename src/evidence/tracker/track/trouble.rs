@@ -1,67 +1,68 @@
-//! What a track remembers only while something is wrong. On a bad night every partition has [`Trouble`], but few have
-//! [`Anomalies`].
+//! What a track remembers only while something is wrong. In a large incident every partition has a [`TroubleState`],
+//! but few have [`CommitAnomalies`].
 
 use std::ops::Deref;
 use std::time::Duration;
 
-use super::ages::Ages;
+use super::ages::AgeLevel;
 use crate::evidence::learned::Wait;
-use crate::evidence::tracker::backlog::Backlog;
-use crate::evidence::tracker::course::Marks;
+use crate::evidence::tracker::backlog::BacklogState;
+use crate::evidence::tracker::course::BacklogMarks;
 use crate::evidence::tracker::{Rewound, Skip};
 use crate::model::At;
 
-/// A partition that is behind, or has no owner.
+/// The extra state of a partition that is behind, or has no owner.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(in crate::evidence::tracker) struct Trouble {
-    /// Retention had passed the commit in the last poll.
-    pub expired: bool,
-    /// The records per second of the last commit, if it left a backlog.
-    pub pace: Option<f64>,
-    /// Since when it is unassigned, and how often the commit has advanced since.
+pub(in crate::evidence::tracker) struct TroubleState {
+    /// Whether the commit was below the log start offset in the last poll.
+    pub is_commit_expired: bool,
+    /// The records per second by which the last commit advanced, if that commit left a backlog.
+    pub last_commit_rate: Option<f64>,
+    /// Since when the partition has been unassigned, and how often its commit has advanced since.
     pub unassigned: Option<(At, u8)>,
-    pub ages: Option<Ages>,
-    pub backlog: Backlog,
-    pub marks: Option<Marks>,
-    /// Set from when it is late until its consumer has caught up.
+    pub ages: Option<AgeLevel>,
+    pub backlog: BacklogState,
+    pub marks: Option<BacklogMarks>,
+    /// The partition's open wait, from when its records become late until its consumer has caught up.
     pub wait: Option<Wait>,
 }
 
-impl Empty for Trouble {
+impl HasEmptyValue for TroubleState {
     const EMPTY: &'static Self = &Self {
-        expired: false,
-        pace: None,
+        is_commit_expired: false,
+        last_commit_rate: None,
         unassigned: None,
         ages: None,
-        backlog: Backlog::NONE,
+        backlog: BacklogState::NONE,
         marks: None,
         wait: None,
     };
 }
 
-/// What has disturbed the sequence of its commits.
+/// The unusual events in a partition's commit history, such as a change of owner, a rewind or an outage.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(in crate::evidence::tracker) struct Anomalies {
+pub(in crate::evidence::tracker) struct CommitAnomalies {
     pub handover: Option<Handover>,
-    /// When an open transaction last held this commit.
-    pub held_at: Option<At>,
+    /// When an open transaction last kept this commit from advancing.
+    pub blocked_by_transaction_at: Option<At>,
     pub(in crate::evidence::tracker) past_end: Option<PastEnd>,
     pub rewound: Option<Rewound>,
     pub skip: Option<Skip>,
     /// When the last outage ended, and how long it was.
-    pub away: Option<(At, Duration)>,
-    /// Without a commit: the first offset that was written while a consumer should have read it.
+    pub last_outage: Option<(At, Duration)>,
+    /// The log end offset when lagtop first saw the partition without a commit. A consumer should have read all later
+    /// records.
     pub uncommitted_from: Option<i64>,
 }
 
-impl Empty for Anomalies {
+impl HasEmptyValue for CommitAnomalies {
     const EMPTY: &'static Self = &Self {
         handover: None,
-        held_at: None,
+        blocked_by_transaction_at: None,
         past_end: None,
         rewound: None,
         skip: None,
-        away: None,
+        last_outage: None,
         uncommitted_from: None,
     };
 }
@@ -69,12 +70,12 @@ impl Empty for Anomalies {
 /// The new owners of a partition since its commit last moved.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(in crate::evidence::tracker) struct Handover {
-    pub first: At,
-    pub last: At,
-    pub owners: u8,
-    /// The partition had no owner for a while before the first of them, as between two runs of a job.
-    pub follows_absence: bool,
-    /// The commit was stuck under the owner before them.
+    pub first_owner_at: At,
+    pub last_owner_at: At,
+    pub owner_count: u8,
+    /// Whether the partition was unassigned for a while before the first new owner, as between two runs of a job.
+    pub follows_unassigned_time: bool,
+    /// Whether the commit was already stuck under the previous owner.
     pub was_stuck: bool,
 }
 
@@ -82,27 +83,27 @@ pub(in crate::evidence::tracker) struct Handover {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::evidence::tracker) struct PastEnd {
     pub commit: i64,
-    /// When lagtop first read an end that the commit is past.
+    /// When lagtop first read a log end offset that was below the commit.
     pub end_read: At,
     /// Whether the commit was also past an end that was read later. That rules out a race between the two reads.
     pub confirmed: bool,
 }
 
-pub(in crate::evidence::tracker) trait Empty: Copy + PartialEq + 'static {
+pub(in crate::evidence::tracker) trait HasEmptyValue: Copy + PartialEq + 'static {
     const EMPTY: &'static Self;
 }
 
 /// A value that takes memory only while it is not empty.
 #[derive(Debug, Clone)]
-pub(in crate::evidence::tracker) struct Sparse<T>(Option<Box<T>>);
+pub(in crate::evidence::tracker) struct BoxedUnlessEmpty<T>(Option<Box<T>>);
 
-impl<T> Default for Sparse<T> {
+impl<T> Default for BoxedUnlessEmpty<T> {
     fn default() -> Self {
         Self(None)
     }
 }
 
-impl<T: Empty> Deref for Sparse<T> {
+impl<T: HasEmptyValue> Deref for BoxedUnlessEmpty<T> {
     type Target = T;
 
     fn deref(&self) -> &T {
@@ -110,13 +111,13 @@ impl<T: Empty> Deref for Sparse<T> {
     }
 }
 
-impl<T: Empty> Sparse<T> {
+impl<T: HasEmptyValue> BoxedUnlessEmpty<T> {
     pub(in crate::evidence::tracker) fn to_mut(&mut self) -> &mut T {
         self.0.get_or_insert_with(|| Box::new(*T::EMPTY))
     }
 
-    /// Changes the value if there is one, and frees it if nothing is left.
-    pub(in crate::evidence::tracker) fn resolve(&mut self, change: impl FnOnce(&mut T)) {
+    /// Changes the value unless it is empty, and frees its memory if the change leaves it empty.
+    pub(in crate::evidence::tracker) fn update_if_present(&mut self, change: impl FnOnce(&mut T)) {
         self.0.take_if(|value| {
             change(value);
             **value == *T::EMPTY

@@ -1,0 +1,142 @@
+//! What the tracker is given in one poll of a group, and the evidence that it returns.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::{CommitSigns, Committed, Limit, OnTimeSoon, PartitionRates, Recovery};
+use crate::evidence::{Direction, LogHistory, PartitionFacts, PartitionLag, Thresholds, TimeLag};
+use crate::model::{At, Description, GroupKind, Name, Wall};
+use crate::rebalances::Rebalance;
+
+/// The facts and settings of a group in one poll.
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
+pub(crate) struct GroupPoll<'a> {
+    pub id: &'a Name,
+    pub kind: &'a GroupKind,
+    /// The group's description without its assignments. Each [`PartitionPoll`] names its owner instead.
+    pub description: &'a Description,
+    pub is_described: bool,
+    pub knows_assignments: bool,
+    pub knows_commits: bool,
+    pub now: At,
+    /// When the commits were last known to be current.
+    pub seen: Option<At>,
+    /// How long a fact stays fresh if every poll reads it.
+    pub fresh: Duration,
+    /// lagtop's wall clock time when the stream of frames began, at `At(0)`.
+    pub started: Option<Wall>,
+    /// The group's rebalances so far, newest first.
+    pub rebalances: &'a [Arc<Rebalance>],
+    /// The current time by the clock that dates the rebalances.
+    pub rebalances_now: Option<Wall>,
+    /// When the group was created, if the coordinator log shows that.
+    pub created: Option<At>,
+    /// Whether the group's members are being replaced one after the other.
+    pub is_deploying: bool,
+    /// Whether this poll replays a moment before lagtop started. The log histories then reach beyond `now`.
+    pub is_past: bool,
+    pub thresholds: Thresholds,
+    /// The time lag limit that the user set for this group, or for all groups.
+    pub limit: Limit,
+    /// Whether the user has selected the group by a pattern other than `*`.
+    pub is_named: bool,
+    /// Whether the group has an incident that has been open for long enough to have paged.
+    pub has_lasting_incident: bool,
+    /// Returns whether a topic may count as abandoned just because enough time has passed.
+    pub may_abandon: &'a dyn Fn(&Name) -> bool,
+    /// How long a rewind or an outage is remembered.
+    pub keep: Duration,
+    pub drain_within: Duration,
+}
+
+impl GroupPoll<'_> {
+    pub(super) fn wall_time_at(&self, at: At) -> Wall {
+        self.started.unwrap_or_default().at(at)
+    }
+
+    /// Whether all members of the group have left. This is false for consumers that assign partitions themselves, which
+    /// are never members.
+    pub(super) fn is_absent(&self) -> bool {
+        self.is_described && self.description.members.is_empty() && !self.description.simple
+    }
+
+    /// How long ago the last rebalance ended.
+    pub(super) fn since_rebalance(&self) -> Option<Duration> {
+        self.rebalances_now.zip(self.rebalances.first()).map(|(now, newest)| now.since(newest.ended))
+    }
+}
+
+/// The facts of one partition in a poll of its group. A poll's partitions are sorted by topic and number.
+pub(crate) struct PartitionPoll<'a> {
+    pub topic: &'a Name,
+    pub partition: i32,
+    pub facts: PartitionFacts,
+    /// The history of the partition's log; `None` if the partition is not known to exist.
+    pub log: Option<&'a LogHistory>,
+    pub commit: Option<Committed>,
+    /// The index of the member that the partition is assigned to.
+    pub owner: Option<usize>,
+    /// How many offsets after the commit have no committed record; `None` if lagtop has not read there.
+    pub without_records: Option<u64>,
+    pub is_compacted: bool,
+    /// The topic's `retention.ms`, if the topic deletes old records.
+    pub retention: Option<Duration>,
+}
+
+/// What the polls so far show about a partition. The `view` stage shows most of these fields in its `PartitionView`.
+#[derive(Debug, Clone, Copy, Default)]
+#[allow(clippy::struct_excessive_bools)] // independent facts
+pub(crate) struct PartitionEvidence {
+    pub lag: PartitionLag,
+    /// If a request was slow: the time at which the lag was valid, and whether the lag counts from an older commit than
+    /// the newest.
+    pub measured: Option<(At, bool)>,
+    /// How many offsets of the lag may have no record, because of compaction or transaction markers.
+    pub doubtful: u64,
+    pub control_record: bool,
+    pub time_lag: TimeLag,
+    /// The number of records that are known to wait in a partition without a commit. `time_lag` is the age of the
+    /// oldest.
+    pub uncommitted: u64,
+    /// The number of records that an open transaction holds back.
+    pub open_transaction: u64,
+    pub open_for: TimeLag,
+    /// Whether an open transaction blocks the commit, or did so recently enough that the next commit is not overdue.
+    pub awaits_transaction: bool,
+    pub direction: Direction,
+    /// Whether the consumer may delay records on purpose: their age is steady, and no partition of the topic keeps up.
+    pub may_wait: bool,
+    pub rates: PartitionRates,
+    pub signs: CommitSigns,
+    pub recovery: Recovery,
+    pub on_time_soon: OnTimeSoon,
+    pub limit: Limit,
+    /// Whether the partition seems late at a past moment only by interpolation between two distant samples of its log.
+    pub is_interpolated: bool,
+}
+
+/// How fast a consumer is, in records per second.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(crate) struct Speed {
+    pub capacity: Option<f64>,
+    pub throughput: Option<f64>,
+    /// The highest input rate that the consumer has kept up with.
+    pub kept_up_with: Option<f64>,
+    /// The relative error of the rate at which the consumer drains its backlog; `None` unless it works on a backlog
+    /// now.
+    pub drain_error: Option<f64>,
+}
+
+/// What the polls so far show about a group.
+#[derive(Debug, Default)]
+pub(crate) struct GroupEvidence {
+    /// The evidence for each partition, in the order of the poll.
+    pub partitions: Vec<PartitionEvidence>,
+    pub members: Vec<Speed>,
+    /// The combined speed of the consumers that assign partitions themselves, without joining the group.
+    pub standalone: Speed,
+    /// A lower bound on the time since the group last committed.
+    pub last_commit_age: Duration,
+    /// When the last rebalance ended.
+    pub rebalanced_at: Option<At>,
+}

@@ -1,0 +1,103 @@
+//! What a new commit shows: whether it advanced or moved back, when it was made, and how long records waited for it.
+
+use std::time::Duration;
+
+use super::{CommitAdvance, PartitionTrack};
+use crate::evidence::LogHistory;
+use crate::evidence::progress::CommitTime;
+use crate::evidence::tracker::backlog::BacklogState;
+use crate::evidence::tracker::{Committed, PartitionPoll, PollContext, Rewound};
+use crate::model::At;
+use crate::tuning::{MAX_CLOCK_LEAD, MAX_COMMIT_DELAY};
+
+impl PartitionTrack {
+    /// Records the newest commit, and returns how it advanced; `None` if it stayed the same or moved back.
+    pub(super) fn observe_commit(
+        &mut self,
+        poll: &PartitionPoll<'_>,
+        log: &LogHistory,
+        context: &PollContext<'_>,
+    ) -> Option<CommitAdvance> {
+        self.watched_since.get_or_insert(context.commits_read_at);
+        let Some(commit) = poll.commit else {
+            (self.commit, self.recommitted_at) = (None, None);
+            self.anomalies.update_if_present(|anomalies| anomalies.rewound = None);
+            return None;
+        };
+        let stalled_for = self.stalled_for(context.poll.now);
+        let last = self.commit.replace((commit.offset, commit.recorded));
+        if last.and_then(|(_, recorded)| recorded).zip(commit.recorded).is_some_and(|(last, new)| new > last) {
+            self.recommitted_at = Some(commit.seen);
+        }
+        let first = self.anomalies.uncommitted_from.filter(|from| *from < commit.offset);
+        self.anomalies.update_if_present(|anomalies| {
+            anomalies.rewound = anomalies.rewound.filter(|rewound| commit.offset < rewound.from);
+            anomalies.uncommitted_from = None;
+        });
+        let from = last.map(|(offset, _)| offset).or(first).filter(|from| *from != commit.offset)?;
+        let has_moved_before = self.moved_at.replace(commit.seen).is_some();
+        let is_new_owner = self.anomalies.handover.is_some();
+        let returned = self.anomalies.handover.filter(|handover| handover.follows_unassigned_time);
+        let owned_since_absence_for = returned.map(|handover| commit.seen.since(handover.first_owner_at));
+        self.anomalies
+            .update_if_present(|anomalies| (anomalies.handover, anomalies.blocked_by_transaction_at) = (None, None));
+        if commit.offset < from {
+            // A share group's start offset is only a lower bound while it is not known which records above it are done.
+            if poll.facts.share.is_some_and(|share| share.unread_from.is_none() && share.done > Some(0)) {
+                return None;
+            }
+            let from = self.anomalies.rewound.map_or(from, |before| before.from.max(from));
+            let trouble = self.trouble.to_mut();
+            self.anomalies.to_mut().rewound = Some(Rewound { from, to: commit.offset, at: commit.seen });
+            // The old lag says nothing about the trend from here on.
+            (trouble.backlog, trouble.ages, trouble.last_commit_rate, trouble.marks) =
+                (BacklogState::NONE, None, None, None);
+            self.age_left_by_commit = None;
+            return None;
+        }
+        // The last commit of a member may be seen after it has left.
+        self.trouble.update_if_present(|trouble| {
+            if let Some((_, advances)) =
+                trouble.unassigned.as_mut().filter(|(since, _)| Some(*since) < context.previous_read_at)
+            {
+                *advances = advances.saturating_add(1);
+            }
+        });
+        let time = commit_time(commit, stalled_for, context)?;
+        let written =
+            if has_moved_before { None } else { log.written(from).filter(|written| written.earliest.is_some()) };
+        let waited = written.map(|written| time.at.since(written.estimate));
+        // A pause that lagtop has watched in full is measured like every later one, or it would excuse more than they
+        // do. Before a partition's first commit, no standstill is counted.
+        let is_watched = last.is_some()
+            && !context.poll.is_past
+            && written.is_some_and(|written| written.earliest >= self.watched_since);
+        let pause = if is_watched { stalled_for } else { waited.unwrap_or(stalled_for) };
+        let pause = commit.since.map_or(pause, |since| pause.min(since.pause));
+        let is_pause_fully_observed = has_moved_before || waited.is_some();
+        Some(CommitAdvance {
+            time,
+            from,
+            pause,
+            is_pause_fully_observed,
+            has_moved_before,
+            is_new_owner,
+            is_first: last.is_none(),
+            owned_since_absence_for,
+        })
+    }
+}
+
+/// The time of a commit that this poll is the first to see; `None` if the commit may be of any age.
+fn commit_time(commit: Committed, stalled_for: Duration, context: &PollContext<'_>) -> Option<CommitTime> {
+    let commits = commit.since.map_or(1, |since| since.count);
+    let before = if context.outage_before_poll.is_some() { None } else { context.previous_read_at };
+    // The poll that saw the last commit may have seen no lag.
+    let waited = stalled_for + commit.seen.since(before.unwrap_or(commit.seen));
+    let plausible = before.unwrap_or(commit.seen).minus(MAX_COMMIT_DELAY)..=commit.seen.plus(MAX_CLOCK_LEAD);
+    let recorded = commit.recorded.zip(context.poll.started).map(|(wall, zero)| At(wall.0.saturating_sub(zero.0)));
+    match recorded.filter(|at| plausible.contains(at)) {
+        Some(at) => Some(CommitTime { at, error: Duration::ZERO, commits, waited }),
+        None => Some(CommitTime { at: commit.seen, error: commit.seen.since(before?), commits, waited }),
+    }
+}
