@@ -6,17 +6,17 @@ use std::fmt;
 /// The state of a partition, a member or a group. The worst comes first.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum Verdict {
-    /// Its consumer is alive, but its commit does not move past the records that wait. Or the commit is past the end.
+    /// The consumer is alive, but its commit does not move although records wait. Also a commit past the log end.
     Stalled,
     /// Records wait, and no consumer commits.
     Stopped,
-    /// It is behind and does not catch up.
+    /// The consumer is behind, and does not catch up.
     Lagging,
-    /// Its commit moved back, so it reads the same records again.
+    /// The committed offset moved backwards, so the consumer reads the same records again.
     Rewound,
     /// The group is rebalancing.
     Rebalancing,
-    /// It is behind and catches up.
+    /// The consumer is behind, but its lag falls.
     CatchingUp,
     #[default]
     Unknown,
@@ -26,7 +26,7 @@ pub enum Verdict {
 }
 
 impl Verdict {
-    /// The word on screens and in JSON.
+    /// The verdict as screens and JSON spell it, such as `CATCHING UP`.
     pub fn word(self) -> &'static str {
         match self {
             Self::Ok => "OK",
@@ -53,7 +53,7 @@ impl fmt::Display for Verdict {
 pub enum Severity {
     Critical,
     Warn,
-    /// Worth knowing, but there is nothing to do.
+    /// The finding is worth knowing, but needs no action.
     Note,
     #[default]
     Unknown,

@@ -5,61 +5,66 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::rebalance::MemberIdentity;
+use super::MemberIdentity;
 use crate::model::figures::{and_more, duration};
 use crate::model::{Departure, GroupDefaults, GroupKind, Name, Wall};
 
-/// One cause of a rebalance.
+/// One event that triggered a rebalance, such as a member that joined.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Cause {
     pub kind: CauseKind,
     pub certainty: Certainty,
-    /// When the record that shows it was written, or when a poll saw it.
+    /// When the coordinator wrote the record that shows the cause, or when a poll saw the cause.
     pub wall: Wall,
 }
 
+/// Whether lagtop observed a cause or only inferred it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Certainty {
-    /// A record says so, or polls saw it.
+    /// A record in `__consumer_offsets` states the cause, or polls saw it.
     #[default]
     Certain,
-    /// Inferred from the evidence that comes with it.
+    /// lagtop inferred the cause from indirect evidence, such as the time of a member's last commit.
     Likely,
 }
 
+/// What triggered a rebalance.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CauseKind {
     /// Members joined. `first` is the first of them, and [`super::Rebalance::joined`] has the others.
     Joined { first: Arc<MemberIdentity>, members: usize },
     /// Members left. `first` is the first of them, and [`super::Rebalance::gone`] has the others.
     Left { first: Arc<MemberIdentity>, members: usize, why: DepartureEvidence },
-    /// A static member is away (member epoch −2) while the group rebalances. That triggers nothing, so it is listed
-    /// beside the causes.
+    /// A static member is away (member epoch −2) while the group rebalances. An absence triggers no rebalance, so it is
+    /// listed in [`super::Rebalance::beside`].
     StaticAway(Arc<MemberIdentity>),
     /// A static member came back under another member id. That seldom triggers a rebalance.
     StaticBack(Arc<MemberIdentity>),
-    /// Classic: a static member came back, and nothing else explains the new generation. So its session had probably
-    /// expired.
+    /// A static member of a classic group came back, and nothing else explains the new generation. So the member's
+    /// session had probably expired.
     StaticExpired(Arc<MemberIdentity>),
     /// Members changed their subscription, all in the same way.
     Subscription { first: Arc<MemberIdentity>, members: usize, added: Vec<Name>, removed: Vec<Name> },
     /// KIP-848: the group hash (KIP-1101) changed although the subscribed topics are the same. Partitions were added, a
     /// rack changed, or a topic was created or deleted.
     Metadata { from: Option<i64>, to: Option<i64> },
-    /// A topic has more partitions than before. This is for groups without a group hash: classic ones, and those that
-    /// only polls see. If only the number of assigned partitions changed, it is likely, not certain.
+    /// A topic has more partitions than before. This cause is for groups without a group hash: classic groups, and
+    /// groups that only polls see. If only the number of assigned partitions changed, the cause is likely, not certain.
     Partitions { topic: Name, from: usize, to: usize },
-    /// The assignor changed. In a classic group that is the chosen one, in other groups the one that a member asks for.
+    /// The assignor changed: the one that a classic group has chosen, or the one that a member of another kind of group
+    /// asks for.
     Assignor { from: Option<Name>, to: Option<Name> },
-    /// Cooperative: members gave up partitions in the round before, and have joined again to have them assigned.
+    /// The second round of a cooperative rebalance: members revoked partitions in the round before, and have joined
+    /// again so that those partitions get new owners.
     SecondRound,
-    /// The cause is unknown. `Certain` means that no record has it: a member joined again, a configuration changed, or
-    /// the assignment was computed again. `Likely` means that polls do not show it.
+    /// The cause is unknown. With [`Certainty::Certain`], Kafka writes no record for the cause: a member joined again,
+    /// a configuration changed, or the assignment was computed again. With [`Certainty::Likely`], lagtop had only
+    /// polls, which do not show the cause.
     Untold,
 }
 
 impl CauseKind {
-    /// Name in reports.
+    /// The name of this kind of cause in JSON reports, such as `joined`.
     pub fn name(&self) -> &'static str {
         match self {
             Self::Joined { .. } => "joined",
@@ -76,7 +81,8 @@ impl CauseKind {
         }
     }
 
-    /// Merges another cause of the same kind into this one. Returns false if the two differ.
+    /// Counts the members of `other` into this cause if both describe the same event. Returns false if the causes
+    /// differ.
     pub(super) fn merge(&mut self, other: &Self) -> bool {
         match (self, other) {
             (Self::Joined { members, .. }, Self::Joined { members: more, .. })
@@ -97,7 +103,7 @@ impl CauseKind {
 }
 
 impl Cause {
-    /// The cause with its member printed as `name` alone.
+    /// A copy of the cause that prints its member as the result of `name`, without client id or host.
     pub(crate) fn renamed(&self, name: impl FnOnce(&MemberIdentity) -> Name) -> Self {
         let mut cause = self.clone();
         if let CauseKind::Joined { first: who, .. }
@@ -157,55 +163,63 @@ impl fmt::Display for Cause {
     }
 }
 
-/// Why a member left. This is certain only for a static member that was away before. A slow poll sends the same leave
-/// request as a close, and an expired session leaves the same tombstone.
+/// The evidence for why a member left, and the cause that lagtop infers. The cause is certain only for a static member
+/// that was away before. A slow poll sends the same leave request as a close, and an expired session leaves the same
+/// tombstone.
 // Each flag is a fact of its own.
 #[allow(clippy::struct_excessive_bools)]
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct DepartureEvidence {
+    /// The cause that lagtop infers from the other fields.
     pub verdict: DepartureCause,
-    /// The time from its last commit until it was gone; `None` if no commit of its own is known.
+    /// The time from the member's last commit until the member was gone; `None` if no commit of the member is known.
     pub quiet: Option<Duration>,
-    /// How much shorter `quiet` may be, if only polls saw the departure.
+    /// By how much `quiet` may be too long, because polls give only approximate times. Zero if a record shows the
+    /// departure.
     pub quiet_error: Duration,
-    /// Whether others left in the same generation. The rebalance may have waited for their sessions to expire. So
-    /// `quiet` points to a crash only if it is at least a whole session timeout.
+    /// Whether other members left in the same generation. The rebalance may have waited for their sessions to expire,
+    /// so `quiet` points to a crash only if it is at least a whole session timeout.
     pub held_up: bool,
-    /// Whether it had no partitions.
+    /// Whether the member had no partitions when it left.
     pub idle: bool,
-    /// Whether records were waiting in its partitions; `None` if not known.
+    /// Whether the member's partitions had unread records when it left; `None` if not known.
     pub lag_waiting: Option<bool>,
-    /// Whether the next owner of one of its partitions soon committed further. If so, records were waiting there, or
-    /// came soon.
+    /// Whether the next owner of one of the member's partitions soon committed a higher offset. If so, the member had
+    /// left records unread, or records arrived soon afterwards.
     pub went_on: bool,
-    /// Whether it is a static member that had gone away before (member epoch −2) and did not come back in time.
+    /// Whether the member is a static member that had gone away before (member epoch −2) and did not come back in time.
     pub was_away: bool,
     pub rebalance_timeout: Option<Duration>,
     pub session_timeout: Option<Duration>,
-    /// Whether the session timeout is the one in the configuration of the group or the brokers, because no record has it.
+    /// Whether `session_timeout` comes from the configuration of the group or the brokers, because no record has the
+    /// member's own timeout.
     pub session_default: bool,
-    /// The shortest session timeout that the broker allows, if no other is known.
+    /// The shortest session timeout that the broker allows. lagtop uses this bound if the member's timeout is not
+    /// known.
     pub session_least: Option<Duration>,
-    /// How much later a member with the same client id and host joined, if that was within two rebalance timeouts.
+    /// How long after the departure a member with the same client id and host joined; `None` if none joined within two
+    /// rebalance timeouts.
     pub back_after: Option<Duration>,
 }
 
+/// Why a member left its group.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum DepartureCause {
     #[default]
     CannotTell,
-    /// It closed, unsubscribed, or was shut down cleanly.
+    /// The member closed its consumer, unsubscribed, or was shut down cleanly.
     Left,
-    /// Its session expired. It crashed, was killed, or was cut off from the coordinator.
+    /// The member's session expired: its process crashed, was killed, or was cut off from the coordinator.
     Crashed,
-    /// It did not poll within `max.poll.interval.ms`, or did not join a rebalance within that time.
+    /// The member did not poll within `max.poll.interval.ms`, or did not join a rebalance within that interval.
     SlowPoll,
-    /// Its session expired or its poll was slow. The times fit both.
+    /// The member's session expired, or it exceeded `max.poll.interval.ms`. The time since its last commit fits both
+    /// causes.
     CrashedOrSlowPoll,
 }
 
 impl DepartureCause {
-    /// Name in reports.
+    /// The name of the cause in JSON reports, such as `slow_poll`.
     pub fn name(self) -> &'static str {
         match self {
             Self::CannotTell => "cannot_tell",
@@ -217,148 +231,154 @@ impl DepartureCause {
     }
 }
 
-/// The longest time between a clean departure and the commit before it. `close()` commits, but a classic group writes
-/// its record only after the others have joined again. That takes a heartbeat (3 s) and a sync.
-pub(super) const RIGHT_BEFORE: Duration = Duration::from_secs(10);
-/// The longest time from the commit of `close()` until the coordinator lets the member go.
-const AT_ONCE: Duration = Duration::from_secs(2);
-/// How late a departure may be noticed. Java commits every 5 s (`auto.commit.interval.ms`), and the others have to join
-/// again.
-const SLACK: Duration = Duration::from_secs(15);
-/// The rebalance timeout if the record has none. This is Java's default of `max.poll.interval.ms`.
-const REBALANCE_TIMEOUT: Duration = Duration::from_secs(300);
+/// The longest time from a member's last commit to the record of its clean departure. `close()` commits, but a classic
+/// group writes its record only after the other members have joined again, which takes a heartbeat (3 s) and a sync.
+pub(super) const MAX_CLEAN_DEPARTURE_DELAY: Duration = Duration::from_secs(10);
+/// The longest time from the commit in `close()` until the coordinator removes the member.
+const MAX_CLOSE_DURATION: Duration = Duration::from_secs(2);
+/// How much longer than a timeout a member's last commit may precede the record of its departure. Java commits every
+/// 5 s (`auto.commit.interval.ms`), and the other members have to join again.
+const DEPARTURE_DETECTION_MARGIN: Duration = Duration::from_secs(15);
+/// The rebalance timeout of a member whose record has none. This is Java's default of `max.poll.interval.ms`.
+const DEFAULT_REBALANCE_TIMEOUT: Duration = Duration::from_secs(300);
 
-/// When a member was gone, and how exact that is.
+/// When a member left its group, and how exact that time is.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct DepartureTime {
     pub wall: Wall,
-    /// How much shorter the time since its last commit may be.
-    pub error: Duration,
-    /// Whether others left at the same time. See [`DepartureEvidence::held_up`].
-    pub held_up: bool,
+    /// By how much the time since the member's last commit may be overestimated.
+    pub uncertainty: Duration,
+    /// Whether other members left at the same time. See [`DepartureEvidence::held_up`].
+    pub left_with_others: bool,
 }
 
 impl From<Wall> for DepartureTime {
     fn from(wall: Wall) -> Self {
-        Self { wall, error: Duration::ZERO, held_up: false }
+        Self { wall, uncertainty: Duration::ZERO, left_with_others: false }
     }
 }
 
 impl DepartureEvidence {
-    /// The evidence for why a member left. `held` is the number of partitions it had. `defaults` and `kind` give the
-    /// session timeout if no record has it.
+    /// Collects the evidence for why a member left. `defaults` and `kind` give the session timeout if no record has it.
     pub(super) fn of(
         departure: &Departure,
         left: DepartureTime,
-        held: Option<usize>,
+        partition_count: Option<usize>,
         was_away: bool,
         (defaults, kind): (&GroupDefaults, Option<&GroupKind>),
     ) -> Self {
         let quiet = departure.last_commit.map(|commit| left.wall.since(commit));
         let mut why = Self {
             quiet,
-            quiet_error: quiet.map_or(Duration::ZERO, |quiet| quiet.min(left.error)),
-            held_up: left.held_up,
-            idle: held == Some(0),
+            quiet_error: quiet.map_or(Duration::ZERO, |quiet| quiet.min(left.uncertainty)),
+            held_up: left.left_with_others,
+            idle: partition_count == Some(0),
             lag_waiting: departure.lag_waiting,
-
             was_away,
-            rebalance_timeout: timeout(departure.member.rebalance_timeout_ms),
-            session_timeout: timeout(departure.member.session_timeout_ms),
+            rebalance_timeout: timeout_from_millis(departure.member.rebalance_timeout_ms),
+            session_timeout: timeout_from_millis(departure.member.session_timeout_ms),
             ..Self::default()
         };
-        why.times_out(defaults, kind.unwrap_or(&GroupKind::Unknown));
+        why.apply_broker_defaults(defaults, kind.unwrap_or(&GroupKind::Unknown));
         why
     }
 
-    /// Notes that a member with the same client id and host has joined.
-    pub(super) fn is_back(&mut self, after: Duration) {
+    /// Records that a member with the same client id and host joined this long `after` the departure.
+    pub(super) fn record_return(&mut self, after: Duration) {
         self.back_after = Some(after);
-        self.judge();
+        self.update_cause();
     }
 
-    /// Notes that the next owner of one of its partitions committed further.
-    pub(super) fn goes_on(&mut self) {
+    /// Records that the next owner of one of the departed member's partitions committed a higher offset.
+    pub(super) fn record_successor_progress(&mut self) {
         self.went_on = true;
-        self.judge();
+        self.update_cause();
     }
 
-    /// Applies the brokers' configuration, which may arrive after the departure. Returns whether that changed the
-    /// evidence.
-    pub(super) fn times_out(&mut self, defaults: &GroupDefaults, kind: &GroupKind) -> bool {
+    /// Takes the session timeout from the brokers' configuration, which may arrive after the departure. Returns whether
+    /// the evidence changed.
+    pub(super) fn apply_broker_defaults(&mut self, defaults: &GroupDefaults, kind: &GroupKind) -> bool {
         let before = self.clone();
         if self.session_timeout.is_none() || self.session_default {
-            let default = timeout(defaults.session_timeout_ms(kind));
+            let default = timeout_from_millis(defaults.session_timeout_ms(kind));
             (self.session_timeout, self.session_default) = (default, default.is_some());
-            self.session_least = timeout(defaults.least_session_timeout_ms(kind));
+            self.session_least = timeout_from_millis(defaults.least_session_timeout_ms(kind));
         }
-        self.judge();
+        self.update_cause();
         *self != before
     }
 
-    /// How long after the departure a return still counts as evidence.
+    /// How long after the departure a joining member with the same client id and host still counts as the same process.
     pub(super) fn return_window(&self) -> Duration {
-        2 * self.rebalance_timeout.unwrap_or(REBALANCE_TIMEOUT)
+        2 * self.rebalance_timeout.unwrap_or(DEFAULT_REBALANCE_TIMEOUT)
     }
 
     pub fn certainty(&self) -> Certainty {
         if self.was_away { Certainty::Certain } else { Certainty::Likely }
     }
 
-    /// Whether its last commit is too recent for its session to have expired.
-    pub(super) fn was_alive(&self) -> bool {
-        let earliest = self.session_timeout.or(self.session_least).map(earliest_end);
+    /// Whether the member's last commit is too recent for its session to have expired.
+    pub(super) fn had_live_session(&self) -> bool {
+        let earliest = self.session_timeout.or(self.session_least).map(earliest_session_expiry);
         self.quiet.zip(earliest).is_some_and(|(quiet, earliest)| quiet < earliest)
     }
 
-    /// Notes that it was gone at the end of a rebalance that lasted its whole timeout. The coordinator waits that long
-    /// only for a member that keeps its session and does not join, and then removes it. But of several members, one may
-    /// have shut down at the start, so each must show that it lived until the end.
-    pub(super) fn outlasted_rebalance(&mut self) {
+    /// Records that the member was gone at the end of a rebalance that lasted its whole timeout. The coordinator waits
+    /// that long only for a member that keeps its session and does not join, and then removes the member. If several
+    /// members are gone, one may have shut down at the start, so each must show that it lived until the end.
+    pub(super) fn record_rebalance_timeout(&mut self) {
         let timeouts = self.session_timeout.zip(self.rebalance_timeout);
-        let kept_its_session = timeouts.is_some_and(|(session, rebalance)| session + SLACK <= rebalance);
+        let kept_its_session =
+            timeouts.is_some_and(|(session, rebalance)| session + DEPARTURE_DETECTION_MARGIN <= rebalance);
         if self.verdict == DepartureCause::Left || (!self.held_up && kept_its_session) {
             self.verdict = DepartureCause::SlowPoll;
         }
     }
 
-    /// Whether the coordinator removed it at the end of a rebalance. The released causes have no name for that, so it is
-    /// a slow poll that its last commit does not account for.
+    /// Whether the coordinator removed the member because it did not join a rebalance in time. The released
+    /// [`DepartureCause`] has no variant for this case, so it is stored as a slow poll that the time of the last commit
+    /// does not explain.
     pub(crate) fn missed_rebalance(&self) -> bool {
-        let fits_poll = self.quiet.zip(self.poll_expiry()).is_some_and(|(quiet, (earliest, _))| quiet >= earliest);
+        let fits_poll =
+            self.quiet.zip(self.slow_poll_eviction_range()).is_some_and(|(quiet, (earliest, _))| quiet >= earliest);
         self.verdict == DepartureCause::SlowPoll && self.rebalance_timeout.is_some() && (self.idle || !fits_poll)
     }
 
-    /// The least and the most time from its last commit to an eviction. A member makes that commit in its last poll or,
-    /// with librdkafka, a little later.
-    fn poll_expiry(&self) -> Option<(Duration, Duration)> {
-        self.rebalance_timeout.map(|timeout| (timeout / 10 * 9, timeout + SLACK.max(timeout / 2)))
+    /// The shortest and the longest time from a member's last commit to its eviction for a slow poll. A member makes
+    /// that commit in its last poll or, with librdkafka, a little later.
+    fn slow_poll_eviction_range(&self) -> Option<(Duration, Duration)> {
+        self.rebalance_timeout.map(|timeout| (timeout / 10 * 9, timeout + DEPARTURE_DETECTION_MARGIN.max(timeout / 2)))
     }
 
-    fn judge(&mut self) {
+    fn update_cause(&mut self) {
         // Only a session timeout that lagtop learns later can cast doubt on an eviction.
         if self.verdict != DepartureCause::SlowPoll || self.session_default {
-            self.verdict = self.word();
+            self.verdict = self.infer_cause();
         }
     }
 
-    fn word(&self) -> DepartureCause {
+    fn infer_cause(&self) -> DepartureCause {
         if self.was_away {
             return DepartureCause::Left;
         }
         // A member commits nothing for partitions that it does not have.
-        let Some(quiet) = self.quiet.filter(|_| !self.idle) else { return DepartureCause::CannotTell };
+        if self.idle {
+            return DepartureCause::CannotTell;
+        }
+        let Some(quiet) = self.quiet else { return DepartureCause::CannotTell };
         let least = quiet.saturating_sub(self.quiet_error);
         // The last commit may come after the last heartbeat, or up to an auto-commit interval before it.
-        let earliest = |timeout: Duration| if self.held_up { timeout } else { earliest_end(timeout) };
-        let session = self.session_timeout.map(|timeout| (earliest(timeout), timeout + SLACK.max(timeout / 2)));
-        let poll = self.poll_expiry();
+        let earliest = |timeout: Duration| if self.held_up { timeout } else { earliest_session_expiry(timeout) };
+        let session = self
+            .session_timeout
+            .map(|timeout| (earliest(timeout), timeout + DEPARTURE_DETECTION_MARGIN.max(timeout / 2)));
+        let poll = self.slow_poll_eviction_range();
         let too_soon = |range: (Duration, Duration)| quiet < range.0;
-        if quiet <= RIGHT_BEFORE && self.was_alive() && poll.is_none_or(too_soon) {
+        if quiet <= MAX_CLEAN_DEPARTURE_DELAY && self.had_live_session() && poll.is_none_or(too_soon) {
             return DepartureCause::Left;
         }
         // Where polls cannot time the last commit, it may also have been that of a clean shutdown.
-        let may_have_left = !self.quiet_error.is_zero() && least <= AT_ONCE;
+        let may_have_left = !self.quiet_error.is_zero() && least <= MAX_CLOSE_DURATION;
         if self.lag_waiting == Some(false) || may_have_left {
             return DepartureCause::CannotTell;
         }
@@ -377,12 +397,12 @@ impl DepartureEvidence {
 
 /// The shortest time from a member's last commit to the end of its session. Heartbeats renew the session, and come at
 /// least three times per session timeout.
-fn earliest_end(session: Duration) -> Duration {
+fn earliest_session_expiry(session: Duration) -> Duration {
     session / 3 * 2
 }
 
-/// A timeout from a record, in milliseconds; `None` if it is 0 or less.
-pub(super) fn timeout(millis: Option<i32>) -> Option<Duration> {
+/// Converts a timeout in milliseconds from a record; `None` if the timeout is absent, zero or negative.
+pub(super) fn timeout_from_millis(millis: Option<i32>) -> Option<Duration> {
     millis.and_then(|millis| u64::try_from(millis).ok()).filter(|millis| *millis > 0).map(Duration::from_millis)
 }
 

@@ -5,29 +5,31 @@ use crate::model::figures::{plural, rate};
 use crate::model::{Name, Wall};
 use crate::tuning::RATE_NOISE;
 
-/// Members were added, removed or replaced, or the assignor changed.
+/// A change to a group: members were added, removed or replaced, or the assignor changed.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Change {
     pub began: Wall,
     pub ended: Wall,
-    /// The number of members before and after.
+    /// The number of members before the change and after it.
     pub members: (usize, usize),
+    /// The number of members that left and got a successor.
     pub replaced: usize,
-    /// The new assignor.
+    /// The new assignor; `None` if the assignor did not change.
     pub assignor: Option<Name>,
-    /// The records per second that the group read; `None` if that is not known.
+    /// The group's throughput before the change, in records per second; `None` if not known.
     pub before: Option<f64>,
+    /// The group's throughput after the change, in records per second; `None` if not known.
     pub after: Option<f64>,
-    /// What is known of why members were replaced.
+    /// Whether the members were replaced on purpose, or only joined again.
     pub(crate) turnover: Turnover,
-    /// It was made during the incident that is still open, or during one that has come back.
+    /// Whether the change was made during the incident that is open now, which may have been closed and reopened since.
     pub(crate) is_in_open_incident: bool,
-    /// It was made shortly before that began, or became critical.
+    /// Whether the change was made shortly before the open incident began or became critical.
     pub(crate) precedes_open_incident: bool,
 }
 
 impl Change {
-    /// Whether all members were replaced, and something shows that this was done on purpose.
+    /// Whether all members were replaced, and there is evidence that someone replaced them on purpose.
     pub fn is_deployment(&self) -> bool {
         self.replaces_all() && self.turnover == Turnover::Deliberate
     }
@@ -36,7 +38,7 @@ impl Change {
         self.replaced > 0 && self.replaced >= self.members.0.min(self.members.1)
     }
 
-    /// What to call a change that replaced all members.
+    /// The words for a change that replaced all members: "the deployment" or "the change of all members".
     pub(crate) fn as_noun(&self) -> &'static str {
         if self.is_deployment() { "the deployment" } else { "the change of all members" }
     }
@@ -45,7 +47,7 @@ impl Change {
         self.before.zip(self.after).is_some_and(|(before, after)| after > before * (1.0 + 2.0 * RATE_NOISE))
     }
 
-    /// Such as `4 to 6 members`, where `to` is a word or an arrow.
+    /// Describes the change, such as `4 to 6 members`. `to` is the word or arrow between the two counts.
     pub(crate) fn describe(&self, to: &str) -> String {
         let (before, after) = self.members;
         let replaced = match self.replaced {
@@ -59,7 +61,7 @@ impl Change {
         [replaced, count, assignor].into_iter().flatten().collect::<Vec<_>>().join(", ")
     }
 
-    /// Such as `60/s to 90/s`.
+    /// The throughput before and after the change, such as `60/s to 90/s`; `None` unless both are known.
     pub(crate) fn effect(&self, to: &str) -> Option<String> {
         Some(format!("{} {to} {}", rate(self.before?), rate(self.after?)))
     }

@@ -5,14 +5,16 @@ use std::time::Duration;
 use super::{Summary, Took};
 use crate::model::Member;
 
-/// How long the group's rebalances usually take: the median of the exact times or, if there are none, of all.
+/// How long the group's rebalances usually take: the median of the measured durations or, if there are none, of the
+/// lower bounds.
 ///
-/// The start of an empty group is a wait for members to arrive. It says nothing about static members, for whose restart
-/// nobody waits.
+/// The first rebalance of an empty group waits for members to arrive. Nobody waits like that when static members
+/// restart, so such rebalances do not count for a group of static members.
 pub(crate) fn rebalance_time(rebalances: &Summary, members: &[Member]) -> Option<Duration> {
     let is_static = members.iter().all(|member| member.instance_id.is_some());
     let times = |exact: bool| {
-        let took = rebalances.list.iter().filter(|it| !is_static || it.cost.is_some()).map(|it| it.took);
+        let took = rebalances.list.iter().filter(|rebalance| !is_static || rebalance.cost.is_some());
+        let took = took.map(|rebalance| rebalance.took);
         let took = took.filter(move |took| !(exact && took.is_lower_bound()));
         let mut times: Vec<Duration> = took.map(Took::known).collect();
         times.sort_unstable();
@@ -35,9 +37,9 @@ mod tests {
             |seconds, cost| Rebalance { took: Took::Exact(Duration::from_secs(seconds)), cost, ..Rebalance::default() };
         let (start, join) = (took(4, None), took(1, Some(Cost::default())));
         let pause = |list: &[&Rebalance], instances: [Option<&str>; 2]| {
-            let list = list.iter().map(|it| Arc::new(Rebalance::clone(it))).collect::<Vec<_>>().into();
+            let list = list.iter().map(|rebalance| Arc::new(Rebalance::clone(rebalance))).collect::<Vec<_>>().into();
             let members = instances.map(|id| Member { instance_id: id.map(Name::new), ..Member::default() });
-            rebalance_time(&Summary { list, ..Summary::default() }, &members).map(|it| it.as_secs())
+            rebalance_time(&Summary { list, ..Summary::default() }, &members).map(|pause| pause.as_secs())
         };
         assert_eq!(pause(&[&start], [Some("a"), None]), Some(4));
         assert_eq!(pause(&[&start], [Some("a"), Some("b")]), None);

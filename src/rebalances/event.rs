@@ -1,22 +1,22 @@
-//! The events of the feed. The history keeps them beside the rebalances. The released [`GroupEventKind`] also has variants
-//! for what later stages find, so this file may name their types.
+//! The events of the feed. The history keeps them beside the rebalances. The released [`GroupEventKind`] also has
+//! variants for what later stages find, so this file may name their types.
 
 use std::fmt;
 use std::sync::Arc;
 
-use super::rebalance::{MemberIdentity, Rebalance, in_words};
+use super::{MemberIdentity, Rebalance, in_words};
 use crate::evidence::SkipCause;
 use crate::model::figures::{and_more, plural};
 use crate::model::{GroupKind, Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::verdict::Reason;
 
-/// An event of one group that has its own line in the feed.
+/// An event of one group. Each event is one line of the feed, the list of events across all groups.
 #[derive(Debug, Clone, PartialEq)]
 pub struct GroupEvent {
     pub group: Name,
     pub wall: Wall,
-    /// Its place in `__consumer_offsets`; `None` if it does not come from there.
+    /// The partition and offset of the event's record in `__consumer_offsets`; `None` if the event has another source.
     pub log: Option<(i32, i64)>,
     pub what: GroupEventKind,
 }
@@ -33,12 +33,13 @@ pub enum GroupEventKind {
     /// A static member went away and may come back. Its partitions are not reassigned until its session expires.
     StaticAway(Arc<MemberIdentity>),
     /// A static member came back under a new member id, and kept its partitions. `None` if the record does not say
-    /// which one.
+    /// which member.
     StaticRestarted(Option<Arc<MemberIdentity>>),
-    /// Commits moved back within a few seconds. Offsets were reset, or a member committed late.
+    /// Committed offsets moved backwards, because they were reset or a member committed late. All moves within 5 s
+    /// form one event.
     CommitsBack {
         partitions: usize,
-        /// The sum over all partitions.
+        /// How many records the commits moved back, summed over all partitions.
         records: u64,
         /// The first partition that moved back.
         topic: Name,
@@ -46,27 +47,27 @@ pub enum GroupEventKind {
         from: i64,
         to: i64,
     },
-    /// Commits leapt over records that no consumer read.
+    /// Commits jumped over records that no consumer read.
     Skipped {
         cause: SkipCause,
         partitions: usize,
-        /// The sum over all partitions.
+        /// How many records were skipped, summed over all partitions.
         records: u64,
-        /// The first of them.
+        /// The topic of the first partition in which records were skipped.
         topic: Name,
         partition: i32,
     },
-    /// The verdict or its severity changed, and the new one has held for a while.
+    /// The group's verdict or severity changed, and has kept its new value for a few seconds.
     Verdict {
         from: Verdict,
         to: Verdict,
         severity: Severity,
-        /// The deciding reason, and the partition that shows it most.
+        /// The reason that decided the new verdict. `partition` is the partition that it affects most.
         reason: Reason,
         partition: Option<(Name, i32)>,
     },
-    /// Topics, racks or subscriptions changed in a way that may change the assignment (KIP-1101). Without a group, a
-    /// shared cause began or ended.
+    /// Topics, racks or subscriptions changed in a way that may change the assignment (KIP-1101). This variant also
+    /// reports that a cause shared by several groups began or ended, and that a group is no longer watched.
     Metadata {
         subject: Name,
         text: String,
@@ -83,12 +84,12 @@ pub enum GroupEventKind {
 }
 
 impl GroupEventKind {
-    /// Whether it belongs to no group.
+    /// Whether the event concerns the whole cluster, and not one group.
     pub(crate) fn is_of_cluster(&self) -> bool {
         matches!(self, Self::OtherCluster { .. }) || self.shared_cause().is_some()
     }
 
-    /// Name in reports.
+    /// The name of this kind of event in JSON reports, such as `rebalance`.
     pub fn name(&self) -> &'static str {
         match self {
             _ if self.shared_cause().is_some() => "shared_cause",

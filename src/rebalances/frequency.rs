@@ -8,16 +8,16 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
-use super::rebalance::Rebalance;
+use super::Rebalance;
 use crate::model::Wall;
 
 pub(crate) const FIVE_MINUTES: Duration = Duration::from_secs(300);
 pub(super) const HOUR: Duration = Duration::from_secs(3600);
-/// The number of slots in the strip. Each is a minute long, and the last one is the newest.
+/// The number of one-minute slots in [`Frequency::strip`].
 pub const SLOTS: usize = 60;
-const SLOT: i64 = 60_000;
+const SLOT_MILLIS: i64 = 60_000;
 
-/// The number of rebalances within a time that make a storm.
+/// The threshold of a rebalance storm: at least `count` rebalances within `window`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Storm {
     pub count: usize,
@@ -25,7 +25,7 @@ pub struct Storm {
 }
 
 impl Default for Storm {
-    /// 5 in 5 minutes.
+    /// Five rebalances within five minutes.
     fn default() -> Self {
         Self { count: 5, window: FIVE_MINUTES }
     }
@@ -54,21 +54,21 @@ impl fmt::Display for Storm {
     }
 }
 
-/// How often a group has rebalanced, as of a moment. A rebalance counts from when it began, and the current one counts
-/// too.
+/// How often a group has rebalanced recently. Each rebalance counts at the time when it began, including an ongoing
+/// one.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Frequency {
     pub per_5min: usize,
     pub per_hour: usize,
-    /// The number of rebalances within the window of a storm, if they make one. The second round of a cooperative
-    /// rebalance does not count.
+    /// The number of rebalances within the storm window; `None` if they are too few for a storm. The second round of a
+    /// cooperative rebalance does not count.
     pub storm: Option<usize>,
-    /// Classic: the rounds of the last hour that never synced.
+    /// The generations of a classic group in the last hour that never completed their sync phase.
     pub missed_per_hour: u32,
-    /// The share of the last hour that rebalances took. If the history is shorter, it is the share of that; `None` if
-    /// there is no history.
+    /// The share of the last hour, from 0 to 1, that the group spent rebalancing. If the history is shorter than an
+    /// hour, this is the share of the history. `None` if there is no history.
     pub not_stable_share: Option<f64>,
-    /// Whether some of them may have taken longer.
+    /// Whether `not_stable_share` is a lower bound, because some rebalances may have taken longer than lagtop saw.
     pub not_stable_at_least: bool,
     /// Rebalances of each minute of the last hour, oldest first.
     pub strip: Vec<u32>,
@@ -95,7 +95,7 @@ impl Frequency {
             frequency.per_hour += usize::from(age < HOUR);
             within_storm += usize::from(age < storm.window && !follow_up);
             busy += ended.min(now).since(began.max(hour_ago));
-            let back = now.0.div_euclid(SLOT) - began.0.div_euclid(SLOT);
+            let back = now.0.div_euclid(SLOT_MILLIS) - began.0.div_euclid(SLOT_MILLIS);
             if let Some(slot) = usize::try_from(back).ok().and_then(|back| (SLOTS - 1).checked_sub(back)) {
                 frequency.strip[slot] += 1;
             }

@@ -6,47 +6,47 @@ use crate::assign::GroupInput;
 use crate::model::figures::plural;
 use crate::model::{Tasks, TopicPartitions};
 
-/// The first reason that applies to a member without partitions.
+/// Why a member has no partitions. If several reasons apply, the first variant counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum IdleReason {
-    /// The group is rebalancing, so the member may still get some.
+    /// The group is rebalancing, so the member may still get partitions.
     Rebalancing,
-    /// The target assignment gives it partitions that other members have not given up yet.
+    /// The target assignment gives the member partitions that other members have not revoked yet.
     WaitsForRevocation { partitions: usize },
-    /// It joined after the assignment was made.
+    /// The member joined after the current assignment was computed.
     JoinedSince,
-    /// None of the topics that it subscribes to exist.
+    /// None of the topics that the member subscribes to exist.
     NothingSubscribed,
-    /// The topics that it subscribes to have fewer partitions than subscribers.
+    /// The topics that the member subscribes to have fewer partitions than subscribers.
     MoreMembersThanPartitions { members: usize, partitions: usize },
-    /// The assignor gave it nothing, although there are enough partitions or tasks. Range does this with several small
-    /// topics.
+    /// The assignor gave the member nothing, although there are enough partitions or tasks. The range assignor does
+    /// this with several small topics.
     LeftOut,
     /// Streams: no member gets tasks while the group is NotReady.
     NotReady,
-    /// Streams: it has only standby or warm-up tasks.
+    /// The Kafka Streams member has only standby or warm-up tasks.
     NoActiveTask { standby: bool, warmup: bool },
     /// Streams: there are fewer tasks than members.
     MoreMembersThanTasks { members: usize, tasks: usize },
 }
 
-/// How far the rebalance is for a member without partitions.
+/// Whether the assignment of a member without partitions is final, and if not, what the member waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AssignmentState {
-    /// The assignment is final, and gives it nothing.
+    /// The assignment is final, and gives the member nothing.
     Settled,
     Rebalancing,
-    /// The target assignment gives it this many partitions, and it has none of them yet.
+    /// The target assignment gives the member this many partitions, and the member owns none of them yet.
     Awaits(usize),
-    /// The current assignment was made before it joined.
+    /// The current assignment was computed before the member joined.
     Joined,
     /// Streams: a topic of the topology is missing, or the coordinator has not checked yet.
     NotReady,
 }
 
 impl AssignmentState {
-    /// Why it has nothing yet; `None` if the assignment is final.
-    fn reason(self) -> Option<IdleReason> {
+    /// Why the member has no partitions yet; `None` if the assignment is final.
+    fn idle_reason(self) -> Option<IdleReason> {
         match self {
             Self::Settled => None,
             Self::Rebalancing => Some(IdleReason::Rebalancing),
@@ -58,8 +58,8 @@ impl AssignmentState {
 }
 
 impl IdleReason {
-    /// A topic has grown, and the classic group's leader has not refreshed its metadata yet. The released enum gets no new
-    /// variant, so this is a wait for partitions that no member has to give up.
+    /// The member is idle because a topic has grown, and the leader of its classic group has not refreshed its metadata
+    /// yet. The released enum cannot get a new variant, so this reason is stored as a wait for zero partitions.
     pub(crate) const AWAITS_METADATA: Self = Self::WaitsForRevocation { partitions: 0 };
 
     /// Whether the reason depends on what the members subscribe to.
@@ -67,9 +67,9 @@ impl IdleReason {
         matches!(self, Self::NothingSubscribed | Self::MoreMembersThanPartitions { .. } | Self::LeftOut)
     }
 
-    /// The reason for the member at index `member` of `group`, which has no partitions.
+    /// Why the member at index `member` of `group` has no partitions.
     pub fn of(group: &GroupInput, member: usize, at: AssignmentState) -> Self {
-        if let Some(reason) = at.reason() {
+        if let Some(reason) = at.idle_reason() {
             return reason;
         }
         let existing = |topic: &&u32| group.topics.get(**topic as usize).is_some_and(|topic| topic.count() > 0);
@@ -88,18 +88,18 @@ impl IdleReason {
         Self::LeftOut
     }
 
-    /// The reason for a member of a Kafka Streams application on the classic protocol. No record lists its tasks, so
-    /// `tasks` is how many the assignment seems to have.
+    /// Why a member of a Kafka Streams application on the classic protocol is idle. No record lists the application's
+    /// tasks, so `tasks` is an estimate from the assignment.
     pub fn of_unknown_tasks(members: usize, tasks: usize, at: AssignmentState) -> Self {
         Self::of_tasks(&Tasks::default(), members, tasks, at)
     }
 
-    /// The reason for a member of a streams group that has no active task. `own` are its tasks, and `tasks` is the
-    /// number of active tasks in the whole group.
+    /// Why a member of a streams group has no active task. `own` are the member's tasks, and `tasks` is the number of
+    /// active tasks in the whole group.
     pub fn of_tasks(own: &Tasks, members: usize, tasks: usize, at: AssignmentState) -> Self {
         let any = |tasks: &TopicPartitions| tasks.values().any(|numbers| !numbers.is_empty());
         let (standby, warmup) = (any(&own.standby), any(&own.warmup));
-        match at.reason() {
+        match at.idle_reason() {
             Some(reason) => reason,
             None if standby || warmup => Self::NoActiveTask { standby, warmup },
             None if members > tasks => Self::MoreMembersThanTasks { members, tasks },

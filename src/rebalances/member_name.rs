@@ -5,24 +5,25 @@ use super::MemberIdentity;
 use crate::assign::client::Client;
 use crate::model::Name;
 
-/// The fewest characters of a member id in a name.
+/// The fewest characters of the member id that are appended to a member's name to make it unique.
 pub(crate) const SHORTEST_SUFFIX: usize = 4;
 
-/// What a member's name needs to be unique.
+/// Which parts a member's display name needs in order to be unique in its group.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum NameForm {
-    /// `fraud-3`
+    /// The instance id or client id alone, such as `fraud-3`.
     #[default]
     Plain,
-    /// `fraud@10.0.2.17`
+    /// The name with the member's host, such as `fraud@10.0.2.17`.
     WithHost,
-    /// `10.0.2.17#e451`, with this many characters of the member id.
+    /// The name with this many final characters of the member id, such as `10.0.2.17#e451`.
     WithSuffix(usize),
 }
 
-/// What a member's name is made of.
+/// The strings from which a member's display name is built.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct NameParts<'a> {
+    /// The instance id or client id, or the host if the client id is its library's default.
     base: &'a str,
     host: &'a str,
     id: &'a str,
@@ -53,11 +54,12 @@ impl<'a> NameParts<'a> {
         }
     }
 
-    /// The name of a current or former member. One that came back under a new id keeps its name.
+    /// The display name of a current or former member that is unique among `members`. A member that came back under a
+    /// new id keeps its name.
     pub(crate) fn name_among(self, members: impl Iterator<Item = Self>) -> Name {
         let mut namesakes: Vec<Self> = members.filter(|other| other.base == self.base).collect();
         let same_host: Vec<usize> = (0..namesakes.len()).filter(|index| namesakes[*index].host == self.host).collect();
-        let successor = same_host.first().copied().filter(|_| same_host.len() == 1);
+        let successor = if let [only] = same_host[..] { Some(only) } else { None };
         let index = namesakes.iter().position(|other| other.id == self.id).or(successor).unwrap_or_else(|| {
             namesakes.push(self);
             namesakes.len() - 1
@@ -70,7 +72,7 @@ impl<'a> NameParts<'a> {
     }
 }
 
-/// The form of each member's name.
+/// For each member, the shortest form of its name that no other member shares.
 pub(crate) fn unique_forms(members: &[NameParts<'_>]) -> Vec<NameForm> {
     let mut forms = vec![NameForm::Plain; members.len()];
     let mut order: Vec<usize> = (0..members.len()).collect();

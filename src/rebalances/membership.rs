@@ -9,11 +9,12 @@ use crate::assign::client::Client;
 use crate::model::{Name, Wall};
 use crate::tuning::{CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, MIN_ABSENCE, MIN_POLL_INTERVAL};
 
-/// Kubernetes gives up a rollout that makes no progress for this long, by default.
-const SLOWEST_ROLLOUT_STEP: Duration = Duration::from_secs(600);
+/// The longest gap between two steps of one deployment. By default, Kubernetes gives up a rollout that makes no
+/// progress for this long.
+const MAX_ROLLOUT_STEP_GAP: Duration = Duration::from_secs(600);
 
-/// The time from run to run of a job that has come back at least twice at similar intervals, is away for most of
-/// the time, and is not overdue. `rebalances` are newest first.
+/// The time from one run to the next, if the group behaves like a scheduled job: it has come back at least twice at
+/// similar intervals, has no members for most of the time, and is not overdue. `rebalances` are newest first.
 pub(crate) fn run_period(rebalances: &[Arc<Rebalance>], now: Wall) -> Option<Duration> {
     // For each absence: when the run before it ended, and when the next one began.
     let absences = rebalances.windows(2).filter(|pair| pair[1].emptied && !pair[0].emptied);
@@ -22,11 +23,11 @@ pub(crate) fn run_period(rebalances: &[Arc<Rebalance>], now: Wall) -> Option<Dur
     let lengths = || absences.iter().map(|(left, back)| back.since(*left));
     let (shortest, longest) = (lengths().min()?, lengths().max()?);
     let regular = shortest >= MIN_ABSENCE && longest <= shortest + shortest / 2 && period <= 2 * longest;
-    let evicted = rebalances.iter().take(4).flat_map(|rebalance| &rebalance.gone.list).any(polled_slowly);
+    let evicted = rebalances.iter().take(4).flat_map(|rebalance| &rebalance.gone.list).any(was_evicted_for_slow_poll);
     (regular && !evicted && now.since(absences[0].1) <= period + period / 2).then_some(period)
 }
 
-fn polled_slowly(member: &DepartedMember) -> bool {
+fn was_evicted_for_slow_poll(member: &DepartedMember) -> bool {
     member.why.verdict == DepartureCause::SlowPoll
 }
 
@@ -37,10 +38,11 @@ pub(crate) struct StalledPartition<'a> {
     pub stalled_for: Duration,
 }
 
-/// How many owners in a row have left the group at this partition's commit, if that is a crash loop and it goes on.
+/// How many owners in a row have left the group without moving this partition's commit; `None` unless they form a crash
+/// loop that is still going on.
 ///
 /// Members that are evicted for slow polls also stop at one offset, but no record is to blame. So a departure counts
-/// only if it cannot have been such an eviction. `assignor` is the group's name for its assignor.
+/// only if it cannot have been such an eviction. The name of the `assignor` helps to identify the client library.
 pub(crate) fn crash_loop(
     stalled: &StalledPartition<'_>,
     rebalances: &[Arc<Rebalance>],
@@ -56,7 +58,8 @@ pub(crate) fn crash_loop(
         if owner.is_none() && !unseen {
             continue;
         }
-        let (cause, poll_interval) = owner.map(|it| (it.why.verdict, it.why.rebalance_timeout)).unwrap_or_default();
+        let (cause, poll_interval) =
+            owner.map(|owner| (owner.why.verdict, owner.why.rebalance_timeout)).unwrap_or_default();
         let poll_interval =
             poll_interval.or_else(|| Client::of_group([&owner?.who.client_id], assignor).batch_timeout());
         let assigned = rebalances[index + 1..]
@@ -67,7 +70,9 @@ pub(crate) fn crash_loop(
             (DepartureCause::SlowPoll, _) => false,
             (_, Some((poll_interval, assigned))) => rebalance.ended.since(assigned.began) < poll_interval,
             (DepartureCause::Left | DepartureCause::Crashed, None) => true,
-            (_, None) => assigned.is_some_and(|it| it.emptied || left.since(it.ended) < MIN_POLL_INTERVAL),
+            (_, None) => {
+                assigned.is_some_and(|earlier| earlier.emptied || left.since(earlier.ended) < MIN_POLL_INTERVAL)
+            }
         };
         *if crashed { &mut owners } else { &mut evicted } += 1;
         newest = newest.or(Some(rebalance.ended));
@@ -89,12 +94,16 @@ pub(crate) fn moved_within(
     recent.any(|rebalance| move_of(rebalance, topic, partition).is_some())
 }
 
-/// The last owner of a partition, if it left while the other members stayed. A deployment that drops a topic also takes
-/// its owner away, but brings a new member at about that time.
+/// The last owner of a partition, if that member left while the other members stayed and no member replaced it. This
+/// suggests that one listener of the application died. A deployment that drops a topic also removes the owner, but
+/// brings a new member at about that time.
 pub(crate) fn lost_listener<'a>(topic: &Name, partition: i32, history: &'a Summary) -> Option<&'a DepartedMember> {
     let departure = history.list.iter().find(|rebalance| move_of(rebalance, topic, partition).is_some())?;
-    let listener = departed_owner(departure, topic, partition).filter(|_| !departure.emptied)?;
-    let (from, until) = (departure.began.minus(SLOWEST_ROLLOUT_STEP), departure.ended.plus(SLOWEST_ROLLOUT_STEP));
+    if departure.emptied {
+        return None;
+    }
+    let listener = departed_owner(departure, topic, partition)?;
+    let (from, until) = (departure.began.minus(MAX_ROLLOUT_STEP_GAP), departure.ended.plus(MAX_ROLLOUT_STEP_GAP));
     for rebalance in history.list.iter().skip_while(|rebalance| rebalance.began > until) {
         // Members that are as old as the listener did not replace it.
         let is_its_arrival =
@@ -110,15 +119,15 @@ pub(crate) fn lost_listener<'a>(topic: &Name, partition: i32, history: &'a Summa
     (history.since? <= from && history.list.len() < MAX_REBALANCES).then_some(listener)
 }
 
-/// Whether a partition has lost its listener so long ago that no member of a deployment can follow any more.
+/// Whether a partition's last owner left without a successor, and so long ago that no deployment can still bring one.
 pub(crate) fn has_lost_listener_for_good(topic: &Name, partition: i32, history: &Summary, now: Wall) -> bool {
-    !moved_within(topic, partition, &history.list, SLOWEST_ROLLOUT_STEP, now)
+    !moved_within(topic, partition, &history.list, MAX_ROLLOUT_STEP_GAP, now)
         && lost_listener(topic, partition, history).is_some()
 }
 
 fn move_of<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a Move> {
     let moves = &rebalance.moves.as_ref()?.list;
-    moves.get(moves.binary_search_by(|it| (&it.topic, it.partition).cmp(&(topic, partition))).ok()?)
+    moves.get(moves.binary_search_by(|moved| (&moved.topic, moved.partition).cmp(&(topic, partition))).ok()?)
 }
 
 fn departed_owner<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a DepartedMember> {

@@ -1,22 +1,31 @@
-//! Rebalances: how many there were, how long they took, and why they happened. [`History`] is built from the events of
-//! `__consumer_offsets`, and from polls if lagtop cannot read that topic.
+//! Who came and went, and who is idle? This stage finds a group's rebalances: how many there were, how long they took,
+//! and why they happened. [`History`] builds them from the events of `__consumer_offsets` ("the log"), or from polls if
+//! lagtop cannot read that topic.
 //!
-//! | file | subject |
+//! | entry | subject |
 //! | --- | --- |
-//! | `history` | all groups, one feed, each event once |
-//! | `group` | one group: what both protocols share |
-//! | `classic`, `epochs` | what generations and epochs mean |
-//! | `polled`, `observed` | what polls show |
-//! | `transition` | what two generations or two polls show alike |
-//! | `cause` | why a rebalance happened, why a member left |
-//! | `cost` | what a rebalance cost, and what other assignors would have moved |
+//! | `rebalance`, `event` | the plain data: a rebalance, and the other events of a group |
+//! | `history/` | turns events and polls into rebalances, for all groups |
+//! | `cause` | why a rebalance happened, and why a member left |
 //! | `moves` | which partitions moved |
-//! | `history_gap` | why a part of a history is missing |
-//! | `frequency` | how often, storms, time not Stable |
-//! | `restart` | deployments and scaling, which are no storm |
-//! | `turnover` | whether someone replaced members, or they only joined again |
+//! | `cost` | what a rebalance cost, and what other assignors would have moved |
+//! | `duration` | how long the next rebalance is likely to take |
+//! | `frequency` | how often a group rebalances, and whether that is a storm |
+//! | `restart` | deployments, scaling and the runs of a job, which are no storm |
+//! | `change`, `turnover` | a change of the members or the assignor, and whether someone made it on purpose |
+//! | `membership` | scheduled jobs, crash loops, and topics whose last subscriber left |
+//! | `idle` | why a member has no partitions |
+//! | `member_name` | the shortest unique name of a member |
 //!
-//! Events are ordered as in the log. Their times are from the coordinators' clocks, so a duration is only taken between
+//! # Example
+//!
+//! Two members of a KIP-848 group own 6 partitions, and read the 300 records a second that arrive. A third member
+//! joins, and the group epoch rises from 7 to 8. After 6 s, all three members have reached epoch 8 and own 2 partitions
+//! each. This gives one [`Rebalance`] with the cause [`CauseKind::Joined`], which took exactly 6 s and moved 2
+//! partitions. Under KIP-848 only the moved partitions pause, so the [`Cost`] is 300/s × 6 s × 2/6 = 600 records that
+//! were not consumed. Five unplanned rebalances within 5 minutes would be a [`Storm`].
+//!
+//! Events keep the order of the log. Their times are from the coordinators' clocks, so a duration is only taken between
 //! records of the same log partition.
 
 mod cause;
@@ -43,12 +52,13 @@ pub(crate) use duration::rebalance_time;
 pub use event::{GroupEvent, GroupEventKind};
 pub(crate) use frequency::FIVE_MINUTES;
 pub use frequency::{Frequency, SLOTS, Storm};
-pub(crate) use history::finished::KEPT as MAX_REBALANCES;
+pub use history::History;
+pub(crate) use history::finished::MAX_REBALANCES;
 pub use history::gap::HistoryGap;
 pub use history::group::ReadAt;
 pub use history::polled::Poll;
 pub use history::polled_state::Committed;
-pub use history::{Asked, History, Reach, Summary};
+pub use history::summary::{Asked, Reach, Summary};
 pub(crate) use idle::IdleReason;
 pub use rebalance::{
     DepartedMember, MemberIdentity, Members, Move, Moves, Ongoing, Rebalance, Took, Waiting, in_words, member_label,

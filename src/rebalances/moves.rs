@@ -4,37 +4,39 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::rebalance::{LISTED, MemberIdentity, Move, Moves};
+use super::rebalance::MAX_LISTED_PER_REBALANCE;
+use super::{MemberIdentity, Move, Moves};
 use crate::model::{Name, PartitionTable};
 
-/// A member and the partitions it had; `None` if they cannot be decoded.
-pub(super) type Holding = (Arc<MemberIdentity>, Option<PartitionTable>);
+/// A member and its assigned partitions, which are `None` if they cannot be decoded.
+pub(super) type MemberAssignment = (Arc<MemberIdentity>, Option<PartitionTable>);
 
-/// The members that have each partition.
+/// The members that own each partition, by topic and partition number.
 type Owners = BTreeMap<(Name, i32), Vec<Arc<MemberIdentity>>>;
 
-/// The partitions that the whole group has now.
+/// The partitions that are assigned in the whole group after a rebalance.
 #[derive(Debug)]
-pub(super) enum Held {
+pub(super) enum GroupAssignment {
     /// This many partitions, each assigned to one member.
-    Each(usize),
-    /// These partitions, each assigned to any number of members (share groups).
-    Together(BTreeSet<(Name, i32)>),
+    Exclusive(usize),
+    /// These partitions, each assigned to any number of members, as in a share group.
+    Shared(BTreeSet<(Name, i32)>),
 }
 
 /// Partitions that are unassigned at the moment, and the last owner of each. A cooperative rebalance takes a partition
 /// away in one round and assigns it in the next.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Free {
+pub(super) struct UnassignedPartitions {
     last_owners: BTreeMap<(Name, i32), Arc<MemberIdentity>>,
-    /// The last round took one of them from a member that still wants its topic. That member joins again at once.
+    /// Whether the last round revoked a partition from a member that still subscribes to its topic. That member joins
+    /// again at once, which starts the second round.
     pub awaits_rejoin: bool,
 }
 
-/// The most partitions that are remembered.
-const FREE: usize = 20_000;
+/// The most unassigned partitions of a group whose last owner is remembered.
+const MAX_UNASSIGNED_PARTITIONS: usize = 20_000;
 
-impl Free {
+impl UnassignedPartitions {
     pub(super) fn clear(&mut self) {
         *self = Self::default();
     }
@@ -43,9 +45,9 @@ impl Free {
         self.last_owners.is_empty()
     }
 
-    /// Whether one of them is assigned again.
-    pub(super) fn is_handed_out<'a>(&self, held: impl Iterator<Item = &'a Option<PartitionTable>>) -> bool {
-        let mut topics = held.flatten().flat_map(PartitionTable::iter);
+    /// Whether the members' new assignments include one of the unassigned partitions.
+    pub(super) fn is_any_reassigned<'a>(&self, assigned: impl Iterator<Item = &'a Option<PartitionTable>>) -> bool {
+        let mut topics = assigned.flatten().flat_map(PartitionTable::iter);
         !self.is_empty() && topics.any(|(topic, partitions)| self.contains_any(topic, partitions))
     }
 
@@ -54,92 +56,100 @@ impl Free {
     }
 
     /// Forgets the partitions of topics that no member wants any more, since they will not be assigned again.
-    pub(super) fn forget_unless(&mut self, wanted: impl Fn(&Name) -> bool) {
+    pub(super) fn retain_topics(&mut self, wanted: impl Fn(&Name) -> bool) {
         self.last_owners.retain(|(topic, _), _| wanted(topic));
     }
 
-    fn put(&mut self, partition: (Name, i32), who: Arc<MemberIdentity>) {
-        if self.last_owners.len() < FREE {
+    fn remember_owner(&mut self, partition: (Name, i32), who: Arc<MemberIdentity>) {
+        if self.last_owners.len() < MAX_UNASSIGNED_PARTITIONS {
             self.last_owners.insert(partition, who);
         }
     }
 }
 
-/// The number of a topic's partitions that are assigned or between two members, and the highest partition number.
+/// How much of a topic the group's assignment covers.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) struct Extent {
+pub(super) struct TopicCoverage {
+    /// The number of partitions that are assigned, or revoked and waiting for a new owner.
     pub count: usize,
-    highest: usize,
+    highest_partition: usize,
 }
 
-impl Extent {
-    /// The number of partitions before and now, if the topic has more now. That is certain only if all of them were
-    /// assigned before, and a higher one is assigned now.
-    pub(super) fn grown(self, now: Self) -> Option<(usize, usize)> {
-        (self.count == self.highest + 1 && now.highest > self.highest).then_some((self.count, now.highest + 1))
+impl TopicCoverage {
+    /// The topic's partition count before and `now`, if the topic has certainly grown: all of its partitions were
+    /// assigned before, and a higher partition is assigned now.
+    pub(super) fn added_partitions(self, now: Self) -> Option<(usize, usize)> {
+        (self.count == self.highest_partition + 1 && now.highest_partition > self.highest_partition)
+            .then_some((self.count, now.highest_partition + 1))
     }
 }
 
-/// The extent of each topic. Each partition must have at most one owner, so this is not for share groups.
-pub(super) fn extents<'a>(
-    held: impl Iterator<Item = &'a Option<PartitionTable>>,
-    free: &Free,
-) -> BTreeMap<Name, Extent> {
-    let mut extents: BTreeMap<Name, Extent> = BTreeMap::new();
+/// How many partitions of each topic the group covers. Each partition must have at most one owner, so this function is
+/// not for share groups.
+pub(super) fn topic_coverage<'a>(
+    assigned: impl Iterator<Item = &'a Option<PartitionTable>>,
+    unassigned: &UnassignedPartitions,
+) -> BTreeMap<Name, TopicCoverage> {
+    let mut topic_coverage: BTreeMap<Name, TopicCoverage> = BTreeMap::new();
     let mut add = |topic: &Name, partitions: &[i32]| {
         let Some(highest) = partitions.iter().max().and_then(|highest| usize::try_from(*highest).ok()) else { return };
-        let extent = extents.entry(topic.clone()).or_default();
+        let extent = topic_coverage.entry(topic.clone()).or_default();
         extent.count += partitions.len();
-        extent.highest = extent.highest.max(highest);
+        extent.highest_partition = extent.highest_partition.max(highest);
     };
-    held.flatten().flat_map(PartitionTable::iter).for_each(|(topic, partitions)| add(topic, partitions));
-    free.last_owners.keys().for_each(|(topic, partition)| add(topic, &[*partition]));
-    extents
+    assigned.flatten().flat_map(PartitionTable::iter).for_each(|(topic, partitions)| add(topic, partitions));
+    unassigned.last_owners.keys().for_each(|(topic, partition)| add(topic, &[*partition]));
+    topic_coverage
 }
 
-/// The moves between what members had before and what they have now. Members whose partitions cannot have changed may
-/// be left out. `None` if the partitions of a member cannot be decoded.
-pub(super) fn between(before: &[Holding], now: &[Holding], held: &Held, free: &mut Free) -> Option<Moves> {
+/// The partitions that changed owner from the assignments `before` to those of `now`. Callers may leave out members
+/// whose partitions cannot have changed. `None` if the partitions of a member cannot be decoded.
+pub(super) fn between(
+    before: &[MemberAssignment],
+    now: &[MemberAssignment],
+    assigned: &GroupAssignment,
+    unassigned: &mut UnassignedPartitions,
+) -> Option<Moves> {
     let (mut lost, mut gained) = (owners(before)?, owners(now)?);
     // A partition that stays with its member has not moved. A static member may have a new id.
     lost.retain(|partition, losers| {
         let Some(gainers) = gained.get_mut(partition) else { return true };
         losers.retain(|loser| {
             let kept = gainers.iter().position(|gainer| gainer.is(loser));
-            kept.map(|place| gainers.remove(place)).is_none()
+            kept.map(|index| gainers.remove(index)).is_none()
         });
         !losers.is_empty()
     });
     gained.retain(|_, gainers| !gainers.is_empty());
-    let of = match held {
-        Held::Each(count) => *count,
-        Held::Together(partitions) => partitions.len(),
+    let of = match assigned {
+        GroupAssignment::Exclusive(count) => *count,
+        GroupAssignment::Shared(partitions) => partitions.len(),
     };
     let mut moves = Moves { of, ..Moves::default() };
     for (partition, losers) in lost {
         let gainers = gained.remove(&partition).unwrap_or_default();
         // A partition that nobody has now is still one of the group's.
-        match held {
+        match assigned {
             _ if !gainers.is_empty() => {}
-            Held::Each(_) => {
+            GroupAssignment::Exclusive(_) => {
                 moves.of += losers.len();
                 for who in &losers {
-                    free.put(partition.clone(), Arc::clone(who));
+                    unassigned.remember_owner(partition.clone(), Arc::clone(who));
                 }
             }
-            Held::Together(others) => moves.of += usize::from(!others.contains(&partition)),
+            GroupAssignment::Shared(others) => moves.of += usize::from(!others.contains(&partition)),
         }
-        for place in 0..losers.len().max(gainers.len()) {
-            add(&mut moves, &partition, losers.get(place).cloned(), gainers.get(place).cloned());
+        for index in 0..losers.len().max(gainers.len()) {
+            add_move(&mut moves, &partition, losers.get(index).cloned(), gainers.get(index).cloned());
         }
     }
     for (partition, gainers) in gained {
-        let mut holder = free.last_owners.remove(&partition);
+        let mut holder = unassigned.last_owners.remove(&partition);
         for to in gainers {
             let from = holder.take();
             // A member may get back what it had given up.
             if !from.as_ref().is_some_and(|who| who.is(&to)) {
-                add(&mut moves, &partition, from, Some(to));
+                add_move(&mut moves, &partition, from, Some(to));
             }
         }
     }
@@ -149,7 +159,7 @@ pub(super) fn between(before: &[Holding], now: &[Holding], held: &Held, free: &m
     Some(moves)
 }
 
-fn add(
+fn add_move(
     moves: &mut Moves,
     (topic, partition): &(Name, i32),
     from: Option<Arc<MemberIdentity>>,
@@ -160,17 +170,17 @@ fn add(
         (Some(_), None) => moves.dropped += 1,
         (None, _) => moves.taken += 1,
     }
-    if moves.list.len() < LISTED {
+    if moves.list.len() < MAX_LISTED_PER_REBALANCE {
         moves.list.push(Move { topic: topic.clone(), partition: *partition, from, to });
     }
 }
 
 /// The owners of each partition; `None` if the partitions of a member cannot be decoded. In a share group a partition
 /// can have several owners.
-fn owners(holdings: &[Holding]) -> Option<Owners> {
+fn owners(holdings: &[MemberAssignment]) -> Option<Owners> {
     let mut owners = Owners::new();
-    for (who, held) in holdings {
-        for (topic, partitions) in held.as_ref()?.iter() {
+    for (who, assigned) in holdings {
+        for (topic, partitions) in assigned.as_ref()?.iter() {
             for partition in partitions {
                 owners.entry((topic.clone(), *partition)).or_default().push(Arc::clone(who));
             }
@@ -187,7 +197,7 @@ mod tests {
         Arc::new(MemberIdentity { id: id.into(), ..MemberIdentity::default() })
     }
 
-    fn holding(id: &str, partitions: &[i32]) -> Holding {
+    fn holding(id: &str, partitions: &[i32]) -> MemberAssignment {
         (who(id), Some((&BTreeMap::from([("t".into(), partitions.to_vec())])).into()))
     }
 
@@ -198,49 +208,65 @@ mod tests {
 
     #[test]
     fn each_kind_of_change_is_counted() {
-        let mut free = Free::default();
+        let mut unassigned = UnassignedPartitions::default();
         let (before, now) = ([holding("a", &[0, 1, 2])], [holding("a", &[0]), holding("b", &[1, 3])]);
-        let moves = between(&before, &now, &Held::Each(3), &mut free).unwrap();
+        let moves = between(&before, &now, &GroupAssignment::Exclusive(3), &mut unassigned).unwrap();
         assert_eq!((moves.moved, moves.taken, moves.dropped, moves.of), (1, 1, 1, 4));
         assert_eq!(shown(&moves), ["t-1 a>b", "t-2 a>-", "t-3 ->b"]);
         // The next round assigns what a gave up, so it counts as moved from a.
-        let moves = between(&[holding("b", &[1, 3])], &[holding("b", &[1, 2, 3])], &Held::Each(4), &mut free).unwrap();
+        let moves = between(
+            &[holding("b", &[1, 3])],
+            &[holding("b", &[1, 2, 3])],
+            &GroupAssignment::Exclusive(4),
+            &mut unassigned,
+        )
+        .unwrap();
         assert_eq!((moves.moved, moves.taken, moves.of), (1, 0, 4));
         assert_eq!(shown(&moves), ["t-2 a>b"]);
-        assert!(free.is_empty());
+        assert!(unassigned.is_empty());
     }
 
     #[test]
     fn who_gets_its_own_back_has_not_moved_anything() {
-        let mut free = Free::default();
-        between(&[holding("a", &[0])], &[holding("a", &[])], &Held::Each(0), &mut free);
-        let moves = between(&[holding("a", &[])], &[holding("a", &[0])], &Held::Each(1), &mut free).unwrap();
+        let mut unassigned = UnassignedPartitions::default();
+        between(&[holding("a", &[0])], &[holding("a", &[])], &GroupAssignment::Exclusive(0), &mut unassigned);
+        let moves =
+            between(&[holding("a", &[])], &[holding("a", &[0])], &GroupAssignment::Exclusive(1), &mut unassigned)
+                .unwrap();
         assert_eq!(moves, Moves { of: 1, ..Moves::default() });
     }
 
     #[test]
     fn a_static_member_keeps_its_partitions_under_a_new_id() {
         let named = |id: &str| Arc::new(MemberIdentity { instance_id: Some("i".into()), ..(*who(id)).clone() });
-        let held = || Some(PartitionTable::from(&BTreeMap::from([("t".into(), vec![0, 1])])));
-        let moves =
-            between(&[(named("a"), held())], &[(named("b"), held())], &Held::Each(2), &mut Free::default()).unwrap();
+        let assigned = || Some(PartitionTable::from(&BTreeMap::from([("t".into(), vec![0, 1])])));
+        let moves = between(
+            &[(named("a"), assigned())],
+            &[(named("b"), assigned())],
+            &GroupAssignment::Exclusive(2),
+            &mut UnassignedPartitions::default(),
+        )
+        .unwrap();
         assert_eq!(moves, Moves { of: 2, ..Moves::default() });
     }
 
     #[test]
     fn share_members_hold_a_partition_together() {
-        let mut free = Free::default();
+        let mut unassigned = UnassignedPartitions::default();
         let before = [holding("a", &[0]), holding("b", &[0])];
         let now = [holding("b", &[0]), holding("c", &[0]), holding("d", &[0])];
-        let together = Held::Together(BTreeSet::from([("t".into(), 0)]));
-        let moves = between(&before, &now, &together, &mut free).unwrap();
+        let together = GroupAssignment::Shared(BTreeSet::from([("t".into(), 0)]));
+        let moves = between(&before, &now, &together, &mut unassigned).unwrap();
         assert_eq!(shown(&moves), ["t-0 ->d", "t-0 a>c"]);
         assert_eq!((moves.moved, moves.taken, moves.of), (1, 1, 1));
-        assert!(free.is_empty());
+        assert!(unassigned.is_empty());
     }
 
     #[test]
     fn what_cannot_be_decoded_is_unknown() {
-        assert_eq!(between(&[(who("a"), None)], &[], &Held::Each(0), &mut Free::default()), None);
+        assert_eq!(
+            between(&[(who("a"), None)], &[], &GroupAssignment::Exclusive(0), &mut UnassignedPartitions::default()),
+            None
+        );
     }
 }

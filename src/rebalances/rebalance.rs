@@ -5,45 +5,47 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::cause::{Cause, DepartureEvidence};
-use super::cost::Cost;
 use super::member_name::{NameForm, NameParts, SHORTEST_SUFFIX};
+use super::{Cause, Cost, DepartureEvidence};
 use crate::assign::client::Client;
 use crate::model::{EventMember, Evidence, Member, MemberEpoch, Name, Wall};
 
 /// A rebalance that has ended.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Rebalance {
-    /// The partition and offset of its first record in `__consumer_offsets`; `None` if only polls saw it.
+    /// The partition and offset of the rebalance's first record in `__consumer_offsets`; `None` if only polls saw the
+    /// rebalance.
     pub log: Option<(i32, i64)>,
-    /// When it began, by the coordinator's clock. If only polls saw it, this is by the clock of the machine that
-    /// polled.
+    /// When the rebalance began, by the coordinator's clock. If only polls saw the rebalance, the time is by lagtop's
+    /// clock.
     pub began: Wall,
     pub ended: Wall,
     pub took: Took,
-    /// Classic: generations. KIP-848, share, streams: group epochs. Polls see no generations.
+    /// The generation (classic groups) or group epoch (other groups) before the rebalance. `None` if not known: polls
+    /// do not show generations.
     pub from: Option<i32>,
+    /// The generation or group epoch after the rebalance.
     pub to: Option<i32>,
-    /// Classic: the generations between `from` and `to`. These rounds never synced, or their records are compacted
-    /// away.
+    /// The number of classic generations between `from` and `to`. These rounds never synced, or compaction has removed
+    /// their records.
     pub missed: u32,
-    /// KIP-848, share, streams: the number of bumps of the group epoch during it.
+    /// How often the group epoch rose during the rebalance. Classic groups have no epoch.
     pub bumps: u32,
     /// The causes in order of time; never empty.
     pub causes: Vec<Cause>,
-    /// What happened at the same time but did not trigger it: static members that went away or came back.
+    /// Events during the rebalance that did not trigger it: static members that went away or came back.
     pub beside: Vec<Cause>,
     pub joined: Members<Arc<MemberIdentity>>,
     pub gone: Members<DepartedMember>,
-    /// The partitions that moved; `None` if what the members have cannot be decoded.
+    /// The partitions that moved; `None` if a member's assignment cannot be decoded.
     pub moves: Option<Moves>,
-    /// `None` if nothing could pause: no partition was assigned before, or the group has no members now. Also `None` for
-    /// share and streams groups.
+    /// What the rebalance cost. `None` if nothing could pause, because no partition was assigned before or the group
+    /// has no members now. Also `None` for share and streams groups.
     pub cost: Option<Cost>,
-    /// Whether it left the group without members.
+    /// Whether the group had no members after the rebalance.
     pub emptied: bool,
-    /// Whether some members may not be known, because the log does not cover the group from its beginning. What is
-    /// listed is true, but there may be more.
+    /// Whether the lists of members may be incomplete, because lagtop has not read the group's records from its
+    /// creation on.
     pub partial: bool,
 }
 
@@ -52,14 +54,14 @@ impl Rebalance {
         if self.log.is_some() { Evidence::Log } else { Evidence::Admin }
     }
 
-    /// The number of members and moves that it lists.
-    pub(super) fn details(&self) -> usize {
+    /// The number of entries in the lists of joined members, departed members and moves. It measures the memory in use.
+    pub(super) fn listed_detail_count(&self) -> usize {
         let moves = self.moves.as_ref().map_or(0, |moves| moves.list.len());
         self.joined.list.len() + self.gone.list.len() + moves
     }
 
     /// Drops the lists of members and moves, but keeps their counts.
-    pub(super) fn thin(&mut self) {
+    pub(super) fn drop_lists(&mut self) {
         self.joined.list = Vec::new();
         self.gone.list = Vec::new();
         if let Some(moves) = &mut self.moves {
@@ -71,11 +73,11 @@ impl Rebalance {
 /// How long a rebalance took.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Took {
-    /// Exact, between two records.
+    /// The exact duration, from the timestamps of two records in `__consumer_offsets`.
     Exact(Duration),
-    /// Between polls, give or take `error`.
+    /// A duration that was estimated from polls, give or take `error`.
     About { took: Duration, error: Duration },
-    /// A lower bound. No record shows when it began, and no poll saw that.
+    /// A lower bound, because neither a record nor a poll shows when the rebalance began.
     AtLeast(Duration),
 }
 
@@ -86,15 +88,15 @@ impl Default for Took {
 }
 
 impl Took {
-    /// The duration, or the part of it that is known.
+    /// The duration of the rebalance as a single number: the exact value, the estimate, or the lower bound.
     pub fn known(self) -> Duration {
         match self {
             Self::Exact(took) | Self::About { took, .. } | Self::AtLeast(took) => took,
         }
     }
 
-    /// The longest duration that the evidence speaks for.
-    pub(super) fn longest(self) -> Duration {
+    /// The duration of the rebalance, plus the possible error if the duration is an estimate.
+    pub(super) fn with_error_margin(self) -> Duration {
         if let Self::About { took, error } = self { took + error } else { self.known() }
     }
 
@@ -103,19 +105,19 @@ impl Took {
     }
 }
 
-/// What people know a member by.
+/// The ids and the host that identify a group member.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct MemberIdentity {
     pub id: Name,
     pub instance_id: Option<Name>,
-    /// Empty if only the id is known.
+    /// The member's `client.id`; empty if only the member id is known.
     pub client_id: Name,
     pub host: Name,
 }
 
-/// The name that distinguishes a member from the others. For a static member it is the instance id, otherwise the member
-/// id. In a classic group the member id starts with the client id. In a KIP-848 group it is only a UUID, so the client id
-/// is put before it.
+/// The label that distinguishes a member from the others: the instance id of a static member, or else the member id. In
+/// a classic group, the member id starts with the client id. In a KIP-848 group, the member id is only a UUID, so the
+/// label begins with the client id.
 pub fn member_label(id: &Name, instance_id: Option<&Name>, client_id: &Name) -> Name {
     if let Some(instance) = instance_id {
         return instance.clone();
@@ -127,12 +129,13 @@ pub fn member_label(id: &Name, instance_id: Option<&Name>, client_id: &Name) -> 
 }
 
 impl MemberIdentity {
-    /// Whether both are the same owner of partitions. A static member keeps them under a new id.
+    /// Whether both identities are the same owner of partitions. A static member keeps its partitions under a new
+    /// member id.
     pub fn is(&self, other: &MemberIdentity) -> bool {
         self.id == other.id || (self.instance_id.is_some() && self.instance_id == other.instance_id)
     }
 
-    /// Whether both may be the same process, restarted or joined again.
+    /// Whether both members have the same client id and host, and so may be one process that restarted or joined again.
     pub(crate) fn resembles(&self, other: &MemberIdentity) -> bool {
         !self.client_id.is_empty() && self.client_id == other.client_id && self.host == other.host
     }
@@ -184,11 +187,11 @@ pub struct DepartedMember {
     pub why: DepartureEvidence,
 }
 
-/// The members that joined or left in a rebalance. Not all of them may be listed.
+/// The members that joined or left in a rebalance: their full count, and a list that may be shorter.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Members<T> {
     pub count: usize,
-    /// At most the first 2,000. An old rebalance may list none.
+    /// At most the first 2,000 members. An old rebalance may list none, to save memory.
     pub list: Vec<T>,
 }
 
@@ -198,13 +201,13 @@ impl<T> Default for Members<T> {
     }
 }
 
-/// The most members of a kind, and the most moves, that one rebalance lists.
-pub(super) const LISTED: usize = 2_000;
+/// The most joined members, departed members and moves that one rebalance lists. The limit applies to each list.
+pub(super) const MAX_LISTED_PER_REBALANCE: usize = 2_000;
 
 impl<T> Members<T> {
     pub(super) fn push(&mut self, member: T) {
         self.count += 1;
-        if self.list.len() < LISTED {
+        if self.list.len() < MAX_LISTED_PER_REBALANCE {
             self.list.push(member);
         }
     }
@@ -213,15 +216,15 @@ impl<T> Members<T> {
 /// The partitions that moved between the end of the previous rebalance and the end of this one.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Moves {
-    /// Moved from one member to another. The first one may have left.
+    /// The number of partitions that moved from one member to another. The former owner may have left.
     pub moved: usize,
-    /// Newly assigned. No member had them before.
+    /// The number of newly assigned partitions, which no member owned before.
     pub taken: usize,
-    /// Unassigned now.
+    /// The number of partitions that lost their owner and got no new one.
     pub dropped: usize,
-    /// All partitions that members have now or had before.
+    /// The number of partitions that were assigned before the rebalance or after it.
     pub of: usize,
-    /// Sorted by topic and partition. At most the first 2,000, and an old rebalance may list none.
+    /// The first 2,000 moves, sorted by topic and partition. An old rebalance may list none, to save memory.
     pub list: Vec<Move>,
 }
 
@@ -237,25 +240,27 @@ pub struct Move {
 /// A rebalance that has not ended yet.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Ongoing {
-    /// When it began, by the coordinator's clock; `None` if only polls have seen it.
+    /// When the rebalance began, by the coordinator's clock; `None` if only polls have seen the rebalance.
     pub began: Option<Wall>,
     pub lasting: Duration,
-    /// Whether it may have begun earlier.
+    /// Whether `lasting` is a lower bound, because the rebalance may have begun earlier.
     pub at_least: bool,
-    /// The group epoch before it and now. A classic group has only the generation before it, because the next one is
-    /// not known until the end.
+    /// The group epoch or classic generation before the rebalance.
     pub from: Option<i32>,
+    /// The current group epoch. `None` for a classic group, whose next generation is not known until the rebalance
+    /// ends.
     pub to: Option<i32>,
     pub bumps: u32,
     pub causes: Vec<Cause>,
     pub beside: Vec<Cause>,
     pub joined: Members<Arc<MemberIdentity>>,
     pub gone: Members<DepartedMember>,
-    /// The members that it still waits for. It is empty for classic groups, because no record shows them.
+    /// The members that the rebalance still waits for. The list is empty for classic groups, because no record shows
+    /// those members.
     pub waits_for: Vec<Waiting>,
 }
 
-/// The causes in one line, and after them what happened beside them.
+/// Describes a rebalance in one line: its `causes`, and then the events in `beside`, which did not trigger it.
 pub fn in_words(causes: &[Cause], beside: &[Cause]) -> String {
     let joined = |causes: &[Cause]| causes.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ");
     match (causes, beside) {
@@ -270,6 +275,7 @@ pub fn in_words(causes: &[Cause], beside: &[Cause]) -> String {
 pub struct Waiting {
     pub who: Arc<MemberIdentity>,
     pub epoch: Option<MemberEpoch>,
-    /// Whether it is done. If not, it has to give up partitions, or waits for others to do so.
+    /// Whether the member has finished reconciling at its own epoch. If not, the member has to revoke partitions, or
+    /// waits for other members to revoke theirs.
     pub settled: bool,
 }

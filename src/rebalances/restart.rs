@@ -4,31 +4,30 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::cause::DepartureCause;
-use super::rebalance::{DepartedMember, Rebalance};
+use super::{DepartedMember, DepartureCause, Rebalance};
 use crate::model::Name;
 use crate::tuning::{COMMIT_GRACE, MAX_DEPLOYMENTS, MIN_ABSENCE};
 
 /// A rolling restart that is under way, or has just ended.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct RollingRestart {
-    /// The number of members that left.
+    /// The number of members that have left during the restart.
     pub members: usize,
     pub rebalances: usize,
 }
 
-/// The planned ones among some rebalances.
+/// The recent rebalances of a group that deployments, scaling or the runs of a job explain.
 #[derive(Debug, Clone, Copy, Default)]
-pub(super) struct Planned {
-    /// By how many they lower the count of a storm.
+pub(super) struct PlannedRebalances {
+    /// How many of the rebalances do not count towards a storm.
     pub excused: usize,
-    /// Set if all of them are one deployment.
+    /// The rolling restart, if all of the rebalances belong to one deployment.
     pub restart: Option<RollingRestart>,
 }
 
-impl Planned {
-    /// `list` begins with the oldest one.
-    pub(super) fn among<'a>(list: impl Iterator<Item = &'a Rebalance>) -> Self {
+impl PlannedRebalances {
+    /// Finds the planned rebalances in `list`, which begins with the oldest rebalance.
+    pub(super) fn find_in<'a>(list: impl Iterator<Item = &'a Rebalance>) -> Self {
         let (mut left, mut replacements) = (BTreeSet::<&Name>::new(), BTreeSet::<&Name>::new());
         let (mut deployments, mut planned, mut finished_runs) = (1, 0_usize, 0);
         let (mut all, mut joined, mut is_pure) = (0, 0, true);
@@ -83,8 +82,8 @@ impl Planned {
 }
 
 impl Rebalance {
-    /// Whether the last members left with nothing to read, as a job does, or a service that scales to zero. `absence` is
-    /// the time until a member was back, if one was.
+    /// Whether this rebalance ended the run of a job, or scaled a service to zero: the last members left with nothing
+    /// to read. `absence` is the time until the next member joined, or `None` if none has.
     pub(crate) fn ends_a_run(&self, absence: Option<Duration>) -> bool {
         self.emptied
             && self.gone.list.iter().all(|gone| gone.why.lag_waiting == Some(false))
@@ -92,7 +91,8 @@ impl Rebalance {
     }
 }
 
-/// Whether a member may have been stopped on purpose. One that is killed loses its session, but does not come back.
+/// Whether a member may have been stopped on purpose. A member that is killed on purpose loses its session, but does
+/// not come back.
 fn may_be_planned(gone: &DepartedMember, rebalance: &Rebalance) -> bool {
     match gone.why.verdict {
         DepartureCause::Left => true,
@@ -100,7 +100,7 @@ fn may_be_planned(gone: &DepartedMember, rebalance: &Rebalance) -> bool {
         DepartureCause::CannotTell => {
             rebalance.log.is_none()
                 || gone.why.lag_waiting != Some(true)
-                || gone.why.quiet.is_none_or(|it| it <= COMMIT_GRACE)
+                || gone.why.quiet.is_none_or(|quiet| quiet <= COMMIT_GRACE)
         }
         DepartureCause::Crashed => gone.why.back_after.is_none(),
         DepartureCause::SlowPoll | DepartureCause::CrashedOrSlowPoll => false,

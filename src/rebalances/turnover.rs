@@ -4,24 +4,24 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use super::cause::DepartureCause;
-use super::rebalance::{DepartedMember, Rebalance};
+use super::{DepartedMember, DepartureCause, Rebalance};
 use crate::model::Wall;
 
+/// Why members of a group left and others joined.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Turnover {
-    /// The members closed their consumers, or other hosts or client ids took their place.
+    /// Someone replaced the members: they closed their consumers, or their successors have other hosts or client ids.
     Deliberate,
     /// The same processes joined again, after an eviction or an outage.
     Rejoin,
-    /// All that is known is that members left and joined.
+    /// Members left and joined, and nothing shows why.
     #[default]
     Unexplained,
 }
 
 impl Turnover {
-    /// The turnover of some rebalances in which `replaced` members got a successor. It takes evidence about half of
-    /// them, because a member that closes without new records commits nothing, and so leaves none.
+    /// Classifies rebalances in which `replaced` members got a successor. Evidence about half of those members is
+    /// enough, because a member that closes without new records commits nothing, and so leaves no evidence.
     pub(crate) fn of(
         rebalances: &[Arc<Rebalance>],
         replaced: usize,
@@ -42,10 +42,12 @@ impl Turnover {
             }
         };
         let has_evidence = |kind: &Self| {
-            let departures = rebalances.iter().flat_map(|it| it.gone.list.iter().map(|gone| of_member(gone, it)));
+            let departures = rebalances
+                .iter()
+                .flat_map(|rebalance| rebalance.gone.list.iter().map(|gone| of_member(gone, rebalance)));
             2 * departures.filter(|departure| departure == kind).count() >= replaced.max(1)
         };
-        // Evictions are often ended by a deployment, which then is the news.
+        // Evictions are often ended by a deployment, and then the deployment matters more.
         [Self::Deliberate, Self::Rejoin].into_iter().find(has_evidence).unwrap_or_default()
     }
 }

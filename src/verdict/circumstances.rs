@@ -1,35 +1,40 @@
-//! What the rules need to know about a group besides the figures of its partitions. A packed group keeps these values, so
-//! that its rows can be judged again.
+//! What the rules need to know about a group besides the figures of its partitions. A packed group keeps these values,
+//! so that its rows can be judged again.
 
 use std::time::Duration;
 
 use crate::model::{At, FlatGroup, FlatMember, GroupKind, PartitionTable};
 
-/// What the verdict on a group needs of its members.
+/// The figures about a group's members that its verdict depends on.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Membership {
     pub count: usize,
-    /// The most partitions that one member has, the index of the first such member, and the sum over all.
+    /// The most partitions that one member owns.
     pub most: usize,
+    /// The index of the first member that owns `most` partitions.
     pub largest: usize,
+    /// The number of partitions that all members own together.
     pub owned: usize,
-    /// The members without partitions.
+    /// The number of members without partitions.
     pub idle: usize,
+    /// The number of members whose assignment cannot be decoded.
     pub undecodable: usize,
+    /// Whether the assignment of every member is known.
     pub knows_assignments: bool,
-    /// Some member has partitions of a topic that is only known by id.
+    /// Whether some member owns partitions of a topic of which only the id is known.
     pub has_unnamed: bool,
 }
 
 impl Membership {
     pub(crate) fn of(kind: &GroupKind, group: &FlatGroup) -> Self {
         let mut all = Self { count: group.members().len(), knows_assignments: true, ..Self::default() };
-        for (place, FlatMember { outline: member, assignment, .. }) in group.members().enumerate() {
-            let owned = member.others()
-                + assignment.filter(|_| kind.reads_partitions()).map_or(0, PartitionTable::partition_count);
+        for (index, FlatMember { outline: member, assignment, .. }) in group.members().enumerate() {
+            let in_assignment =
+                if kind.reads_partitions() { assignment.map_or(0, PartitionTable::partition_count) } else { 0 };
+            let owned = member.others() + in_assignment;
             // In a share group, several members can have the same partition.
             if owned > all.most && *kind != GroupKind::Share {
-                (all.most, all.largest) = (owned, place);
+                (all.most, all.largest) = (owned, index);
             }
             all.owned += owned;
             all.idle += usize::from(owned == 0);
@@ -41,16 +46,17 @@ impl Membership {
     }
 }
 
-/// How long a rebalance has lasted, and whether it may have lasted longer.
+/// How long a rebalance has lasted, and whether that duration is only a lower bound; `None` without a rebalance.
 pub(crate) type Lasting = Option<(Duration, bool)>;
 
-/// What the verdicts of a group depend on besides its view.
+/// The time at which a group is judged, and the state of its rebalances and members at that time.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct JudgedAt {
     pub now: At,
     pub rebalancing: Lasting,
+    /// Set while the group waits for the second round of a cooperative rebalance.
     pub between_rounds: Lasting,
-    /// A storm seems to be over.
+    /// Whether the count of rebalances still makes a storm, but the storm seems to be over.
     pub is_calm: bool,
     pub membership: Membership,
 }

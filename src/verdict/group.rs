@@ -1,4 +1,5 @@
-//! The verdicts on a member and on a group. They follow from those on their partitions, and from signs of the whole.
+//! The verdicts on a member and on a group. They follow from the verdicts on the partitions, and from facts about the
+//! whole group.
 
 use std::time::Duration;
 
@@ -8,52 +9,53 @@ use crate::evidence::PartitionLag;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::LONG_UNREAD;
 
-/// What decides the verdict on a group besides its partitions.
+/// The facts about a whole group that decide its verdict, besides the verdicts on its partitions.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct GroupSigns {
-    /// Whether the members and the state were read.
+    /// Whether lagtop has read the group's members and state.
     pub described: bool,
-    /// Whether such a group commits offsets by partition, so that its progress can be known.
+    /// Whether this type of group commits offsets by partition, so that its progress can be known.
     pub reads_partitions: bool,
     /// Whether only `__consumer_offsets` shows the group's progress, and lagtop cannot read it.
     pub needs_log: bool,
     pub members: usize,
-    /// Members without partitions.
+    /// The number of members without partitions.
     pub idle: usize,
-    /// The number of members that have only partitions without new records, and the place of the first. This is set
-    /// only if other members get new records.
+    /// The number of members that own only partitions without new records, and the index of the first such member.
+    /// `None` unless other members get new records.
     pub nothing_arrives: Option<(usize, usize)>,
-    /// The most partitions that one member has. `largest` is that member's place, and `owned` is how many all members
-    /// have.
+    /// The most partitions that one member owns.
     pub most: usize,
+    /// The index of the member that owns `most` partitions.
     pub largest: usize,
+    /// The number of partitions that all members own together.
     pub owned: usize,
-    /// How long the group has been rebalancing, and whether it may be longer.
+    /// How long the group has been rebalancing, and whether that duration is only a lower bound.
     pub rebalancing: Option<(Duration, bool)>,
-    /// The number of rebalances within the window of a storm; `None` if there is no storm.
+    /// The number of rebalances in a storm, and the window in which they were counted; `None` if there is no storm.
     pub storm: Option<(usize, Duration)>,
     /// The number of members whose assignment cannot be decoded.
     pub undecodable: usize,
     /// The number of facts about the group that lagtop could not get.
     pub problems: usize,
-    /// What missing ACLs may hide of the group.
+    /// The part of the group that lagtop may be unable to see for lack of ACLs; `None` if nothing is hidden.
     pub hidden: Option<Hidden>,
 }
 
 impl GroupSigns {
-    /// The signs of a single member.
+    /// The facts for judging a single member as if it were a group of one.
     pub fn of_member() -> Self {
         Self { described: true, reads_partitions: true, members: 1, ..Self::default() }
     }
 }
 
-/// A partition's place in the group, its state, and its verdict.
+/// A partition's index in its group, its lag, and its verdict.
 pub type Grouped<'a> = (usize, &'a PartitionLag, &'a Judgement);
 
-/// The verdict on a member, from the partitions that it has. `hidden` is set if lagtop may not describe the topics of
-/// some of them.
-pub fn judge_member<'a>(held: impl IntoIterator<Item = Grouped<'a>>, hidden: Option<Hidden>) -> Judgement {
-    judge_group(&GroupSigns { hidden, ..GroupSigns::of_member() }, held)
+/// The verdict on a member, from the partitions that the member owns. `hidden` is set if lagtop lacks DESCRIBE on the
+/// topics of some of those partitions.
+pub fn judge_member<'a>(assigned: impl IntoIterator<Item = Grouped<'a>>, hidden: Option<Hidden>) -> Judgement {
+    judge_group(&GroupSigns { hidden, ..GroupSigns::of_member() }, assigned)
 }
 
 /// The verdict on a group.
@@ -67,24 +69,26 @@ pub fn judge_member<'a>(held: impl IntoIterator<Item = Grouped<'a>>, hidden: Opt
 /// - A remark raises the severity to a note, but does not change the verdict.
 /// - If missing ACLs may hide something, OK and EMPTY become UNKNOWN.
 pub fn judge_group<'a>(signs: &GroupSigns, partitions: impl IntoIterator<Item = Grouped<'a>>) -> Judgement {
-    let (mut findings, completeness) = gathered(partitions);
+    let (mut findings, completeness) = merge_partition_findings(partitions);
     let known = signs.described && signs.reads_partitions && signs.hidden.is_none();
     let completeness = completeness.unwrap_or(if known { 1.0 } else { 0.0 });
     findings.extend(rebalancing::find_in_group(signs));
     findings.extend(unread::find_in_group(signs));
-    tell_rebalance_once(&mut findings);
-    let (mut verdict, mut severity) = decided(&findings, signs);
+    merge_rebalance_findings(&mut findings);
+    let (mut verdict, mut severity) = decide_group_verdict(&findings, signs);
     if signs.hidden.is_some() && matches!(verdict, Verdict::Ok | Verdict::Empty) {
         (verdict, severity) = (Verdict::Unknown, Severity::Unknown);
     }
-    if let Some(hidden) = signs.hidden.filter(|_| verdict == Verdict::Unknown) {
+    if let Some(hidden) = signs.hidden
+        && verdict == Verdict::Unknown
+    {
         findings.push(Finding::new(Severity::Unknown, verdict, Unread::Hidden(hidden)));
     }
     if verdict == Verdict::Empty && !findings.is_empty() {
         let reason = Readers::NoMembers { lag: Records::default(), growing: false };
         findings.push(Finding::new(severity, verdict, reason));
     }
-    findings.extend(remarks::find(signs).map(|remark| Finding::new(Severity::Note, verdict, remark)));
+    findings.extend(remarks::find_in_group(signs).map(|remark| Finding::new(Severity::Note, verdict, remark)));
     if severity == Severity::Ok && findings.iter().any(|finding| finding.severity == Severity::Note) {
         severity = Severity::Note;
     }
@@ -101,19 +105,21 @@ pub fn judge_group<'a>(signs: &GroupSigns, partitions: impl IntoIterator<Item = 
     Judgement { verdict, severity, completeness, reasons: findings }
 }
 
-/// Merges a rebalance into one finding. The group and its partitions all report it, and the highest severity counts.
-fn tell_rebalance_once(findings: &mut Vec<Finding>) {
-    let is = |finding: &Finding| matches!(finding.reason, Reason::Rebalancing(Rebalancing::Ongoing { .. }));
-    let Some(severity) = findings.iter().filter(|finding| is(finding)).map(|finding| finding.severity).min() else {
+/// Merges the findings of an ongoing rebalance into one, with the highest severity. The group and each of its
+/// partitions report the same rebalance.
+fn merge_rebalance_findings(findings: &mut Vec<Finding>) {
+    let is_ongoing = |finding: &Finding| matches!(finding.reason, Reason::Rebalancing(Rebalancing::Ongoing { .. }));
+    let Some(severity) = findings.iter().filter(|finding| is_ongoing(finding)).map(|finding| finding.severity).min()
+    else {
         return;
     };
-    findings.retain(|finding| !is(finding) || finding.partition.is_none());
-    findings.iter_mut().filter(|finding| is(finding)).for_each(|finding| finding.severity = severity);
+    findings.retain(|finding| !is_ongoing(finding) || finding.partition.is_none());
+    findings.iter_mut().filter(|finding| is_ongoing(finding)).for_each(|finding| finding.severity = severity);
 }
 
-/// Whether a finding keeps the group from being OK although the others are OK. Its lag is not known, or has no trend
-/// yet.
-fn keeps_open(finding: &Finding) -> bool {
+/// Whether a finding makes the group UNKNOWN even if all other partitions are OK, because a partition's lag is not
+/// known or has no trend yet.
+fn prevents_ok_verdict(finding: &Finding) -> bool {
     match finding.reason {
         Reason::Distance(Distance::WatchedShortly { .. } | Distance::NoTrend { .. }) | Reason::Unresolved(_) => true,
         Reason::Unread(Unread::NotRead) => finding.partition.is_some(),
@@ -122,10 +128,11 @@ fn keeps_open(finding: &Finding) -> bool {
     }
 }
 
-/// The verdict and severity that follow from the findings that count.
-fn decided(findings: &[Finding], signs: &GroupSigns) -> (Verdict, Severity) {
+/// The group's verdict and severity. The most severe finding decides, apart from the exceptions that [`judge_group`]
+/// lists.
+fn decide_group_verdict(findings: &[Finding], signs: &GroupSigns) -> (Verdict, Severity) {
     let counts = |finding: &&Finding| match finding.verdict {
-        Verdict::Unknown => finding.severity == Severity::Critical || keeps_open(finding),
+        Verdict::Unknown => finding.severity == Severity::Critical || prevents_ok_verdict(finding),
         Verdict::Empty => false,
         Verdict::Rebalancing => finding.severity <= Severity::Warn,
         _ => true,
@@ -153,19 +160,20 @@ fn decided(findings: &[Finding], signs: &GroupSigns) -> (Verdict, Severity) {
     }
 }
 
-/// The findings of all partitions, and the mean completeness of the partitions that count; `None` if none counts.
-/// Findings with the same rule and verdict become one, with the sum of their records.
-fn gathered<'a>(partitions: impl IntoIterator<Item = Grouped<'a>>) -> (Vec<Finding>, Option<f64>) {
+/// Merges the findings of all partitions: findings with the same rule, verdict and severity become one, with the sum of
+/// their records. Also returns the mean completeness of the partitions that are neither gone nor abandoned, or `None`
+/// if there is no such partition.
+fn merge_partition_findings<'a>(partitions: impl IntoIterator<Item = Grouped<'a>>) -> (Vec<Finding>, Option<f64>) {
     let key = |finding: &Finding| (finding.severity, finding.verdict, finding.reason.rule());
     let mut findings: Vec<(Finding, Records)> = Vec::with_capacity(1);
     let (mut complete, mut counted) = (0.0, 0usize);
-    for (place, lag, judgement) in partitions {
+    for (index_in_group, lag, judgement) in partitions {
         if !matches!(lag, PartitionLag::TopicGone | PartitionLag::PartitionGone | PartitionLag::Abandoned { .. }) {
             complete += judgement.completeness;
             counted += 1;
         }
         for finding in &judgement.reasons {
-            let mut new = Finding { partition: Some(place), ..finding.clone() };
+            let mut new = Finding { partition: Some(index_in_group), ..finding.clone() };
             let records = new.reason.records().map_or_else(Records::default, |records| *records);
             let index = findings.binary_search_by_key(&key(finding), |(known, _)| key(known)).unwrap_or_else(|index| {
                 findings.insert(index, (Finding { count: 0, ..new.clone() }, Records::default()));
@@ -173,7 +181,7 @@ fn gathered<'a>(partitions: impl IntoIterator<Item = Grouped<'a>>) -> (Vec<Findi
             });
             let (known, sum) = &mut findings[index];
             let count = known.count + 1;
-            if new.reason.size() > known.reason.size() {
+            if new.reason.problem_size() > known.reason.problem_size() {
                 *known = new;
             }
             known.count = count;

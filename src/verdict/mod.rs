@@ -1,7 +1,24 @@
-//! Stage 2: the rules. They turn evidence into verdicts on partitions, members and groups, and remember nothing.
+//! What do the rules find, and which incidents are open? The rules turn evidence into verdicts on partitions, members
+//! and groups, and remember nothing. Only `incident` keeps state from one poll to the next.
 //!
-//! `partition` and `group` apply the rules. Each of the other files has all about one family of rules: the check, the
-//! sentence, the figures and the documentation. The tables of docs/reference/health-rules.md are generated from them.
+//! | entry | subject |
+//! | --- | --- |
+//! | `signs`, `circumstances` | the input of the rules: the facts about a partition, and about its group |
+//! | `rules/` | one file for each family of rules: the check, the sentence, the figures and the documentation |
+//! | `reason` | one type for the reasons of all families |
+//! | `partition` | applies the rules to a partition, in order |
+//! | `group` | combines the partitions' findings into a verdict on a member or a group |
+//! | `incident/` | remembers trouble until there is evidence of recovery |
+//!
+//! The tables of docs/reference/health-rules.md are generated from `rules/`.
+//!
+//! # Example
+//!
+//! `--time-lag` is 60 s by default. A group has 6 partitions, whose owners all commit, and 5 have no lag. While the
+//! oldest unread record of the sixth is 40 s old, the rule `within` finds that partition OK. Once the record is 90 s
+//! old and the backlog has grown, the rule `behind` finds it LAGGING and critical. The most severe partition decides
+//! for the group, so an [`Incident`] opens. If the group recovers, and is late again within 5 minutes, the same
+//! incident reopens.
 
 mod circumstances;
 mod group;
@@ -17,7 +34,6 @@ pub(crate) use circumstances::{JudgedAt, Lasting, Membership};
 pub use group::{GroupSigns, Grouped, judge_group, judge_member};
 pub(crate) use incident::{Incident, VerdictSpan};
 pub use partition::judge;
-use reason::Explains;
 pub(crate) use reason::number;
 pub use reason::{Reason, Records};
 pub use rules::distance::Distance;
@@ -43,20 +59,21 @@ pub struct Judgement {
     pub severity: Severity,
     /// How complete the evidence is, from 0 (one poll) to 1 (all of it).
     pub completeness: f64,
-    /// The deciding reason first, then the most severe.
+    /// The findings behind the verdict. The deciding one comes first, and the others follow by severity.
     pub reasons: Vec<Finding>,
 }
 
-/// One reason, the verdict that it leads to, and where it was found.
+/// The result of one rule: the reason, the verdict and severity that it leads to, and the partitions that it applies
+/// to.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Finding {
     pub verdict: Verdict,
     pub severity: Severity,
     pub reason: Reason,
-    /// For a group or a member, the place in the group of the partition that shows the reason most; `None` if the
-    /// reason is about the whole.
+    /// In the verdict on a group or a member, the index of the partition that the reason affects most; `None` if the
+    /// reason is about the whole group or member.
     pub partition: Option<usize>,
-    /// The number of partitions that it applies to.
+    /// The number of partitions that the finding applies to.
     pub count: usize,
 }
 
@@ -71,12 +88,12 @@ impl Finding {
 }
 
 impl Judgement {
-    /// Whether records are late, and the next commits will show if that is critical or passes.
+    /// Whether records are late, but there are too few commits yet to show whether the backlog grows or drains.
     pub(crate) fn awaits_trend(&self) -> bool {
         matches!(self.lead().map(|lead| lead.reason), Some(Reason::Distance(Distance::NoTrend { .. })))
     }
 
-    /// The order of judgements. The most severe comes first.
+    /// The key to sort judgements by. The most severe judgement sorts first.
     pub fn rank(&self) -> (Severity, Verdict) {
         (self.severity, self.verdict)
     }
@@ -86,17 +103,21 @@ impl Judgement {
         self.reasons.first()
     }
 
-    /// Records that were deleted unread or are about to be, unless that is the lead. It is told first.
+    /// The finding that retention has deleted unread records or is about to; `None` if such a finding already decides
+    /// the verdict. Screens mention a loss before anything else.
     pub(crate) fn loss_beside_lead(&self) -> Option<&Finding> {
-        self.reasons.iter().find(|finding| finding.is_loss()).filter(|_| !self.lead().is_some_and(Finding::is_loss))
+        if self.lead().is_some_and(Finding::is_loss) {
+            return None;
+        }
+        self.reasons.iter().find(|finding| finding.is_loss())
     }
 
-    /// The verdict UNKNOWN, for a single reason.
+    /// A judgement with the verdict UNKNOWN, for facts that lagtop could not read.
     pub fn unknown(reason: Unread) -> Self {
         Self::of(vec![Finding::new(Severity::Unknown, Verdict::Unknown, reason)], 0.0)
     }
 
-    /// Adds a remark. It turns the severity OK into a note, but does not change the verdict.
+    /// Adds a remark to the reasons. A remark raises the severity from OK to a note, but does not change the verdict.
     pub fn note(&mut self, remark: Remark) {
         self.add_note(remark.into());
     }

@@ -6,58 +6,75 @@ use crate::evidence::PartitionLag;
 use crate::rank::Severity;
 use crate::tuning::COMPLETE;
 
-/// The verdict on a partition.
+/// Applies the rules to one partition of a group, and returns the partition's verdict.
 pub fn judge(signs: &PartitionSigns) -> Judgement {
     let completeness = match signs.lag {
         PartitionLag::Unknown | PartitionLag::Stale { .. } => 0.0,
         _ => (signs.commit.watched.as_secs_f64() / COMPLETE.as_secs_f64()).min(1.0),
     };
-    Judgement::of(findings(signs), completeness)
+    Judgement::of(apply_rules(signs), completeness)
 }
 
-fn findings(signs: &PartitionSigns) -> Vec<Finding> {
-    let without_lag = [unread::find, unused::find, uncommitted::find, position::past_end];
+fn apply_rules(signs: &PartitionSigns) -> Vec<Finding> {
+    let without_lag =
+        [unread::find_in_partition, unused::find_in_partition, uncommitted::find_in_partition, position::find_past_end];
     if let Some(finding) = without_lag.iter().find_map(|find| find(signs)) {
         return vec![finding];
     }
     // Nearly every partition has one finding, and keeps it until the next poll.
     let mut findings = Vec::with_capacity(1);
-    let nothing_to_read = if signs.waiting().count == 0 {
-        Some(unreadable::open_transaction(signs).unwrap_or_else(distance::caught_up))
+    let nothing_to_read = if signs.unread_records().count == 0 {
+        Some(unreadable::find_open_transaction(signs).unwrap_or_else(distance::caught_up))
     } else {
-        unreadable::find(signs)
+        unreadable::find_in_partition(signs)
     };
-    if let Some(dormant) = readers::dormant(signs).filter(|_| nothing_to_read.is_none()) {
+    if nothing_to_read.is_none()
+        && let Some(dormant) = readers::find_dormant(signs)
+    {
         return vec![dormant];
     }
-    findings.extend([position::lost, position::skipped, position::rewound].iter().filter_map(|find| find(signs)));
+    findings.extend(
+        [position::find_lost_records, position::find_skipped_records, position::find_rewind]
+            .iter()
+            .filter_map(|find| find(signs)),
+    );
     if let Some(finding) = nothing_to_read {
         findings.push(finding);
-        findings.extend(readers::nobody_later(signs).filter(|_| signs.waiting().count == 0));
+        if signs.unread_records().count == 0 {
+            findings.extend(readers::find_unassigned_without_lag(signs));
+        }
         // A standalone consumer that keeps up has no lag from time to time. Its group is not empty then.
-        findings.extend(readers::standalone(signs).filter(|_| signs.commit.unheld));
+        if signs.commit.unheld {
+            findings.extend(readers::find_standalone(signs));
+        }
     } else {
-        findings.extend(position::near_loss(signs));
-        add_symptom(signs, &mut findings);
+        findings.extend(position::find_imminent_loss(signs));
+        add_backlog_findings(signs, &mut findings);
     }
     if matches!(signs.lag, PartitionLag::Expired { .. }) {
-        // A finding that is in order says nothing beside a loss.
+        // Beside lost records, a finding that is OK or unknown would only distract.
         findings.retain(|finding| finding.severity < Severity::Unknown);
     }
     findings
 }
 
-/// Adds how long readable records have waited, and what is known about the cause. A cause names the trouble. It takes
-/// the place of the symptom only if its severity follows from that, or is critical.
-fn add_symptom(signs: &PartitionSigns, findings: &mut Vec<Finding>) {
-    let symptom = distance::find(signs);
-    if let Some(finding) = readers::between_runs(signs).filter(|_| symptom.severity > Severity::Warn) {
+/// Adds the findings for a partition with readable records: how long they have waited (the symptom), and why. A missing
+/// consumer, a crash loop or an unread last record replaces the symptom. Other causes are listed beside the symptom.
+fn add_backlog_findings(signs: &PartitionSigns, findings: &mut Vec<Finding>) {
+    let symptom = distance::find_in_partition(signs);
+    if symptom.severity > Severity::Warn
+        && let Some(finding) = readers::find_between_runs(signs)
+    {
         return findings.extend([finding, symptom]);
     }
-    let cause = silence::last_record(signs).or_else(|| silence::crash_loop(signs));
-    if let Some(cause) = cause.or_else(|| readers::nobody(signs, signs.waiting(), &symptom)) {
+    let cause = silence::find_unread_last_record(signs).or_else(|| silence::find_crash_loop(signs));
+    if let Some(cause) = cause.or_else(|| readers::find_missing_consumer(signs, signs.unread_records(), &symptom)) {
         return findings.push(cause);
     }
-    findings.extend([readers::standalone, silence::find, rebalancing::find].iter().filter_map(|find| find(signs)));
+    findings.extend(
+        [readers::find_standalone, silence::find_in_partition, rebalancing::find_in_partition]
+            .iter()
+            .filter_map(|find| find(signs)),
+    );
     findings.push(symptom);
 }

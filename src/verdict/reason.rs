@@ -5,25 +5,18 @@ use std::fmt;
 use serde_json::{Value, json};
 
 use super::rules::Rule;
-use super::rules::distance::Distance;
-use super::rules::position::Position;
-use super::rules::readers::Readers;
-use super::rules::rebalancing::Rebalancing;
-use super::rules::remarks::Remark;
-use super::rules::silence::Silence;
-use super::rules::uncommitted::Uncommitted;
-use super::rules::unread::Unread;
-use super::rules::unreadable::Unreadable;
-use super::rules::unresolved::Unresolved;
-use super::rules::unused::Unused;
+use super::{
+    Distance, Position, Readers, Rebalancing, Remark, Silence, Uncommitted, Unread, Unreadable, Unresolved, Unused,
+};
 use crate::evidence::lag::is_at_most;
 use crate::model::figures::count;
 
-/// A number of records. Some of them may not exist.
+/// A number of records, computed from offsets. Some of those offsets may have no record.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Records {
     pub count: u128,
-    /// How many of them may not exist, because the topic is compacted or they may be transaction markers.
+    /// How many of the counted records may not exist, because the topic is compacted or they may be transaction
+    /// markers.
     pub doubtful: u128,
 }
 
@@ -33,13 +26,13 @@ pub(crate) fn number(sum: u128) -> Value {
 }
 
 impl Records {
-    /// The figures of a lag, and those of `more`.
-    pub(super) fn figures(self, mut more: Value) -> Value {
+    /// Adds this count to the JSON object `more`, as the fields `lag` and `at_most`.
+    pub(super) fn add_to_json(self, mut more: Value) -> Value {
         (more["lag"], more["at_most"]) = (number(self.count), self.at_most().into());
         more
     }
 
-    /// Whether the count is only an upper bound, by the same rule as for a total lag.
+    /// Whether so many of the records may not exist that the count is only an upper bound.
     pub fn at_most(self) -> bool {
         is_at_most(self.doubtful, self.count)
     }
@@ -59,39 +52,40 @@ impl std::ops::AddAssign for Records {
 }
 
 impl fmt::Display for Records {
-    /// `82k`, `at most 1k`.
+    /// Prints the count as `82k`, or as `at most 1k` if it is only an upper bound.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}{}", if self.at_most() { "at most " } else { "" }, count(self.count))
     }
 }
 
-/// The name, the text and the size of a reason.
+/// What every family of reasons provides: its rule, its sentence, its figures for JSON, and the size of the problem.
 pub(super) trait Explains: fmt::Display {
     fn rule(&self) -> &'static Rule;
 
-    /// The figures that decided, as a JSON object with units in its names.
+    /// The numbers that the rule decided on, as a JSON object whose keys name the unit, such as `silent_ms`.
     fn figures(&self) -> Value {
         Value::Null
     }
 
-    /// The records that it is about, if those of several partitions can be added up.
+    /// The records that the reason is about, if the records of several partitions can be added up.
     fn records(&mut self) -> Option<&mut Records> {
         None
     }
 
-    /// How large the problem is, unless [`Self::records`] says that. If a rule applies to several partitions, the largest is shown.
-    fn size(&self) -> u128 {
+    /// A number that ranks partitions with the same rule, so that the worst partition is shown. Reasons that have
+    /// [`Self::records`] are ranked by those instead.
+    fn problem_size(&self) -> u128 {
         0
     }
 
-    /// The reason without what the verdict's word already says. It continues a sentence that begins with that word.
+    /// The reason's sentence without what the verdict already says: `for 40s` follows REBALANCING, in place of
+    /// `rebalancing for 40s`.
     fn after_verdict(&self) -> String {
         self.to_string()
     }
 }
 
-/// The kinds of reasons. Each has its own file with all about its rules: when they apply, what they are called, and
-/// what they say.
+/// Defines [`Reason`] with one variant for each family of rules. Each family has its own file in `rules/`.
 macro_rules! reasons {
     ($($kind:ident),*) => {
         /// The reason for a verdict.
@@ -107,13 +101,13 @@ macro_rules! reasons {
         })*
 
         impl Reason {
-            fn kind(&self) -> &dyn Explains {
+            fn family(&self) -> &dyn Explains {
                 match self {
                     $(Self::$kind(reason) => reason,)*
                 }
             }
 
-            fn kind_mut(&mut self) -> &mut dyn Explains {
+            fn family_mut(&mut self) -> &mut dyn Explains {
                 match self {
                     $(Self::$kind(reason) => reason,)*
                 }
@@ -139,33 +133,34 @@ reasons!(
 impl Reason {
     /// The rule's name in JSON and in docs/reference/health-rules.md.
     pub fn rule(&self) -> &'static str {
-        self.kind().rule().name
+        self.family().rule().name
     }
 
     pub(crate) fn declaration(&self) -> &'static Rule {
-        self.kind().rule()
+        self.family().rule()
     }
 
     pub(crate) fn figures(&self) -> Value {
-        self.kind().figures()
+        self.family().figures()
     }
 
-    /// The reason without what the verdict's word already says. It continues a sentence that begins with that word.
+    /// The reason's sentence without what the verdict already says: `for 40s` follows REBALANCING, in place of
+    /// `rebalancing for 40s`.
     pub fn after_verdict(&self) -> String {
-        self.kind().after_verdict()
+        self.family().after_verdict()
     }
 
     pub(crate) fn records(&mut self) -> Option<&mut Records> {
-        self.kind_mut().records()
+        self.family_mut().records()
     }
 
-    pub(super) fn size(mut self) -> u128 {
-        self.records().copied().map_or_else(|| self.kind().size(), |records| records.count)
+    pub(super) fn problem_size(mut self) -> u128 {
+        self.records().copied().map_or_else(|| self.family().problem_size(), |records| records.count)
     }
 }
 
 impl fmt::Display for Reason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.kind().fmt(f)
+        self.family().fmt(f)
     }
 }

@@ -6,112 +6,130 @@
 
 use std::sync::Arc;
 
-use super::draft::Draft;
-use super::finished::update;
+use super::draft::RebalanceDraft;
+use super::finished::update_departures;
 use super::group::GroupHistory;
-use super::members::{Roster, TrackedMember, counterpart, restarted};
+use super::members::{MembersById, TrackedMember, find_same_member, restarted_static_members};
 use super::transition::Transition;
 use crate::model::{Departure, Event, Generation, GroupKind, Name, PartitionTable, Wall};
-use crate::rebalances::cause::{CauseKind, Certainty, DepartureEvidence, DepartureTime, timeout};
-use crate::rebalances::cost::Change;
-use crate::rebalances::event::{GroupEvent, GroupEventKind};
-use crate::rebalances::rebalance::{MemberIdentity, Rebalance};
+use crate::rebalances::cause::{DepartureTime, timeout_from_millis};
+use crate::rebalances::cost::MembersBeforeAndAfter;
+use crate::rebalances::{
+    CauseKind, Certainty, DepartureEvidence, GroupEvent, GroupEventKind, MemberIdentity, Rebalance,
+};
 
 impl GroupHistory {
-    pub(super) fn fold_generation(&mut self, event: &Event, record: &Generation, out: &mut Vec<GroupEvent>) {
-        let changed_type = kind(record).is_some_and(|kind| self.is_kind(event, &kind, out));
+    pub(super) fn apply_generation(&mut self, event: &Event, record: &Generation, out: &mut Vec<GroupEvent>) {
+        let changed_type = group_kind_of(record).is_some_and(|kind| self.update_kind(event, &kind, out));
         let now = record.members.iter().map(|member| {
-            let held = member.held.as_ref().map(PartitionTable::from);
-            (member.id.clone(), TrackedMember { held, settled: true, ..TrackedMember::new(member) })
+            let assigned = member.held.as_ref().map(PartitionTable::from);
+            (member.id.clone(), TrackedMember { assigned, settled: true, ..TrackedMember::new(member) })
         });
-        let now: Roster = now.collect();
+        let now: MembersById = now.collect();
         let creation = record.generation == 0 && record.members.is_empty();
-        let begins_here = self.complete || (record.generation == 1 && self.missing.is_none());
+        let begins_here = self.covers_creation || (record.generation == 1 && self.gap.is_none());
         match self.generation {
-            None if creation => self.happened(event, GroupEventKind::Created, out),
-            None if begins_here => self.rebalance(event, record, 0, &now, out),
+            None if creation => self.record_event(event, GroupEventKind::Created, out),
+            None if begins_here => self.record_classic_rebalance(event, record, 0, &now, out),
             // Earlier records are compacted, or lagtop starts to read here.
             None => {}
-            Some(last) if record.generation > last => self.rebalance(event, record, last, &now, out),
+            Some(last) if record.generation > last => self.record_classic_rebalance(event, record, last, &now, out),
             Some(last) if record.generation == last && changed_type => {}
-            Some(last) if record.generation == last => self.restarted(event, &now, out),
+            Some(last) if record.generation == last => self.report_static_restarts(event, &now, out),
             // The group was deleted and created again, and the tombstone is compacted away.
             Some(_) => {
-                self.free.clear();
-                self.complete = false;
+                self.unassigned.clear();
+                self.covers_creation = false;
             }
         }
         if !changed_type {
-            self.leaving.clear();
+            self.left_during_downgrade.clear();
         }
-        self.complete |= creation || (self.generation.is_none() && record.generation == 1);
+        self.covers_creation |= creation || (self.generation.is_none() && record.generation == 1);
         self.members_known = true;
         self.generation = Some(record.generation);
-        self.protocol.clone_from(&record.protocol);
+        self.classic_assignor.clone_from(&record.protocol);
         let leaving = std::mem::replace(&mut self.members, now);
         if changed_type {
             // Members that left with the change of type still belong to this generation. The next record ends it.
-            for id in self.leaving.keys().filter(|id| !self.members.contains_key(*id)).cloned().collect::<Vec<_>>() {
+            for id in self
+                .left_during_downgrade
+                .keys()
+                .filter(|id| !self.members.contains_key(*id))
+                .cloned()
+                .collect::<Vec<_>>()
+            {
                 self.members.extend(leaving.get(&id).map(|known| (id, known.clone())));
             }
         }
         if self.members.is_empty() {
-            self.free.clear();
+            self.unassigned.clear();
         }
     }
 
-    /// Reports the static members that came back in the same generation.
-    fn restarted(&mut self, event: &Event, now: &Roster, out: &mut Vec<GroupEvent>) {
-        let back: Vec<_> = restarted(&self.members, now).map(|[_, member]| Arc::clone(&member.who)).collect();
+    /// Reports the static members that came back under a new member id within the same generation.
+    fn report_static_restarts(&mut self, event: &Event, now: &MembersById, out: &mut Vec<GroupEvent>) {
+        let back: Vec<_> =
+            restarted_static_members(&self.members, now).map(|[_, member]| Arc::clone(&member.who)).collect();
         if back.is_empty() {
-            self.happened(event, GroupEventKind::StaticRestarted(None), out);
+            self.record_event(event, GroupEventKind::StaticRestarted(None), out);
         }
         for who in back {
-            self.happened(event, GroupEventKind::StaticRestarted(Some(who)), out);
+            self.record_event(event, GroupEventKind::StaticRestarted(Some(who)), out);
         }
     }
 
-    fn rebalance(&mut self, event: &Event, record: &Generation, from: i32, now: &Roster, out: &mut Vec<GroupEvent>) {
-        self.draft = Draft::default();
+    fn record_classic_rebalance(
+        &mut self,
+        event: &Event,
+        record: &Generation,
+        from: i32,
+        now: &MembersById,
+        out: &mut Vec<GroupEvent>,
+    ) {
+        self.draft = RebalanceDraft::default();
         let left = record.joined_at.filter(|joined| *joined <= event.wall).unwrap_or(event.wall);
-        let stays = |who: &MemberIdentity| counterpart(who, now).is_some();
+        let stays = |who: &MemberIdentity| find_same_member(who, now).is_some();
         let known: Vec<TrackedMember> = self.members.values().filter(|known| !stays(&known.who)).cloned().collect();
         let unknown = |departure: &&Departure| {
             let who = MemberIdentity::from(&departure.member);
             !self.members.contains_key(&who.id) && !stays(&who)
         };
         let unknown: Vec<Departure> = record.gone.iter().filter(unknown).cloned().collect();
-        let gone = DepartureTime { held_up: known.len() + unknown.len() > 1, ..left.into() };
+        let gone = DepartureTime { left_with_others: known.len() + unknown.len() > 1, ..left.into() };
         for known in &known {
-            let told = record.gone.iter().find(|departure| departure.member.id == known.who.id).cloned();
-            let told = told.or_else(|| self.leaving.remove(&known.who.id));
-            self.depart(event, &told.unwrap_or_default(), Some(known), gone);
+            let recorded = record.gone.iter().find(|departure| departure.member.id == known.who.id).cloned();
+            let recorded = recorded.or_else(|| self.left_during_downgrade.remove(&known.who.id));
+            self.record_departure(event, &recorded.unwrap_or_default(), Some(known), gone);
         }
         for departure in unknown {
-            self.depart(event, &departure, None, gone);
+            self.record_departure(event, &departure, None, gone);
         }
         for member in record.members.iter().filter_map(|member| now.get(&member.id)) {
-            self.compare(event, member, out);
+            self.compare_with_previous_generation(event, member, out);
         }
         let mut draft = std::mem::take(&mut self.draft);
-        draft.compare_assignors(self.protocol.as_ref(), record.protocol.as_ref(), event.wall);
-        let transition = Transition::new(&self.members, now, record.protocol.as_ref(), &mut self.free);
+        draft.compare_assignors(self.classic_assignor.as_ref(), record.protocol.as_ref(), event.wall);
+        let transition = Transition::new(&self.members, now, record.protocol.as_ref(), &mut self.unassigned);
         transition.add_causes(&mut draft, event.wall);
-        self.free.forget_unless(|topic| subscribed(now, topic));
+        self.unassigned.retain_topics(|topic| may_have_subscriber(now, topic));
         // A static member that comes back in time starts no new generation. So if nothing else explains this one, its
         // session had expired, unless its last commit is too recent.
         if draft.causes.is_empty() {
-            for [former, _] in restarted(&self.members, now).filter(|[it, _]| !self.was_alive(it, record, left)) {
-                draft.cause(CauseKind::StaticExpired(Arc::clone(&former.who)), Certainty::Likely, event.wall);
+            for [former, _] in restarted_static_members(&self.members, now)
+                .filter(|[former, _]| !self.had_live_session(former, record, left))
+            {
+                draft.add_cause(CauseKind::StaticExpired(Arc::clone(&former.who)), Certainty::Likely, event.wall);
             }
         }
         let before = self.finished.list.back().map(|before| before.ended);
-        let took = self.polled.took(event, record.joined_at, before, self.read);
+        let took = self.polled.classic_rebalance_duration(event, record.joined_at, before, self.last_read_at);
         // The coordinator waits for as long as the most patient member asks it to.
-        let patience = self.members.values().filter_map(|member| timeout(member.rebalance_timeout_ms)).max();
-        if patience.is_some_and(|patience| took.longest() >= patience) {
-            update(&mut draft.gone.list, &mut draft.causes, |_, why| {
-                why.outlasted_rebalance();
+        let patience =
+            self.members.values().filter_map(|member| timeout_from_millis(member.rebalance_timeout_ms)).max();
+        if patience.is_some_and(|patience| took.with_error_margin() >= patience) {
+            update_departures(&mut draft.gone.list, &mut draft.causes, |_, why| {
+                why.record_rebalance_timeout();
                 true
             });
         }
@@ -123,38 +141,42 @@ impl GroupHistory {
             emptied: now.is_empty(),
             ..draft.finish(event.wall, took, transition.moves)
         };
-        let change = Change { generation: Some(from), ..transition.change };
-        rebalance.cost = self.kind.as_ref().and_then(|kind| change.cost(&rebalance, kind, self.read, self.pace));
+        let change = MembersBeforeAndAfter { generation: Some(from), ..transition.members };
+        rebalance.cost =
+            self.kind.as_ref().and_then(|kind| change.cost(&rebalance, kind, self.last_read_at, self.pace));
         self.finished.push(&event.group, rebalance, out);
     }
 
-    /// Notes how a member of the new generation differs from the one before.
-    fn compare(&mut self, event: &Event, member: &TrackedMember, out: &mut Vec<GroupEvent>) {
-        let Some(before) = counterpart(&member.who, &self.members) else {
+    /// Adds to the draft how a member of the new generation has changed: it joined, restarted, or changed its
+    /// subscription.
+    fn compare_with_previous_generation(&mut self, event: &Event, member: &TrackedMember, out: &mut Vec<GroupEvent>) {
+        let Some(before) = find_same_member(&member.who, &self.members) else {
             self.members_known = true;
-            return self.arrive(event, &member.who, out);
+            return self.record_join(event, &member.who, out);
         };
         if before.who.id != member.who.id {
-            self.draft.beside(CauseKind::StaticBack(Arc::clone(&member.who)), event.wall);
+            self.draft.add_side_event(CauseKind::StaticBack(Arc::clone(&member.who)), event.wall);
         }
         self.draft.compare_subscriptions(before, member, event.wall);
     }
 
-    /// Whether a member committed so shortly before it `left` that its session cannot have expired.
-    fn was_alive(&self, member: &TrackedMember, record: &Generation, left: Wall) -> bool {
-        let mut departure = record.gone.iter().find(|it| it.member.id == member.who.id).cloned().unwrap_or_default();
+    /// Whether a member committed so shortly before the time `left` that its session cannot have expired.
+    fn had_live_session(&self, member: &TrackedMember, record: &Generation, left: Wall) -> bool {
+        let mut departure =
+            record.gone.iter().find(|gone| gone.member.id == member.who.id).cloned().unwrap_or_default();
         departure.member.session_timeout_ms = departure.member.session_timeout_ms.or(member.session_timeout_ms);
-        DepartureEvidence::of(&departure, left.into(), None, false, (&self.defaults, self.kind.as_ref())).was_alive()
+        DepartureEvidence::of(&departure, left.into(), None, false, (&self.defaults, self.kind.as_ref()))
+            .had_live_session()
     }
 }
 
-/// Whether a member subscribes to a topic. A member with an unknown subscription may do so, and counts.
-fn subscribed(members: &Roster, topic: &Name) -> bool {
+/// Whether any member subscribes to the topic. A member with an unknown subscription counts as a subscriber.
+fn may_have_subscriber(members: &MembersById, topic: &Name) -> bool {
     members.values().any(|known| known.subscription.as_ref().is_none_or(|topics| topics.contains(topic)))
 }
 
-/// The group's type according to its record; `None` if the group has had no member yet.
-fn kind(record: &Generation) -> Option<GroupKind> {
+/// The group's type according to a generation's record; `None` if the group has had no member yet.
+fn group_kind_of(record: &Generation) -> Option<GroupKind> {
     match record.protocol_type.raw() {
         "" => None,
         "consumer" => Some(GroupKind::Classic),

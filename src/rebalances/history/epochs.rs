@@ -8,17 +8,14 @@
 
 use std::sync::Arc;
 
-use crate::rebalances::cause::{CauseKind, Certainty};
-use crate::rebalances::cost::Change;
-
 use super::group::GroupHistory;
 use super::members::TrackedMember;
 use crate::model::{Departure, Event, EventMember, GroupKind, MemberEpoch, Name, PartitionTable};
-use crate::rebalances::event::{GroupEvent, GroupEventKind};
-use crate::rebalances::rebalance::{Rebalance, Took, Waiting};
+use crate::rebalances::cost::MembersBeforeAndAfter;
+use crate::rebalances::{CauseKind, Certainty, GroupEvent, GroupEventKind, Rebalance, Took, Waiting};
 
 impl GroupHistory {
-    pub(super) fn fold_epoch(
+    pub(super) fn apply_group_epoch(
         &mut self,
         event: &Event,
         kind: &GroupKind,
@@ -26,156 +23,167 @@ impl GroupHistory {
         hash: Option<i64>,
         out: &mut Vec<GroupEvent>,
     ) {
-        let changed_type = self.is_kind(event, kind, out);
+        let changed_type = self.update_kind(event, kind, out);
         let known = self.epoch;
         // The first epoch is 1, or 2 on newer brokers (4.4). Epoch 2 is the first one only if no member was there
         // before.
         let first = epoch <= 1 || (epoch == 2 && self.draft.joined.count == self.members.len());
-        let begins_here = known.is_none() && (first || self.complete) && self.missing.is_none();
+        let begins_here = known.is_none() && (first || self.covers_creation) && self.gap.is_none();
         if begins_here {
-            (self.complete, self.members_known) = (true, true);
-            self.draft.all_told();
-            self.happened(event, GroupEventKind::Created, out);
+            (self.covers_creation, self.members_known) = (true, true);
+            self.draft.confirm_joins();
+            self.record_event(event, GroupEventKind::Created, out);
         }
         if known.is_some_and(|known| epoch < known) {
             // The group was deleted and created again, and the tombstone is compacted away.
             self.assignment_epoch = None;
-            (self.complete, self.members_known) = (false, false);
+            (self.covers_creation, self.members_known) = (false, false);
             let old: Vec<Name> =
                 self.members.iter().filter(|(_, known)| known.epoch.is_some()).map(|(id, _)| id.clone()).collect();
             for id in &old {
-                self.remove(id);
+                self.remove_member(id);
             }
-            self.before.clear();
-            self.free.clear();
+            self.previous_assignments.clear();
+            self.unassigned.clear();
         }
-        self.judge_hash(event, hash, changed_type);
+        self.update_group_hash(event, hash, changed_type);
         self.epoch = Some(epoch);
         if known == Some(epoch) {
             return;
         }
-        if self.draft.begun.is_none() && self.assignment_epoch.is_none_or(|assigned| epoch > assigned) {
+        if self.draft.start.is_none() && self.assignment_epoch.is_none_or(|assigned| epoch > assigned) {
             let before = known.filter(|known| *known < epoch).unwrap_or(epoch.saturating_sub(1));
             // Every member has got a record since the last rebalance began.
             if self.finished.list.back().is_some_and(|last| last.bumps > 0) {
                 self.members_known = true;
-                self.draft.all_told();
+                self.draft.confirm_joins();
             }
             self.draft.begin(event, before);
         }
         self.draft.bumps += 1;
         if self.members.is_empty() && self.members_known {
-            self.finish(event, out);
+            self.finish_rebalance(event, out);
         }
     }
 
-    /// Adds changed metadata as a cause if the group hash changed but the topics are the same.
-    fn judge_hash(&mut self, event: &Event, hash: Option<i64>, changed_type: bool) {
+    /// Stores the new group hash. If the hash changed although the subscribed topics did not, adds changed metadata as
+    /// a cause.
+    fn update_group_hash(&mut self, event: &Event, hash: Option<i64>, changed_type: bool) {
         let (topics_changed, topics_known) = self.topics.take_changed();
-        let from = std::mem::replace(&mut self.hash, hash);
+        let from = std::mem::replace(&mut self.group_hash, hash);
         if from == hash || self.epoch.is_none() || changed_type || topics_changed {
             return;
         }
         // Older brokers store no hash. A subscribed topic that does not exist has no part in it.
         let certain = topics_known && self.members_known && !self.members.is_empty();
         let certainty = if certain { Certainty::Certain } else { Certainty::Likely };
-        self.draft.cause(CauseKind::Metadata { from, to: hash }, certainty, event.wall);
+        self.draft.add_cause(CauseKind::Metadata { from, to: hash }, certainty, event.wall);
     }
 
-    pub(super) fn fold_member(&mut self, event: &Event, member: &EventMember, out: &mut Vec<GroupEvent>) {
+    pub(super) fn apply_member_metadata(&mut self, event: &Event, member: &EventMember, out: &mut Vec<GroupEvent>) {
         let mut known = TrackedMember::new(member);
-        let before = self.remove(&member.id).or_else(|| self.replaced(event, member, out));
+        let before = self.remove_member(&member.id).or_else(|| self.take_static_predecessor(event, member, out));
         let Some(before) = before else {
             if self.members_known || self.epoch.is_none() {
-                self.touch(&known);
+                self.save_previous_assignment(&known);
             }
             let who = Arc::clone(&known.who);
-            self.add(known);
-            self.arrive(event, &who, out);
+            self.add_member(known);
+            self.record_join(event, &who, out);
             return;
         };
-        (known.epoch, known.settled, known.left_at) = (before.epoch, before.settled, before.left_at);
-        known.held.clone_from(&before.held);
+        (known.epoch, known.settled, known.epoch_before_absence) =
+            (before.epoch, before.settled, before.epoch_before_absence);
+        known.assigned.clone_from(&before.assigned);
         if !before.who.client_id.is_empty() {
             self.draft.compare_subscriptions(&before, &known, event.wall);
         }
         if before.assignor != known.assignor && !before.who.client_id.is_empty() {
             let (from, to) = (before.assignor, known.assignor.clone());
-            self.draft.cause(CauseKind::Assignor { from, to }, Certainty::Certain, event.wall);
+            self.draft.add_cause(CauseKind::Assignor { from, to }, Certainty::Certain, event.wall);
         }
-        self.add(known);
+        self.add_member(known);
     }
 
-    /// The static member that this one continues under a new id. Its records were deleted just before.
-    fn replaced(&mut self, event: &Event, member: &EventMember, out: &mut Vec<GroupEvent>) -> Option<TrackedMember> {
+    /// Removes and returns the static member that `member` continues under a new member id. The coordinator deleted the
+    /// old member's records just before.
+    fn take_static_predecessor(
+        &mut self,
+        event: &Event,
+        member: &EventMember,
+        out: &mut Vec<GroupEvent>,
+    ) -> Option<TrackedMember> {
         let back = TrackedMember::new(member).who;
         back.instance_id.as_ref()?;
-        let gone = self.draft.is_back(&back, event.wall);
+        let gone = self.draft.undo_static_departure(&back, event.wall);
         let still_there = self.members.values().find(|known| known.who.is(&back)).map(|known| known.who.id.clone());
         let old = match (gone, still_there) {
             (Some(gone), _) => {
-                self.expect_no_more(&gone.who);
+                self.stop_expecting_return(&gone.who);
                 gone.who.id.clone()
             }
             (None, Some(id)) => id,
             (None, None) => return None,
         };
-        let known = self.remove(&old);
+        let known = self.remove_member(&old);
         // What the old id had before now belongs to the new id.
-        let held =
-            self.before.remove(&old).or_else(|| known.as_ref().map(|known| (Arc::clone(&back), known.held.clone())));
-        let held = held.and_then(|(_, held)| held);
-        self.before.entry(back.id.clone()).or_insert_with(|| (Arc::clone(&back), held.clone()));
-        self.draft.beside(CauseKind::StaticBack(Arc::clone(&back)), event.wall);
-        self.happened(event, GroupEventKind::StaticRestarted(Some(Arc::clone(&back))), out);
-        Some(known.unwrap_or_else(|| TrackedMember { held, ..TrackedMember::new(member) }))
+        let assigned = self
+            .previous_assignments
+            .remove(&old)
+            .or_else(|| known.as_ref().map(|known| (Arc::clone(&back), known.assigned.clone())));
+        let assigned = assigned.and_then(|(_, assigned)| assigned);
+        self.previous_assignments.entry(back.id.clone()).or_insert_with(|| (Arc::clone(&back), assigned.clone()));
+        self.draft.add_side_event(CauseKind::StaticBack(Arc::clone(&back)), event.wall);
+        self.record_event(event, GroupEventKind::StaticRestarted(Some(Arc::clone(&back))), out);
+        Some(known.unwrap_or_else(|| TrackedMember { assigned, ..TrackedMember::new(member) }))
     }
 
-    pub(super) fn fold_member_epoch(
+    pub(super) fn apply_member_epoch(
         &mut self,
         event: &Event,
         id: &Name,
         epoch: MemberEpoch,
         settled: bool,
-        held: &PartitionTable,
+        assigned: &PartitionTable,
         out: &mut Vec<GroupEvent>,
     ) {
         let mut known = if let Some(known) = self.members.get(id) {
             known.clone()
         } else {
-            let known = TrackedMember::unnamed(id);
+            let known = TrackedMember::with_only_id(id);
             if self.members_known {
-                self.touch(&known);
+                self.save_previous_assignment(&known);
             }
-            self.add(known.clone());
+            self.add_member(known.clone());
             known
         };
-        if known.held.as_ref() != Some(held)
-            && (self.members_known || self.before.contains_key(id) || known.epoch.is_some())
+        if known.assigned.as_ref() != Some(assigned)
+            && (self.members_known || self.previous_assignments.contains_key(id) || known.epoch.is_some())
         {
-            self.touch(&known);
+            self.save_previous_assignment(&known);
         }
         if epoch == MemberEpoch::AWAY && known.epoch != Some(MemberEpoch::AWAY) {
             let who = Arc::clone(&known.who);
-            self.draft.beside(CauseKind::StaticAway(Arc::clone(&who)), event.wall);
-            self.happened(event, GroupEventKind::StaticAway(who), out);
-            known.left_at = known.epoch;
+            self.draft.add_side_event(CauseKind::StaticAway(Arc::clone(&who)), event.wall);
+            self.record_event(event, GroupEventKind::StaticAway(who), out);
+            known.epoch_before_absence = known.epoch;
         }
-        (known.epoch, known.settled, known.held) = (Some(epoch), settled, Some(held.clone()));
+        (known.epoch, known.settled, known.assigned) = (Some(epoch), settled, Some(assigned.clone()));
         self.members.insert(id.clone(), known);
         self.finish_if_settled(event, out);
     }
 
-    pub(super) fn fold_gone(&mut self, event: &Event, departure: &Departure) {
-        let known = self.remove(&departure.member.id);
+    pub(super) fn apply_member_departure(&mut self, event: &Event, departure: &Departure) {
+        let known = self.remove_member(&departure.member.id);
         if let Some(known) = &known {
-            self.touch(known);
-            self.removed.push((known.clone(), departure.clone()));
+            self.save_previous_assignment(known);
+            self.removed_in_batch.push((known.clone(), departure.clone()));
         }
-        self.depart(event, departure, known.as_ref(), event.wall.into());
+        self.record_departure(event, departure, known.as_ref(), event.wall.into());
     }
 
-    /// The members that have not reached the group's epoch, or are not done there.
+    /// The members that an ongoing rebalance waits for: they have not reached the group epoch, or are still
+    /// reconciling.
     pub(in crate::rebalances) fn waits_for(&self) -> Vec<Waiting> {
         let behind = self.members.values().filter(|known| !known.is_settled(self.epoch));
         behind
@@ -185,34 +193,33 @@ impl GroupHistory {
 
     pub(super) fn finish_if_settled(&mut self, event: &Event, out: &mut Vec<GroupEvent>) {
         let settled = |known: &TrackedMember| known.is_settled(self.epoch);
-        if self.draft.begun.is_some()
+        if self.draft.start.is_some()
             && self.assignment_epoch == self.epoch
             && !self.members.is_empty()
             && self.members.values().all(settled)
         {
-            self.finish(event, out);
+            self.finish_rebalance(event, out);
         }
     }
 
-    /// The members before and after the rebalance that ends with this event.
-    fn change(&self, from: i32) -> Change<'_> {
-        let same = self.members.iter().filter(|(id, _)| !self.before.contains_key(*id));
-        let same = same.map(|(_, known)| (&*known.who, known.held.as_ref()));
-        let changed = self.before.values().map(|(who, held)| (&**who, held.as_ref()));
-        Change {
+    /// The members before and after the rebalance that is ending. `from` is the group epoch before that rebalance.
+    fn members_before_and_after(&self, from: i32) -> MembersBeforeAndAfter<'_> {
+        let same = self.members.iter().filter(|(id, _)| !self.previous_assignments.contains_key(*id));
+        let same = same.map(|(_, known)| (&*known.who, known.assigned.as_ref()));
+        let changed = self.previous_assignments.values().map(|(who, assigned)| (&**who, assigned.as_ref()));
+        MembersBeforeAndAfter {
             before: same.chain(changed).collect(),
-            now: self.members.values().collect(),
+            after: self.members.values().collect(),
             generation: Some(from),
-
             assignor: None,
             second_round: false,
         }
     }
 
-    fn finish(&mut self, event: &Event, out: &mut Vec<GroupEvent>) {
+    fn finish_rebalance(&mut self, event: &Event, out: &mut Vec<GroupEvent>) {
         let mut draft = std::mem::take(&mut self.draft);
-        draft.settle_causes();
-        let Some(begun) = draft.begun else { return };
+        draft.promote_static_return_to_cause();
+        let Some(begun) = draft.start else { return };
         let took = if self.members_known && event.wall >= begun.wall {
             Took::Exact(event.wall.since(begun.wall))
         } else {
@@ -226,11 +233,12 @@ impl GroupHistory {
             partial: !self.members_known,
             ..draft.finish(event.wall.max(begun.wall), took, self.moves())
         };
-        let change = self.change(begun.from);
-        rebalance.cost = self.kind.as_ref().and_then(|kind| change.cost(&rebalance, kind, self.read, self.pace));
-        self.before.clear();
+        let change = self.members_before_and_after(begun.from);
+        rebalance.cost =
+            self.kind.as_ref().and_then(|kind| change.cost(&rebalance, kind, self.last_read_at, self.pace));
+        self.previous_assignments.clear();
         if self.members.is_empty() {
-            self.free.clear();
+            self.unassigned.clear();
         }
         self.finished.push(&event.group, rebalance, out);
     }

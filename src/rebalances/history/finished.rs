@@ -1,29 +1,32 @@
-//! The rebalances of a group that have ended, in bounded memory. The log has one such list, and polls have another.
+//! The rebalances of a group that have ended, in bounded memory. A group has one such list from
+//! `__consumer_offsets`, and another from polls.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::model::{GroupDefaults, GroupKind, Name};
-use crate::rebalances::cause::{Cause, CauseKind, Certainty, DepartureEvidence};
-use crate::rebalances::event::{GroupEvent, GroupEventKind};
-use crate::rebalances::rebalance::{DepartedMember, MemberIdentity, Rebalance};
+use crate::rebalances::{
+    Cause, CauseKind, Certainty, DepartedMember, DepartureEvidence, GroupEvent, GroupEventKind, MemberIdentity,
+    Rebalance,
+};
 
-/// The most rebalances that are kept.
-pub(crate) const KEPT: usize = 500;
-/// The most members and moves that a group's rebalances list together. Beyond that, older ones keep only their counts.
-const DETAILS: usize = 20_000;
+/// The most rebalances that the history of one group keeps.
+pub(crate) const MAX_REBALANCES: usize = 500;
+/// The most members and moves that a group's rebalances list together. Beyond this limit, older rebalances keep only
+/// their counts.
+const MAX_LISTED_DETAILS: usize = 20_000;
 
 #[derive(Debug, Clone, Default)]
-pub(super) struct Finished {
-    /// Oldest first.
+pub(super) struct FinishedRebalances {
+    /// The rebalances that are kept, oldest first.
     pub list: VecDeque<Arc<Rebalance>>,
-    /// The members and moves in that list.
-    details: usize,
+    /// How many members and moves the rebalances in `list` name together.
+    listed_details: usize,
     /// The number of all rebalances, including those that are no longer listed.
     pub total: usize,
 }
 
-impl Finished {
+impl FinishedRebalances {
     pub(super) fn push(&mut self, group: &Name, mut rebalance: Rebalance, out: &mut Vec<GroupEvent>) {
         if rebalance.causes.is_empty() {
             let untold = Cause { kind: CauseKind::Untold, certainty: Certainty::Certain, wall: rebalance.began };
@@ -31,29 +34,29 @@ impl Finished {
         }
         // A reader that comes back repeats what polls have counted meanwhile.
         while let Some(polled) = self.list.back().filter(|last| last.log.is_none() && rebalance.log.is_some()) {
-            (self.total, self.details) = (self.total - 1, self.details - polled.details());
+            (self.total, self.listed_details) = (self.total - 1, self.listed_details - polled.listed_detail_count());
             self.list.pop_back();
         }
-        if self.list.len() == KEPT {
-            self.details -= self.list.pop_front().map_or(0, |oldest| oldest.details());
+        if self.list.len() == MAX_REBALANCES {
+            self.listed_details -= self.list.pop_front().map_or(0, |oldest| oldest.listed_detail_count());
         }
         self.total += 1;
-        self.details += rebalance.details();
-        for old in self.list.iter_mut().filter(|old| old.details() > 0) {
-            if self.details <= DETAILS {
+        self.listed_details += rebalance.listed_detail_count();
+        for old in self.list.iter_mut().filter(|old| old.listed_detail_count() > 0) {
+            if self.listed_details <= MAX_LISTED_DETAILS {
                 break;
             }
-            self.details -= old.details();
-            Arc::make_mut(old).thin();
+            self.listed_details -= old.listed_detail_count();
+            Arc::make_mut(old).drop_lists();
         }
         rebalance.causes.shrink_to_fit();
         rebalance.moves.iter_mut().for_each(|moves| moves.list.shrink_to_fit());
         let rebalance = Arc::new(rebalance);
-        out.push(line(group, &rebalance));
+        out.push(rebalance_event(group, &rebalance));
         self.list.push_back(rebalance);
     }
 
-    /// Judges the departures again, now that the brokers' session timeout is known.
+    /// Infers again why members left, now that the brokers' session timeout is known.
     pub(super) fn set_defaults(
         &mut self,
         group: &Name,
@@ -63,16 +66,19 @@ impl Finished {
     ) {
         for rebalance in &mut self.list {
             let mut changed = Rebalance::clone(rebalance);
-            if update(&mut changed.gone.list, &mut changed.causes, |_, why| why.times_out(defaults, kind)) {
+            if update_departures(&mut changed.gone.list, &mut changed.causes, |_, why| {
+                why.apply_broker_defaults(defaults, kind)
+            }) {
                 *rebalance = Arc::new(changed);
-                out.push(line(group, rebalance));
+                out.push(rebalance_event(group, rebalance));
             }
         }
     }
 }
 
-/// Updates departures both in the list and in the causes. Returns whether any of them changed.
-pub(super) fn update(
+/// Applies `update` to the evidence of each departure, both in `gone` and in `causes`. Returns whether any evidence
+/// changed.
+pub(super) fn update_departures(
     gone: &mut [DepartedMember],
     causes: &mut [Cause],
     mut update: impl FnMut(&MemberIdentity, &mut DepartureEvidence) -> bool,
@@ -89,8 +95,8 @@ pub(super) fn update(
     changed
 }
 
-/// The line in the feed for a rebalance.
-pub(in crate::rebalances) fn line(group: &Name, rebalance: &Arc<Rebalance>) -> GroupEvent {
+/// The event that shows a rebalance in the feed.
+pub(in crate::rebalances) fn rebalance_event(group: &Name, rebalance: &Arc<Rebalance>) -> GroupEvent {
     let what = GroupEventKind::Rebalance(Arc::clone(rebalance));
     // Like every list of rebalances, the feed shows when they began.
     GroupEvent { group: group.clone(), wall: rebalance.began, log: rebalance.log, what }

@@ -2,14 +2,14 @@
 
 use std::fmt;
 
-/// Why events of a group are missing although lagtop reads the log.
+/// Why events of a group are missing although lagtop reads `__consumer_offsets`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HistoryGap {
-    /// The stream's reader was too slow, so the writer dropped events.
+    /// The collector dropped events, because the process that reads its frames was too slow.
     Dropped,
-    /// The group's partition of the log went back. An unclean leader election lost records.
+    /// The group's partition of `__consumer_offsets` was truncated: an unclean leader election lost records.
     Cut,
-    /// lagtop did not continue to read the group's partition of the log where it had stopped.
+    /// lagtop skipped records in the group's partition of `__consumer_offsets`, because they were deleted or too many.
     Skipped,
 }
 

@@ -1,168 +1,185 @@
-//! The history of one group, built from its events. This file has what both protocols share. `classic.rs` handles
-//! generations, and `epochs.rs` handles epochs.
+//! The history of one group, built from its events. This file has what both protocols share. `classic` handles
+//! generations, and `epochs` handles epochs.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::draft::Draft;
-use super::finished::{Finished, line, update};
-use super::gap::HistoryGap;
-use super::members::{Roster, Topics, TrackedMember, all_held};
-use super::polled::Polled;
+use super::draft::RebalanceDraft;
+use super::finished::{FinishedRebalances, rebalance_event, update_departures};
+use super::members::{MembersById, SubscribedTopics, TrackedMember, all_assigned_partitions};
+use super::polled::PollHistory;
 use crate::model::{At, Departure, Event, GroupDefaults, GroupKind, MemberEpoch, Name, PartitionTable, Wall, What};
-use crate::rebalances::cause::{Certainty, DepartureEvidence, DepartureTime};
-use crate::rebalances::cost::Pace;
-use crate::rebalances::event::{GroupEvent, GroupEventKind};
-use crate::rebalances::moves::{self, Free, Held, Holding};
-use crate::rebalances::rebalance::{DepartedMember, MemberIdentity, Moves};
+use crate::rebalances::cause::DepartureTime;
+use crate::rebalances::moves::{self, GroupAssignment, MemberAssignment, UnassignedPartitions};
+use crate::rebalances::{
+    Certainty, DepartedMember, DepartureEvidence, GroupEvent, GroupEventKind, HistoryGap, MemberIdentity, Moves, Pace,
+};
 
-/// The most other events that are kept.
-const SIDE: usize = 100;
-/// The most departed members whose return is expected.
-const EXPECTED: usize = 200;
-/// Commits that move back within this time are one event.
-const RESET: Duration = Duration::from_secs(5);
+/// The most events other than rebalances that the history of one group keeps.
+const MAX_OTHER_EVENTS: usize = 100;
+/// The most departed members of a group that are remembered in order to recognise their return.
+const MAX_EXPECTED_RETURNS: usize = 200;
+/// Commits that move backwards within this time are reported as one event, because a reset changes many partitions at
+/// once.
+const OFFSET_RESET_WINDOW: Duration = Duration::from_secs(5);
 
-/// When lagtop read an event: the stream's time, and the wall clock of the process that writes the stream.
+/// When lagtop read an event: `at` is the time since the start of the frame stream, and `wall` is the collector's wall
+/// clock.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct ReadAt {
     pub at: At,
     pub wall: Option<Wall>,
 }
 
-/// The history of one group.
+/// The rebalances and other events of one group, and the state that is needed to interpret its next record.
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupHistory {
     pub(super) kind: Option<GroupKind>,
     /// The group settings in the brokers' configuration.
     pub(super) defaults: GroupDefaults,
     /// The partition of `__consumer_offsets` that has the group's records.
-    pub(super) partition: Option<i32>,
-    /// The offset of its last event there.
-    pub(super) offset: Option<i64>,
-    /// Why events are missing, and up to which time.
-    pub(super) missing: Option<(HistoryGap, Wall)>,
-    /// Time of the first event.
-    pub(super) since: Option<Wall>,
-    /// The newest time of an event.
-    pub(super) newest: Option<Wall>,
-    /// Whether the log covers the group from its creation.
-    pub(super) complete: bool,
-    /// Whether every member is known. For that the log must cover the group's creation, or a whole rebalance, in which
-    /// each member gets a record.
+    pub(super) log_partition: Option<i32>,
+    /// The offset of the group's last event in `__consumer_offsets`.
+    pub(super) log_offset: Option<i64>,
+    /// Why events of the group are missing, and up to which time; `None` if the history has no gap.
+    pub(super) gap: Option<(HistoryGap, Wall)>,
+    /// The time of the group's first event that lagtop has read from `__consumer_offsets`.
+    pub(super) first_event_at: Option<Wall>,
+    /// The latest timestamp among the group's events.
+    pub(super) newest_event_at: Option<Wall>,
+    /// Whether lagtop has read the group's records from the group's creation on.
+    pub(super) covers_creation: bool,
+    /// Whether every member is known. The records that lagtop has read must cover the group's creation, or a whole
+    /// rebalance, in which each member gets a record.
     pub(super) members_known: bool,
-    pub(super) members: Roster,
-    pub(super) topics: Topics,
-    /// What members had when the last rebalance ended, for all members whose partitions may have changed since.
-    pub(super) before: BTreeMap<Name, Holding>,
-    pub(super) free: Free,
-    /// Classic.
+    pub(super) members: MembersById,
+    pub(super) topics: SubscribedTopics,
+    /// The assignments at the end of the last rebalance, by member id, of all members whose partitions may have changed
+    /// since.
+    pub(super) previous_assignments: BTreeMap<Name, MemberAssignment>,
+    pub(super) unassigned: UnassignedPartitions,
+    /// The current generation of a classic group.
     pub(super) generation: Option<i32>,
-    pub(super) protocol: Option<Name>,
-    /// KIP-848, share, streams.
+    /// The assignor that a classic group has chosen. Kafka calls it the protocol.
+    pub(super) classic_assignor: Option<Name>,
+    /// The current group epoch of a KIP-848, share or streams group.
     pub(super) epoch: Option<i32>,
     pub(super) assignment_epoch: Option<i32>,
-    pub(super) hash: Option<i64>,
-    pub(super) draft: Draft,
-    pub(super) finished: Finished,
-    /// Oldest first.
-    pub(super) side: VecDeque<Arc<GroupEvent>>,
-    expected: VecDeque<Expected>,
-    /// Members whose records the newest batch deleted. If the group's type changed, the batch writes the remaining
+    /// The hash of the subscribed topics' metadata (KIP-1101).
+    pub(super) group_hash: Option<i64>,
+    pub(super) draft: RebalanceDraft,
+    pub(super) finished: FinishedRebalances,
+    /// The group's events other than rebalances, oldest first.
+    pub(super) other_events: VecDeque<Arc<GroupEvent>>,
+    expected_returns: VecDeque<ExpectedReturn>,
+    /// The members whose records the newest batch deleted. If the group's type changed, the batch writes the remaining
     /// members anew.
-    pub(super) removed: Vec<(TrackedMember, Departure)>,
-    /// Members that left when the group changed to the classic protocol. The next generation reports them.
-    pub(super) leaving: BTreeMap<Name, Departure>,
-    /// The group as it was when it was deleted. A change of type deletes the group's records and writes them again.
-    deleted: Option<Deleted>,
-    pub(super) polled: Polled,
-    /// When the newest event was read.
-    pub(super) read: ReadAt,
+    pub(super) removed_in_batch: Vec<(TrackedMember, Departure)>,
+    /// The members that left when the group changed to the classic protocol. The next generation reports their
+    /// departure.
+    pub(super) left_during_downgrade: BTreeMap<Name, Departure>,
+    /// The group's state at its deletion; `None` while the group exists. A change of type deletes the group's records
+    /// and writes them again, so the state may be needed.
+    deleted: Option<DeletedGroup>,
+    pub(super) polled: PollHistory,
+    /// When lagtop read the group's newest event.
+    pub(super) last_read_at: ReadAt,
     pub(super) pace: Option<Pace>,
 }
 
 /// A member that left and may come back.
 #[derive(Debug, Clone)]
-struct Expected {
+struct ExpectedReturn {
     who: Arc<MemberIdentity>,
     left: Wall,
     until: Wall,
 }
 
 #[derive(Debug, Clone)]
-struct Deleted {
+struct DeletedGroup {
     wall: Wall,
-    members: Roster,
+    members: MembersById,
     /// Members whose records were deleted just before, in the same batch.
     removed: Vec<(TrackedMember, Departure)>,
     epoch: Option<i32>,
 }
 
 impl GroupHistory {
-    /// Adds a new event. Lines for the feed go to `out`. A line with the same place as an earlier one replaces it.
-    pub(super) fn fold(&mut self, event: &Event, seen: ReadAt, out: &mut Vec<GroupEvent>) {
-        let first_of_batch = self.newest != Some(event.wall);
+    /// Applies a new event to the history, and adds the resulting feed events to `out`. A feed event with the same time
+    /// and log position as an earlier one replaces the earlier one.
+    pub(super) fn apply_event(&mut self, event: &Event, seen: ReadAt, out: &mut Vec<GroupEvent>) {
+        let first_of_batch = self.newest_event_at != Some(event.wall);
         if first_of_batch {
-            self.removed.clear();
+            self.removed_in_batch.clear();
         }
-        (self.partition, self.offset) = (Some(event.log.0), Some(event.log.1));
-        self.read = seen;
-        self.since.get_or_insert(event.wall);
-        self.newest = self.newest.max(Some(event.wall));
+        (self.log_partition, self.log_offset) = (Some(event.log.0), Some(event.log.1));
+        self.last_read_at = seen;
+        self.first_event_at.get_or_insert(event.wall);
+        self.newest_event_at = self.newest_event_at.max(Some(event.wall));
         match &event.what {
-            What::Generation(generation) => self.fold_generation(event, generation, out),
+            What::Generation(generation) => self.apply_generation(event, generation, out),
             What::GroupEpoch { kind, epoch, hash } => {
                 // The group's first bump may be written after its cause, in another batch.
-                self.forget_compacted(first_of_batch && *epoch > 2);
-                self.fold_epoch(event, kind, *epoch, *hash, out);
+                self.discard_compacted_draft(first_of_batch && *epoch > 2);
+                self.apply_group_epoch(event, kind, *epoch, *hash, out);
             }
             What::AssignmentEpoch { epoch } => {
                 self.assignment_epoch = Some(*epoch);
                 self.finish_if_settled(event, out);
             }
             What::Member(member) => {
-                self.forget_compacted(first_of_batch);
-                self.fold_member(event, member, out);
+                self.discard_compacted_draft(first_of_batch);
+                self.apply_member_metadata(event, member, out);
             }
-            What::MemberEpoch { member, epoch, settled, held, unnamed } => {
-                self.forget_compacted(first_of_batch);
-                self.fold_member_epoch(event, member, *epoch, *settled, &all_held(held, unnamed), out);
+            What::MemberEpoch { member, epoch, settled, held: assigned, unnamed } => {
+                self.discard_compacted_draft(first_of_batch);
+                self.apply_member_epoch(
+                    event,
+                    member,
+                    *epoch,
+                    *settled,
+                    &all_assigned_partitions(assigned, unnamed),
+                    out,
+                );
             }
             What::MemberGone(departure) => {
-                self.forget_compacted(first_of_batch);
-                self.fold_gone(event, departure);
+                self.discard_compacted_draft(first_of_batch);
+                self.apply_member_departure(event, departure);
             }
-            What::GroupGone => self.fold_deleted(event, out),
+            What::GroupGone => self.apply_group_deletion(event, out),
             What::CommitBack { topic, partition, from, to } => {
-                self.fold_commit_back(event, (topic, *partition), (*from, *to), out);
+                self.apply_commit_rewind(event, (topic, *partition), (*from, *to), out);
             }
-            What::WentOn { member } => self.learn(event, member, DepartureEvidence::goes_on, out),
+            What::WentOn { member } => {
+                self.amend_last_departure(event, member, DepartureEvidence::record_successor_progress, out);
+            }
         }
     }
 
-    /// Drops the records of earlier batches if there is no epoch yet. They are what compaction has left of old bumps.
-    fn forget_compacted(&mut self, first_of_batch: bool) {
+    /// Discards the draft from earlier batches while no group epoch is known. Its records are only what compaction has
+    /// left of old rebalances.
+    fn discard_compacted_draft(&mut self, first_of_batch: bool) {
         if self.epoch.is_none() && self.deleted.is_none() && first_of_batch {
-            self.draft = Draft::default();
+            self.draft = RebalanceDraft::default();
         }
     }
 
-    /// Sets the type of the group, and returns whether it has changed.
-    pub(super) fn is_kind(&mut self, event: &Event, kind: &GroupKind, out: &mut Vec<GroupEvent>) -> bool {
+    /// Sets the type of the group, and returns whether the type has changed.
+    pub(super) fn update_kind(&mut self, event: &Event, kind: &GroupKind, out: &mut Vec<GroupEvent>) -> bool {
         let from = self.kind.replace(kind.clone());
         let deleted = self.deleted.take();
         let Some(from) = from.filter(|from| from != kind) else { return false };
         let deletion = deleted.as_ref().filter(|deleted| deleted.wall == event.wall);
         let what = GroupEventKind::TypeChanged { from, to: kind.clone() };
-        match (deletion, self.side.pop_back()) {
+        match (deletion, self.other_events.pop_back()) {
             // If both are in one batch of records, this is the same group, not a new one with the same name.
             (Some(_), Some(last)) if last.what == GroupEventKind::Deleted => {
-                self.side(GroupEvent { what, ..(*last).clone() }, out);
+                self.add_other_event(GroupEvent { what, ..(*last).clone() }, out);
             }
             (_, last) => {
-                self.side.extend(last);
-                self.happened(event, what, out);
+                self.other_events.extend(last);
+                self.record_event(event, what, out);
             }
         }
         let (was, removed, epoch) = match deleted {
@@ -172,20 +189,20 @@ impl GroupHistory {
             None => (BTreeMap::new(), Vec::new(), self.epoch.or(self.generation)),
         };
         let mut now = std::mem::take(&mut self.members);
-        self.reset();
+        self.clear_current_state();
         // The batch writes its members again. Members that were there stay, and keep their partitions.
         for (id, known) in was {
-            let rewritten = now.remove(&id).map(|member| TrackedMember { held: known.held.clone(), ..member });
-            self.add(rewritten.unwrap_or(known));
+            let rewritten = now.remove(&id).map(|member| TrackedMember { assigned: known.assigned.clone(), ..member });
+            self.add_member(rewritten.unwrap_or(known));
         }
         for member in now.into_values() {
-            self.add(member);
+            self.add_member(member);
         }
         if matches!(kind, GroupKind::Classic) {
             for (known, departure) in removed {
-                self.expect_no_more(&known.who);
-                self.leaving.insert(known.who.id.clone(), departure);
-                self.add(known);
+                self.stop_expecting_return(&known.who);
+                self.left_during_downgrade.insert(known.who.id.clone(), departure);
+                self.add_member(known);
             }
         }
         // The group's generation continues as its epoch, and the other way round.
@@ -193,36 +210,37 @@ impl GroupHistory {
         true
     }
 
-    /// Forgets the current state of the group, but not its history.
-    fn reset(&mut self) {
+    /// Forgets the group's members, epochs and assignments, but keeps its past rebalances.
+    fn clear_current_state(&mut self) {
         self.members.clear();
-        self.topics = Topics::default();
-        self.before.clear();
-        self.free.clear();
-        (self.generation, self.epoch, self.assignment_epoch, self.hash) = (None, None, None, None);
-        self.protocol = None;
-        self.draft = Draft::default();
-        self.leaving.clear();
+        self.topics = SubscribedTopics::default();
+        self.previous_assignments.clear();
+        self.unassigned.clear();
+        (self.generation, self.epoch, self.assignment_epoch, self.group_hash) = (None, None, None, None);
+        self.classic_assignor = None;
+        self.draft = RebalanceDraft::default();
+        self.left_during_downgrade.clear();
     }
 
-    /// Notes that events up to `until` are missing. The current state of the group is unknown until new events show it.
-    pub(super) fn miss(&mut self, why: HistoryGap, until: Wall) {
-        self.reset();
+    /// Records that events up to `until` are missing. The current state of the group is unknown until new events show
+    /// it.
+    pub(super) fn mark_events_missing(&mut self, why: HistoryGap, until: Wall) {
+        self.clear_current_state();
         self.deleted = None;
-        self.removed.clear();
-        self.expected.clear();
-        (self.complete, self.members_known) = (false, false);
-        self.missing = Some((why, self.missing.map_or(until, |(_, before)| before.max(until))));
+        self.removed_in_batch.clear();
+        self.expected_returns.clear();
+        (self.covers_creation, self.members_known) = (false, false);
+        self.gap = Some((why, self.gap.map_or(until, |(_, before)| before.max(until))));
     }
 
-    fn fold_deleted(&mut self, event: &Event, out: &mut Vec<GroupEvent>) {
+    fn apply_group_deletion(&mut self, event: &Event, out: &mut Vec<GroupEvent>) {
         let members = std::mem::take(&mut self.members);
-        let removed = std::mem::take(&mut self.removed);
+        let removed = std::mem::take(&mut self.removed_in_batch);
         let epoch = self.epoch.or(self.generation);
-        self.reset();
-        self.deleted = Some(Deleted { wall: event.wall, members, removed, epoch });
-        (self.complete, self.members_known) = (true, true);
-        self.happened(event, GroupEventKind::Deleted, out);
+        self.clear_current_state();
+        self.deleted = Some(DeletedGroup { wall: event.wall, members, removed, epoch });
+        (self.covers_creation, self.members_known) = (true, true);
+        self.record_event(event, GroupEventKind::Deleted, out);
     }
 
     /// Whether the group is deleted and has not been created again.
@@ -230,7 +248,7 @@ impl GroupHistory {
         self.deleted.is_some()
     }
 
-    fn fold_commit_back(
+    fn apply_commit_rewind(
         &mut self,
         event: &Event,
         (topic, partition): (&Name, i32),
@@ -238,9 +256,9 @@ impl GroupHistory {
         out: &mut Vec<GroupEvent>,
     ) {
         let by = u64::try_from(from.saturating_sub(to)).unwrap_or(0);
-        if let Some(last) = self.side.back_mut()
+        if let Some(last) = self.other_events.back_mut()
             && last.log.is_some_and(|(log, _)| log == event.log.0)
-            && event.wall.since(last.wall) <= RESET
+            && event.wall.since(last.wall) <= OFFSET_RESET_WINDOW
             && let GroupEvent { what: GroupEventKind::CommitsBack { partitions, records, .. }, .. } =
                 Arc::make_mut(last)
         {
@@ -250,7 +268,7 @@ impl GroupHistory {
             return;
         }
         let topic = topic.clone();
-        self.happened(
+        self.record_event(
             event,
             GroupEventKind::CommitsBack { partitions: 1, records: by, topic, partition, from, to },
             out,
@@ -258,36 +276,40 @@ impl GroupHistory {
     }
 
     /// Adds an event that is not a rebalance.
-    pub(super) fn happened(&mut self, event: &Event, what: GroupEventKind, out: &mut Vec<GroupEvent>) {
-        self.side(GroupEvent { group: event.group.clone(), wall: event.wall, log: Some(event.log), what }, out);
+    pub(super) fn record_event(&mut self, event: &Event, what: GroupEventKind, out: &mut Vec<GroupEvent>) {
+        self.add_other_event(
+            GroupEvent { group: event.group.clone(), wall: event.wall, log: Some(event.log), what },
+            out,
+        );
     }
 
-    pub(super) fn side(&mut self, happening: GroupEvent, out: &mut Vec<GroupEvent>) {
-        if self.side.len() == SIDE {
-            self.side.pop_front();
+    pub(super) fn add_other_event(&mut self, happening: GroupEvent, out: &mut Vec<GroupEvent>) {
+        if self.other_events.len() == MAX_OTHER_EVENTS {
+            self.other_events.pop_front();
         }
-        self.side.push_back(Arc::new(happening.clone()));
+        self.other_events.push_back(Arc::new(happening.clone()));
         out.push(happening);
     }
 
-    pub(super) fn add(&mut self, known: TrackedMember) {
+    pub(super) fn add_member(&mut self, known: TrackedMember) {
         self.topics.add(&known);
         self.members.insert(known.who.id.clone(), known);
     }
 
-    pub(super) fn remove(&mut self, id: &Name) -> Option<TrackedMember> {
+    pub(super) fn remove_member(&mut self, id: &Name) -> Option<TrackedMember> {
         let known = self.members.remove(id)?;
         self.topics.remove(&known);
         Some(known)
     }
 
-    /// Remembers what a member has before that changes.
-    pub(super) fn touch(&mut self, known: &TrackedMember) {
-        self.before.entry(known.who.id.clone()).or_insert_with(|| known.holding());
+    /// Saves a member's assignment before its first change since the last rebalance, so that the moves can be computed
+    /// later.
+    pub(super) fn save_previous_assignment(&mut self, known: &TrackedMember) {
+        self.previous_assignments.entry(known.who.id.clone()).or_insert_with(|| known.member_assignment());
     }
 
-    /// Notes that a member left, and expects its return from now on.
-    pub(super) fn depart(
+    /// Adds a member's departure to the draft, and remembers the member in order to recognise its return.
+    pub(super) fn record_departure(
         &mut self,
         event: &Event,
         departure: &Departure,
@@ -300,86 +322,99 @@ impl GroupHistory {
             member.rebalance_timeout_ms = member.rebalance_timeout_ms.or(known.rebalance_timeout_ms);
             member.session_timeout_ms = member.session_timeout_ms.or(known.session_timeout_ms);
         }
-        let told = !member.client_id.is_empty() || !member.host.is_empty();
-        let who = known
-            .filter(|_| !told)
-            .map_or_else(|| Arc::new(MemberIdentity::from(&*member)), |known| Arc::clone(&known.who));
-        let listed = member.held.as_ref().map(|held| held.values().chain(member.unnamed.values()).map(Vec::len).sum());
-        let held = known.filter(|known| known.held.is_some()).map(TrackedMember::partitions).or(listed);
+        let has_identity = !member.client_id.is_empty() || !member.host.is_empty();
+        let who = match known {
+            Some(known) if !has_identity => Arc::clone(&known.who),
+            _ => Arc::new(MemberIdentity::from(&*member)),
+        };
+        let listed =
+            member.held.as_ref().map(|assigned| assigned.values().chain(member.unnamed.values()).map(Vec::len).sum());
+        let assigned = known.filter(|known| known.assigned.is_some()).map(TrackedMember::partition_count).or(listed);
         let away = known.is_some_and(|known| known.epoch == Some(MemberEpoch::AWAY));
-        let why = DepartureEvidence::of(&departure, left, held, away, (&self.defaults, self.kind.as_ref()));
+        let why = DepartureEvidence::of(&departure, left, assigned, away, (&self.defaults, self.kind.as_ref()));
         let left = left.wall;
         let until = left.plus(why.return_window());
-        self.expected.retain(|expected| expected.until >= left);
-        if self.expected.len() == EXPECTED {
-            self.expected.pop_front();
+        self.expected_returns.retain(|expected| expected.until >= left);
+        if self.expected_returns.len() == MAX_EXPECTED_RETURNS {
+            self.expected_returns.pop_front();
         }
-        self.expected.push_back(Expected { who: Arc::clone(&who), left, until });
-        self.draft.gone(DepartedMember { who, why }, event.wall);
+        self.expected_returns.push_back(ExpectedReturn { who: Arc::clone(&who), left, until });
+        self.draft.add_departed(DepartedMember { who, why }, event.wall);
     }
 
-    /// Notes that a member joined. It may be one that left a while ago.
-    pub(super) fn arrive(&mut self, event: &Event, who: &Arc<MemberIdentity>, out: &mut Vec<GroupEvent>) {
+    /// Adds a member's join to the draft. If the member resembles one that left recently, its return becomes evidence
+    /// for why it left.
+    pub(super) fn record_join(&mut self, event: &Event, who: &Arc<MemberIdentity>, out: &mut Vec<GroupEvent>) {
         let certainty = if self.members_known { Certainty::Certain } else { Certainty::Likely };
-        self.draft.joined(Arc::clone(who), certainty, event.wall);
-        let returns = |expected: &Expected| expected.who.resembles(who) && event.wall <= expected.until;
-        let Some(place) = self.expected.iter().rposition(returns) else { return };
-        let Some(expected) = self.expected.remove(place) else { return };
+        self.draft.add_joined(Arc::clone(who), certainty, event.wall);
+        let returns = |expected: &ExpectedReturn| expected.who.resembles(who) && event.wall <= expected.until;
+        let Some(index) = self.expected_returns.iter().rposition(returns) else { return };
+        let Some(expected) = self.expected_returns.remove(index) else { return };
         let after = event.wall.since(expected.left);
-        self.learn(event, &expected.who.id, |why| why.is_back(after), out);
+        self.amend_last_departure(event, &expected.who.id, |why| why.record_return(after), out);
     }
 
-    /// Adds evidence to the last departure of the member with this id.
-    fn learn(&mut self, event: &Event, id: &Name, learn: impl Fn(&mut DepartureEvidence), out: &mut Vec<GroupEvent>) {
-        let is_it = |gone: &DepartedMember| gone.who.id == *id;
-        let update_it = |who: &MemberIdentity, why: &mut DepartureEvidence| {
-            let is_it = who.id == *id;
-            if is_it {
-                learn(why);
+    /// Applies `amend` to the evidence of the last departure of the member with this id.
+    fn amend_last_departure(
+        &mut self,
+        event: &Event,
+        id: &Name,
+        amend: impl Fn(&mut DepartureEvidence),
+        out: &mut Vec<GroupEvent>,
+    ) {
+        let is_this_member = |gone: &DepartedMember| gone.who.id == *id;
+        let amend_this_member = |who: &MemberIdentity, why: &mut DepartureEvidence| {
+            let is_this_member = who.id == *id;
+            if is_this_member {
+                amend(why);
             }
-            is_it
+            is_this_member
         };
-        if self.draft.gone.list.iter().any(is_it) {
-            let Draft { causes, gone, .. } = &mut self.draft;
-            update(&mut gone.list, causes, update_it);
+        if self.draft.gone.list.iter().any(is_this_member) {
+            let RebalanceDraft { causes, gone, .. } = &mut self.draft;
+            update_departures(&mut gone.list, causes, amend_this_member);
             return;
         }
-        let left = self.finished.list.iter_mut().rev().find(|rebalance| rebalance.gone.list.iter().any(is_it));
+        let left = self.finished.list.iter_mut().rev().find(|rebalance| rebalance.gone.list.iter().any(is_this_member));
         if let Some(rebalance) = left {
             let changed = Arc::make_mut(rebalance);
-            update(&mut changed.gone.list, &mut changed.causes, update_it);
-            out.push(line(&event.group, rebalance));
+            update_departures(&mut changed.gone.list, &mut changed.causes, amend_this_member);
+            out.push(rebalance_event(&event.group, rebalance));
         }
     }
 
-    /// Sets the group settings from the brokers' configuration. They may arrive after events that they explain.
+    /// Sets the group settings from the brokers' configuration. The settings may arrive after the departures that they
+    /// explain, so those are judged again.
     pub(super) fn set_defaults(&mut self, group: &Name, defaults: GroupDefaults, out: &mut Vec<GroupEvent>) {
         self.defaults = defaults;
         if let Some(kind) = &self.polled.kind {
             self.polled.finished.set_defaults(group, kind, &defaults, out);
         }
         if let Some(kind) = &self.kind {
-            update(&mut self.draft.gone.list, &mut self.draft.causes, |_, why| why.times_out(&defaults, kind));
+            update_departures(&mut self.draft.gone.list, &mut self.draft.causes, |_, why| {
+                why.apply_broker_defaults(&defaults, kind)
+            });
             self.finished.set_defaults(group, kind, &defaults, out);
         }
     }
 
-    /// Stops expecting the return of this member. It is a static one that is back under another id.
-    pub(super) fn expect_no_more(&mut self, who: &MemberIdentity) {
-        self.expected.retain(|expected| expected.who.id != who.id);
+    /// Forgets the departure of a static member that has only restarted under another member id.
+    pub(super) fn stop_expecting_return(&mut self, who: &MemberIdentity) {
+        self.expected_returns.retain(|expected| expected.who.id != who.id);
     }
 
     /// The partitions that moved since the last rebalance ended.
     pub(super) fn moves(&mut self) -> Option<Moves> {
-        let touched = self.before.keys().filter_map(|id| self.members.get(id));
-        let now: Vec<Holding> = touched.map(TrackedMember::holding).collect();
-        let before: Vec<Holding> = self.before.values().cloned().collect();
+        let touched = self.previous_assignments.keys().filter_map(|id| self.members.get(id));
+        let now: Vec<MemberAssignment> = touched.map(TrackedMember::member_assignment).collect();
+        let before: Vec<MemberAssignment> = self.previous_assignments.values().cloned().collect();
         if self.kind != Some(GroupKind::Share) {
-            let held = self.members.values().map(TrackedMember::partitions).sum();
-            return moves::between(&before, &now, &Held::Each(held), &mut self.free);
+            let assigned = self.members.values().map(TrackedMember::partition_count).sum();
+            return moves::between(&before, &now, &GroupAssignment::Exclusive(assigned), &mut self.unassigned);
         }
-        let held = self.members.values().flat_map(|known| &known.held).flat_map(PartitionTable::iter);
-        let each = held.flat_map(|(topic, partitions)| partitions.iter().map(|partition| (topic.clone(), *partition)));
-        moves::between(&before, &now, &Held::Together(each.collect()), &mut self.free)
+        let assigned = self.members.values().flat_map(|known| &known.assigned).flat_map(PartitionTable::iter);
+        let each =
+            assigned.flat_map(|(topic, partitions)| partitions.iter().map(|partition| (topic.clone(), *partition)));
+        moves::between(&before, &now, &GroupAssignment::Shared(each.collect()), &mut self.unassigned)
     }
 }

@@ -8,51 +8,55 @@ use crate::model::{
     EventMember, FlatGroup, FlatMember, MemberEpoch, Name, PartitionTable, PartitionsById, TopicPartitions, TopicSet,
     print_id,
 };
-use crate::rebalances::moves::Holding;
-use crate::rebalances::rebalance::MemberIdentity;
+use crate::rebalances::MemberIdentity;
+use crate::rebalances::moves::MemberAssignment;
 
 /// The members of a group by their ids.
-pub(super) type Roster = BTreeMap<Name, TrackedMember>;
+pub(super) type MembersById = BTreeMap<Name, TrackedMember>;
 
-/// The same member in another roster. A static member has a new id after each restart.
-pub(super) fn counterpart<'a>(who: &MemberIdentity, roster: &'a Roster) -> Option<&'a TrackedMember> {
-    let by_instance = || who.instance_id.as_ref().and_then(|_| roster.values().find(|other| other.who.is(who)));
-    roster.get(&who.id).or_else(by_instance)
+/// Finds the member `who` in `roster`, by member id or instance id. A static member has a new member id after each
+/// restart.
+pub(super) fn find_same_member<'a>(who: &MemberIdentity, roster: &'a MembersById) -> Option<&'a TrackedMember> {
+    match roster.get(&who.id) {
+        None if who.instance_id.is_some() => roster.values().find(|other| other.who.is(who)),
+        same_id => same_id,
+    }
 }
 
-/// The static members that came back under another id: each as it was, and as it is.
-pub(in crate::rebalances) fn restarted<'a>(
-    before: &'a Roster,
-    now: &'a Roster,
+/// The static members that came back under another member id, each as a pair of its old and its new state.
+pub(in crate::rebalances) fn restarted_static_members<'a>(
+    before: &'a MembersById,
+    now: &'a MembersById,
 ) -> impl Iterator<Item = [&'a TrackedMember; 2]> {
     let new_ids = now.values().filter(|member| !before.contains_key(&member.who.id));
-    new_ids.filter_map(|member| Some([counterpart(&member.who, before)?, member]))
+    new_ids.filter_map(|member| Some([find_same_member(&member.who, before)?, member]))
 }
 
-/// One member, as the log has shown it.
+/// The state of one member, as its records in `__consumer_offsets` or a poll have shown it.
 #[derive(Debug, Clone, Default)]
 pub(in crate::rebalances) struct TrackedMember {
     pub who: Arc<MemberIdentity>,
-    /// The topics it subscribes to; `None` if the log does not say.
+    /// The topics that the member subscribes to; `None` if not known.
     pub subscription: Option<TopicSet>,
     pub regex: Option<Name>,
     pub assignor: Option<Name>,
     pub rebalance_timeout_ms: Option<i32>,
     pub session_timeout_ms: Option<i32>,
     pub epoch: Option<MemberEpoch>,
+    /// Whether the member has finished reconciling: it neither has to revoke partitions nor waits for any.
     pub settled: bool,
-    /// The member epoch at which a static member went away, if it is away.
-    pub left_at: Option<MemberEpoch>,
-    /// The partitions it has; `None` if they cannot be decoded.
-    pub held: Option<PartitionTable>,
-    /// How many more it has in topics that a poll leaves out.
-    pub elsewhere: usize,
+    /// The member epoch at which a static member went away, if the member is away.
+    pub epoch_before_absence: Option<MemberEpoch>,
+    /// The member's partitions; `None` if they cannot be decoded.
+    pub assigned: Option<PartitionTable>,
+    /// How many more partitions the member owns in topics that the poll leaves out.
+    pub omitted_partitions: usize,
 }
 
-/// All partitions that a member has. If only the id of a topic is known, it is called `topic id AbC…`, which no real
-/// topic can be.
-pub(super) fn all_held(held: &TopicPartitions, unnamed: &PartitionsById) -> PartitionTable {
-    let mut all = Cow::Borrowed(held);
+/// All partitions that a member owns. A topic of which only the id is known gets the name `topic id AbC…`, which no
+/// real topic can have.
+pub(super) fn all_assigned_partitions(assigned: &TopicPartitions, unnamed: &PartitionsById) -> PartitionTable {
+    let mut all = Cow::Borrowed(assigned);
     for (id, partitions) in unnamed {
         all.to_mut().insert(Name::from(format!("topic id {}", print_id(*id))), partitions.clone());
     }
@@ -64,17 +68,18 @@ impl From<FlatMember<'_>> for TrackedMember {
         Self {
             who: Arc::new(member.outline.into()),
             subscription: member.outline.subscription.clone(),
-            held: member.assignment.cloned(),
-            elsewhere: member.outline.others(),
+            assigned: member.assignment.cloned(),
+            omitted_partitions: member.outline.others(),
             ..Self::default()
         }
     }
 }
 
 /// Whether two polls saw the same members with the same subscriptions and partitions.
-pub(super) fn are_same(a: &FlatGroup, b: &FlatGroup) -> bool {
-    fn key(FlatMember { outline: it, assignment, .. }: FlatMember<'_>) -> impl PartialEq {
-        (&it.id, &it.instance_id, &it.client_id, &it.host, &it.subscription, it.others(), assignment)
+pub(super) fn have_same_members(a: &FlatGroup, b: &FlatGroup) -> bool {
+    fn key(FlatMember { outline, assignment, .. }: FlatMember<'_>) -> impl PartialEq {
+        let ids = (&outline.id, &outline.instance_id, &outline.client_id);
+        (ids, &outline.host, &outline.subscription, outline.others(), assignment)
     }
     std::ptr::eq(a, b) || a.members().map(key).eq(b.members().map(key))
 }
@@ -88,27 +93,29 @@ impl TrackedMember {
             assignor: member.assignor.clone(),
             rebalance_timeout_ms: member.rebalance_timeout_ms,
             session_timeout_ms: member.session_timeout_ms,
-            held: Some(PartitionTable::default()),
+            assigned: Some(PartitionTable::default()),
             ..Self::default()
         }
     }
 
-    /// A member of which only the id is known.
-    pub(in crate::rebalances) fn unnamed(id: &Name) -> Self {
+    /// A member of which only the member id is known.
+    pub(in crate::rebalances) fn with_only_id(id: &Name) -> Self {
         let who = MemberIdentity { id: id.clone(), ..MemberIdentity::default() };
-        Self { who: Arc::new(who), held: Some(PartitionTable::default()), ..Self::default() }
+        Self { who: Arc::new(who), assigned: Some(PartitionTable::default()), ..Self::default() }
     }
 
-    /// The topics that were added and removed, if the subscription changed. For a changed regex these include the
-    /// patterns.
-    pub(super) fn resubscribed(&self, now: &Self) -> Option<(Vec<Name>, Vec<Name>)> {
+    /// The topics that the member added to its subscription and those that it removed; `None` if nothing changed. If
+    /// its regex changed, the lists include the new and the old pattern.
+    pub(super) fn subscription_change(&self, now: &Self) -> Option<(Vec<Name>, Vec<Name>)> {
         let (was, is) = match (&self.subscription, &now.subscription) {
             (Some(was), Some(is)) if was != is => (&**was, &**is),
             _ => (&[][..], &[][..]),
         };
         let without = |these: &[Name], others: &[Name], pattern: &Option<Name>, other: &Option<Name>| {
             let mut rest: Vec<Name> = these.iter().filter(|topic| !others.contains(topic)).cloned().collect();
-            rest.extend(pattern.iter().filter(|_| pattern != other).cloned());
+            if pattern != other {
+                rest.extend(pattern.clone());
+            }
             rest.sort_unstable();
             rest
         };
@@ -118,41 +125,46 @@ impl TrackedMember {
         (!added.is_empty() || !removed.is_empty()).then_some((added, removed))
     }
 
-    /// Whether the member has nothing left to do in a group of this epoch. A member that is away counts with the epoch
-    /// at which it went.
+    /// Whether the member has reached the group epoch `epoch` and has finished reconciling. A static member that is
+    /// away counts with the epoch at which it went away.
     pub(super) fn is_settled(&self, epoch: Option<i32>) -> bool {
         let away = self.epoch == Some(MemberEpoch::AWAY);
-        let has = if away { self.left_at.filter(|_| epoch.is_some()) } else { self.epoch };
-        has == epoch.map(MemberEpoch) && self.settled
+        let member_epoch = match (away, epoch) {
+            (true, Some(_)) => self.epoch_before_absence,
+            (true, None) => None,
+            (false, _) => self.epoch,
+        };
+        member_epoch == epoch.map(MemberEpoch) && self.settled
     }
 
-    pub(in crate::rebalances) fn partitions(&self) -> usize {
-        self.held.as_ref().map_or(0, PartitionTable::partition_count)
+    pub(in crate::rebalances) fn partition_count(&self) -> usize {
+        self.assigned.as_ref().map_or(0, PartitionTable::partition_count)
     }
 
-    pub(in crate::rebalances) fn holding(&self) -> Holding {
-        (Arc::clone(&self.who), self.held.clone())
+    pub(in crate::rebalances) fn member_assignment(&self) -> MemberAssignment {
+        (Arc::clone(&self.who), self.assigned.clone())
     }
 }
 
 /// All topics that the members subscribe to.
 #[derive(Debug, Clone, Default)]
-pub(in crate::rebalances) struct Topics {
+pub(in crate::rebalances) struct SubscribedTopics {
     subscribers: BTreeMap<Name, usize>,
-    /// The number of members with a regex or an unknown subscription.
-    opaque: usize,
-    /// Whether a topic got its first subscriber or lost its last one since the last bump.
+    /// The number of members whose topics are not known, because they subscribe by regex or no record shows their
+    /// subscription.
+    members_with_unknown_topics: usize,
+    /// Whether a topic got its first subscriber or lost its last one since the last bump of the group epoch.
     changed: bool,
 }
 
-impl Topics {
+impl SubscribedTopics {
     pub(in crate::rebalances) fn add(&mut self, member: &TrackedMember) {
         for topic in member.subscription.iter().flatten() {
             let subscribers = self.subscribers.entry(topic.clone()).or_default();
             *subscribers += 1;
             self.changed |= *subscribers == 1;
         }
-        self.opaque += usize::from(opaque(member));
+        self.members_with_unknown_topics += usize::from(has_unknown_topics(member));
     }
 
     pub(in crate::rebalances) fn remove(&mut self, member: &TrackedMember) {
@@ -165,15 +177,17 @@ impl Topics {
                 }
             }
         }
-        self.opaque = self.opaque.saturating_sub(usize::from(opaque(member)));
+        self.members_with_unknown_topics =
+            self.members_with_unknown_topics.saturating_sub(usize::from(has_unknown_topics(member)));
     }
 
-    /// Whether the topics changed since the last call, and whether all of them are known.
+    /// Returns whether the set of subscribed topics changed since the last call, and whether all subscribed topics are
+    /// known.
     pub(super) fn take_changed(&mut self) -> (bool, bool) {
-        (std::mem::take(&mut self.changed), self.opaque == 0)
+        (std::mem::take(&mut self.changed), self.members_with_unknown_topics == 0)
     }
 }
 
-fn opaque(member: &TrackedMember) -> bool {
+fn has_unknown_topics(member: &TrackedMember) -> bool {
     member.subscription.is_none() || member.regex.as_ref().is_some_and(|regex| !regex.is_empty())
 }

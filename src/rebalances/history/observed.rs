@@ -3,34 +3,36 @@
 use std::time::Duration;
 
 use crate::model::At;
-use crate::rebalances::rebalance::Took;
+use crate::rebalances::Took;
 
-/// The most by which the shortest and the longest possible duration may differ. If they differ more, the duration is a
-/// lower bound.
-const BLUR: Duration = Duration::from_secs(30);
+/// The most by which the shortest and the longest possible duration of a rebalance may differ for an estimate. Beyond
+/// this limit, only the lower bound is reported.
+const MAX_DURATION_UNCERTAINTY: Duration = Duration::from_secs(30);
 
-/// A rebalance as polls saw it.
+/// The times of the polls before, during and after one rebalance.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ObservedRebalance {
-    /// When the group was last seen at rest before it, at the earliest.
-    pub before: Option<At>,
-    /// When the group was first seen rebalancing, at the latest.
-    pub first: At,
-    /// When the group was last seen rebalancing, at the earliest.
-    pub last: At,
-    /// When the group was first seen at rest again, at the latest.
-    pub ended: Option<At>,
+    /// When the last poll before the rebalance saw the group stable. Of the times that the poll allows, this is the
+    /// earliest.
+    pub stable_until: Option<At>,
+    /// When lagtop received the first answer that showed the group rebalancing.
+    pub first_seen_at: At,
+    /// When lagtop sent the last request that showed the group rebalancing.
+    pub last_seen_at: At,
+    /// When lagtop received the first answer that showed the group stable again.
+    pub stable_again_at: Option<At>,
 }
 
 impl ObservedRebalance {
-    /// How long it took, if it was over by `end`, took at least `known` and, if that is known, at most `longest`.
+    /// Estimates how long the rebalance took. The caller knows that it was over by `end`, took at least `known`, and
+    /// took at most `longest`.
     pub(super) fn took(&self, end: At, known: Duration, longest: Option<Duration>) -> Took {
-        let end = self.ended.map_or(end, |ended| ended.min(end));
-        let least = self.last.since(self.first).min(longest.unwrap_or(Duration::MAX)).max(known);
-        let most = self.before.map(|before| end.since(before)).into_iter().chain(longest).min();
+        let end = self.stable_again_at.map_or(end, |ended| ended.min(end));
+        let least = self.last_seen_at.since(self.first_seen_at).min(longest.unwrap_or(Duration::MAX)).max(known);
+        let most = self.stable_until.map(|before| end.since(before)).into_iter().chain(longest).min();
         let most = most.filter(|most| *most >= least);
         match most {
-            Some(most) if most.saturating_sub(least) <= BLUR => {
+            Some(most) if most.saturating_sub(least) <= MAX_DURATION_UNCERTAINTY => {
                 let error = u64::try_from(most.saturating_sub(least).as_millis().div_ceil(2)).unwrap_or(u64::MAX);
                 Took::About { took: (most + least) / 2, error: Duration::from_millis(error) }
             }

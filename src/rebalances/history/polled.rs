@@ -8,12 +8,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::finished::{Finished, line};
-use crate::rebalances::cause::{Cause, CauseKind, Certainty, DepartureEvidence, DepartureTime, RIGHT_BEFORE};
-
-use super::draft::Draft;
-use super::group::{GroupHistory, ReadAt};
-use super::members::{Roster, TrackedMember, are_same, counterpart, restarted};
+use super::draft::RebalanceDraft;
+use super::finished::{FinishedRebalances, rebalance_event};
+use super::group::GroupHistory;
+use super::members::{MembersById, TrackedMember, find_same_member, have_same_members, restarted_static_members};
 use super::observed::ObservedRebalance;
 use super::polled_state::{Committed, PolledCommits};
 use super::transition::Transition;
@@ -21,170 +19,199 @@ use crate::model::{
     At, Departure, Description, Event, FlatGroup, GroupDefaults, GroupKind, GroupState, LogGap, Member, MemberEpoch,
     Name, PartitionTable, Wall,
 };
-use crate::rebalances::event::{GroupEvent, GroupEventKind};
-use crate::rebalances::moves::Free;
-use crate::rebalances::rebalance::{DepartedMember, MemberIdentity, Rebalance, Took};
+use crate::rebalances::cause::{DepartureTime, MAX_CLEAN_DEPARTURE_DELAY};
+use crate::rebalances::moves::UnassignedPartitions;
+use crate::rebalances::{
+    Cause, CauseKind, Certainty, DepartedMember, DepartureEvidence, GroupEvent, GroupEventKind, MemberIdentity, ReadAt,
+    Rebalance, Took,
+};
 
 /// What one poll showed of a group.
 #[derive(Debug, Clone)]
 pub struct Poll<'a> {
     pub group: &'a Name,
     pub kind: &'a GroupKind,
-    /// The state on screen, which may come from the epochs or from the list of groups.
+    /// The group's state as screens show it, which may come from the epochs or from the list of groups.
     pub state: GroupState,
     pub description: &'a Description,
-    /// When lagtop sent the request. The answer describes the group at some time after this, ...
+    /// When lagtop sent the request. The answer describes the group at some time between `asked` and `at`.
     pub asked: At,
-    /// ... and before this, when the answer came.
+    /// When the answer arrived.
     pub at: At,
     pub wall: Wall,
-    /// The time until which the group's previous state held at least. This is set only if the source reports nothing
-    /// but changes.
+    /// The latest time at which the group is known to have been in its previous state. Only sources that report nothing
+    /// but changes set this time.
     pub unchanged_until: Option<At>,
-    /// Whether only polls cover this group, now and later. Its rebalances then come from polls.
+    /// Whether polls are the only source for this group, because lagtop does not read its events from
+    /// `__consumer_offsets`. The group's rebalances are then derived from polls.
     pub alone: bool,
-    /// The group's commits if only polls cover it; `None` if they could not be read yet.
+    /// The group's commits, if polls are the only source for the group; `None` if the commits could not be read yet.
     pub commits: Option<Vec<Committed<'a>>>,
 }
 
-/// How close a record's time must be to our clock to match the poll beside it.
-const LIVE: Duration = Duration::from_secs(30);
-/// How long after a rebalance lagtop may notice a changed subscription. librdkafka reads the subscriptions of classic
-/// members only rarely.
-const SUBSCRIPTIONS_LATER: Duration = Duration::from_secs(120);
+/// How far apart a record and a poll may be in time, and still be taken to show the same rebalance.
+const MAX_RECORD_TO_POLL_GAP: Duration = Duration::from_secs(30);
+/// How long after a rebalance lagtop may notice the changed subscription that caused it. The librdkafka client reads
+/// the subscriptions of classic members only rarely.
+const MAX_SUBSCRIPTION_DELAY: Duration = Duration::from_secs(120);
 
 /// What polls have shown of one group.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Polled {
-    /// When the group was last seen, at the earliest, and whether it was rebalancing.
-    last: Option<(At, bool)>,
-    watch: Option<ObservedRebalance>,
-    /// The group as it was when it last was at rest.
-    rest: Option<Rest>,
-    /// The group's commits, if only polls cover it and they have been read.
+pub(super) struct PollHistory {
+    /// When lagtop sent the last poll of the group, and whether the group was rebalancing then.
+    last_poll: Option<(At, bool)>,
+    observed_rebalance: Option<ObservedRebalance>,
+    /// The group as the last poll that found it stable showed it.
+    last_stable: Option<StableSnapshot>,
+    /// The group's latest commits, if polls are the only source for the group and the commits have been read.
     commits: Option<Arc<PolledCommits>>,
-    free: Free,
+    unassigned: UnassignedPartitions,
     pub(super) kind: Option<GroupKind>,
-    /// When polls of the group began.
-    pub(super) since: Option<Wall>,
+    /// When lagtop first polled the group.
+    pub(super) first_poll_at: Option<Wall>,
     /// Rebalances derived from polls.
-    pub(super) finished: Finished,
+    pub(super) finished: FinishedRebalances,
     /// Whether more than one rebalance may have passed between two polls.
     may_have_missed: bool,
 }
 
-/// A group at rest.
+/// A group as a poll saw it while the group was Stable or Empty.
 #[derive(Debug, Clone, Default)]
-struct Rest {
+struct StableSnapshot {
     at: At,
     /// The group epoch of a KIP-848, share or streams group.
     epoch: Option<i32>,
-    /// The commits at that time. Later ones may be from the next owners of the partitions.
+    /// The commits at the time of this poll. Later commits may be from the next owners of the partitions.
     commits: Option<Arc<PolledCommits>>,
     assignor: Option<Name>,
     members: Arc<FlatGroup>,
-    /// The instance ids of its static members that were away (member epoch −2) in the last poll that listed them.
-    away: BTreeSet<Name>,
+    /// The instance ids of the static members that were away (member epoch −2) in the last poll that listed them.
+    absent_instances: BTreeSet<Name>,
 }
 
 /// What the state in a poll says about rebalances.
-enum Observation {
-    /// The state is not known, or the group is rebalancing.
-    Nothing,
-    /// The group is at rest, and no poll saw it rebalancing before.
-    AtRest,
-    /// The group is at rest again after a rebalance.
-    Ended(ObservedRebalance),
+enum PolledGroupState {
+    /// The group's state is not known, or the group is still rebalancing.
+    Inconclusive,
+    /// The group is stable, and the poll before did not see it rebalancing.
+    Stable,
+    /// The group is stable again after this rebalance.
+    RebalanceEnded(ObservedRebalance),
 }
 
-impl Polled {
-    /// How long the classic rebalance took that this record ends. The record has the time of the sync phase. Only polls
-    /// know the rest, by the stream's own clock. It cannot have begun before the generation that synced at `before`.
-    pub(super) fn took(&mut self, event: &Event, joined_at: Option<Wall>, before: Option<Wall>, seen: ReadAt) -> Took {
+impl PollHistory {
+    /// How long the classic rebalance took that ends with `event`. The record shows only the length of the sync phase,
+    /// so the rest comes from polls. The rebalance cannot have begun before the previous generation synced, at
+    /// `before`.
+    pub(super) fn classic_rebalance_duration(
+        &mut self,
+        event: &Event,
+        joined_at: Option<Wall>,
+        before: Option<Wall>,
+        seen: ReadAt,
+    ) -> Took {
         let sync = joined_at.map_or(Duration::ZERO, |joined| event.wall.since(joined));
-        let close = |wall: Wall| wall.since(event.wall).max(event.wall.since(wall)) <= LIVE;
+        let close = |wall: Wall| wall.since(event.wall).max(event.wall.since(wall)) <= MAX_RECORD_TO_POLL_GAP;
         if !seen.wall.is_some_and(close) {
             return Took::AtLeast(sync);
         }
-        let Some(watch) = self.watch.take() else { return Took::AtLeast(sync) };
-        if watch.ended.is_some_and(|ended| seen.at.since(ended) > LIVE) {
+        let Some(observed) = self.observed_rebalance.take() else { return Took::AtLeast(sync) };
+        if observed.stable_again_at.is_some_and(|ended| seen.at.since(ended) > MAX_RECORD_TO_POLL_GAP) {
             return Took::AtLeast(sync);
         }
         // The group was at rest when the record was written, which was after this time. The next rebalance may have
         // begun since.
-        self.last = Some((watch.last, false));
-        watch.took(seen.at, sync, before.map(|before| event.wall.since(before)))
+        self.last_poll = Some((observed.last_seen_at, false));
+        observed.took(seen.at, sync, before.map(|before| event.wall.since(before)))
     }
 
-    /// Since when the group has been rebalancing, and whether it may be longer.
-    pub(super) fn rebalancing(&self) -> Option<(At, bool)> {
-        let watch = self.watch.filter(|watch| watch.ended.is_none())?;
-        Some((watch.first, watch.before.is_none()))
+    /// When a poll first saw the ongoing rebalance, and whether the rebalance may have begun before polling did; `None`
+    /// if the group is not rebalancing.
+    pub(super) fn rebalancing_since(&self) -> Option<(At, bool)> {
+        let observed = self.observed_rebalance.filter(|observed| observed.stable_again_at.is_none())?;
+        Some((observed.first_seen_at, observed.stable_until.is_none()))
     }
 
-    fn note(&mut self, poll: &Poll<'_>) -> Observation {
+    fn observe_state(&mut self, poll: &Poll<'_>) -> PolledGroupState {
         let rebalancing = match poll.state {
             GroupState::PreparingRebalance
             | GroupState::CompletingRebalance
             | GroupState::Assigning
             | GroupState::Reconciling => true,
             GroupState::Stable | GroupState::Empty => false,
-            GroupState::Unknown | GroupState::NotReady | GroupState::Dead => return Observation::Nothing,
+            GroupState::Unknown | GroupState::NotReady | GroupState::Dead => return PolledGroupState::Inconclusive,
         };
-        let before = self.last.filter(|(_, rebalancing)| !rebalancing).map(|(at, _)| at);
+        let before = self.last_poll.filter(|(_, rebalancing)| !rebalancing).map(|(at, _)| at);
         let before = before.map(|at| poll.unchanged_until.map_or(at, |until| until.max(at)).min(poll.at));
-        self.last = Some((poll.asked, rebalancing));
-        match &mut self.watch {
-            Some(watch) if watch.ended.is_none() => {
+        self.last_poll = Some((poll.asked, rebalancing));
+        match &mut self.observed_rebalance {
+            Some(observed) if observed.stable_again_at.is_none() => {
                 if rebalancing {
-                    watch.last = watch.last.max(poll.asked);
-                    return Observation::Nothing;
+                    observed.last_seen_at = observed.last_seen_at.max(poll.asked);
+                    return PolledGroupState::Inconclusive;
                 }
-                watch.ended = Some(poll.at);
-                Observation::Ended(*watch)
+                observed.stable_again_at = Some(poll.at);
+                PolledGroupState::RebalanceEnded(*observed)
             }
             _ if rebalancing => {
-                self.watch = Some(ObservedRebalance { before, first: poll.at, last: poll.asked, ended: None });
-                Observation::Nothing
+                self.observed_rebalance = Some(ObservedRebalance {
+                    stable_until: before,
+                    first_seen_at: poll.at,
+                    last_seen_at: poll.asked,
+                    stable_again_at: None,
+                });
+                PolledGroupState::Inconclusive
             }
-            _ => Observation::AtRest,
+            _ => PolledGroupState::Stable,
         }
     }
 }
 
 impl GroupHistory {
-    /// Adds a poll.
+    /// Applies a poll to the group's history, and adds the resulting feed events to `out`.
     pub(in crate::rebalances) fn poll(
         &mut self,
         poll: &Poll<'_>,
         described: &Arc<FlatGroup>,
         out: &mut Vec<GroupEvent>,
     ) {
-        self.name_members(poll.description);
-        self.polled.since.get_or_insert(poll.wall);
-        let commits = self.polled.note_commits(poll);
-        if let Some(rest) = &mut self.polled.rest {
-            rest.note_absences(&poll.description.members);
+        self.fill_in_member_identities(poll.description);
+        self.polled.first_poll_at.get_or_insert(poll.wall);
+        let commits = self.polled.update_commits(poll);
+        if let Some(stable) = &mut self.polled.last_stable {
+            stable.update_absent_instances(&poll.description.members);
         }
-        let watch = match self.polled.note(poll) {
-            Observation::Nothing => return,
-            Observation::AtRest => None,
-            Observation::Ended(watch) => Some(watch),
+        let observed = match self.polled.observe_state(poll) {
+            PolledGroupState::Inconclusive => return,
+            PolledGroupState::Stable => None,
+            PolledGroupState::RebalanceEnded(observed) => Some(observed),
         };
         let (members, assignor) = (Arc::clone(described), &poll.description.assignor);
-        let epoch = poll.description.epoch.filter(|_| !matches!(poll.kind, GroupKind::Classic | GroupKind::Other(_)));
+        let has_epoch = !matches!(poll.kind, GroupKind::Classic | GroupKind::Other(_));
+        let epoch = if has_epoch { poll.description.epoch } else { None };
         let polled = &mut self.polled;
-        if let Some(rest) = polled.rest.as_mut().filter(|_| watch.is_none() && polled.kind.as_ref() == Some(poll.kind))
-            && (rest.epoch, &rest.assignor) == (epoch, assignor)
-            && are_same(&rest.members, described)
+        if observed.is_none()
+            && polled.kind.as_ref() == Some(poll.kind)
+            && let Some(stable) = polled.last_stable.as_mut()
+            && (stable.epoch, &stable.assignor) == (epoch, assignor)
+            && have_same_members(&stable.members, described)
         {
-            (rest.at, rest.commits, rest.members) = (poll.at, commits, members);
+            (stable.at, stable.commits, stable.members) = (poll.at, commits, members);
             polled.may_have_missed |= epoch.is_none();
-            polled.watch.take_if(|_| poll.alone);
+            if poll.alone {
+                polled.observed_rebalance = None;
+            }
             return;
         }
-        let now = Rest { at: poll.at, epoch, commits, assignor: assignor.clone(), members, away: BTreeSet::new() };
-        let before = polled.rest.replace(now.clone());
+        let now = StableSnapshot {
+            at: poll.at,
+            epoch,
+            commits,
+            assignor: assignor.clone(),
+            members,
+            absent_instances: BTreeSet::new(),
+        };
+        let before = polled.last_stable.replace(now.clone());
         let known = self.polled.kind.replace(poll.kind.clone());
         if let Some(before) = &before {
             self.polled.may_have_missed |= before.bumps_until(&now).is_none_or(|bumps| bumps > u32::from(poll.alone));
@@ -197,54 +224,59 @@ impl GroupHistory {
         let changed_type = known.filter(|known| known != poll.kind && real(known) && real(poll.kind));
         let same_type = changed_type.is_none();
         if let Some(from) = changed_type {
-            self.side(side(GroupEventKind::TypeChanged { from, to: poll.kind.clone() }), out);
+            self.add_other_event(side(GroupEventKind::TypeChanged { from, to: poll.kind.clone() }), out);
         }
         if let Some(before) = before {
-            self.derive(poll, (&before, &now), watch, same_type, out);
+            self.derive_rebalance(poll, (&before, &now), observed, same_type, out);
         }
     }
 
-    /// Finds the rebalance, if there was one, between two polls that saw the group at rest.
-    fn derive(
+    /// Records the rebalance, if there was one, between two polls that saw the group stable.
+    fn derive_rebalance(
         &mut self,
         poll: &Poll<'_>,
-        (before, now): (&Rest, &Rest),
-        watch: Option<ObservedRebalance>,
+        (before, now): (&StableSnapshot, &StableSnapshot),
+        observed: Option<ObservedRebalance>,
         same_type: bool,
         out: &mut Vec<GroupEvent>,
     ) {
         let side = |what| GroupEvent { group: poll.group.clone(), wall: poll.wall, log: None, what };
-        let (former, members) = (before.roster(), now.roster());
-        let mut draft = before.turnover(&former, &members, poll, &self.defaults);
-        draft.compare_assignors(before.assignor.as_ref().filter(|_| same_type), now.assignor.as_ref(), poll.wall);
-        for [_, member] in restarted(&former, &members) {
-            self.side(side(GroupEventKind::StaticRestarted(Some(Arc::clone(&member.who)))), out);
-            draft.beside(CauseKind::StaticBack(Arc::clone(&member.who)), poll.wall);
+        let (former, members) = (before.members_by_id(), now.members_by_id());
+        let mut draft = before.draft_member_changes(&former, &members, poll, &self.defaults);
+        let former_assignor = if same_type { before.assignor.as_ref() } else { None };
+        draft.compare_assignors(former_assignor, now.assignor.as_ref(), poll.wall);
+        for [_, member] in restarted_static_members(&former, &members) {
+            self.add_other_event(side(GroupEventKind::StaticRestarted(Some(Arc::clone(&member.who)))), out);
+            draft.add_side_event(CauseKind::StaticBack(Arc::clone(&member.who)), poll.wall);
         }
-        let transition = Transition::new(&former, &members, now.assignor.as_ref(), &mut self.polled.free);
+        let transition = Transition::new(&former, &members, now.assignor.as_ref(), &mut self.polled.unassigned);
         let has_static = former.values().chain(members.values()).any(|member| member.who.instance_id.is_some());
         let changed = transition.moves.as_ref().is_some_and(|moves| moves.moved + moves.taken + moves.dropped > 0);
         // A KIP-848 group is also not Stable while a static member is away, although it does not rebalance then.
         let away = *poll.kind == GroupKind::Consumer && has_static;
         let bumps = before.bumps_until(now);
         let changed = changed || bumps.is_some_and(|bumps| bumps > 0);
-        let watch = watch.filter(|_| !away || changed || !draft.causes.is_empty());
-        let alone = watch.is_none() && !changed && draft.causes.is_empty();
-        for (was, is) in members.values().filter_map(|member| Some((counterpart(&member.who, &former)?, member))) {
+        let is_only_absence = away && !changed && draft.causes.is_empty();
+        let observed = if is_only_absence { None } else { observed };
+        let alone = observed.is_none() && !changed && draft.causes.is_empty();
+        for (was, is) in members.values().filter_map(|member| Some((find_same_member(&member.who, &former)?, member))) {
             draft.compare_subscriptions(was, is, poll.wall);
         }
-        self.polled.watch = None;
-        if alone && (draft.causes.is_empty() || self.polled.belongs_to_last(&draft, poll, out)) {
+        self.polled.observed_rebalance = None;
+        if alone && (draft.causes.is_empty() || self.polled.merge_into_last_rebalance(&draft, poll, out)) {
             return;
         }
         transition.add_causes(&mut draft, poll.wall);
         // It is not known for how long the static member was away.
-        let took = watch.filter(|_| !away).map_or(Took::default(), |watch| watch.took(poll.at, Duration::ZERO, None));
+        let took = match observed {
+            Some(observed) if !away => observed.took(poll.at, Duration::ZERO, None),
+            _ => Took::default(),
+        };
         if members.is_empty() {
-            self.polled.free.clear();
+            self.polled.unassigned.clear();
         }
         if draft.causes.is_empty() {
-            draft.cause(CauseKind::Untold, Certainty::Likely, poll.wall);
+            draft.add_cause(CauseKind::Untold, Certainty::Likely, poll.wall);
         }
         let mut rebalance = Rebalance {
             from: bumps.and(before.epoch),
@@ -254,15 +286,16 @@ impl GroupHistory {
             ..draft.finish(poll.wall, took, transition.moves)
         };
         let read = ReadAt { at: poll.at, wall: Some(poll.wall) };
-        rebalance.cost = transition.change.cost(&rebalance, poll.kind, read, self.pace);
+        rebalance.cost = transition.members.cost(&rebalance, poll.kind, read, self.pace);
         // If the log has stopped covering the group, polls continue its history.
-        let continues_log = self.since.is_some() && poll.description.log_gap == Some(LogGap::Failed);
+        let continues_log = self.first_event_at.is_some() && poll.description.log_gap == Some(LogGap::Failed);
         let finished = if continues_log { &mut self.finished } else { &mut self.polled.finished };
         finished.push(poll.group, rebalance, out);
     }
 
-    /// Names members of which the log has shown only the id. That happens if lagtop has not read it from the beginning.
-    fn name_members(&mut self, description: &Description) {
+    /// Fills in the client id and host of members whose records have shown only the member id. That happens if lagtop
+    /// has not read `__consumer_offsets` from the beginning.
+    fn fill_in_member_identities(&mut self, description: &Description) {
         if self.members.values().all(|known| !known.who.client_id.is_empty() || !known.who.host.is_empty()) {
             return;
         }
@@ -276,84 +309,102 @@ impl GroupHistory {
     }
 }
 
-impl Polled {
+impl PollHistory {
     /// Whether the group epochs prove that polls saw every rebalance.
     pub(super) fn is_exact(&self) -> bool {
-        !self.may_have_missed && self.rest.as_ref().is_some_and(|rest| rest.epoch.is_some())
+        !self.may_have_missed && self.last_stable.as_ref().is_some_and(|stable| stable.epoch.is_some())
     }
 
-    fn note_commits(&mut self, poll: &Poll<'_>) -> Option<Arc<PolledCommits>> {
+    fn update_commits(&mut self, poll: &Poll<'_>) -> Option<Arc<PolledCommits>> {
         // The log has the commits from now on.
-        self.commits.take_if(|_| !poll.alone);
+        if !poll.alone {
+            self.commits = None;
+        }
         let commits = Arc::new(PolledCommits::new(poll.commits.as_ref()?, poll.wall, self.commits.as_deref()));
         self.commits = Some(Arc::clone(&commits));
         Some(commits)
     }
 
-    /// Adds causes that were seen without a rebalance to the last one, if that was not long ago. Returns whether it
-    /// was.
-    fn belongs_to_last(&mut self, draft: &Draft, poll: &Poll<'_>, out: &mut Vec<GroupEvent>) -> bool {
-        let last = self.finished.list.back_mut().filter(|last| poll.wall.since(last.ended) <= SUBSCRIPTIONS_LATER);
+    /// Adds causes that a poll saw without a rebalance to the last rebalance, if that ended recently. Returns whether
+    /// the causes were added.
+    fn merge_into_last_rebalance(
+        &mut self,
+        draft: &RebalanceDraft,
+        poll: &Poll<'_>,
+        out: &mut Vec<GroupEvent>,
+    ) -> bool {
+        let last = self.finished.list.back_mut().filter(|last| poll.wall.since(last.ended) <= MAX_SUBSCRIPTION_DELAY);
         let Some(last) = last else { return false };
         let causes = &mut Arc::make_mut(last).causes;
         causes.retain(|cause| cause.kind != CauseKind::Untold);
         causes.extend(draft.causes.iter().map(|cause| Cause { certainty: Certainty::Likely, ..cause.clone() }));
-        out.push(line(poll.group, last));
+        out.push(rebalance_event(poll.group, last));
         true
     }
 }
 
-impl Rest {
-    fn roster(&self) -> Roster {
+impl StableSnapshot {
+    fn members_by_id(&self) -> MembersById {
         self.members.members().map(|member| (member.outline.id.clone(), member.into())).collect()
     }
 
-    /// By how much the group epoch has risen, if both polls had one.
+    /// By how much the group epoch rose from this poll to the `later` one; `None` unless both polls showed an epoch.
     fn bumps_until(&self, later: &Self) -> Option<u32> {
         u32::try_from(later.epoch?.checked_sub(self.epoch?)?).ok()
     }
 
-    fn note_absences(&mut self, members: &[Member]) {
+    fn update_absent_instances(&mut self, members: &[Member]) {
         for member in members {
             let Some(instance) = &member.instance_id else { continue };
             if member.log.as_ref().is_none_or(|log| log.epoch != Some(MemberEpoch::AWAY)) {
-                self.away.remove(instance);
+                self.absent_instances.remove(instance);
             } else if self.members.outline.members.iter().any(|known| known.instance_id.as_ref() == Some(instance)) {
-                self.away.insert(instance.clone());
+                self.absent_instances.insert(instance.clone());
             }
         }
     }
 
-    /// The members that have left and joined since. `former` are its own.
-    fn turnover(&self, former: &Roster, members: &Roster, poll: &Poll<'_>, defaults: &GroupDefaults) -> Draft {
-        let mut draft = Draft::default();
-        let gone: Vec<_> = former.values().filter(|member| counterpart(&member.who, members).is_none()).collect();
+    /// A draft with the members that left and joined since this snapshot. `former` are the members of this snapshot,
+    /// and `members` are the current ones.
+    fn draft_member_changes(
+        &self,
+        former: &MembersById,
+        members: &MembersById,
+        poll: &Poll<'_>,
+        defaults: &GroupDefaults,
+    ) -> RebalanceDraft {
+        let mut draft = RebalanceDraft::default();
+        let gone: Vec<_> = former.values().filter(|member| find_same_member(&member.who, members).is_none()).collect();
         let held_up = gone.len() > 1 && *poll.kind != GroupKind::Consumer;
         for member in gone {
-            let (departure, error) = self.departure(member, poll);
-            let left = DepartureTime { wall: poll.wall, error, held_up };
-            let was_away = member.who.instance_id.as_ref().is_some_and(|instance| self.away.contains(instance));
-            let held = member.held.as_ref().map(|held| held.partition_count() + member.elsewhere);
-            let why = DepartureEvidence::of(&departure, left, held, was_away, (defaults, Some(poll.kind)));
-            draft.gone(DepartedMember { who: Arc::clone(&member.who), why }, poll.wall);
+            let (departure, error) = self.reconstruct_departure(member, poll);
+            let left = DepartureTime { wall: poll.wall, uncertainty: error, left_with_others: held_up };
+            let was_away =
+                member.who.instance_id.as_ref().is_some_and(|instance| self.absent_instances.contains(instance));
+            let assigned =
+                member.assigned.as_ref().map(|assigned| assigned.partition_count() + member.omitted_partitions);
+            let why = DepartureEvidence::of(&departure, left, assigned, was_away, (defaults, Some(poll.kind)));
+            draft.add_departed(DepartedMember { who: Arc::clone(&member.who), why }, poll.wall);
         }
-        for member in members.values().filter(|member| counterpart(&member.who, former).is_none()) {
-            draft.joined(Arc::clone(&member.who), Certainty::Certain, poll.wall);
+        for member in members.values().filter(|member| find_same_member(&member.who, former).is_none()) {
+            draft.add_joined(Arc::clone(&member.who), Certainty::Certain, poll.wall);
         }
         draft
     }
 
-    /// The departure of a member, and how much shorter the time since its last commit may be. That commit was made
-    /// between `after` and the first poll that saw it.
-    fn departure(&self, member: &TrackedMember, poll: &Poll<'_>) -> (Departure, Duration) {
+    /// Reconstructs the departure of a member from the polled commits. Also returns by how much the time since the
+    /// member's last commit may be overestimated, because polls show only between which two polls a commit was made.
+    fn reconstruct_departure(&self, member: &TrackedMember, poll: &Poll<'_>) -> (Departure, Duration) {
         // After a longer gap it is not known well enough when the member left.
-        let soon = poll.at.since(self.at) <= RIGHT_BEFORE;
+        let soon = poll.at.since(self.at) <= MAX_CLEAN_DEPARTURE_DELAY;
         let (mut departure, mut newest) = (Departure::default(), None);
-        for (topic, partitions) in member.held.iter().flat_map(PartitionTable::iter) {
+        for (topic, partitions) in member.assigned.iter().flat_map(PartitionTable::iter) {
             for commit in partitions.iter().filter_map(|partition| self.commits.as_ref()?.get(topic, *partition)) {
-                departure.last_commit = departure.last_commit.max(commit.after.filter(|_| soon));
+                if soon {
+                    departure.last_commit = departure.last_commit.max(commit.previous_seen_at);
+                }
                 departure.lag_waiting = departure.lag_waiting.max(commit.lag_waiting);
-                newest = newest.max(commit.wall);
+                newest = newest.max(commit.first_seen_at);
             }
         }
         let seen = departure.last_commit.zip(newest).map_or(Duration::ZERO, |(after, newest)| newest.since(after));

@@ -2,45 +2,45 @@
 
 use crate::model::{Name, Wall};
 
-/// A commit as a poll read it.
+/// The committed offset of one partition, as a poll read it.
 #[derive(Debug, Clone, Copy)]
 pub struct Committed<'a> {
     pub topic: &'a Name,
     pub partition: i32,
     pub offset: i64,
-    /// Whether records wait behind it; `None` if not known.
+    /// Whether the partition has unread records after this offset; `None` if not known.
     pub lag_waiting: Option<bool>,
 }
 
-/// A commit as successive polls saw it.
+/// The committed offset of one partition, with the two polls between which it was committed.
 #[derive(Debug, Clone)]
 pub(super) struct PolledCommit {
     partition: i32,
     offset: i64,
-    /// When a poll first saw this offset, if a poll before did not. Polls do not show when the same offset is committed
-    /// again.
-    pub wall: Option<Wall>,
-    /// When the offset before it was last seen.
-    pub after: Option<Wall>,
+    /// When a poll first saw this offset; `None` if the very first poll saw it already. Polls do not show when the same
+    /// offset is committed again.
+    pub first_seen_at: Option<Wall>,
+    /// When a poll last saw the previous offset. The commit was made after this time.
+    pub previous_seen_at: Option<Wall>,
     pub lag_waiting: Option<bool>,
 }
 
-/// The commits of one poll.
+/// All committed offsets of a group in one poll.
 #[derive(Debug)]
 pub(super) struct PolledCommits {
     read_at: Wall,
-    /// Sorted by topic and partition.
+    /// The commits of each topic, sorted by topic and partition for binary search.
     topics: Box<[(Name, Box<[PolledCommit]>)]>,
 }
 
 impl PolledCommits {
     pub(super) fn new(commits: &[Committed<'_>], read_at: Wall, previous: Option<&Self>) -> Self {
         let commit = |&Committed { topic, partition, offset, lag_waiting }: &Committed<'_>| {
-            let (wall, after) = match previous.and_then(|previous| previous.get(topic, partition)) {
-                Some(before) if before.offset == offset => (before.wall, before.after),
+            let (first_seen_at, previous_seen_at) = match previous.and_then(|previous| previous.get(topic, partition)) {
+                Some(before) if before.offset == offset => (before.first_seen_at, before.previous_seen_at),
                 _ => previous.map(|previous| (read_at, previous.read_at)).unzip(),
             };
-            PolledCommit { partition, offset, wall, after, lag_waiting }
+            PolledCommit { partition, offset, first_seen_at, previous_seen_at, lag_waiting }
         };
         let mut sorted = commits.to_vec();
         sorted.sort_unstable_by_key(|commit| (commit.topic, commit.partition));

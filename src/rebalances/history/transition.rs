@@ -2,72 +2,89 @@
 
 use std::collections::BTreeMap;
 
-use super::draft::Draft;
-use super::members::{Roster, TrackedMember};
+use super::draft::RebalanceDraft;
+use super::members::{MembersById, TrackedMember};
 use crate::assign::client::is_cooperative;
 use crate::model::{Name, PartitionTable, Wall};
-use crate::rebalances::cause::{CauseKind, Certainty};
-use crate::rebalances::cost::Change;
-use crate::rebalances::moves::{self, Extent, Free, Held, Holding};
-use crate::rebalances::rebalance::Moves;
+use crate::rebalances::cost::MembersBeforeAndAfter;
+use crate::rebalances::moves::{self, GroupAssignment, MemberAssignment, TopicCoverage, UnassignedPartitions};
+use crate::rebalances::{CauseKind, Certainty, Moves};
 
 pub(super) struct Transition<'a> {
-    pub change: Change<'a>,
+    pub members: MembersBeforeAndAfter<'a>,
     pub moves: Option<Moves>,
-    /// The partitions of each topic, before and after.
-    extents: [BTreeMap<Name, Extent>; 2],
+    /// How many partitions of each topic the group covered before the rebalance and after it.
+    topic_coverage: [BTreeMap<Name, TopicCoverage>; 2],
 }
 
 impl<'a> Transition<'a> {
-    /// Brings `free` up to date. `assignor` is the one that made the new assignment.
-    pub(super) fn new(before: &'a Roster, now: &'a Roster, assignor: Option<&'a Name>, free: &mut Free) -> Self {
-        let held = |members: &'a Roster| members.values().map(|member| &member.held);
-        let change = Change {
-            before: before.values().map(|member| (&*member.who, member.held.as_ref())).collect(),
-            now: now.values().collect(),
+    /// Compares two assignments, and updates `unassigned` with the partitions that were revoked or assigned again.
+    /// `assignor` made the new assignment.
+    pub(super) fn new(
+        before: &'a MembersById,
+        now: &'a MembersById,
+        assignor: Option<&'a Name>,
+        unassigned: &mut UnassignedPartitions,
+    ) -> Self {
+        let assigned = |members: &'a MembersById| members.values().map(|member| &member.assigned);
+        let members = MembersBeforeAndAfter {
+            before: before.values().map(|member| (&*member.who, member.assigned.as_ref())).collect(),
+            after: now.values().collect(),
             assignor,
-            second_round: assignor.is_some_and(is_cooperative) && (free.awaits_rejoin || free.is_handed_out(held(now))),
+            second_round: assignor.is_some_and(is_cooperative)
+                && (unassigned.awaits_rejoin || unassigned.is_any_reassigned(assigned(now))),
             generation: None,
         };
-        let was = moves::extents(held(before), free);
-        let assigned = Held::Each(now.values().map(TrackedMember::partitions).sum());
-        let moves = moves::between(&differing(before, now), &differing(now, before), &assigned, free);
-        free.awaits_rejoin = !free.is_empty() && before.values().any(|member| must_revoke(member, now, free));
-        Self { change, moves, extents: [was, moves::extents(held(now), free)] }
+        let was = moves::topic_coverage(assigned(before), unassigned);
+        let group_assignment = GroupAssignment::Exclusive(now.values().map(TrackedMember::partition_count).sum());
+        let moves = moves::between(
+            &changed_assignments(before, now),
+            &changed_assignments(now, before),
+            &group_assignment,
+            unassigned,
+        );
+        unassigned.awaits_rejoin =
+            !unassigned.is_empty() && before.values().any(|member| must_revoke(member, now, unassigned));
+        Self { members, moves, topic_coverage: [was, moves::topic_coverage(assigned(now), unassigned)] }
     }
 
-    /// Adds the causes that only the assignments show. Those of the members must be in the draft already: without any
-    /// other cause, a different number of assigned partitions is a likely one.
-    pub(super) fn add_causes(&self, draft: &mut Draft, wall: Wall) {
-        let ([before, now], is_untold) = (&self.extents, draft.causes.is_empty());
+    /// Adds the causes that only the assignments show: added partitions, and a second cooperative round. Call this
+    /// after the members' causes are in the draft, because a different number of partitions counts as a likely cause
+    /// only if there is no other.
+    pub(super) fn add_causes(&self, draft: &mut RebalanceDraft, wall: Wall) {
+        let ([before, now], has_no_other_cause) = (&self.topic_coverage, draft.causes.is_empty());
         for (topic, was, is) in before.iter().filter_map(|(topic, was)| Some((topic.clone(), was, now.get(topic)?))) {
-            if let Some((from, to)) = was.grown(*is) {
-                draft.cause(CauseKind::Partitions { topic, from, to }, Certainty::Certain, wall);
-            } else if is_untold && was.count != is.count {
-                draft.cause(CauseKind::Partitions { topic, from: was.count, to: is.count }, Certainty::Likely, wall);
+            if let Some((from, to)) = was.added_partitions(*is) {
+                draft.add_cause(CauseKind::Partitions { topic, from, to }, Certainty::Certain, wall);
+            } else if has_no_other_cause && was.count != is.count {
+                draft.add_cause(
+                    CauseKind::Partitions { topic, from: was.count, to: is.count },
+                    Certainty::Likely,
+                    wall,
+                );
             }
         }
         // This is a cause even if there are others, since partitions that were given up must be assigned again.
-        if self.change.second_round {
-            draft.cause(CauseKind::SecondRound, Certainty::Likely, wall);
+        if self.members.second_round {
+            draft.add_cause(CauseKind::SecondRound, Certainty::Likely, wall);
         }
     }
 }
 
-/// Whether a member has lost a partition of a topic to which it is known to subscribe. It gives up those of other topics
-/// before it joins, which needs no further round.
-fn must_revoke(before: &TrackedMember, now: &Roster, free: &Free) -> bool {
+/// Whether a member has lost a partition of a topic to which it still subscribes, so that a second round must follow. A
+/// member revokes the partitions of other topics before it joins, which needs no further round.
+fn must_revoke(before: &TrackedMember, now: &MembersById, unassigned: &UnassignedPartitions) -> bool {
     let Some(subscribed) = now.get(&before.who.id).and_then(|member| member.subscription.as_ref()) else {
         return false;
     };
-    let mut topics = before.held.iter().flat_map(PartitionTable::iter);
-    topics.any(|(topic, partitions)| subscribed.contains(topic) && free.contains_any(topic, partitions))
+    let mut topics = before.assigned.iter().flat_map(PartitionTable::iter);
+    topics.any(|(topic, partitions)| subscribed.contains(topic) && unassigned.contains_any(topic, partitions))
 }
 
-/// What members of `these` have, if it differs from what they have in `others` or cannot be decoded.
-fn differing(these: &Roster, others: &Roster) -> Vec<Holding> {
+/// The assignments of the members in `these` that differ from their assignments in `others`, or cannot be decoded.
+fn changed_assignments(these: &MembersById, others: &MembersById) -> Vec<MemberAssignment> {
     let differs = |member: &&TrackedMember| {
-        member.held.is_none() || others.get(&member.who.id).is_none_or(|other| other.held != member.held)
+        member.assigned.is_none() || others.get(&member.who.id).is_none_or(|other| other.assigned != member.assigned)
     };
-    these.values().filter(differs).map(TrackedMember::holding).collect()
+    these.values().filter(differs).map(TrackedMember::member_assignment).collect()
 }

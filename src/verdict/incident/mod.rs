@@ -1,5 +1,5 @@
-//! Stage 3: incidents. One opens on evidence of trouble, and closes only on evidence of recovery. This stage reads the
-//! verdicts of the rules, and never an offset's history.
+//! Incidents: the times in which a group is in trouble. An incident opens on evidence of trouble, and closes only on
+//! evidence of recovery. This module reads the verdicts of the rules, and never the history of an offset.
 
 mod spell;
 
@@ -13,33 +13,37 @@ use crate::model::{At, Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{COMPLETE, PAGES_AFTER, PATIENCE, REOPENS_WITHIN};
 pub(crate) use spell::Timeliness;
-use spell::{DrainPromise, LateSpell};
+use spell::{DrainPromise, LatePeriod};
 
-/// The most incidents of a group, verdicts of an incident, and stuck offsets of an incident that are kept.
+/// The most incidents that are kept for one group.
 const MAX_INCIDENTS: usize = 16;
-const MAX_SPANS: usize = 64;
-const MAX_STUCK: usize = 16;
+/// The most changes of the verdict that one incident keeps.
+const MAX_VERDICTS_PER_INCIDENT: usize = 64;
+/// The most stuck offsets that one incident keeps.
+const MAX_STUCK_OFFSETS: usize = 16;
 
-/// A time in which a group was in trouble, up to the end of its catching up.
+/// A period in which a group was in trouble. The period lasts until the group has caught up.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Incident {
     pub began: At,
-    /// It was already open when the history begins.
+    /// Whether the incident may have begun before `began`, because lagtop had not seen the group healthy before.
     pub or_earlier: bool,
-    /// `None` while it is open.
+    /// When the group recovered; `None` while the incident is open.
     pub ended: Option<At>,
-    /// The worst so far.
+    /// The worst severity that the incident has had so far.
     pub severity: Severity,
-    /// Oldest first. The last one of a closed incident is the verdict that closed it.
+    /// The group's verdicts during the incident, oldest first. The last verdict of a closed incident is the one that
+    /// closed it.
     pub verdicts: Vec<VerdictSpan>,
     /// The offsets that were proven to be stuck.
     pub stuck: Vec<StuckOffset>,
 }
 
 impl Incident {
-    /// The proof that a commit is stuck comes when its owner has read everything older. It also holds for the time
-    /// before, in which that partition only seemed to lag.
-    fn push(&mut self, span: VerdictSpan, reason: Option<Reason>) {
+    /// Appends a verdict. A commit is proven to be stuck only once its owner has read all older records of its other
+    /// partitions. So such a verdict is dated back to when the commit became overdue, and replaces the LAGGING verdicts
+    /// since then.
+    fn add_verdict(&mut self, span: VerdictSpan, reason: Option<Reason>) {
         let mut at = span.at;
         if let Some(Reason::Silence(Silence::Stuck { silent, patience })) = reason {
             let overdue = span.at.minus(silent.saturating_sub(patience));
@@ -55,7 +59,7 @@ impl Incident {
     }
 }
 
-/// A verdict from `at` until the next one.
+/// A verdict and severity that a group had from `at` until the next span began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct VerdictSpan {
     pub at: At,
@@ -64,7 +68,7 @@ pub struct VerdictSpan {
 }
 
 impl VerdictSpan {
-    /// Whether the group is known to be well, and has caught up.
+    /// Whether this verdict closes an incident: the group is known to be healthy, and has caught up.
     pub(crate) fn ends_incident(self) -> bool {
         self.severity > Severity::Warn && !matches!(self.verdict, Verdict::Unknown | Verdict::CatchingUp)
     }
@@ -77,7 +81,7 @@ pub struct StuckOffset {
     pub offset: i64,
 }
 
-/// A partition with the verdict of the rules.
+/// A partition with its evidence and the verdict that the rules gave it.
 pub(crate) struct Judged<'a> {
     pub topic: &'a Name,
     pub partition: i32,
@@ -86,57 +90,58 @@ pub(crate) struct Judged<'a> {
     pub judgement: &'a Judgement,
 }
 
-/// The trouble of a partition that has not recovered.
+/// A partition that was in trouble and has not recovered yet.
 #[derive(Debug, Clone)]
-struct OpenPartition {
+struct TroubledPartition {
     topic: Name,
     partition: i32,
-    /// Its commit when the rules last found trouble.
+    /// The partition's committed offset when the rules last found trouble there.
     commit: Option<i64>,
     verdict: Verdict,
     severity: Severity,
     since: At,
     /// The rules found that this commit is stuck.
     is_stuck: bool,
-    /// It had the oldest record when its owner stopped. A member that blocks at one record stops all its partitions, and
-    /// may read the others for a moment after a restart.
-    stopped_first: bool,
+    /// Whether this partition had the oldest unread record when its owner stopped. A member that blocks at one record
+    /// stops all its partitions, and may read the other partitions for a moment after a restart.
+    had_oldest_record_at_stop: bool,
 }
 
-/// What is remembered about the trouble of a group.
+/// A group's incidents, and the partitions that have not recovered yet.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Incidents {
-    /// Sorted by topic and number.
-    partitions: Vec<OpenPartition>,
-    /// Oldest first.
+    /// The partitions that have not recovered, sorted by topic and partition number.
+    partitions: Vec<TroubledPartition>,
+    /// The group's incidents, oldest first; `None` if there are none.
     list: Option<Arc<Vec<Incident>>>,
-    was_fine: bool,
-    backlog: BacklogFate,
-    pub spell: LateSpell,
+    was_seen_healthy: bool,
+    backlog: BacklogProgress,
+    pub spell: LatePeriod,
 }
 
 /// What has become of the backlog of the latest incident.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-enum BacklogFate {
+enum BacklogProgress {
     /// The group has caught up since, or there was no incident.
     #[default]
     Cleared,
     Open,
-    /// It has begun to drain.
+    /// The backlog has begun to drain.
     Draining,
-    /// The consumers then stopped again, as a job does whose runs are cut off. The next drain proves nothing.
+    /// The backlog began to drain, and then the consumers stopped again, as a job does whose runs are cut off. The next
+    /// drain does not prove a recovery.
     Relapsed,
 }
 
 impl Incidents {
-    /// Continues the incident that a state file has. `started` is the wall clock at the stream's time 0.
+    /// Restores the open incident from a state file. `started` is the wall-clock time at which the frame stream began.
     pub(crate) fn resume(saved: &SavedGroup, started: Wall) -> Option<Self> {
         let SavedIncident { began, or_earlier, worst, latest: (severity, verdict), since, relapsed, drain } =
             saved.incident?;
         let began = started.when(began);
         let troubled = saved.partitions.iter().enumerate().filter_map(|(rank, partition)| {
             let (severity, verdict) = partition.trouble?;
-            Some(OpenPartition {
+            Some(TroubledPartition {
                 topic: partition.topic.clone(),
                 partition: partition.partition,
                 commit: partition.commit,
@@ -144,20 +149,20 @@ impl Incidents {
                 severity,
                 since: began,
                 is_stuck: verdict == Verdict::Stalled,
-                stopped_first: rank == 0,
+                had_oldest_record_at_stop: rank == 0,
             })
         });
-        let mut partitions: Vec<OpenPartition> = troubled.collect();
+        let mut partitions: Vec<TroubledPartition> = troubled.collect();
         partitions.sort_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
         let verdicts = vec![VerdictSpan { at: started.when(since), verdict, severity }];
         let incident = Incident { began, or_earlier, ended: None, severity: worst, verdicts, stuck: Vec::new() };
-        let backlog = if relapsed { BacklogFate::Relapsed } else { BacklogFate::Open };
-        let mut spell = LateSpell::default();
-        spell.promise = drain.map(|(due, low)| DrainPromise { due: started.when(due), low });
-        Some(Self { partitions, list: Some(Arc::new(vec![incident])), was_fine: false, backlog, spell })
+        let backlog = if relapsed { BacklogProgress::Relapsed } else { BacklogProgress::Open };
+        let mut spell = LatePeriod::default();
+        spell.promise = drain.map(|(due, lowest_backlog)| DrainPromise { due: started.when(due), lowest_backlog });
+        Some(Self { partitions, list: Some(Arc::new(vec![incident])), was_seen_healthy: false, backlog, spell })
     }
 
-    /// The open incident, for a state file.
+    /// The open incident in the form that the state file stores; `None` if no incident is open.
     pub(crate) fn save(&self, started: Wall) -> Option<SavedIncident> {
         let open = self.open()?;
         let latest = open.verdicts.last()?;
@@ -167,12 +172,12 @@ impl Incidents {
             worst: open.severity,
             latest: (latest.severity, latest.verdict),
             since: started.at(latest.at),
-            relapsed: self.backlog == BacklogFate::Relapsed,
-            drain: self.spell.promise.map(|promise| (started.at(promise.due), promise.low)),
+            relapsed: self.backlog == BacklogProgress::Relapsed,
+            drain: self.spell.promise.map(|promise| (started.at(promise.due), promise.lowest_backlog)),
         })
     }
 
-    /// The trouble that a partition has not recovered from.
+    /// The severity and verdict that a partition has not recovered from; `None` if the partition is not in trouble.
     pub(crate) fn trouble_of(&self, topic: &Name, partition: i32) -> Option<(Severity, Verdict)> {
         let index = self.partitions.binary_search_by(|open| (&open.topic, open.partition).cmp(&(topic, partition)));
         index.ok().map(|index| (self.partitions[index].severity, self.partitions[index].verdict))
@@ -187,7 +192,8 @@ impl Incidents {
             .any(|open| open.severity == Severity::Critical)
     }
 
-    /// Whether a group that is gone now was paged for until then. Its commits may vanish a poll before it does.
+    /// Whether a group that has vanished was critical until then, and for long enough to fire an alert. The group's
+    /// commits may vanish one poll before the group does, so a short final EMPTY or UNKNOWN is ignored.
     pub(crate) fn was_critical_to_the_end(&self, now: At) -> bool {
         let Some(last) = self.list.as_ref().and_then(|list| list.last()) else { return false };
         let has_no_commits = |span: &&VerdictSpan| {
@@ -201,8 +207,8 @@ impl Incidents {
         self.list.clone()
     }
 
-    /// Takes in the verdicts on all partitions, in their order. Returns the index of each whose trouble stays although
-    /// its verdict does not show it.
+    /// Updates which partitions are in trouble. `partitions` must be sorted by topic and number. Returns the index and
+    /// the earlier trouble of each partition that has not recovered, although its new verdict looks better.
     pub(crate) fn review_partitions<'a>(
         &mut self,
         partitions: impl Iterator<Item = Judged<'a>>,
@@ -219,14 +225,14 @@ impl Incidents {
                 open.and_then(|open| Some((open, open.unresolved(&judged, self.backlog, now)?)))
             {
                 let verdict = if unresolved.verdict == Verdict::Unknown { open.verdict } else { unresolved.verdict };
-                self.partitions.push(OpenPartition { verdict, ..open.clone() });
+                self.partitions.push(TroubledPartition { verdict, ..open.clone() });
                 carried.push((index, unresolved));
-            } else if let Some(finding) = judged.judgement.reasons.iter().find(|finding| is_trouble(finding)) {
+            } else if let Some(finding) = judged.judgement.reasons.iter().find(|finding| is_lasting_trouble(finding)) {
                 if matches!(finding.reason, Reason::Silence(_)) {
                     oldest_silent =
                         oldest_silent.max(Some((judged.evidence.time_lag.at_least(), self.partitions.len())));
                 }
-                self.partitions.push(OpenPartition {
+                self.partitions.push(TroubledPartition {
                     verdict: finding.verdict.min(Verdict::Lagging),
                     severity: finding.severity,
                     since: open.map_or(now, |open| open.since),
@@ -234,7 +240,8 @@ impl Incidents {
                         finding.reason,
                         Reason::Silence(Silence::Stuck { .. } | Silence::CrashLoop { .. })
                     ),
-                    stopped_first: open.is_some_and(|open| open.stopped_first && open.commit == judged.commit),
+                    had_oldest_record_at_stop: open
+                        .is_some_and(|open| open.had_oldest_record_at_stop && open.commit == judged.commit),
                     topic: judged.topic.clone(),
                     partition: judged.partition,
                     commit: judged.commit,
@@ -242,16 +249,17 @@ impl Incidents {
             }
         }
         if let Some((_, index)) = oldest_silent {
-            self.partitions[index].stopped_first = true;
+            self.partitions[index].had_oldest_record_at_stop = true;
         }
         self.partitions.shrink_to_fit();
         carried
     }
 
-    /// The gravest trouble that a partition has not recovered from. While nothing of the group is read, trouble of the whole
-    /// counts, too, such as a silence or a storm.
+    /// The worst severity that any partition has not recovered from. While the group cannot be read (`is_unread`),
+    /// earlier trouble of the whole group counts too, such as missing input or a rebalance storm.
     pub(crate) fn unresolved_severity(&self, is_unread: bool) -> Option<Severity> {
-        // A broker that restarts may show no leader in one poll, and nothing in the next. That is no trouble of the group.
+        // A broker that restarts may show no leader in one poll, and nothing in the next. That is no trouble
+        // of the group.
         let is_established = |open: &&Incident| {
             open.began < At::default() || open.verdicts.iter().any(|span| span.verdict != Verdict::Unknown)
         };
@@ -260,23 +268,24 @@ impl Incidents {
         self.partitions.iter().map(|open| open.severity).chain(of_whole).min()
     }
 
-    /// The incident of a group that was late a moment ago, and has neither drained nor stayed on time since.
+    /// The open incident, if the group was late a moment ago, and has neither drained its backlog nor stayed on time
+    /// since.
     pub(crate) fn awaiting_recovery(&self) -> Option<&Incident> {
         let was_draining = self.open()?.verdicts.last()?.verdict == Verdict::CatchingUp;
         if was_draining || self.spell.has_recovered() { None } else { self.open() }
     }
 
-    /// Notes a moment without a verdict. The next incident may have begun in it.
+    /// Records that the group could not be judged for a moment. The next incident may have begun during that gap.
     pub(crate) fn lose_sight(&mut self) {
-        self.was_fine = false;
+        self.was_seen_healthy = false;
     }
 
     pub(crate) fn open(&self) -> Option<&Incident> {
         self.list.as_ref()?.last().filter(|incident| incident.ended.is_none())
     }
 
-    /// Adds the final verdict to the open incident, opens one, or closes it. Forgets those that ended `keep` ago.
-    /// `age` is that of the group's oldest record.
+    /// Records the group's final verdict of a poll, which may open, extend or close an incident. Forgets incidents that
+    /// ended more than `keep` ago. `age` is the age of the group's oldest unread record.
     pub(crate) fn record(&mut self, judgement: &Judgement, age: TimeLag, now: At, keep: Duration) {
         let span = VerdictSpan { at: now, verdict: judgement.verdict, severity: judgement.severity };
         let is_fine = span.ends_incident();
@@ -284,25 +293,26 @@ impl Incidents {
         if self.list.as_ref().is_some_and(|list| list.first().is_some_and(is_expired)) {
             self.list = self.list.take().map(|list| Arc::new(list[1..].to_vec())).filter(|list| !list.is_empty());
         }
-        let or_earlier = !self.was_fine;
-        self.was_fine |= is_fine;
-        self.follow_backlog(span, age);
+        let or_earlier = !self.was_seen_healthy;
+        self.was_seen_healthy |= is_fine;
+        self.update_backlog_progress(span, age);
         if self.open().is_none() {
             if span.severity > Severity::Warn {
                 return;
             }
             let list = Arc::make_mut(self.list.get_or_insert_default());
-            // An age that swings around the limit is one incident. So is a job whose runs only get back below its limit.
-            let is_same_backlog = self.backlog != BacklogFate::Cleared;
+            // An age that swings around the limit is one incident. So is a job whose runs only get back below
+            // its limit.
+            let is_same_backlog = self.backlog != BacklogProgress::Cleared;
             if !is_same_backlog {
-                self.backlog = BacklogFate::Open;
+                self.backlog = BacklogProgress::Open;
             }
             if let Some(last) =
                 list.last_mut().filter(|last| is_same_backlog || last.ended >= Some(now.minus(REOPENS_WITHIN)))
             {
                 last.ended = None;
             } else {
-                self.backlog = BacklogFate::Open;
+                self.backlog = BacklogProgress::Open;
                 list.drain(..(list.len() + 1).saturating_sub(MAX_INCIDENTS));
                 let (verdicts, stuck) = Default::default();
                 list.push(Incident { began: now, or_earlier, ended: None, severity: span.severity, verdicts, stuck });
@@ -316,22 +326,24 @@ impl Incidents {
                 offset: partition.commit?,
             })
         });
-        let room = MAX_STUCK - open.stuck.len();
+        let room = MAX_STUCK_OFFSETS - open.stuck.len();
         let stuck: Vec<StuckOffset> = stuck.filter(|offset| !open.stuck.contains(offset)).take(room).collect();
         let is_new =
             open.verdicts.last().is_none_or(|last| (last.verdict, last.severity) != (span.verdict, span.severity));
-        let list = self.list.as_mut().filter(|_| is_new || !stuck.is_empty());
-        let Some(open) = list.and_then(|list| Arc::make_mut(list).last_mut()) else { return };
+        if !is_new && stuck.is_empty() {
+            return;
+        }
+        let Some(open) = self.list.as_mut().and_then(|list| Arc::make_mut(list).last_mut()) else { return };
         open.stuck.extend(stuck);
         if is_new {
-            open.verdicts.truncate(MAX_SPANS - 1);
-            open.push(span, judgement.lead().map(|lead| lead.reason));
+            open.verdicts.truncate(MAX_VERDICTS_PER_INCIDENT - 1);
+            open.add_verdict(span, judgement.lead().map(|lead| lead.reason));
             open.severity = open.severity.min(span.severity);
             open.ended = is_fine.then_some(now);
         }
     }
 
-    fn follow_backlog(&mut self, span: VerdictSpan, age: TimeLag) {
+    fn update_backlog_progress(&mut self, span: VerdictSpan, age: TimeLag) {
         // A deployment also leaves a group without members, but not for minutes.
         let latest = self.open().and_then(|open| open.verdicts.last());
         let has_stopped_again = latest.is_some_and(|latest| {
@@ -339,14 +351,14 @@ impl Incidents {
                 && span.at.since(latest.at) >= PATIENCE
         });
         self.backlog = match self.backlog {
-            _ if span.ends_incident() && age.is_at_most(COMPLETE) => BacklogFate::Cleared,
-            BacklogFate::Open if span.verdict == Verdict::CatchingUp => BacklogFate::Draining,
-            BacklogFate::Draining if has_stopped_again => BacklogFate::Relapsed,
+            _ if span.ends_incident() && age.is_at_most(COMPLETE) => BacklogProgress::Cleared,
+            BacklogProgress::Open if span.verdict == Verdict::CatchingUp => BacklogProgress::Draining,
+            BacklogProgress::Draining if has_stopped_again => BacklogProgress::Relapsed,
             fate => fate,
         };
     }
 
-    /// Forgets the verdicts from `at` on, so that they can be judged again.
+    /// Forgets the verdicts from the time `at` on, so that the group can be judged again from that time.
     pub(crate) fn rewind(&mut self, at: At) {
         let Some(list) = self.list.as_mut().map(Arc::make_mut) else { return };
         list.retain(|incident| incident.began < at);
@@ -357,8 +369,9 @@ impl Incidents {
     }
 }
 
-/// Whether a finding is trouble that lasts until the partition recovers. A leap of the commit is over when it is seen.
-fn is_trouble(finding: &Finding) -> bool {
+/// Whether a finding is trouble that lasts until the partition recovers. Skipped records do not count, because the jump
+/// of the commit is already over when lagtop sees it.
+fn is_lasting_trouble(finding: &Finding) -> bool {
     finding.severity <= Severity::Warn
         && match finding.verdict {
             Verdict::Stalled | Verdict::Stopped => true,
@@ -368,21 +381,22 @@ fn is_trouble(finding: &Finding) -> bool {
         }
 }
 
-impl OpenPartition {
-    /// What stays of this trouble, if the new verdict would say less. Nothing here depends on time.
-    fn unresolved(&self, judged: &Judged<'_>, backlog: BacklogFate, now: At) -> Option<Unresolved> {
+impl TroubledPartition {
+    /// The earlier verdict and severity that this partition keeps, because its new verdict is milder without evidence
+    /// of recovery; `None` if the new verdict stands. Time alone never ends the trouble.
+    fn unresolved(&self, judged: &Judged<'_>, backlog: BacklogProgress, now: At) -> Option<Unresolved> {
         let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
         // A stop ends with the owner's first commit, and a record that is or may be stuck with its own.
-        let awaits_turn = evidence.signs.in_turn && !self.is_stuck && !self.stopped_first;
+        let awaits_turn = evidence.signs.in_turn && !self.is_stuck && !self.had_oldest_record_at_stop;
         let stands_still = self.verdict < Verdict::Lagging && !has_moved && !awaits_turn;
         let has_turned = match self.severity {
-            Severity::Critical => evidence.recovery != Recovery::None && backlog != BacklogFate::Relapsed,
+            Severity::Critical => evidence.recovery != Recovery::None && backlog != BacklogProgress::Relapsed,
             _ => new.verdict == Verdict::CatchingUp,
         };
         // Beyond the user's own limit, it is no recovery that a backlog has turned or is steady.
         let is_strict = evidence.limit.is_own() && self.severity == Severity::Critical;
         let has_recovered = has_turned && (!is_strict || evidence.on_time_soon == OnTimeSoon::Surely);
-        // A limit that lagtop learns in the middle of a stop must not end its page. It may end the doubt of a first look.
+        // A limit that lagtop learns in the middle of a stop must not end its page. It may end a mere warning.
         let is_limit_trusted = !is_strict && (has_moved || self.severity != Severity::Critical);
         let verdict = match new.verdict {
             _ if new.severity < self.severity => return None,

@@ -10,52 +10,55 @@ use crate::model::figures::{count, duration};
 use crate::model::millis;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{AGE_MARGIN, SHORTEST};
+use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Explains, Finding, PartitionSigns, Records, number};
+use crate::verdict::{Finding, PartitionSigns, Records, number};
 
 declare! {
     CAUGHT_UP = "caught_up", "OK",
         "no lag";
     IN_FLIGHT = "in_flight", "OK",
-        "the lag waits for the next commit: it is young and no more than usual, or the last commit caught up and the \
-         next is on time by the group's rhythm. After an outage, the age must fit that rhythm, too";
+        "the records only wait for the next commit. Either they are young and no more numerous than usual, or the last \
+         commit left no backlog and the next one is not due yet. After an outage, the records must also be no older \
+         than the group's commit rhythm explains";
     WITHIN = "within", "OK",
-        "behind by less than the thresholds";
+        "the records are within `--time-lag` and `--lag`";
     USUAL_PEAK = "usual_peak", "OK, note",
-        "older than `--time-lag`, but within [a learned limit](#the-limit), and the backlog does not grow from commit to \
-         commit";
+        "older than `--time-lag`, but within [a learned limit](#the-limit), and the backlog does not grow from commit \
+         to commit";
     CATCHING_UP = "catching_up", "CATCHING UP; note, or warn for the group",
-        "late, and the lag falls. It is a warning until each late partition has lost a tenth, and while the rest takes \
-         longer than `--drain-within`";
+        "records are late, and the lag falls. The group is a warning until each late partition has cleared a tenth of \
+         its backlog, and while the rest would take longer than `--drain-within`";
     STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
         "older than `--time-lag`, and the age is [steady](#growing-and-draining)";
     BEHIND = "behind", "LAGGING, warn; critical once it has grown",
-        "late. See [growing and draining](#growing-and-draining). Only a warning while a learned limit delays its page, or \
-         while only lag ÷ input says that it is late";
-    BEHIND_BY = "behind_by", "the same",
-        "more records than `--lag`";
+        "records are late. The group is critical once the backlog [has grown](#growing-and-draining). It stays a \
+         warning while it is within a learned limit, or while the age is only estimated from lag ÷ input";
+    BEHIND_BY = "behind_by", "as for `behind`",
+        "the partition has more unread records than `--lag`";
     NO_TREND = "no_trend", "LAGGING for the group, UNKNOWN for the partition; warn",
         "older than `--time-lag`, and there are too few commits to show whether it drains";
     WATCHED_SHORTLY = "watched_shortly", "UNKNOWN",
-        "records wait and their age is not known yet, or they are only old because of an outage. Also a group that \
-         never had members, until a commit is overdue: only commits show whether its consumer lives";
+        "records wait and their age is not known yet, or they are only old because of an outage. A group that never \
+         had members also gets this rule until a commit is overdue, because only commits show whether its consumer \
+         runs";
 }
 
-/// A shorter time counts as a single sample.
-const MOMENT: Duration = Duration::from_secs(1);
+/// A partition that was watched for less than this time is described as having only one sample.
+const SINGLE_SAMPLE_SPAN: Duration = Duration::from_secs(1);
 
-/// How far behind a partition is. `estimate` is the lag divided by the write rate. It is set if the time lag is not known
-/// exactly, and is no age: the records may have come in one burst.
+/// How far behind a partition is. `estimate` is the lag divided by the write rate, and is set only if the time lag is
+/// not known exactly. The estimate is not an age, because the records may have come in one burst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Distance {
-    /// Behind for longer than the threshold.
+    /// The oldest unread record is older than `threshold`.
     Behind {
         time: TimeLag,
         estimate: Option<Duration>,
         threshold: Duration,
         growing: bool,
     },
-    /// Behind by more records than the threshold.
+    /// The partition has more unread records than `threshold`.
     BehindBy {
         lag: Records,
         threshold: u128,
@@ -66,33 +69,35 @@ pub enum Distance {
         estimate: Option<Duration>,
     },
     CaughtUp,
-    /// In flight: the lag is what arrives between the commits of a consumer that keeps up.
+    /// The lag is only what arrives between two commits of a consumer that keeps up.
     InFlight {
         lag: Records,
         threshold: u128,
     },
-    /// Behind, but not for longer than the threshold.
+    /// The partition has a lag, but its oldest unread record is no older than `threshold`.
     Within {
         time: TimeLag,
         estimate: Option<Duration>,
         threshold: Duration,
     },
-    /// Behind for longer than the threshold, but it has not been watched long enough to show whether it catches up.
+    /// The oldest unread record is older than `threshold`, but lagtop has not watched long enough to see whether the
+    /// consumer catches up.
     NoTrend {
         time: TimeLag,
         threshold: Duration,
         watched: Duration,
     },
-    /// It has not been watched long enough to show a trend.
+    /// lagtop has not watched the partition long enough to judge its lag.
     WatchedShortly {
         watched: Duration,
     },
-    /// Commits come this long after their records, and have done so for a while.
+    /// The consumer steadily commits records when they are about `level` old, which is more than `threshold`.
     Steady {
         level: Duration,
         threshold: Duration,
     },
-    /// Behind for longer than the threshold, but not for much longer than a peak that it has caught up from.
+    /// The oldest unread record is older than the threshold, but not much older than a `peak` that the group has
+    /// recovered from before.
     UsualPeak {
         time: TimeLag,
         peak: Duration,
@@ -103,13 +108,13 @@ pub(in crate::verdict) fn caught_up() -> Finding {
     Finding::new(Severity::Ok, Verdict::Ok, Distance::CaughtUp)
 }
 
-/// The finding for a partition that has a consumer and a lag.
-pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Finding {
+/// Judges the age and size of the backlog of a partition that has a consumer and a lag.
+pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Finding {
     let Thresholds { lag: most, time_lag: longest, .. } = signs.thresholds;
-    let (lag, time, direction) = (signs.waiting(), signs.time_lag, signs.direction());
+    let (lag, time, direction) = (signs.unread_records(), signs.time_lag, signs.deciding_trend());
     let rising = direction == Direction::Rising;
     let has_grown = signs.commit.age_trend.map_or(rising, |trend| trend == AgeTrend::Growing);
-    let (growing, estimate) = (has_grown && rising, signs.estimate());
+    let (growing, estimate) = (has_grown && rising, signs.age_estimated_from_input());
     let severity = if has_grown && signs.is_over_limit() { Severity::Critical } else { Severity::Warn };
     // Retention alone also makes a lag fall, so the commit must move. A share group may finish records while its start
     // stays.
@@ -132,7 +137,7 @@ pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Finding {
             (Some(AgeTrend::Steady(level)), _) => {
                 Finding::new(Severity::Warn, Verdict::Lagging, Distance::Steady { level, threshold: longest })
             }
-            // A lower bound within the learned limit does not show that the age is.
+            // A lower bound within the learned limit does not prove that the true age is within that limit.
             (Some(AgeTrend::Usual(peak)), _) if !Limit::usual_stop_covers(peak, estimate.unwrap_or_default()) => {
                 watched_shortly(signs.commit.watched)
             }
@@ -149,8 +154,8 @@ pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Finding {
         };
     }
     // The lag is not old as far as it is known. That says little until its commit has moved.
-    let told = signs.commit.watched >= SHORTEST && signs.commit.moves;
-    if told || matches!(time, TimeLag::Known { .. }) {
+    let has_seen_progress = signs.commit.watched >= SHORTEST && signs.commit.moves;
+    if has_seen_progress || matches!(time, TimeLag::Known { .. }) {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::Within { time, estimate, threshold: longest });
     }
     watched_shortly(signs.commit.watched)
@@ -184,17 +189,26 @@ impl Explains for Distance {
     fn figures(&self) -> Value {
         match *self {
             Self::Behind { time, estimate, threshold, growing } => {
-                json!({ "time_lag": time.figures(), "estimate_ms": estimate.map(millis), "threshold_ms": millis(threshold), "growing": growing })
+                json!({
+                    "time_lag": time.figures(),
+                    "estimate_ms": estimate.map(millis),
+                    "threshold_ms": millis(threshold),
+                    "growing": growing,
+                })
             }
             Self::BehindBy { lag, threshold, growing } => {
-                lag.figures(json!({ "threshold": number(threshold), "growing": growing }))
+                lag.add_to_json(json!({ "threshold": number(threshold), "growing": growing }))
             }
             Self::CatchingUp { time, estimate } => {
                 json!({ "time_lag": time.figures(), "estimate_ms": estimate.map(millis) })
             }
-            Self::InFlight { lag, threshold } => lag.figures(json!({ "threshold": number(threshold) })),
+            Self::InFlight { lag, threshold } => lag.add_to_json(json!({ "threshold": number(threshold) })),
             Self::Within { time, estimate, threshold } => {
-                json!({ "time_lag": time.figures(), "estimate_ms": estimate.map(millis), "threshold_ms": millis(threshold) })
+                json!({
+                    "time_lag": time.figures(),
+                    "estimate_ms": estimate.map(millis),
+                    "threshold_ms": millis(threshold),
+                })
             }
             Self::NoTrend { time, threshold, watched } => {
                 json!({ "time_lag": time.figures(), "threshold_ms": millis(threshold), "watched_ms": millis(watched) })
@@ -212,7 +226,7 @@ impl Explains for Distance {
         if let Self::InFlight { lag, .. } = self { Some(lag) } else { None }
     }
 
-    fn size(&self) -> u128 {
+    fn problem_size(&self) -> u128 {
         match self {
             Self::BehindBy { lag, .. } => lag.count,
             Self::Behind { time, estimate, .. }
@@ -227,12 +241,13 @@ impl Explains for Distance {
     }
 
     fn after_verdict(&self) -> String {
-        if let Self::CatchingUp { time, estimate } = *self { behind(time, estimate) } else { self.to_string() }
+        if let Self::CatchingUp { time, estimate } = *self { describe_age(time, estimate) } else { self.to_string() }
     }
 }
 
-/// `12m behind`, or `more than 4.0s behind`. Lag ÷ input follows if it says far more, and is never worded as an age.
-pub(in crate::verdict) fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
+/// Describes a time lag as `12m behind` or `more than 4.0s behind`. If the estimate from lag ÷ input is more than twice
+/// as high, it follows as an amount of unread input, never as an age.
+pub(in crate::verdict) fn describe_age(time: TimeLag, estimate: Option<Duration>) -> String {
     let age = match time {
         TimeLag::Known { time, .. } => format!("{} behind", duration(time)),
         TimeLag::MoreThan(time) => format!("more than {} behind", duration(time)),
@@ -244,8 +259,8 @@ pub(in crate::verdict) fn behind(time: TimeLag, estimate: Option<Duration>) -> S
     }
 }
 
-/// An age without the digits that are only noise.
-fn rounded(age: Duration) -> Duration {
+/// Rounds an age to the nearest 10 s, because finer digits are only noise.
+fn round_age(age: Duration) -> Duration {
     let step = AGE_MARGIN.as_secs();
     Duration::from_secs((age.as_secs() + step / 2) / step * step)
 }
@@ -255,7 +270,7 @@ impl fmt::Display for Distance {
         let towards = |growing: bool| if growing { ", and growing" } else { "" };
         match *self {
             Self::Behind { time, estimate, growing, .. } => {
-                write!(f, "{}{}", behind(time, estimate), towards(growing))
+                write!(f, "{}{}", describe_age(time, estimate), towards(growing))
             }
             Self::BehindBy { lag, threshold, growing } => {
                 write!(f, "{lag} records behind, more than {}{}", count(threshold), towards(growing))
@@ -264,17 +279,22 @@ impl fmt::Display for Distance {
             Self::CaughtUp => f.write_str("caught up"),
             Self::InFlight { lag, .. } => write!(f, "{lag} in flight"),
             Self::Within { time: time @ TimeLag::Known { .. }, threshold, .. } => {
-                write!(f, "{}, within its {} limit", behind(time, None), duration(threshold))
+                write!(f, "{}, within its {} limit", describe_age(time, None), duration(threshold))
             }
             Self::Within { time, threshold, .. } => {
-                write!(f, "{}, probably within its {} limit", behind(time, None), duration(threshold))
+                write!(f, "{}, probably within its {} limit", describe_age(time, None), duration(threshold))
             }
-            Self::Steady { level, .. } => write!(f, "steadily {} behind", duration(rounded(level))),
+            Self::Steady { level, .. } => write!(f, "steadily {} behind", duration(round_age(level))),
             Self::UsualPeak { time, peak } => {
-                write!(f, "{}; peaks of {} are usual for this group", behind(time, None), duration(rounded(peak)))
+                write!(
+                    f,
+                    "{}; peaks of {} are usual for this group",
+                    describe_age(time, None),
+                    duration(round_age(peak))
+                )
             }
-            Self::NoTrend { time, .. } => write!(f, "{}; no trend yet", behind(time, None)),
-            Self::WatchedShortly { watched } if watched < MOMENT => f.write_str("one sample; no trend yet"),
+            Self::NoTrend { time, .. } => write!(f, "{}; no trend yet", describe_age(time, None)),
+            Self::WatchedShortly { watched } if watched < SINGLE_SAMPLE_SPAN => f.write_str("one sample; no trend yet"),
             Self::WatchedShortly { watched } => {
                 write!(f, "{} of data; no trend yet", duration(watched))
             }

@@ -27,9 +27,9 @@ pub(crate) use unused::declared::*;
 /// A rule and its documentation.
 #[derive(Debug)]
 pub(crate) struct Rule {
-    /// The name in JSON. A released name keeps its meaning.
+    /// The rule's name in JSON, such as `in_flight`. A released name keeps its meaning.
     pub name: &'static str,
-    /// The verdict and the severity that it leads to, and when it applies, in Markdown.
+    /// Two Markdown cells for the manual: the verdict and severity that the rule leads to, and when the rule applies.
     #[cfg(test)]
     pub docs: [&'static str; 2],
 }
@@ -40,7 +40,7 @@ impl PartialEq for Rule {
     }
 }
 
-/// Declares the rules of a family.
+/// Declares a family of rules. Each rule has a constant, a name for JSON, and two cells for the table in the manual.
 macro_rules! declare {
     ($($constant:ident = $name:literal, $leads_to:literal, $when:literal;)*) => {
         pub(super) mod declared {

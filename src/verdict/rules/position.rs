@@ -1,4 +1,4 @@
-//! A commit in a bad place: past the end, before the log start or close to it, moved back, or leapt forward.
+//! Where a commit lies in its log: past the end, before the log start or close to it, moved back, or jumped forward.
 
 use std::fmt;
 use std::time::Duration;
@@ -10,8 +10,9 @@ use crate::model::figures::{count, duration};
 use crate::model::millis;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::NEAR_LOSS;
+use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Explains, Finding, PartitionSigns, Records, number};
+use crate::verdict::{Finding, PartitionSigns, Records, number};
 
 declare! {
     PAST_END = "past_end", "STALLED, warn",
@@ -21,12 +22,14 @@ declare! {
     MAYBE_LOST = "maybe_lost", "OK, note",
         "exactly one offset expired: a transaction marker, a commit that is one too low, or one record";
     NEAR_LOSS = "near_loss", "LAGGING, critical",
-        "retention will delete unread records within 15 min at the current pace: by two steps of the log start, or \
-         by an age beyond half of `retention.ms`. Not for a purge that follows the commit, as in the repartition topics of Kafka Streams";
+        "retention will delete unread records within 15 min at the current pace. lagtop takes the pace from two \
+         advances of the log start, or from the records' age once that exceeds half of `retention.ms`. The rule \
+         ignores a purge that follows the commit, as in the repartition topics of Kafka Streams";
     SKIPPED = "skipped", "LAGGING, warn; OK, note for one record",
-        "within the last 5 min, the commit leapt: off deleted records (`retention`), while the group had no members \
-         or its offsets had expired (`reset`), or over most of its backlog and 20 times faster than before (`leap`, which a sudden recovery \
-         looks like). So does the first commit of a partition that waited unassigned, at 3 times its owner's speed";
+        "the commit jumped over records within the last 5 min. The cause is `retention` if they had been deleted, and \
+         `reset` if the group had no members or its offsets had expired. It is `leap` if the commit passed most of the \
+         backlog 20 times faster than before, although a sudden recovery looks the same. The first commit of a \
+         partition that waited unassigned counts as a jump if it implies 3 times its owner's speed";
     REWOUND = "rewound", "REWOUND, warn",
         "the commit moved back, and has not returned to where it was or to the end of the log";
 }
@@ -37,22 +40,23 @@ pub enum Position {
     PastEnd { by: u128 },
     /// Records were deleted before they were read.
     Lost { records: Records },
-    /// Retention will reach the commit.
+    /// Retention will delete unread records in about this `time`.
     NearLoss { time: Duration },
-    /// The commit moved back, this long ago.
+    /// The committed offset moved backwards. `ago` is the time since then.
     Rewound { from: i64, to: i64, ago: Duration },
-    /// One offset expired. It may have been a transaction marker, or a record that was read and committed one too low.
+    /// Exactly one unread offset expired. That offset may have been a transaction marker, or a record that the consumer
+    /// read but committed one too low.
     MaybeLost,
-    /// The commit leapt over records, this long ago.
+    /// The committed offset jumped over unread records. `ago` is the time since then.
     Skipped { records: Records, cause: SkipCause, ago: Duration },
 }
 
-pub(in crate::verdict) fn past_end(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_past_end(signs: &PartitionSigns) -> Option<Finding> {
     let PartitionLag::PastEnd { by } = signs.lag else { return None };
     Some(Finding::new(Severity::Warn, Verdict::Stalled, Position::PastEnd { by: by.into() }))
 }
 
-pub(in crate::verdict) fn lost(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_lost_records(signs: &PartitionSigns) -> Option<Finding> {
     let PartitionLag::Expired { lost, .. } = signs.lag else { return None };
     if lost == 1 {
         return Some(Finding::new(Severity::Note, Verdict::Ok, Position::MaybeLost));
@@ -60,21 +64,21 @@ pub(in crate::verdict) fn lost(signs: &PartitionSigns) -> Option<Finding> {
     Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::Lost { records: lost.into() }))
 }
 
-pub(in crate::verdict) fn near_loss(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_imminent_loss(signs: &PartitionSigns) -> Option<Finding> {
     let time = signs.commit.time_to_loss.filter(|time| *time < NEAR_LOSS)?;
-    if signs.control_record || u128::from(signs.without_records) >= signs.waiting().count {
+    if signs.control_record || u128::from(signs.without_records) >= signs.unread_records().count {
         return None;
     }
     Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::NearLoss { time }))
 }
 
-pub(in crate::verdict) fn rewound(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_rewind(signs: &PartitionSigns) -> Option<Finding> {
     let Rewound { from, to, at } = signs.commit.rewound?;
     let reason = Position::Rewound { from, to, ago: signs.now.since(at) };
     Some(Finding::new(Severity::Warn, Verdict::Rewound, reason))
 }
 
-pub(in crate::verdict) fn skipped(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_skipped_records(signs: &PartitionSigns) -> Option<Finding> {
     let Skip { records, cause, at } = signs.commit.skipped?;
     let (severity, verdict) =
         if records > 1 { (Severity::Warn, Verdict::Lagging) } else { (Severity::Note, Verdict::Ok) };
@@ -114,7 +118,7 @@ impl Explains for Position {
         if let Self::Lost { records } | Self::Skipped { records, .. } = self { Some(records) } else { None }
     }
 
-    fn size(&self) -> u128 {
+    fn problem_size(&self) -> u128 {
         match self {
             Self::PastEnd { by } => *by,
             Self::MaybeLost | Self::Lost { .. } | Self::Skipped { .. } => 0,

@@ -11,28 +11,31 @@ use crate::model::figures::duration;
 use crate::model::millis;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::DORMANT_AFTER;
+use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Explains, Finding, Judgement, Owner, PartitionSigns, Reason, Records, judge};
+use crate::verdict::{Finding, Judgement, Owner, PartitionSigns, Reason, Records, judge};
 
 declare! {
     NO_MEMBERS = "no_members", "STOPPED; note while the records are young, then critical",
-        "records wait, and there are neither members nor commits. Only warn if their age is not known, if they are \
-         over a day old and no more arrive, or if the group was never seen with a consumer";
-    NO_OWNER = "no_owner", "the same; OK, note without lag",
+        "records wait, and there are neither members nor commits. The group is only a warning if the age of the \
+         records is not known, if they are over a day old and no more arrive, or if the group was never seen with a \
+         consumer";
+    NO_OWNER = "no_owner", "as for `no_members`; OK, note without lag",
         "a member subscribes to the topic, but the partition has no owner although the group is Stable. Without a \
          commit, its whole log waits";
     NOT_SUBSCRIBED = "not_subscribed", "STOPPED; note, then warn or critical",
         "no member subscribes to the topic, but it is not abandoned yet. Critical if its last reader left while the \
          other members stayed and none joined; a warning if a deployment may have dropped the topic";
-    STANDALONE = "standalone", "by the age",
-        "no members, but the commit advanced twice (once if the group never had members)";
+    STANDALONE = "standalone", "depends on the age of the records",
+        "the group has no members, but its commit advanced twice, so a consumer assigns itself the partition. One \
+         advance is enough if the group never had members";
     BETWEEN_RUNS = "between_runs", "OK, note",
-        "no members, but such an absence is [usual](#the-limit), and no record is late";
+        "the group has no members, but lagtop has [learned](#the-limit) that it is a job, and no record is late";
     DORMANT = "dormant", "STOPPED, note",
-        "no members or commits for 24 h, if lagtop never saw it alive, it has no open incident, and you did not name it. \
-         At once for generated \
-         ids: `console-consumer-`, `perf-consumer-`, `spark-kafka-source-`, `spark-kafka-relation-`, `anonymous.`, \
-         transient ksqlDB queries, and an id with a UUID if a newer group differs only in that and reads its topics";
+        "the group has had no members or commits for 24 h, and [seems retired](#dormant-groups-and-abandoned-topics). \
+         An empty group with a generated id is dormant at once. These ids count as generated: `console-consumer-`, \
+         `perf-consumer-`, `spark-kafka-source-`, `spark-kafka-relation-`, `anonymous.`, transient ksqlDB queries, and \
+         an id with a UUID if a newer group reads the same topics and its id differs only in the UUID";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,33 +45,43 @@ pub enum Readers {
     NoMembers { lag: Records, growing: bool },
     /// The partition is unassigned although the group is Stable.
     NoOwner { lag: Records },
-    /// No member subscribes to its topic.
+    /// No member subscribes to the partition's topic.
     NotSubscribed { lag: Records },
     /// The group has no members, but commits move: a standalone consumer.
     Standalone,
-    /// A job has no members now, and its next run is not overdue. `period` is the usual wait for a run.
+    /// The group is a scheduled job that has no members now, and whose next run is not overdue. `period` is the usual
+    /// wait for a run.
     BetweenRuns { period: Duration },
-    /// Nobody uses the group any more. `unused_for` is `None` if its name shows that a tool made it for one run.
+    /// Nobody uses the group any more. `unused_for` is `None` if the group id shows that a tool generated it for a
+    /// single run.
     Dormant { lag: Records, unused_for: Option<Duration> },
 }
 
-/// The finding if records wait for the next run of a job.
-pub(in crate::verdict) fn between_runs(signs: &PartitionSigns) -> Option<Finding> {
-    let period = signs.commit.run_period.filter(|_| matches!(signs.owner, Owner::NoMembers { .. }))?;
+/// The finding if records only wait for the next run of a scheduled job.
+pub(in crate::verdict) fn find_between_runs(signs: &PartitionSigns) -> Option<Finding> {
+    if !matches!(signs.owner, Owner::NoMembers { .. }) {
+        return None;
+    }
+    let period = signs.commit.run_period?;
     Some(Finding::new(Severity::Note, Verdict::Ok, Readers::BetweenRuns { period }))
 }
 
 /// The finding if records wait in a group that nobody uses any more.
-pub(in crate::verdict) fn dormant(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_dormant(signs: &PartitionSigns) -> Option<Finding> {
     let unused_for = match signs.commit.dormancy? {
         Dormancy::Unused(time) => Some(time),
         Dormancy::Throwaway => None,
     };
-    Some(Finding::new(Severity::Note, Verdict::Stopped, Readers::Dormant { lag: signs.waiting(), unused_for }))
+    Some(Finding::new(Severity::Note, Verdict::Stopped, Readers::Dormant { lag: signs.unread_records(), unused_for }))
 }
 
-/// The finding if `lag` waits and there is no consumer. Its severity follows the `symptom`.
-pub(in crate::verdict) fn nobody(signs: &PartitionSigns, lag: Records, symptom: &Finding) -> Option<Finding> {
+/// The finding if the records in `lag` wait and no consumer reads them. The severity depends on `symptom`, the finding
+/// about their age.
+pub(in crate::verdict) fn find_missing_consumer(
+    signs: &PartitionSigns,
+    lag: Records,
+    symptom: &Finding,
+) -> Option<Finding> {
     let commit = &signs.commit;
     if commit.unheld {
         return None;
@@ -99,8 +112,9 @@ pub(in crate::verdict) fn nobody(signs: &PartitionSigns, lag: Records, symptom: 
     Some(Finding::new(severity, Verdict::Stopped, reason))
 }
 
-/// The verdict on a partition whose only listener has left. That is a stop like that of a whole group, and no change of the
-/// subscription. It is apart from `judge` because the released signs cannot get another field.
+/// The verdict on a partition whose only subscriber has left while the other members stayed. This is as severe as a
+/// stop of the whole group, unlike a changed subscription. The function is separate from [`judge`] because the released
+/// [`PartitionSigns`] cannot get another field.
 pub(crate) fn judge_without_listener(signs: &PartitionSigns) -> Judgement {
     let mut judgement = judge(&PartitionSigns { owner: Owner::Nobody { subscribed: true }, ..*signs });
     for finding in &mut judgement.reasons {
@@ -111,14 +125,14 @@ pub(crate) fn judge_without_listener(signs: &PartitionSigns) -> Judgement {
     judgement
 }
 
-/// The finding if no records wait, but new ones would have no consumer.
-pub(in crate::verdict) fn nobody_later(signs: &PartitionSigns) -> Option<Finding> {
+/// The finding if a subscribed partition has no lag, but also no owner that would read new records.
+pub(in crate::verdict) fn find_unassigned_without_lag(signs: &PartitionSigns) -> Option<Finding> {
     let reason = Readers::NoOwner { lag: Records::default() };
     (signs.owner == (Owner::Nobody { subscribed: true })).then(|| Finding::new(Severity::Note, Verdict::Ok, reason))
 }
 
-/// The finding if a consumer commits that is not a member.
-pub(in crate::verdict) fn standalone(signs: &PartitionSigns) -> Option<Finding> {
+/// The finding for a standalone consumer, which commits for the group without being a member.
+pub(in crate::verdict) fn find_standalone(signs: &PartitionSigns) -> Option<Finding> {
     let alone = matches!(signs.owner, Owner::NoMembers { .. });
     alone.then(|| Finding::new(Severity::Ok, Verdict::Ok, Readers::Standalone))
 }
@@ -137,10 +151,10 @@ impl Explains for Readers {
 
     fn figures(&self) -> Value {
         match *self {
-            Self::NoMembers { lag, growing } => lag.figures(json!({ "growing": growing })),
-            Self::NoOwner { lag } | Self::NotSubscribed { lag } => lag.figures(json!({})),
+            Self::NoMembers { lag, growing } => lag.add_to_json(json!({ "growing": growing })),
+            Self::NoOwner { lag } | Self::NotSubscribed { lag } => lag.add_to_json(json!({})),
             Self::BetweenRuns { period } => json!({ "period_ms": millis(period) }),
-            Self::Dormant { lag, unused_for } => lag.figures(json!({ "unused_ms": unused_for.map(millis) })),
+            Self::Dormant { lag, unused_for } => lag.add_to_json(json!({ "unused_ms": unused_for.map(millis) })),
             Self::Standalone => Value::Null,
         }
     }

@@ -9,31 +9,33 @@ use crate::model::figures::duration;
 use crate::model::millis;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{LONG_REBALANCE, SHORTEST};
+use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Explains, Finding, GroupSigns, PartitionSigns};
+use crate::verdict::{Finding, GroupSigns, PartitionSigns};
 
 declare! {
     REBALANCING = "rebalancing", "REBALANCING; note, warn after 30 s, critical with late records after `--time-lag`",
         "the group is rebalancing, or waits up to 10 s for the second round of a cooperative rebalance. In the first \
-         30 s, a group that is OK stays OK. One that was under way at the first poll counts as long after 10 s, if \
-         records are late and commits stand still";
+         30 s, a group that is OK stays OK. A rebalance that was under way at lagtop's first poll is treated as a long \
+         one after only 10 s, if records are late and commits stand still";
     STORM = "storm", "REBALANCING, warn; a note after a minute without a rebalance, if there is no backlog",
-        "as many rebalances as `--storm` allows, within its time. A deployment counts as one. Second rounds do not \
-         count, and neither do the runs of a job that leaves when it has read everything, and stays away for 30 s";
+        "the group has reached the threshold of `--storm`, by default 5 rebalances in 5 min. A deployment counts as \
+         one rebalance. The second round of a cooperative rebalance does not count, and neither do the runs of a job \
+         that leaves when it has read everything, and stays away for 30 s";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Rebalancing {
-    /// The rebalance has lasted this long. With `at_least`, it may have begun earlier.
+    /// The group has been rebalancing for the time `lasting`. With `at_least`, the rebalance may have begun earlier.
     Ongoing { lasting: Duration, at_least: bool },
-    /// There were many rebalances within a short time.
+    /// The group has rebalanced `count` times within `window`, which reaches the threshold of `--storm`.
     Storm { count: usize, window: Duration },
 }
 
-pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
     let (lasting, at_least) = signs.rebalancing?;
-    // At a first look, the rebalance may be much older than the watch. A routine one is over within seconds, so late
-    // records behind a commit that stands still date it.
+    // A rebalance that was under way at the first poll may be much older than lagtop has seen. A routine one is over
+    // within seconds, so the time for which the commit has stood still shows its age.
     let is_older = at_least && lasting >= SHORTEST && signs.is_late() && !signs.commit.moves;
     if lasting <= LONG_REBALANCE && !is_older {
         return None;

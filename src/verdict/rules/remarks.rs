@@ -6,8 +6,9 @@ use serde_json::{Value, json};
 
 use crate::model::figures::{duration, plural};
 use crate::model::millis;
+use crate::verdict::GroupSigns;
+use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Explains, GroupSigns};
 
 declare! {
     OWNERS_UNKNOWN = "owners_unknown", "note",
@@ -17,18 +18,19 @@ declare! {
     NOTHING_ARRIVES = "nothing_arrives", "note",
         "members that only own partitions without new records, while other partitions receive some";
     NO_INPUT = "no_input", "note; EMPTY, critical; or UNKNOWN",
-        "a topic has received nothing for a minute, and for twice as long as its longest pause of the last day. Critical \
-         if none of the group's topics has for longer than its `max-silence`, and UNKNOWN while lagtop has seen no input for less";
+        "a topic has received nothing for a minute, and for twice as long as its longest pause of the last day. A \
+         group with a `max-silence` is critical once all its topics have been silent for longer than that. Until then, \
+         it is UNKNOWN if lagtop does not know when the last record arrived";
     UNEVEN = "uneven", "note",
         "one member owns twice its fair share of the partitions, and at least two more than that share";
     PROBLEMS = "problems", "note; or UNKNOWN, warn",
-        "some facts are unavailable. A warning if one of its topics is under `min.insync.replicas`: its consumers get no \
-         new records then, and have no lag";
+        "some facts are unavailable. A warning if one of its topics is under `min.insync.replicas`: its consumers get \
+         no new records then, and have no lag";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Remark {
-    /// Members whose assignment cannot be decoded, so it is not known who owns what.
+    /// The assignments of this many members cannot be decoded, so the owners of some partitions are not known.
     OwnersUnknown {
         members: usize,
     },
@@ -36,28 +38,29 @@ pub enum Remark {
         members: usize,
         of: usize,
     },
-    /// Members that have only partitions without new records. `first` is the place of the first of them in the group.
+    /// This many members own only partitions without new records. `first` is the index of the first such member.
     ///
-    /// With 0 members, it is about the group's topics, and `first` is the seconds since their last record.
+    /// If `members` is 0, the remark says that the group's topics get no input, and `first` is the number of seconds
+    /// since their last record.
     NothingArrives {
         members: usize,
         first: usize,
     },
-    /// One member has a large part of the partitions. `member` is its place in the group.
+    /// One member owns far more than its fair share of the partitions. `member` is its index in the group.
     Uneven {
         partitions: usize,
         of: usize,
         members: usize,
         member: usize,
     },
-    /// Facts that lagtop could not get.
+    /// lagtop could not get this many facts about the group.
     Problems {
         count: usize,
     },
 }
 
 impl Remark {
-    /// The index of the member that it is about.
+    /// The index of the member that the remark is about; `None` if the remark is not about one member.
     pub(crate) fn member(self) -> Option<usize> {
         match self {
             _ if self.silence().is_some() => None,
@@ -67,19 +70,19 @@ impl Remark {
     }
 }
 
-pub(in crate::verdict) fn find(signs: &GroupSigns) -> impl Iterator<Item = Remark> + use<> {
+pub(in crate::verdict) fn find_in_group(signs: &GroupSigns) -> impl Iterator<Item = Remark> + use<> {
     let GroupSigns { members, idle, nothing_arrives, most, largest, owned, problems, undecodable, .. } = *signs;
     // Twice a fair share, and more than one above it.
     let fair = owned.div_ceil(members.max(1));
     let uneven = members > 1 && most >= 2 * fair && most > fair + 1;
-    let said = [
+    let remarks = [
         (undecodable > 0).then_some(Remark::OwnersUnknown { members: undecodable }),
         (idle > 0).then_some(Remark::Idle { members: idle, of: members }),
         nothing_arrives.map(|(members, first)| Remark::NothingArrives { members, first }),
         uneven.then_some(Remark::Uneven { partitions: most, of: owned, members, member: largest }),
         (problems > 0).then_some(Remark::Problems { count: problems }),
     ];
-    said.into_iter().flatten()
+    remarks.into_iter().flatten()
 }
 
 impl Explains for Remark {

@@ -10,29 +10,31 @@ use crate::model::figures::duration;
 use crate::model::millis;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::COMMIT_GRACE;
+use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Explains, Finding, Owner, PartitionSigns};
+use crate::verdict::{Finding, Owner, PartitionSigns};
 
 declare! {
     SILENT = "silent", "STOPPED; note, critical when late",
         "the commit is overdue, and its owner shows no sign of life";
     STUCK = "stuck", "STALLED; warn, critical when late",
-        "the commit is overdue, and its owner has passed it over";
+        "the commit is overdue, although the owner has read newer records in its other partitions";
     REPEATS = "repeats", "STALLED; warn, critical when late",
         "the commit is overdue, and the same offset is committed again and again (only `__consumer_offsets` shows \
          this). The consumer may be paused, fail at a record, or be unable to fetch";
     CRASH_LOOP = "crash_loop", "STALLED; warn, critical when late",
-        "three owners in a row left or restarted at the same commit within 30 s or more, sooner than a slow poll \
-         would evict them";
+        "three owners in a row left or restarted at the same commit, which has stood still for at least 30 s. They \
+         went too soon to have been evicted for a slow poll";
     LAST_RECORD = "last_record", "OK, note; STALLED, warn when overdue",
         "the lag is 1, and lagtop read a real record there (needs READ on the topic): the consumer is stuck there, or \
-         commits one too low. Not once the group has committed the end of a log";
+         commits one offset too low. The rule no longer applies once lagtop has seen the group commit the end of a log";
 }
 
-/// Why a commit counts as overdue. `silent` is how long it has been due, and `patience` is how long it may take.
+/// Why a commit counts as overdue. `silent` is how long lagtop has waited for the commit, and `patience` is how long a
+/// commit may take.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Silence {
-    /// Nothing shows that the owner is alive.
+    /// The commit is overdue, and nothing shows that the partition's owner is alive.
     Silent { silent: Duration, patience: Duration },
     /// The owner keeps up with its other partitions and has time to spare, but this commit does not move.
     Stuck { silent: Duration, patience: Duration },
@@ -42,33 +44,37 @@ pub enum Silence {
     /// This many owners in a row left the group without getting past this commit.
     CrashLoop { silent: Duration, owners: usize },
     /// The only unread offset is a real record. The consumer is stuck there, or commits the offset of the last record
-    /// that it read instead of the next one.
+    /// that it read instead of the next offset.
     LastRecord { silent: Duration },
 }
 
-/// Whether records have waited for longer than the patience, and the commit has stood still for nearly all of that time.
+/// Whether a partition's commit is overdue: records have waited for longer than a commit may take, and the commit has
+/// stood still for nearly all of that time.
 pub(super) fn is_overdue(signs: &PartitionSigns) -> bool {
     let commit = &signs.commit;
-    let waited =
-        signs.time_lag.at_least().filter(|age| *age <= commit.silent + COMMIT_GRACE && signs.in_flight.is_none());
-    commit.silent.max(waited.filter(|_| commit.away.is_none()).unwrap_or_default()) > commit.patience && !commit.in_turn
+    let age_counts = signs.in_flight.is_none() && commit.away.is_none();
+    let waited = match signs.time_lag.at_least() {
+        Some(age) if age <= commit.silent + COMMIT_GRACE && age_counts => age,
+        _ => Duration::ZERO,
+    };
+    commit.silent.max(waited) > commit.patience && !commit.in_turn
 }
 
-pub(in crate::verdict) fn crash_loop(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_crash_loop(signs: &PartitionSigns) -> Option<Finding> {
     let reason = Silence::CrashLoop { silent: signs.commit.stalled_for, owners: signs.commit.crash_loop? };
-    Some(Finding::new(signs.severity_of_stop(signs.commit.stalled_for), Verdict::Stalled, reason))
+    Some(Finding::new(signs.severity_of_stalled_commit(signs.commit.stalled_for), Verdict::Stalled, reason))
 }
 
-pub(in crate::verdict) fn last_record(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_unread_last_record(signs: &PartitionSigns) -> Option<Finding> {
     let commit = &signs.commit;
-    let unread = commit.record_found && signs.waiting().count == 1 && signs.in_flight.is_none();
+    let unread = commit.record_found && signs.unread_records().count == 1 && signs.in_flight.is_none();
     let (severity, verdict) =
         if is_overdue(signs) { (Severity::Warn, Verdict::Stalled) } else { (Severity::Note, Verdict::Ok) };
     let reason = Silence::LastRecord { silent: commit.silent };
     (unread && signs.owner == Owner::Member).then(|| Finding::new(severity, verdict, reason))
 }
 
-pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
     let (silent, patience) = (signs.commit.silent, signs.commit.patience);
     // During a rebalance, only a commit that was passed over shows anything.
     if !is_overdue(signs) || (signs.rebalancing.is_some() && !signs.commit.owner_moves) {
@@ -81,8 +87,8 @@ pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Option<Finding> {
     } else {
         (Verdict::Stopped, Silence::Silent { silent, patience })
     };
-    let severity = match signs.severity_of_stop(silent) {
-        // A sink looks like this.
+    let severity = match signs.severity_of_stalled_commit(silent) {
+        // A sink connector that flushes rarely looks the same.
         Severity::Warn if verdict == Verdict::Stopped && matches!(signs.time_lag, TimeLag::Known { .. }) => {
             Severity::Note
         }
@@ -114,7 +120,7 @@ impl Explains for Silence {
         }
     }
 
-    fn size(&self) -> u128 {
+    fn problem_size(&self) -> u128 {
         let (Self::Silent { silent, .. }
         | Self::Stuck { silent, .. }
         | Self::Repeats { silent, .. }

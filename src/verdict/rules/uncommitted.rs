@@ -7,8 +7,9 @@ use serde_json::{Value, json};
 use crate::evidence::PartitionLag;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::COMPLETE;
+use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare, distance, readers, silence};
-use crate::verdict::{Explains, Finding, Owner, PartitionSigns, Records, number};
+use crate::verdict::{Finding, Owner, PartitionSigns, Records, number};
 
 declare! {
     NEVER_CONSUMED = "never_consumed", "STALLED, critical",
@@ -17,44 +18,46 @@ declare! {
     COMMITS_NOTHING = "commits_nothing", "UNKNOWN",
         "the group was never seen with a commit";
     NO_COMMIT = "no_commit", "UNKNOWN, note",
-        "no commit, and no record is known to have waited too long. It does not decide for the group";
+        "no commit, and no record is known to have waited too long. Such a partition does not affect the group's \
+         verdict";
     NOT_INITIALISED = "not_initialised", "UNKNOWN, note",
         "a share group has no start offset yet: no member has read the partition";
 }
 
-/// Why a partition has no commit. `held` is the number of records in the log.
+/// Why a partition has no commit. `held` is the number of records that the partition's log retains.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Uncommitted {
     NoCommit {
         held: Option<Records>,
     },
-    /// A share group has no start offset here yet.
+    /// A share group has no start offset in this partition yet.
     NotInitialised {
         held: Option<Records>,
     },
     /// No partition of the group has a commit.
     CommitsNothing,
-    /// The owner has never committed here, although it does elsewhere and records arrive.
+    /// The owner has never committed in this partition, although records arrive and the group commits in other
+    /// partitions.
     NeverConsumed {
         held: Records,
     },
 }
 
-pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
     Some(match signs.lag {
         PartitionLag::NotInitialised { held } => {
             let reason = Uncommitted::NotInitialised { held: held.map(Into::into) };
             Finding::new(Severity::Note, Verdict::Unknown, reason)
         }
-        PartitionLag::NoCommit { held } => without_commit(signs, held.map(Into::into)),
+        PartitionLag::NoCommit { held } => judge_without_commit(signs, held.map(Into::into)),
         _ => return None,
     })
 }
 
-fn without_commit(signs: &PartitionSigns, held: Option<Records>) -> Finding {
+fn judge_without_commit(signs: &PartitionSigns, held: Option<Records>) -> Finding {
     let (commit, threshold) = (&signs.commit, signs.thresholds.time_lag);
     if let (Owner::Nobody { subscribed: true }, Some(held)) = (signs.owner, held)
-        && let Some(finding) = readers::nobody(signs, held, &distance::find(signs))
+        && let Some(finding) = readers::find_missing_consumer(signs, held, &distance::find_in_partition(signs))
     {
         return finding;
     }
@@ -72,7 +75,7 @@ fn without_commit(signs: &PartitionSigns, held: Option<Records>) -> Finding {
             distance::watched_shortly(commit.watched)
         }
         (Owner::NoMembers { .. }, Some(held)) if is_old && commit.dormancy.is_none() && commit.run_period.is_none() => {
-            let nobody = readers::nobody(signs, held, &distance::find(signs));
+            let nobody = readers::find_missing_consumer(signs, held, &distance::find_in_partition(signs));
             nobody.unwrap_or(Finding::new(Severity::Note, Verdict::Unknown, Uncommitted::NoCommit { held: Some(held) }))
         }
         _ => Finding::new(Severity::Note, Verdict::Unknown, Uncommitted::NoCommit { held }),

@@ -9,21 +9,23 @@ use crate::evidence::PartitionLag;
 use crate::model::figures::{duration, plural};
 use crate::model::millis;
 use crate::rank::{Severity, Verdict};
+use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Explains, Finding, GroupSigns, PartitionSigns};
+use crate::verdict::{Finding, GroupSigns, PartitionSigns};
 
 declare! {
     NOT_READ = "not_read", "UNKNOWN",
         "the end, the commit or the members were not read yet, or cannot be read";
     STALE = "stale", "UNKNOWN",
-        "they were not read recently, or the commit and the log end were read too far apart. It decides for a group after 30 s";
+        "the log end or the commit was not read recently, or the two were read too far apart. After 30 s, a stale \
+         partition makes a healthy group UNKNOWN";
     NO_LEADER = "no_leader", "UNKNOWN, critical",
         "the partition has no leader";
     NO_OFFSETS = "no_offsets", "UNKNOWN",
-        "another protocol type (Connect) with members";
+        "the group has members, but its protocol commits no offsets, as with the workers of Kafka Connect";
     NEEDS_LOG = "needs_log", "UNKNOWN",
-        "a share or streams group whose kind and progress only `__consumer_offsets` shows: with `--kafka-client \
-         librdkafka`, and without READ on that topic";
+        "the group is a share or streams group, lagtop polls with librdkafka, and it lacks READ on \
+         `__consumer_offsets`";
     NOT_DECODABLE = "not_decodable", "UNKNOWN",
         "the assignment of this member cannot be decoded";
     HIDDEN = "hidden", "UNKNOWN instead of OK and EMPTY",
@@ -32,42 +34,44 @@ declare! {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Unread {
-    /// The facts were not read yet, or lagtop may not read them.
+    /// lagtop has not read the offsets or members yet, or lacks the permission to read them.
     NotRead,
     /// The log end offset, or the group's commits, were last read this long ago.
     Stale {
         since: Duration,
     },
     NoLeader,
-    /// The group has another protocol type, which does not show what its members read.
+    /// The group uses a protocol that commits no offsets, as the workers of Kafka Connect do.
     NoOffsets,
     /// This is a share or streams group, and lagtop has no READ on `__consumer_offsets`.
     NeedsLog,
-    /// The assignment of a member cannot be decoded. It has this many bytes.
+    /// A member's assignment of this many `bytes` cannot be decoded.
     NotDecodable {
         bytes: usize,
     },
-    /// Missing ACLs may hide a part of it.
+    /// Missing ACLs may hide a part of the group.
     Hidden(Hidden),
 }
 
-/// What missing ACLs may hide of a group. Brokers leave out the topics that the principal may not describe, without
-/// saying so.
+/// The part of a group that missing ACLs may hide. Brokers silently leave out the topics on which the principal lacks
+/// DESCRIBE.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Hidden {
-    /// The broker's answer with all commits of the group is empty.
+    /// The broker returned no commits at all for the group. It may have left them out for lack of DESCRIBE on their
+    /// topics.
     Commits,
-    /// This many topics of the group are known, but lagtop may not describe them.
+    /// The group is known to read this many topics on which lagtop lacks DESCRIBE.
     Topics(usize),
-    /// lagtop may not read the members or the commits of the group.
+    /// lagtop lacks the permission to read the group's members or commits.
     Group,
-    /// It is not known how far a share group has read some topics. Their names, or a part of its log, cannot be read.
+    /// A share group's progress in some topics is not known, because lagtop cannot read the topics' names or some of
+    /// the group's records.
     Shares,
-    /// Some commits are visible. The principal may not describe every topic, so there may be more.
+    /// Some commits are visible, but the principal lacks DESCRIBE on some topics, so the group may have more commits.
     More,
 }
 
-pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
     let (severity, reason) = match signs.lag {
         PartitionLag::Unknown => (Severity::Unknown, Unread::NotRead),
         PartitionLag::Stale { since, .. } => (Severity::Unknown, Unread::Stale { since: signs.now.since(since) }),
@@ -108,7 +112,7 @@ impl Explains for Unread {
         }
     }
 
-    fn size(&self) -> u128 {
+    fn problem_size(&self) -> u128 {
         if let Self::Stale { since } = self { millis(*since).into() } else { 0 }
     }
 }

@@ -8,8 +8,9 @@ use crate::evidence::{AgeTrend, TimeLag, is_held};
 use crate::model::figures::count;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::LONG_TRANSACTION;
+use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Explains, Finding, PartitionSigns, Records, number};
+use crate::verdict::{Finding, PartitionSigns, Records, number};
 
 declare! {
     CONTROL_RECORD = "control_record", "OK",
@@ -17,41 +18,47 @@ declare! {
     NO_RECORDS = "no_records", "OK",
         "lagtop read at the commit and found no committed record up to the end, as after aborted transactions";
     OPEN_TRANSACTION = "open_transaction", "OK; note after `--time-lag`; STALLED, warn after 5 min",
-        "an open transaction holds back all of the lag. With `--isolation read_committed`: everything after the lag. \
-         It is no warning within [the limit](#the-limit). When it ends, the members get their usual time to commit";
+        "an open transaction holds back all of the lag. With `--isolation read_committed`, the lag does not include \
+         the records that are held back. The group gets no warning while those records are within [the \
+         limit](#the-limit). When the transaction ends, the members get their usual time to commit";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Unreadable {
-    /// A single record, which may be a transaction marker.
+    /// The lag is a single offset, which may be a transaction marker.
     ControlRecord,
-    /// lagtop looked for a record after the commit, and there is no committed one up to the end.
+    /// lagtop fetched from the commit on, and found no committed record up to the log end, as after aborted
+    /// transactions.
     NoRecords { lag: Records },
-    /// A `read_committed` consumer has read all that it may. An open transaction holds back the rest. `open_for` is how
-    /// long ago the first of it was written.
+    /// A `read_committed` consumer has read all that it may, and an open transaction holds back the remaining `to_end`
+    /// records. `open_for` is the age of the oldest of those records.
     OpenTransaction { to_end: Records, open_for: TimeLag },
 }
 
-/// The finding if all waiting records may be unreadable.
-pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Option<Finding> {
+/// The finding if the lag may contain no record that a consumer could read.
+pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
     if signs.control_record {
         return Some(Finding::new(Severity::Ok, Verdict::Ok, Unreadable::ControlRecord));
     }
-    let lag = signs.waiting();
+    let lag = signs.unread_records();
     if u128::from(signs.without_records) >= lag.count {
         return Some(Finding::new(Severity::Ok, Verdict::Ok, Unreadable::NoRecords { lag }));
     }
     // No API shows a group's isolation level. But one whose commit is beyond the open transaction does not wait for it.
-    open_transaction(signs).filter(|_| is_held(signs.to_end, signs.open_transaction, signs.without_records))
+    if is_held(signs.to_end, signs.open_transaction, signs.without_records) {
+        find_open_transaction(signs)
+    } else {
+        None
+    }
 }
 
-/// The finding for an open transaction. If it stays open for long, that is not the consumer's fault, but it holds the
-/// consumer up.
-pub(in crate::verdict) fn open_transaction(signs: &PartitionSigns) -> Option<Finding> {
+/// The finding if an open transaction holds records back. A long transaction is not the consumer's fault, but it blocks
+/// the consumer.
+pub(in crate::verdict) fn find_open_transaction(signs: &PartitionSigns) -> Option<Finding> {
     let (to_end, open_for) = (signs.open_transaction, signs.open_for);
     let long = open_for.at_least().is_some_and(|time| time > signs.thresholds.time_lag);
     // The reader of a producer that always commits rarely has learned a limit for that.
-    let is_usual = signs.waiting().count > 0
+    let is_usual = signs.unread_records().count > 0
         && (signs.in_flight.is_some() || matches!(signs.commit.age_trend, Some(AgeTrend::Usual(_))));
     let blocks = signs.to_end >= to_end
         && open_for.at_least() > Some(LONG_TRANSACTION)
@@ -80,7 +87,7 @@ impl Explains for Unreadable {
             Self::OpenTransaction { to_end, open_for } => {
                 json!({ "to_end": number(to_end.count), "open_for": open_for.figures() })
             }
-            Self::NoRecords { lag } => lag.figures(json!({})),
+            Self::NoRecords { lag } => lag.add_to_json(json!({})),
             Self::ControlRecord => Value::Null,
         }
     }

@@ -10,16 +10,18 @@ use crate::evidence::TimeLag;
 use crate::model::figures::duration;
 use crate::model::millis;
 use crate::rank::{Severity, Verdict};
+use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare, distance};
-use crate::verdict::{Distance, Explains, Finding, Judgement, Reason, Unread};
+use crate::verdict::{Distance, Finding, Judgement, Reason, Unread};
 
 declare! {
     UNRESOLVED = "unresolved", "as before; UNKNOWN while it is not read",
-        "it was critical, and its backlog has not turned; or it was in trouble, and cannot be judged now. LAGGING, \
-         warn if it was late less than a minute ago, and is only just on time";
+        "the group was critical and its backlog has not begun to drain, or it was in trouble and cannot be judged now. \
+         A group that was late less than a minute ago, and is only just on time, is LAGGING with a warning";
 }
 
-/// The verdict and severity that stay, and since how long there is trouble.
+/// The verdict and severity that remain from earlier trouble, because nothing shows a recovery. `lasting` is how long
+/// the trouble has lasted, and `time` is the current time lag.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unresolved {
     pub verdict: Verdict,
@@ -29,27 +31,30 @@ pub struct Unresolved {
 }
 
 impl Judgement {
-    /// Whether its facts are missing.
+    /// Whether lagtop lacks current offsets for this judgement: they are stale or were not read, or a partition has no
+    /// leader.
     pub(crate) fn is_unread(&self) -> bool {
-        let is_unread = |it: &Finding| {
-            matches!(it.reason, Reason::Unread(Unread::Stale { .. } | Unread::NotRead | Unread::NoLeader))
+        let is_unread = |finding: &Finding| {
+            matches!(finding.reason, Reason::Unread(Unread::Stale { .. } | Unread::NotRead | Unread::NoLeader))
         };
         self.reasons.iter().any(is_unread)
     }
 
-    /// Whether records are late, or not known to be on time. A steady or usual age counts only if it `is_trusted`.
-    pub(crate) fn may_be_late(&self, is_trusted: bool) -> bool {
+    /// Whether records are late, or not known to be on time. A steady or usual age counts as on time only if
+    /// `trusts_learned_limit` is set.
+    pub(crate) fn may_be_late(&self, trusts_learned_limit: bool) -> bool {
         self.reasons.iter().any(|finding| match finding.reason {
             Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. }) => false,
             Reason::Distance(Distance::Within { time, .. }) => !matches!(time, TimeLag::Known { .. }),
-            Reason::Distance(Distance::Steady { .. } | Distance::UsualPeak { .. }) => !is_trusted,
+            Reason::Distance(Distance::Steady { .. } | Distance::UsualPeak { .. }) => !trusts_learned_limit,
             Reason::Distance(_) => true,
             Reason::Readers(_) => finding.severity <= Severity::Warn,
             _ => false,
         })
     }
 
-    /// Lets earlier trouble decide.
+    /// Replaces the verdict and severity with those of earlier trouble that has not ended, and makes that trouble the
+    /// deciding reason.
     pub(crate) fn carry(&mut self, unresolved: Unresolved) {
         (self.verdict, self.severity) = (unresolved.verdict, unresolved.severity);
         self.reasons.insert(0, Finding::new(self.severity, self.verdict, unresolved));
@@ -65,7 +70,7 @@ impl Explains for Unresolved {
         json!({ "lasting_ms": millis(self.lasting), "time_lag": self.time.figures() })
     }
 
-    fn size(&self) -> u128 {
+    fn problem_size(&self) -> u128 {
         millis(self.time.at_least().unwrap_or(self.lasting)).into()
     }
 }
@@ -74,7 +79,7 @@ impl fmt::Display for Unresolved {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.verdict, self.time) {
             (Verdict::Unknown, _) => write!(f, "cannot be read; in trouble for {}", duration(self.lasting)),
-            (_, TimeLag::Known { .. }) => write!(f, "{}; not recovered yet", distance::behind(self.time, None)),
+            (_, TimeLag::Known { .. }) => write!(f, "{}; not recovered yet", distance::describe_age(self.time, None)),
             _ => write!(f, "in trouble for {}; not recovered yet", duration(self.lasting)),
         }
     }

@@ -4,8 +4,9 @@ use std::fmt;
 
 use crate::evidence::PartitionLag;
 use crate::rank::{Severity, Verdict};
+use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Explains, Finding, PartitionSigns};
+use crate::verdict::{Finding, PartitionSigns};
 
 declare! {
     NOTHING = "nothing", "EMPTY",
@@ -13,11 +14,11 @@ declare! {
     TOPIC_GONE = "topic_gone", "EMPTY, note",
         "there is a commit, but the topic no longer exists";
     PARTITION_GONE = "partition_gone", "EMPTY, note",
-        "the same for the partition";
+        "there is a commit, but the partition no longer exists";
     ABANDONED = "abandoned", "EMPTY, note",
-        "all subscriptions are known, none has the topic, and it has had neither an owner nor a commit for a day \
-         (`abandoned-after`). Unless you have set that key: not in a group that you named or gave a limit, not after its \
-         listener left, and not while it pages";
+        "no member subscribes to the topic, and it has had neither an owner nor a commit for a day \
+         (`abandoned-after`). All subscriptions must be known. [Some topics](#dormant-groups-and-abandoned-topics) \
+         become abandoned only if you have set that key";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,11 +26,11 @@ pub enum Unused {
     Nothing,
     TopicGone,
     PartitionGone,
-    /// No member subscribes to it any more.
+    /// No member subscribes to the partition's topic any more, and the group has not used the topic for a long time.
     Abandoned,
 }
 
-pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
     let (severity, reason) = match signs.lag {
         PartitionLag::NoCommit { held: Some(0) } | PartitionLag::NotInitialised { held: Some(0) } => {
             (Severity::Ok, Unused::Nothing)
