@@ -1,5 +1,5 @@
-//! Events for the feed that are in no log record: new verdicts and severities, commits that leapt or moved back, topics
-//! that lost their last subscriber, and metadata changes, for each group that they concern.
+//! Events that lagtop derives itself, because no record of the coordinator log has them: new verdicts and severities,
+//! commits that skipped records or moved back, topics that lost their last subscriber, and metadata changes.
 
 use std::sync::Arc;
 
@@ -9,31 +9,33 @@ use crate::rank::{Severity, Verdict};
 use crate::rebalances::{GroupEvent, GroupEventKind};
 use crate::tuning::EVENT_AFTER;
 use crate::verdict::{Judgement, Reason};
+use crate::view::metadata::news::TOPIC_DELETED_TEXT;
 use crate::view::{GroupView, MetadataLine};
 
-/// A verdict with its severity. Those milder than a warning count as one.
-type Rank = (Severity, Verdict);
+/// A verdict with its severity. All severities below a warning count as equal, so a change among them is no event.
+type SeverityAndVerdict = (Severity, Verdict);
 
-/// What the feed has already reported about a group.
+/// Derives the events of one group, and remembers what was reported, so that no event is repeated.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Reported {
-    /// The last verdict; `None` if there was none yet.
-    verdict: Option<Rank>,
-    /// A new verdict that is not reported yet, and since when it holds.
-    other: Option<(Rank, At)>,
-    /// Topics that members subscribe to.
-    subscribed: Option<TopicSet>,
-    /// Those of them that were seen with a commit, sorted.
-    committed: Vec<Name>,
-    /// When the newest of the reported commits that moved back was seen.
-    back: Option<At>,
-    /// The same for commits that leapt, and the count of skipped records then.
-    skipped: Option<(At, u64)>,
+pub(super) struct EventReporter {
+    /// The last verdict that lasted long enough to count; `None` before the first one.
+    last_verdict: Option<SeverityAndVerdict>,
+    /// A new verdict that has not lasted long enough to be reported, and the time at which the verdict began.
+    pending_verdict: Option<(SeverityAndVerdict, At)>,
+    /// The topics that the members subscribed to when the group was last stable.
+    subscribed_topics: Option<TopicSet>,
+    /// The subscribed topics for which lagtop has seen a committed offset, sorted by name.
+    committed_topics: Vec<Name>,
+    /// When lagtop saw the newest reported commit that moved backwards.
+    last_rewind_at: Option<At>,
+    /// When lagtop saw the newest reported commit that skipped records, and the group's total of skipped records then.
+    last_skip: Option<(At, u64)>,
 }
 
-impl Reported {
-    /// The events since the last look. `started` is the wall clock at the stream's time 0.
-    pub(super) fn look(
+impl EventReporter {
+    /// Returns the group's events since the last call. `started` is the wall-clock time at which the frame stream
+    /// started.
+    pub(super) fn new_events(
         &mut self,
         group: &GroupView,
         subscribed: Option<&TopicSet>,
@@ -44,55 +46,50 @@ impl Reported {
         let mut line = |at: At, what| {
             lines.push(GroupEvent { group: group.id.clone(), wall: started.at(at), log: None, what });
         };
-        if let Some((from, since)) = self.new_verdict(&group.judgement, now)
+        if let Some((from, since)) = self.verdict_change(&group.judgement, now)
             && let Some(first) = group.judgement.lead()
         {
             let Judgement { verdict: to, severity, .. } = group.judgement;
-            let partition = first.partition.and_then(|place| group.partitions.get(place));
+            let partition = first.partition.and_then(|index| group.partitions.get(index));
             let partition = partition.map(|partition| (partition.topic.clone(), partition.partition));
             line(since, GroupEventKind::Verdict { from, to, severity, reason: first.reason, partition });
         }
         if group.evidence != Evidence::Log
-            && let Some((seen, what)) = self.commits_back(group)
+            && let Some((seen, what)) = self.rewind_event(group)
         {
             line(seen, what);
         }
-        if let Some((seen, what)) = self.skipped(group) {
+        if let Some((seen, what)) = self.skip_event(group) {
             line(seen, what);
         }
-        for topic in self.left(group, subscribed) {
-            if self.has_vanished(group, &topic) {
-                line(
-                    now,
-                    GroupEventKind::Metadata {
-                        subject: topic.clone(),
-                        text: crate::view::metadata::news::DELETED.to_owned(),
-                    },
-                );
+        for topic in self.unsubscribed_topics(group, subscribed) {
+            if self.was_topic_deleted(group, &topic) {
+                line(now, GroupEventKind::Metadata { subject: topic.clone(), text: TOPIC_DELETED_TEXT.to_owned() });
             }
             line(now, GroupEventKind::TopicLeft { topic });
         }
-        self.note_commits(group);
+        self.update_committed_topics(group);
         lines.into_iter()
     }
 
-    fn note_commits(&mut self, group: &GroupView) {
+    fn update_committed_topics(&mut self, group: &GroupView) {
         // Without a subscriber, commits may expire or be deleted by hand.
-        let subscribed = self.subscribed.as_ref().filter(|_| !group.members.is_empty());
+        let subscribed = if group.members.is_empty() { None } else { self.subscribed_topics.as_ref() };
         let is_subscribed = |topic: &Name| subscribed.is_some_and(|topics| topics.binary_search(topic).is_ok());
-        self.committed.retain(is_subscribed);
+        self.committed_topics.retain(is_subscribed);
         for rows in group.partitions.chunk_by(|a, b| a.topic == b.topic) {
-            let Err(index) = self.committed.binary_search(&rows[0].topic) else { continue };
+            let Err(index) = self.committed_topics.binary_search(&rows[0].topic) else { continue };
             if is_subscribed(&rows[0].topic) && rows.iter().any(|row| row.commit.is_some()) {
-                self.committed.insert(index, rows[0].topic.clone());
+                self.committed_topics.insert(index, rows[0].topic.clone());
             }
         }
     }
 
-    /// Whether a topic that has just left the subscription was deleted. A client with a pattern drops such a topic before
-    /// lagtop reads its metadata again. But Kafka keeps the commits of a subscribed topic for as long as that exists.
-    fn has_vanished(&self, group: &GroupView, topic: &Name) -> bool {
-        self.committed.contains(topic)
+    /// Whether a topic that has just left the subscription was deleted. A client with a pattern drops a deleted topic
+    /// before lagtop reads the metadata again. Lost commits reveal the deletion, because Kafka keeps the commits of a
+    /// subscribed topic for as long as the topic exists.
+    fn was_topic_deleted(&self, group: &GroupView, topic: &Name) -> bool {
+        self.committed_topics.contains(topic)
             && group.problems.is_empty()
             // Without the log, a revoked ACL hides the commits in the same way.
             && group.evidence == Evidence::Log
@@ -100,79 +97,90 @@ impl Reported {
             && !group.saw_deletion_of(topic)
     }
 
-    /// The last reported verdict and the start of the new one, if the new one is worth an event.
-    fn new_verdict(&mut self, judgement: &Judgement, now: At) -> Option<(Verdict, At)> {
+    /// If the verdict has changed in a way that deserves an event, returns the previous verdict and when the new one
+    /// began.
+    fn verdict_change(&mut self, judgement: &Judgement, now: At) -> Option<(Verdict, At)> {
         let rank @ (severity, verdict) = (judgement.severity.min(Severity::Note), judgement.verdict);
-        // A rebalance has a line of its own. An unknown state is no news, unless it changes the severity.
-        let news = match verdict {
-            Verdict::Rebalancing if self.verdict.is_none() => true,
-            _ if self.verdict.is_none() && judgement.awaits_trend() => false,
-            Verdict::Unknown if judgement.lead().is_some_and(|it| matches!(it.reason, Reason::Unresolved(_))) => false,
+        // A rebalance has a line of its own. An unknown state is no event, unless it changes the severity.
+        let deserves_event = match verdict {
+            Verdict::Rebalancing if self.last_verdict.is_none() => true,
+            _ if self.last_verdict.is_none() && judgement.awaits_trend() => false,
+            Verdict::Unknown if judgement.lead().is_some_and(|lead| matches!(lead.reason, Reason::Unresolved(_))) => {
+                false
+            }
             Verdict::Rebalancing | Verdict::Unknown => {
                 severity <= Severity::Warn
-                    && (severity == Severity::Critical || self.verdict.is_some_and(|(last, _)| last != severity))
+                    && (severity == Severity::Critical || self.last_verdict.is_some_and(|(last, _)| last != severity))
             }
             _ => true,
         };
-        if !news || self.verdict == Some(rank) {
-            self.other = None;
+        if !deserves_event || self.last_verdict == Some(rank) {
+            self.pending_verdict = None;
             return None;
         }
-        let since = self.other.filter(|(other, _)| *other == rank).map_or(now, |(_, since)| since);
-        self.other = Some((rank, since));
+        let since = self
+            .pending_verdict
+            .filter(|(pending_verdict, _)| *pending_verdict == rank)
+            .map_or(now, |(_, since)| since);
+        self.pending_verdict = Some((rank, since));
         if now.since(since) < EVENT_AFTER {
             return None;
         }
-        self.other = None;
-        // The first verdict is not an event: it comes from a single look, which the next one may correct.
-        let (_, before) = self.verdict.replace(rank)?;
+        self.pending_verdict = None;
+        // The first verdict is not an event: it comes from a single poll, which the next one may correct.
+        let (_, before) = self.last_verdict.replace(rank)?;
         Some((before, since))
     }
 
-    /// The commits that leapt since the last look, as one event.
-    fn skipped(&mut self, group: &GroupView) -> Option<(At, GroupEventKind)> {
-        let (reported, before) = self.skipped.unzip();
+    /// One event for all commits that skipped records since the last call, with its time.
+    fn skip_event(&mut self, group: &GroupView) -> Option<(At, GroupEventKind)> {
+        let (reported, before) = self.last_skip.unzip();
         let before = before.filter(|before| *before <= group.skipped).unwrap_or(0);
         let records = Some(group.skipped - before).filter(|records| *records > 0)?;
         let mut leapt = group.partitions.iter().filter_map(|partition| Some((partition, partition.signs.skipped?)));
         let first = leapt.find(|(_, skip)| Some(skip.at) > reported);
         let Some((first, Skip { cause, at, .. })) = first else {
             // A replay of the past has counted the same leaps again.
-            self.skipped = reported.map(|at| (at, group.skipped));
+            self.last_skip = reported.map(|at| (at, group.skipped));
             return None;
         };
-        self.skipped = Some((at, group.skipped));
+        self.last_skip = Some((at, group.skipped));
         let partitions = 1 + leapt.filter(|(_, skip)| Some(skip.at) > reported).count();
         let (topic, partition) = (first.topic.clone(), first.partition);
         Some((at, GroupEventKind::Skipped { cause, partitions, records, topic, partition }))
     }
 
-    /// Topics that lost their last subscriber.
-    fn left(&mut self, group: &GroupView, subscribed: Option<&TopicSet>) -> Vec<Name> {
+    /// The topics that have lost their last subscriber since the last call.
+    fn unsubscribed_topics(&mut self, group: &GroupView, subscribed: Option<&TopicSet>) -> Vec<Name> {
         // During a rebalance members are away for a moment.
         let settled = group.state == GroupState::Stable;
-        let Some(topics) = subscribed.filter(|it| settled && self.subscribed.as_ref() != Some(it)) else {
+        let Some(topics) = subscribed.filter(|topics| settled && self.subscribed_topics.as_ref() != Some(topics))
+        else {
             return Vec::new();
         };
-        let before = self.subscribed.replace(topics.clone());
+        let before = self.subscribed_topics.replace(topics.clone());
         before.iter().flatten().filter(|topic| topics.binary_search(topic).is_err()).cloned().collect()
     }
 
-    /// The commits that moved back since the last look, as one event.
-    fn commits_back(&mut self, group: &GroupView) -> Option<(At, GroupEventKind)> {
+    /// One event for all commits that moved backwards since the last call, with its time.
+    fn rewind_event(&mut self, group: &GroupView) -> Option<(At, GroupEventKind)> {
         let rewound = group.partitions.iter().filter_map(|row| Some((row, row.signs.rewound?)));
-        let new: Vec<_> = rewound.filter(|(_, rewound)| Some(rewound.at) > self.back).collect();
+        let new: Vec<_> = rewound.filter(|(_, rewound)| Some(rewound.at) > self.last_rewind_at).collect();
         let &(first, Rewound { from, to, .. }) = new.first()?;
-        self.back = new.iter().map(|(_, rewound)| rewound.at).max();
+        self.last_rewind_at = new.iter().map(|(_, rewound)| rewound.at).max();
         let records = new.iter().map(|(_, rewound)| rewound.from.abs_diff(rewound.to)).fold(0, u64::saturating_add);
         let (topic, partition) = (first.topic.clone(), first.partition);
-        Some((self.back?, GroupEventKind::CommitsBack { partitions: new.len(), records, topic, partition, from, to }))
+        Some((
+            self.last_rewind_at?,
+            GroupEventKind::CommitsBack { partitions: new.len(), records, topic, partition, from, to },
+        ))
     }
 }
 
-/// Events for metadata changes after number `told` that may affect who owns what, one for each affected group.
-pub(crate) fn metadata(feed: &[Arc<MetadataLine>], told: u64) -> impl Iterator<Item = GroupEvent> + '_ {
-    let new = feed.iter().take_while(move |line| line.change.number > told);
+/// Events for the metadata changes after the number `last_reported`: one for each group whose assignment may be
+/// affected.
+pub(super) fn metadata_events(feed: &[Arc<MetadataLine>], last_reported: u64) -> impl Iterator<Item = GroupEvent> + '_ {
+    let new = feed.iter().take_while(move |line| line.change.number > last_reported);
     new.flat_map(|line| {
         let groups = line.groups.iter().filter(|(.., consequence)| consequence.matters());
         let wall = line.change.wall;

@@ -1,8 +1,8 @@
 //! What the monitor remembers about a group between snapshots.
 
-use super::events::Reported;
+use super::events::EventReporter;
 use super::group::pairing::LatePartitions;
-use super::rest::Rest;
+use super::rest::RestingGroup;
 use crate::assessment::Remembered;
 use crate::cause::Disturbance;
 use crate::cause::lag_rise::FlowHistory;
@@ -15,36 +15,40 @@ use crate::plan::basis::consumers::Experience;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::PAGES_AFTER;
 use crate::verdict::incident::Incidents;
+use crate::view::VerdictSince;
 use crate::view::lag_curve::LagCurve;
-use crate::view::standing::VerdictSince;
 
+/// What the monitor remembers about one group between snapshots.
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupMemory {
-    pub lags: LagCurve,
-    /// When the description was last checked for rebalances.
-    pub polled: Option<At>,
-    /// Its first poll that was no replay.
-    pub first_watched: Option<At>,
-    pub flow: FlowHistory,
+    pub lag_curve: LagCurve,
+    /// The time of the newest group description that was checked for rebalances.
+    pub rebalances_checked_at: Option<At>,
+    /// The time of the first poll of the group that was not part of a backfill.
+    pub first_live_poll: Option<At>,
+    pub flow_history: FlowHistory,
     pub coordinators: Coordinators,
-    pub late: LatePartitions,
+    pub late_partitions: LatePartitions,
     pub tracker: Tracker,
     pub incidents: Incidents,
-    pub disturbed: Option<(Wall, Disturbance)>,
+    pub last_disturbance: Option<(Wall, Disturbance)>,
     pub last_input: Option<LastInput>,
-    /// The topics whose last listener left without a deployment. The rebalance that shows this may be forgotten first.
-    pub lost_listeners: Vec<Name>,
-    /// Where a backfill began.
-    pub lived_since: Option<At>,
-    /// It had its first look under an earlier selection. A collector sends the past again for each new one.
+    /// The topics whose last consumer left outside a deployment. They are stored here because the rebalance that shows
+    /// the departure may drop out of the history.
+    pub topics_without_consumer: Vec<Name>,
+    /// The start of the group's backfilled history; `None` without a backfill.
+    pub backfilled_since: Option<At>,
+    /// Whether the group was first read before the last change of the selection. The collector sends the history again
+    /// after each change, and such a group needs no second backfill.
     pub predates_selection: bool,
-    pub standing: VerdictSince,
-    /// Its severity and verdict when its lags were last fresh.
-    pub fresh_rank: Option<(Severity, Verdict)>,
-    pub events: Reported,
-    pub plan: Option<HeldFigures>,
+    pub verdict_since: VerdictSince,
+    /// The group's severity and verdict at the last time that its lags were not stale.
+    pub rank_before_stale: Option<(Severity, Verdict)>,
+    pub event_reporter: EventReporter,
+    pub plan_figures: Option<HeldFigures>,
     pub experience: Experience,
-    pub rest: Option<Box<Rest>>,
+    /// Set while the group is inactive, so that polls can update its view without computing a new verdict.
+    pub rest: Option<Box<RestingGroup>>,
 }
 
 impl GroupMemory {
@@ -52,23 +56,26 @@ impl GroupMemory {
         Remembered {
             incidents: &mut self.incidents,
             last_input: &mut self.last_input,
-            fresh_rank: &mut self.fresh_rank,
+            fresh_rank: &mut self.rank_before_stale,
             resumed_incident: self.tracker.learned.resumed.as_ref().and_then(|saved| saved.incident),
         }
     }
 
-    /// The incident that was open when the process before this one last read the group, and when that was.
+    /// The time at which the previous process last read the group, and the incident that was open at that time.
     pub(super) fn resumed_incidents(&self, started: Option<Wall>) -> Option<(At, Incidents)> {
         let (saved, started) = self.tracker.learned.resumed.as_deref().zip(started)?;
         Some((started.when(saved.seen), Incidents::resume(saved, started)?))
     }
 
-    /// Whether an incident is open that may have paged. At a first look, a dormant group seems to be in trouble until the
-    /// coordinator log has shown when it was last used, so a young incident and the replayed past do not count.
+    /// Whether an incident has been open for long enough to have paged someone. Backfilled time does not count, because
+    /// a dormant group seems to have a problem until the coordinator log shows when the group was last used.
     pub(super) fn has_lasting_incident(&self, now: At) -> bool {
         let Some(open) = self.incidents.open() else { return false };
         let is_resumed = self.tracker.learned.resumed.as_ref().is_some_and(|saved| saved.incident.is_some());
-        let watched_since = self.first_watched.filter(|_| !is_resumed).map_or(open.began, |at| at.max(open.began));
-        (is_resumed || self.first_watched.is_some()) && now.since(watched_since) >= PAGES_AFTER
+        let watched_since = match self.first_live_poll {
+            Some(at) if !is_resumed => at.max(open.began),
+            _ => open.began,
+        };
+        (is_resumed || self.first_live_poll.is_some()) && now.since(watched_since) >= PAGES_AFTER
     }
 }

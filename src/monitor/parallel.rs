@@ -1,19 +1,23 @@
-//! Work on many groups at once, while someone waits for it.
+//! Spreads work on many groups over several threads, for results that the user is waiting for.
 
-use crate::rank::Severity;
-use crate::view::View;
 use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::thread;
 
-/// Fewer groups are not worth a thread.
-pub(super) const MANY_GROUPS: usize = 200;
-/// lagtop may share its machine with what it watches.
+use crate::rank::Severity;
+use crate::view::View;
+
+/// Above this number of groups, work is spread over threads and backfills take fewer steps.
+pub(super) const MANY_GROUPS_THRESHOLD: usize = 200;
+/// The most threads to use. The number is low because lagtop may share its machine with brokers or consumers.
 const MAX_THREADS: usize = 4;
 
-/// Returns the result for each part, in their order.
-pub(super) fn in_parts<G: Send, R: Send>(groups: &mut [G], work: impl Fn(&mut [G]) -> R + Sync) -> Vec<R> {
-    if groups.len() <= MANY_GROUPS {
+/// Splits `groups` into chunks, and runs `work` on each chunk in a thread of its own. Returns the results in order.
+pub(super) fn map_chunks_in_parallel<G: Send, R: Send>(
+    groups: &mut [G],
+    work: impl Fn(&mut [G]) -> R + Sync,
+) -> Vec<R> {
+    if groups.len() <= MANY_GROUPS_THRESHOLD {
         return vec![work(groups)];
     }
     let threads = thread::available_parallelism().map_or(1, NonZero::get).min(MAX_THREADS);
@@ -25,9 +29,11 @@ pub(super) fn in_parts<G: Send, R: Send>(groups: &mut [G], work: impl Fn(&mut [G
 }
 
 impl View {
-    /// Makes the plans and the advice of the groups in trouble, for an output that shows them all.
+    /// Computes in advance the plans and the advice of all groups with a warning or worse, for an output that shows
+    /// them all.
     pub(crate) fn prepare(&self) {
-        let mut troubled: Vec<_> = self.groups.iter().filter(|it| it.judgement.severity <= Severity::Warn).collect();
-        in_parts(&mut troubled, |part| part.iter().for_each(|group| _ = (group.plan(), group.advice())));
+        let mut troubled: Vec<_> =
+            self.groups.iter().filter(|group| group.judgement.severity <= Severity::Warn).collect();
+        map_chunks_in_parallel(&mut troubled, |part| part.iter().for_each(|group| _ = (group.plan(), group.advice())));
     }
 }

@@ -1,75 +1,167 @@
-//! The past of a group, before lagtop looked or while it could not. The monitor replays it: each moment that is
-//! known becomes facts like those of a poll, and the same rules judge them. So the histories, the verdict and since when
-//! it holds are those of a dashboard that has watched all the time.
+//! Backfills the history of a group from before lagtop started, or from an outage. The monitor turns each known moment
+//! into data like that of a poll, and judges the data by the usual rules. So the lag history, the verdict and its start
+//! time are those of a dashboard that has watched all the time.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::Excluded;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::events::Reported;
+use super::Monitor;
+use super::events::EventReporter;
 use super::facts::GroupFacts;
-use super::group::context::{BuildContext, Since};
+use super::group::context::{BuildContext, CommitsSinceLastStep};
 use super::group::pairing::LatePartitions;
 use super::group::partitions::PolledPartitions;
-use super::group::{self, Detail};
+use super::group::{self, DetailLevel, adapters};
 use super::memory::GroupMemory;
-use super::parallel::{self, MANY_GROUPS};
+use super::parallel::{self, MANY_GROUPS_THRESHOLD};
 use crate::evidence::Between;
+use crate::evidence::freshness::fresh_after;
 use crate::model::past::spacing;
 use crate::model::{
-    At, Column, Commit, Commits, Description, Group, GroupPast, GroupState, Member, Name, NoPast, PastCommit, Snapshot,
-    TopicOffsets, TopicPartitions, Wall,
+    At, Column, Commit, Commits, Description, Group, GroupPast, GroupState, Member, Name, NoPast, Past, PastCommit,
+    Snapshot, TopicOffsets, TopicPartitions, Wall,
 };
 use crate::rebalances::{GroupEvent, Rebalance};
 use crate::verdict::incident::Incidents;
 use crate::view::{PartitionView, RebalanceView};
 
-/// A log that is known for less has no past that lagtop asked for.
-const LEAST: Duration = Duration::from_secs(30);
-/// A group that commits less often than this gets a moment for each commit.
-const STEADY: Duration = Duration::from_secs(60);
+/// The shortest history of a partition that is worth a backfill. A shorter history is not one that lagtop requested.
+const MIN_BACKFILL_SPAN: Duration = Duration::from_secs(30);
+/// The longest pause between commits that can count as a group's usual rhythm. A group that commits less often gets a
+/// replay step for each commit.
+const MAX_REGULAR_COMMIT_PAUSE: Duration = Duration::from_secs(60);
 
-/// The topics of these partitions whose past is not known, and why.
-pub(crate) fn unknown(all: &BTreeMap<Name, NoPast>, partitions: &[PartitionView]) -> Vec<(Name, NoPast)> {
-    let topics = partitions.chunk_by(|a, b| a.topic == b.topic).filter(|_| !all.is_empty());
+/// The topics of these partitions whose history could not be reconstructed, each with the reason from `all`.
+pub(super) fn topics_without_history(
+    all: &BTreeMap<Name, NoPast>,
+    partitions: &[PartitionView],
+) -> Vec<(Name, NoPast)> {
+    if all.is_empty() {
+        return Vec::new();
+    }
+    let topics = partitions.chunk_by(|a, b| a.topic == b.topic);
     topics.filter_map(|same| all.get_key_value(&same[0].topic)).map(|(topic, why)| (topic.clone(), *why)).collect()
 }
 
-/// What a group did, and what it led to.
-pub(super) struct Backfill<'a> {
-    pub id: &'a Name,
-    pub past: &'a GroupPast,
-    /// The coordinators' clock at the stream's time 0.
-    pub coordinators: Wall,
-    /// The facts about now.
-    pub group: &'a GroupFacts,
-    /// How many groups are selected.
-    pub group_count: usize,
-    /// Newest first.
-    pub rebalances: Arc<Vec<Arc<Rebalance>>>,
-    pub context: BuildContext<'a>,
+impl Monitor {
+    /// Applies the saved state and the historical data that have arrived by `now`. Returns the groups whose history
+    /// changed.
+    pub(super) fn apply_history(&mut self, now: At) -> BTreeSet<Name> {
+        self.restore_saved_groups(now);
+        self.apply_scheduled_state(now);
+        let mut past = std::mem::take(&mut self.pending_past);
+        past.ends.retain(|topic, _| self.topics_without_history.get(topic) != Some(&NoPast::Older));
+        let disproved = self.timestamp_check.remove_unreliable_history(&mut past, &self.logs, now);
+        let mut touched = self.discard_timestamp_history(&disproved);
+        let Past { ends, unknown, groups, coordinators } = past;
+        touched.extend(self.groups_reading(&ends.keys().collect()).cloned());
+        self.logs.apply_history(&ends);
+        self.topics_without_history.retain(|topic, _| !ends.contains_key(topic));
+        self.topics_without_history.extend(unknown);
+        self.backfill(&groups, coordinators, now);
+        self.restore_record_times();
+        touched.extend(groups.into_keys());
+        touched
+    }
+
+    /// Discards what lagtop derived from the record timestamps of these topics, before the time given for each topic.
+    /// Returns the groups that read the topics.
+    fn discard_timestamp_history(&mut self, topics: &[(Name, At)]) -> BTreeSet<Name> {
+        for (topic, watched_since) in topics {
+            self.logs.forget_before(topic, *watched_since);
+        }
+        let readers: BTreeSet<Name> =
+            self.groups_reading(&topics.iter().map(|(topic, _)| topic).collect()).cloned().collect();
+        for reader in &readers {
+            if let Some(memory) = self.group_memories.get_mut(reader).filter(|memory| memory.backfilled_since.is_some())
+            {
+                let tracker = memory.tracker.for_replay();
+                let incidents =
+                    memory.resumed_incidents(self.view.started).map(|(_, resumed)| resumed).unwrap_or_default();
+                **memory = GroupMemory {
+                    rebalances_checked_at: memory.rebalances_checked_at,
+                    tracker,
+                    incidents,
+                    ..GroupMemory::default()
+                };
+            }
+        }
+        readers
+    }
+
+    /// Replays the historical commits of groups to backfill their lags and verdicts.
+    fn backfill(&mut self, groups: &BTreeMap<Name, GroupPast>, coordinators: Wall, now: At) {
+        let Self { cluster_state, logs, preferences, rules, view, group_memories, history, log_reach, .. } = self;
+        let max_data_age = fresh_after(cluster_state.progress.unwrap_or_default());
+        let context = BuildContext {
+            cluster_state,
+            logs,
+            now,
+            started: view.started,
+            max_data_age,
+            preferences,
+            rules,
+            past: None,
+        };
+        let with_memory = groups.iter().filter_map(|(id, past)| {
+            let (group, none) = (&**self.groups.get(id)?, RebalanceView::default());
+            let rebalances = adapters::rebalance_summary(history, (id, group), &none, *log_reach, &context).list;
+            let backfill = Backfill {
+                id,
+                past,
+                coordinator_start_time: coordinators,
+                group,
+                group_count: self.groups.len(),
+                rebalances,
+                context,
+            };
+            Some((backfill, group_memories.remove(id).unwrap_or_default()))
+        });
+        let mut backfills: Vec<_> = with_memory.collect();
+        for event in backfill_all(&mut backfills) {
+            history.add(event);
+        }
+        group_memories.extend(backfills.into_iter().map(|(backfill, memory)| (backfill.id.clone(), memory)));
+    }
 }
 
-/// Replays the past of these groups, on several threads if they are many. Returns their events in their order.
-pub(super) fn run_all(backfills: &mut [(Backfill<'_>, Box<GroupMemory>)]) -> Vec<GroupEvent> {
+/// The input for replaying the historical commits of one group.
+struct Backfill<'a> {
+    id: &'a Name,
+    past: &'a GroupPast,
+    /// The time on the group coordinators' clock at which the frame stream started.
+    coordinator_start_time: Wall,
+    /// The group's current members and commits.
+    group: &'a GroupFacts,
+    /// The number of selected groups. With many groups, the replay takes fewer steps.
+    group_count: usize,
+    /// The group's known rebalances, newest first.
+    rebalances: Arc<Vec<Arc<Rebalance>>>,
+    context: BuildContext<'a>,
+}
+
+/// Replays the history of these groups, on several threads if there are many. Returns the events in the order of the
+/// groups.
+fn backfill_all(backfills: &mut [(Backfill<'_>, Box<GroupMemory>)]) -> Vec<GroupEvent> {
     let run = |part: &mut [(Backfill<'_>, Box<GroupMemory>)]| -> Vec<GroupEvent> {
         part.iter_mut().flat_map(|(backfill, memory)| backfill.run(memory)).collect()
     };
-    parallel::in_parts(backfills, run).concat()
+    parallel::map_chunks_in_parallel(backfills, run).concat()
 }
 
 impl Backfill<'_> {
-    /// Replays the past, and remembers that instead of what `memory` has. Verdicts from before an outage stay as they
-    /// were seen. Returns the events of the rest. Nothing happens if the past is known for too short a time, or if the
-    /// monitor has missed nothing of it.
+    /// Replays the group's history into `memory`, and returns the resulting events. Verdicts that lagtop observed
+    /// before an outage are kept. Does nothing if the known history is too short, or if the monitor has observed all of
+    /// it.
     fn run(&self, memory: &mut GroupMemory) -> Vec<GroupEvent> {
-        let BuildContext { facts: present, now: end, fresh, .. } = self.context;
-        let missed = memory.tracker.missed(end, fresh);
-        let Some(begin) = self.begin().filter(|begin| missed.is_none_or(|missed| *begin < missed)) else {
+        let BuildContext { cluster_state: present, now: end, max_data_age, .. } = self.context;
+        let missed = memory.tracker.missed(end, max_data_age);
+        let Some(begin) = self.earliest_known_time().filter(|begin| missed.is_none_or(|missed| *begin < missed)) else {
             return Vec::new();
         };
-        let outage = missed.filter(|_| memory.tracker.has_had_outage(end, fresh));
+        let outage = if missed.is_some() && memory.tracker.has_had_outage(end, max_data_age) { missed } else { None };
         // A second replay would only move the times of its incidents, and repeat its events.
         if memory.predates_selection && outage.is_none() {
             return Vec::new();
@@ -78,79 +170,86 @@ impl Backfill<'_> {
         let watched = std::mem::replace(&mut memory.tracker, replaying);
         let seen = outage.map(|outage| {
             // Nobody could commit while the brokers were away, so that time gets no verdicts.
-            let judged_until = if watched.brokers_were_away(end) { end.plus(fresh) } else { outage };
+            let judged_until = if watched.brokers_were_away(end) { end.plus(max_data_age) } else { outage };
             let mut incidents = std::mem::take(&mut memory.incidents);
             incidents.rewind(judged_until);
-            (judged_until, incidents, memory.standing)
+            (judged_until, incidents, memory.verdict_since)
         });
-        (memory.incidents, memory.standing) = (Incidents::default(), memory.standing.held_at(begin));
-        // So do those of the process before this one.
+        (memory.incidents, memory.verdict_since) = (Incidents::default(), memory.verdict_since.held_at(begin));
+        // The verdicts that the previous process saw are kept, too.
         let resumed = memory.resumed_incidents(self.context.started);
-        let mut seen = seen.or(resumed.map(|(last_read, incidents)| (last_read, incidents, memory.standing)));
-        memory.lived_since = Some(begin);
+        let mut seen = seen.or(resumed.map(|(last_read, incidents)| (last_read, incidents, memory.verdict_since)));
+        memory.backfilled_since = Some(begin);
         if outage.is_none() {
-            memory.events = Reported::default();
+            memory.event_reporter = EventReporter::default();
         }
         let known = |topic: &Name| Some((topic.clone(), present.topics.get(topic)?.clone()));
         let topics = self.past.commits.keys().filter_map(known).collect();
-        let mut facts = Snapshot { topics, progress: present.progress, ..Snapshot::default() };
+        let mut cluster_state = Snapshot { topics, progress: present.progress, ..Snapshot::default() };
         let (mut before, mut events, mut group) = (begin, Vec::new(), GroupFacts::default());
-        for now in self.times(begin) {
+        for now in self.replay_times(begin) {
             if let Some((_, incidents, standing)) = seen.take_if(|(judged_until, ..)| now >= *judged_until) {
-                (memory.incidents, memory.standing) = (incidents, standing);
+                (memory.incidents, memory.verdict_since) = (incidents, standing);
             }
-            let (commits, since) = self.commits(before, now);
-            facts.offsets =
-                commits.topics.iter().map(|(topic, of)| (topic.clone(), self.ends(topic, of, now))).collect();
-            let later = self.rebalances.partition_point(|rebalance| rebalance.ended > self.coordinators.at(now));
+            let (commits, since) = self.commits_at(before, now);
+            cluster_state.offsets =
+                commits.topics.iter().map(|(topic, of)| (topic.clone(), self.end_offsets_at(topic, of, now))).collect();
+            let later =
+                self.rebalances.partition_point(|rebalance| rebalance.ended > self.coordinator_start_time.at(now));
             let rebalances = &self.rebalances[later..];
             group.apply(Group {
                 kind: self.group.kind.clone(),
-                description: Some(self.description(now, rebalances.first().is_some_and(|last| last.emptied))),
+                description: Some(self.description_at(now, rebalances.first().is_some_and(|last| last.emptied))),
                 described_at: Some(now),
                 commits: Some(commits),
                 commits_at: Some(now),
                 ..Group::default()
             });
-            let started = Some(self.coordinators);
-            let context = BuildContext { facts: &facts, now, started, past: Some(&since), ..self.context };
+            let started = Some(self.coordinator_start_time);
+            let context =
+                BuildContext { cluster_state: &cluster_state, now, started, past: Some(&since), ..self.context };
             let summary = RebalanceView { list: Arc::new(rebalances.to_vec()), ..RebalanceView::default() };
             let rows = PolledPartitions::of((self.id, &group), &mut LatePartitions::default(), &context);
-            let view = group::build((self.id, &group), rows, summary, memory, (&context, Detail::Figures)).view;
-            if let Some(started) = self.context.started.filter(|_| seen.is_none()) {
-                events.extend(memory.events.look(&view, None, now, started));
+            let view = group::build((self.id, &group), rows, summary, memory, (&context, DetailLevel::Summary)).view;
+            if seen.is_none()
+                && let Some(started) = self.context.started
+            {
+                events.extend(memory.event_reporter.new_events(&view, None, now, started));
             }
             before = now;
         }
         if let Some((_, incidents, standing)) = seen {
-            (memory.incidents, memory.standing) = (incidents, standing);
+            (memory.incidents, memory.verdict_since) = (incidents, standing);
         }
         memory.tracker.inherit(&watched, end);
         events
     }
 
-    /// Since when the commits and the log ends of any partition with lag are known.
-    fn begin(&self) -> Option<At> {
-        let known = |(topic, partition, trail): (&Name, i32, &[PastCommit])| {
+    /// The earliest time from which both the commits and the log end offsets of a lagging partition are known.
+    fn earliest_known_time(&self) -> Option<At> {
+        let known = |(topic, partition, commit_history): (&Name, i32, &[PastCommit])| {
             let log = self.context.logs.log(topic, partition)?;
-            let lags = log.end_at(self.context.now)? > trail.last()?.offset;
-            let since = log.known_since()?.max(trail.first()?.at);
-            (lags && self.context.now.since(since) >= LEAST).then_some(since)
+            let lags = log.end_at(self.context.now)? > commit_history.last()?.offset;
+            let since = log.known_since()?.max(commit_history.first()?.at);
+            (lags && self.context.now.since(since) >= MIN_BACKFILL_SPAN).then_some(since)
         };
-        self.trails().filter_map(known).min()
+        self.commit_histories().filter_map(known).min()
     }
 
-    /// The moments to replay, oldest first. The older, the further apart. Where the group stopped or changed, there
-    /// is one more.
-    fn times(&self, begin: At) -> Vec<At> {
-        let last = |trail: &[PastCommit]| {
-            let next = trail.iter().skip(1).map(Some).chain([None]);
-            let last = trail.iter().zip(next).filter(|(commit, next)| !next.is_some_and(|next| goes_on(commit, next)));
+    /// The times to replay, oldest first. Older times are further apart. There is an extra time where the group stopped
+    /// committing, or where its assignment changed.
+    fn replay_times(&self, begin: At) -> Vec<At> {
+        let last = |commit_history: &[PastCommit]| {
+            let next = commit_history.iter().skip(1).map(Some).chain([None]);
+            let last = commit_history
+                .iter()
+                .zip(next)
+                .filter(|(commit, next)| !next.is_some_and(|next| kept_consuming(commit, next)));
             last.map(|(commit, _)| commit.at).collect::<Vec<_>>()
         };
-        let stops = self.trails().flat_map(|(.., trail)| last(trail));
-        let held = self.past.held.values().flat_map(BTreeMap::values).copied();
-        let happened: BTreeSet<At> = stops.chain(held).chain(self.past.empty).collect();
+        let stops = self.commit_histories().flat_map(|(.., commit_history)| last(commit_history));
+        let assigned_at = self.past.held.values().flat_map(BTreeMap::values).copied();
+        let happened: BTreeSet<At> = stops.chain(assigned_at).chain(self.past.empty).collect();
         let mut times = Vec::new();
         let mut until = self.context.now.minus(spacing(Duration::ZERO));
         while until > begin {
@@ -163,31 +262,31 @@ impl Backfill<'_> {
         times.push(begin);
         times.reverse();
         // With many groups, the time in which one has done nothing is replayed in a few long steps.
-        if self.group_count > MANY_GROUPS {
-            let commits = self.trails().filter_map(|(.., trail)| Some(trail.last()?.at));
-            thin_standstill(&mut times, commits.chain(happened).fold(begin, At::max), self.context.now);
+        if self.group_count > MANY_GROUPS_THRESHOLD {
+            let commits = self.commit_histories().filter_map(|(.., commit_history)| Some(commit_history.last()?.at));
+            thin_out_times_after_stop(&mut times, commits.chain(happened).fold(begin, At::max), self.context.now);
         }
         times
     }
 
-    fn trails(&self) -> impl Iterator<Item = (&Name, i32, &[PastCommit])> {
+    fn commit_histories(&self) -> impl Iterator<Item = (&Name, i32, &[PastCommit])> {
         let of_topic = |(topic, partitions)| {
             let partitions: &BTreeMap<i32, Vec<PastCommit>> = partitions;
-            partitions.iter().map(move |(number, trail)| (topic, *number, trail.as_slice()))
+            partitions.iter().map(move |(number, commit_history)| (topic, *number, commit_history.as_slice()))
         };
         self.past.commits.iter().flat_map(of_topic)
     }
 
-    /// The newest commits at a time, and what was committed since `before`.
-    fn commits(&self, before: At, now: At) -> (Commits, Since) {
-        let (mut commits, mut since) = (Commits::default(), Since::new());
-        for (topic, partition, trail) in self.trails() {
-            let Some((newest, count)) = position(trail, now) else { continue };
-            let committed_at = Some(self.coordinators.at(newest.at));
+    /// The group's committed offsets at `now`, and each partition's commit count and longest pause since `before`.
+    fn commits_at(&self, before: At, now: At) -> (Commits, CommitsSinceLastStep) {
+        let (mut commits, mut since) = (Commits::default(), CommitsSinceLastStep::new());
+        for (topic, partition, commit_history) in self.commit_histories() {
+            let Some((newest, count)) = commit_at(commit_history, now) else { continue };
+            let committed_at = Some(self.coordinator_start_time.at(newest.at));
             let commit = Commit { offset: newest.offset, committed_at, ..Commit::default() };
             commits.topics.entry(topic.clone()).or_default().insert(partition, commit);
-            let count = count.saturating_sub(position(trail, before).map_or(0, |(_, count)| count));
-            let new = trail.iter().filter(|commit| commit.at > before && commit.at <= now).chain([&newest]);
+            let count = count.saturating_sub(commit_at(commit_history, before).map_or(0, |(_, count)| count));
+            let new = commit_history.iter().filter(|commit| commit.at > before && commit.at <= now).chain([&newest]);
             let pause = new.map(|commit| commit.pause_ms).max().unwrap_or(0);
             let between = Between { count, pause: Duration::from_millis(pause.into()) };
             since.entry(topic.clone()).or_default().insert(partition, between);
@@ -195,16 +294,16 @@ impl Backfill<'_> {
         (commits, since)
     }
 
-    /// Where the logs of a topic ended at a time.
-    fn ends(&self, topic: &Name, commits: &BTreeMap<i32, Commit>, now: At) -> TopicOffsets {
+    /// The log end offsets of a topic's partitions at the past time `now`.
+    fn end_offsets_at(&self, topic: &Name, commits: &BTreeMap<i32, Commit>, now: At) -> TopicOffsets {
         let end = |partition: i32| {
             let (log, commit) = (self.context.logs.log(topic, partition)?, commits.get(&partition)?.offset);
             let newest = self.past.commits.get(topic)?.get(&partition)?.last()?.offset;
-            // lagtop does not ask for the past of a log that the group has read to its end. It counts as read before, too.
+            // lagtop requests no history for a log that the group has read to its end, so assume no earlier lag.
             let kept_up = log.end_at(self.context.now).is_some_and(|end| end <= newest);
             log.end_at(now).map(|end| end.max(commit)).or(kept_up.then_some(commit))
         };
-        let count = self.context.facts.topics.get(topic).map_or(0, |topic| topic.partitions.len());
+        let count = self.context.cluster_state.topics.get(topic).map_or(0, |topic| topic.partitions.len());
         let values = (0..count as i32).map(end).collect();
         TopicOffsets {
             end: Some(Column { at: now, asked: Some(now), values, ..Column::default() }),
@@ -212,15 +311,16 @@ impl Backfill<'_> {
         }
     }
 
-    /// The members at a time. Of those before the present ones only the partitions are known.
-    fn description(&self, now: At, is_empty: bool) -> Description {
+    /// The group's members at the past time `now`. One placeholder member owns the partitions of all former members,
+    /// whose identities are unknown.
+    fn description_at(&self, now: At, is_empty: bool) -> Description {
         let mut description = self.group.described.to_model();
         let mut others = TopicPartitions::new();
         if is_empty {
             description.members.clear();
         } else if self.past.empty.is_some_and(|empty| now < empty) {
             description.members.clear();
-            for (topic, partition, _) in self.trails() {
+            for (topic, partition, _) in self.commit_histories() {
                 others.entry(topic.clone()).or_default().push(partition);
             }
         }
@@ -228,9 +328,9 @@ impl Backfill<'_> {
             member.target = None;
             for (topic, partitions) in member.assignment.iter_mut().flatten() {
                 let since = self.past.held.get(topic);
-                let held =
+                let was_assigned =
                     |partition: &i32| since.and_then(|since| since.get(partition)).is_none_or(|since| *since <= now);
-                let (kept, later): (Vec<i32>, Vec<i32>) = partitions.iter().copied().partition(held);
+                let (kept, later): (Vec<i32>, Vec<i32>) = partitions.iter().copied().partition(was_assigned);
                 *partitions = kept;
                 if !later.is_empty() {
                     others.entry(topic.clone()).or_default().extend(later);
@@ -245,31 +345,32 @@ impl Backfill<'_> {
     }
 }
 
-/// Keeps few of the moments after `stopped`. They are closest after the stop, where the verdict changes, and near `now`.
-fn thin_standstill(times: &mut Vec<At>, stopped: At, now: At) {
+/// Removes most of the replay times after `stopped`. The remaining times are densest right after the stop, where the
+/// verdict changes, and near `now`.
+fn thin_out_times_after_stop(times: &mut Vec<At>, stopped: At, now: At) {
     let (newest, mut kept) = (times.last().copied(), stopped);
     times.retain(|at| {
-        let step = (2 * kept.since(stopped)).max(STEADY).min(now.since(kept) * 3 / 4);
+        let step = (2 * kept.since(stopped)).max(MAX_REGULAR_COMMIT_PAUSE).min(now.since(kept) * 3 / 4);
         let is_kept = *at <= stopped || at.since(kept) >= step || Some(*at) == newest;
         kept = if is_kept { kept.max(*at) } else { kept };
         is_kept
     });
 }
 
-/// Whether the group went on from one commit to the next: there are others in between, or the next one came as soon as
-/// usual.
-fn goes_on(commit: &PastCommit, next: &PastCommit) -> bool {
-    let usual = Duration::from_millis(commit.pause_ms.into()).min(STEADY);
+/// Whether the group kept consuming between two stored commits: more commits lay between the two, or `next` came within
+/// twice the usual pause.
+fn kept_consuming(commit: &PastCommit, next: &PastCommit) -> bool {
+    let usual = Duration::from_millis(commit.pause_ms.into()).min(MAX_REGULAR_COMMIT_PAUSE);
     next.offset >= commit.offset && (next.count > 1 || next.at.since(commit.at) <= 2 * usual)
 }
 
-/// The newest commit at a time, and how many there were by then. Commits that were thinned out are taken to have been
-/// evenly spaced.
-fn position(trail: &[PastCommit], at: At) -> Option<(PastCommit, u32)> {
-    let count = trail.partition_point(|commit| commit.at <= at);
-    let newest = *trail.get(count.checked_sub(1)?)?;
-    let sum = trail.iter().take(count).map(|commit| commit.count).fold(0, u32::saturating_add);
-    let Some(next) = trail.get(count).filter(|next| newest.at < at && goes_on(&newest, next)) else {
+/// The newest commit at the time `at`, and the number of commits up to then. Commits that the stored history leaves out
+/// are assumed to be evenly spaced.
+fn commit_at(commit_history: &[PastCommit], at: At) -> Option<(PastCommit, u32)> {
+    let count = commit_history.partition_point(|commit| commit.at <= at);
+    let newest = *commit_history.get(count.checked_sub(1)?)?;
+    let sum = commit_history.iter().take(count).map(|commit| commit.count).fold(0, u32::saturating_add);
+    let Some(next) = commit_history.get(count).filter(|next| newest.at < at && kept_consuming(&newest, next)) else {
         return Some((newest, sum));
     };
     let part = at.since(newest.at).as_secs_f64() / next.at.since(newest.at).as_secs_f64();

@@ -10,19 +10,19 @@ use crate::tuning::DRAIN_WITHIN;
 /// The user's settings for the view.
 #[derive(Debug, Clone)]
 pub struct Preferences {
-    /// What a partition without a commit counts for in a plan.
+    /// Where a consumer is assumed to start in a partition without a committed offset, as with `auto.offset.reset`.
     pub reset: Reset,
     /// The assignor whose plan is shown next to the current assignment.
     pub assignor: Assignor,
-    /// How many rebalances, in what time, are a storm.
+    /// How many rebalances, within what time, count as a rebalance storm.
     pub storm: Storm,
     /// The thresholds above which a group lags.
     pub thresholds: Rules,
     /// How far back the history of lags and commits reaches.
     pub keep: Duration,
-    /// Whether to say what would help.
+    /// Whether screens and reports recommend actions.
     pub advice: bool,
-    /// The time within which a lag should be gone. Advice says how many members that takes.
+    /// The time within which a backlog should be gone. The advice says how many members are needed to meet this time.
     pub drain_within: Duration,
 }
 
@@ -40,5 +40,5 @@ impl Default for Preferences {
     }
 }
 
-/// How far back the history reaches by default.
+/// How far back the history of lags and commits reaches by default.
 pub const KEEP: Duration = Duration::from_secs(3600);

@@ -1,7 +1,8 @@
-//! The limits that a monitor judges by, for a recording. Without them, a replay would show a paged group as OK.
+//! The thresholds that a monitor judges by, in the form that a recording stores. Without them, a replay could show a
+//! group as OK that had raised an alert.
 //!
-//! This is a stored format, so no field may change its name or its meaning. Values are written as on the command line, which
-//! lets a reader check them as it checks its own.
+//! This is a stored format, so no field may change its name or its meaning. Values are written as on the command line,
+//! so that a reader can validate them like its own arguments.
 
 use std::time::Duration;
 
@@ -9,13 +10,15 @@ use serde::{Deserialize, Serialize};
 
 use super::Monitor;
 
+/// The thresholds that were in force while a recording was made.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct RecordedLimits {
     pub general: Limits,
     pub drain_within: Option<String>,
     pub storm: Option<String>,
-    /// A glob and the limits of its groups. For each limit, the last match wins. A glob without any is one of `--group`.
+    /// Globs of group ids, each with the limits of the matching groups. For each limit, the last match wins. A glob
+    /// without limits comes from `--group`.
     pub groups: Vec<(String, Limits)>,
 }
 
@@ -29,6 +32,7 @@ pub(crate) struct Limits {
 }
 
 impl Monitor {
+    /// The monitor's thresholds, in the form that a recording stores.
     pub(crate) fn limits(&self) -> RecordedLimits {
         let text = |time: Duration| humantime::format_duration(time).to_string();
         let groups = self.rules.judging_rules().map(|rule| {

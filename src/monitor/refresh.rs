@@ -1,5 +1,5 @@
-//! One pass over the groups after a snapshot. Each group is built, judged and published before the next one, so that its
-//! data is read from memory once, and its old view is freed in time for the next group to use the space.
+//! One pass over the groups after a snapshot. Each group is built, judged and published before the next one. That way
+//! its data is read from memory once, and its old view is freed in time for the next group to reuse the memory.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -7,49 +7,48 @@ use std::vec;
 
 use foldhash::HashMap;
 
-use super::facts::{GroupFacts, GroupTable};
-use super::group::adapters::{self, Polls};
+use super::facts::{GroupFacts, GroupsById};
+use super::group::adapters::{self, PollTimes};
 use super::group::context::BuildContext;
 use super::group::partitions::PolledPartitions;
-use super::group::{self, Built, Detail};
+use super::group::{self, BuiltGroup, DetailLevel};
 use super::memory::GroupMemory;
 use super::metadata::MetadataWatch;
 use super::past;
-use super::rest::{self, Rest, TopicCache};
-use super::resume::Unlisted;
+use super::rest::{self, RestingGroup, TopicCache};
+use super::resume::UnlistedGroups;
 use super::selection::Selection;
 use super::succession::ExpiredGroups;
-use crate::cause::lag_rise;
 use crate::cause::shared_cause::search::SharedCauses;
-use crate::cause::what_changed;
-use crate::cause::{self, Disturbance, Wishes, changes};
+use crate::cause::{self, Disturbance, Wishes, changes, lag_rise, what_changed};
 use crate::model::{Name, NoPast, Snapshot};
 use crate::plan::HeldFigures;
 use crate::rank::Verdict;
 use crate::rebalances::{GroupEvent, History, Reach};
-use crate::view::packed::{self, Sources};
+use crate::view::packed::{self, UnpackInputs};
 use crate::view::{GroupView, View};
 
-/// Receives each rebuilt group before the view is complete.
-pub(crate) type OnGroup<'a> = &'a mut dyn FnMut(&Arc<GroupView>);
+/// A callback that receives each group as soon as the group is rebuilt, before the view is complete.
+pub(crate) type RebuiltGroupCallback<'a> = &'a mut dyn FnMut(&Arc<GroupView>);
 
-pub(super) struct Refresh<'a> {
+/// The inputs and the state of one pass over the groups after a snapshot.
+pub(super) struct RefreshPass<'a> {
     pub context: BuildContext<'a>,
-    pub groups: &'a GroupTable,
+    pub groups: &'a GroupsById,
     /// The new view, without its groups.
     pub view: &'a View,
-    pub watch: &'a MetadataWatch,
-    pub no_past: &'a BTreeMap<Name, NoPast>,
-    pub polls: Polls,
-    pub reach: Reach,
-    /// The brokers and the topics, if groups are packed.
-    pub packing: Option<&'a Arc<Snapshot>>,
-    pub on_screen: &'a [Name],
+    pub metadata_watch: &'a MetadataWatch,
+    pub topics_without_history: &'a BTreeMap<Name, NoPast>,
+    pub polls: PollTimes,
+    pub log_reach: Reach,
+    /// The brokers and topics that all packed groups share; `None` if the monitor does not pack groups.
+    pub packing_metadata: Option<&'a Arc<Snapshot>>,
+    pub groups_on_screen: &'a [Name],
     pub topic_cache: TopicCache,
-    /// The snapshot ends a poll. Otherwise it only has news from the coordinator log.
+    /// Whether the snapshot completes a poll. Other snapshots bring only changes from the coordinator log.
     pub ends_poll: bool,
-    pub expired: &'a mut ExpiredGroups,
-    pub unlisted: &'a mut Unlisted,
+    pub expired_groups: &'a mut ExpiredGroups,
+    pub unlisted_groups: &'a mut UnlistedGroups,
     pub selection: &'a Selection,
     pub shared_causes: &'a mut SharedCauses,
     pub history: &'a mut History,
@@ -57,15 +56,15 @@ pub(super) struct Refresh<'a> {
     pub events: Vec<GroupEvent>,
 }
 
-impl Refresh<'_> {
-    /// Returns the groups of the new view. `touched` have new data or are gone, and `new_metadata` have another metadata
-    /// view. Both lists of groups are sorted by id.
+impl RefreshPass<'_> {
+    /// Returns the groups of the new view, sorted by id like `previous`. `touched` names the groups that have new data
+    /// or are gone, and `new_metadata` the groups whose metadata view changed.
     pub(super) fn run(
         mut self,
         previous: Vec<Arc<GroupView>>,
         memories: &mut HashMap<Name, Box<GroupMemory>>,
         (touched, new_metadata): (&BTreeSet<Name>, &BTreeSet<Name>),
-        on_group: OnGroup<'_>,
+        on_group: RebuiltGroupCallback<'_>,
     ) -> Vec<Arc<GroupView>> {
         let new_history = self.history.take_changed();
         // The time since a rebalance changes a verdict, too.
@@ -76,20 +75,25 @@ impl Refresh<'_> {
         let mut groups = Vec::with_capacity(previous.len());
         let mut previous = previous.into_iter();
         for id in named {
-            let mut before = take_until(id, &mut previous, &mut groups);
+            let mut before = advance_to_group(id, &mut previous, &mut groups);
             if !touched.contains(id) {
                 let Some(mut view) = before else { continue };
                 if new_metadata.contains(id) {
                     let view = Arc::make_mut(&mut view);
                     view.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
-                    view.metadata = self.watch.of(id).cloned().unwrap_or_default();
+                    view.metadata = self.metadata_watch.of(id).cloned().unwrap_or_default();
                 }
                 if (new_history.contains(id) || ageing.binary_search(id).is_ok())
                     && let Some((group, memory)) = self.groups.get(id).zip(memories.get_mut(id))
-                    && adapters::summary(self.history, (id, group), &view.rebalances, self.reach, &self.context)
-                        != view.rebalances
+                    && adapters::rebalance_summary(
+                        self.history,
+                        (id, group),
+                        &view.rebalances,
+                        self.log_reach,
+                        &self.context,
+                    ) != view.rebalances
                 {
-                    view = self.rebuild(id, group, Some(view), memory);
+                    view = self.rebuild_group(id, group, Some(view), memory);
                     on_group(&view);
                 }
                 groups.push(view);
@@ -97,12 +101,18 @@ impl Refresh<'_> {
             }
             if let Some((id, group)) = self.groups.get_key_value(id) {
                 let memory = memories.entry(id.clone()).or_default();
-                if let Some(usage) = before.is_none().then(|| self.expired.take(id)).flatten() {
+                if before.is_none()
+                    && let Some(usage) = self.expired_groups.take(id)
+                {
                     memory.tracker.usage = usage;
                 }
-                memory.rest.take_if(|_| new_history.contains(id) || new_metadata.contains(id) || self.is_shown(id));
-                let updated = before.take_if(|view| self.update(id, group, view, memory));
-                let view = updated.unwrap_or_else(|| self.rebuild(id, group, before, memory));
+                if memory.rest.is_some()
+                    && (new_history.contains(id) || new_metadata.contains(id) || self.is_on_screen(id))
+                {
+                    memory.rest = None;
+                }
+                let updated = before.take_if(|view| self.update_if_resting(id, group, view, memory));
+                let view = updated.unwrap_or_else(|| self.rebuild_group(id, group, before, memory));
                 on_group(&view);
                 groups.push(view);
                 continue;
@@ -111,14 +121,19 @@ impl Refresh<'_> {
                 continue;
             }
             // A new collector knows no groups until it has listed them. Their incidents must outlast that.
-            let facts = self.context.facts;
-            if facts.progress.is_none_or(|it| it.all_seen)
-                && facts.listing.is_none_or(|listing| listing.complete)
+            let cluster_state = self.context.cluster_state;
+            if cluster_state.progress.is_none_or(|progress| progress.all_seen)
+                && cluster_state.listing.is_none_or(|listing| listing.complete)
                 && let Some(memory) = memories.remove(id)
             {
-                self.unlisted.remove(id, &memory, self.view.started.unwrap_or_default(), self.view.now);
+                self.unlisted_groups.remember_if_critical(
+                    id,
+                    &memory,
+                    self.view.started.unwrap_or_default(),
+                    self.view.now,
+                );
                 if let Some(usage) = memory.tracker.into_expired() {
-                    self.expired.insert(id, usage, self.view.now);
+                    self.expired_groups.insert(id, usage, self.view.now);
                 }
             }
             if before.is_some() {
@@ -133,25 +148,33 @@ impl Refresh<'_> {
         groups
     }
 
-    fn is_shown(&self, id: &Name) -> bool {
-        self.on_screen.binary_search(id).is_ok()
+    fn is_on_screen(&self, id: &Name) -> bool {
+        self.groups_on_screen.binary_search(id).is_ok()
     }
 
-    /// Brings the view of a group at rest up to date. Returns false if it must be rebuilt instead.
-    fn update(&mut self, id: &Name, group: &GroupFacts, view: &mut Arc<GroupView>, memory: &mut GroupMemory) -> bool {
+    /// Updates the view of an inactive group without computing a new verdict. Returns false if the group must be
+    /// rebuilt instead.
+    fn update_if_resting(
+        &mut self,
+        id: &Name,
+        group: &GroupFacts,
+        view: &mut Arc<GroupView>,
+        memory: &mut GroupMemory,
+    ) -> bool {
         let context = self.context;
-        if !rest::update(view, group, memory, &mut self.topic_cache, &context) {
+        if !rest::update_resting_group(view, group, memory, &mut self.topic_cache, &context) {
             return false;
         }
-        if let Some(poll) = adapters::poll((id, group), None, memory, self.polls, &context) {
+        if let Some(poll) = adapters::rebalance_poll((id, group), None, memory, self.polls, &context) {
             self.history.poll_flat(&poll, &group.described);
         }
-        let summary = adapters::summary(self.history, (id, group), &view.rebalances, self.reach, &context);
+        let summary =
+            adapters::rebalance_summary(self.history, (id, group), &view.rebalances, self.log_reach, &context);
         Arc::make_mut(view).rebalances = summary;
         true
     }
 
-    fn rebuild(
+    fn rebuild_group(
         &mut self,
         id: &Name,
         group: &GroupFacts,
@@ -159,36 +182,48 @@ impl Refresh<'_> {
         memory: &mut GroupMemory,
     ) -> Arc<GroupView> {
         let context = self.context;
-        let BuildContext { facts, now, started, preferences, rules, .. } = context;
+        let BuildContext { cluster_state, now, started, preferences, rules, .. } = context;
         let settings = rules.of(id);
         self.history.set_session_timeout(id, group.session_timeout_ms);
-        let rows = PolledPartitions::of((id, group), &mut memory.late, &context);
-        if let Some(poll) = adapters::poll((id, group), Some(&rows.polls), memory, self.polls, &context) {
+        let rows = PolledPartitions::of((id, group), &mut memory.late_partitions, &context);
+        if let Some(poll) = adapters::rebalance_poll((id, group), Some(&rows.polls), memory, self.polls, &context) {
             self.history.poll_flat(&poll, &group.described);
         }
-        let summary =
-            adapters::summary(self.history, (id, group), &before.unwrap_or_default().rebalances, self.reach, &context);
-        let packing = self.packing.filter(|_| (1..=packed::MAX_PARTITIONS).contains(&rows.polls.len()));
-        let detail = if packing.is_some() { Detail::Figures } else { Detail::Whole };
-        let Built { mut view, speeds, judged_at } =
+        let summary = adapters::rebalance_summary(
+            self.history,
+            (id, group),
+            &before.unwrap_or_default().rebalances,
+            self.log_reach,
+            &context,
+        );
+        let has_packable_size = (1..=packed::MAX_PACKED_PARTITIONS).contains(&rows.polls.len());
+        let packing = if has_packable_size { self.packing_metadata } else { None };
+        let detail = if packing.is_some() { DetailLevel::Summary } else { DetailLevel::Complete };
+        let BuiltGroup { mut view, speeds, judged_at } =
             group::build((id, group), rows, summary, memory, (&context, detail));
-        view.no_past = past::unknown(self.no_past, &view.partitions);
-        view.metadata = self.watch.of(id).cloned().unwrap_or_default();
-        if let Some(pace) = adapters::pace(&view, now) {
+        view.no_past = past::topics_without_history(self.topics_without_history, &view.partitions);
+        view.metadata = self.metadata_watch.of(id).cloned().unwrap_or_default();
+        if let Some(pace) = adapters::stable_throughput(&view, now) {
             self.history.pace(id, pace);
         }
         memory.experience.observe(&mut view, now);
-        memory.plan = HeldFigures::after(memory.plan.take(), &mut view, now, preferences.drain_within);
+        memory.plan_figures = HeldFigures::after(memory.plan_figures.take(), &mut view, now, preferences.drain_within);
         view.set_ownership(settings.ownership.clone());
         if let Some(started) = started {
             let cluster = &self.shared_causes.brokers.troubles;
-            view.lag_rise = lag_rise::explain(&mut memory.flow, &view, &cluster.outages, started);
-            view.changes = changes::of_group(&memory.flow, &view, judged_at.membership.count, cluster, started, now);
-            memory.experience.check_promise(&mut view, memory.plan.as_ref(), started.at(now));
-            self.events.extend(memory.events.look(&view, group.layout(facts).subscribed.as_ref(), now, started));
+            view.lag_rise = lag_rise::explain(&mut memory.flow_history, &view, &cluster.outages, started);
+            view.changes =
+                changes::of_group(&memory.flow_history, &view, judged_at.membership.count, cluster, started, now);
+            memory.experience.check_promise(&mut view, memory.plan_figures.as_ref(), started.at(now));
+            self.events.extend(memory.event_reporter.new_events(
+                &view,
+                group.layout(cluster_state).subscribed.as_ref(),
+                now,
+                started,
+            ));
         }
         self.shared_causes.observe(&mut view, now, started);
-        memory.disturbed = self.view.wall(now).zip(Disturbance::of(&view)).or(memory.disturbed);
+        memory.last_disturbance = self.view.wall(now).zip(Disturbance::of(&view)).or(memory.last_disturbance);
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
         if !cause::is_new_cluster(self.view) && !is_healthy_job {
             let brokers = &self.shared_causes.brokers;
@@ -197,24 +232,31 @@ impl Refresh<'_> {
                 shows_advice: preferences.advice,
                 has_own_limit: settings.has_own_limit,
             };
-            view.enable_advice((&memory.tracker, memory.disturbed), &facts.topics, (self.view, brokers), wishes);
+            view.enable_advice(
+                (&memory.tracker, memory.last_disturbance),
+                &cluster_state.topics,
+                (self.view, brokers),
+                wishes,
+            );
         }
         if let Some(started) = started {
             memory.coordinators.observe(view.coordinator, started.at(now));
-            let changed = what_changed::of_group(&view, memory.coordinators, (self.shared_causes, facts), started, now);
+            let changed =
+                what_changed::of_group(&view, memory.coordinators, (self.shared_causes, cluster_state), started, now);
             view.set_what_changed(changed);
         }
-        memory.rest = packing.and_then(|_| Rest::of(&view, &context));
+        memory.rest = if packing.is_some() { RestingGroup::of(&view, &context) } else { None };
         if let Some(metadata) = packing.cloned() {
-            let (layout, group) = (Arc::clone(group.layout(facts)), Arc::clone(&group.described));
-            view.pack(Sources { group, layout, metadata, speeds, judged_at });
+            let (layout, group) = (Arc::clone(group.layout(cluster_state)), Arc::clone(&group.described));
+            view.pack(UnpackInputs { group, layout, metadata, speeds, judged_at });
         }
         Arc::new(view)
     }
 }
 
-/// Moves the groups before `id` to `passed`, and returns the one with that id. It reads few of them.
-fn take_until(
+/// Moves the groups whose ids sort before `id` from `groups` to `passed`. Then takes and returns the group `id`, if
+/// present.
+fn advance_to_group(
     id: &Name,
     groups: &mut vec::IntoIter<Arc<GroupView>>,
     passed: &mut Vec<Arc<GroupView>>,

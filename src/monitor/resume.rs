@@ -1,7 +1,8 @@
-//! Continues where another process has stopped, and tells what the next one needs. `state_file` does the reading and writing.
+//! Continues from the state that an earlier process saved, and builds the state for the next process.
+//! [`crate::state_file`] reads and writes the file.
 //!
-//! The time between the two processes is unobserved. An incident stays open through it, and records get older, but
-//! nothing is learned from it.
+//! Nobody observes the time between the two processes. An incident stays open through that time, and records get older,
+//! but lagtop learns nothing from it.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,187 +21,194 @@ use crate::rank::Severity;
 use crate::tuning::{COMPLETE, PAGES_AFTER, USUAL_FOR, VANISHED_FOR};
 use crate::verdict::incident::Incidents;
 
-/// The most partitions that are saved of a group, unless more of its topics are in trouble. The worst decide its verdict,
-/// and the rules find the others again.
+/// The most partitions that are saved for one group, unless more of its topics have problems. The worst partitions
+/// decide the verdict, and the next process finds the others again.
 const MAX_SAVED_PARTITIONS: usize = 8;
-/// The most vanished groups that are remembered.
-const MAX_VANISHED: usize = 1000;
-/// How far the clocks of two processes may differ. What was saved later than that belongs to the future of a recording.
-const CLOCK_TOLERANCE: Duration = Duration::from_secs(300);
+/// The most groups that the monitor remembers after they vanished while critical.
+const MAX_VANISHED_GROUPS: usize = 1000;
+/// How far the clocks of two processes may differ. A replay ignores state that was saved more than this after the
+/// replayed time.
+const MAX_CLOCK_SKEW: Duration = Duration::from_secs(300);
 
-/// What lagtop knows about the groups of one cluster. Recordings store it, so its fields keep their names.
+/// What lagtop has learned about the groups of one cluster. Recordings store this type, so its field names must not
+/// change.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct SavedState {
     pub cluster_id: Option<Name>,
     pub groups: BTreeMap<Name, SavedGroup>,
 }
 
-/// What is known of groups that are not listed.
+/// The saved state of groups that the cluster has not listed yet, or no longer lists.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Unlisted {
-    /// The states of all clusters, until one has answered.
-    candidates: Option<Arc<Vec<SavedState>>>,
-    /// The same for the groups outside the first selection, until that changes.
-    unselected: Option<Arc<Vec<SavedState>>>,
-    /// On a live cluster, an entry from the future only shows that a clock is wrong.
+pub(super) struct UnlistedGroups {
+    /// The saved states of all clusters, kept until the cluster's id shows which state applies.
+    states_of_all_clusters: Option<Arc<Vec<SavedState>>>,
+    /// The saved states of the groups outside the first selection, kept until the selection changes.
+    unselected_states: Option<Arc<Vec<SavedState>>>,
+    /// Whether the source is a live cluster. Then a saved entry with a future time only shows that a clock is wrong.
     is_live: bool,
-    /// The groups whose entries are later than the recording's beginning. This run knows less of them than the file does.
-    from_future: BTreeSet<Name>,
-    /// The saved groups that have not appeared yet. Copies of a monitor share them.
-    awaited: Option<Arc<SavedState>>,
-    /// The resumed groups whose logs have not been told yet when their oldest records were written.
-    undated: Vec<Name>,
+    /// The groups whose saved entries are newer than the replayed recording. The replay must not overwrite those
+    /// entries.
+    saved_after_recording: BTreeSet<Name>,
+    /// The saved groups that the cluster has not listed yet. Clones of a monitor share this state.
+    not_yet_listed: Option<Arc<SavedState>>,
+    /// The resumed groups whose saved record timestamps are not yet copied into the history of the partition logs.
+    awaiting_record_times: Vec<Name>,
     /// The groups that vanished while they were critical.
     vanished: BTreeMap<Name, SavedGroup>,
 }
 
-impl Unlisted {
-    /// Takes in a group that the cluster no longer lists.
-    pub(super) fn remove(&mut self, id: &Name, memory: &GroupMemory, started: Wall, now: At) {
+impl UnlistedGroups {
+    /// Remembers a group that the cluster no longer lists as vanished, if the group was critical to the end.
+    pub(super) fn remember_if_critical(&mut self, id: &Name, memory: &GroupMemory, started: Wall, now: At) {
         if memory.incidents.was_critical_to_the_end(now) {
             self.add_vanished(id, SavedGroup::new(&memory.tracker.learned, None, started.at(now)), started.at(now));
         }
     }
 
-    fn take_awaited(&mut self, cluster_id: Option<&Name>, is_reselected: bool) -> Option<Arc<SavedState>> {
+    fn take_not_yet_listed(&mut self, cluster_id: Option<&Name>, is_reselected: bool) -> Option<Arc<SavedState>> {
         let is_own = |state: &SavedState| state.cluster_id.as_ref() == cluster_id;
         let own = |all: Arc<Vec<SavedState>>| Arc::unwrap_or_clone(all).into_iter().find(is_own);
-        let of_file = self.candidates.take().and_then(own);
-        let awaited = self.awaited.take().filter(|state| is_own(state)).or(of_file.map(Arc::new));
-        if is_reselected && let Some(mut all) = self.unselected.take().and_then(own) {
-            all.groups.extend(awaited.into_iter().flat_map(|state| Arc::unwrap_or_clone(state).groups));
+        let of_file = self.states_of_all_clusters.take().and_then(own);
+        let not_yet_listed = self.not_yet_listed.take().filter(|state| is_own(state)).or(of_file.map(Arc::new));
+        if is_reselected && let Some(mut all) = self.unselected_states.take().and_then(own) {
+            all.groups.extend(not_yet_listed.into_iter().flat_map(|state| Arc::unwrap_or_clone(state).groups));
             return Some(Arc::new(all));
         }
-        awaited
+        not_yet_listed
     }
 
     fn add_vanished(&mut self, id: &Name, mut saved: SavedGroup, now: Wall) {
         if !saved.vanished {
             (saved.vanished, saved.seen, saved.incident, saved.partitions) = (true, now, None, Vec::new());
         }
-        if self.vanished.len() < MAX_VANISHED {
+        if self.vanished.len() < MAX_VANISHED_GROUPS {
             self.vanished.insert(id.clone(), saved);
         }
     }
 }
 
 impl Monitor {
-    /// The same monitor, but it continues from the state of its cluster. All groups in it must be selected: one
-    /// that was critical and is not listed counts as vanished.
+    /// Makes the monitor continue from the one of `states` that belongs to its cluster. All groups in that state must
+    /// be selected, because a critical group that is not listed counts as vanished.
     pub(crate) fn resuming_any(mut self, states: Vec<SavedState>, is_live: bool) -> Self {
-        (self.unlisted.candidates, self.unlisted.is_live) = (Some(Arc::new(states)), is_live);
+        (self.unlisted_groups.states_of_all_clusters, self.unlisted_groups.is_live) = (Some(Arc::new(states)), is_live);
         self
     }
 
-    /// The same monitor with the saved groups that a later selection may add.
+    /// Gives the monitor the saved states of unselected groups, for use if a later selection adds those groups.
     pub(crate) fn with_unselected(mut self, states: Vec<SavedState>) -> Self {
-        self.unlisted.unselected = Some(Arc::new(states));
+        self.unlisted_groups.unselected_states = Some(Arc::new(states));
         self
     }
 
-    /// Prepares for every poll, after it has seen only a few. The groups of this state start again from it. The others keep
-    /// their ages and incidents, but not the pace that those polls suggested. The next snapshot must be full.
+    /// Prepares a monitor that has skipped polls to receive every poll. The groups in `state` restart from their saved
+    /// state. Other groups keep their ages and incidents, but forget their pace. The next snapshot must be full.
     pub(crate) fn restart_groups(&mut self, state: SavedState) {
-        self.memory.retain(|id, _| !state.groups.contains_key(id));
-        self.memory.values_mut().for_each(|memory| memory.tracker.forget_pace());
-        self.unlisted.awaited = Some(Arc::new(state));
+        self.group_memories.retain(|id, _| !state.groups.contains_key(id));
+        self.group_memories.values_mut().for_each(|memory| memory.tracker.forget_pace());
+        self.unlisted_groups.not_yet_listed = Some(Arc::new(state));
     }
 
-    /// Continues the groups of a monitor that has judged every poll of them up to now. The next snapshot must be full.
+    /// Takes over the group memories of `other`, a monitor that has processed every poll of those groups up to now. The
+    /// next snapshot must be full.
     pub(crate) fn take_over_groups(&mut self, mut other: Self) {
-        for (id, mut memory) in other.memory {
-            if let Some(awaited) = &mut self.unlisted.awaited {
-                Arc::make_mut(awaited).groups.remove(&id);
+        for (id, mut memory) in other.group_memories {
+            if let Some(not_yet_listed) = &mut self.unlisted_groups.not_yet_listed {
+                Arc::make_mut(not_yet_listed).groups.remove(&id);
             }
             self.history.take_over(&id, &mut other.history);
             memory.rest = None;
-            self.memory.insert(id, memory);
+            self.group_memories.insert(id, memory);
         }
-        self.logs.take_over(other.logs, &other.facts.offsets.into_keys().collect());
+        self.logs.take_over(other.logs, &other.cluster_state.offsets.into_keys().collect());
         self.shared_causes.brokers = other.shared_causes.brokers;
     }
 
-    /// At this time, it replaces what it has learned with what a monitor had learned by then that saw every poll.
+    /// Schedules `state` to replace what the monitor has learned, at the time `at`. `state` comes from a monitor that
+    /// processed every poll up to that time.
     pub(crate) fn adopt_at(&mut self, at: At, state: SavedState) {
-        self.to_adopt = Some((at, Arc::new(state)));
+        self.scheduled_state = Some((at, Arc::new(state)));
     }
 
-    pub(super) fn adopt_if_due(&mut self, now: At) {
-        let Some((_, state)) = self.to_adopt.take_if(|(at, _)| *at <= now) else { return };
+    pub(super) fn apply_scheduled_state(&mut self, now: At) {
+        let Some((_, state)) = self.scheduled_state.take_if(|(at, _)| *at <= now) else { return };
         for (id, saved) in &state.groups {
-            if let Some(memory) = self.memory.get_mut(id) {
+            if let Some(memory) = self.group_memories.get_mut(id) {
                 memory.tracker.adopt(saved);
                 memory.rest = None;
             }
         }
     }
 
-    /// The groups that vanished within the last day while they were critical. Their offsets expired, or were deleted.
+    /// The ids of the groups that vanished within the last day while they were critical, because their offsets expired
+    /// or were deleted.
     pub(crate) fn vanished(&self) -> Vec<Name> {
-        self.unlisted.vanished.keys().cloned().collect()
+        self.unlisted_groups.vanished.keys().cloned().collect()
     }
 
     pub(super) fn wall_now(&self) -> Wall {
         self.view.wall(self.view.now).unwrap_or_default()
     }
 
-    /// Whether every listed group was asked for.
+    /// Whether the collector has requested the data of every listed group at least once.
     pub(crate) fn has_seen_all(&self) -> bool {
-        self.facts.progress.is_some_and(|progress| progress.all_seen)
+        self.cluster_state.progress.is_some_and(|progress| progress.all_seen)
     }
 
-    /// Gives the groups that have appeared what was saved of them.
-    pub(super) fn resume_groups(&mut self, at: At) {
+    /// Restores the saved incidents and learned limits of the groups that the cluster now lists.
+    pub(super) fn restore_saved_groups(&mut self, at: At) {
         let started = self.view.started.unwrap_or_default();
         let now = started.at(at);
-        self.unlisted.vanished.retain(|_, saved| now.since(saved.seen) <= VANISHED_FOR);
+        self.unlisted_groups.vanished.retain(|_, saved| now.since(saved.seen) <= VANISHED_FOR);
         let mut appeared: Vec<(Name, SavedGroup)> =
-            take_if(&mut self.unlisted.vanished, |id| self.groups.contains_key(id));
-        if let Some(cluster) = &self.facts.cluster
+            remove_groups_if(&mut self.unlisted_groups.vanished, |id| self.groups.contains_key(id));
+        if let Some(cluster) = &self.cluster_state.cluster
             // The first snapshots may have the brokers, but no id yet.
             && (cluster.id.is_some() || self.has_seen_all())
-            && let Some(awaited) = self.unlisted.take_awaited(cluster.id.as_ref(), self.selection.has_changed())
+            && let Some(not_yet_listed) =
+                self.unlisted_groups.take_not_yet_listed(cluster.id.as_ref(), self.selection.has_changed())
         {
-            let mut awaited = Arc::unwrap_or_clone(awaited);
-            let Unlisted { is_live, from_future, .. } = &mut self.unlisted;
-            awaited.groups.retain(|id, saved| {
-                let is_later = !*is_live && saved.seen > now.plus(CLOCK_TOLERANCE);
-                from_future.extend(is_later.then(|| id.clone()));
+            let mut not_yet_listed = Arc::unwrap_or_clone(not_yet_listed);
+            let UnlistedGroups { is_live, saved_after_recording, .. } = &mut self.unlisted_groups;
+            not_yet_listed.groups.retain(|id, saved| {
+                let is_later = !*is_live && saved.seen > now.plus(MAX_CLOCK_SKEW);
+                saved_after_recording.extend(is_later.then(|| id.clone()));
                 !is_later && !saved.is_expired(now)
             });
-            appeared.extend(take_if(&mut awaited.groups, |id| self.groups.contains_key(id)));
+            appeared.extend(remove_groups_if(&mut not_yet_listed.groups, |id| self.groups.contains_key(id)));
             // Once the selection has changed, a group that is not listed may just be outside it.
             if self.has_seen_all()
-                && self.facts.listing.is_some_and(|listing| listing.complete)
+                && self.cluster_state.listing.is_some_and(|listing| listing.complete)
                 && !self.selection.has_changed()
             {
-                for (id, saved) in awaited.groups.into_iter().filter(|(_, saved)| has_vanished(saved, now)) {
-                    self.unlisted.add_vanished(&id, saved, now);
+                for (id, saved) in not_yet_listed.groups.into_iter().filter(|(_, saved)| has_vanished(saved, now)) {
+                    self.unlisted_groups.add_vanished(&id, saved, now);
                 }
             } else {
-                self.unlisted.awaited = Some(Arc::new(awaited));
+                self.unlisted_groups.not_yet_listed = Some(Arc::new(not_yet_listed));
             }
         }
         for (id, saved) in appeared {
-            let memory = self.memory.entry(id.clone()).or_default();
+            let memory = self.group_memories.entry(id.clone()).or_default();
             if let Some(incidents) = Incidents::resume(&saved, started) {
                 memory.incidents = incidents;
             }
             memory.last_input = saved.last_input;
-            memory.lost_listeners.clone_from(&saved.lost_listeners);
+            memory.topics_without_consumer.clone_from(&saved.lost_listeners);
             memory.tracker.learned = saved.into();
-            self.unlisted.undated.push(id);
+            self.unlisted_groups.awaiting_record_times.push(id);
         }
     }
 
-    /// Tells the logs when the records were written that have waited since the last process. That waits for the collector's
-    /// own search, which is checked against what was watched.
-    pub(super) fn date_resumed_records(&mut self) {
+    /// Copies the saved write times of records that are still unread into the history of the partition logs. This waits
+    /// for the collector's own timestamp search, whose results are checked against the observed offsets.
+    pub(super) fn restore_record_times(&mut self) {
         if !self.has_seen_all() {
             return;
         }
-        for id in std::mem::take(&mut self.unlisted.undated) {
-            let saved = self.memory.get(&id).and_then(|memory| memory.tracker.learned.resumed.as_deref());
+        for id in std::mem::take(&mut self.unlisted_groups.awaiting_record_times) {
+            let saved = self.group_memories.get(&id).and_then(|memory| memory.tracker.learned.resumed.as_deref());
             let Some((saved, started)) = saved.zip(self.view.started) else { continue };
             for SavedPartition { topic, partition, commit, written, .. } in &saved.partitions {
                 let current =
@@ -215,23 +223,25 @@ impl Monitor {
         }
     }
 
-    /// What the next process needs. `None` before the cluster has answered.
+    /// The state from which the next process can continue; `None` until the cluster has answered.
     pub(crate) fn saved_state(&self) -> Option<SavedState> {
         let cluster_id = self.view.cluster.id.clone();
-        let started = self
-            .view
-            .started
-            .filter(|_| cluster_id.is_some() || (self.has_seen_all() && self.facts.cluster.is_some()))?;
+        let started = self.view.started?;
+        let has_cluster_answered =
+            cluster_id.is_some() || (self.has_seen_all() && self.cluster_state.cluster.is_some());
+        if !has_cluster_answered {
+            return None;
+        }
         // No process will see a generated id again.
-        let lasting = self.memory.iter().filter(|(id, _)| !is_throwaway(id));
+        let lasting = self.group_memories.iter().filter(|(id, _)| !is_throwaway(id));
         let watched = lasting.filter_map(|(id, memory)| Some((id.clone(), self.save_group(memory, started)?)));
-        Some(SavedState { cluster_id, groups: watched.chain(self.unlisted.vanished.clone()).collect() })
+        Some(SavedState { cluster_id, groups: watched.chain(self.unlisted_groups.vanished.clone()).collect() })
     }
 
-    /// The same without the groups of which the state file knows more.
+    /// [`Self::saved_state`] without the groups for which the state file has newer entries.
     pub(crate) fn state_for_file(&self) -> Option<SavedState> {
         let mut state = self.saved_state()?;
-        state.groups.retain(|id, _| !self.unlisted.from_future.contains(id));
+        state.groups.retain(|id, _| !self.unlisted_groups.saved_after_recording.contains(id));
         Some(state)
     }
 
@@ -256,18 +266,20 @@ impl Monitor {
             })
         });
         let mut partitions: Vec<SavedPartition> = partitions.collect();
-        partitions
-            .sort_by_key(|it| (it.trouble.is_none(), it.trouble, Reverse(it.written.map(|(wall, _)| Reverse(wall)))));
+        partitions.sort_by_key(|partition| {
+            (partition.trouble.is_none(), partition.trouble, Reverse(partition.written.map(|(wall, _)| Reverse(wall))))
+        });
         // The next run may read only one of the topics, so the worst partition of each is always kept.
         let mut topics = BTreeSet::new();
-        let (mut partitions, others): (Vec<_>, Vec<_>) =
-            partitions.into_iter().partition(|it| it.trouble.is_some() && topics.insert(it.topic.clone()));
+        let (mut partitions, others): (Vec<_>, Vec<_>) = partitions
+            .into_iter()
+            .partition(|partition| partition.trouble.is_some() && topics.insert(partition.topic.clone()));
         partitions.extend(others);
         partitions.truncate(MAX_SAVED_PARTITIONS.max(topics.len()));
         let saved = SavedGroup::new(&tracker.learned, tracker.open_wait(), started.at(seen));
         let mut saved = saved.with_speeds(tracker.kept_up_with());
         saved.last_input = memory.last_input;
-        saved.lost_listeners = memory.lost_listeners.iter().take(MAX_SAVED_PARTITIONS).cloned().collect();
+        saved.lost_listeners = memory.topics_without_consumer.iter().take(MAX_SAVED_PARTITIONS).cloned().collect();
         (saved.incident, saved.partitions) = (incidents.save(started), partitions);
         Some(saved)
     }
@@ -279,12 +291,15 @@ fn has_vanished(saved: &SavedGroup, now: Wall) -> bool {
         return now.since(saved.seen) <= VANISHED_FOR;
     }
     now.since(saved.seen) <= USUAL_FOR
-        && saved
-            .incident
-            .is_some_and(|it| it.latest.0 == Severity::Critical && saved.seen.since(it.began) >= PAGES_AFTER)
+        && saved.incident.is_some_and(|incident| {
+            incident.latest.0 == Severity::Critical && saved.seen.since(incident.began) >= PAGES_AFTER
+        })
 }
 
-fn take_if(groups: &mut BTreeMap<Name, SavedGroup>, is_wanted: impl Fn(&Name) -> bool) -> Vec<(Name, SavedGroup)> {
+fn remove_groups_if(
+    groups: &mut BTreeMap<Name, SavedGroup>,
+    is_wanted: impl Fn(&Name) -> bool,
+) -> Vec<(Name, SavedGroup)> {
     let ids: Vec<Name> = groups.keys().filter(|id| is_wanted(id)).cloned().collect();
     ids.iter().filter_map(|id| groups.remove_entry(id)).collect()
 }

@@ -1,5 +1,6 @@
-//! Groups that leave the selection. They leave the view, but the monitor keeps all that it knows of them. Nothing was seen
-//! to recover, so their incidents stay open, and go on when they are selected again.
+//! Groups that leave the selection, which is the set of groups that the user watches. Such a group leaves the view, but
+//! the monitor keeps its memory. lagtop saw no recovery, so the group's incident stays open, and continues when the
+//! group is selected again.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,30 +10,34 @@ use crate::frame::Extent;
 use crate::model::{At, Name, Snapshot, Wall};
 use crate::rebalances::{GroupEvent, GroupEventKind, Reach};
 
-/// The most groups that get an event when they leave together. Thousands would push all other events out of the feed.
-const MAX_EVENTS_PER_CHANGE: usize = 100;
+/// The most groups that get an event when they leave the selection together. Thousands of events would push all others
+/// out of the feed.
+const MAX_DESELECTION_EVENTS: usize = 100;
 
-/// What is known about changes of the selection.
+/// Tracks changes to the set of groups that the user watches.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Selection {
-    /// The groups that are no longer watched, and since when.
+    /// The groups that have left the selection, each with the time at which it left.
     deselected: BTreeMap<Name, Wall>,
-    /// The same for those that are back, until it is known how far back the coordinator log was read for them.
-    returned: BTreeMap<Name, Wall>,
-    /// The time of the last change that the frames have announced.
+    /// The groups that are selected again, each with the time at which it had left. An entry stays until lagtop knows
+    /// how far back it has read the coordinator log.
+    reselected: BTreeMap<Name, Wall>,
+    /// The time of the last change of the selection that a frame announced.
     announced_at: Option<At>,
-    /// The next full snapshot shows which groups it has left out.
-    pending: Option<Change>,
-    /// No poll has ended since the source was interrupted.
+    /// A change of the selection that waits for the next full snapshot, which shows the groups that are left out.
+    pending_change: Option<SelectionChange>,
+    /// Whether the source was interrupted, and no poll has ended since.
     pub is_interrupted: bool,
-    /// The last time at which a collector had seen everything about its groups.
-    all_seen_at: Option<At>,
+    /// The last time at which the collector reported that it had read all selected groups.
+    all_groups_read_at: Option<At>,
 }
 
+/// How certain it is that the selection has changed, the least certain first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Change {
-    /// Another process continues the recording, with a selection that no frame names.
+enum SelectionChange {
+    /// Another process continues the recording, and may have a different selection that no frame announces.
     Possible,
+    /// A frame has announced the change.
     Announced,
 }
 
@@ -49,12 +54,12 @@ impl Selection {
         self.deselected.contains_key(id)
     }
 
-    /// Whether a collector has sent all that it could find about this group, including its past.
-    fn has_had_first_look(&self, memory: &GroupMemory) -> bool {
-        memory.first_watched.is_some() && memory.first_watched <= self.all_seen_at
+    /// Whether the collector has finished its first read of this group, including the group's history.
+    fn is_first_read_complete(&self, memory: &GroupMemory) -> bool {
+        memory.first_live_poll.is_some() && memory.first_live_poll <= self.all_groups_read_at
     }
 
-    /// Notes that the coordinator log has shown the deletion of a group.
+    /// Stops treating a group as deselected, because the coordinator log has shown the group's deletion.
     pub(super) fn forget_deleted(&mut self, id: &Name) {
         self.deselected.remove(id);
     }
@@ -66,46 +71,53 @@ impl Monitor {
         self.selection.is_deselected(id)
     }
 
-    /// Takes in a snapshot before it is applied, and takes the announcement of a change out of its problems.
-    pub(super) fn follow_selection(&mut self, news: &mut Snapshot, extent: Extent, at: At) {
+    /// Detects a change of the selection in a snapshot that is not applied yet. A change is announced as a problem,
+    /// which this function removes from the snapshot.
+    pub(super) fn detect_selection_change(&mut self, snapshot: &mut Snapshot, extent: Extent, at: At) {
         let selection = &mut self.selection;
-        if let Some(problems) = &mut news.problems
+        if let Some(problems) = &mut snapshot.problems
             && let Some(announcement) = problems.extract_if(.., |problem| problem.is_reselection()).next()
             && selection.announced_at.replace(announcement.since) != Some(announcement.since)
         {
-            selection.pending = Some(Change::Announced);
+            selection.pending_change = Some(SelectionChange::Announced);
+            // The history drops events at offsets of the coordinator log that it has passed, but the older events of a
+            // newly selected group lie at such offsets. `reselect` makes the history accept them. The call in
+            // `apply_pending_selection` would be too late: a live source announces the change at once, in a partial
+            // snapshot, and the events may arrive before the first full snapshot.
             self.history.reselect();
         }
-        if let Some(progress) = news.progress {
+        if let Some(progress) = snapshot.progress {
             // A collector that replaces a lost one also counts its polls from 1, but it has the same selection.
             let was_interrupted = std::mem::take(&mut selection.is_interrupted);
             if progress.polls < self.view.progress.polls && !was_interrupted {
-                selection.pending = selection.pending.max(Some(Change::Possible));
+                selection.pending_change = selection.pending_change.max(Some(SelectionChange::Possible));
             }
         }
         if extent == Extent::Full {
-            self.compare_selection(news, at);
+            self.apply_pending_selection(snapshot, at);
         }
         if self.selection.has_deselected_groups() {
-            let Selection { deselected, returned, .. } = &mut self.selection;
-            returned.extend(news.groups.keys().filter_map(|id| deselected.remove_entry(id)));
+            let Selection { deselected, reselected, .. } = &mut self.selection;
+            reselected.extend(snapshot.groups.keys().filter_map(|id| deselected.remove_entry(id)));
         }
-        if news.progress.is_some_and(|progress| progress.all_seen) {
-            self.selection.all_seen_at = Some(at);
+        if snapshot.progress.is_some_and(|progress| progress.all_seen) {
+            self.selection.all_groups_read_at = Some(at);
         }
     }
 
-    /// Finds the groups that a full snapshot lacks because of the selection.
-    fn compare_selection(&mut self, full: &Snapshot, at: At) {
-        let change = self.selection.pending.take();
-        let missing = || self.memory.keys().filter(|id| !full.groups.contains_key(*id) && !self.is_deselected(id));
+    /// Applies a pending change of the selection: the groups that the full snapshot lacks count as deselected, not as
+    /// deleted.
+    fn apply_pending_selection(&mut self, full: &Snapshot, at: At) {
+        let change = self.selection.pending_change.take();
+        let missing =
+            || self.group_memories.keys().filter(|id| !full.groups.contains_key(*id) && !self.is_deselected(id));
         let total = full.listing.filter(|listing| listing.complete).map(|listing| listing.total);
         let has_every_group = total.is_some_and(|total| total <= full.groups.len());
         let has_changed = match change {
             None => false,
-            Some(Change::Announced) => true,
+            Some(SelectionChange::Announced) => true,
             // Had they been deleted between the two processes, the cluster would have that many fewer groups.
-            Some(Change::Possible) => total.zip(self.facts.listing).is_some_and(|(total, before)| {
+            Some(SelectionChange::Possible) => total.zip(self.cluster_state.listing).is_some_and(|(total, before)| {
                 !has_every_group && before.total.saturating_sub(total) < missing().count()
             }),
         };
@@ -115,10 +127,14 @@ impl Monitor {
             self.deselect(&missing().cloned().collect(), at);
         }
         if has_changed {
+            // This call is for `SelectionChange::Possible`: no frame announces that change, so the call in
+            // `detect_selection_change` did not run, and only this full snapshot reveals the change. Without the call,
+            // the history would drop the older events of newly selected groups as repeats. After an announced change,
+            // the call has no effect, because `reselect` sets a flag that is never cleared.
             self.history.reselect();
-            self.reach = Reach::Unknown;
-            for memory in self.memory.values_mut() {
-                memory.predates_selection = self.selection.has_had_first_look(memory);
+            self.log_reach = Reach::Unknown;
+            for memory in self.group_memories.values_mut() {
+                memory.predates_selection = self.selection.is_first_read_complete(memory);
             }
         }
     }
@@ -128,16 +144,17 @@ impl Monitor {
         self.selection.deselected.extend(groups.iter().map(|id| (id.clone(), wall)));
         self.shared_causes.forget_causes_of(groups);
         let mut by_urgency: Vec<&Name> = groups.iter().collect();
-        by_urgency.sort_by_key(|id| self.memory.get(*id).is_none_or(|memory| memory.incidents.open().is_none()));
-        for id in by_urgency.into_iter().take(MAX_EVENTS_PER_CHANGE) {
+        by_urgency
+            .sort_by_key(|id| self.group_memories.get(*id).is_none_or(|memory| memory.incidents.open().is_none()));
+        for id in by_urgency.into_iter().take(MAX_DESELECTION_EVENTS) {
             let what = GroupEventKind::unwatched();
             self.history.add_of_cluster(GroupEvent { group: id.clone(), wall, log: None, what });
         }
         for id in groups {
             // A retired group seems to have stopped until the coordinator log is read. If it leaves before that, the
-            // incident of this glance must not age into a lasting one.
-            if let Some(memory) = self.memory.get_mut(id)
-                && !self.selection.has_had_first_look(memory)
+            // incident from that short read must not age into a lasting one.
+            if let Some(memory) = self.group_memories.get_mut(id)
+                && !self.selection.is_first_read_complete(memory)
                 && memory.tracker.learned.alive.is_none()
                 && memory.tracker.learned.resumed.is_none()
                 && !memory.has_lasting_incident(at)
@@ -147,13 +164,14 @@ impl Monitor {
         }
     }
 
-    /// Marks the history of each group that is back as incomplete, if the log was not read from the time that it left.
-    pub(super) fn check_returned_groups(&mut self) {
-        if self.reach == Reach::Unknown {
+    /// Marks the rebalance history of each reselected group as incomplete, if lagtop has not read the coordinator log
+    /// back to the time at which the group left the selection.
+    pub(super) fn mark_history_gaps_of_reselected(&mut self) {
+        if self.log_reach == Reach::Unknown {
             return;
         }
-        for (id, left) in std::mem::take(&mut self.selection.returned) {
-            if let Reach::Since(read_from) = self.reach
+        for (id, left) in std::mem::take(&mut self.selection.reselected) {
+            if let Reach::Since(read_from) = self.log_reach
                 && read_from > left
             {
                 self.history.skipped_while_deselected(&id, read_from);

@@ -1,4 +1,5 @@
-//! Groups that come and go: a generated id that a newer one has replaced, and a group that returns after it had expired.
+//! Groups that come and go: a group that another one with a newer generated id has replaced, and a group that returns
+//! after its offsets had expired.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,15 +9,16 @@ use crate::evidence::Usage;
 use crate::model::group_id::around_uuid;
 use crate::model::{At, GroupState, Name};
 
-const MAX_EXPIRED: usize = 1000;
+/// The most expired groups that the monitor remembers.
+const MAX_EXPIRED_GROUPS: usize = 1000;
 
-/// The last groups that vanished with unread records.
+/// The groups that most recently vanished with unread records, each with the time and with how the group was used.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ExpiredGroups(BTreeMap<Name, (At, Usage)>);
 
 impl ExpiredGroups {
     pub(super) fn insert(&mut self, id: &Name, usage: Usage, now: At) {
-        if self.0.len() >= MAX_EXPIRED
+        if self.0.len() >= MAX_EXPIRED_GROUPS
             && let Some(oldest) = self.0.iter().min_by_key(|(_, (at, _))| *at).map(|(id, _)| id.clone())
         {
             self.0.remove(&oldest);
@@ -29,24 +31,28 @@ impl ExpiredGroups {
     }
 }
 
+/// Whether a newer group may have replaced this group: the group is empty, and its id contains a UUID.
 pub(super) fn may_have_successor(id: &Name, group: &GroupFacts) -> bool {
     group.state() == GroupState::Empty && around_uuid(id).is_some()
 }
 
 impl Monitor {
-    /// Marks each of these groups that is empty, if one whose id differs only in its UUID has taken over its topics.
-    pub(super) fn find_successors(&mut self, touched: &BTreeSet<Name>) {
-        let tracker = |id: &Name| self.memory.get(id).map(|memory| &memory.tracker);
+    /// Marks each empty group in `touched` as superseded if a newer group reads the same topics, and the two ids differ
+    /// only in their UUID.
+    pub(super) fn mark_superseded_groups(&mut self, touched: &BTreeSet<Name>) {
+        let tracker = |id: &Name| self.group_memories.get(id).map(|memory| &memory.tracker);
         let usage = |id: &Name| tracker(id).map(|tracker| &tracker.usage);
         let generated = touched.iter().filter_map(|id| Some((id, around_uuid(id)?, &**self.groups.get(id)?)));
-        let mut left = generated
-            .filter(|(id, _, group)| group.state() == GroupState::Empty && usage(id).is_none_or(|it| !it.is_superseded))
+        let mut candidates = generated
+            .filter(|(id, _, group)| {
+                group.state() == GroupState::Empty && usage(id).is_none_or(|usage| !usage.is_superseded)
+            })
             .peekable();
-        if left.peek().is_none() {
+        if candidates.peek().is_none() {
             return;
         }
         let topics = |group: &GroupFacts| -> Vec<Name> {
-            group.layout(&self.facts).topics.iter().map(|it| it.name.clone()).collect()
+            group.layout(&self.cluster_state).topics.iter().map(|topic| topic.name.clone()).collect()
         };
         let mut newest = BTreeMap::new();
         for (id, group) in self.groups.iter().filter(|(_, group)| !group.described.outline.members.is_empty()) {
@@ -55,12 +61,14 @@ impl Monitor {
             let known = newest.entry((stem, topics(group))).or_insert(appeared);
             *known = appeared.max(*known);
         }
-        let superseded = left.filter(|(id, stem, group)| {
-            newest.get(&(*stem, topics(group))).is_some_and(|at| tracker(id).is_none_or(|it| it.may_precede(*at)))
+        let superseded = candidates.filter(|(id, stem, group)| {
+            newest
+                .get(&(*stem, topics(group)))
+                .is_some_and(|at| tracker(id).is_none_or(|tracker| tracker.may_precede(*at)))
         });
         for id in superseded.map(|(id, ..)| id).collect::<Vec<_>>() {
-            self.memory.entry(id.clone()).or_default().tracker.usage.is_superseded = true;
-            self.wake(id);
+            self.group_memories.entry(id.clone()).or_default().tracker.usage.is_superseded = true;
+            self.end_rest(id);
         }
     }
 }

@@ -447,9 +447,12 @@ fn a_group_that_is_gone_leaves_nothing_behind() {
     let went = Snapshot { gone_groups: ["g".into()].into(), ..Snapshot::default() };
     for (body, groups) in [(came, 1), (went, 0)] {
         monitor.fold(Frame::Partial(Stamped { at: At(0), body }));
-        assert_eq!((monitor.view.groups.len(), monitor.memory.len()), (groups, groups));
+        assert_eq!((monitor.view.groups.len(), monitor.group_memories.len()), (groups, groups));
     }
-    assert_eq!((monitor.facts, monitor.groups.len(), monitor.unwatched.len()), (Snapshot::default(), 0, 0));
+    assert_eq!(
+        (monitor.cluster_state, monitor.groups.len(), monitor.needs_metadata_check.len()),
+        (Snapshot::default(), 0, 0)
+    );
 }
 
 #[test]

@@ -1,31 +1,31 @@
-//! All groups broken down by topic, host or broker: who reads a topic, what runs on a host, what a broker serves.
+//! Totals of all groups by topic, host, broker or owner: who reads a topic, what runs on a host, what a broker serves.
 
 use std::collections::BTreeMap;
 
-use super::sums::may_be_busy;
+use super::sums::may_have_traffic;
 use super::{GroupView, MemberView, PartitionView, Rates, View};
 use crate::evidence::{LagTotals, Rate, TimeLag};
 use crate::model::Name;
 use crate::rank::{Severity, Verdict};
 use crate::verdict::Judgement;
 
-/// What each row of a breakdown stands for.
+/// The key by which the totals of all groups are split into rows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Breakdown {
     Topics,
-    /// The hosts of group members.
+    /// One row for each host that runs group members.
     Hosts,
-    /// Brokers, as coordinators of groups and as leaders of partitions.
+    /// One row for each broker, which counts as the coordinator of groups and as the leader of partitions.
     Brokers,
 }
 
-/// A [`Breakdown`], or the one by owner. A released enum gets no new variant.
+/// The variants of [`Breakdown`], and one more for owners. `Breakdown` is released, so it cannot get that variant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Dimension {
     Topics,
     Hosts,
     Brokers,
-    /// The row of the groups without an owner has an empty name.
+    /// One row for each owner of groups. Groups without an owner share a row with an empty name.
     Owners,
 }
 
@@ -39,68 +39,69 @@ impl From<Breakdown> for Dimension {
     }
 }
 
-/// A topic, a host or a broker, and what all groups do there.
+/// One row of a breakdown: the totals of all groups for one topic, host, broker or owner.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Slice {
-    /// The topic, the host, or the broker id.
+    /// The name of the topic, host or owner, or the id of the broker.
     pub name: Name,
-    /// The worst verdict of the partitions there, or of the members on a host.
+    /// The worst severity and verdict among the row's partitions or, for a host, among its members.
     pub worst: (Severity, Verdict),
-    /// The groups there, as indexes into [`View::groups`], in the order of the view.
+    /// The groups that count in this row, as ascending indexes into [`View::groups`].
     pub groups: Vec<usize>,
-    /// How many of them need someone to act.
+    /// The number of the row's groups whose severity is a warning or critical.
     pub in_trouble: usize,
-    /// How many partitions there, or members on a host, need someone to act. A partition counts for each group.
+    /// The number of the row's partitions, or of a host's members, whose severity is a warning or critical. A partition
+    /// counts once for each group.
     pub troubled: usize,
     pub members: usize,
-    /// Members without partitions.
+    /// The number of members without partitions.
     pub idle: usize,
-    /// Partitions, each counted once however many groups read it.
+    /// The number of distinct partitions. A partition that several groups read counts once.
     pub partitions: usize,
-    /// A broker: the groups that it coordinates.
+    /// The number of groups that the broker coordinates; 0 unless the row is a broker.
     pub coordinates: usize,
-    /// The lag of all groups there.
+    /// The lag of the row's partitions, summed over all groups.
     pub totals: LagTotals,
     pub time_lag: TimeLag,
-    /// Records written to the partitions, each counted once, and records consumed by all groups.
+    /// The write rate, in which each partition counts once, and the consume rate of all groups together.
     pub rates: Rates,
 }
 
-/// A slice while its figures are added up.
+/// Accumulates the totals of one [`Slice`].
 #[derive(Default)]
-struct Draft {
+struct SliceBuilder {
     slice: Slice,
-    times: Vec<TimeLag>,
-    /// The partitions of each topic in order, with the rate at which records are written to each.
-    written: BTreeMap<Name, Vec<(i32, Option<Rate>)>>,
-    /// The partitions that may be busy, and of which a group does not know the input.
-    unmeasured: Vec<(Name, i32)>,
-    lacks_output: bool,
+    time_lags: Vec<TimeLag>,
+    /// For each topic, the partition numbers in ascending order, each with the partition's write rate.
+    write_rates: BTreeMap<Name, Vec<(i32, Option<Rate>)>>,
+    /// The partitions that may have traffic, and whose write rate is unknown to at least one group.
+    without_write_rate: Vec<(Name, i32)>,
+    lacks_consume_rate: bool,
 }
 
-impl Draft {
-    fn group(&mut self, place: usize, group: &GroupView) {
-        if self.slice.groups.last() != Some(&place) {
-            self.slice.groups.push(place);
+impl SliceBuilder {
+    fn add_group(&mut self, index: usize, group: &GroupView) {
+        if self.slice.groups.last() != Some(&index) {
+            self.slice.groups.push(index);
             self.slice.in_trouble += usize::from(group.judgement.severity <= Severity::Warn);
         }
     }
 
-    fn partition(&mut self, partition: &PartitionView) {
-        self.partitions(&partition.topic, std::slice::from_ref(partition));
+    fn add_partition(&mut self, partition: &PartitionView) {
+        self.add_partitions(&partition.topic, std::slice::from_ref(partition));
     }
 
-    fn partitions(&mut self, topic: &Name, partitions: &[PartitionView]) {
-        let written = self.written.entry(topic.clone()).or_default();
+    fn add_partitions(&mut self, topic: &Name, partitions: &[PartitionView]) {
+        let written = self.write_rates.entry(topic.clone()).or_default();
         for partition in partitions {
             self.slice.totals.add(&partition.lag);
             self.slice.totals.doubt(partition.doubtful);
-            self.times.extend(partition.lag.records().map(|_| partition.time_lag));
+            self.time_lags.extend(partition.lag.records().map(|_| partition.time_lag));
             self.slice.rates.consumed = Rate::sum([self.slice.rates.consumed, partition.rates.consumed]);
             let (number, rate) = (partition.partition, partition.rates.written);
-            if may_be_busy(partition) {
-                self.lacks_output |= partition.rates.consumed.is_none();
-                self.unmeasured.extend(rate.is_none().then(|| (topic.clone(), number)));
+            if may_have_traffic(partition) {
+                self.lacks_consume_rate |= partition.rates.consumed.is_none();
+                self.without_write_rate.extend(rate.is_none().then(|| (topic.clone(), number)));
             }
             if written.last().is_none_or(|(last, _)| *last < number) {
                 written.push((number, rate));
@@ -113,32 +114,32 @@ impl Draft {
         }
     }
 
-    fn judged(&mut self, judgement: &Judgement) {
+    fn add_judgement(&mut self, judgement: &Judgement) {
         self.slice.worst = self.slice.worst.min(judgement.rank());
         self.slice.troubled += usize::from(judgement.severity <= Severity::Warn);
     }
 
     fn finish(self, name: Name) -> Slice {
-        let lacks_input = self.unmeasured.iter().any(|(topic, number)| {
-            let written = &self.written[topic];
+        let lacks_write_rate = self.without_write_rate.iter().any(|(topic, number)| {
+            let written = &self.write_rates[topic];
             written.binary_search_by_key(number, |(known, _)| *known).is_ok_and(|index| written[index].1.is_none())
         });
-        let written = Rate::sum(self.written.values().flatten().map(|(_, rate)| *rate));
+        let written = Rate::sum(self.write_rates.values().flatten().map(|(_, rate)| *rate));
         Slice {
             name,
-            partitions: self.written.values().map(Vec::len).sum(),
-            time_lag: TimeLag::longest(self.times),
+            partitions: self.write_rates.values().map(Vec::len).sum(),
+            time_lag: TimeLag::longest(self.time_lags),
             rates: Rates {
-                written: written.map(|sum| sum.lacking_parts(lacks_input)),
-                consumed: self.slice.rates.consumed.map(|sum| sum.lacking_parts(self.lacks_output)),
+                written: written.map(|sum| sum.lacking_parts(lacks_write_rate)),
+                consumed: self.slice.rates.consumed.map(|sum| sum.lacking_parts(self.lacks_consume_rate)),
             },
             ..self.slice
         }
     }
 }
 
-/// The best verdict, which any other one replaces.
-const FINE: (Severity, Verdict) = (Severity::Ok, Verdict::Ok);
+/// The best severity and verdict, which is the start value in the search for the worst.
+const BEST_RANK: (Severity, Verdict) = (Severity::Ok, Verdict::Ok);
 
 impl View {
     /// The rows of a breakdown, sorted by name (brokers by id).
@@ -148,123 +149,123 @@ impl View {
 
     pub(crate) fn slices(&self, dimension: Dimension) -> Vec<Slice> {
         match dimension {
-            Dimension::Topics => self.by_topic(),
-            Dimension::Hosts => self.by_host(),
-            Dimension::Brokers => self.by_broker(),
-            Dimension::Owners => self.by_owner(),
+            Dimension::Topics => self.slices_by_topic(),
+            Dimension::Hosts => self.slices_by_host(),
+            Dimension::Brokers => self.slices_by_broker(),
+            Dimension::Owners => self.slices_by_owner(),
         }
     }
 
-    fn by_owner(&self) -> Vec<Slice> {
-        let mut drafts = Drafts::default();
-        for (place, group) in self.groups.iter().enumerate() {
-            let draft = drafts.of(group.owner().cloned().unwrap_or_default());
-            draft.group(place, group);
+    fn slices_by_owner(&self) -> Vec<Slice> {
+        let mut builders = SliceBuilders::default();
+        for (index, group) in self.groups.iter().enumerate() {
+            let builder = builders.get_or_insert(group.owner().cloned().unwrap_or_default());
+            builder.add_group(index, group);
             // Nobody waits for the lag of a dormant group.
             if !group.is_dormant() {
-                draft.judged(&group.judgement);
-                group.partition_figures().iter().for_each(|partition| draft.partition(partition));
+                builder.add_judgement(&group.judgement);
+                group.partition_figures().iter().for_each(|partition| builder.add_partition(partition));
             }
-            draft.slice.members += group.member_summaries().count();
-            draft.slice.idle += group.idle;
+            builder.slice.members += group.member_summaries().count();
+            builder.slice.idle += group.idle;
         }
-        drafts.finish(|owner| owner)
+        builders.finish(|owner| owner)
     }
 
-    fn by_topic(&self) -> Vec<Slice> {
-        let mut drafts = Drafts::default();
-        for (place, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
+    fn slices_by_topic(&self) -> Vec<Slice> {
+        let mut builders = SliceBuilders::default();
+        for (index, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
             for partitions in group.partitions.chunk_by(|a, b| a.topic == b.topic) {
                 let topic = &partitions[0].topic;
-                let draft = drafts.of(topic.clone());
-                draft.group(place, &group);
-                draft.partitions(topic, partitions);
+                let builder = builders.get_or_insert(topic.clone());
+                builder.add_group(index, &group);
+                builder.add_partitions(topic, partitions);
                 for partition in partitions {
-                    draft.judged(&partition.judgement);
+                    builder.add_judgement(&partition.judgement);
                 }
                 let mut owners: Vec<usize> = partitions.iter().filter_map(|partition| partition.owner).collect();
                 owners.sort_unstable();
                 owners.dedup();
-                draft.slice.members += owners.len();
+                builder.slice.members += owners.len();
             }
         }
-        drafts.finish(|topic| topic)
+        builders.finish(|topic| topic)
     }
 
-    fn by_host(&self) -> Vec<Slice> {
-        let mut drafts = Drafts::default();
-        for (place, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
+    fn slices_by_host(&self) -> Vec<Slice> {
+        let mut builders = SliceBuilders::default();
+        for (index, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
             for member in group.members.iter().filter(|member| !member.host.is_empty()) {
-                let draft = drafts.of(member.host.clone());
-                draft.group(place, &group);
-                draft.judged(&member.judgement);
-                draft.slice.members += 1;
-                draft.slice.idle += usize::from(member.idle.is_some());
-                held(&group, member).for_each(|partition| draft.partition(partition));
+                let builder = builders.get_or_insert(member.host.clone());
+                builder.add_group(index, &group);
+                builder.add_judgement(&member.judgement);
+                builder.slice.members += 1;
+                builder.slice.idle += usize::from(member.idle.is_some());
+                assigned_partitions(&group, member).for_each(|partition| builder.add_partition(partition));
             }
         }
-        drafts.finish(|host| self::host(&host).unwrap_or_default())
+        builders.finish(|host| self::host(&host).unwrap_or_default())
     }
 
-    fn by_broker(&self) -> Vec<Slice> {
-        let mut drafts: Drafts<i32> = Drafts::default();
+    fn slices_by_broker(&self) -> Vec<Slice> {
+        let mut builders: SliceBuilders<i32> = SliceBuilders::default();
         for id in self.cluster.nodes.keys() {
-            drafts.of(*id);
+            builders.get_or_insert(*id);
         }
         let missing = self.missing_brokers();
         for id in &missing {
-            drafts.of(*id).slice.worst = (Severity::Critical, Verdict::Unknown);
+            builders.get_or_insert(*id).slice.worst = (Severity::Critical, Verdict::Unknown);
         }
         // A partition without a leader waits for a broker that is down.
-        let awaited = |it: &PartitionView| {
-            let topic = self.observed.topics.get(&it.topic)?.as_ref()?;
+        let missing_replica = |partition: &PartitionView| {
+            let topic = self.observed.topics.get(&partition.topic)?.as_ref()?;
             topic
                 .partitions
-                .get(usize::try_from(it.partition).ok()?)?
+                .get(usize::try_from(partition.partition).ok()?)?
                 .replicas
                 .iter()
                 .copied()
                 .find(|id| missing.contains(id))
         };
-        for (place, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
+        for (index, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
             if let Some(coordinator) = group.coordinator {
-                let draft = drafts.of(coordinator);
-                draft.group(place, &group);
-                draft.slice.coordinates += 1;
+                let builder = builders.get_or_insert(coordinator);
+                builder.add_group(index, &group);
+                builder.slice.coordinates += 1;
             }
             for partition in &group.partitions {
-                let Some(leader) = partition.leader.or_else(|| awaited(partition)) else { continue };
-                let draft = drafts.of(leader);
-                draft.group(place, &group);
-                draft.partition(partition);
-                draft.judged(&partition.judgement);
+                let Some(leader) = partition.leader.or_else(|| missing_replica(partition)) else { continue };
+                let builder = builders.get_or_insert(leader);
+                builder.add_group(index, &group);
+                builder.add_partition(partition);
+                builder.add_judgement(&partition.judgement);
             }
         }
-        drafts.finish(|id| Name::new(id.to_string()))
+        builders.finish(|id| Name::new(id.to_string()))
     }
 }
 
-/// The partitions that a member has.
-fn held<'a>(group: &'a GroupView, member: &'a MemberView) -> impl Iterator<Item = &'a PartitionView> {
-    member.partitions.iter().flatten().filter_map(|place| group.partitions.get(*place))
+/// The partitions that are assigned to a member.
+fn assigned_partitions<'a>(group: &'a GroupView, member: &'a MemberView) -> impl Iterator<Item = &'a PartitionView> {
+    member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index))
 }
 
-/// The slices while they are added up, by their key.
+/// The builders of all rows of a breakdown, by topic, host, broker id or owner.
 #[derive(Default)]
-struct Drafts<K>(BTreeMap<K, Draft>);
+struct SliceBuilders<K>(BTreeMap<K, SliceBuilder>);
 
-impl<K: Ord> Drafts<K> {
-    fn of(&mut self, key: K) -> &mut Draft {
-        let new = || Draft { slice: Slice { worst: FINE, ..Slice::default() }, ..Draft::default() };
+impl<K: Ord> SliceBuilders<K> {
+    fn get_or_insert(&mut self, key: K) -> &mut SliceBuilder {
+        let new = || SliceBuilder { slice: Slice { worst: BEST_RANK, ..Slice::default() }, ..SliceBuilder::default() };
         self.0.entry(key).or_insert_with(new)
     }
 
     fn finish(self, name: impl Fn(K) -> Name) -> Vec<Slice> {
-        self.0.into_iter().map(|(key, draft)| draft.finish(name(key))).collect()
+        self.0.into_iter().map(|(key, builder)| builder.finish(name(key))).collect()
     }
 }
 
-/// A host as people write it.
+/// A member's host without the leading slash that Kafka reports; `None` if the host is empty.
 pub(crate) fn host(raw: &Name) -> Option<Name> {
     (!raw.is_empty()).then(|| raw.raw().strip_prefix('/').map_or_else(|| raw.clone(), Name::new))
 }
@@ -324,7 +325,7 @@ mod tests {
         let slices = view().by(Breakdown::Topics);
         let [orders, refunds] = &slices[..] else { panic!("{slices:?}") };
         assert_eq!((orders.groups.as_slice(), orders.in_trouble, orders.partitions), ([0, 1].as_slice(), 1, 1));
-        assert_eq!((orders.totals.lag, orders.members, orders.worst), (12, 2, FINE));
+        assert_eq!((orders.totals.lag, orders.members, orders.worst), (12, 2, BEST_RANK));
         let per_second = |rate: Option<Rate>| rate.map(|rate| rate.per_second);
         assert_eq!((per_second(orders.rates.written), per_second(orders.rates.consumed)), (Some(10.0), Some(8.0)));
         assert_eq!((refunds.totals.lag, refunds.worst), (900, (Severity::Critical, Verdict::Lagging)));
@@ -356,8 +357,8 @@ mod tests {
             [written, consumed].map(|sum| sum.map(|sum| (sum.per_second, sum.is_lower_bound())))
         };
         assert_eq!(sums(&view), [Some((10.0, false)), Some((8.0, false))]);
-        let unmeasured = &mut Arc::make_mut(&mut view.groups[1]).partitions[0];
-        (unmeasured.rates, unmeasured.time_lag) = (PartitionRates::default(), TimeLag::Unknown);
+        let without_write_rate = &mut Arc::make_mut(&mut view.groups[1]).partitions[0];
+        (without_write_rate.rates, without_write_rate.time_lag) = (PartitionRates::default(), TimeLag::Unknown);
         assert_eq!(sums(&view), [Some((10.0, false)), Some((4.0, true))], "the other group knows the input");
     }
 }

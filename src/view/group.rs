@@ -1,4 +1,5 @@
-//! The view of one group. [`GroupView`] is released, and holds what the later stages find, so this file may name their types.
+//! The view of one group. [`GroupView`] is released and holds what the later stages find, so this file may name their
+//! types.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,8 +9,7 @@ use super::{GroupMetadata, MemberView, PackedRows, PartitionView, Rates, Rebalan
 use crate::assign::metrics::Metrics;
 use crate::cause::LazyAdvice;
 use crate::cause::lag_rise::LagRise;
-use crate::evidence::DrainView;
-use crate::evidence::{Direction, Drain, LagTotals, Thresholds, TimeLag};
+use crate::evidence::{Direction, Drain, DrainView, LagTotals, Thresholds, TimeLag};
 use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, Name, NoPast, Probes, Problem};
 use crate::plan::{Basis, LazyPlan};
 use crate::rank::Verdict;
@@ -17,6 +17,7 @@ use crate::rebalances::member_name::NameParts;
 use crate::rebalances::{Change, FIVE_MINUTES, MemberIdentity, Storm};
 use crate::verdict::{Hidden, Incident, Judgement, Readers, Reason};
 
+/// Everything that screens and reports show about one group.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct GroupView {
     pub id: Name,
@@ -24,100 +25,100 @@ pub struct GroupView {
     pub state: GroupState,
     pub evidence: Evidence,
     pub assignor: Option<Name>,
-    /// Broker id.
+    /// The id of the broker that coordinates the group.
     pub coordinator: Option<i32>,
-    /// The generation (classic) or group epoch (KIP-848, share, streams). Only the log has this and the next three
-    /// fields.
+    /// The generation (classic) or group epoch (KIP-848, share, streams). Only the coordinator log provides this value.
     pub epoch: Option<i32>,
     /// The epoch that the target assignment was computed for.
     pub assignment_epoch: Option<i32>,
     /// The group hash (KIP-1101) that the coordinator stored.
     pub stored_hash: Option<i64>,
-    /// Streams groups: the epoch of the topology.
+    /// The epoch of a streams group's topology.
     pub topology_epoch: Option<i32>,
-    /// Why the log does not cover this group now, although lagtop reads it.
+    /// Why the coordinator log gives no current data for this group, although lagtop reads the log.
     pub log_gap: Option<LogGap>,
-    /// No member has ever joined the group.
+    /// Whether the group only stores offsets: no member has ever joined the group.
     pub simple: bool,
-    /// The members and their assignments are those of the last generation. While a classic group rebalances, the log
-    /// does not show who joins until the new generation has synced.
+    /// Whether `members` still shows the previous generation. While a classic group rebalances, the coordinator log
+    /// does not show the new members until they have synced.
     pub last_generation: bool,
     pub rebalances: RebalanceView,
-    /// The input of the group hash (KIP-1101), and what changed in it.
+    /// The topics that go into the group hash (KIP-1101), and their recent changes.
     pub metadata: Arc<GroupMetadata>,
-    /// When members and state were last reported; `None` if never. See [`View::described_at`].
+    /// When the members and the state were last reported; `None` if never. See [`super::View::described_at`].
     pub described_at: Option<At>,
-    /// When the commits were last reported; `None` if never. See [`View::commits_at`].
+    /// When the committed offsets were last reported; `None` if never. See [`super::View::commits_at`].
     pub commits_at: Option<At>,
-    /// The group's commits or, for a share group, its progress were read. There may be none.
+    /// Whether lagtop has read the group's committed offsets, or a share group's progress, even if the answer was
+    /// empty.
     pub progress_read: bool,
-    /// The records at its committed offsets, if lagtop read them.
+    /// What lagtop found when it read the records at the group's committed offsets; `None` if lagtop did not read them.
     pub probes: Option<Probes>,
-    /// The configuration of a KIP-848, share or streams group. `None` for other groups, and if it was not read.
+    /// The configuration of a KIP-848, share or streams group; `None` for other groups, and until lagtop has read it.
     pub configs: Option<BTreeMap<Name, Name>>,
-    /// Sorted by member id.
+    /// The group's members, sorted by member id.
     pub members: Vec<MemberView>,
     /// The partitions that the group commits to, owns or subscribes to, sorted by topic and number.
     pub partitions: Vec<PartitionView>,
-    /// Only the dashboard and the exporter set this, in place of `members`, `partitions` and `basis`.
+    /// A compact form that replaces `members`, `partitions` and `basis`. Only the dashboard and the exporter use it.
     pub packed: Option<Box<PackedRows>>,
     pub totals: LagTotals,
-    /// Members without partitions.
+    /// The number of members without partitions.
     pub idle: usize,
-    /// Figures for the current assignment; `None` if there is none to judge.
+    /// How evenly the current assignment spreads partitions and lag; `None` if there is no assignment to evaluate.
     pub metrics: Option<Metrics>,
-    /// See [`Self::plan`].
+    /// The proposed assignment, computed on first use. See [`Self::plan`].
     pub lazy_plan: LazyPlan,
-    /// The input of the plan. [`crate::plan::what_if`] uses it to answer other questions.
+    /// The input from which assignments are planned. [`crate::plan::what_if`] uses the input to simulate other changes.
     pub basis: Option<Arc<Basis>>,
-    /// The sum over all partitions.
+    /// The write and consume rates, summed over the group's partitions.
     pub rates: Rates,
-    /// When the current assignment drains the lag; `None` if there is none to judge.
+    /// The forecast of when the backlog is gone under the current assignment; `None` if there is no assignment to
+    /// evaluate.
     pub drains: Option<DrainView>,
-    /// The shortest and the longest likely drain time, if there is one.
+    /// The shortest and the longest likely time until the group's backlog is gone; `None` without a forecast.
     pub drain_range: Option<(Duration, Duration)>,
-    /// How long ago the group last committed, at least.
+    /// A lower bound for the time since the group's last commit.
     pub last_commit_age: Duration,
-    /// The total lag over the last 10 minutes, or as much of them as is known. The samples are evenly spaced, oldest
-    /// first.
+    /// The total lag in records over at most the last 10 minutes, as evenly spaced samples, oldest first.
     pub trend: Vec<u64>,
-    /// Bit `n` is set if sample `n` lies in a time in which the lag could not be read.
+    /// A bit mask: bit `n` is set if `trend[n]` lies in a period in which lagtop could not read the lag.
     pub trend_gaps: u64,
-    /// The time from the first sample to the last.
+    /// The time from the first sample of `trend` to the last.
     pub trend_span: Duration,
-    /// The trend of the consumer that is worst off.
+    /// Whether the lag is rising or falling, for the consumer that is doing worst.
     pub direction: Direction,
-    /// The longest time lag of its partitions.
+    /// The age of the oldest unread record in the group's partitions.
     pub time_lag: TimeLag,
     pub judgement: Judgement,
-    /// Why its lag rose; `None` without a backlog, and if lagtop does not know the rise.
+    /// Why the group's lag rose; `None` without a backlog, and if lagtop has no data from the time of the rise.
     pub lag_rise: Option<LagRise>,
-    /// See [`Self::advice`].
+    /// The recommended actions, computed on first use. See [`Self::advice`].
     pub lazy_advice: LazyAdvice,
-    /// Since when the verdict holds.
+    /// When the group's current verdict began.
     pub standing: VerdictSince,
-    /// See [`Self::incidents`].
+    /// The group's incidents, oldest first; read them with [`Self::incidents`].
     pub incident_list: Option<Arc<Vec<Incident>>>,
-    /// What was changed around them, oldest first.
+    /// The changes, such as deployments, that happened around the group's incidents, oldest first.
     pub changes: Vec<Change>,
-    /// All records that its commits have leapt over since its history begins.
+    /// The number of records that the group's commits have skipped unread, since the start of its known history.
     pub skipped: u64,
-    /// Since when the group's past is known from the timestamps of records and commits. `None` if lagtop only knows what
-    /// it has watched itself.
+    /// The start of the history that lagtop reconstructed from the timestamps of records and commits; `None` if lagtop
+    /// knows only what it has observed live.
     pub lived_since: Option<At>,
-    /// Its topics whose past could not be used, and why.
+    /// The group's topics whose history lagtop could not reconstruct, each with the reason.
     pub no_past: Vec<(Name, NoPast)>,
     /// The thresholds that the verdict is based on.
     pub thresholds: Thresholds,
     pub storm: Storm,
     /// Problems of this group and of its topics.
     pub problems: Vec<Problem>,
-    /// Set if missing rights may hide part of the group.
+    /// What missing ACLs may hide about the group; `None` if nothing seems to be hidden.
     pub hidden: Option<Hidden>,
 }
 
 impl GroupView {
-    /// The lag that lists show and sort by: records behind, or the last known number if the current one is unknown.
+    /// The lag in records that lists show and sort by. If the current lag is unknown, this is the last known lag.
     pub fn shown_lag(&self) -> Option<u128> {
         self.totals.behind().or_else(|| self.totals.was_behind())
     }
@@ -131,17 +132,17 @@ impl GroupView {
         self.direction == Direction::Rising && self.drains.is_some_and(|drains| drains.group.drain == Drain::Never)
     }
 
-    /// [`Self::trend`], with `None` for its gaps.
+    /// The samples of [`Self::trend`], with `None` for each sample at which lagtop could not read the lag.
     pub(crate) fn lag_curve(&self) -> impl Iterator<Item = Option<u64>> {
         self.trend.iter().zip(0..).map(|(lag, bit)| (self.trend_gaps.unbounded_shr(bit) & 1 == 0).then_some(*lag))
     }
 
-    /// Its incidents within `--keep`, oldest first.
+    /// The group's incidents within the period of `--keep`, oldest first.
     pub fn incidents(&self) -> &[Incident] {
         self.incident_list.as_ref().map_or(&[], |list| list)
     }
 
-    /// The incident that is open.
+    /// The group's incident that has not ended yet, if any.
     pub fn incident(&self) -> Option<&Incident> {
         self.incidents().last().filter(|incident| incident.ended.is_none())
     }
@@ -156,7 +157,8 @@ impl GroupView {
         NameParts::of(who).name_among(self.members.iter().map(MemberView::name_parts))
     }
 
-    /// All rebalances in the time of its storm, also the second rounds and deployments that do not make one.
+    /// The number of rebalances to show for a rebalance storm; `None` without a storm. With a window of five minutes,
+    /// the number includes second rounds and deployments, which do not count towards the storm's threshold.
     pub(crate) fn storm_count(&self) -> Option<usize> {
         let frequency = &self.rebalances.frequency;
         frequency
@@ -164,19 +166,19 @@ impl GroupView {
             .map(|count| if self.storm.window == FIVE_MINUTES { count.max(frequency.per_5min) } else { count })
     }
 
-    /// Whether it is a job whose members come and go by design.
+    /// Whether the group is a scheduled job, whose members come and go by design.
     pub(crate) fn runs_on_schedule(&self) -> bool {
         !self.partitions.is_empty() && self.partitions.iter().all(|partition| partition.signs.run_period.is_some())
     }
 
-    /// The number of current members, without those that a question added.
+    /// The number of members that the group really has, without members that a what-if simulation added.
     pub fn members_now(&self) -> usize {
         self.basis.as_ref().map_or(self.members.len(), |basis| basis.input.members.len())
     }
 
-    /// When anything of the group was last read.
+    /// When lagtop last read the group's members, committed offsets or log end offsets.
     pub fn observed_at(&self) -> Option<At> {
-        self.ends_read_at().max(self.described_at).max(self.commits_at)
+        self.end_offsets_read_at().max(self.described_at).max(self.commits_at)
     }
 
     /// The largest member lag divided by the mean; `None` without lag or members.

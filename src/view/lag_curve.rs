@@ -1,4 +1,4 @@
-//! The total lag of a group over time. A time in which it could not be read is a gap.
+//! The total lag of a group over time. A period in which lagtop could not read the lag is a gap.
 
 use std::time::Duration;
 
@@ -6,72 +6,87 @@ use super::PartitionView;
 use crate::evidence::{PartitionLag, Samples, trend};
 use crate::model::At;
 
-/// The number of points in a group's trend, and the time that they span.
-const POINTS: u32 = 60;
-const SPAN: Duration = Duration::from_secs(600);
-/// The most samples that are kept, of 16 bytes each, and the most gaps.
+/// The number of points in a group's lag chart.
+const CHART_POINTS: u32 = 60;
+/// The longest period that a group's lag chart covers.
+const CHART_SPAN: Duration = Duration::from_secs(600);
+/// The most lag samples that are kept for one group. A sample takes 16 bytes.
 const MAX_SAMPLES: usize = 256;
+/// The most gaps that are kept for one group.
 const MAX_GAPS: usize = 32;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct LagCurve {
     pub samples: Samples,
-    /// From the last sample before each gap to the first one after it.
+    /// The periods without data, each as the times of the last sample before the gap and the first sample after the
+    /// gap.
     gaps: Vec<(At, At)>,
-    /// How many partitions the last sample left out.
-    missing: usize,
+    /// The number of partitions whose lag was unknown in the last sample.
+    unread_partitions: usize,
 }
 
-/// The curve at evenly spaced times, oldest first.
+/// A group's total lag at evenly spaced times, oldest first.
 #[derive(Default)]
-pub(crate) struct Trend {
+pub(crate) struct LagChart {
     pub values: Vec<u64>,
     pub span: Duration,
-    /// Bit `n` is set if value `n` lies in a gap.
+    /// A bit mask: bit `n` is set if `values[n]` lies in a period without data.
     pub gaps: u64,
 }
 
 impl LagCurve {
-    /// Adds the total `lag` of these partitions, unless it leaves out more than the last one did. Samples more than `fresh` apart have a gap
-    /// between them.
-    pub(crate) fn record(&mut self, lag: Option<u128>, partitions: &[PartitionView], fresh: Duration, keep: Duration) {
-        let is_missing = |it: &PartitionView| {
-            matches!(it.lag, PartitionLag::Stale { .. } | PartitionLag::NoLeader | PartitionLag::Unknown) && !it.denied
+    /// Adds the total `lag` of these partitions as a sample, unless more partitions have an unknown lag than in the
+    /// last sample. Samples that are more than `max_interval` apart have a gap between them.
+    pub(crate) fn record(
+        &mut self,
+        lag: Option<u128>,
+        partitions: &[PartitionView],
+        max_interval: Duration,
+        keep: Duration,
+    ) {
+        let is_missing = |partition: &PartitionView| {
+            matches!(partition.lag, PartitionLag::Stale { .. } | PartitionLag::NoLeader | PartitionLag::Unknown)
+                && !partition.denied
         };
+        let unread_partitions = partitions.iter().filter(|partition| is_missing(partition)).count();
+        // A sum over fewer partitions would look like a fall of the lag.
+        if unread_partitions > self.unread_partitions && self.samples.newest().is_some() {
+            return;
+        }
         // Leave out a sum that does not fit into a sample: the trend would show it capped.
-        let missing = partitions.iter().filter(|it| is_missing(it)).count();
-        let lag = lag
-            .and_then(|lag| i64::try_from(lag).ok())
-            .filter(|_| missing <= self.missing || self.samples.newest().is_none());
+        let lag = lag.and_then(|lag| i64::try_from(lag).ok());
         let Some((lag, at)) = lag.zip(partitions.iter().filter_map(|partition| partition.end_at).max()) else { return };
         let before = self.samples.iter().rfind(|(before, _)| *before < at).map(|(before, _)| before);
         if self.samples.newest().is_some_and(|(newest, _)| newest >= at) {
             self.gaps.retain(|(_, until)| *until < at);
         }
-        if let Some(before) = before.filter(|before| at.since(*before) > fresh) {
+        if let Some(before) = before.filter(|before| at.since(*before) > max_interval) {
             self.gaps.drain(..(self.gaps.len() + 1).saturating_sub(MAX_GAPS));
             self.gaps.push((before, at));
         }
-        self.missing = missing;
+        self.unread_partitions = unread_partitions;
         self.samples.push(at, lag, keep, MAX_SAMPLES);
     }
 
-    /// Adds a total over the same partitions as the last one, without a gap.
+    /// Adds a sample of the total lag that covers the same partitions as the last sample. Never records a gap.
     pub(crate) fn extend(&mut self, at: At, lag: Option<u128>, keep: Duration) {
         if let Some(lag) = lag.and_then(|lag| i64::try_from(lag).ok()) {
             self.samples.push(at, lag, keep, MAX_SAMPLES);
         }
     }
 
-    pub(crate) fn trend(&self) -> Trend {
-        let (values, span) = (trend::spark(&self.samples, SPAN, POINTS), trend::known(&self.samples, SPAN));
+    pub(crate) fn trend(&self) -> LagChart {
+        let (values, span) =
+            (trend::spark(&self.samples, CHART_SPAN, CHART_POINTS), trend::known(&self.samples, CHART_SPAN));
         let mut gaps = 0;
-        if let Some((newest, _)) = self.samples.newest().filter(|_| !self.gaps.is_empty()) {
+        if !self.gaps.is_empty()
+            && let Some((newest, _)) = self.samples.newest()
+        {
             for (back, index) in (0..).zip((0..values.len()).rev()) {
-                let at = newest.minus(span / (POINTS - 1) * back);
+                let at = newest.minus(span / (CHART_POINTS - 1) * back);
                 gaps |= u64::from(self.gaps.iter().any(|(from, until)| *from < at && at < *until)) << index;
             }
         }
-        Trend { values, span, gaps }
+        LagChart { values, span, gaps }
     }
 }

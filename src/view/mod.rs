@@ -1,4 +1,23 @@
-//! The view: what the facts mean at one moment. Every number on a screen or in a report comes from here.
+//! The stage that answers: what does a screen get to see? Every number on a screen or in a report comes from a
+//! [`View`]. This module defines the view's types and their sums. [`crate::monitor`] fills the types in.
+//!
+//! | entry | subject |
+//! | --- | --- |
+//! | `group` | [`GroupView`]: one group, with what the later stages find about the group |
+//! | `rows` | [`MemberView`] and [`PartitionView`]: the rows of a group |
+//! | `sums` | the time lag and the rates of several partitions together |
+//! | `lag_curve` | the total lag of a group over time |
+//! | `standing` | how long a verdict has lasted, and how many groups have each verdict |
+//! | `breakdown` | totals of all groups by topic, host, broker or owner |
+//! | `metadata` | topic hashes, metadata changes, and their consequences for groups |
+//! | `packed` | the compact form in which the dashboard and the exporter store a group |
+//!
+//! # Example
+//!
+//! A group reads orders-0 with a lag of 100 records, and orders-1 with a lag of 50. Their oldest unread records are 5 s
+//! and 8 s old, and producers write 20 and 10 records a second. The group's view has the sum of the lags, 150, the
+//! longest time lag, 8 s, and an input rate of 30 records a second. If the rate of orders-1 is not measured yet, the
+//! group has no input rate, because 20 records a second would be too low.
 
 mod breakdown;
 mod group;
@@ -14,7 +33,7 @@ use std::sync::Arc;
 
 use crate::assign::Assignor;
 use crate::metadata::changes::Observation;
-use crate::model::{At, Broker, Evidence, Listing, LogProgress, Name, Problem, Progress, Wall};
+use crate::model::{At, Broker, Evidence, FetchQuota, Listing, LogProgress, Name, Problem, Progress, Wall};
 use crate::rebalances::GroupEvent;
 
 pub(crate) use crate::rebalances::Summary as RebalanceView;
@@ -30,53 +49,54 @@ pub use rows::{MemberView, PartitionView, Rates};
 pub(crate) use standing::{Counts, FreshCounts};
 pub use standing::{Tally, TallyPart, VerdictSince};
 
-/// What to say if brokers list no groups at all.
+/// The message that is shown if the brokers list no groups at all.
 pub const NO_GROUPS: &str =
     "There are no consumer groups yet. If the cluster has ACLs, a group is visible only with DESCRIBE on it.";
 
-/// Everything that there is to show. Cheap to clone: successive views share the groups.
+/// Everything that screens and reports show about a cluster at one moment. A clone is cheap, because views share their
+/// groups.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct View {
-    /// The time of the newest frame, by the stream's clock.
+    /// The time of the newest frame, counted from the start of the frame stream.
     pub now: At,
-    /// The writer's wall clock at the stream's time 0; `None` before the first frame.
+    /// The wall-clock time at which the frame stream started; `None` before the first frame.
     pub started: Option<Wall>,
     pub cluster: ClusterView,
-    /// The last switch to another cluster. Everything else in the view is about the new one.
+    /// The last switch to another cluster. All other fields describe the new cluster.
     pub switched: Option<Switched>,
     pub feed: Feed,
     pub listing: Option<Listing>,
     pub progress: Progress,
     /// How far lagtop has read the coordinator log; `None` if it does not read it.
     pub log: Option<LogProgress>,
-    /// Sorted by group id.
+    /// The selected groups, sorted by group id.
     pub groups: Vec<Arc<GroupView>>,
     pub problems: Arc<Vec<Problem>>,
     /// The assignor whose plans are shown next to the current assignments.
     pub assignor: Assignor,
     /// Events of all groups, newest first, at most 1000.
     pub events: Arc<Vec<Arc<GroupEvent>>>,
-    /// How many older events are no longer listed.
+    /// The number of older events that were dropped from `events`.
     pub events_forgotten: usize,
     /// Topics that the selected groups read, or that the user named.
     pub topics: Arc<BTreeMap<Name, Arc<TopicMetadata>>>,
-    /// The same topics with their replicas, and the brokers. [`crate::monitor::metadata::what_if`] needs them.
+    /// The brokers, and the replicas of `topics`. [`crate::monitor::metadata::what_if()`] predicts from them.
     pub observed: Arc<Observation>,
     /// Changes of topics, racks and subscriptions, newest first, at most 1000.
     pub metadata_feed: Arc<Vec<Arc<MetadataLine>>>,
-    /// What a narrator says now, as in the demo.
+    /// The explanatory text that the demo shows now, if any.
     pub caption: Option<Caption>,
 }
 
-/// What a narrator says about what is on screen.
+/// A text that explains what is on screen, as in the demo.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Caption {
     pub text: Name,
-    /// The screen that it is about, named as in `lagtop snapshot --screen`.
+    /// The screen that the text explains, named as in `lagtop snapshot --screen`.
     pub screen: Name,
 }
 
-/// A switch to another cluster, which shows by its `cluster.id`.
+/// A switch to another cluster, which lagtop detects by a change of `cluster.id`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Switched {
     pub from: Name,
@@ -93,24 +113,24 @@ pub struct ClusterView {
     /// The brokers that are up, by id.
     pub nodes: Arc<BTreeMap<i32, Broker>>,
     pub simulated: bool,
-    pub fetch_quotas: Arc<[crate::model::FetchQuota]>,
+    pub fetch_quotas: Arc<[FetchQuota]>,
 }
 
 impl ClusterView {
-    /// How many brokers are up; `None` before any was seen.
+    /// The number of brokers that are up; `None` until lagtop has seen a broker.
     pub fn brokers(&self) -> Option<usize> {
         Some(self.nodes.len()).filter(|brokers| *brokers > 0)
     }
 }
 
-/// Whether frames still arrive.
+/// The state of the data source: whether frames still arrive.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum Feed {
-    /// No facts yet.
+    /// No list of groups has arrived yet.
     #[default]
     Connecting,
     Live,
-    /// The source is interrupted, so the facts on screen are old.
+    /// The source is interrupted, so the data on screen is out of date.
     Stale {
         since: At,
         cause: Name,
@@ -123,11 +143,14 @@ pub enum Feed {
     },
 }
 
-/// When `told` was last known to be true. If the log covers the group, this is as fresh as the log, even if nothing
-/// happens.
-pub(crate) fn seen_at(told: Option<At>, follows_log: bool, log: Option<&LogProgress>) -> Option<At> {
-    let read = log.filter(|_| follows_log).map(|log| log.observed_at);
-    told.max(read.filter(|_| told.is_some()))
+/// The last time at which data from `reported_at` was known to be current. The coordinator log reports only changes, so
+/// the data of a group that `follows_log` is current up to the last read of the log.
+pub(crate) fn last_confirmed_at(reported_at: Option<At>, follows_log: bool, log: Option<&LogProgress>) -> Option<At> {
+    let reported_at = reported_at?;
+    match log {
+        Some(log) if follows_log => Some(reported_at.max(log.observed_at)),
+        _ => Some(reported_at),
+    }
 }
 
 impl View {
@@ -136,28 +159,28 @@ impl View {
         self.problems.iter().find(|problem| problem.is_unmatched_pattern())
     }
 
-    fn seen_at(&self, group: &GroupView, told: Option<At>) -> Option<At> {
+    fn last_confirmed_at(&self, group: &GroupView, reported_at: Option<At>) -> Option<At> {
         let follows_log = group.evidence == Evidence::Log && group.log_gap.is_none();
-        seen_at(told, follows_log, self.log.as_ref())
+        last_confirmed_at(reported_at, follows_log, self.log.as_ref())
     }
 
-    /// When members and state of the group were last seen; `None`: never.
+    /// When the group's members and state were last known to be current; `None` if they were never read.
     pub fn described_at(&self, group: &GroupView) -> Option<At> {
-        self.seen_at(group, group.described_at)
+        self.last_confirmed_at(group, group.described_at)
     }
 
-    /// When its commits were last read; `None`: never.
+    /// When the group's committed offsets were last known to be current; `None` if they were never read.
     pub fn commits_at(&self, group: &GroupView) -> Option<At> {
-        self.seen_at(group, group.commits_at)
+        self.last_confirmed_at(group, group.commits_at)
     }
 
-    /// When the list of groups or the coordinator log was last read. [`GroupView::observed_at`] has the time of a group.
+    /// When the list of groups or the coordinator log was last read. For one group, see [`GroupView::observed_at`].
     pub fn listed_at(&self) -> Option<At> {
         let listing = self.listing.map(|listing| listing.observed_at);
         listing.max(self.log.as_ref().map(|log| log.observed_at))
     }
 
-    /// Wall clock at a time of the stream.
+    /// Converts a time of the frame stream to wall-clock time; `None` before the first frame.
     pub fn wall(&self, at: At) -> Option<Wall> {
         Some(self.started?.at(at))
     }

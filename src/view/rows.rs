@@ -4,8 +4,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::evidence::PartitionRates;
-use crate::evidence::{CommitSigns, Direction, LagTotals, MemberForecast, PartitionLag, Rate, TimeLag};
+use crate::evidence::{CommitSigns, Direction, LagTotals, MemberForecast, PartitionLag, PartitionRates, Rate, TimeLag};
 use crate::model::{At, MemberLog, Name, SharePartition, TopicSet, Unnamed};
 use crate::rebalances::IdleReason;
 use crate::rebalances::member_name::{NameForm, NameParts};
@@ -21,59 +20,61 @@ pub struct MemberView {
     pub client_id: Name,
     #[serde(skip)]
     pub host: Name,
-    /// See [`Self::name`].
+    /// Which parts of the member's identity make up its short name. See [`Self::name`].
     pub name_form: NameForm,
     #[serde(skip)]
     pub rack: Option<Name>,
     /// The subscribed topics; `None` if they are not known.
     #[serde(skip)]
     pub subscription: Option<TopicSet>,
-    /// The partitions that it holds, as indexes into [`GroupView::partitions`](super::GroupView::partitions); `None` if they are not known.
+    /// The member's assigned partitions, as indexes into [`super::GroupView::partitions`]; `None` if the assignment is
+    /// unknown.
     pub partitions: Option<Vec<usize>>,
-    /// The size of its assignment in bytes, if that cannot be decoded.
+    /// The size of the member's assignment in bytes. Set only if lagtop cannot decode the assignment.
     pub undecodable: Option<usize>,
-    /// How many more partitions it holds, of topics that were not selected.
+    /// The number of the member's assigned partitions in topics that the user did not select.
     pub elsewhere: usize,
-    /// Partitions of topics that are only known by id.
+    /// The member's assigned partitions in topics of which lagtop knows only the topic id.
     #[serde(skip)]
     pub unnamed: Option<Box<Unnamed>>,
     pub totals: LagTotals,
-    /// Why it is idle. Only set for idle members.
+    /// Why the member has no partitions; `None` unless the member is idle.
     pub idle: Option<IdleReason>,
-    /// The reason assumes that every member subscribes to all topics that the group owns.
+    /// Whether the reason in `idle` assumes that every member subscribes to all of the group's assigned topics.
     pub idle_assumed: bool,
-    /// KIP-848: its assignment differs from its target.
+    /// Whether the member's current assignment differs from its target assignment (KIP-848).
     pub reconciling: bool,
-    /// Partitions of its target that it does not hold yet, as indexes into [`GroupView::partitions`](super::GroupView::partitions). Either their
-    /// owners have not released them, or the member has not taken them. `None` if no target is known.
+    /// The partitions in the member's target assignment that the member does not own yet, as indexes into
+    /// [`super::GroupView::partitions`]; `None` if no target is known.
     pub awaits: Option<Vec<usize>>,
-    /// The longest time lag of its partitions.
+    /// The age of the oldest unread record in the member's partitions.
     pub time_lag: TimeLag,
     #[serde(skip)]
     pub judgement: Judgement,
-    /// The sum over its partitions.
+    /// The write and consume rates, summed over the member's partitions.
     pub rates: Rates,
-    /// Its recent throughput while it had a backlog, in records per second.
+    /// The member's recent throughput while it had a backlog, in records per second.
     pub capacity: Option<f64>,
-    /// The throughput of a member without a measured capacity. It can do at least this much.
+    /// A lower bound for the member's capacity: its throughput in records per second. Set only if `capacity` is `None`.
     pub capacity_at_least: Option<f64>,
-    /// The highest input that it has kept up with. A capacity below that shows that it has become slower.
+    /// The highest write rate that the member has kept up with, in records per second. A lower capacity shows that the
+    /// member has become slower.
     pub kept_up_with: Option<f64>,
-    /// The trend of its total lag.
+    /// Whether the member's total lag is rising or falling.
     pub direction: Direction,
-    /// The relative error of the rate at which it gains on its backlog, if that is measured now.
+    /// The relative error of the rate at which the member's backlog shrinks; `None` if that rate is not measured now.
     pub drain_error: Option<f64>,
-    /// The shortest and the longest likely drain time, if there is one.
+    /// The shortest and the longest likely time until the member's backlog is gone; `None` without a forecast.
     pub drain_range: Option<(Duration, Duration)>,
-    /// When it drains its lag under the current assignment.
+    /// The forecast of when the member's backlog is gone, under the current assignment.
     pub drain: MemberForecast,
-    /// What only the log knows about it.
+    /// Details of the member that only the coordinator log (`__consumer_offsets`) provides.
     #[serde(skip)]
     pub log: Option<Box<MemberLog>>,
 }
 
 impl MemberView {
-    /// The shortest name that is unique in its group.
+    /// The shortest name for the member that is unique in its group.
     pub fn name(&self) -> Name {
         self.name_parts().name(self.name_form)
     }
@@ -82,13 +83,14 @@ impl MemberView {
         NameParts::new(&self.id, self.instance_id.as_ref(), &self.client_id, &self.host)
     }
 
-    /// Whether the member is known to hold nothing. A streams member with an active task is not idle: only the topology
-    /// says which partitions the task reads, and it may be missing.
+    /// Whether the member is known to have no partitions. A streams member with an active task is not idle, even if
+    /// lagtop lacks the topology that names the task's partitions.
     pub fn is_idle(&self) -> bool {
         self.others() == 0 && self.partitions.as_ref().is_some_and(Vec::is_empty) && self.active_tasks() == 0
     }
 
-    /// How many more partitions it holds, which were not selected or are only known by topic id.
+    /// The number of the member's assigned partitions that have no row, because their topic is not selected or is known
+    /// only by id.
     pub fn others(&self) -> usize {
         self.elsewhere + self.unnamed.as_ref().map_or(0, |unnamed| unnamed.count())
     }
@@ -99,7 +101,7 @@ impl MemberView {
         tasks.flat_map(|tasks| tasks.active.values()).map(Vec::len).sum()
     }
 
-    /// Whether nothing is written to its partitions, while other partitions of the group receive records.
+    /// Whether the member's partitions receive no records, while other partitions of the group do.
     pub fn is_quiet(&self) -> bool {
         self.judgement
             .reasons
@@ -117,49 +119,50 @@ pub struct PartitionView {
     pub commit: Option<i64>,
     pub start: Option<i64>,
     pub end: Option<i64>,
-    /// When the end was read that the lag counts to.
+    /// When lagtop read the log end offset that the lag is computed from.
     pub end_at: Option<At>,
-    /// Whether `commit` and `end` were not read together, so that the lag is not their difference.
+    /// Whether `commit` and `end` were read at different times, so that the lag is not `end - commit`.
     pub is_unpaired: bool,
-    /// The last stable offset, as last read. That may be a while ago.
+    /// The last stable offset. The value may be older than `end`.
     pub stable: Option<i64>,
-    /// Records that an open transaction holds back: from the last stable offset to the end, if that offset stands
-    /// still.
+    /// The number of records that an open transaction blocks: those from the last stable offset to the log end, while
+    /// the last stable offset does not advance.
     pub open_transaction: u64,
-    /// How long the oldest of them has waited.
+    /// The age of the oldest record that an open transaction blocks.
     pub open_for: TimeLag,
     pub lag: PartitionLag,
-    /// Records of the lag that may not exist, because of compaction, transactions or a slow broker.
+    /// How many records of the lag may not exist, because of compaction, transactions or a slow broker.
     pub doubtful: u64,
-    /// Offsets from the commit on that have no committed record, as lagtop found when it read there.
+    /// The number of offsets, from the committed offset on, at which lagtop read the log and found no committed record.
     pub without_records: u64,
-    /// The lag is one record, which may be a transaction marker: nothing was written for 10 s.
+    /// Whether the lag is probably only a transaction marker: the lag is 1, and nothing was written for 10 s.
     pub control_record: bool,
     pub time_lag: TimeLag,
-    /// Whether its lag rose or fell within its owner's window.
+    /// Whether the partition's lag has recently risen or fallen.
     pub direction: Direction,
-    /// Its age is steady, and no partition of its topic is read at once. Its consumer may wait on purpose.
+    /// Whether the consumer may delay records on purpose: the partition's time lag is steady, and no partition of the
+    /// topic is read without delay.
     pub may_wait: bool,
-    /// How its committed offset moves.
+    /// The evidence of how the partition's committed offset moves.
     pub signs: CommitSigns,
     #[serde(skip)]
     pub judgement: Judgement,
-    /// Earlier trouble that decides its verdict, because nothing shows a recovery.
+    /// An earlier problem that still decides the partition's verdict, because lagtop has seen no recovery.
     pub unresolved: Option<Unresolved>,
-    /// The progress of a share group.
+    /// A share group's progress in the partition; `None` for other kinds of group.
     pub share: Option<SharePartition>,
-    /// The member that owns it, as an index into [`GroupView::members`](super::GroupView::members).
+    /// The member to which the partition is assigned, as an index into [`super::GroupView::members`].
     pub owner: Option<usize>,
-    /// lagtop may not describe its topic.
+    /// Whether lagtop lacks the DESCRIBE permission on the partition's topic.
     pub denied: bool,
-    /// Whether a member subscribes to its topic; `None` if some subscriptions are not known.
+    /// Whether any member subscribes to the partition's topic; `None` if some subscriptions are unknown.
     pub subscribed: Option<bool>,
     /// The broker id of the leader.
     pub leader: Option<i32>,
     pub rates: PartitionRates,
 }
 
-/// Records per second, each with the window that it was measured over; `None` if that is too short so far.
+/// The rates at which records are written and consumed. A rate is `None` until it was measured for long enough.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 pub struct Rates {
     pub written: Option<Rate>,
@@ -167,7 +170,7 @@ pub struct Rates {
 }
 
 impl PartitionView {
-    /// Its lag without the records that only a rare commit makes wait.
+    /// The lag without the records that count as lag only because the consumer commits rarely.
     pub(crate) fn lag_at_commit(&self) -> Option<u64> {
         Some(self.lag.records()?.saturating_sub(self.rates.since_commit))
     }
@@ -177,8 +180,8 @@ impl PartitionView {
         u64::try_from(self.commit?.checked_sub(self.start?)?).ok()
     }
 
-    /// Log end offset − committed offset, as Apache's own tool prints it. Negative for a commit past the end. `None` if
-    /// the two were read at different times and cannot be compared.
+    /// The log end offset minus the committed offset, as `kafka-consumer-groups.sh` prints the lag. Negative for a
+    /// commit past the log end; `None` if the two offsets were read at different times.
     pub fn raw(&self) -> Option<i64> {
         if self.is_unpaired || matches!(self.lag, PartitionLag::Stale { .. }) {
             return None;

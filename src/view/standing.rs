@@ -9,74 +9,76 @@ use crate::rank::{Severity, Verdict};
 
 use super::{GroupView, Rates};
 
-/// A verdict that lasts no longer than this only interrupts the one before it, if that returns. Right after an outage,
-/// for example, lagtop has to see the next commit before it can tell a stalled consumer from a stopped one.
-const BRIEF: Duration = Duration::from_secs(10);
+/// If a verdict returns after another one that lasted at most this long, the first verdict keeps its start time. Right
+/// after an outage, for example, lagtop needs the next commit to distinguish a stalled consumer from a stopped one.
+const MAX_INTERRUPTION: Duration = Duration::from_secs(10);
 
-/// Since when a group's verdict holds. A rebalance, or a moment in which nothing is known, only interrupts the verdict
-/// before it: a group that lags, rebalances and lags again has lagged all the time.
+/// The time at which a group's current verdict began. A rebalance or an unknown state only interrupts a verdict: a
+/// group that lags, rebalances and lags again has lagged all the time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct VerdictSince {
-    held: Option<Since>,
-    interruption: Option<Since>,
-    /// The verdict before, and when it ended.
-    before: Option<(Since, At)>,
+    /// The newest verdict other than `Rebalancing` and `Unknown`.
+    current: Option<VerdictStart>,
+    /// The verdict `Rebalancing` or `Unknown`, while the group has one of the two.
+    interruption: Option<VerdictStart>,
+    /// The verdict before `current`, and the time at which that earlier verdict ended.
+    previous: Option<(VerdictStart, At)>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Since {
+struct VerdictStart {
     verdict: Verdict,
     at: At,
-    /// The verdict already held when the group was first seen, so it may have begun earlier.
-    or_earlier: bool,
+    /// Whether the group already had the verdict when lagtop first saw the group, so that `at` may be too late.
+    may_have_begun_earlier: bool,
 }
 
 impl VerdictSince {
-    /// The new state after a look at `now` that gave this verdict.
+    /// Returns the state after a poll at `now` that gave this verdict.
     #[must_use]
     pub fn then(self, verdict: Verdict, now: At) -> Self {
-        let begun = |or_earlier| Some(Since { verdict, at: now, or_earlier });
-        let same = |since: &Since| since.verdict == verdict;
+        let begun = |may_have_begun_earlier| Some(VerdictStart { verdict, at: now, may_have_begun_earlier });
+        let same = |since: &VerdictStart| since.verdict == verdict;
         if matches!(verdict, Verdict::Rebalancing | Verdict::Unknown) {
             let interruption = self.interruption.filter(same).or_else(|| begun(self == Self::default()));
             return Self { interruption, ..self };
         }
-        if self.held.as_ref().is_some_and(same) {
+        if self.current.as_ref().is_some_and(same) {
             return Self { interruption: None, ..self };
         }
-        let returns = self.before.filter(|(before, ended)| same(before) && now.since(*ended) <= BRIEF);
+        let returns = self.previous.filter(|(before, ended)| same(before) && now.since(*ended) <= MAX_INTERRUPTION);
         if let Some((before, _)) = returns {
-            return Self { held: Some(before), ..Self::default() };
+            return Self { current: Some(before), ..Self::default() };
         }
         // The first known verdict may have held before it was known.
-        let first = self.held.is_none();
-        Self { held: begun(first), interruption: None, before: self.held.map(|held| (held, now)) }
+        let first = self.current.is_none();
+        Self { current: begun(first), interruption: None, previous: self.current.map(|current| (current, now)) }
     }
 
-    /// The verdict that already held at a time, if it still holds.
+    /// Returns a state that keeps the current verdict only if that verdict began before `at`.
     #[must_use]
     pub fn held_at(self, at: At) -> Self {
-        Self { held: self.held.filter(|since| since.at < at), ..Self::default() }
+        Self { current: self.current.filter(|since| since.at < at), ..Self::default() }
     }
 
-    /// Since when the newest verdict holds, and whether it may have begun earlier.
+    /// When the newest verdict began, and whether the verdict may have begun before lagtop first saw it.
     pub fn since(self) -> Option<(At, bool)> {
-        self.interruption.or(self.held).map(|since| (since.at, since.or_earlier))
+        self.interruption.or(self.current).map(|since| (since.at, since.may_have_begun_earlier))
     }
 }
 
 /// A summary of all groups, for one line on the screen.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Tally {
-    /// The verdicts that groups have, gravest first, each with its worst severity and the number of groups.
+    /// For each verdict that occurs, worst first: the worst severity and the number of groups with that verdict.
     pub verdicts: BTreeMap<Verdict, (Severity, usize)>,
-    /// The sum of the known lags; `None` if none is known.
+    /// The sum of the known lags, in records; `None` if no lag is known.
     pub lag: Option<u128>,
-    /// The sum is a lower bound: it lacks groups, or partitions of them.
+    /// Whether `lag` is only a lower bound, because the lag of some groups or partitions is unknown.
     pub at_least: bool,
-    /// The input and the output of all groups. Both count a record once for each group that reads it.
+    /// The write and consume rates of all groups. Both count a record once for each group that reads the record.
     pub rates: Rates,
-    /// The number of dormant groups. They count in no other figure.
+    /// The number of dormant groups, which nobody uses any more. The other fields leave these groups out.
     pub dormant: usize,
 }
 
@@ -85,61 +87,61 @@ pub struct Tally {
 #[allow(clippy::struct_excessive_bools)] // they are independent
 pub struct TallyPart {
     rank: (Severity, Verdict),
-    /// Its rank before its data became stale.
-    fresh_rank: (Severity, Verdict),
+    /// The group's severity and verdict before its data became stale.
+    rank_before_stale: (Severity, Verdict),
     lag: Option<u128>,
-    at_least: bool,
-    dormant: bool,
-    /// Both rates or none, so that their sums can be compared.
+    is_lag_lower_bound: bool,
+    is_dormant: bool,
+    /// The group's write and consume rates; `None` unless both are known, so that their sums cover the same groups.
     rates: Option<(Rate, Rate)>,
     lacks_rates: bool,
-    idle: usize,
-    has_storm: bool,
+    idle_members: usize,
+    has_rebalance_storm: bool,
 }
 
-/// How many groups have each severity, and what deserves a look although it may be no trouble.
+/// The number of groups with each severity, and the numbers of idle members and of rebalance storms.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Counts {
     pub critical: usize,
     pub warning: usize,
     pub unknown: usize,
-    /// A note counts here, and a dormant group nowhere.
+    /// The number of groups whose severity is OK or a note. Dormant groups are not counted.
     pub ok: usize,
     pub idle_members: usize,
     pub storms: usize,
 }
 
-/// The counts as they were before any group's data became stale.
+/// [`Counts`] in which a group with stale data has the severity from before its data became stale.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct FreshCounts(pub Counts);
 
 impl<'a> FromIterator<&'a TallyPart> for Counts {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
-        Self::by_rank(parts, |part| part.rank)
+        Self::count_by_severity(parts, |part| part.rank)
     }
 }
 
 impl<'a> FromIterator<&'a TallyPart> for FreshCounts {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
-        Self(Counts::by_rank(parts, |part| part.fresh_rank))
+        Self(Counts::count_by_severity(parts, |part| part.rank_before_stale))
     }
 }
 
 impl Counts {
-    fn by_rank<'a>(
+    fn count_by_severity<'a>(
         parts: impl IntoIterator<Item = &'a TallyPart>,
         rank: fn(&TallyPart) -> (Severity, Verdict),
     ) -> Self {
         let mut counts = Self::default();
-        for part in parts.into_iter().filter(|part| !part.dormant) {
+        for part in parts.into_iter().filter(|part| !part.is_dormant) {
             *match rank(part) {
                 (Severity::Critical, _) => &mut counts.critical,
                 (Severity::Warn, _) => &mut counts.warning,
                 (Severity::Unknown, _) | (_, Verdict::Unknown) => &mut counts.unknown,
                 (Severity::Note | Severity::Ok, _) => &mut counts.ok,
             } += 1;
-            counts.idle_members += part.idle;
-            counts.storms += usize::from(part.has_storm);
+            counts.idle_members += part.idle_members;
+            counts.storms += usize::from(part.has_rebalance_storm);
         }
         counts
     }
@@ -148,20 +150,30 @@ impl Counts {
 impl TallyPart {
     pub fn of(group: &GroupView) -> Self {
         let rank = group.judgement.rank();
-        let fresh_rank = group.assessment().fresh_rank.unwrap_or(rank);
+        let rank_before_stale = group.assessment().fresh_rank.unwrap_or(rank);
         let dormant = group.is_dormant();
-        let has_storm = group.rebalances.frequency.storm.is_some();
+        let has_rebalance_storm = group.rebalances.frequency.storm.is_some();
         if dormant || !group.kind.reads_partitions() {
-            return Self { rank, fresh_rank, dormant, has_storm, ..Self::default() };
+            return Self { rank, rank_before_stale, is_dormant: dormant, has_rebalance_storm, ..Self::default() };
         }
         let lag = group.totals.has_known().then_some(group.totals.lag);
         let (at_least, rates) = (group.totals.at_least(), group.rates.written.zip(group.rates.consumed));
-        let lacks_rates =
-            rates.is_none() && (at_least || lag > Some(0) || group.rates.written.is_some_and(|it| it.per_second > 0.0));
-        Self { rank, fresh_rank, lag, at_least, dormant, rates, lacks_rates, idle: group.idle, has_storm }
+        let lacks_rates = rates.is_none()
+            && (at_least || lag > Some(0) || group.rates.written.is_some_and(|rate| rate.per_second > 0.0));
+        Self {
+            rank,
+            rank_before_stale,
+            lag,
+            is_lag_lower_bound: at_least,
+            is_dormant: dormant,
+            rates,
+            lacks_rates,
+            idle_members: group.idle,
+            has_rebalance_storm,
+        }
     }
 
-    /// Whether someone has to act on the group.
+    /// Whether the group's severity is a warning or critical.
     pub fn in_trouble(&self) -> bool {
         self.rank.0 <= Severity::Warn
     }
@@ -171,8 +183,10 @@ impl<'a> FromIterator<&'a TallyPart> for Tally {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
         let mut tally = Self::default();
         let mut lacks_parts = false;
-        for TallyPart { rank: (severity, verdict), lag, at_least, dormant, rates, lacks_rates, .. } in parts {
-            if *dormant {
+        for TallyPart { rank: (severity, verdict), lag, is_lag_lower_bound, is_dormant, rates, lacks_rates, .. } in
+            parts
+        {
+            if *is_dormant {
                 tally.dormant += 1;
                 continue;
             }
@@ -182,7 +196,7 @@ impl<'a> FromIterator<&'a TallyPart> for Tally {
             if let Some(lag) = lag {
                 *tally.lag.get_or_insert(0) += lag;
             }
-            tally.at_least |= at_least;
+            tally.at_least |= is_lag_lower_bound;
             let (written, consumed) = rates.unzip();
             tally.rates.written = Rate::sum([tally.rates.written, written]);
             tally.rates.consumed = Rate::sum([tally.rates.consumed, consumed]);
@@ -201,24 +215,24 @@ mod tests {
 
     #[test]
     fn a_rebalance_does_not_end_what_was_before_it() {
-        let looks = [Verdict::Lagging, Verdict::Rebalancing, Verdict::Lagging, Verdict::Ok, Verdict::Ok];
+        let verdicts = [Verdict::Lagging, Verdict::Rebalancing, Verdict::Lagging, Verdict::Ok, Verdict::Ok];
         let mut standing = VerdictSince::default();
         let mut since = Vec::new();
-        for (second, verdict) in (1..).zip(looks) {
+        for (second, verdict) in (1..).zip(verdicts) {
             standing = standing.then(verdict, At(1000 * second));
             since.push(standing.since());
         }
-        let at = |second: i64, or_earlier| Some((At(1000 * second), or_earlier));
+        let at = |second: i64, may_have_begun_earlier| Some((At(1000 * second), may_have_begun_earlier));
         assert_eq!(since, [at(1, true), at(2, false), at(1, true), at(4, false), at(4, false)]);
         assert_eq!((standing.held_at(At(4000)).since(), standing.held_at(At(5000)).since()), (None, at(4, false)));
     }
 
     #[test]
     fn a_verdict_that_returns_soon_has_held_all_the_time() {
-        let since = |looks: &[(i64, Verdict)]| {
+        let since = |verdicts: &[(i64, Verdict)]| {
             let then =
                 |standing: VerdictSince, (second, verdict): &(i64, Verdict)| standing.then(*verdict, At(1000 * second));
-            looks.iter().fold(VerdictSince::default(), then).since().map(|(at, _)| at.0 / 1000)
+            verdicts.iter().fold(VerdictSince::default(), then).since().map(|(at, _)| at.0 / 1000)
         };
         let (stalled, stopped) = (Verdict::Stalled, Verdict::Stopped);
         assert_eq!(since(&[(1, stalled), (60, stopped)]), Some(60));

@@ -1,97 +1,110 @@
-//! What a partial snapshot changes: the facts, what was derived from them, and which groups must be rebuilt.
+//! Applies a partial snapshot: updates the stored data, drops what was derived from the old data, and finds the groups
+//! that must be rebuilt.
 //!
-//! A push from the coordinator log rebuilds only the groups that it names.
+//! An update from the coordinator log rebuilds only the groups that the update names.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, btree_map};
 use std::sync::Arc;
 
-use super::Changed;
+use super::UpdateExtent;
 use crate::evidence::freshness::fresh_after;
 use crate::model::{At, Name, Snapshot};
 use crate::monitor::group::adapters;
-use crate::monitor::{Monitor, metadata_of};
+use crate::monitor::{Monitor, brokers_and_topics_of};
 
 impl Monitor {
-    /// Applies a partial snapshot to the facts, and forgets what was derived from those that it replaces.
-    pub(crate) fn apply(&mut self, mut delta: Snapshot) {
+    /// Applies a partial snapshot to the stored data, and drops the cached values that were derived from the replaced
+    /// data.
+    pub(in crate::monitor) fn apply_partial_snapshot(&mut self, mut delta: Snapshot) {
         for id in std::mem::take(&mut delta.gone_groups) {
             self.groups.remove(&id);
-            self.wake(&id);
-            self.unwatched.insert(id);
+            self.end_rest(&id);
+            self.needs_metadata_check.insert(id);
         }
         for (id, newer) in std::mem::take(&mut delta.groups) {
             let changed = if let Some(group) = self.groups.get_mut(&id) {
                 group.apply(newer)
             } else {
                 self.groups.insert(id.clone(), Box::new(newer.into()));
-                Changed::Members
+                UpdateExtent::Members
             };
-            if changed > Changed::Times {
-                self.wake(&id);
+            if changed > UpdateExtent::ReadTimesOnly {
+                self.end_rest(&id);
             }
-            if changed == Changed::Members {
-                self.unwatched.insert(id);
+            if changed == UpdateExtent::Members {
+                self.needs_metadata_check.insert(id);
             }
         }
         if delta.problems.is_some() {
-            self.wake_all();
+            self.end_rest_of_all();
         }
-        if delta.log.as_ref().is_some_and(|log| log.whole != self.facts.log.as_ref().is_none_or(|it| it.whole)) {
-            self.watch_all();
+        if delta
+            .log
+            .as_ref()
+            .is_some_and(|log| log.whole != self.cluster_state.log.as_ref().is_none_or(|known| known.whole))
+        {
+            self.request_metadata_check_of_all();
         }
-        let has_new_metadata =
-            !delta.topics.is_empty() || delta.cluster.as_ref().is_some_and(|it| it.brokers != *self.view.cluster.nodes);
-        self.facts.apply(delta);
+        let has_new_metadata = !delta.topics.is_empty()
+            || delta.cluster.as_ref().is_some_and(|cluster| cluster.brokers != *self.view.cluster.nodes);
+        self.cluster_state.apply(delta);
         if has_new_metadata {
             self.invalidate_metadata();
         }
     }
 
-    /// Ends the [`rest`] of a group.
-    pub(in crate::monitor) fn wake(&mut self, id: &Name) {
-        self.memory.get_mut(id).into_iter().for_each(|memory| memory.rest = None);
+    /// Ends the cheap updates of an inactive group (see [`crate::monitor::rest`]), so that its next update computes a
+    /// new verdict.
+    pub(in crate::monitor) fn end_rest(&mut self, id: &Name) {
+        self.group_memories.get_mut(id).into_iter().for_each(|memory| memory.rest = None);
     }
 
-    fn wake_all(&mut self) {
-        self.memory.values_mut().for_each(|memory| memory.rest = None);
+    fn end_rest_of_all(&mut self) {
+        self.group_memories.values_mut().for_each(|memory| memory.rest = None);
     }
 
-    pub(in crate::monitor) fn watch_all(&mut self) {
-        self.unwatched.extend(self.groups.keys().cloned());
+    pub(in crate::monitor) fn request_metadata_check_of_all(&mut self) {
+        self.needs_metadata_check.extend(self.groups.keys().cloned());
     }
 
-    /// Forgets what was derived from the brokers and the topics.
+    /// Drops the cached values that were derived from the metadata of brokers and topics.
     pub(in crate::monitor) fn invalidate_metadata(&mut self) {
         self.groups.values_mut().for_each(|group| group.invalidate_layout());
-        self.wake_all();
-        self.watch_all();
-        self.packing.iter_mut().for_each(|metadata| *metadata = Arc::new(metadata_of(&self.facts)));
+        self.end_rest_of_all();
+        self.request_metadata_check_of_all();
+        self.packing_metadata
+            .iter_mut()
+            .for_each(|metadata| *metadata = Arc::new(brokers_and_topics_of(&self.cluster_state)));
     }
 
-    /// The groups that a partial snapshot has news about.
-    pub(in crate::monitor) fn touched(&self, news: &Snapshot) -> BTreeSet<Name> {
-        let topics: BTreeSet<&Name> = news.topics.keys().chain(news.offsets.keys()).collect();
-        let named = news.groups.keys().chain(&news.gone_groups);
-        if news.problems.is_some() {
+    /// The groups that a partial snapshot names, and those that read a topic in the snapshot. New problems affect all
+    /// groups.
+    pub(in crate::monitor) fn groups_affected_by(&self, delta: &Snapshot) -> BTreeSet<Name> {
+        let topics: BTreeSet<&Name> = delta.topics.keys().chain(delta.offsets.keys()).collect();
+        let named = delta.groups.keys().chain(&delta.gone_groups);
+        if delta.problems.is_some() {
             return named.chain(self.groups.keys()).cloned().collect();
         }
-        named.chain(self.readers(&topics)).cloned().collect()
+        named.chain(self.groups_reading(&topics)).cloned().collect()
     }
 
-    /// The groups without news whose commits are stale at `now`. While no broker answers, no snapshot names them.
-    pub(in crate::monitor) fn overdue(&self, now: At, touched: &BTreeSet<Name>) -> Vec<Name> {
-        let fresh = fresh_after(self.facts.progress.unwrap_or_default());
+    /// The groups outside `touched` whose commits are stale at `now`. Such groups need a rebuild although no snapshot
+    /// names them, as happens while no broker answers.
+    pub(in crate::monitor) fn groups_with_stale_commits(&self, now: At, touched: &BTreeSet<Name>) -> Vec<Name> {
+        let max_data_age = fresh_after(self.cluster_state.progress.unwrap_or_default());
         let overdue = self.groups.iter().filter(|(id, group)| {
             !touched.contains(*id)
-                && adapters::commits_seen_at(group, &self.facts).is_some_and(|seen| now.since(seen) > fresh)
-                && self.memory.get(*id).is_some_and(|memory| memory.tracker.is_stale(now, fresh))
+                && adapters::commits_confirmed_at(group, &self.cluster_state)
+                    .is_some_and(|seen| now.since(seen) > max_data_age)
+                && self.group_memories.get(*id).is_some_and(|memory| memory.tracker.is_stale(now, max_data_age))
         });
         overdue.map(|(id, _)| id.clone()).collect()
     }
 
     /// The groups that read any of these topics.
-    pub(in crate::monitor) fn readers<'a>(&'a self, topics: &BTreeSet<&Name>) -> impl Iterator<Item = &'a Name> {
-        let groups = self.groups.iter().take_while(|_| !topics.is_empty());
-        groups.filter(|(_, group)| group.layout(&self.facts).has_any(topics)).map(|(id, _)| id)
+    pub(in crate::monitor) fn groups_reading<'a>(&'a self, topics: &BTreeSet<&Name>) -> impl Iterator<Item = &'a Name> {
+        // Most updates from the coordinator log name no topic, and need no pass over the groups.
+        let groups = if topics.is_empty() { btree_map::Iter::default() } else { self.groups.iter() };
+        groups.filter(|(_, group)| group.layout(&self.cluster_state).has_any_topic(topics)).map(|(id, _)| id)
     }
 }

@@ -1,4 +1,4 @@
-//! Finds the [`Layout`] of a group in its commits, assignments and subscriptions.
+//! Derives the [`GroupLayout`] of a group from its commits, assignments and subscriptions.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -6,34 +6,34 @@ use std::time::Duration;
 use super::GroupFacts;
 use crate::model::{CommitTable, Name, PartitionTable, Presence, Topic, TopicSet};
 use crate::verdict::Membership;
-use crate::view::packed::layout::{Layout, PartitionLayout, TopicLayout};
+use crate::view::packed::layout::{GroupLayout, PartitionLayout, TopicLayout};
 
-impl Layout {
+impl GroupLayout {
     pub(super) fn of(group: &GroupFacts, metadata: &BTreeMap<Name, Topic>) -> Self {
         let outline = &group.described.outline;
         let knows_subscriptions =
-            !outline.members.is_empty() && outline.members.iter().all(|it| it.subscription.is_some());
+            !outline.members.is_empty() && outline.members.iter().all(|member| member.subscription.is_some());
         let subscribed: Option<TopicSet> = knows_subscriptions
             .then(|| outline.subscriptions().flatten().collect::<BTreeSet<_>>().into_iter().cloned().collect());
-        let topics = named_partitions(group).into_iter();
+        let topics = referenced_partitions(group).into_iter();
         let topics = topics.map(|(name, named)| TopicLayout::of(name, named, metadata.get(name), subscribed.as_ref()));
         let mut topics: Vec<TopicLayout> = topics.collect();
-        let denied_topics = topics.iter().filter(|topic| topic.presence == Presence::Denied).count();
+        let denied_topic_count = topics.iter().filter(|topic| topic.presence == Presence::Denied).count();
         topics.retain(|topic| group.kind.reads_partitions() && !topic.partitions.is_empty());
-        let mut is_exclusive = true;
+        let mut has_no_double_assignment = true;
         for (member, owner) in group.described.members().zip(0..) {
             for (name, numbers) in member.assigned() {
                 let Ok(topic) = topics.binary_search_by(|topic| topic.name.cmp(name)) else { continue };
                 let partitions = &mut topics[topic].partitions;
                 for number in numbers {
-                    if let Ok(index) = partitions.binary_search_by_key(number, |it| it.number) {
-                        is_exclusive &= partitions[index].owner.replace(owner).is_none();
+                    if let Ok(index) = partitions.binary_search_by_key(number, |partition| partition.number) {
+                        has_no_double_assignment &= partitions[index].owner.replace(owner).is_none();
                     }
                 }
             }
         }
         let membership = Membership::of(&group.kind, &group.described);
-        Self { topics: topics.into(), denied_topics, subscribed, membership, is_exclusive }
+        Self { topics: topics.into(), denied_topic_count, subscribed, membership, has_no_double_assignment }
     }
 }
 
@@ -47,7 +47,12 @@ impl TopicLayout {
         numbers.dedup();
         let partitions = numbers.iter().map(|&number| {
             let found = usize::try_from(number).ok().and_then(|index| existing.get(index));
-            PartitionLayout { number, exists: found.is_some(), leader: found.and_then(|it| it.leader), owner: None }
+            PartitionLayout {
+                number,
+                exists: found.is_some(),
+                leader: found.and_then(|partition| partition.leader),
+                owner: None,
+            }
         });
         Self {
             name: name.clone(),
@@ -62,8 +67,8 @@ impl TopicLayout {
     }
 }
 
-/// The group's topics, with the partition numbers that it names. Those may repeat.
-fn named_partitions(group: &GroupFacts) -> BTreeMap<&Name, Vec<i32>> {
+/// The group's topics, each with the partition numbers that occur in its commits and assignments. A number may repeat.
+fn referenced_partitions(group: &GroupFacts) -> BTreeMap<&Name, Vec<i32>> {
     let mut topics: BTreeMap<&Name, Vec<i32>> = BTreeMap::new();
     for (topic, commits) in group.commits.iter().flat_map(CommitTable::topics) {
         topics.entry(topic).or_default().extend(commits.iter().map(|(number, _)| number));

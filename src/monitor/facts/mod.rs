@@ -1,4 +1,5 @@
-//! The newest facts about a group, in flat arrays that are updated in place.
+//! The newest data of each group, in flat arrays that are updated in place. `delta` applies partial snapshots, `layout`
+//! lists a group's partitions, and `timestamps` checks historical data.
 
 mod delta;
 mod layout;
@@ -11,17 +12,17 @@ use crate::model::{
     At, CommitTable, Description, FlatGroup, FlatMember, Group, GroupKind, GroupState, Name, NoRecords, Probes,
     ShareOffsets, Snapshot,
 };
-use crate::view::packed::layout::Layout;
+use crate::view::packed::layout::GroupLayout;
 
-/// The selected groups by id.
-pub(super) type GroupTable = BTreeMap<Name, Box<GroupFacts>>;
+/// The newest data of each selected group, by group id.
+pub(super) type GroupsById = BTreeMap<Name, Box<GroupFacts>>;
 
-/// All that frames have said about a group. The public fields are those of [`Group`].
+/// The newest data that frames have reported about a group. The public fields correspond to those of [`Group`].
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupFacts {
     pub kind: GroupKind,
     listed_state: Option<GroupState>,
-    /// It has no members until the group `is_described`.
+    /// The group's members and their assignments. Empty until `is_described` is true.
     pub described: Arc<FlatGroup>,
     is_described: bool,
     pub described_at: Option<At>,
@@ -34,16 +35,17 @@ pub(super) struct GroupFacts {
     pub no_records: Option<BTreeMap<Name, BTreeMap<i32, NoRecords>>>,
     pub configs: Option<BTreeMap<Name, Name>>,
     pub session_timeout_ms: Option<i32>,
-    layout: OnceLock<Arc<Layout>>,
+    layout: OnceLock<Arc<GroupLayout>>,
 }
 
-/// How much an update has changed, the least first.
+/// How much of a group an update has changed, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Changed {
-    /// The group was only read again.
-    Times,
-    Figures,
-    /// Its kind or its description.
+pub(crate) enum UpdateExtent {
+    /// Only the read times changed: the group was read again with the same result.
+    ReadTimesOnly,
+    /// The group's commits, listed state, configuration or other data changed, but not its description.
+    OffsetsOrConfig,
+    /// The group's protocol type or its description (state, members, assignments) changed.
     Members,
 }
 
@@ -57,7 +59,7 @@ impl From<Group> for GroupFacts {
 
 impl GroupFacts {
     /// Applies the fields that `newer` contains, as [`Snapshot::apply`] does.
-    pub(super) fn apply(&mut self, newer: Group) -> Changed {
+    pub(super) fn apply(&mut self, newer: Group) -> UpdateExtent {
         if newer.configs.is_some() {
             self.session_timeout_ms = newer.session_timeout_ms();
         }
@@ -70,29 +72,29 @@ impl GroupFacts {
             (self.described, self.is_described, has_new_members) = (Arc::new(described), true, true);
         }
         let has_same_partitions =
-            newer.commits.as_ref().is_none_or(|it| self.commits.get_or_insert_default().replace(it));
+            newer.commits.as_ref().is_none_or(|commits| self.commits.get_or_insert_default().replace(commits));
         if has_new_members || !has_same_partitions || newer.share.is_some() {
             self.invalidate_layout();
         }
-        update(&mut self.described_at, newer.described_at);
-        update(&mut self.description_asked_at, newer.description_asked_at);
+        overwrite_if_some(&mut self.described_at, newer.described_at);
+        overwrite_if_some(&mut self.description_asked_at, newer.description_asked_at);
         if newer.commits_at.is_some() {
             (self.commits_at, self.commits_took_ms) = (newer.commits_at, newer.commits_took_ms);
         }
         let has_new_figures = newer.commits.is_some()
-            | update(&mut self.listed_state, newer.listed_state)
-            | update(&mut self.share, newer.share)
-            | update(&mut self.probes, newer.probes)
-            | update(&mut self.no_records, newer.no_records)
-            | update(&mut self.configs, newer.configs);
+            | overwrite_if_some(&mut self.listed_state, newer.listed_state)
+            | overwrite_if_some(&mut self.share, newer.share)
+            | overwrite_if_some(&mut self.probes, newer.probes)
+            | overwrite_if_some(&mut self.no_records, newer.no_records)
+            | overwrite_if_some(&mut self.configs, newer.configs);
         match (has_new_members, has_new_figures) {
-            (true, _) => Changed::Members,
-            (false, true) => Changed::Figures,
-            (false, false) => Changed::Times,
+            (true, _) => UpdateExtent::Members,
+            (false, true) => UpdateExtent::OffsetsOrConfig,
+            (false, false) => UpdateExtent::ReadTimesOnly,
         }
     }
 
-    /// The form that frames use.
+    /// Converts the data back to the [`Group`] that frames carry.
     pub(super) fn to_model(&self) -> Group {
         Group {
             kind: self.kind.clone(),
@@ -110,8 +112,8 @@ impl GroupFacts {
         }
     }
 
-    /// Its description without the assignments, if it has one.
-    pub(super) fn outline(&self) -> Option<&Description> {
+    /// The group's description without the assignments; `None` until the group has been described.
+    pub(super) fn description(&self) -> Option<&Description> {
         self.is_described.then_some(&self.described.outline)
     }
 
@@ -119,9 +121,10 @@ impl GroupFacts {
         self.described.outline.follows_log()
     }
 
-    /// Its state. librdkafka does not know Assigning and Reconciling: they follow from current and target assignment.
+    /// The group's state. librdkafka does not know `Assigning` and `Reconciling`, so lagtop derives those two states
+    /// from the current and target assignments.
     pub(super) fn state(&self) -> GroupState {
-        let Some(outline) = self.outline() else { return self.listed_state.unwrap_or_default() };
+        let Some(outline) = self.description() else { return self.listed_state.unwrap_or_default() };
         if outline.state != GroupState::Unknown || self.kind != GroupKind::Consumer || outline.members.is_empty() {
             return outline.state;
         }
@@ -132,9 +135,10 @@ impl GroupFacts {
         }
     }
 
-    /// It is cached. Whoever changes the topics of `facts` must call [`Self::invalidate_layout`].
-    pub(super) fn layout(&self, facts: &Snapshot) -> &Arc<Layout> {
-        self.layout.get_or_init(|| Arc::new(Layout::of(self, &facts.topics)))
+    /// The group's partitions with their owners and leaders. The result is cached, so call [`Self::invalidate_layout`]
+    /// whenever the topics of `facts` change.
+    pub(super) fn layout(&self, facts: &Snapshot) -> &Arc<GroupLayout> {
+        self.layout.get_or_init(|| Arc::new(GroupLayout::of(self, &facts.topics)))
     }
 
     pub(super) fn invalidate_layout(&mut self) {
@@ -142,8 +146,8 @@ impl GroupFacts {
     }
 }
 
-/// Takes a newer value, if there is one. Returns whether it differs.
-fn update<T: PartialEq>(known: &mut Option<T>, newer: Option<T>) -> bool {
+/// Overwrites `known` with `newer`, unless `newer` is `None`. Returns whether `known` changed.
+fn overwrite_if_some<T: PartialEq>(known: &mut Option<T>, newer: Option<T>) -> bool {
     let differs = newer.is_some() && *known != newer;
     if differs {
         *known = newer;

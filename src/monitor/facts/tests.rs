@@ -13,7 +13,7 @@ fn random_update(random: &mut fastrand::Rng) -> Group {
     let at = |number: i32| At(number.into());
     Group {
         kind: if pick() == Some(0) { GroupKind::Other("connect".into()) } else { GroupKind::Classic },
-        listed_state: pick().map(|it| if it == 0 { GroupState::Empty } else { GroupState::Stable }),
+        listed_state: pick().map(|choice| if choice == 0 { GroupState::Empty } else { GroupState::Stable }),
         description: pick().map(|partition| Description {
             members: vec![Member { assignment: Some([(topic(pick()), vec![partition])].into()), ..Member::default() }],
             ..Description::default()
@@ -31,8 +31,8 @@ fn random_update(random: &mut fastrand::Rng) -> Group {
             ..ShareOffsets::default()
         }),
         probes: pick().map(|_| Probes::default()),
-        no_records: pick().map(|it| [(topic(Some(it)), BTreeMap::new())].into()),
-        configs: pick().map(|it| [("consumer.session.timeout.ms".into(), it.to_string().into())].into()),
+        no_records: pick().map(|choice| [(topic(Some(choice)), BTreeMap::new())].into()),
+        configs: pick().map(|choice| [("consumer.session.timeout.ms".into(), choice.to_string().into())].into()),
     }
 }
 
@@ -45,7 +45,7 @@ fn updates_have_the_same_effect_as_on_a_snapshot_and_no_layout_is_stale() {
         plain.apply(update.clone());
         flat.apply(update);
         assert_eq!((&flat.to_model(), flat.session_timeout_ms), (&plain, plain.session_timeout_ms()));
-        assert_eq!(**flat.layout(&metadata), Layout::of(&flat, &metadata.topics));
+        assert_eq!(**flat.layout(&metadata), GroupLayout::of(&flat, &metadata.topics));
     }
 }
 
@@ -57,15 +57,15 @@ fn new_offsets_keep_the_layout() {
     };
     let mut group = GroupFacts::from(committed(1));
     let layout = Arc::clone(group.layout(&Snapshot::default()));
-    assert_eq!(group.apply(committed(2)), Changed::Figures);
-    assert_eq!(group.apply(Group { commits_at: Some(At(1)), ..Group::default() }), Changed::Times);
+    assert_eq!(group.apply(committed(2)), UpdateExtent::OffsetsOrConfig);
+    assert_eq!(group.apply(Group { commits_at: Some(At(1)), ..Group::default() }), UpdateExtent::ReadTimesOnly);
     assert!(Arc::ptr_eq(&layout, group.layout(&Snapshot::default())));
 }
 
 /// Leaves out of a partial snapshot the topics that have not changed, as a collector does.
 fn without_known_topics(mut frame: Frame, known: &Snapshot) -> Frame {
     if let Frame::Partial(Stamped { body, .. }) = &mut frame {
-        body.topics.retain(|name, topic| known.topics.get(name).is_none_or(|it| it.partitions != topic.partitions));
+        body.topics.retain(|name, topic| known.topics.get(name).is_none_or(|old| old.partitions != topic.partitions));
     }
     frame
 }
@@ -73,7 +73,8 @@ fn without_known_topics(mut frame: Frame, known: &Snapshot) -> Frame {
 #[test]
 #[ignore = "long: simulates many workloads"]
 fn a_monitor_that_derives_everything_anew_has_the_same_views() {
-    let scenes: Vec<_> = Scenario::all().filter(|it| ["partitions", "rack", "migration"].contains(&it.0)).collect();
+    let scenes: Vec<_> =
+        Scenario::all().filter(|scene| ["partitions", "rack", "migration"].contains(&scene.0)).collect();
     assert_eq!(scenes.len(), 3);
     for (scene, lasts, _) in scenes {
         let options = Options { scenario: scene.parse().unwrap(), history: Duration::ZERO, ..Options::default() };
@@ -81,13 +82,17 @@ fn a_monitor_that_derives_everything_anew_has_the_same_views() {
         let polls = (0..lasts.as_secs()).step_by(2).flat_map(|second| demo.look(Duration::from_secs(second)));
         let (mut caching, mut forgetful) = (Monitor::default(), Monitor::default());
         for frame in [hello].into_iter().chain(polls) {
-            let frame = without_known_topics(frame, &caching.facts);
+            let frame = without_known_topics(frame, &caching.cluster_state);
             forgetful.invalidate_metadata();
             forgetful.fold(frame.clone());
             caching.fold(frame);
             assert!(caching.view == forgetful.view, "{scene} at {:?}", caching.now());
             for group in caching.groups.values() {
-                assert_eq!(**group.layout(&caching.facts), Layout::of(group, &caching.facts.topics), "{scene}");
+                assert_eq!(
+                    **group.layout(&caching.cluster_state),
+                    GroupLayout::of(group, &caching.cluster_state.topics),
+                    "{scene}"
+                );
             }
         }
     }

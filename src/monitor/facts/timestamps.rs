@@ -1,7 +1,7 @@
-//! Checks the history that record timestamps give against watched log ends and against commits.
+//! Checks the history that record timestamps give against observed log end offsets and against commits.
 //!
-//! Producers may stamp records with the time of the event, not of the write. Such a topic seems to have been silent up to
-//! now, so a consumer that falls behind would seem to drain an old backlog. Only a log that grows gives it away.
+//! Producers may stamp records with the time of the event, not of the write. Such a topic seems to have been silent up
+//! to now, so a consumer that falls behind would seem to drain an old backlog. Only a growing log reveals the error.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,50 +9,59 @@ use std::time::Duration;
 use crate::evidence::logs::Logs;
 use crate::model::{At, GroupPast, Name, NoPast, Past};
 
-/// The shortest silence that the collector's search can show.
-const MIN_SILENCE: Duration = Duration::from_secs(55);
-/// A silence this long covers all of the last hour that the search asks for.
-const TOTAL_SILENCE: Duration = Duration::from_secs(3500);
-/// A silence is disproved by a write within a tenth of its length, and at most this long, after the first poll.
-const MAX_PROBATION: Duration = Duration::from_secs(60);
-/// How long a log without any recent timestamp must stay still before a running group is judged on that.
-const CONFIRMATION: Duration = Duration::from_secs(5);
-/// A group that advanced within this time is running.
-const RUNNING: Duration = Duration::from_secs(660);
+/// The shortest period without writes that the collector's timestamp search can detect.
+const MIN_DETECTABLE_SILENCE: Duration = Duration::from_secs(55);
+/// A period without writes of this length covers the whole hour that the timestamp search examines.
+const WHOLE_SEARCH_SILENCE: Duration = Duration::from_secs(3500);
+/// The longest time after the first poll in which a write disproves that a topic was silent. For a short silence, the
+/// time is a tenth of the silence.
+const MAX_DISPROOF_WINDOW: Duration = Duration::from_secs(60);
+/// How long a topic without recent timestamps must receive no writes before lagtop backfills a running group that reads
+/// it.
+const SILENCE_CONFIRMATION_TIME: Duration = Duration::from_secs(5);
+/// A group counts as running if its committed offset advanced within this time.
+const MAX_RUNNING_COMMIT_AGE: Duration = Duration::from_secs(660);
 /// How far the clocks of producers and coordinators may differ.
-const CLOCK_TOLERANCE: Duration = Duration::from_secs(30);
+const MAX_CLOCK_SKEW: Duration = Duration::from_secs(30);
 
-/// The histories that are not confirmed yet.
+/// Checks whether the history that record timestamps give is believable, and holds back history that is not confirmed
+/// yet.
 #[derive(Debug, Clone, Default)]
 pub(in crate::monitor) struct TimestampCheck {
-    silences: BTreeMap<Name, Silence>,
-    /// The past of groups that waits for [`CONFIRMATION`].
-    deferred: Past,
+    silences: BTreeMap<Name, ApparentSilence>,
+    /// The commit histories of groups whose backfill waits for [`SILENCE_CONFIRMATION_TIME`].
+    deferred_history: Past,
 }
 
 /// A topic whose timestamps say that nothing was written lately.
 #[derive(Debug, Clone)]
-struct Silence {
+struct ApparentSilence {
     watched_since: At,
-    probation: Duration,
-    /// No timestamp at all is within the last hour.
-    total: bool,
-    /// Log end offsets by partition.
+    disproof_window: Duration,
+    /// Whether the topic has no record with a timestamp in the last hour.
+    covers_whole_search: bool,
+    /// Each partition's number and its log end offset during the silence.
     ends: Vec<(i32, i64)>,
 }
 
 impl TimestampCheck {
-    /// Removes from `past` what is disproved or must wait, and adds what has waited long enough. Call it before `logs`
-    /// takes in `past`. Returns the disproved topics, each with the time since when its ends were watched.
-    pub(in crate::monitor) fn review(&mut self, past: &mut Past, logs: &Logs, now: At) -> Vec<(Name, At)> {
+    /// Removes from `past` the history that is disproved or not confirmed yet, and adds history that has waited long
+    /// enough. Call this before `past` is applied to `logs`. Returns the disproved topics, each with the time from
+    /// which lagtop has observed its log end offsets.
+    pub(in crate::monitor) fn remove_unreliable_history(
+        &mut self,
+        past: &mut Past,
+        logs: &Logs,
+        now: At,
+    ) -> Vec<(Name, At)> {
         for (topic, ends) in &past.ends {
-            if let Some(silence) = Silence::of(topic, ends, logs, now) {
+            if let Some(silence) = ApparentSilence::of(topic, ends, logs, now) {
                 self.silences.entry(topic.clone()).or_insert(silence);
             }
         }
         let mut disproved = Vec::new();
         self.silences.retain(|topic, silence| {
-            let until = silence.watched_since.plus(silence.probation);
+            let until = silence.watched_since.plus(silence.disproof_window);
             let grew = |(partition, end): &(i32, i64)| {
                 logs.log(topic, *partition).and_then(|log| log.end_at(until)).is_some_and(|watched| watched > *end)
             };
@@ -63,60 +72,70 @@ impl TimestampCheck {
             }
             !grew && now < until
         });
-        let ahead =
-            |(topic, ends): &(&Name, &PartitionEnds)| past.groups.values().any(|it| read_early(it, topic, ends));
+        let ahead = |(topic, ends): &(&Name, &PartitionEnds)| {
+            past.groups.values().any(|group| committed_before_timestamps(group, topic, ends))
+        };
         let ahead: Vec<Name> = past.ends.iter().filter(ahead).map(|(topic, _)| topic.clone()).collect();
         for topic in ahead.iter().chain(disproved.iter().map(|(topic, _)| topic)) {
             past.ends.remove(topic);
             past.unknown.entry(topic.clone()).or_insert(NoPast::Future);
         }
         if !past.groups.is_empty() {
-            self.deferred.coordinators = past.coordinators;
-            self.deferred.groups.append(&mut past.groups);
+            self.deferred_history.coordinators = past.coordinators;
+            self.deferred_history.groups.append(&mut past.groups);
         }
-        let groups = std::mem::take(&mut self.deferred.groups);
-        (self.deferred.groups, past.groups) = groups.into_iter().partition(|(_, group)| self.must_wait(group, now));
-        past.coordinators = self.deferred.coordinators;
+        let groups = std::mem::take(&mut self.deferred_history.groups);
+        (self.deferred_history.groups, past.groups) =
+            groups.into_iter().partition(|(_, group)| self.must_defer_backfill(group, now));
+        past.coordinators = self.deferred_history.coordinators;
         disproved
     }
 
-    fn must_wait(&self, group: &GroupPast, now: At) -> bool {
+    fn must_defer_backfill(&self, group: &GroupPast, now: At) -> bool {
         group.commits.iter().any(|(topic, partitions)| {
-            let unconfirmed = |silence: &Silence| silence.total && now.since(silence.watched_since) < CONFIRMATION;
+            let unconfirmed = |silence: &ApparentSilence| {
+                silence.covers_whole_search && now.since(silence.watched_since) < SILENCE_CONFIRMATION_TIME
+            };
             let mut steps = partitions.values().flat_map(|commits| commits.windows(2));
             self.silences.get(topic).is_some_and(unconfirmed)
-                && steps.any(|step| step[1].offset > step[0].offset && now.since(step[1].at) <= RUNNING)
+                && steps.any(|step| step[1].offset > step[0].offset && now.since(step[1].at) <= MAX_RUNNING_COMMIT_AGE)
         })
     }
 }
 
 type PartitionEnds = BTreeMap<i32, Vec<(At, i64)>>;
 
-impl Silence {
-    /// The silence that all these partitions claim, if lagtop has only begun to watch them.
+impl ApparentSilence {
+    /// The period without writes that the timestamps of all these partitions suggest; `None` if there is no such
+    /// period, or if lagtop has already observed the topic for a while.
     fn of(topic: &Name, partitions: &PartitionEnds, logs: &Logs, now: At) -> Option<Self> {
-        let mut silence = Self { watched_since: now, probation: MAX_PROBATION, total: true, ends: Vec::new() };
+        let mut silence = Self {
+            watched_since: now,
+            disproof_window: MAX_DISPROOF_WINDOW,
+            covers_whole_search: true,
+            ends: Vec::new(),
+        };
         for (partition, ends) in partitions {
             let (log, (last, end)) = (logs.log(topic, *partition)?, *ends.last()?);
             let watched_since = log.known_since()?;
-            if now.since(last) < MIN_SILENCE
-                || now.since(watched_since) > MAX_PROBATION
+            if now.since(last) < MIN_DETECTABLE_SILENCE
+                || now.since(watched_since) > MAX_DISPROOF_WINDOW
                 || end < log.end_at(watched_since)?
             {
                 return None;
             }
             let (since, _) = ends.iter().find(|(_, earlier)| *earlier == end)?;
             silence.watched_since = silence.watched_since.min(watched_since);
-            silence.probation = silence.probation.min(now.since(*since) / 10);
-            silence.total &= ends[0].1 == end || now.since(*since) >= TOTAL_SILENCE;
+            silence.disproof_window = silence.disproof_window.min(now.since(*since) / 10);
+            silence.covers_whole_search &= ends[0].1 == end || now.since(*since) >= WHOLE_SEARCH_SILENCE;
             silence.ends.push((*partition, end));
         }
         Some(silence)
     }
 }
 
-/// Whether the group committed records before their timestamps say that they were written.
-fn read_early(group: &GroupPast, topic: &Name, ends: &PartitionEnds) -> bool {
+/// Whether the group committed records before the time at which, by their timestamps, the records were written.
+fn committed_before_timestamps(group: &GroupPast, topic: &Name, ends: &PartitionEnds) -> bool {
     group.commits.get(topic).into_iter().flatten().any(|(partition, commits)| {
         let ends = ends.get(partition).map_or(&[][..], Vec::as_slice);
         // Offsets that were reset, or copied from another cluster, prove nothing.
@@ -124,7 +143,7 @@ fn read_early(group: &GroupPast, topic: &Name, ends: &PartitionEnds) -> bool {
         let mut read = commits.windows(2).filter(|step| step[1].offset > step[0].offset).map(|step| step[1]);
         plausible
             && read.any(|commit| {
-                let later = ends.iter().find(|(at, _)| *at >= commit.at.plus(CLOCK_TOLERANCE));
+                let later = ends.iter().find(|(at, _)| *at >= commit.at.plus(MAX_CLOCK_SKEW));
                 later.is_some_and(|(_, end)| *end < commit.offset)
             })
     })

@@ -1,30 +1,30 @@
-//! Hands a group's facts to the first two stages, which know nothing of frames: its rebalance history and its tracker.
+//! Converts a group's data into the input of the first two stages, [`crate::rebalances`] and [`crate::evidence`], which
+//! know nothing of frames.
 
 use std::time::Duration;
 
 use super::context::BuildContext;
 use crate::evidence::{GroupEvidence, GroupPoll, PartitionLag, PartitionPoll};
-use crate::model::Snapshot;
-use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, LogProgress, Name, Wall};
+use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, LogProgress, Name, Snapshot, Wall};
 use crate::monitor::facts::GroupFacts;
 use crate::monitor::memory::GroupMemory;
 use crate::rebalances::membership::has_lost_listener_for_good;
 use crate::rebalances::{Asked, Committed, GroupEventKind, History, Pace, Poll, Reach};
-use crate::view::{GroupView, PartitionView, RebalanceView, seen_at};
+use crate::view::{GroupView, PartitionView, RebalanceView, last_confirmed_at};
 
-/// The times of the last two polls. A fact that did not change was still true at the poll before the newest.
+/// The times of the last two polls. They bound the time of a change: the old state still held at the earlier poll.
 #[derive(Debug, Clone, Copy, Default)]
-pub(in crate::monitor) struct Polls {
+pub(in crate::monitor) struct PollTimes {
     count: u64,
-    /// When the newest poll asked for group states or, if that is not known, when it was reported.
+    /// When the newest poll requested the group states or, if that time is unknown, when the poll was reported.
     newest: Option<At>,
     before: Option<At>,
-    /// When group states were last asked for, and when the answer came.
+    /// When lagtop last requested the group states, and when the answer arrived.
     asked: Option<(At, At)>,
 }
 
-impl Polls {
-    pub(in crate::monitor) fn told(&mut self, count: u64, at: At, asked: Option<(At, At)>) {
+impl PollTimes {
+    pub(in crate::monitor) fn record_poll(&mut self, count: u64, at: At, asked: Option<(At, At)>) {
         match asked {
             // If a coordinator does not answer, `asked` stays the same, and the poll says nothing about its groups.
             Some((first, _)) if self.asked != asked => {
@@ -38,41 +38,43 @@ impl Polls {
         }
     }
 
-    /// Until when, at least, the facts from before `at` were true.
+    /// The last time at which the old state was known to hold, for a change that is reported at `at`.
     fn unchanged_until(self, at: At) -> Option<At> {
         // If polls ask for states, the newest poll is the one that is reported now.
         if self.asked.is_some() || self.newest == Some(at) { self.before } else { self.newest }
     }
 }
 
-/// What the newest description says, unless it was used before. A group at rest has no `rows`.
-pub(crate) fn poll<'a>(
+/// Converts the group's newest description into the input of the rebalance history; `None` without a new description.
+/// `rows` is `None` for an inactive group that is not rebuilt.
+pub(crate) fn rebalance_poll<'a>(
     (id, group): (&'a Name, &'a GroupFacts),
     rows: Option<&[PartitionPoll<'a>]>,
     memory: &mut GroupMemory,
-    polls: Polls,
+    polls: PollTimes,
     context: &BuildContext<'_>,
 ) -> Option<Poll<'a>> {
-    let BuildContext { now, started, fresh, .. } = *context;
-    let description = group.outline()?;
+    let BuildContext { now, started, max_data_age, .. } = *context;
+    let description = group.description()?;
     let by_log = description.evidence == Evidence::Log;
     // The log is always current. Only the state of a classic group comes from a poll.
-    let (asked, at) = match polls.asked.filter(|_| matches!(group.kind, GroupKind::Classic | GroupKind::Other(_))) {
-        Some(states) if by_log => states,
+    let has_polled_state = matches!(group.kind, GroupKind::Classic | GroupKind::Other(_));
+    let (asked, at) = match polls.asked {
+        Some(states) if by_log && has_polled_state => states,
         _ if by_log => (now, now),
         _ => {
-            let told = group.described_at?;
-            (group.description_asked_at.filter(|asked| *asked <= told).unwrap_or(told), told)
+            let answered = group.described_at?;
+            (group.description_asked_at.filter(|asked| *asked <= answered).unwrap_or(answered), answered)
         }
     };
-    if memory.polled.is_some_and(|polled| polled >= at) {
+    if memory.rebalances_checked_at.is_some_and(|polled| polled >= at) {
         return None;
     }
-    memory.polled = Some(at);
+    memory.rebalances_checked_at = Some(at);
     let wall = started.unwrap_or_default().at(at);
     let alone = !by_log && matches!(description.log_gap, None | Some(LogGap::Failed));
     let commits = rows.into_iter().flatten().filter_map(|row| {
-        let lag_waiting = PartitionLag::of(&row.facts, now, fresh).records().map(|lag| lag > 0);
+        let lag_waiting = PartitionLag::of(&row.facts, now, max_data_age).records().map(|lag| lag > 0);
         let (topic, partition, offset) = (row.topic, row.partition, row.facts.commit?);
         Some(Committed { topic, partition, offset, lag_waiting })
     });
@@ -85,14 +87,15 @@ pub(crate) fn poll<'a>(
         at,
         wall,
         // With the log, the collector only reports changes. Without it, each group is described at a time of its own.
-        unchanged_until: polls.unchanged_until(now).filter(|_| by_log),
+        unchanged_until: if by_log { polls.unchanged_until(now) } else { None },
         alone,
         commits: (alone && group.commits.is_some() && rows.is_some()).then(|| commits.collect()),
     })
 }
 
-/// How fast a group consumes while it is at rest. `None` if it is not, or if a rate is not known.
-pub(crate) fn pace(group: &GroupView, at: At) -> Option<Pace> {
+/// The consume rate, write rate and lag of a stable group; `None` if the group is not stable, or if a consume rate is
+/// unknown.
+pub(crate) fn stable_throughput(group: &GroupView, at: At) -> Option<Pace> {
     let known = |partition: &PartitionView| partition.rates.consumed.is_some() || partition.owner.is_none();
     if group.state != GroupState::Stable || !group.partitions.iter().all(known) {
         return None;
@@ -102,15 +105,15 @@ pub(crate) fn pace(group: &GroupView, at: At) -> Option<Pace> {
     Some(Pace { at, consumed: group.rates.consumed?.per_second, written, lag })
 }
 
-/// The summary of the group's rebalances so far. It shares the lists that have not changed with `before`.
-pub(crate) fn summary(
+/// The summary of the group's rebalances so far. The summary shares its unchanged lists with `before`.
+pub(crate) fn rebalance_summary(
     history: &History,
     (id, group): (&Name, &GroupFacts),
     before: &RebalanceView,
     reach: Reach,
     context: &BuildContext<'_>,
 ) -> RebalanceView {
-    let description = group.outline();
+    let description = group.description();
     let asked = Asked {
         at: context.now,
         wall: context.started.map(|zero| zero.at(context.now)),
@@ -123,43 +126,52 @@ pub(crate) fn summary(
     history.summary(id, asked, before)
 }
 
-/// A history with this many records may have hit its size limit. Then it does not reach back as far as was asked for.
-const CUT: u64 = 1_900_000;
+/// After this many records, the read of the coordinator log may have hit its size limit, and may not reach as far back
+/// as requested.
+const TRUNCATED_LOG_RECORDS: u64 = 1_900_000;
 
-/// How far back the coordinator log was read.
-pub(in crate::monitor) fn reach(log: &LogProgress, started: Option<Wall>) -> Reach {
+/// How far back in time lagtop has read the coordinator log.
+pub(in crate::monitor) fn log_reach(log: &LogProgress, started: Option<Wall>) -> Reach {
     if log.partitions == 0 || log.caught_up < log.partitions {
         return Reach::Unknown;
     }
     if log.whole {
         return Reach::Whole;
     }
-    let Some((back, started)) = log.history_ms.filter(|_| log.read < CUT).zip(started) else { return Reach::Unknown };
+    if log.read >= TRUNCATED_LOG_RECORDS {
+        return Reach::Unknown;
+    }
+    let Some((back, started)) = log.history_ms.zip(started) else { return Reach::Unknown };
     Reach::Since(started.at(log.observed_at).minus(Duration::from_millis(back)))
 }
 
-/// What the newest facts and all earlier ones show.
-pub(crate) fn observe(
+/// Adds one poll to the group's tracker, and returns the evidence from this poll and all earlier polls.
+pub(crate) fn gather_evidence(
     memory: &mut GroupMemory,
     (id, group): (&Name, &GroupFacts),
     partitions: &[PartitionPoll<'_>],
     rebalances: &RebalanceView,
     context: &BuildContext<'_>,
 ) -> GroupEvidence {
-    let BuildContext { facts, now, started, fresh, preferences, rules, past, .. } = *context;
+    let BuildContext { cluster_state, now, started, max_data_age, preferences, rules, past, .. } = *context;
     let settings = rules.of(id);
-    let seen = commits_seen_at(group, facts);
+    let seen = commits_confirmed_at(group, cluster_state);
     let rebalances_now = started.map(|zero| zero.at(now).plus(rebalances.clock_ahead.unwrap_or_default()));
     if past.is_none() {
-        memory.first_watched.get_or_insert(now);
-        follow_listeners(&mut memory.lost_listeners, partitions, rebalances, rebalances_now.unwrap_or_default());
+        memory.first_live_poll.get_or_insert(now);
+        update_topics_without_consumer(
+            &mut memory.topics_without_consumer,
+            partitions,
+            rebalances,
+            rebalances_now.unwrap_or_default(),
+        );
     }
     // As for a dormant group, time alone decides only where nothing shows that someone misses the records.
     let is_missed = |topic: &Name| {
         settings.is_named
             || settings.has_own_limit
             || memory.incidents.is_critical_in(topic)
-            || memory.lost_listeners.contains(topic)
+            || memory.topics_without_consumer.contains(topic)
     };
     // Only partitions without a commit need it, and few groups have any.
     let events = if partitions.iter().any(|partition| partition.commit.is_none()) { &rebalances.side[..] } else { &[] };
@@ -169,12 +181,12 @@ pub(crate) fn observe(
         id,
         kind: &group.kind,
         description: &group.described.outline,
-        is_described: group.outline().is_some(),
-        knows_assignments: group.layout(facts).membership.knows_assignments,
+        is_described: group.description().is_some(),
+        knows_assignments: group.layout(cluster_state).membership.knows_assignments,
         knows_commits: group.commits.is_some(),
         now,
         seen,
-        fresh,
+        fresh: max_data_age,
         started,
         rebalances: &rebalances.list,
         rebalances_now,
@@ -192,8 +204,14 @@ pub(crate) fn observe(
     memory.tracker.observe(&poll, partitions)
 }
 
-/// Adds the topics that have lost their listener, and removes those that have a subscriber again.
-fn follow_listeners(lost: &mut Vec<Name>, partitions: &[PartitionPoll<'_>], rebalances: &RebalanceView, now: Wall) {
+/// Adds to `lost` the topics whose last consumer has left for good, and removes the topics that have a subscriber
+/// again.
+fn update_topics_without_consumer(
+    lost: &mut Vec<Name>,
+    partitions: &[PartitionPoll<'_>],
+    rebalances: &RebalanceView,
+    now: Wall,
+) {
     for of_topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
         let topic = of_topic[0].topic;
         let has_lost_listener =
@@ -207,13 +225,13 @@ fn follow_listeners(lost: &mut Vec<Name>, partitions: &[PartitionPoll<'_>], reba
 }
 
 /// When a group's commits were last known to be current.
-pub(in crate::monitor) fn commits_seen_at(group: &GroupFacts, facts: &Snapshot) -> Option<At> {
-    let log = facts.log.as_ref();
+pub(in crate::monitor) fn commits_confirmed_at(group: &GroupFacts, cluster_state: &Snapshot) -> Option<At> {
+    let log = cluster_state.log.as_ref();
     match &group.share {
         // The progress of share groups is in a log of its own.
         Some(share) if group.kind == GroupKind::Share => {
             Some(share.at.max(log.and_then(|log| log.shares_at).unwrap_or_default()))
         }
-        _ => seen_at(group.commits_at, group.follows_log(), log),
+        _ => last_confirmed_at(group.commits_at, group.follows_log(), log),
     }
 }

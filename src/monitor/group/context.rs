@@ -10,24 +10,24 @@ use crate::evidence::logs::Logs;
 use crate::model::{At, Name, Snapshot, Wall};
 use crate::monitor::preferences::Preferences;
 
-/// In a backfill, the commits of each partition since the moment before.
-pub(crate) type Since = BTreeMap<Name, BTreeMap<i32, Between>>;
+/// For one step of a backfill: the commit count and the longest pause since the previous step, by topic and partition.
+pub(crate) type CommitsSinceLastStep = BTreeMap<Name, BTreeMap<i32, Between>>;
 
-/// What a view is built from, besides the group's own facts.
+/// The input for building a group's view that is the same for all groups.
 #[derive(Clone, Copy)]
 pub(in crate::monitor) struct BuildContext<'a> {
-    /// Everything but the groups.
-    pub facts: &'a Snapshot,
+    /// The newest data of the cluster: brokers, topics, offsets and problems, but no groups.
+    pub cluster_state: &'a Snapshot,
     pub logs: &'a Logs,
     pub now: At,
-    /// The wall clock at the stream's time 0.
+    /// The wall-clock time at which the frame stream started.
     pub started: Option<Wall>,
-    /// How long the facts that every poll reads stay fresh.
-    pub fresh: Duration,
+    /// The age above which data that every poll reads counts as stale.
+    pub max_data_age: Duration,
     pub preferences: &'a Preferences,
     pub rules: &'a RuleBook,
-    /// Set during a backfill.
-    pub past: Option<&'a Since>,
+    /// The commits since the previous step of a backfill; `None` for a live poll.
+    pub past: Option<&'a CommitsSinceLastStep>,
 }
 
 impl<'a> BuildContext<'a> {
@@ -36,8 +36,10 @@ impl<'a> BuildContext<'a> {
         Conditions { now, started, is_past: past.is_some(), drain_within: preferences.drain_within, rules, logs }
     }
 
-    /// Whether a group's lag ends at the last stable offset.
+    /// Whether the group's lag counts up to the last stable offset, as for `isolation.level=read_committed`.
     pub(in crate::monitor) fn reads_committed(&self, group: &Name) -> bool {
-        self.rules.reads_committed(group).unwrap_or(self.facts.progress.is_some_and(|progress| progress.read_committed))
+        self.rules
+            .reads_committed(group)
+            .unwrap_or(self.cluster_state.progress.is_some_and(|progress| progress.read_committed))
     }
 }

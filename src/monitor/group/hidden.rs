@@ -6,11 +6,11 @@ use crate::monitor::facts::GroupFacts;
 use crate::verdict::Hidden;
 use crate::view::GroupView;
 
-/// What missing ACLs may hide, if anything. `view` must already have the group's problems.
-pub(crate) fn hidden(view: &GroupView, group: &GroupFacts, facts: &Snapshot) -> Option<Hidden> {
-    let layout = group.layout(facts);
-    if layout.denied_topics > 0 {
-        return Some(Hidden::Topics(layout.denied_topics));
+/// What missing ACLs may hide about the group, if anything. `view` must already have the group's problems.
+pub(crate) fn hidden_by_acls(view: &GroupView, group: &GroupFacts, cluster_state: &Snapshot) -> Option<Hidden> {
+    let layout = group.layout(cluster_state);
+    if layout.denied_topic_count > 0 {
+        return Some(Hidden::Topics(layout.denied_topic_count));
     }
     let of_group = |missing: &Missing| matches!(missing, Missing::Members | Missing::Commits | Missing::SomeCommits);
     if view.problems.iter().any(|problem| problem.lasting && of_group(&problem.missing)) {
@@ -22,17 +22,17 @@ pub(crate) fn hidden(view: &GroupView, group: &GroupFacts, facts: &Snapshot) -> 
     }
     let by_commits = group.kind.is_consumer() || group.kind == GroupKind::Unknown;
     // The log has every commit, even on topics that lagtop may not describe.
-    if !by_commits || group.follows_log() || group.commits.is_none() || group.outline().is_none() {
+    if !by_commits || group.follows_log() || group.commits.is_none() || group.description().is_none() {
         return None;
     }
-    // Assignments name all their topics. So if members hold something, lagtop knows all that the group reads now.
-    if layout.membership.knows_assignments && layout.partitions().any(|(_, it)| it.owner().is_some()) {
+    // Assignments name all their topics. So if a partition is assigned, lagtop knows all that the group reads now.
+    if layout.membership.knows_assignments && layout.partitions().any(|(_, partition)| partition.owner().is_some()) {
         return None;
     }
     let none = group.commits.iter().all(CommitTable::is_empty);
     // Whatever was denied, it shows that ACLs apply to lagtop.
-    let more = facts.cluster.as_ref().is_some_and(|cluster| cluster.hides_topics)
-        || facts.problems.iter().flatten().any(Problem::is_access_gap);
+    let more = cluster_state.cluster.as_ref().is_some_and(|cluster| cluster.hides_topics)
+        || cluster_state.problems.iter().flatten().any(Problem::is_access_gap);
     none.then_some(Hidden::Commits).or(more.then_some(Hidden::More))
 }
 
@@ -51,7 +51,7 @@ mod tests {
         evidence: Evidence,
         commits: &[&str],
         held: &[&str],
-        facts: &Snapshot,
+        cluster_state: &Snapshot,
         problems: Vec<Problem>,
     ) -> Option<Hidden> {
         let partition = |topic: &&str| (Name::new(*topic), BTreeMap::from([(0, Commit::default())]));
@@ -67,7 +67,7 @@ mod tests {
             ..Group::default()
         };
         let view = GroupView { problems, ..GroupView::default() };
-        hidden(&view, &group.into(), facts)
+        hidden_by_acls(&view, &group.into(), cluster_state)
     }
 
     #[test]
@@ -75,7 +75,7 @@ mod tests {
         let of = |incomplete| {
             let share = ShareOffsets { incomplete, ..ShareOffsets::default() };
             let group = Group { kind: GroupKind::Share, share: Some(share), ..Group::default() };
-            hidden(&GroupView::default(), &group.into(), &Snapshot::default())
+            hidden_by_acls(&GroupView::default(), &group.into(), &Snapshot::default())
         };
         assert_eq!((of(false), of(true)), (None, Some(Hidden::Shares)));
     }

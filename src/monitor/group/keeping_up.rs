@@ -1,20 +1,18 @@
-//! The figures of the assignment of a group that keeps up. They are those that the input of a plan would give, which is
-//! not built then.
+//! A shortcut for a group that keeps up: computes the metrics of its assignment without building the plan input, which
+//! would give the same values.
 
 use crate::assign::metrics::{Load, Metrics};
-use crate::evidence::DrainView;
-use crate::evidence::Outlook;
-use crate::evidence::{Drain, MemberForecast, PartitionLag, Speed};
+use crate::evidence::{Drain, DrainView, MemberForecast, Outlook, PartitionLag, Speed};
 use crate::model::GroupState;
-use crate::view::packed::layout::Layout;
+use crate::view::packed::layout::GroupLayout;
 use crate::view::{GroupView, PartitionView};
 
-/// Sets the idle members, the metrics and the drain time of a stable group without a backlog, in which no capacity is
-/// known. Returns whether it is one.
-pub(super) fn summarize(group: &mut GroupView, layout: &Layout, speeds: &[Speed]) -> bool {
+/// If the group is stable, has no backlog and has no member with a measured capacity, sets its idle count, metrics and
+/// drain time, and returns true.
+pub(super) fn summarize_if_keeping_up(group: &mut GroupView, layout: &GroupLayout, speeds: &[Speed]) -> bool {
     let membership = layout.membership;
     let is_settled = group.kind.is_consumer() && group.state == GroupState::Stable && membership.count > 0;
-    let is_known = membership.knows_assignments && membership.undecodable == 0 && layout.is_exclusive;
+    let is_known = membership.knows_assignments && membership.undecodable == 0 && layout.has_no_double_assignment;
     if !is_settled || !is_known || speeds.iter().any(|speed| speed.capacity.is_some()) {
         return false;
     }
@@ -37,7 +35,8 @@ pub(super) fn summarize(group: &mut GroupView, layout: &Layout, speeds: &[Speed]
     true
 }
 
-/// The lag of a partition that exists and has no backlog.
+/// The partition's lag, if all of the lag is records in flight; `None` if the partition has a backlog, no leader or an
+/// unknown lag.
 fn lag_in_flight(partition: &PartitionView) -> Option<u64> {
     match partition.lag {
         _ if partition.leader.is_none() => None,

@@ -10,17 +10,17 @@ use crate::verdict::Judgement;
 use crate::view::sums::{rates, time_lag};
 use crate::view::{MemberView, PartitionView};
 
-/// The members of the group, without their figures.
-pub(crate) fn members(group: &FlatGroup, partitions: &[PartitionView]) -> Vec<MemberView> {
+/// Builds a row for each member, with its identity and assignment, but without lags or rates.
+pub(crate) fn member_views(group: &FlatGroup, partitions: &[PartitionView]) -> Vec<MemberView> {
     let blank = MemberView::default();
     let member = |flat: FlatMember<'_>| {
         let member = flat.outline;
-        let held = flat.assignment.map(|topics| places(topics, partitions));
-        let target = flat.target.filter(|_| held.is_some());
+        let assigned = flat.assignment.map(|topics| partition_indexes(topics, partitions));
+        let target = if assigned.is_some() { flat.target } else { None };
         let awaits = target.map(|target| {
             let is_reached = flat.assignment == Some(target);
-            let mut awaits = if is_reached { Vec::new() } else { places(target, partitions) };
-            awaits.retain(|place| held.as_ref().is_none_or(|held| held.binary_search(place).is_err()));
+            let mut awaits = if is_reached { Vec::new() } else { partition_indexes(target, partitions) };
+            awaits.retain(|index| assigned.as_ref().is_none_or(|assigned| assigned.binary_search(index).is_err()));
             awaits
         });
         MemberView {
@@ -30,7 +30,7 @@ pub(crate) fn members(group: &FlatGroup, partitions: &[PartitionView]) -> Vec<Me
             host: member.host.clone(),
             rack: member.rack.clone(),
             subscription: member.subscription.clone(),
-            partitions: held,
+            partitions: assigned,
             undecodable: member.undecodable,
             elsewhere: member.elsewhere,
             unnamed: member.unnamed.clone(),
@@ -49,39 +49,40 @@ pub(crate) fn members(group: &FlatGroup, partitions: &[PartitionView]) -> Vec<Me
     members
 }
 
-/// The indexes of `topics` in the group's list of partitions.
-fn places(topics: &PartitionTable, partitions: &[PartitionView]) -> Vec<usize> {
-    let mut places = Vec::with_capacity(topics.partition_count());
+/// The sorted indexes into `partitions` of the partitions that `topics` lists.
+fn partition_indexes(topics: &PartitionTable, partitions: &[PartitionView]) -> Vec<usize> {
+    let mut indexes = Vec::with_capacity(topics.partition_count());
     for (topic, numbers) in topics.iter() {
-        let range = range_of(topic, partitions);
-        let found = numbers.iter().filter_map(|number| index_of(*number, &partitions[range.clone()]));
-        places.extend(found.map(|index| range.start + index));
+        let range = row_range_of_topic(topic, partitions);
+        let found = numbers.iter().filter_map(|number| row_index_of_partition(*number, &partitions[range.clone()]));
+        indexes.extend(found.map(|index| range.start + index));
     }
-    places.sort_unstable();
-    places
+    indexes.sort_unstable();
+    indexes
 }
 
-fn range_of(topic: &Name, partitions: &[PartitionView]) -> Range<usize> {
+fn row_range_of_topic(topic: &Name, partitions: &[PartitionView]) -> Range<usize> {
     let first = partitions.partition_point(|known| known.topic < *topic);
     first..first + partitions[first..].partition_point(|known| known.topic == *topic)
 }
 
-/// The index of a partition among those of its topic. Mostly that is its number.
-fn index_of(number: i32, rows: &[PartitionView]) -> Option<usize> {
-    let dense = usize::try_from(number).ok().filter(|index| rows.get(*index).is_some_and(|it| it.partition == number));
-    dense.or_else(|| rows.binary_search_by_key(&number, |it| it.partition).ok())
+/// The index of partition `number` among the `rows` of its topic. The index usually equals the number.
+fn row_index_of_partition(number: i32, rows: &[PartitionView]) -> Option<usize> {
+    let dense =
+        usize::try_from(number).ok().filter(|index| rows.get(*index).is_some_and(|row| row.partition == number));
+    dense.or_else(|| rows.binary_search_by_key(&number, |row| row.partition).ok())
 }
 
-/// Gives the members their figures.
-pub(super) fn show_speeds(speeds: &[Speed], partitions: &[PartitionView], members: &mut [MemberView]) {
+/// Sets the time lag, the rates and the capacity of each member. `speeds` is in the order of `members`.
+pub(super) fn set_rates_and_capacities(speeds: &[Speed], partitions: &[PartitionView], members: &mut [MemberView]) {
     for (member, speed) in members.iter_mut().zip(speeds) {
-        let held = member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));
-        (member.time_lag, member.rates) = (time_lag(held.clone()), rates(held.clone()));
+        let assigned = member.partitions.iter().flatten().filter_map(|index| partitions.get(*index));
+        (member.time_lag, member.rates) = (time_lag(assigned.clone()), rates(assigned.clone()));
         // A member that waits on purpose has a backlog, and still does not work at its limit.
-        let mut backlogs = held.filter(|it| it.signs.age_trend.is_some()).peekable();
-        let may_wait = backlogs.peek().is_some() && backlogs.all(|it| it.may_wait);
-        member.capacity = speed.capacity.filter(|_| !may_wait).map(rounded);
-        member.capacity_at_least = speed.throughput.filter(|_| member.capacity.is_none()).map(rounded);
+        let mut backlogs = assigned.filter(|row| row.signs.age_trend.is_some()).peekable();
+        let may_wait = backlogs.peek().is_some() && backlogs.all(|row| row.may_wait);
+        member.capacity = if may_wait { None } else { speed.capacity.map(rounded) };
+        member.capacity_at_least = if member.capacity.is_none() { speed.throughput.map(rounded) } else { None };
         (member.kept_up_with, member.drain_error) = (speed.kept_up_with.map(rounded), speed.drain_error);
     }
 }

@@ -1,4 +1,8 @@
-//! The view of one group, built from its facts.
+//! Builds the view of one group from its newest data, up to its verdict.
+//!
+//! `partitions` and `pairing` collect the offsets, and `adapters` passes them to the earlier stages. `members`,
+//! `keeping_up` and `hidden` each fill in a part of the view. `context` holds the input that all groups share, and
+//! `unpacking` completes a packed view.
 
 pub(super) mod adapters;
 pub(super) mod context;
@@ -16,46 +20,48 @@ use super::facts::GroupFacts;
 use super::memory::GroupMemory;
 use crate::assessment::{self, drain_times, findings};
 use crate::cause::lag_rise;
-use crate::evidence::{LagTotals, Reset, Speed, Start, TimeLag};
+use crate::evidence::{LagTotals, MemberForecast, Reset, Speed, Start, TimeLag};
 use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 use crate::plan::{Answered, Basis, Facts, Question};
 use crate::rank::Verdict;
 use crate::rebalances::idle::AssignmentState;
 use crate::rebalances::{IdleReason, rebalance_time};
 use crate::verdict::JudgedAt;
-use crate::view::lag_curve::Trend;
+use crate::view::lag_curve::LagChart;
 use crate::view::{GroupView, MemberView, PartitionView, RebalanceView, VerdictSince, sums};
 use context::BuildContext;
-use members::{members, show_speeds};
+use members::{member_views, set_rates_and_capacities};
 use partitions::PolledPartitions;
 
-/// How much of a view is wanted.
+/// How much of a group's view to build.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Detail {
-    Whole,
-    /// A group that keeps up needs neither members nor the input of a plan for its figures and its verdict.
-    Figures,
+pub(super) enum DetailLevel {
+    /// Build everything, including the members and the plan input.
+    Complete,
+    /// Leave out the members and the plan input if the group keeps up, because its totals and verdict do not need them.
+    Summary,
 }
 
-/// A group that was just judged, with what [`complete`] needs.
-pub(super) struct Built {
+/// A group's view with its verdict, and the values that [`add_members_and_row_verdicts`] needs to complete the view
+/// later.
+pub(super) struct BuiltGroup {
     pub view: GroupView,
     pub speeds: Vec<Speed>,
     pub judged_at: JudgedAt,
 }
 
-/// Adds a poll to what is remembered of a group, and returns its view with its verdicts.
+/// Adds one poll to the group's `memory`, and returns the group's view with its verdict.
 pub(super) fn build(
     (id, group): (&Name, &GroupFacts),
     polled: PolledPartitions<'_>,
     rebalances: RebalanceView,
     memory: &mut GroupMemory,
-    (context, detail): (&BuildContext<'_>, Detail),
-) -> Built {
-    let BuildContext { facts, preferences, rules, .. } = *context;
+    (context, detail): (&BuildContext<'_>, DetailLevel),
+) -> BuiltGroup {
+    let BuildContext { cluster_state, preferences, rules, .. } = *context;
     let settings = rules.of(id);
-    let (description, layout) = (&group.described.outline, group.layout(facts));
-    let evidence = adapters::observe(memory, (id, group), &polled.polls, &rebalances, context);
+    let (description, layout) = (&group.described.outline, group.layout(cluster_state));
+    let evidence = adapters::gather_evidence(memory, (id, group), &polled.polls, &rebalances, context);
     let start = match (settings.reset, settings.reset_by_duration) {
         (Some(reset), _) => Start::Given(reset),
         (None, Some(duration)) => {
@@ -67,12 +73,12 @@ pub(super) fn build(
         (None, None) => memory.tracker.start,
     };
     let partitions = polled.into_rows(&evidence.partitions);
-    let totals = totals(&partitions);
-    let gap = if context.past.is_some() { Duration::MAX } else { memory.tracker.longest_gap(context.fresh) };
-    memory.lags.record(totals.behind(), &partitions, gap, preferences.keep);
-    lag_rise::record(&mut memory.flow, &partitions, memory.tracker.skipped, preferences.keep);
+    let totals = lag_totals(&partitions);
+    let gap = if context.past.is_some() { Duration::MAX } else { memory.tracker.longest_gap(context.max_data_age) };
+    memory.lag_curve.record(totals.behind(), &partitions, gap, preferences.keep);
+    lag_rise::record(&mut memory.flow_history, &partitions, memory.tracker.skipped, preferences.keep);
     // Nothing shows the curves of the past.
-    let trend = if context.past.is_some() { Trend::default() } else { memory.lags.trend() };
+    let trend = if context.past.is_some() { LagChart::default() } else { memory.lag_curve.trend() };
     let time_lag = match sums::time_lag(partitions.iter()) {
         // A partition that was not read may have older records.
         TimeLag::Known { time, .. } if totals.at_least() => TimeLag::MoreThan(time),
@@ -102,26 +108,26 @@ pub(super) fn build(
         time_lag,
         trend: trend.values,
         trend_gaps: trend.gaps,
-        lived_since: memory.lived_since,
+        lived_since: memory.backfilled_since,
         trend_span: trend.span,
         last_commit_age: evidence.last_commit_age,
         skipped: memory.tracker.skipped,
         rebalances,
         thresholds: settings.thresholds,
         storm: preferences.storm,
-        problems: problems(id, &partitions, facts),
+        problems: problems_of_group(id, &partitions, cluster_state),
         rates: sums::rates(&partitions),
         partitions,
         ..GroupView::default()
     };
-    view.hidden = hidden::hidden(&view, group, facts);
+    view.hidden = hidden::hidden_by_acls(&view, group, cluster_state);
     let (membership, speeds) = (layout.membership, evidence.members);
     view.lazy_plan.start = start;
     view.lazy_advice.consumers.named = settings.stack;
-    let keeps_up = detail == Detail::Figures && keeping_up::summarize(&mut view, layout, &speeds);
+    let keeps_up = detail == DetailLevel::Summary && keeping_up::summarize_if_keeping_up(&mut view, layout, &speeds);
     if !keeps_up {
         // The past needs no plans.
-        add_members(&mut view, &group.described, &speeds, context.past.is_none().then_some(facts));
+        add_members(&mut view, &group.described, &speeds, context.past.is_none().then_some(cluster_state));
     }
     if view.basis.is_some() || view.metrics.is_some() {
         view.lazy_plan.question = Question::of(preferences.assignor);
@@ -134,7 +140,7 @@ pub(super) fn build(
     let is_estimate = context.past.is_some() && findings::is_only_interpolated(&view, &evidence.partitions);
     if is_estimate && memory.incidents.open().is_none() {
         // An estimate opens no incident, so this moment stays UNKNOWN.
-        memory.standing = VerdictSince::default();
+        memory.verdict_since = VerdictSince::default();
         memory.incidents.lose_sight();
     } else {
         assessment::assess(&mut view, &evidence.partitions, judged_at, &mut memory.for_assessment(), &conditions);
@@ -142,17 +148,17 @@ pub(super) fn build(
         view.incident_list = memory.incidents.list();
     }
     if keeps_up && view.judgement.verdict != Verdict::Ok {
-        complete(&mut view, &group.described, &speeds, facts, judged_at);
+        add_members_and_row_verdicts(&mut view, &group.described, &speeds, cluster_state, judged_at);
     }
     let span = view.incident().and_then(|incident| incident.verdicts.last());
-    memory.standing = memory.standing.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
-    view.standing = memory.standing;
-    Built { view, speeds, judged_at }
+    memory.verdict_since = memory.verdict_since.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
+    view.standing = memory.verdict_since;
+    BuiltGroup { view, speeds, judged_at }
 }
 
-/// Gives a group that was judged before its members, the input of its plan, and the verdicts on its rows. Only the
-/// brokers and the topics of `metadata` count.
-pub(crate) fn complete(
+/// Completes a view that has only its totals and verdict: adds the members, the plan input, and the verdict of each
+/// row. Only the brokers and topics of `metadata` are read.
+pub(crate) fn add_members_and_row_verdicts(
     view: &mut GroupView,
     described: &FlatGroup,
     speeds: &[Speed],
@@ -165,17 +171,17 @@ pub(crate) fn complete(
 
 fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], metadata: Option<&Snapshot>) {
     let partitions = &view.partitions;
-    let mut members = members(described, partitions);
-    show_speeds(speeds, partitions, &mut members);
+    let mut members = member_views(described, partitions);
+    set_rates_and_capacities(speeds, partitions, &mut members);
     for member in &mut members {
-        member.totals = totals(member.partitions.iter().flatten().filter_map(|place| partitions.get(*place)));
+        member.totals = lag_totals(member.partitions.iter().flatten().filter_map(|index| partitions.get(*index)));
     }
     // No member is idle while assignments are being made.
     if !view.state.is_assigning() {
         view.idle = members.iter().filter(|member| member.is_idle()).count();
     }
     let assigns = (view.kind.is_consumer() || view.kind == GroupKind::Streams) && !members.is_empty();
-    if let Some(metadata) = metadata.filter(|_| assigns) {
+    if assigns && let Some(metadata) = metadata {
         let capacity = members.iter().filter_map(|member| Some((member.id.clone(), member.capacity?))).collect();
         let mut basis = Basis::of_flat(
             described,
@@ -193,36 +199,40 @@ fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], me
         if view.lazy_plan.start == Start::Oldest && basis.uncommitted.iter().any(|(_, records)| *records > 0) {
             basis.assumptions.push("the group's first commits lie among records that were there before it".to_owned());
         }
-        judge(view, basis, &mut members);
+        evaluate_assignment(view, basis, &mut members);
     }
     view.members = members;
 }
 
-/// Judges the current assignment, explains why members are idle, and notes what a plan is made from. If the assignment
-/// of a member cannot be decoded, lagtop does not know who owns what and judges nothing.
-fn judge(view: &mut GroupView, basis: Basis, members: &mut [MemberView]) {
-    let told = members.iter().all(|member| member.undecodable.is_none());
+/// Evaluates the current assignment, explains why members are idle, and stores the plan input. If a member's assignment
+/// cannot be decoded, ownership is unknown, so the view gets no metrics, forecast or plan input.
+fn evaluate_assignment(view: &mut GroupView, basis: Basis, members: &mut [MemberView]) {
+    let are_assignments_decoded = members.iter().all(|member| member.undecodable.is_none());
     let Answered { metrics, drains, members: forecasts } = basis.now();
     let assumed = members.iter().any(|member| member.subscription.is_none());
     let (count, active) = (members.len(), members.iter().map(MemberView::active_tasks).sum());
-    for (place, member) in members.iter_mut().enumerate() {
-        member.drain = forecasts.get(place).copied().filter(|_| told).unwrap_or_default();
+    for (index, member) in members.iter_mut().enumerate() {
+        member.drain = if are_assignments_decoded {
+            forecasts.get(index).copied().unwrap_or_default()
+        } else {
+            MemberForecast::default()
+        };
         if member.is_idle() && !view.state.is_assigning() {
-            let at = standing(view, member);
+            let at = assignment_state(view, member);
             let reason = match &member.log {
                 Some(log) if view.kind == GroupKind::Streams => {
                     IdleReason::of_tasks(&log.tasks.clone().unwrap_or_default(), count, active, at)
                 }
                 _ if basis.assigns_tasks() => IdleReason::of_unknown_tasks(count, basis.tasks(), at),
-                _ => IdleReason::of(&basis.input, place, at),
+                _ => IdleReason::of(&basis.input, index, at),
             };
-            let is_waiting = reason == IdleReason::LeftOut && has_unnoticed_partitions(view, member);
+            let is_waiting = reason == IdleReason::LeftOut && has_new_unassigned_partitions(view, member);
             let reason = if is_waiting { IdleReason::AWAITS_METADATA } else { reason };
             member.idle = Some(reason);
             member.idle_assumed = assumed && reason.needs_subscriptions();
         }
     }
-    if !told {
+    if !are_assignments_decoded {
         return;
     }
     // During a rebalance there may be no assignment to judge.
@@ -234,19 +244,21 @@ fn judge(view: &mut GroupView, basis: Basis, members: &mut [MemberView]) {
     view.basis = view.kind.is_consumer().then(|| Arc::new(basis));
 }
 
-/// Whether a topic of a classic member has owners for its first partitions, but none for its last. The clients see added
-/// partitions at their next metadata refresh, which may take five minutes, so the assignor has not dealt those yet.
-fn has_unnoticed_partitions(view: &GroupView, member: &MemberView) -> bool {
+/// Whether a topic that this member of a classic group subscribes to has owners for its first partitions, but not for
+/// its last. Clients see added partitions only at their next metadata refresh, which may take five minutes.
+fn has_new_unassigned_partitions(view: &GroupView, member: &MemberView) -> bool {
     let is_subscribed =
         |topic: &Name| member.subscription.as_ref().is_none_or(|topics| topics.binary_search(topic).is_ok());
     let mut topics = view.partitions.chunk_by(|a, b| a.topic == b.topic);
-    view.kind == GroupKind::Classic && topics.any(|rows| {
-        matches!(rows, [first, .., last] if first.owner.is_some() && last.owner.is_none() && is_subscribed(&first.topic))
-    })
+    view.kind == GroupKind::Classic
+        && topics.any(|rows| match rows {
+            [first, .., last] => first.owner.is_some() && last.owner.is_none() && is_subscribed(&first.topic),
+            _ => false,
+        })
 }
 
-/// How far a member without partitions is in the group's rebalance.
-fn standing(view: &GroupView, member: &MemberView) -> AssignmentState {
+/// How far a member without partitions has progressed in the group's rebalance.
+fn assignment_state(view: &GroupView, member: &MemberView) -> AssignmentState {
     let epoch = member.log.as_ref().and_then(|log| log.epoch).map(|epoch| epoch.0);
     let awaits = member.awaits.as_ref().map_or(0, Vec::len);
     let behind = epoch.zip(view.assignment_epoch).is_some_and(|(epoch, assignment)| (0..assignment).contains(&epoch));
@@ -262,7 +274,7 @@ fn standing(view: &GroupView, member: &MemberView) -> AssignmentState {
 }
 
 /// The total lag of these partitions.
-fn totals<'a>(partitions: impl IntoIterator<Item = &'a PartitionView>) -> LagTotals {
+fn lag_totals<'a>(partitions: impl IntoIterator<Item = &'a PartitionView>) -> LagTotals {
     let mut totals = LagTotals::default();
     for partition in partitions {
         totals.add(&partition.lag);
@@ -271,13 +283,13 @@ fn totals<'a>(partitions: impl IntoIterator<Item = &'a PartitionView>) -> LagTot
     totals
 }
 
-fn problems(id: &Name, partitions: &[PartitionView], facts: &Snapshot) -> Vec<Problem> {
+fn problems_of_group(id: &Name, partitions: &[PartitionView], cluster_state: &Snapshot) -> Vec<Problem> {
     let concerns = |problem: &&Problem| match &problem.scope {
         Scope::Group(group) => group == id,
         Scope::Topic(topic) | Scope::Partition(topic, _) => {
-            partitions.binary_search_by(|it| it.topic.cmp(topic)).is_ok()
+            partitions.binary_search_by(|partition| partition.topic.cmp(topic)).is_ok()
         }
         Scope::Cluster | Scope::Broker(_) => false,
     };
-    facts.problems.iter().flatten().filter(concerns).cloned().collect()
+    cluster_state.problems.iter().flatten().filter(concerns).cloned().collect()
 }

@@ -1,6 +1,7 @@
-//! The partitions of a group in one poll: first their offsets for the tracker, then their rows with its evidence.
+//! The partitions of a group in one poll: first their offsets, which go to the tracker, and then their rows, which
+//! include the tracker's evidence.
 
-use super::adapters::commits_seen_at;
+use super::adapters::commits_confirmed_at;
 use super::context::BuildContext;
 use super::pairing::{self, LatePartitions};
 use crate::evidence::{Committed, PartitionEvidence, PartitionFacts, PartitionPoll};
@@ -9,17 +10,17 @@ use crate::monitor::facts::GroupFacts;
 use crate::verdict::Judgement;
 use crate::view::PartitionView;
 
-/// The partitions of a group's layout, with their newest offsets.
+/// All partitions of a group, with their newest offsets.
 pub(in crate::monitor) struct PolledPartitions<'a> {
     pub polls: Vec<PartitionPoll<'a>>,
-    extras: Vec<Extra>,
+    display_fields: Vec<DisplayFields>,
 }
 
-/// What a row shows, and the tracker does not need.
-struct Extra {
+/// The fields of a partition's row that the tracker does not need.
+struct DisplayFields {
     leader: Option<i32>,
     stable: Option<i64>,
-    /// The records of its lag that may be due to a slow call.
+    /// How many records of the lag may be due only to a slow answer from a broker.
     doubtful: u64,
 }
 
@@ -29,25 +30,28 @@ impl<'a> PolledPartitions<'a> {
         late: &mut LatePartitions,
         context: &BuildContext<'a>,
     ) -> Self {
-        let BuildContext { facts, logs, now, fresh, past, .. } = *context;
-        let (confirmed, seen) = (pairing::confirmed(group, facts), commits_seen_at(group, facts));
-        late.expire(now, fresh);
+        let BuildContext { cluster_state, logs, now, max_data_age, past, .. } = *context;
+        let (confirmed, seen) =
+            (pairing::commit_read_times(group, cluster_state), commits_confirmed_at(group, cluster_state));
+        late.drop_stale_entries(now, max_data_age);
         let committed_only = context.reads_committed(id);
         // The group's commits, or a share group's progress, were not read yet. That is not the same as "no commit".
-        let (unread, told) = match (&group.kind, group.share.as_ref()) {
+        let (unread, reported_at) = match (&group.kind, group.share.as_ref()) {
             (GroupKind::Share, share) => (share.is_none_or(|share| share.incomplete), share.map(|share| share.at)),
             _ => (group.commits.is_none(), group.commits_at),
         };
-        let layout = group.layout(facts);
+        let layout = group.layout(cluster_state);
         let count = layout.partition_count();
-        let (mut polls, mut extras) = (Vec::with_capacity(count), Vec::with_capacity(count));
+        let (mut polls, mut display_fields) = (Vec::with_capacity(count), Vec::with_capacity(count));
         for topic in &layout.topics {
             let (name, presence) = (&topic.name, topic.presence);
-            let mut commits = group.commits.as_ref().map_or(&[][..], |it| it.of_topic(name)).iter().peekable();
-            let (offsets, logs) = (facts.offsets.get(name), logs.of(name));
-            let [starts, ends, stables] =
-                offsets.map_or([None; 3], |it| [&it.start, &it.end, &it.stable].map(Option::as_ref));
-            let confirmed = confirmed.filter(|_| committed_only || !late.is_in_step(confirmed, ends, facts));
+            let mut commits =
+                group.commits.as_ref().map_or(&[][..], |commits| commits.of_topic(name)).iter().peekable();
+            let (offsets, logs) = (cluster_state.offsets.get(name), logs.of(name));
+            let [starts, ends, stables] = offsets
+                .map_or([None; 3], |offsets| [&offsets.start, &offsets.end, &offsets.stable].map(Option::as_ref));
+            let needs_pairing = committed_only || !late.ends_follow_commits(confirmed, ends, cluster_state);
+            let confirmed = if needs_pairing { confirmed } else { None };
             let no_records = group.no_records.as_ref().and_then(|topics| topics.get(name));
             let past = past.and_then(|topics| topics.get(name));
             polls.extend(topic.partitions.iter().map(|partition| {
@@ -55,38 +59,38 @@ impl<'a> PolledPartitions<'a> {
                 let commit = commits.next_if(|(committed, _)| *committed == number).map(|(_, commit)| commit);
                 // The offsets of a deleted log mean nothing.
                 let gone = presence == Presence::Gone || (presence == Presence::Present && !partition.exists);
-                let read = |column: Option<&Column>| column.filter(|_| !gone)?.get(number);
+                let read = |column: Option<&Column>| if gone { None } else { column?.get(number) };
                 let end = read(ends);
-                let stable = read(stables).filter(|_| end.is_some());
+                let stable = if end.is_some() { read(stables) } else { None };
                 let mut facts = PartitionFacts {
                     presence,
                     exists: partition.exists,
                     has_leader: partition.leader.is_some(),
                     commit: commit.map(|commit| commit.offset),
-                    told,
+                    told: reported_at,
                     confirmed,
                     start: read(starts).map(|(start, _)| start),
                     end,
                     unanswered: end.is_some_and(|(_, at)| ends.is_some_and(|ends| !ends.answers(at))),
-                    stable: stable.filter(|_| committed_only),
-                    share: share_facts(group, name, number),
+                    stable: if committed_only { stable } else { None },
+                    share: share_progress(group, name, number),
                     unread,
                     subscribed: topic.subscribed,
                     ..PartitionFacts::default()
                 };
                 let doubtful = confirmed.map_or(0, |(asked, _)| {
-                    late.pair((name, number), &mut facts, now, fresh);
+                    late.pair_commit_with_end((name, number), &mut facts, now, max_data_age);
                     late.doubtful_records((name, number), &facts, asked, context)
                 });
-                extras.push(Extra { leader: partition.leader, stable: stable.map(|(stable, _)| stable), doubtful });
+                display_fields.push(DisplayFields {
+                    leader: partition.leader,
+                    stable: stable.map(|(stable, _)| stable),
+                    doubtful,
+                });
                 // Share groups commit nothing. The first record that is not done takes the place of a commit.
                 let commit = match facts.share {
-                    Some(share) => (share.position().zip(share.until.or(told))).map(|(offset, seen)| Committed {
-                        offset,
-                        recorded: None,
-                        seen,
-                        since: None,
-                    }),
+                    Some(share) => (share.position().zip(share.until.or(reported_at)))
+                        .map(|(offset, seen)| Committed { offset, recorded: None, seen, since: None }),
                     None => commit.zip(seen).map(|(commit, seen)| {
                         let since = past.and_then(|past| past.get(&number).copied());
                         Committed { offset: commit.offset, recorded: commit.committed_at, seen, since }
@@ -95,25 +99,26 @@ impl<'a> PolledPartitions<'a> {
                 PartitionPoll {
                     topic: name,
                     partition: number,
-                    log: logs.get(number as usize).filter(|_| partition.exists),
+                    log: if partition.exists { logs.get(number as usize) } else { None },
                     commit,
                     owner: partition.owner(),
-                    without_records: no_records.and_then(|known| without_records(known.get(&number)?, &facts)),
+                    without_records: no_records
+                        .and_then(|known| count_offsets_without_records(known.get(&number)?, &facts)),
                     is_compacted: topic.is_compacted,
                     retention: topic.retention,
                     facts,
                 }
             }));
         }
-        Self { polls, extras }
+        Self { polls, display_fields }
     }
 
-    /// The rows, without their verdicts.
+    /// Combines the offsets with the tracker's `evidence` into partition rows, which have no verdicts yet.
     pub(super) fn into_rows(self, evidence: &[PartitionEvidence]) -> Vec<PartitionView> {
         // An atomic increment between two rows would wait until the first one is written to memory.
         let topics: Vec<Name> = self.polls.iter().map(|poll| poll.topic.clone()).collect();
-        let rows = self.polls.iter().zip(&self.extras).zip(evidence).zip(topics);
-        let rows = rows.map(|(((poll, extra), evidence), topic)| PartitionView {
+        let rows = self.polls.iter().zip(&self.display_fields).zip(evidence).zip(topics);
+        let rows = rows.map(|(((poll, display), evidence), topic)| PartitionView {
             topic,
             partition: poll.partition,
             commit: poll.facts.commit,
@@ -121,11 +126,11 @@ impl<'a> PolledPartitions<'a> {
             end: poll.facts.end.map(|(end, _)| end),
             end_at: evidence.measured.map(|(at, _)| at).or(poll.facts.end.map(|(_, at)| at)),
             is_unpaired: evidence.measured.is_some_and(|(_, is_unpaired)| is_unpaired),
-            stable: extra.stable,
+            stable: display.stable,
             open_transaction: evidence.open_transaction,
             open_for: evidence.open_for,
             lag: evidence.lag,
-            doubtful: evidence.doubtful.max(extra.doubtful.min(evidence.lag.records().unwrap_or(0))),
+            doubtful: evidence.doubtful.max(display.doubtful.min(evidence.lag.records().unwrap_or(0))),
             without_records: poll.without_records.unwrap_or(0),
             control_record: evidence.control_record,
             time_lag: evidence.time_lag,
@@ -138,22 +143,25 @@ impl<'a> PolledPartitions<'a> {
             owner: poll.owner,
             denied: poll.facts.presence == Presence::Denied,
             subscribed: poll.facts.subscribed,
-            leader: extra.leader,
+            leader: display.leader,
             rates: evidence.rates,
         });
         rows.collect()
     }
 }
 
-/// How many offsets have no committed record, from the commit on, or from the log start if that has passed the commit.
-/// `None` if lagtop has read elsewhere.
-fn without_records(known: &NoRecords, facts: &PartitionFacts) -> Option<u64> {
+/// The number of offsets without a committed record, counted from the committed offset or from the log start offset,
+/// whichever is higher. `None` if lagtop's read of the log began at another offset.
+fn count_offsets_without_records(known: &NoRecords, facts: &PartitionFacts) -> Option<u64> {
     let from = facts.commit.map(|commit| facts.start.map_or(commit, |start| start.max(commit)));
-    u64::try_from(known.until.checked_sub(known.from)?).ok().filter(|_| Some(known.from) == from)
+    if Some(known.from) != from {
+        return None;
+    }
+    u64::try_from(known.until.checked_sub(known.from)?).ok()
 }
 
-/// The progress of a share group, which the share coordinator keeps. Share groups commit nothing.
-fn share_facts(group: &GroupFacts, topic: &Name, partition: i32) -> Option<SharePartition> {
+/// A share group's progress in a partition, which the share coordinator stores; `None` for other kinds of group.
+fn share_progress(group: &GroupFacts, topic: &Name, partition: i32) -> Option<SharePartition> {
     let shared = || group.share.as_ref()?.topics.get(topic)?.get(&partition).copied();
     (group.kind == GroupKind::Share).then(|| shared().unwrap_or_default())
 }

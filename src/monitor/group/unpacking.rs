@@ -1,28 +1,30 @@
-//! Builds the whole view of a [packed](crate::view::packed) group again. That takes the steps that first built it.
+//! Rebuilds the complete view of a [packed](crate::view::packed) group. This repeats steps of the first build, so the
+//! methods cannot be in [`crate::view`].
 
 use std::sync::Arc;
 
 use crate::model::Name;
-use crate::view::packed::Sources;
+use crate::view::packed::UnpackInputs;
 use crate::view::{GroupView, View};
 
 impl GroupView {
-    /// Builds the whole view.
+    /// Rebuilds the members, partitions and plan input of a packed group. Does nothing if the group is not packed.
     pub(crate) fn unpack(&mut self) {
         let Some(packed) = self.packed.take() else { return };
         self.partitions = packed.partitions();
-        let Sources { group, metadata, speeds, judged_at, .. } = packed.sources;
-        super::complete(self, &group, &speeds, &metadata, judged_at);
+        let UnpackInputs { group, metadata, speeds, judged_at, .. } = packed.unpack_inputs;
+        super::add_members_and_row_verdicts(self, &group, &speeds, &metadata, judged_at);
         // Sorting by gain makes plans, which then lack the owner of each row.
         self.lazy_plan.forget();
     }
 
-    /// The group with its rows, which it keeps from now on.
+    /// The complete view of the group, with members and partitions. A packed group builds that view once and caches it.
     pub(crate) fn unpacked(self: &Arc<Self>) -> &Arc<Self> {
         self.packed.as_ref().map_or(self, |packed| packed.unpacked.get_or_init(|| self.to_unpacked()))
     }
 
-    /// The same without keeping them, for a pass over all groups.
+    /// The complete view of the group, which is not cached, so that a pass over all groups does not keep them all in
+    /// memory.
     pub(crate) fn to_unpacked(self: &Arc<Self>) -> Arc<Self> {
         let mut group = Arc::clone(self);
         if group.packed.is_some() {
@@ -33,9 +35,10 @@ impl GroupView {
 }
 
 impl View {
+    /// The complete view of the group with this id, including members and partitions.
     pub fn group(&self, id: &Name) -> Option<&Arc<GroupView>> {
-        let place = self.groups.binary_search_by(|group| group.id.cmp(id)).ok()?;
-        self.groups.get(place).map(GroupView::unpacked)
+        let index = self.groups.binary_search_by(|group| group.id.cmp(id)).ok()?;
+        self.groups.get(index).map(GroupView::unpacked)
     }
 }
 

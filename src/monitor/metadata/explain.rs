@@ -1,51 +1,52 @@
-//! The search for the input behind a stored group hash. Clients do not see all of that input, so lagtop tries values.
+//! Searches for the metadata that gives a stored group hash. Clients cannot see all of that metadata, so lagtop tries
+//! values.
 
 use std::collections::BTreeSet;
 
-use super::group::Memory;
-use super::topics::Topics;
+use super::group::GroupHashTracker;
+use super::topics::KnownTopics;
 use crate::metadata::brokers::BrokerState;
 use crate::metadata::{Brokers, group_hash, topic_hash};
 use crate::model::Name;
-use crate::view::metadata::Explanation;
+use crate::view::Explanation;
 
-/// The most combinations of broker states to try.
-const MOST: usize = 256;
+/// The most combinations of broker states that the search tries.
+const MAX_BROKER_COMBINATIONS: usize = 256;
 
-/// The result of the search.
-pub(super) enum Found {
-    /// Some brokers differ from what clients can see: they are unregistered, or have racks that were never seen.
+/// The reason why a group's stored hash differs from the computed hash.
+pub(super) enum MismatchCause {
+    /// These broker states give the stored hash: some brokers are unregistered, or have racks that lagtop never saw.
     Brokers(Brokers),
     Reason(Explanation),
 }
 
-/// The explanation for the hash `stored` of this group.
-pub(super) fn explain(memory: &Memory, topics: &Topics, stored: i64) -> Found {
-    if let Some(brokers) = brokers(memory, topics, stored) {
-        return Found::Brokers(brokers);
+/// Searches for the broker states, or the outdated or missing topic, that give the group's `stored` hash.
+pub(super) fn search_explanation(memory: &GroupHashTracker, topics: &KnownTopics, stored: i64) -> MismatchCause {
+    if let Some(brokers) = matching_broker_states(memory, topics, stored) {
+        return MismatchCause::Brokers(brokers);
     }
     let existing: Vec<(&Name, i64)> =
         memory.topics().iter().filter_map(|topic| Some((topic, topics.hashes.get(topic)?))).collect();
-    let with = |other: usize, hash: Option<i64>| {
+    let hash_with = |replaced: usize, hash: Option<i64>| {
         let hashes = existing
             .iter()
             .enumerate()
-            .filter_map(|(place, (topic, known))| Some((*topic, if place == other { hash? } else { *known })));
+            .filter_map(|(index, (topic, known))| Some((*topic, if index == replaced { hash? } else { *known })));
         group_hash(hashes)
     };
-    for (place, (topic, _)) in existing.iter().enumerate() {
-        if topics.before(topic).is_some_and(|before| with(place, Some(before)) == stored) {
-            return Found::Reason(Explanation::Before((*topic).clone()));
+    for (index, (topic, _)) in existing.iter().enumerate() {
+        if topics.previous_hash(topic).is_some_and(|before| hash_with(index, Some(before)) == stored) {
+            return MismatchCause::Reason(Explanation::Before((*topic).clone()));
         }
-        if with(place, None) == stored {
-            return Found::Reason(Explanation::Without((*topic).clone()));
+        if hash_with(index, None) == stored {
+            return MismatchCause::Reason(Explanation::Without((*topic).clone()));
         }
     }
-    Found::Reason(Explanation::None)
+    MismatchCause::Reason(Explanation::None)
 }
 
-/// The broker states that give the stored hash; `None` if no combination does, or more than one.
-fn brokers(memory: &Memory, topics: &Topics, stored: i64) -> Option<Brokers> {
+/// The broker states that give the stored hash; `None` unless exactly one combination of states gives that hash.
+fn matching_broker_states(memory: &GroupHashTracker, topics: &KnownTopics, stored: i64) -> Option<Brokers> {
     let states = memory.topics().iter().filter_map(|topic| Some((topic, topics.state(topic)?)));
     let states: Vec<_> = states.collect();
     let replicas = || states.iter().flat_map(|(_, state)| &state.partitions).flat_map(|partition| &partition.replicas);
@@ -83,16 +84,16 @@ fn brokers(memory: &Memory, topics: &Topics, stored: i64) -> Option<Brokers> {
                 }
             }
         }
-        if more.len() > MOST {
+        if more.len() > MAX_BROKER_COMBINATIONS {
             return None;
         }
         tried = more;
     }
-    let makes_it = |brokers: &Brokers| {
+    let gives_stored_hash = |brokers: &Brokers| {
         let hashes = states.iter().map(|(topic, state)| (*topic, topic_hash(&brokers.input(topic, state))));
         group_hash(hashes) == stored
     };
-    let mut right = tried.into_iter().filter(makes_it);
-    let one = right.next()?;
-    right.next().is_none().then_some(one)
+    let mut matching = tried.into_iter().filter(gives_stored_hash);
+    let one = matching.next()?;
+    matching.next().is_none().then_some(one)
 }

@@ -1,10 +1,13 @@
-//! The metadata watch: which changes affect the topic hash (KIP-1101), and which groups get a new epoch from that. It
-//! compares successive snapshots. It remembers topics and the racks last seen, and keeps each group's computed hash
-//! next to the one that its coordinator stored.
+//! The metadata watch finds which changes affect a topic hash (KIP-1101), and which groups get a new epoch as a result.
+//! The watch compares successive snapshots, and compares each group's computed hash with the hash that the coordinator
+//! stored.
 //!
-//! The watch says that a change *would* bump an epoch. Only the coordinator log shows that one was bumped. Clients
-//! cannot see whether a broker was unregistered, or the rack of a broker that was never up. The watch tries such values
-//! until they give the stored hash.
+//! The watch predicts that a change *would* bump an epoch. Only the coordinator log shows that an epoch was bumped.
+//! Clients cannot see whether a broker was unregistered, or the rack of a broker that was never up, so the watch tries
+//! such values until they give the stored hash.
+//!
+//! `topics` tracks topics and brokers, `group` tracks the hashes of one group, `explain` searches for the metadata
+//! behind a stored hash, and `what_if` predicts the effect of a planned change.
 
 mod explain;
 mod group;
@@ -14,14 +17,13 @@ pub(crate) mod what_if;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::facts::{GroupFacts, GroupTable};
+use super::facts::{GroupFacts, GroupsById};
 use crate::metadata::changes::{Change, Effect, Observation};
 use crate::model::{At, Event, Name, Snapshot, Wall, What};
-use crate::view::metadata;
-use crate::view::metadata::{Consequence, GroupMetadata, MetadataChange, MetadataLine, Noticed};
-use explain::Found;
-use group::{Memory, Resubscribed};
-use topics::Topics;
+use crate::view::{Consequence, GroupMetadata, MetadataChange, MetadataLine, Noticed, TopicMetadata};
+use explain::MismatchCause;
+use group::{GroupHashTracker, SubscriptionChange};
+use topics::KnownTopics;
 
 pub use crate::metadata::edit::{Edit, FORMS, edits};
 pub use crate::metadata::what_if::{EditError, Foreseen, Foresight, Impact, Reader};
@@ -29,120 +31,127 @@ pub use crate::released::monitor::metadata::view;
 pub use topics::describe;
 pub use what_if::{around, examples, readers, what_if};
 
-/// The most lines in the feed.
-const FEED: usize = 1000;
+/// The most metadata changes that the feed keeps.
+const MAX_FEED_LINES: usize = 1000;
 
+/// Detects metadata changes between snapshots, and tracks their effect on each group's hash and epoch.
 #[derive(Debug, Clone, Default)]
 pub struct MetadataWatch {
-    topics: Topics,
-    groups: BTreeMap<Name, Memory>,
-    /// The groups whose state can change by time alone.
-    ageing: BTreeSet<Name>,
+    topics: KnownTopics,
+    groups: BTreeMap<Name, GroupHashTracker>,
+    /// The groups whose hash state can change without new data, because a timeout is running.
+    time_dependent_groups: BTreeSet<Name>,
     feed: BTreeMap<u64, Arc<MetadataLine>>,
-    next: u64,
-    shown: Arc<Vec<Arc<MetadataLine>>>,
-    shown_topics: Arc<BTreeMap<Name, Arc<metadata::TopicMetadata>>>,
+    /// The sequence number of the newest change.
+    last_change_number: u64,
+    published_feed: Arc<Vec<Arc<MetadataLine>>>,
+    published_topics: Arc<BTreeMap<Name, Arc<TopicMetadata>>>,
     observed: Arc<Observation>,
-    stale: bool,
+    /// Whether `feed` has changed since `published_feed` was built.
+    is_published_feed_stale: bool,
 }
 
-/// The time of a look, and what may have changed since the last one.
+/// The time of an update of the metadata watch, and the topics and groups that may have changed since the last update.
 #[derive(Debug, Clone, Copy)]
 pub struct Look<'a> {
     pub at: At,
     pub wall: Option<Wall>,
-    /// Topics that may have changed. `None` means any.
+    /// The topics that may have changed; `None` means all topics.
     pub topics: Option<&'a BTreeSet<Name>>,
     /// Groups that may have changed.
     pub groups: &'a BTreeSet<Name>,
 }
 
 impl MetadataWatch {
-    /// Notes whether the names are pseudonyms. No hash can be computed from these.
+    /// Sets whether topic names were replaced by pseudonyms, from which no real hash can be computed.
     pub fn set_pseudonyms(&mut self, pseudonyms: bool) {
-        self.topics.pseudonyms = pseudonyms;
+        self.topics.has_pseudonyms = pseudonyms;
     }
 
-    /// Takes in a new event from the log.
+    /// Applies a new event from the coordinator log: a group's new epoch and hash, or a group's deletion.
     pub fn event(&mut self, event: &Event, at: At, wall: Option<Wall>) {
         // Until lagtop has caught up with the log, its events are old.
-        let Some(group) = self.groups.get_mut(&event.group).filter(|group| group.is_told_by_log()) else { return };
+        let Some(group) = self.groups.get_mut(&event.group).filter(|group| group.is_covered_by_log()) else { return };
         match event.what {
             What::GroupEpoch { epoch, hash, .. } => {
-                if let Some(epochs) = group.told(epoch, hash.unwrap_or(0), at) {
-                    self.passed(&event.group, epochs, at, wall);
+                if let Some(epochs) = group.record_stored_hash(epoch, hash.unwrap_or(0), at) {
+                    self.report_transient_hash(&event.group, epochs, at, wall);
                 }
             }
-            What::GroupGone => group.gone(),
+            What::GroupGone => group.forget_stored_hash(),
             _ => {}
         }
     }
 
     /// Reports that the stored hash of a group changed and changed back.
-    fn passed(&mut self, name: &Name, epochs: (i32, i32), at: At, wall: Option<Wall>) {
-        let change = self.change(Noticed::Passing { group: name.clone() }, Effect::ChangesHash, None, (at, wall));
+    fn report_transient_hash(&mut self, name: &Name, epochs: (i32, i32), at: At, wall: Option<Wall>) {
+        let change =
+            self.new_numbered_change(Noticed::Passing { group: name.clone() }, Effect::ChangesHash, None, (at, wall));
         let Some(memory) = self.groups.get_mut(name) else { return };
-        let consequence = memory.add_passing(&change, epochs);
+        let consequence = memory.record_transient_hash(&change, epochs);
         let groups = vec![(name.clone(), memory.kind().clone(), consequence)];
-        self.line(MetadataLine { change, groups, more: 0 });
+        self.add_to_feed(MetadataLine { change, groups, more: 0 });
     }
 
-    /// Takes in the newest facts. Returns the groups whose view changed.
+    /// Compares a snapshot with the last known metadata. Returns the groups whose metadata view changed.
     pub fn look(&mut self, facts: &Snapshot, look: Look<'_>) -> BTreeSet<Name> {
         self.groups.retain(|name, _| facts.groups.contains_key(name));
         let groups = facts.groups.iter().map(|(name, group)| (name.clone(), Box::new(GroupFacts::from(group.clone()))));
         self.update(facts, &groups.collect(), look)
     }
 
-    /// The same with these `groups` instead of those in `facts`. The look must name the groups that are gone.
-    pub(super) fn update(&mut self, facts: &Snapshot, groups: &GroupTable, look: Look<'_>) -> BTreeSet<Name> {
+    /// Works like [`Self::look`], but takes the groups from `groups`. `look.groups` must include the groups that are
+    /// gone.
+    pub(super) fn update(&mut self, facts: &Snapshot, groups: &GroupsById, look: Look<'_>) -> BTreeSet<Name> {
         let mut resubscribed = Vec::new();
         for name in look.groups {
             if let Some((name, group)) = groups.get_key_value(name) {
                 let memory = self.groups.entry(name.clone()).or_default();
-                let (change, passed) = memory.describe(group, facts.log.as_ref().is_none_or(|log| log.whole), look.at);
+                let (change, transient_epochs) =
+                    memory.update(group, facts.log.as_ref().is_none_or(|log| log.whole), look.at);
                 resubscribed.extend(change.map(|change| (name.clone(), change)));
-                if let Some(epochs) = passed {
-                    self.passed(name, epochs, look.at, look.wall);
+                if let Some(epochs) = transient_epochs {
+                    self.report_transient_hash(name, epochs, look.at, look.wall);
                 }
             } else {
                 self.groups.remove(name);
             }
         }
-        let changes = self.topics.look(facts, look.topics);
+        let changes = self.topics.update(facts, look.topics);
         for (name, change) in resubscribed {
-            self.resubscribed(name, change, look);
+            self.report_subscription_change(name, change, look);
         }
         let mut touched: BTreeSet<Name> = look.groups.clone();
-        self.noticed(changes, look);
-        touched.append(&mut self.ageing);
-        self.compute(&mut touched);
+        self.report_changes(changes, look);
+        touched.append(&mut self.time_dependent_groups);
+        self.compute_group_hashes(&mut touched);
         // Only a group with a stored hash can differ from it.
-        let hashed = touched.iter().filter(|name| self.groups.get(*name).is_some_and(Memory::has_hash));
+        let hashed =
+            touched.iter().filter(|name| self.groups.get(*name).is_some_and(GroupHashTracker::protocol_has_hash));
         for name in hashed.cloned().collect::<Vec<_>>() {
             let before = self.topics.brokers.clone();
-            if self.explain(&name) {
-                let changes = self.topics.recheck(before);
-                self.noticed(changes, look);
-                self.compute(&mut touched);
+            if self.explain_mismatch(&name) {
+                let changes = self.topics.changes_after_correction(before);
+                self.report_changes(changes, look);
+                self.compute_group_hashes(&mut touched);
             }
         }
-        if self.topics.take_other() {
-            self.shown_topics = Arc::new(self.topics.all());
+        if self.topics.take_view_changed() {
+            self.published_topics = Arc::new(self.topics.views());
             self.observed = Arc::new(self.topics.observed());
         }
-        let mut shown = BTreeSet::new();
+        let mut changed_groups = BTreeSet::new();
         for name in &touched {
             if let (Some(memory), Some(group)) = (self.groups.get_mut(name), groups.get(name))
-                && memory.render(group, &self.topics, look.at)
+                && memory.rebuild_view(group, &self.topics, look.at)
             {
-                shown.insert(name.clone());
-                self.show(name);
+                changed_groups.insert(name.clone());
+                self.update_feed_consequences(name);
             }
         }
-        touched.retain(|name| self.groups.get(name).is_some_and(Memory::moves_on));
-        self.ageing = touched;
-        shown
+        touched.retain(|name| self.groups.get(name).is_some_and(GroupHashTracker::depends_on_time));
+        self.time_dependent_groups = touched;
+        changed_groups
     }
 
     /// The metadata view of a group.
@@ -150,33 +159,33 @@ impl MetadataWatch {
         self.groups.get(group).map(|memory| &memory.view)
     }
 
-    /// Changes, newest first, at most 1000.
+    /// The recent metadata changes, newest first, at most 1000.
     pub fn feed(&mut self) -> Arc<Vec<Arc<MetadataLine>>> {
-        if std::mem::take(&mut self.stale) {
-            self.shown = Arc::new(self.feed.values().rev().cloned().collect());
+        if std::mem::take(&mut self.is_published_feed_stale) {
+            self.published_feed = Arc::new(self.feed.values().rev().cloned().collect());
         }
-        Arc::clone(&self.shown)
+        Arc::clone(&self.published_feed)
     }
 
     /// The current topics, by name.
-    pub fn topics(&self) -> &Arc<BTreeMap<Name, Arc<metadata::TopicMetadata>>> {
-        &self.shown_topics
+    pub fn topics(&self) -> &Arc<BTreeMap<Name, Arc<TopicMetadata>>> {
+        &self.published_topics
     }
 
-    /// The same topics and the brokers, as [`what_if()`] needs them.
+    /// The last known state of the topics and brokers, which is the input of [`what_if()`].
     pub fn observed(&self) -> &Arc<Observation> {
         &self.observed
     }
 
-    /// The memory that topics and their hashes take, in bytes. Used to measure the watch.
+    /// The heap memory that the topics and their hashes take, in bytes.
     pub fn heap_size(&self) -> usize {
         self.topics.heap_size()
     }
 
     /// Groups that read one of these topics.
-    fn readers<'a>(&self, topics: impl Iterator<Item = &'a Name>) -> BTreeSet<Name> {
+    fn groups_reading<'a>(&self, topics: impl Iterator<Item = &'a Name>) -> BTreeSet<Name> {
         let topics: BTreeSet<&Name> = topics.collect();
-        let reads = |group: &Memory| {
+        let reads = |group: &GroupHashTracker| {
             if topics.len() < group.topics().len() {
                 topics.iter().any(|topic| group.topics().contains(*topic))
             } else {
@@ -186,56 +195,57 @@ impl MetadataWatch {
         self.groups.iter().filter(|(_, group)| reads(group)).map(|(name, _)| name.clone()).collect()
     }
 
-    /// Computes the hashes of these groups, and adds the groups that read a changed topic.
-    fn compute(&mut self, groups: &mut BTreeSet<Name>) {
-        let redone = self.topics.take_redone();
+    /// Adds the groups that read a changed topic to `groups`, and then computes the hash of every group in `groups`.
+    fn compute_group_hashes(&mut self, groups: &mut BTreeSet<Name>) {
+        let redone = self.topics.take_rehashed();
         if !redone.is_empty() {
-            for name in self.readers(redone.iter()) {
+            for name in self.groups_reading(redone.iter()) {
                 if let Some(memory) = self.groups.get_mut(&name) {
-                    memory.tried = None;
+                    memory.last_searched_mismatch = None;
                 }
                 groups.insert(name);
             }
         }
         for name in groups.iter() {
             if let Some(memory) = self.groups.get_mut(name) {
-                memory.compute(&self.topics);
+                memory.compute_hash(&self.topics);
             }
         }
     }
 
-    /// Tries to explain why the stored hash differs. Returns true if brokers explain it, and then corrects them.
-    fn explain(&mut self, name: &Name) -> bool {
+    /// Searches for the reason why a group's stored hash differs from the computed hash. If other broker states explain
+    /// the difference, adopts those states and returns true.
+    fn explain_mismatch(&mut self, name: &Name) -> bool {
         let Some(memory) = self.groups.get_mut(name) else { return false };
-        let Some(mismatch) = memory.mismatch().filter(|_| memory.pending().is_none()) else { return false };
-        if memory.tried == Some(mismatch) {
+        let Some(mismatch) = memory.hash_mismatch() else { return false };
+        if memory.bump_pending_since().is_some() || memory.last_searched_mismatch == Some(mismatch) {
             return false;
         }
-        memory.tried = Some(mismatch);
-        match explain::explain(memory, &self.topics, mismatch.1) {
-            Found::Brokers(brokers) => {
+        memory.last_searched_mismatch = Some(mismatch);
+        match explain::search_explanation(memory, &self.topics, mismatch.1) {
+            MismatchCause::Brokers(brokers) => {
                 self.topics.brokers = brokers;
                 true
             }
-            Found::Reason(reason) => {
-                memory.reason = reason;
+            MismatchCause::Reason(reason) => {
+                memory.mismatch_reason = reason;
                 false
             }
         }
     }
 
-    fn resubscribed(&mut self, name: Name, change: Resubscribed, look: Look<'_>) {
-        let Resubscribed { added, removed } = change;
+    fn report_subscription_change(&mut self, name: Name, change: SubscriptionChange, look: Look<'_>) {
+        let SubscriptionChange { added, removed } = change;
         // The hash leaves out topics that do not exist. A topic that was not read yet most likely exists.
         let exists = |topic: &Name| self.topics.view(topic).is_none_or(|topic| topic.hash.is_some());
         let effect = if added.iter().chain(&removed).any(exists) { Effect::ChangesHash } else { Effect::KeepsHash };
         let what = Noticed::Subscription { group: name.clone(), added, removed };
-        let change = self.change(what, effect, None, (look.at, look.wall));
-        self.publish(&change, vec![name]);
+        let change = self.new_numbered_change(what, effect, None, (look.at, look.wall));
+        self.publish_change(&change, vec![name]);
     }
 
     /// Adds changes of topics and brokers to the feed and to the groups that read them.
-    fn noticed(&mut self, changes: Vec<topics::Found>, look: Look<'_>) {
+    fn report_changes(&mut self, changes: Vec<topics::DetectedChange>, look: Look<'_>) {
         if changes.is_empty() {
             return;
         }
@@ -245,51 +255,55 @@ impl MetadataWatch {
                 readers.entry(topic.clone()).or_default().push(group.clone());
             }
         }
-        for topics::Found { change, hash } in changes {
+        for topics::DetectedChange { change, hash } in changes {
             let groups: BTreeSet<Name> = match &change {
                 Change::Topic { topic, .. } => readers.get(topic).into_iter().flatten().cloned().collect(),
-                Change::Broker { id, .. } => {
-                    self.topics.on_broker(*id).filter_map(|topic| readers.get(topic)).flatten().cloned().collect()
-                }
+                Change::Broker { id, .. } => self
+                    .topics
+                    .topics_on_broker(*id)
+                    .filter_map(|topic| readers.get(topic))
+                    .flatten()
+                    .cloned()
+                    .collect(),
             };
             let effect = change.effect();
-            let change = self.change(Noticed::Metadata(change), effect, hash, (look.at, look.wall));
+            let change = self.new_numbered_change(Noticed::Metadata(change), effect, hash, (look.at, look.wall));
             if let (Noticed::Metadata(Change::Topic { topic, .. }), Effect::ChangesHash) = (&change.what, effect) {
-                self.topics.changed(topic, &change);
+                self.topics.set_last_change(topic, &change);
             }
-            self.publish(&change, groups.into_iter().collect());
+            self.publish_change(&change, groups.into_iter().collect());
         }
     }
 
-    fn change(
+    fn new_numbered_change(
         &mut self,
         what: Noticed,
         effect: Effect,
         hash: Option<(i64, i64)>,
         (at, wall): (At, Option<Wall>),
     ) -> Arc<MetadataChange> {
-        self.next += 1;
-        Arc::new(MetadataChange { number: self.next, at, wall, what, effect, hash })
+        self.last_change_number += 1;
+        Arc::new(MetadataChange { number: self.last_change_number, at, wall, what, effect, hash })
     }
 
-    fn publish(&mut self, change: &Arc<MetadataChange>, groups: Vec<Name>) {
+    fn publish_change(&mut self, change: &Arc<MetadataChange>, groups: Vec<Name>) {
         let mut line = MetadataLine { change: Arc::clone(change), groups: Vec::new(), more: 0 };
         for name in groups {
             let Some(memory) = self.groups.get_mut(&name) else { continue };
-            let consequence = memory.add(change);
+            let consequence = memory.record_change(change);
             if line.groups.len() < MetadataLine::NAMED {
                 line.groups.push((name, memory.kind().clone(), consequence));
             } else {
                 line.more += 1;
             }
         }
-        self.line(line);
+        self.add_to_feed(line);
     }
 
-    fn line(&mut self, line: MetadataLine) {
-        self.stale = true;
+    fn add_to_feed(&mut self, line: MetadataLine) {
+        self.is_published_feed_stale = true;
         self.feed.insert(line.change.number, Arc::new(line));
-        if self.feed.len() > FEED {
+        if self.feed.len() > MAX_FEED_LINES {
             // A broker that stops moves many leaders. So drop changes that keep the hash first.
             let least = self.feed.iter().find(|(_, line)| line.change.effect == Effect::KeepsHash);
             let least = least.or_else(|| self.feed.first_key_value()).map(|(number, _)| *number);
@@ -298,23 +312,16 @@ impl MetadataWatch {
     }
 
     /// Updates the feed with the newest consequences of a group's changes.
-    fn show(&mut self, name: &Name) {
+    fn update_feed_consequences(&mut self, name: &Name) {
         let Some(memory) = self.groups.get(name) else { return };
         for outcome in &memory.view.changes {
             let Some(line) = self.feed.get_mut(&outcome.change.number) else { continue };
-            let place = line.groups.iter().position(|(group, ..)| group == name);
-            if let Some(place) = place.filter(|place| line.groups[*place].2 != outcome.consequence) {
-                Arc::make_mut(line).groups[place].2 = outcome.consequence;
-                self.stale = true;
+            let index = line.groups.iter().position(|(group, ..)| group == name);
+            if let Some(index) = index.filter(|index| line.groups[*index].2 != outcome.consequence) {
+                Arc::make_mut(line).groups[index].2 = outcome.consequence;
+                self.is_published_feed_stale = true;
             }
         }
-    }
-}
-
-impl Consequence {
-    /// Whether the change may affect which member owns which partition.
-    pub fn matters(self) -> bool {
-        !matches!(self, Self::None | Self::Undone)
     }
 }
 

@@ -70,7 +70,7 @@ impl World {
         let description = Description {
             evidence: if log.is_some() { Evidence::Log } else { Evidence::Admin },
             epoch: log.map(|(epoch, _)| epoch),
-            stored_hash: log.map(|(_, hash)| hash).filter(|_| kind != GroupKind::Classic),
+            stored_hash: if kind == GroupKind::Classic { None } else { log.map(|(_, hash)| hash) },
             members: vec![member],
             ..Description::default()
         };
@@ -356,7 +356,7 @@ fn the_feed_is_bounded_and_keeps_what_changes_a_hash() {
         world.facts.topics.get_mut("orders").unwrap().partitions[0].leader = leader;
         world.look(1000);
     }
-    assert_eq!(world.watch.feed().len(), FEED);
+    assert_eq!(world.watch.feed().len(), MAX_FEED_LINES);
     let changes = world.watch.feed().iter().filter(|line| line.change.effect == Effect::ChangesHash).count();
     assert_eq!(changes, 1);
     assert_eq!(world.of("g").changes.len(), GroupMetadata::KEPT);

@@ -9,126 +9,128 @@ use crate::metadata::brokers::{BrokerState, Rack};
 use crate::metadata::changes::{BrokerChange, Change, Effect, Observation, PartitionState, TopicState, changes};
 use crate::metadata::{Brokers, TopicHashes};
 use crate::model::{Cluster, Name, Partition, Presence, Snapshot, Topic};
-use crate::view::metadata::{MetadataChange, TopicMetadata};
+use crate::view::{MetadataChange, TopicMetadata};
 
-/// The last known topics and brokers.
+/// The last known metadata of the topics and brokers, with the hash of each topic.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Topics {
+pub(super) struct KnownTopics {
     pub brokers: Brokers,
     pub hashes: TopicHashes,
-    /// Whether the names are pseudonyms.
-    pub pseudonyms: bool,
-    watched: BTreeMap<Name, Watched>,
-    /// Topics that are new or changed, or whose racks changed, since `take_redone` was last called.
-    redone: BTreeSet<Name>,
-    /// Whether the view of any topic changed since `take_other` was last called.
-    other: bool,
+    /// Whether topic names were replaced by pseudonyms, from which no real hash can be computed.
+    pub has_pseudonyms: bool,
+    by_name: BTreeMap<Name, KnownTopic>,
+    /// The topics whose hashes were recomputed or removed since the last call of `take_rehashed`.
+    rehashed: BTreeSet<Name>,
+    /// Whether the view of any topic has changed since the last call of `take_view_changed`.
+    has_view_changed: bool,
 }
 
 #[derive(Debug, Clone)]
-struct Watched {
-    /// `None` if there is no such topic.
+struct KnownTopic {
+    /// The topic's id and partitions; `None` if the topic does not exist.
     state: Option<Arc<TopicState>>,
     view: Arc<TopicMetadata>,
-    /// The hash before its last change.
-    before: Option<i64>,
+    /// The topic's hash before the topic's last change.
+    previous_hash: Option<i64>,
 }
 
-/// A change, with the hash of its topic before and after.
-pub(super) struct Found {
+/// A metadata change, with the hash of the changed topic before and after.
+pub(super) struct DetectedChange {
     pub change: Change,
     pub hash: Option<(i64, i64)>,
 }
 
-impl Topics {
+impl KnownTopics {
     pub(super) fn view(&self, topic: &Name) -> Option<&Arc<TopicMetadata>> {
-        self.watched.get(topic).map(|topic| &topic.view)
+        self.by_name.get(topic).map(|topic| &topic.view)
     }
 
     /// The topic's hash before its last change.
-    pub(super) fn before(&self, topic: &Name) -> Option<i64> {
-        self.watched.get(topic)?.before
+    pub(super) fn previous_hash(&self, topic: &Name) -> Option<i64> {
+        self.by_name.get(topic)?.previous_hash
     }
 
     pub(super) fn state(&self, topic: &Name) -> Option<&TopicState> {
-        self.watched.get(topic)?.state.as_deref()
+        self.by_name.get(topic)?.state.as_deref()
     }
 
-    /// Remembers the newest change that would change a topic's hash.
-    pub(super) fn changed(&mut self, topic: &Name, change: &Arc<MetadataChange>) {
-        if let Some(watched) = self.watched.get_mut(topic) {
-            Arc::make_mut(&mut watched.view).changed = Some(Arc::clone(change));
-            self.other = true;
+    /// Stores `change` as the newest change that affects the topic's hash.
+    pub(super) fn set_last_change(&mut self, topic: &Name, change: &Arc<MetadataChange>) {
+        if let Some(by_name) = self.by_name.get_mut(topic) {
+            Arc::make_mut(&mut by_name.view).changed = Some(Arc::clone(change));
+            self.has_view_changed = true;
         }
     }
 
-    pub(super) fn all(&self) -> BTreeMap<Name, Arc<TopicMetadata>> {
-        self.watched.iter().map(|(name, topic)| (name.clone(), Arc::clone(&topic.view))).collect()
+    pub(super) fn views(&self) -> BTreeMap<Name, Arc<TopicMetadata>> {
+        self.by_name.iter().map(|(name, topic)| (name.clone(), Arc::clone(&topic.view))).collect()
     }
 
-    /// The topics and brokers as they are known now.
+    /// The last known state of all topics and brokers.
     pub(super) fn observed(&self) -> Observation {
-        let topics = self.watched.iter().map(|(name, topic)| (name.clone(), topic.state.clone())).collect();
+        let topics = self.by_name.iter().map(|(name, topic)| (name.clone(), topic.state.clone())).collect();
         Observation { topics, brokers: self.brokers.clone() }
     }
 
     /// Whether the view of any topic changed since the last call.
-    pub(super) fn take_other(&mut self) -> bool {
-        std::mem::take(&mut self.other)
+    pub(super) fn take_view_changed(&mut self) -> bool {
+        std::mem::take(&mut self.has_view_changed)
     }
 
-    /// Topics that are new or changed, or whose racks changed, since the last call.
-    pub(super) fn take_redone(&mut self) -> BTreeSet<Name> {
-        std::mem::take(&mut self.redone)
+    /// The topics whose hashes were recomputed or removed since the last call.
+    pub(super) fn take_rehashed(&mut self) -> BTreeSet<Name> {
+        std::mem::take(&mut self.rehashed)
     }
 
     /// Topics that have a replica on this broker.
-    pub(super) fn on_broker(&self, id: i32) -> impl Iterator<Item = &Name> {
-        let has = move |topic: &Watched| {
+    pub(super) fn topics_on_broker(&self, id: i32) -> impl Iterator<Item = &Name> {
+        let has_replica = move |topic: &KnownTopic| {
             topic.state.iter().flat_map(|state| &state.partitions).any(|partition| partition.replicas.contains(&id))
         };
-        self.watched.iter().filter(move |(_, topic)| has(topic)).map(|(name, _)| name)
+        self.by_name.iter().filter(move |(_, topic)| has_replica(topic)).map(|(name, _)| name)
     }
 
-    /// Takes in the newest facts. `named` has the topics that may have changed; `None` means any.
-    pub(super) fn look(&mut self, facts: &Snapshot, named: Option<&BTreeSet<Name>>) -> Vec<Found> {
+    /// Stores the newest metadata, and returns the changes. `named` lists the topics that may have changed; `None`
+    /// means all.
+    pub(super) fn update(&mut self, facts: &Snapshot, named: Option<&BTreeSet<Name>>) -> Vec<DetectedChange> {
         let before = self.brokers.clone();
         if let Some(cluster) = facts.cluster.as_ref().filter(|cluster| !cluster.brokers.is_empty()) {
-            self.brokers.observe(racks(cluster));
+            self.brokers.observe(broker_racks(cluster));
         }
         if named.is_none() {
-            self.watched.retain(|name, _| facts.topics.contains_key(name));
-            self.other = true;
+            self.by_name.retain(|name, _| facts.topics.contains_key(name));
+            self.has_view_changed = true;
             self.hashes.retain(|name| facts.topics.contains_key(name));
         }
-        let news = match named {
+        let topics = match named {
             Some(named) => named.iter().filter_map(|name| facts.topics.get_key_value(name)).collect::<Vec<_>>(),
             None => facts.topics.iter().collect(),
         };
-        self.compare(before, news)
+        self.detect_changes(before, topics)
     }
 
-    /// Compares again after lagtop corrected what it knows about brokers. `before` is what it knew.
-    pub(super) fn recheck(&mut self, before: Brokers) -> Vec<Found> {
-        self.compare(before, Vec::new())
+    /// Returns the changes that follow from a correction of lagtop's broker states. `before` holds the states before
+    /// the correction.
+    pub(super) fn changes_after_correction(&mut self, before: Brokers) -> Vec<DetectedChange> {
+        self.detect_changes(before, Vec::new())
     }
 
-    fn compare(&mut self, brokers: Brokers, news: Vec<(&Name, &Topic)>) -> Vec<Found> {
+    fn detect_changes(&mut self, brokers: Brokers, topics: Vec<(&Name, &Topic)>) -> Vec<DetectedChange> {
         let mut before = Observation { topics: BTreeMap::new(), brokers };
         let mut after = Observation { topics: BTreeMap::new(), brokers: self.brokers.clone() };
-        for (name, topic) in news {
+        for (name, topic) in topics {
             let now = match (topic.presence, topic.id) {
-                (Presence::Present, Some(id)) => Some(Arc::new(state_of(id, topic))),
+                (Presence::Present, Some(id)) => Some(Arc::new(topic_state_of(id, topic))),
                 (Presence::Gone, _) => None,
                 (Presence::Denied, _) => {
-                    self.redone.extend(self.watched.remove(name).map(|_| name.clone()));
+                    self.rehashed.extend(self.by_name.remove(name).map(|_| name.clone()));
                     self.hashes.remove(name);
                     continue;
                 }
                 // What was known stays until the topic is read with its id.
                 (Presence::Present | Presence::Unknown, _) => continue,
             };
-            let known = self.watched.get(name);
+            let known = self.by_name.get(name);
             if known.is_some_and(|known| known.state == now) {
                 continue;
             }
@@ -139,8 +141,8 @@ impl Topics {
         }
         let racks_changed = before.brokers != after.brokers;
         if racks_changed {
-            self.other = true;
-            for (name, topic) in &self.watched {
+            self.has_view_changed = true;
+            for (name, topic) in &self.by_name {
                 if !after.topics.contains_key(name) {
                     before.topics.insert(name.clone(), topic.state.clone());
                     after.topics.insert(name.clone(), topic.state.clone());
@@ -159,7 +161,7 @@ impl Topics {
         let mut hashes = BTreeMap::new();
         for (name, state) in after.topics {
             let was = self.hashes.get(&name);
-            self.put(name.clone(), state);
+            self.store_topic(name.clone(), state);
             hashes.insert(name.clone(), was.unwrap_or(0)..self.hashes.get(&name).unwrap_or(0));
         }
         let with_hash = |change: Change| {
@@ -167,15 +169,15 @@ impl Topics {
                 Change::Topic { topic, .. } if change.effect() != Effect::KeepsHash => hashes.get(topic),
                 _ => None,
             };
-            Found { hash: hash.map(|hash| (hash.start, hash.end)), change }
+            DetectedChange { hash: hash.map(|hash| (hash.start, hash.end)), change }
         };
         found.into_iter().map(with_hash).collect()
     }
 
     /// Stores the state of a topic, and computes its hash with the current racks.
-    fn put(&mut self, name: Name, state: Option<Arc<TopicState>>) {
+    fn store_topic(&mut self, name: Name, state: Option<Arc<TopicState>>) {
         let was = self.hashes.get(&name);
-        let known = self.watched.remove(&name);
+        let known = self.by_name.remove(&name);
         let mut view = if let Some(state) = &state {
             let hash = Some(self.hashes.put(self.brokers.input(&name, state)));
             TopicMetadata { hash, ..describe(&name, state, &self.brokers) }
@@ -184,26 +186,26 @@ impl Topics {
             TopicMetadata { name: name.clone(), presence: Presence::Gone, ..TopicMetadata::default() }
         };
         view.changed = known.as_ref().and_then(|known| known.view.changed.clone());
-        let before = if was == view.hash { known.and_then(|known| known.before) } else { was };
-        self.redone.insert(name.clone());
-        self.other = true;
-        self.watched.insert(name, Watched { state, view: Arc::new(view), before });
+        let previous_hash = if was == view.hash { known.and_then(|known| known.previous_hash) } else { was };
+        self.rehashed.insert(name.clone());
+        self.has_view_changed = true;
+        self.by_name.insert(name, KnownTopic { state, view: Arc::new(view), previous_hash });
     }
 
-    /// The memory that topics take, in bytes. Used to measure the watch.
+    /// The heap memory that the topics and their hashes take, in bytes.
     pub(super) fn heap_size(&self) -> usize {
         let partition = |partition: &PartitionState| {
             size_of::<PartitionState>() + size_of::<i32>() * (partition.replicas.capacity() + partition.isr.capacity())
         };
-        let topic = |topic: &Watched| {
+        let topic = |topic: &KnownTopic| {
             let states = topic.state.iter().flat_map(|state| &state.partitions).map(partition).sum::<usize>();
-            states + size_of::<Watched>() + size_of::<TopicMetadata>() + size_of::<i32>() * topic.view.one_rack.len()
+            states + size_of::<KnownTopic>() + size_of::<TopicMetadata>() + size_of::<i32>() * topic.view.one_rack.len()
         };
-        self.hashes.heap_size() + self.watched.values().map(topic).sum::<usize>()
+        self.hashes.heap_size() + self.by_name.values().map(topic).sum::<usize>()
     }
 }
 
-/// A topic that exists, and where its replicas are. Its hash and its changes are not set.
+/// Builds the view of an existing topic, with the racks of its replicas. The fields `hash` and `changed` stay empty.
 pub fn describe(name: &Name, state: &TopicState, brokers: &Brokers) -> TopicMetadata {
     let certainty = brokers.certainty(state);
     let mut view = TopicMetadata {
@@ -215,10 +217,10 @@ pub fn describe(name: &Name, state: &TopicState, brokers: &Brokers) -> TopicMeta
         unknown: certainty.unknown,
         ..TopicMetadata::default()
     };
-    let mut on: BTreeMap<i32, usize> = BTreeMap::new();
+    let mut replicas_by_broker: BTreeMap<i32, usize> = BTreeMap::new();
     for (number, partition) in (0i32..).zip(&state.partitions) {
         for id in &partition.replicas {
-            *on.entry(*id).or_default() += 1;
+            *replicas_by_broker.entry(*id).or_default() += 1;
         }
         let mut racks = partition.replicas.iter().map(|id| match brokers.rack(*id) {
             Rack::Known(rack) => rack,
@@ -230,9 +232,9 @@ pub fn describe(name: &Name, state: &TopicState, brokers: &Brokers) -> TopicMeta
         }
     }
     let mut racks: BTreeMap<Option<Name>, usize> = BTreeMap::new();
-    for (id, replicas) in on {
+    for (id, replicas) in replicas_by_broker {
         let Some(broker) = brokers.get(id) else { continue };
-        let rack = broker.rack.clone().filter(|_| broker.standing != BrokerState::Unregistered);
+        let rack = if broker.standing == BrokerState::Unregistered { None } else { broker.rack.clone() };
         *racks.entry(rack).or_default() += replicas;
         if broker.standing == BrokerState::Inferred {
             view.inferred.insert(id);
@@ -242,13 +244,16 @@ pub fn describe(name: &Name, state: &TopicState, brokers: &Brokers) -> TopicMeta
     view
 }
 
-/// The racks of the brokers that clients see, without brokers whose rack was not read yet.
-fn racks(cluster: &Cluster) -> impl Iterator<Item = (i32, Option<Name>)> {
+/// The id and rack of each live broker. Brokers whose rack lagtop has not read yet are left out.
+fn broker_racks(cluster: &Cluster) -> impl Iterator<Item = (i32, Option<Name>)> {
     cluster.brokers.iter().filter(|(_, broker)| !broker.rack_pending).map(|(id, broker)| (*id, broker.rack.clone()))
 }
 
-fn state_of(id: Uuid, topic: &Topic) -> TopicState {
-    let partition =
-        |it: &Partition| PartitionState { leader: it.leader, replicas: it.replicas.clone(), isr: it.isr.clone() };
+fn topic_state_of(id: Uuid, topic: &Topic) -> TopicState {
+    let partition = |partition: &Partition| PartitionState {
+        leader: partition.leader,
+        replicas: partition.replicas.clone(),
+        isr: partition.isr.clone(),
+    };
     TopicState { id, partitions: topic.partitions.iter().map(partition).collect() }
 }

@@ -1,4 +1,4 @@
-//! What a change of topics or brokers would do to the groups on screen.
+//! Predicts what a change of topics or brokers would do to the groups of a view.
 
 use std::collections::BTreeSet;
 
@@ -6,8 +6,7 @@ use crate::metadata::changes::Observation;
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{EditError, Foresight, Impact, Reader, foresee};
 use crate::model::{GroupKind, Name};
-use crate::view::metadata::HashState;
-use crate::view::{GroupView, View};
+use crate::view::{GroupView, HashState, View};
 
 /// What these changes would do to the groups of the view.
 ///
@@ -17,32 +16,33 @@ pub fn what_if(view: &View, edits: &[Edit]) -> Result<Foresight, EditError> {
     foresee(&view.observed, readers(view), edits)
 }
 
-/// The groups of the view that read topics, with what a metadata change needs to know about them.
+/// The view's groups that read topics, each in the form that a prediction of metadata changes takes as input.
 pub fn readers(view: &View) -> impl Iterator<Item = Reader> {
     let groups = view.groups.iter().filter(|group| !matches!(group.kind, GroupKind::Other(_)));
-    groups.map(|group| reader(group))
+    groups.map(|group| reader_of(group))
 }
 
-/// One group of the view, with the topics that it reads.
+/// The input for a prediction about one group: the brokers with the group's topics, and the group's subscription.
 pub fn around(view: &View, group: &GroupView) -> (Observation, Reader) {
-    let reader = reader(group);
+    let reader = reader_of(group);
     let topics = view.observed.topics.iter().filter(|(name, _)| reader.topics.contains(*name));
     let topics = topics.map(|(name, state)| (name.clone(), state.clone())).collect();
     (Observation { topics, brokers: view.observed.brokers.clone() }, reader)
 }
 
-/// One change of each kind that happens in most clusters, and what it would do to a group.
+/// Typical metadata changes, such as an added partition, each with its predicted impact on this group.
 pub fn examples(view: &View, group: &GroupView) -> Vec<(Edit, Impact)> {
     let (observed, reader) = around(view, group);
     let answer = |edit: Edit| {
         let mut foresight = foresee(&observed, [reader.clone()], std::slice::from_ref(&edit)).ok()?;
         Some((edit, foresight.groups.pop()?.impact))
     };
-    common(&observed).into_iter().filter_map(answer).collect()
+    typical_edits(&observed).into_iter().filter_map(answer).collect()
 }
 
-/// More partitions, another leader, and a broker that gets another rack or is unregistered.
-fn common(observed: &Observation) -> Vec<Edit> {
+/// Typical metadata changes for the first topic: one more partition, another leader, a broker in another rack, and an
+/// unregistered broker.
+fn typical_edits(observed: &Observation) -> Vec<Edit> {
     let Some((topic, state)) = observed.topics.iter().find_map(|(name, state)| Some((name, state.as_ref()?))) else {
         return Vec::new();
     };
@@ -58,7 +58,7 @@ fn common(observed: &Observation) -> Vec<Edit> {
     edits
 }
 
-fn reader(group: &GroupView) -> Reader {
+fn reader_of(group: &GroupView) -> Reader {
     let known = match group.kind {
         GroupKind::Streams => !matches!(group.metadata.state, HashState::NotKnown(_)),
         _ => group.member_summaries().all(|member| member.subscription.is_some()),

@@ -3,8 +3,7 @@ use proptest::test_runner::RngSeed;
 
 use super::*;
 use crate::frame::{Frame, Hello, Stamped};
-use crate::model::{Evidence, GroupKind, Listing, LogProgress, Partition, Past, PastEnds, Presence, Progress, Topic};
-use crate::monitor::Monitor;
+use crate::model::{Evidence, GroupKind, Listing, LogProgress, Partition, PastEnds, Presence, Progress, Topic};
 use crate::rank::{Severity, Verdict};
 use crate::view::GroupView;
 
@@ -39,8 +38,8 @@ struct World {
 }
 
 impl World {
-    /// Producers write `written` records a second. The consumer commits every `every` seconds. Each act begins this many
-    /// seconds before now.
+    /// Producers write `written` records a second. The consumer commits every `every` seconds. Each act begins this
+    /// many seconds before now.
     fn new(written: i64, every: i64, acts: &[(i64, Act)], alone: bool) -> Self {
         let (mut position, mut left) = (1000_i64, None);
         let mut world = Self { ends: Vec::new(), commits: Vec::new(), left: None, alone };
@@ -118,8 +117,8 @@ impl World {
         self.view([0], Some(self.past()))
     }
 
-    /// The view of a dashboard that has watched for an hour, but without a collector in the last `away` seconds. The new
-    /// collector tells it of the past.
+    /// The view of a dashboard that has watched for an hour, but without a collector in the last `away` seconds. The
+    /// new collector tells it of the past.
     fn interrupted(&self, away: i64) -> GroupView {
         self.view((-WATCHED..=-away).step_by(INTERVAL as usize).chain([0]), Some(self.past()))
     }
@@ -137,8 +136,8 @@ impl World {
         (*monitor.view().groups[0]).clone()
     }
 
-    /// What the collector finds out: the log's ends at a few times and around the record at the commit, and commits that
-    /// are further apart the older they are.
+    /// What the collector finds out: the log's ends at a few times and around the record at the commit, and commits
+    /// that are further apart the older they are.
     fn past(&self) -> Past {
         let (_, commit) = *self.commits.last().unwrap();
         let passed = (-WATCHED..=0).find(|second| self.end(*second) > commit).unwrap_or(0);
@@ -154,7 +153,8 @@ impl World {
         let (mut commits, mut moved) = (Vec::new(), None);
         for (second, offset) in &self.commits {
             let last = commits.last().map(|commit: &PastCommit| commit.offset);
-            let pause_ms = moved.filter(|_| last != Some(*offset)).map_or(0, |moved| (second - moved) as u32 * 1000);
+            let pause_ms =
+                if last == Some(*offset) { 0 } else { moved.map_or(0, |moved| (second - moved) as u32 * 1000) };
             if last != Some(*offset) {
                 moved = Some(*second);
             }
@@ -197,8 +197,8 @@ fn is_same(watched: &GroupView, recalled: &GroupView, expected: Verdict) -> Resu
     Ok(())
 }
 
-/// Whether both say since when the verdict holds, within this many milliseconds and an eighth of the age: the moments of
-/// the past are a sixteenth of their age apart.
+/// Whether both say since when the verdict holds, within this many milliseconds and an eighth of the age: the moments
+/// of the past are a sixteenth of their age apart.
 fn is_since(recalled: &GroupView, watched: &GroupView, error: u64) -> Result<(), TestCaseError> {
     if let (Some((now, false)), Some((then, false))) = (recalled.standing.since(), watched.standing.since()) {
         let most = error + then.0.unsigned_abs() / 8;
@@ -357,7 +357,7 @@ proptest! {
 fn among_many_groups_a_standstill_takes_few_moments_and_leads_to_the_same_verdict() {
     for (act, alone) in [(Act::Hangs, true), (Act::Hangs, false), (Act::Leaves, false)] {
         let world = World::new(10, 5, &[(4000, act)], alone);
-        let [few, many] = [0, MANY_GROUPS].map(|others| {
+        let [few, many] = [0, MANY_GROUPS_THRESHOLD].map(|others| {
             let (mut monitor, mut body) = (Monitor::default(), world.snapshot(0));
             body.groups.extend((0..others).map(|number| (format!("other-{number}").into(), Group::default())));
             monitor.fold(Frame::Hello(Hello::default()));
@@ -375,7 +375,7 @@ fn groups_that_are_replayed_on_several_threads_each_get_their_own_past() {
     let world = World::new(10, 5, &[(1000, Act::Hangs)], false);
     let (mut body, mut past) = (world.snapshot(0), world.past());
     let (group, trail) = (body.groups.remove("g").unwrap(), past.groups.remove("g").unwrap());
-    for number in 0..3 * MANY_GROUPS {
+    for number in 0..3 * MANY_GROUPS_THRESHOLD {
         let id = Name::from(format!("{number:03}"));
         body.groups.insert(id.clone(), group.clone());
         past.groups.extend((number % 2 == 0).then(|| (id, trail.clone())));
@@ -385,5 +385,5 @@ fn groups_that_are_replayed_on_several_threads_each_get_their_own_past() {
     monitor.fold(Frame::Past(Stamped { at: At(0), body: past }));
     monitor.fold(Frame::Full(Stamped { at: At(0), body }));
     let has_past: Vec<bool> = monitor.view().groups.iter().map(|group| group.lived_since.is_some()).collect();
-    assert_eq!(has_past, [true, false].repeat(3 * MANY_GROUPS / 2));
+    assert_eq!(has_past, [true, false].repeat(3 * MANY_GROUPS_THRESHOLD / 2));
 }

@@ -28,10 +28,12 @@ fn frame(second: i64, facts: Facts, before: Option<Facts>) -> Frame {
         ..Description::default()
     };
     let commits = Commits { topics: [("t".into(), [(0, commit.clone()), (1, commit)].into())].into() };
+    let has_same_members = before.is_some_and(|before| before.has_member == facts.has_member);
+    let has_same_commit = before.is_some_and(|before| before.commit == facts.commit);
     let group = Group {
         kind: GroupKind::Classic,
-        description: Some(description).filter(|_| before.is_none_or(|before| before.has_member != facts.has_member)),
-        commits: Some(commits).filter(|_| before.is_none_or(|before| before.commit != facts.commit)),
+        description: if has_same_members { None } else { Some(description) },
+        commits: if has_same_commit { None } else { Some(commits) },
         described_at: Some(at),
         commits_at: Some(at),
         ..Group::default()
@@ -53,8 +55,9 @@ fn frame(second: i64, facts: Facts, before: Option<Facts>) -> Frame {
 
 fn figures(group: &GroupView) -> String {
     let seconds = |age: TimeLag| age.at_least().map(|age| age.as_secs());
-    let row =
-        |it: &PartitionView| (it.lag, it.end, it.end_at, seconds(it.time_lag), it.rates.written, it.judgement.rank());
+    let row = |row: &PartitionView| {
+        (row.lag, row.end, row.end_at, seconds(row.time_lag), row.rates.written, row.judgement.rank())
+    };
     let rows: Vec<_> = group.partitions.iter().map(row).collect();
     let GroupView { totals, trend, judgement, rates, last_commit_age, standing, commits_at, .. } = group;
     let reasons: Vec<_> = judgement.reasons.iter().map(|finding| finding.reason.to_string()).collect();
@@ -62,8 +65,8 @@ fn figures(group: &GroupView) -> String {
     format!("{of_group:?} {:?} {:?} {rows:?}", seconds(group.time_lag), group.rebalances.list)
 }
 
-/// Checks that every poll shows what a monitor shows that always rebuilds. Returns in how many of the last 150 polls the
-/// group was rebuilt.
+/// Checks that every poll shows what a monitor shows that always rebuilds. Returns in how many of the last 150 polls
+/// the group was rebuilt.
 fn rebuilds(facts: impl Fn(i64) -> Facts) -> usize {
     let mut monitors = [Monitor::default(), Monitor::default().packing()];
     let (mut before, mut rebuilds) = (None, 0);
@@ -76,7 +79,7 @@ fn rebuilds(facts: impl Fn(i64) -> Facts) -> usize {
             figures(monitor.view().group(&"g".into()).unwrap())
         });
         assert_eq!(views[1], views[0], "at {second} s");
-        let rest = monitors[1].memory[&Name::new("g")].rest.as_ref();
+        let rest = monitors[1].group_memories[&Name::new("g")].rest.as_ref();
         rebuilds += usize::from(second >= 300 && rest.is_none_or(|rest| rest.began == At(second * 1000)));
         before = Some(facts(second));
     }

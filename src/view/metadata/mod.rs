@@ -1,4 +1,5 @@
-//! The output of the metadata watch: topics, hashes, changes, and what the changes did to groups.
+//! Topics, their hashes (KIP-1101), metadata changes, and their consequences for groups. [`crate::monitor::metadata`]
+//! computes these values.
 
 pub(crate) mod news;
 
@@ -8,42 +9,42 @@ use std::time::Duration;
 
 use uuid::Uuid;
 
+use crate::metadata::changes::{Change, Effect};
 use crate::model::figures::and_more;
 use crate::model::{At, GroupKind, Name, Presence, Wall};
 
-use crate::metadata::changes::{Change, Effect};
-
-/// The input of a group's hash, and how that hash compares with the one that the coordinator stored.
+/// The topics that go into a group's metadata hash (KIP-1101), and how the computed hash compares with the hash that
+/// the coordinator stored.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct GroupMetadata {
     pub state: HashState,
     /// The group hash over the subscribed topics that exist; `None` if it cannot be computed.
     pub computed: Option<i64>,
-    /// The hash that the coordinator stored. 0 means none: the group had no topic, or the broker is older than 4.1.
-    /// `None` if the log does not cover the group.
+    /// The hash that the coordinator stored; `None` if lagtop does not read the group from the coordinator log. The
+    /// hash is 0 if the group had no topic, or if the broker is older than 4.1.
     pub stored: Option<i64>,
     /// The group epoch that the hash was stored with.
     pub epoch: Option<i32>,
-    /// The topics that the group subscribes to, by name. If the subscription is unknown, the topics that it reads.
+    /// The topics that the group subscribes to, sorted by name. If the subscription is unknown, the assigned topics.
     pub topics: Vec<Arc<TopicMetadata>>,
-    /// Members that have a rack but hold partitions without a replica in it, by member id.
+    /// The members that are assigned partitions without a replica in the member's rack, sorted by member id.
     pub far: Vec<FarMember>,
     /// Changes that concern the group, newest first, at most [`GroupMetadata::KEPT`].
     pub changes: Vec<Outcome>,
 }
 
 impl GroupMetadata {
-    /// The most changes that are kept for a group.
+    /// The most metadata changes that lagtop keeps for one group.
     pub const KEPT: usize = 100;
 
-    /// The number of the newest change that has a consequence for the group: a new epoch or, for a classic group, a
+    /// The sequence number of the newest metadata change that has a consequence for the group, such as a new epoch or a
     /// rebalance.
     pub fn newest(&self) -> Option<u64> {
         self.changes.iter().find(|change| change.consequence != Consequence::None).map(|change| change.change.number)
     }
 }
 
-/// How the computed hash compares with the stored one.
+/// How the group hash that lagtop computed compares with the hash that the coordinator stored.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum HashState {
     /// Classic groups and groups of other protocols: the coordinator keeps no hash for them.
@@ -54,7 +55,8 @@ pub enum HashState {
     Pending {
         since: At,
     },
-    /// The coordinator stored another hash a moment ago. lagtop is reading topics and racks again.
+    /// The coordinator has just stored a different hash. lagtop's metadata may be out of date, so lagtop reads topics
+    /// and racks again.
     Behind {
         since: At,
     },
@@ -63,13 +65,13 @@ pub enum HashState {
         since: At,
         reason: Explanation,
     },
-    /// A broker with replicas was never seen, so its rack is unknown.
+    /// The computed hash is uncertain, because lagtop has never seen these brokers and does not know their racks.
     Unconfirmed {
         brokers: BTreeSet<i32>,
     },
     /// The coordinator stored no hash with the epoch: the broker is older than 4.1, or the group had no topic then.
     NotStored,
-    /// There is no log to compare with.
+    /// lagtop does not read the group from the coordinator log, so the stored hash is unknown.
     NoLog,
     /// The hash cannot be computed. The text says why.
     NotKnown(String),
@@ -92,10 +94,11 @@ impl HashState {
     }
 }
 
-/// The input that gives the stored hash, found by trying.
+/// Why the stored group hash differs from the computed hash. lagtop finds the reason by hashing variants of the
+/// metadata.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum Explanation {
-    /// Nothing that was tried gives the stored hash.
+    /// No variant of the metadata that lagtop tried gives the stored hash.
     #[default]
     None,
     /// The stored hash leaves out this topic.
@@ -104,7 +107,7 @@ pub enum Explanation {
     Before(Name),
 }
 
-/// A topic, and what goes into its hash.
+/// A topic, and the metadata that goes into the topic's hash (KIP-1101).
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct TopicMetadata {
     pub name: Name,
@@ -113,16 +116,18 @@ pub struct TopicMetadata {
     pub partitions: usize,
     /// The number of replicas in each rack. `None` stands for brokers without a rack.
     pub racks: Vec<(Option<Name>, usize)>,
-    /// `None` if the topic does not exist, or if its id is not known.
+    /// The topic's hash; `None` if the topic does not exist, or if its id is unknown.
     pub hash: Option<i64>,
-    /// The newest change, of the topic or of its racks, that would change the hash.
+    /// The newest change to the topic, or to the racks of its replicas, that affects the topic's hash.
     pub changed: Option<Arc<MetadataChange>>,
-    /// Partitions whose replicas (two or more) all share one rack.
+    /// The numbers of the partitions that have two or more replicas, all in the same rack.
     pub one_rack: Vec<i32>,
-    /// Brokers with replicas whose rack is not certain: last seen before they stopped, never seen, or inferred from a
-    /// stored hash.
+    /// The stopped brokers with replicas of the topic. lagtop assumes that each still has the rack that it last
+    /// reported.
     pub last_seen: BTreeSet<i32>,
+    /// The brokers with replicas of the topic that lagtop has never seen, so that their racks are unknown.
     pub unknown: BTreeSet<i32>,
+    /// The brokers with replicas of the topic whose racks lagtop inferred from a stored hash.
     pub inferred: BTreeSet<i32>,
 }
 
@@ -131,12 +136,13 @@ pub struct TopicMetadata {
 pub struct FarMember {
     pub member: Name,
     pub rack: Name,
-    /// How many of the member's partitions have no replica in its rack, and how many it holds.
+    /// The number of the member's partitions that have no replica in the member's rack.
     pub far: usize,
+    /// The number of the member's assigned partitions, in topics whose brokers have racks.
     pub held: usize,
 }
 
-/// A change, as lagtop noticed it.
+/// A change of a topic, a broker or a subscription, with the time at which lagtop noticed the change.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MetadataChange {
     /// The number of the change. Later changes have higher numbers.
@@ -145,21 +151,23 @@ pub struct MetadataChange {
     pub wall: Option<Wall>,
     pub what: Noticed,
     pub effect: Effect,
-    /// The topic's hash before and after the change, if both are known. 0 means that there is no such topic.
+    /// The topic's hash before and after the change, if both are known. A hash of 0 means that the topic does not
+    /// exist.
     pub hash: Option<(i64, i64)>,
 }
 
-/// The kind of a change.
+/// What changed: the cluster's metadata, a group's subscription, or only a group's stored hash.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Noticed {
     Metadata(Change),
-    /// A group's subscription changed: by name, because its regex matches other topics, or by its topology.
+    /// A group's subscribed topics changed: its members name other topics, its regex matches others, or its topology
+    /// changed.
     Subscription {
         group: Name,
         added: Vec<Name>,
         removed: Vec<Name>,
     },
-    /// The stored hash changed and changed back between two looks.
+    /// A group's stored hash changed and changed back between two reads of the metadata.
     Passing {
         group: Name,
     },
@@ -192,43 +200,51 @@ impl std::fmt::Display for Noticed {
     }
 }
 
-/// A change, and its consequence for one group.
+/// A metadata change, and its consequence for one group.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Outcome {
     pub change: Arc<MetadataChange>,
     pub consequence: Consequence,
 }
 
-/// The consequence of a change for a group.
+/// The consequence of a metadata change for a group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Consequence {
-    /// None: the hash stays the same or, for a classic group, no client rejoins.
+    /// The change has no effect: the group's hash stays the same or, in a classic group, no client rejoins.
     None,
-    /// The group should get a new epoch. There is no log that could confirm it.
+    /// The group should get a new epoch, but lagtop cannot confirm the epoch without the coordinator log.
     WouldBump,
-    /// The group should get a new epoch. The log has not shown one yet.
+    /// The group should get a new epoch, but the coordinator log has not shown that epoch yet.
     Pending,
-    /// The group got a new epoch with the new hash. `after` counts from when lagtop noticed the change; `None` if
-    /// lagtop saw the epoch first.
+    /// The group's epoch rose `from` one value `to` another, with the new hash. `after` is the time from when lagtop
+    /// noticed the change to the new epoch; `None` if lagtop saw the epoch first.
     Bumped { from: i32, to: i32, after: Option<Duration> },
     /// The hash changed back before the group got a new epoch.
     Undone,
     /// A classic group rebalances when one of its clients sees the new partition count.
     Rejoins,
-    /// The consequence depends on a rack that was never seen.
+    /// The consequence depends on the rack of a broker that lagtop has never seen.
     Unconfirmed,
 }
 
-/// A line in the feed of all changes.
+impl Consequence {
+    /// Whether the change may affect which member owns which partition.
+    pub fn matters(self) -> bool {
+        !matches!(self, Self::None | Self::Undone)
+    }
+}
+
+/// An entry in the list of all metadata changes: one change, and its consequences for groups.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MetadataLine {
     pub change: Arc<MetadataChange>,
-    /// Groups that subscribe to the topic, by id, at most [`MetadataLine::NAMED`].
+    /// The groups that the change concerns, sorted by id, at most [`MetadataLine::NAMED`].
     pub groups: Vec<(Name, GroupKind, Consequence)>,
-    /// How many more groups subscribe to it.
+    /// The number of further groups that the change concerns, which `groups` leaves out.
     pub more: usize,
 }
 
 impl MetadataLine {
+    /// The most groups that one entry lists by name.
     pub const NAMED: usize = 20;
 }

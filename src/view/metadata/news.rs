@@ -1,43 +1,50 @@
-//! The newest metadata change that matters to a group. Its rebalances also show those from before lagtop started.
+//! The recent metadata changes that affect a group, including those that only its rebalances or lost commits reveal.
 
 use crate::metadata::changes::{Change, TopicChange};
 use crate::model::{Name, Wall};
 use crate::rebalances::{Cause, CauseKind, GroupEventKind, Rebalance};
 use crate::view::{GroupView, Noticed};
 
-/// The text of the event for a deleted topic. The released event has no other field for the kind of a change.
-pub(crate) const DELETED: &str = "deleted";
+/// The text of the metadata event for a deleted topic. The released event type has no field for the kind of change.
+pub(crate) const TOPIC_DELETED_TEXT: &str = "deleted";
 
 impl GroupView {
-    /// The rebalances that metadata caused, newest first, if lagtop has watched no such change itself.
+    /// The group's rebalances that a metadata change caused, newest first. Empty if lagtop has itself observed a
+    /// metadata change that affects the group.
     pub(crate) fn unwatched_metadata_changes(&self) -> impl Iterator<Item = (&Rebalance, &Cause)> {
-        let rebalances = self.rebalances.list.iter().take_while(|_| self.metadata.newest().is_none());
-        rebalances.filter_map(|rebalance| {
-            // It names the topic.
-            let grown = rebalance.causes.iter().find(|it| matches!(it.kind, CauseKind::Partitions { .. }));
-            let hashed = || rebalance.causes.iter().find(|it| matches!(it.kind, CauseKind::Metadata { .. }));
+        let rebalances = if self.metadata.newest().is_none() { &self.rebalances.list[..] } else { &[] };
+        rebalances.iter().filter_map(|rebalance| {
+            // Added partitions are the better cause to show, because that cause names the topic.
+            let grown = rebalance.causes.iter().find(|cause| matches!(cause.kind, CauseKind::Partitions { .. }));
+            let hashed = || rebalance.causes.iter().find(|cause| matches!(cause.kind, CauseKind::Metadata { .. }));
             Some((&**rebalance, grown.or_else(hashed)?))
         })
     }
 
-    /// Whether the metadata showed that this topic of the group was deleted.
+    /// Whether lagtop saw the deletion of this topic of the group in the cluster's metadata.
     pub(crate) fn saw_deletion_of(&self, topic: &Name) -> bool {
-        self.metadata.changes.iter().any(|outcome| {
-            matches!(&outcome.change.what, Noticed::Metadata(Change::Topic { topic: deleted, change: TopicChange::Deleted { .. } }) if deleted == topic)
+        self.metadata.changes.iter().any(|outcome| match &outcome.change.what {
+            Noticed::Metadata(Change::Topic { topic: deleted, change: TopicChange::Deleted { .. } }) => {
+                deleted == topic
+            }
+            _ => false,
         })
     }
 
-    /// The topics whose deletion only the loss of their commits showed, each with its time.
+    /// The topic deletions that lagtop inferred from lost commits and did not see in the metadata, each with its time.
     pub(crate) fn unwatched_deletions(&self) -> impl Iterator<Item = (Wall, &Name)> {
         self.rebalances.side.iter().filter_map(move |event| match &event.what {
-            GroupEventKind::Metadata { subject, text } if text == DELETED && !self.saw_deletion_of(subject) => {
+            GroupEventKind::Metadata { subject, text }
+                if text == TOPIC_DELETED_TEXT && !self.saw_deletion_of(subject) =>
+            {
                 Some((event.wall, subject))
             }
             _ => None,
         })
     }
 
-    /// A number that grows with each such change. One that lagtop did not watch is 0, and is news for an hour.
+    /// The sequence number of the newest metadata change that affects the group. A change that only a rebalance of the
+    /// last hour reveals has the number 0.
     pub(crate) fn metadata_news(&self) -> Option<u64> {
         self.metadata.newest().or_else(|| {
             let (rebalance, _) = self.unwatched_metadata_changes().next()?;

@@ -1,13 +1,13 @@
-//! Offsets, times and rates in less room than their usual types take.
+//! Compact forms of offsets, durations and rates.
 
 use std::num::NonZero;
 use std::time::Duration;
 
 use crate::evidence::{Rate, TimeLag};
 
-/// A form in which most values of `T` can be stored.
+/// A smaller type that can store most values of `T` exactly.
 pub(super) trait Compact<T>: Sized {
-    /// `None` if something would be lost.
+    /// Converts `value` to the compact form; `None` if the form cannot store the value exactly.
     fn pack(value: T) -> Option<Self>;
     fn unpack(self) -> T;
 }
@@ -23,9 +23,9 @@ impl<T> Compact<T> for T {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct Optional<C>(Option<C>);
+pub(super) struct PackedOption<C>(Option<C>);
 
-impl<T, C: Compact<T>> Compact<Option<T>> for Optional<C> {
+impl<T, C: Compact<T>> Compact<Option<T>> for PackedOption<C> {
     fn pack(value: Option<T>) -> Option<Self> {
         value.map_or(Some(None), |value| C::pack(value).map(Some)).map(Self)
     }
@@ -35,11 +35,11 @@ impl<T, C: Compact<T>> Compact<Option<T>> for Optional<C> {
     }
 }
 
-/// An offset or a number of records. It is stored plus one, so that `None` takes no room of its own.
+/// An offset or a number of records. The value is stored plus one, so that an `Option` of it needs no extra byte.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct Count(NonZero<u64>);
+pub(super) struct PackedCount(NonZero<u64>);
 
-impl<T: TryInto<u64> + TryFrom<u64> + Default> Compact<T> for Count {
+impl<T: TryInto<u64> + TryFrom<u64> + Default> Compact<T> for PackedCount {
     fn pack(count: T) -> Option<Self> {
         NonZero::<u64>::MIN.checked_add(count.try_into().ok()?).map(Self)
     }
@@ -50,11 +50,11 @@ impl<T: TryInto<u64> + TryFrom<u64> + Default> Compact<T> for Count {
     }
 }
 
-/// Milliseconds, stored in the same way.
+/// A duration in whole milliseconds. The value is stored plus one, so that an `Option` of it needs no extra byte.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct Millis(NonZero<u32>);
+pub(super) struct PackedMillis(NonZero<u32>);
 
-impl Compact<Duration> for Millis {
+impl Compact<Duration> for PackedMillis {
     fn pack(time: Duration) -> Option<Self> {
         let whole = u32::try_from(time.as_secs()).ok()?.checked_mul(1000)?.checked_add(time.subsec_millis())?;
         time.subsec_nanos().is_multiple_of(1_000_000).then_some(Self(NonZero::<u32>::MIN.checked_add(whole)?))
@@ -65,11 +65,11 @@ impl Compact<Duration> for Millis {
     }
 }
 
-/// For times that are computed from rates, or exceed the 49 days of [`Millis`].
+/// A duration in nanoseconds, for values that are not whole milliseconds or exceed the 49 days of [`PackedMillis`].
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct Nanos(u64);
+pub(super) struct PackedNanos(u64);
 
-impl Compact<Duration> for Nanos {
+impl Compact<Duration> for PackedNanos {
     fn pack(time: Duration) -> Option<Self> {
         time.as_nanos().try_into().ok().map(Self)
     }
@@ -79,14 +79,14 @@ impl Compact<Duration> for Nanos {
     }
 }
 
-/// Aligned like an `f64`, it would take 16 bytes instead of 12.
+/// A rate in records per second, and its window. An alignment of 4 reduces the size from 16 bytes to 12.
 #[derive(Debug, Clone, Copy, PartialEq)]
 #[repr(C, packed(4))]
-pub(super) struct PackedRate(f64, Millis);
+pub(super) struct PackedRate(f64, PackedMillis);
 
 impl Compact<Rate> for PackedRate {
     fn pack(rate: Rate) -> Option<Self> {
-        Some(Self(rate.per_second, Millis::pack(rate.window)?))
+        Some(Self(rate.per_second, PackedMillis::pack(rate.window)?))
     }
 
     fn unpack(self) -> Rate {
@@ -95,19 +95,21 @@ impl Compact<Rate> for PackedRate {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) enum PackedAge {
+pub(super) enum PackedTimeLag {
     None,
-    Known { time: Millis, error: Millis },
-    MoreThan(Millis),
+    Known { time: PackedMillis, error: PackedMillis },
+    MoreThan(PackedMillis),
     Unknown,
 }
 
-impl Compact<TimeLag> for PackedAge {
+impl Compact<TimeLag> for PackedTimeLag {
     fn pack(age: TimeLag) -> Option<Self> {
         Some(match age {
             TimeLag::None => Self::None,
-            TimeLag::Known { time, error } => Self::Known { time: Millis::pack(time)?, error: Millis::pack(error)? },
-            TimeLag::MoreThan(time) => Self::MoreThan(Millis::pack(time)?),
+            TimeLag::Known { time, error } => {
+                Self::Known { time: PackedMillis::pack(time)?, error: PackedMillis::pack(error)? }
+            }
+            TimeLag::MoreThan(time) => Self::MoreThan(PackedMillis::pack(time)?),
             TimeLag::Unknown => Self::Unknown,
         })
     }

@@ -1,5 +1,5 @@
-//! Which partitions a group has, and who owns and leads them. That changes with rebalances and metadata, but not with
-//! offsets, so most polls find it ready.
+//! Which partitions a group has, and their owners and leaders. The layout changes with rebalances and metadata, but not
+//! with offsets, so most polls reuse it.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -7,17 +7,19 @@ use std::time::Duration;
 use crate::model::{Name, Presence, TopicSet};
 use crate::verdict::Membership;
 
+/// A group's topics and partitions, with the owner and the leader of each partition.
 #[derive(Debug, PartialEq)]
-pub(crate) struct Layout {
-    /// Those that the group commits to, owns or subscribes to, sorted by name. Each has a partition.
+pub(crate) struct GroupLayout {
+    /// The topics that the group commits to, is assigned or subscribes to, sorted by name. Each has at least one
+    /// partition.
     pub topics: Box<[TopicLayout]>,
-    /// How many of the topics that the group names lagtop may not describe.
-    pub denied_topics: usize,
+    /// The number of the group's topics on which lagtop lacks the DESCRIBE permission.
+    pub denied_topic_count: usize,
     /// The topics that the members subscribe to; `None` if there are no members, or if a subscription is not known.
     pub subscribed: Option<TopicSet>,
     pub membership: Membership,
-    /// No partition is assigned twice.
-    pub is_exclusive: bool,
+    /// Whether every partition is assigned to at most one member.
+    pub has_no_double_assignment: bool,
 }
 
 #[derive(Debug, PartialEq)]
@@ -25,10 +27,10 @@ pub(crate) struct TopicLayout {
     pub name: Name,
     pub presence: Presence,
     pub is_compacted: bool,
-    /// `retention.ms`, if it is known to delete records.
+    /// The topic's `retention.ms`; `None` unless the topic is known to delete records by age.
     pub retention: Option<Duration>,
     pub subscribed: Option<bool>,
-    /// Those that exist, and others that the group names, in ascending order.
+    /// The partitions that exist, and any others that the group's commits or assignments name, sorted by number.
     pub partitions: Box<[PartitionLayout]>,
 }
 
@@ -41,23 +43,24 @@ pub(crate) struct PartitionLayout {
 }
 
 impl PartitionLayout {
-    /// The index of the last member that has it.
+    /// The index of the member to which the partition is assigned. If several members claim the partition, the last
+    /// wins.
     pub(crate) fn owner(self) -> Option<usize> {
         self.owner.map(|owner| owner as usize)
     }
 }
 
-impl Layout {
+impl GroupLayout {
     pub(crate) fn partition_count(&self) -> usize {
         self.topics.iter().map(|topic| topic.partitions.len()).sum()
     }
 
-    /// Sorted by topic and number.
+    /// All partitions of the group, each with its topic, sorted by topic and number.
     pub(crate) fn partitions(&self) -> impl Iterator<Item = (&TopicLayout, PartitionLayout)> {
         self.topics.iter().flat_map(|topic| topic.partitions.iter().map(move |partition| (topic, *partition)))
     }
 
-    pub(crate) fn has_any(&self, topics: &BTreeSet<&Name>) -> bool {
+    pub(crate) fn has_any_topic(&self, topics: &BTreeSet<&Name>) -> bool {
         self.topics.iter().any(|topic| topics.contains(&topic.name))
     }
 }

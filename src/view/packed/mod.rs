@@ -1,11 +1,11 @@
-//! A group that nothing shows. It has its figures and its verdict, and in a flat array the evidence that its members,
-//! partitions and plan input are built from.
+//! Packed groups. A packed [`GroupView`] has its totals and its verdict, but stores its partitions in one compact
+//! array, and builds its members and its plan input only on demand.
 //!
-//! Only a monitor made with [`crate::monitor::Monitor::packing`] packs. Those fields of a [`GroupView`] are empty then:
-//! [`GroupView::unpacked`] and [`super::View::group`] give the whole view.
+//! Only a monitor made with [`crate::monitor::Monitor::packing`] packs groups. The fields `members`, `partitions` and
+//! `basis` are then empty, and [`GroupView::unpacked`] and [`super::View::group`] return the complete view.
 //!
-//! With thousands of groups, the cost is in reading and allocating memory, which packing avoids. A packed group has the
-//! type of a whole one, because `State::view` and `GroupView::packed` are released items.
+//! With thousands of groups, most time goes into reading and allocating memory, which packing avoids. A packed group
+//! has the same type as a complete one, because `State::view` and `GroupView::packed` are released items.
 
 mod compact;
 pub(crate) mod layout;
@@ -20,37 +20,38 @@ use super::{GroupView, PartitionView};
 use crate::evidence::Speed;
 use crate::model::{At, FlatGroup, Name, Snapshot, TopicSet};
 use crate::verdict::JudgedAt;
-use layout::Layout;
+use layout::GroupLayout;
 use row::PackedRow;
 use update::RowUpdate;
 
-/// A larger group stays whole, because a key would wait while it is unpacked.
-pub(crate) const MAX_PARTITIONS: usize = 500;
+/// The most partitions that a packed group may have. Unpacking a larger group would delay the response to a key press.
+pub(crate) const MAX_PACKED_PARTITIONS: usize = 500;
 
-/// The rows, and what the list of groups needs of them.
+/// A group's partitions in compact form, with the summaries that the list of groups needs.
 #[derive(Debug, Clone, PartialEq)]
 pub struct PackedRows {
     rows: Arc<[PackedRow]>,
-    /// What has changed since, in a group at rest.
+    /// The changes since `rows` was built. Set only for a group that the monitor updates without rebuilding it.
     update: Option<RowUpdate>,
     topics: Box<[TopicSummary]>,
-    ends_read_at: Option<At>,
-    pub(crate) sources: Sources,
+    end_offsets_read_at: Option<At>,
+    pub(crate) unpack_inputs: UnpackInputs,
+    /// The complete view of the group, cached on first use.
     pub(crate) unpacked: OnceLock<Arc<GroupView>>,
 }
 
-/// What the whole view is built from, besides the rows.
+/// The data, besides the packed rows, that is needed to rebuild the complete view of a group.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Sources {
+pub(crate) struct UnpackInputs {
     pub group: Arc<FlatGroup>,
-    pub layout: Arc<Layout>,
-    /// The brokers and the topics.
+    pub layout: Arc<GroupLayout>,
+    /// A snapshot that contains only the cluster's brokers and topics.
     pub metadata: Arc<Snapshot>,
     pub speeds: Vec<Speed>,
     pub judged_at: JudgedAt,
 }
 
-/// What filters and metadata questions need of a member.
+/// A member's identity and subscription, which filters and metadata predictions read without unpacking the group.
 pub(crate) struct MemberSummary<'a> {
     pub id: &'a Name,
     pub instance_id: Option<&'a Name>,
@@ -61,7 +62,7 @@ pub(crate) struct MemberSummary<'a> {
     pub regex: Option<&'a Name>,
 }
 
-/// A group's partitions in one topic.
+/// A topic of a group, and the number of the group's partitions in that topic.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct TopicSummary {
     pub name: Name,
@@ -70,43 +71,43 @@ pub(crate) struct TopicSummary {
 
 impl PackedRows {
     pub(crate) fn partitions(&self) -> Vec<PartitionView> {
-        let rows = self.rows.iter().zip(self.sources.layout.partitions());
+        let rows = self.rows.iter().zip(self.unpack_inputs.layout.partitions());
         let mut partitions = Vec::with_capacity(self.rows.len());
         partitions.extend(rows.map(|(row, (topic, partition))| row.unpack(topic, partition)));
         self.update.iter().for_each(|update| update.apply(&mut partitions));
         partitions
     }
 
-    /// For when the group's other fields change.
+    /// Drops the cached complete view. Call this whenever another field of the group changes.
     pub(crate) fn forget_unpacked(&mut self) {
         self.unpacked.take();
     }
 }
 
 impl GroupView {
-    /// Packs a group that was just judged.
-    pub(crate) fn pack(&mut self, sources: Sources) {
+    /// Replaces the group's members, partitions and plan input by their compact form. The group must have its verdict.
+    pub(crate) fn pack(&mut self, unpack_inputs: UnpackInputs) {
         self.packed = Some(Box::new(PackedRows {
             rows: self.partitions.iter().map(PackedRow::of).collect(),
             update: None,
             topics: self.topic_summaries().into(),
-            ends_read_at: self.ends_read_at(),
-            sources,
+            end_offsets_read_at: self.end_offsets_read_at(),
+            unpack_inputs,
             unpacked: OnceLock::new(),
         }));
         (self.members, self.partitions, self.basis) = Default::default();
     }
 
-    /// Updates the rows of a packed group at rest.
+    /// Stores newer offsets for the rows of a packed group. Does nothing if the group is not packed.
     pub(crate) fn update_rows(&mut self, mut update: RowUpdate) {
         let Some(packed) = &mut self.packed else { return };
-        packed.ends_read_at = update.topics.iter().map(|logs| logs.read_at).max();
+        packed.end_offsets_read_at = update.topics.iter().map(|logs| logs.read_at).max();
         update.elapsed += packed.update.as_ref().map(|earlier| earlier.elapsed).unwrap_or_default();
         packed.update = Some(update);
         packed.forget_unpacked();
     }
 
-    /// The figures of its partitions. Those of a packed group have no judgements.
+    /// The group's partition rows. If the group is packed, the rows lack their judgements.
     pub(crate) fn partition_figures(&self) -> Cow<'_, [PartitionView]> {
         self.packed.as_ref().map_or(Cow::Borrowed(&self.partitions), |packed| packed.partitions().into())
     }
@@ -126,17 +127,17 @@ impl GroupView {
                 })
             };
         }
-        let described = self.packed.iter().flat_map(|packed| &packed.sources.group.outline.members);
+        let described = self.packed.iter().flat_map(|packed| &packed.unpack_inputs.group.outline.members);
         summaries!(self.members.iter()).chain(summaries!(described))
     }
 
     /// Whether the assignment of every member is known.
     pub(crate) fn knows_assignments(&self) -> bool {
         self.members.iter().all(|member| member.partitions.is_some())
-            && self.packed.as_ref().is_none_or(|packed| packed.sources.judged_at.membership.knows_assignments)
+            && self.packed.as_ref().is_none_or(|packed| packed.unpack_inputs.judged_at.membership.knows_assignments)
     }
 
-    /// Its topics, sorted by name.
+    /// The group's topics with their partition counts, sorted by name.
     pub(crate) fn topic_summaries(&self) -> Cow<'_, [TopicSummary]> {
         if let Some(packed) = &self.packed {
             return Cow::Borrowed(&packed.topics);
@@ -152,20 +153,24 @@ impl GroupView {
         self.packed.as_ref().map_or(self.partitions.len(), |packed| packed.rows.len())
     }
 
-    /// The leader of each partition that has one.
+    /// The broker id of the leader of each of the group's partitions. Partitions without a leader are left out.
     pub(crate) fn partition_leaders(&self) -> impl Iterator<Item = i32> {
-        let packed = self.packed.iter().flat_map(|packed| packed.sources.layout.partitions()).map(|(_, it)| it.leader);
+        let packed = self
+            .packed
+            .iter()
+            .flat_map(|packed| packed.unpack_inputs.layout.partitions())
+            .map(|(_, partition)| partition.leader);
         self.partitions.iter().map(|row| row.leader).chain(packed).flatten()
     }
 
-    /// The ids of the brokers that lead its partitions.
+    /// The sorted, distinct ids of the brokers that lead the group's partitions.
     pub(crate) fn leaders(&self) -> Vec<i32> {
         self.partition_leaders().collect::<BTreeSet<_>>().into_iter().collect()
     }
 
-    /// When a log end offset was last read.
-    pub(super) fn ends_read_at(&self) -> Option<At> {
-        let packed = self.packed.as_ref().and_then(|packed| packed.ends_read_at);
+    /// When lagtop last read the log end offset of any of the group's partitions.
+    pub(super) fn end_offsets_read_at(&self) -> Option<At> {
+        let packed = self.packed.as_ref().and_then(|packed| packed.end_offsets_read_at);
         self.partitions.iter().filter_map(|row| row.end_at).chain(packed).max()
     }
 }

@@ -1,6 +1,7 @@
-//! A partition of a group in a fifth of the room of its view. Nothing is lost but its judgement, and what the layout has.
+//! A compact form of a [`PartitionView`], at most a quarter of its size. The form leaves out only the judgement, and
+//! the fields that the group's layout stores.
 
-use super::compact::{Compact, Count, Millis, Nanos, Optional, PackedAge, PackedRate};
+use super::compact::{Compact, PackedCount, PackedMillis, PackedNanos, PackedOption, PackedRate, PackedTimeLag};
 use super::layout::{PartitionLayout, TopicLayout};
 use crate::evidence::{AgeTrend, CommitSigns, Direction, Dormancy, PartitionLag, TimeLag};
 use crate::model::At;
@@ -10,18 +11,18 @@ use crate::view::PartitionView;
 #[derive(Debug, Clone, PartialEq)]
 #[allow(clippy::large_enum_variant, reason = "nearly all rows are plain")]
 pub(crate) enum PackedRow {
-    Plain {
+    Packed {
         lag: u64,
         end_at: At,
-        figures: Figures,
-        backlog: Option<Box<Backlog>>,
+        common: CommonFields,
+        backlog: Option<Box<BacklogFields>>,
     },
-    /// Its lag is not known, or something rare has happened to it.
-    Whole(Box<PartitionView>),
+    /// A row that does not fit the compact form: its lag is unknown, or a rarely used field is set.
+    Unpacked(Box<PartitionView>),
 }
 
-/// Declares a struct that keeps fields of a [`PartitionView`], each in a [`Compact`] form. `silent in signs` stands for
-/// `signs.silent`. One list serves both directions, so they cannot disagree.
+/// Declares a struct that stores fields of a [`PartitionView`], each in a [`Compact`] form. `silent in signs` stands
+/// for `signs.silent`. Packing and unpacking use the same list of fields, so they cannot disagree.
 macro_rules! packed {
     ($(#[$meta:meta])* $name:ident { $($field:ident $(in $part:ident)?: $compact:ty,)* }) => {
         $(#[$meta])*
@@ -41,24 +42,24 @@ macro_rules! packed {
 }
 
 packed!(
-    /// What every partition with a known lag has.
-    Figures {
-        commit: Optional<Count>,
-        start: Optional<Count>,
-        end: Optional<Count>,
-        stable: Optional<Count>,
+    /// The fields that are stored for every partition with a known lag.
+    CommonFields {
+        commit: PackedOption<PackedCount>,
+        start: PackedOption<PackedCount>,
+        end: PackedOption<PackedCount>,
+        stable: PackedOption<PackedCount>,
         control_record: bool,
-        time_lag: PackedAge,
+        time_lag: PackedTimeLag,
         direction: Direction,
-        written in rates: Optional<PackedRate>,
-        consumed in rates: Optional<PackedRate>,
+        written in rates: PackedOption<PackedRate>,
+        consumed in rates: PackedOption<PackedRate>,
         in_flight in rates: bool,
-        two_steps in rates: Optional<Count>,
+        two_steps in rates: PackedOption<PackedCount>,
         awaits_commit in rates: bool,
-        watched in signs: Nanos,
-        silent in signs: Millis,
-        patience in signs: Nanos,
-        stalled_for in signs: Millis,
+        watched in signs: PackedNanos,
+        silent in signs: PackedMillis,
+        patience in signs: PackedNanos,
+        stalled_for in signs: PackedMillis,
         moves in signs: bool,
         has_moved in signs: bool,
         repeats in signs: bool,
@@ -74,9 +75,9 @@ packed!(
 );
 
 packed!(
-    /// What a partition lacks while it keeps up.
+    /// The fields that keep their default values unless the partition has a backlog.
     #[derive(Default)]
-    Backlog {
+    BacklogFields {
         doubtful: u64,
         may_wait: bool,
         owner_trend in signs: Option<Direction>,
@@ -91,13 +92,13 @@ packed!(
 
 impl PackedRow {
     pub(crate) fn of(row: &PartitionView) -> Self {
-        let whole = || Self::Whole(Box::new(PartitionView { judgement: Judgement::default(), ..row.clone() }));
-        Self::plain(row).unwrap_or_else(whole)
+        let whole = || Self::Unpacked(Box::new(PartitionView { judgement: Judgement::default(), ..row.clone() }));
+        Self::try_pack(row).unwrap_or_else(whole)
     }
 
-    /// The pattern has every field that neither the lists above nor the layout keep. These types are released, so they
-    /// get no more.
-    fn plain(row: &PartitionView) -> Option<Self> {
+    /// Packs a row; `None` if the compact form would lose a value. The pattern names every field that neither the two
+    /// lists above nor the layout store. The matched types are released, so they get no new fields.
+    fn try_pack(row: &PartitionView) -> Option<Self> {
         let PartitionView {
             lag: PartitionLag::Known(lag),
             end_at: Some(end_at),
@@ -123,14 +124,14 @@ impl PackedRow {
         else {
             return None;
         };
-        let backlog = Some(Backlog::pack(row)?).filter(|backlog| *backlog != Backlog::default());
-        Some(Self::Plain { lag, end_at, figures: Figures::pack(row)?, backlog: backlog.map(Box::new) })
+        let backlog = Some(BacklogFields::pack(row)?).filter(|backlog| *backlog != BacklogFields::default());
+        Some(Self::Packed { lag, end_at, common: CommonFields::pack(row)?, backlog: backlog.map(Box::new) })
     }
 
     pub(crate) fn unpack(&self, topic: &TopicLayout, partition: PartitionLayout) -> PartitionView {
-        let (lag, end_at, figures, backlog) = match self {
-            Self::Plain { lag, end_at, figures, backlog } => (*lag, *end_at, figures, backlog),
-            Self::Whole(row) => return PartitionView::clone(row),
+        let (lag, end_at, common, backlog) = match self {
+            Self::Packed { lag, end_at, common, backlog } => (*lag, *end_at, common, backlog),
+            Self::Unpacked(row) => return PartitionView::clone(row),
         };
         let mut row = PartitionView {
             topic: topic.name.clone(),
@@ -143,7 +144,7 @@ impl PackedRow {
             leader: partition.leader,
             ..PartitionView::default()
         };
-        figures.unpack_into(&mut row);
+        common.unpack_into(&mut row);
         if let Some(backlog) = backlog {
             backlog.unpack_into(&mut row);
         }

@@ -1,4 +1,4 @@
-//! How the rows of a packed group have changed while it was at rest.
+//! Updates for the rows of a packed group at rest: a group without members, whose commits and verdict do not change.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -7,34 +7,35 @@ use crate::evidence::{PartitionLag, Rate, TimeLag};
 use crate::model::At;
 use crate::view::PartitionView;
 
-/// The logs of a topic in one poll. All groups at rest share them.
+/// The offsets and write rates of a topic's partitions in one poll. Each list is indexed by partition number.
 #[derive(Debug, PartialEq)]
-pub(crate) struct TopicLogs {
+pub(crate) struct PolledTopic {
     pub read_at: At,
-    pub starts: Vec<Option<i64>>,
-    pub ends: Vec<i64>,
-    pub written: Vec<Option<Rate>>,
-    pub written_in_all: Option<Rate>,
+    pub start_offsets: Vec<Option<i64>>,
+    pub end_offsets: Vec<i64>,
+    pub write_rates: Vec<Option<Rate>>,
+    pub total_write_rate: Option<Rate>,
 }
 
-/// What has changed in the rows of a group.
+/// The changes to a packed group's partition rows since the rows were built.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct RowUpdate {
-    /// In the order of the rows.
-    pub topics: Vec<Arc<TopicLogs>>,
+    /// The newest offsets and write rates of each topic, in the order of the group's rows.
+    pub topics: Vec<Arc<PolledTopic>>,
+    /// The time that has passed since the rows were built.
     pub elapsed: Duration,
 }
 
 impl RowUpdate {
-    /// Brings rows up to date that were built when the group came to rest.
+    /// Writes the newest log end offsets and write rates into `rows`, and increases their lags and ages to match.
     pub(crate) fn apply(&self, rows: &mut [PartitionView]) {
         for (rows, logs) in rows.chunk_by_mut(|a, b| a.topic == b.topic).zip(&self.topics) {
-            for (row, (end, written)) in rows.iter_mut().zip(logs.ends.iter().zip(&logs.written)) {
+            for (row, (end, written)) in rows.iter_mut().zip(logs.end_offsets.iter().zip(&logs.write_rates)) {
                 if let PartitionLag::Known(records) | PartitionLag::Expired { readable: records, .. } = &mut row.lag {
                     *records += row.end.map_or(0, |before| end.abs_diff(before));
                 }
                 (row.end, row.end_at, row.rates.written) = (Some(*end), Some(logs.read_at), *written);
-                row.time_lag = older(row.time_lag, self.elapsed);
+                row.time_lag = aged_time_lag(row.time_lag, self.elapsed);
                 let signs = &mut row.signs;
                 for time in [&mut signs.watched, &mut signs.silent, &mut signs.stalled_for] {
                     *time += if time.is_zero() { Duration::ZERO } else { self.elapsed };
@@ -44,7 +45,8 @@ impl RowUpdate {
     }
 }
 
-pub(crate) fn older(age: TimeLag, by: Duration) -> TimeLag {
+/// Returns the time lag `age` after the time `by` has passed without any consumption.
+pub(crate) fn aged_time_lag(age: TimeLag, by: Duration) -> TimeLag {
     match age {
         TimeLag::Known { time, error } => TimeLag::Known { time: time + by, error },
         TimeLag::MoreThan(time) => TimeLag::MoreThan(time + by),

@@ -1,5 +1,5 @@
-//! The fast paths of the dashboard and the exporter conclude the same as a plain monitor: packed groups, groups that keep
-//! up, and groups at rest.
+//! The fast paths of the dashboard and the exporter conclude the same as a plain monitor: packed groups, groups that
+//! keep up, and groups at rest.
 
 use std::fs::File;
 use std::sync::Arc;
@@ -26,12 +26,12 @@ fn compare(subject: &str, frames: impl Iterator<Item = Frame>) -> usize {
                 (group.judgement.rank(), group.totals.lag, group.idle, remedies)
             };
             assert_eq!(conclusions(group), conclusions(expected), "{subject}: {} at {:?}", group.id, fast.now());
-            let layout = group.packed.iter().flat_map(|packed| packed.sources.layout.partitions());
+            let layout = group.packed.iter().flat_map(|packed| packed.unpack_inputs.layout.partitions());
             for (row, (topic, partition)) in expected.partitions.iter().zip(layout) {
                 let unpacked = PackedRow::of(row).unpack(topic, partition);
                 assert_eq!(PartitionView { judgement: row.judgement.clone(), ..unpacked }, *row, "{subject}");
             }
-            rests += usize::from(fast.memory[&group.id].rest.is_some());
+            rests += usize::from(fast.group_memories[&group.id].rest.is_some());
         }
     }
     rests
@@ -53,8 +53,8 @@ fn fast_paths_agree_on_simulated_faults() {
             // A collector leaves out what has not changed. Only then can a group rest.
             let group = body.groups.get_mut(&Name::new("g")).unwrap();
             let before = std::mem::replace(&mut before, group.clone());
-            group.description.take_if(|it| Some(&*it) == before.description.as_ref());
-            group.commits.take_if(|it| Some(&*it) == before.commits.as_ref());
+            group.description.take_if(|description| Some(&*description) == before.description.as_ref());
+            group.commits.take_if(|commits| Some(&*commits) == before.commits.as_ref());
             body.topics.retain(|_, _| poll == 1);
             Frame::Partial(Stamped { at: At(1000 * workload.simulation.seconds()), body })
         });
