@@ -72,10 +72,12 @@ impl Samples {
     pub(super) fn samples_from_value(&self, value: i64) -> impl Iterator<Item = (At, i64)> + '_ {
         // Most commits are near the end, where the samples are in the processor's cache.
         let near_end = self.ring.iter().rev().take(LINEAR_SEARCH_SAMPLES).position(|(_, sampled)| *sampled <= value);
-        let above = near_end.map_or_else(
-            || self.ring.partition_point(|(_, sampled)| *sampled <= value),
-            |newer| self.ring.len() - newer,
-        );
+        let above = match near_end {
+            Some(newer) => self.ring.len() - newer,
+            // Each poll asks when the first records of a log were written. A binary search would read the whole ring.
+            None if self.ring.get(1).is_some_and(|(_, second)| *second > value) => 0,
+            None => self.ring.partition_point(|(_, sampled)| *sampled <= value),
+        };
         self.ring.range(above.saturating_sub(1)..).copied()
     }
 

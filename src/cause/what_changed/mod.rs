@@ -117,7 +117,8 @@ pub(crate) struct IncidentFacts<'a> {
     pub lag_rise: Option<&'a LagRise>,
     pub cluster: &'a ClusterTroubles,
     pub coordinators: Coordinators,
-    pub leaders: &'a [i32],
+    /// Whether a broker leads one of the group's partitions. That takes a search, and only a broker in trouble needs it.
+    pub is_leader: &'a dyn Fn(i32) -> bool,
     /// When the group's input stopped, and the input before that in records per second.
     pub input_stop: Option<(Wall, f64)>,
     /// How many other groups got into trouble in the same minute, and when the first of them did.
@@ -245,7 +246,7 @@ impl IncidentFacts<'_> {
         if self.coordinators.broker_at(trouble.began.minus(FAILOVER_TIME)) == Some(trouble.broker) {
             return Some(BrokerRole::Coordinator);
         }
-        self.leaders.contains(&trouble.broker).then_some(BrokerRole::Leader)
+        (self.is_leader)(trouble.broker).then_some(BrokerRole::Leader)
     }
 
     fn could_explain_trouble(&self, what: &Observed) -> bool {

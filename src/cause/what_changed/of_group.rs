@@ -1,7 +1,5 @@
 //! Builds the timeline of a group's open incident from the group's view.
 
-use std::collections::BTreeSet;
-
 use super::{Coordinators, IncidentFacts, WhatChanged};
 use crate::cause::shared_cause::search::SharedCauses;
 use crate::model::figures::count;
@@ -37,21 +35,21 @@ pub(crate) fn of_group(
         lag_rise: group.lag_rise.as_ref(),
         cluster: &shared.brokers.troubles,
         coordinators,
-        leaders: &current_and_preferred_leaders(group, metadata),
+        is_leader: &|broker| is_current_or_preferred_leader(broker, group, metadata),
         input_stop: group.assessment().input_stop.as_ref().map(|stop| (started.at(stop.since), stop.before)),
         other_groups: shared.others_in_same_minute(&group.id).map(|(groups, first)| (groups, started.at(first))),
         name_of: &|who| group.name_of(who),
     }))
 }
 
-/// The ids of the brokers that lead the group's partitions, or led them before a failover. The first replica of a
-/// partition is its preferred leader, and stays in the replica list while that broker is down.
-fn current_and_preferred_leaders(group: &GroupView, metadata: &Snapshot) -> Vec<i32> {
-    let preferred = group.partitions.iter().filter_map(|other| {
-        let partition = metadata.topics.get(&other.topic)?.partitions.get(usize::try_from(other.partition).ok()?)?;
+/// Whether a broker leads one of the group's partitions, or led it before a failover. The first replica of a partition
+/// is its preferred leader, and stays in the replica list while that broker is down.
+fn is_current_or_preferred_leader(broker: i32, group: &GroupView, metadata: &Snapshot) -> bool {
+    let preferred = group.partitions.iter().filter_map(|row| {
+        let partition = metadata.topics.get(&row.topic)?.partitions.get(usize::try_from(row.partition).ok()?)?;
         partition.replicas.first().copied()
     });
-    group.partition_leaders().chain(preferred).collect::<BTreeSet<i32>>().into_iter().collect()
+    group.partition_leaders().chain(preferred).any(|leader| leader == broker)
 }
 
 impl GroupView {

@@ -44,7 +44,7 @@ impl Scene {
             lag_rise: Some(&rise),
             cluster: &ClusterTroubles { brokers: self.brokers.clone(), outages: self.outages.clone() },
             coordinators,
-            leaders: &[1, 3],
+            is_leader: &|broker| [1, 3].contains(&broker),
             input_stop: None,
             other_groups: None,
             name_of: &|who| who.id.clone(),
