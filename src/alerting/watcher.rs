@@ -8,7 +8,7 @@ use crate::frame::Frame;
 use crate::model::{Name, Snapshot};
 use crate::monitor::Monitor;
 use crate::playback::{BackgroundRecorder, RecordingState};
-use crate::source::availability::{Availability, Change};
+use crate::source::availability::{Availability, AvailabilityChange};
 use crate::source::{Input, Source};
 use crate::state_file::StateFile;
 
@@ -51,7 +51,7 @@ impl Watcher {
     }
 
     /// Waits for the next view. Returns whether the cluster went or came back with it. This is cancel safe.
-    pub(crate) async fn advance(&mut self) -> Result<Option<Change>, SourceEnded> {
+    pub(crate) async fn advance(&mut self) -> Result<Option<AvailabilityChange>, SourceEnded> {
         loop {
             let frame = match self.source.inputs.recv().await {
                 Some(Input::Frame(frame)) => frame,

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use crate::rebalances::GroupEventKind;
+use crate::tui::Run;
 use crate::verdict::Remark;
 
 impl Remark {
@@ -49,5 +50,24 @@ impl GroupEventKind {
             .into_iter()
             .zip([false, true])
             .find_map(|(head, end)| Some((subject.raw().strip_prefix(head)?, end)))
+    }
+}
+
+/// The first argument of a [`Run::Again`] that stands for `:watch`. No command line begins like this.
+const WATCH: &str = ":watch";
+
+impl Run {
+    /// Watch only the groups of this list of patterns.
+    pub(crate) fn watch(patterns: &str) -> Self {
+        Self::Again(vec![WATCH.into(), patterns.into()])
+    }
+
+    /// The patterns of [`Self::watch`].
+    pub(crate) fn watched_patterns(&self) -> Option<&str> {
+        let Self::Again(arguments) = self else { return None };
+        match &arguments[..] {
+            [command, patterns] if command == WATCH => patterns.to_str(),
+            _ => None,
+        }
     }
 }

@@ -24,13 +24,13 @@ struct Outage {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Change {
+pub(crate) enum AvailabilityChange {
     Lost { cause: String },
     Restored { after: Duration },
     UnmatchedPatterns(String),
 }
 
-impl fmt::Display for Change {
+impl fmt::Display for AvailabilityChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Lost { cause } => write!(f, "cannot read the cluster, still trying: {cause}"),
@@ -42,7 +42,7 @@ impl fmt::Display for Change {
 
 impl Availability {
     /// Takes in a frame. Returns a change that is worth a message.
-    pub(crate) fn observe(&mut self, frame: &Frame) -> Option<Change> {
+    pub(crate) fn observe(&mut self, frame: &Frame) -> Option<AvailabilityChange> {
         let snapshot = match frame {
             Frame::Interrupted(cause) => return self.lose(cause.at, cause.body.to_string(), false),
             Frame::Full(snapshot) | Frame::Partial(snapshot) => snapshot,
@@ -63,23 +63,23 @@ impl Availability {
             return self.lose(snapshot.at, format!("{}{remedy}", problem.cause), problem.lasting);
         }
         if let Some(outage) = self.outage.take_if(|_| self.has_listed_groups) {
-            return Some(Change::Restored { after: snapshot.at.since(outage.since) });
+            return Some(AvailabilityChange::Restored { after: snapshot.at.since(outage.since) });
         }
         let unmatched = problems.iter().find(|problem| problem.is_unmatched_pattern()).map(ToString::to_string);
         if unmatched == self.unmatched {
             return None;
         }
         self.unmatched.clone_from(&unmatched);
-        unmatched.map(Change::UnmatchedPatterns)
+        unmatched.map(AvailabilityChange::UnmatchedPatterns)
     }
 
-    fn lose(&mut self, at: At, cause: String, lasting: bool) -> Option<Change> {
+    fn lose(&mut self, at: At, cause: String, lasting: bool) -> Option<AvailabilityChange> {
         // Causes change with every attempt. Only one that needs action gets a second message.
         let is_news = self.outage.as_ref().is_none_or(|outage| lasting && !outage.lasting);
         let outage = self.outage.get_or_insert(Outage { since: at, cause: String::new(), lasting });
         outage.cause.clone_from(&cause);
         outage.lasting |= lasting;
-        is_news.then_some(Change::Lost { cause })
+        is_news.then_some(AvailabilityChange::Lost { cause })
     }
 
     /// Whether the cluster was ever read.

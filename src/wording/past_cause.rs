@@ -63,7 +63,8 @@ struct Cause<'a> {
 }
 
 impl Cause<'_> {
-    /// A cause that held for a while, and has no time of its own.
+    /// A cause that held for a while, and has no time of its own. The names of remedies and figures are released in JSON, so
+    /// they cannot change.
     fn condition(&self) -> Option<String> {
         Some(match self.advice.remedy {
             // Their Why already tells what has happened.

@@ -28,7 +28,7 @@ pub struct Metadata {
     topics: Vec<Topic>,
     /// Members that hold partitions without a replica in their rack.
     far_members: Vec<FarMember>,
-    changes: Vec<Change>,
+    changes: Vec<ChangeRow>,
 }
 
 #[derive(Debug, Serialize)]
@@ -57,7 +57,7 @@ struct FarMember {
 }
 
 #[derive(Debug, Serialize)]
-struct Change {
+struct ChangeRow {
     at: Option<String>,
     age_ms: u64,
     subject: Name,
@@ -144,7 +144,7 @@ pub fn topic_row(topic: &TopicMetadata) -> Topic {
     }
 }
 
-fn change_row(outcome: &Outcome, view: &View) -> Change {
+fn change_row(outcome: &Outcome, view: &View) -> ChangeRow {
     let MetadataChange { at, wall, what, effect, hash, .. } = &*outcome.change;
     let (mut epochs, mut after) = (None, None);
     let consequence = match outcome.consequence {
@@ -160,7 +160,7 @@ fn change_row(outcome: &Outcome, view: &View) -> Change {
         Consequence::Rejoins => "rejoins",
         Consequence::Unconfirmed => "unconfirmed",
     };
-    Change {
+    ChangeRow {
         at: wall.and_then(rfc3339),
         age_ms: millis(view.now.since(*at)),
         subject: what.subject(),

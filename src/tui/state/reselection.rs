@@ -1,11 +1,6 @@
 //! The groups that the dashboard watches, which `:watch` and `:group` change while it runs.
 
 use crate::model::Name;
-use crate::tui::state::palette::Run;
-
-/// The first argument of a [`Run::Again`] that stands for `:watch`. That enum is released and cannot grow, and no command
-/// line begins like this.
-const WATCH: &str = ":watch";
 
 #[derive(Debug, Clone)]
 pub(crate) struct Reselection {
@@ -26,21 +21,5 @@ impl Reselection {
     pub(in crate::tui) fn adding(&self, pattern: &str) -> Option<Vec<String>> {
         let has_it = self.patterns.is_empty() || self.patterns.iter().any(|known| known == "*" || known == pattern);
         (!has_it).then(|| self.patterns.iter().cloned().chain([pattern.to_owned()]).collect())
-    }
-}
-
-impl Run {
-    /// Watch only the groups of this list of patterns.
-    pub(super) fn watch(patterns: &str) -> Self {
-        Self::Again(vec![WATCH.into(), patterns.into()])
-    }
-
-    /// The patterns of [`Self::watch`].
-    pub(in crate::tui) fn watched_patterns(&self) -> Option<&str> {
-        let Self::Again(arguments) = self else { return None };
-        match &arguments[..] {
-            [command, patterns] if command == WATCH => patterns.to_str(),
-            _ => None,
-        }
     }
 }
