@@ -83,6 +83,14 @@ pub enum GroupEventKind {
     },
 }
 
+/// The start or the end of a cause that several groups share.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct SharedCauseEvent<'a> {
+    /// The name of the cause in JSON.
+    pub name: &'a str,
+    pub has_ended: bool,
+}
+
 impl GroupEventKind {
     /// Whether the event concerns the whole cluster, and not one group.
     pub(crate) fn is_of_cluster(&self) -> bool {

@@ -49,6 +49,7 @@ pub use cause::{Cause, CauseKind, Certainty, DepartureCause, DepartureEvidence};
 pub(crate) use change::Change;
 pub use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};
 pub(crate) use duration::rebalance_time;
+pub(crate) use event::SharedCauseEvent;
 pub use event::{GroupEvent, GroupEventKind};
 pub(crate) use frequency::FIVE_MINUTES;
 pub use frequency::{Frequency, SLOTS, Storm};

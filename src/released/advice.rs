@@ -11,7 +11,7 @@ use crate::model::{GroupKind, Name, Wall};
 pub use crate::plan::Needed;
 use crate::plan::{Change, Options, Outcome, PlanOption};
 use crate::rebalances::{IdleReason, Summary};
-use crate::verdict::{Judgement, Reason};
+use crate::verdict::{Judgement, Reason, RemarkContent};
 use crate::view::{GroupView, MemberView, PartitionView};
 
 /// Every remedy. The order decides nothing.
@@ -181,7 +181,7 @@ impl Situation<'_> {
         // Without an assessment, only the findings say that the input has stopped.
         for finding in &self.judgement.reasons {
             if let Reason::Remark(remark) = finding.reason
-                && let Some(lasting) = remark.silence()
+                && let RemarkContent::NoInput(lasting) = remark.content()
             {
                 group.lazy_advice.assessment.ground = Ground::InputStopped(lasting);
             }

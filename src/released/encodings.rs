@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use crate::rebalances::GroupEventKind;
+use crate::rebalances::{GroupEventKind, SharedCauseEvent};
 use crate::tui::Run;
-use crate::verdict::Remark;
+use crate::verdict::{Remark, RemarkContent};
 
 impl Remark {
     /// The remark that no records have arrived for this long. A released enum gets no new variant.
@@ -13,10 +13,18 @@ impl Remark {
         Self::NothingArrives { members: 0, first: silence.as_secs() as usize }
     }
 
-    /// The time of [`Self::no_input`].
-    pub(crate) fn silence(self) -> Option<Duration> {
-        let Self::NothingArrives { members: 0, first } = self else { return None };
-        Some(Duration::from_secs(first as u64))
+    /// What the remark says. Private code matches on this, and not on the released variants.
+    pub(crate) fn content(self) -> RemarkContent {
+        match self {
+            Self::OwnersUnknown { members } => RemarkContent::OwnersUnknown { members },
+            Self::Idle { members, of } => RemarkContent::Idle { members, of },
+            Self::NothingArrives { members: 0, first } => RemarkContent::NoInput(Duration::from_secs(first as u64)),
+            Self::NothingArrives { members, first } => RemarkContent::QuietMembers { members, first },
+            Self::Uneven { partitions, of, members, member } => {
+                RemarkContent::Uneven { partitions, of, members, member }
+            }
+            Self::Problems { count } => RemarkContent::Problems { count },
+        }
     }
 }
 
@@ -43,13 +51,12 @@ impl GroupEventKind {
         Self::Metadata { subject: format!("{}{name}", SHARED_CAUSE[usize::from(has_ended)]).into(), text }
     }
 
-    /// The name of the shared cause that it is about, and whether that has ended.
-    pub(crate) fn shared_cause(&self) -> Option<(&str, bool)> {
+    /// The values of [`Self::of_shared_cause`]; `None` for any other event.
+    pub(crate) fn shared_cause(&self) -> Option<SharedCauseEvent<'_>> {
         let Self::Metadata { subject, .. } = self else { return None };
-        SHARED_CAUSE
-            .into_iter()
-            .zip([false, true])
-            .find_map(|(head, end)| Some((subject.raw().strip_prefix(head)?, end)))
+        SHARED_CAUSE.into_iter().zip([false, true]).find_map(|(prefix, has_ended)| {
+            Some(SharedCauseEvent { name: subject.raw().strip_prefix(prefix)?, has_ended })
+        })
     }
 }
 

@@ -49,7 +49,7 @@ impl<'a> EventRow<'a> {
             Event::Rebalance(_, rebalance) if rebalance.causes.iter().any(|cause| is_loss(&cause.kind)) => Role::Warn,
             Event::Rebalance(..) => Role::Text,
             Event::Other(other) => match other.what {
-                _ if other.what.shared_cause().is_some_and(|(_, has_ended)| !has_ended) => Role::Critical,
+                _ if other.what.shared_cause().is_some_and(|cause| !cause.has_ended) => Role::Critical,
                 GroupEventKind::Verdict { severity, to: verdict, .. } => ShownVerdict { severity, verdict }.role(),
                 GroupEventKind::Rebalance(_)
                 | GroupEventKind::Created

@@ -10,7 +10,7 @@ use crate::look::Look;
 use crate::model::{Problem, Tense, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::COMPLETE;
-use crate::verdict::{Distance, Finding, Position, Reason, Remark, Silence, Unresolved, Unused, rules};
+use crate::verdict::{Distance, Finding, Position, Reason, Remark, RemarkContent, Silence, Unresolved, Unused, rules};
 use crate::view::GroupView;
 use crate::wording::advice;
 use crate::wording::figures::{and_more, capital, count, duration, plural, rate};
@@ -351,11 +351,12 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
 /// The text of a reason that names a member. `None` for all other reasons.
 pub(crate) fn reason_with_member(group: &GroupView, reason: &Reason, look: &Look) -> Option<String> {
     let called = |place| member::label_at(group, Some(place)).map(|label| look.name(&label, PART));
-    match *reason {
-        Reason::Remark(Remark::Uneven { partitions, of, members, member }) => {
+    let Reason::Remark(remark) = reason else { return None };
+    match remark.content() {
+        RemarkContent::Uneven { partitions, of, members, member } => {
             Some(format!("{}, one of {members} members, owns {partitions} of {of} partitions", called(member)?))
         }
-        Reason::Remark(Remark::NothingArrives { members: members @ 1.., first }) => {
+        RemarkContent::QuietMembers { members, first } => {
             let owns = if members == 1 { "owns" } else { "own" };
             let more = and_more(members.saturating_sub(1));
             Some(format!("{}{more} {owns} only partitions without new records", called(first)?))

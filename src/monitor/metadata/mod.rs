@@ -20,7 +20,7 @@ use std::sync::Arc;
 use super::facts::{GroupFacts, GroupsById};
 use crate::metadata::changes::{Change, Effect, Observation};
 use crate::model::{At, Event, Name, Snapshot, Wall, What};
-use crate::view::{Consequence, GroupMetadata, MetadataChange, MetadataLine, Noticed, TopicMetadata};
+use crate::view::{GroupMetadata, MetadataChange, MetadataLine, Noticed, TopicMetadata};
 use explain::MismatchCause;
 use group::{GroupHashTracker, SubscriptionChange};
 use topics::KnownTopics;

@@ -1,6 +1,7 @@
 //! Remarks on a group or a member. They do not change the verdict.
 
 use std::fmt;
+use std::time::Duration;
 
 use serde_json::{Value, json};
 
@@ -59,13 +60,44 @@ pub enum Remark {
     },
 }
 
+/// What a [`Remark`] says. The released enum cannot get another variant, so one of its variants has two meanings. They
+/// are two variants here. The other variants and their fields are those of [`Remark`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RemarkContent {
+    OwnersUnknown {
+        members: usize,
+    },
+    Idle {
+        members: usize,
+        of: usize,
+    },
+    /// This many members own only partitions without new records. `first` is the index of the first such member.
+    QuietMembers {
+        members: usize,
+        first: usize,
+    },
+    /// The group's topics have received no record for this long.
+    NoInput(Duration),
+    Uneven {
+        partitions: usize,
+        of: usize,
+        members: usize,
+        member: usize,
+    },
+    Problems {
+        count: usize,
+    },
+}
+
 impl Remark {
     /// The index of the member that the remark is about; `None` if the remark is not about one member.
     pub(crate) fn member(self) -> Option<usize> {
-        match self {
-            _ if self.silence().is_some() => None,
-            Self::NothingArrives { first: member, .. } | Self::Uneven { member, .. } => Some(member),
-            Self::OwnersUnknown { .. } | Self::Idle { .. } | Self::Problems { .. } => None,
+        match self.content() {
+            RemarkContent::QuietMembers { first: member, .. } | RemarkContent::Uneven { member, .. } => Some(member),
+            RemarkContent::OwnersUnknown { .. }
+            | RemarkContent::Idle { .. }
+            | RemarkContent::NoInput(_)
+            | RemarkContent::Problems { .. } => None,
         }
     }
 }
@@ -87,51 +119,51 @@ pub(in crate::verdict) fn find_in_group(signs: &GroupSigns) -> impl Iterator<Ite
 
 impl Explains for Remark {
     fn rule(&self) -> &'static Rule {
-        match self {
-            Self::OwnersUnknown { .. } => &rules::OWNERS_UNKNOWN,
-            Self::Idle { .. } => &rules::IDLE,
-            _ if self.silence().is_some() => &rules::NO_INPUT,
-            Self::NothingArrives { .. } => &rules::NOTHING_ARRIVES,
-            Self::Uneven { .. } => &rules::UNEVEN,
-            Self::Problems { .. } => &rules::PROBLEMS,
+        match self.content() {
+            RemarkContent::OwnersUnknown { .. } => &rules::OWNERS_UNKNOWN,
+            RemarkContent::Idle { .. } => &rules::IDLE,
+            RemarkContent::NoInput(_) => &rules::NO_INPUT,
+            RemarkContent::QuietMembers { .. } => &rules::NOTHING_ARRIVES,
+            RemarkContent::Uneven { .. } => &rules::UNEVEN,
+            RemarkContent::Problems { .. } => &rules::PROBLEMS,
         }
     }
 
     fn figures(&self) -> Value {
-        if let Some(silence) = self.silence() {
-            return json!({ "silent_ms": millis(silence) });
-        }
-        match *self {
-            Self::OwnersUnknown { members } | Self::NothingArrives { members, .. } => json!({ "members": members }),
-            Self::Idle { members, of } => json!({ "members": members, "of": of }),
-            Self::Uneven { partitions, of, members, .. } => {
+        match self.content() {
+            RemarkContent::OwnersUnknown { members } | RemarkContent::QuietMembers { members, .. } => {
+                json!({ "members": members })
+            }
+            RemarkContent::NoInput(silence) => json!({ "silent_ms": millis(silence) }),
+            RemarkContent::Idle { members, of } => json!({ "members": members, "of": of }),
+            RemarkContent::Uneven { partitions, of, members, .. } => {
                 json!({ "owned": partitions, "of": of, "members": members })
             }
-            Self::Problems { count } => json!({ "count": count }),
+            RemarkContent::Problems { count } => json!({ "count": count }),
         }
     }
 }
 
 impl fmt::Display for Remark {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(silence) = self.silence() {
-            return write!(f, "no input for {}", duration(silence));
-        }
-        match self {
-            Self::OwnersUnknown { members } => {
-                let members = plural(*members, "member");
+        match self.content() {
+            RemarkContent::OwnersUnknown { members } => {
+                let members = plural(members, "member");
                 write!(f, "owners unknown: cannot decode the assignment of {members}")
             }
-            Self::Idle { members, of } => write!(f, "{members} of {of} members idle"),
-            Self::NothingArrives { members: 1, .. } => f.write_str("1 member owns only partitions without new records"),
-            Self::NothingArrives { members, .. } => {
+            RemarkContent::NoInput(silence) => write!(f, "no input for {}", duration(silence)),
+            RemarkContent::Idle { members, of } => write!(f, "{members} of {of} members idle"),
+            RemarkContent::QuietMembers { members: 1, .. } => {
+                f.write_str("1 member owns only partitions without new records")
+            }
+            RemarkContent::QuietMembers { members, .. } => {
                 write!(f, "{members} members own only partitions without new records")
             }
-            Self::Uneven { partitions, of, members, .. } => {
+            RemarkContent::Uneven { partitions, of, members, .. } => {
                 write!(f, "one of {members} members owns {partitions} of {of} partitions")
             }
-            Self::Problems { count: 1 } => f.write_str("1 fact unavailable"),
-            Self::Problems { count } => write!(f, "{count} facts unavailable"),
+            RemarkContent::Problems { count: 1 } => f.write_str("1 fact unavailable"),
+            RemarkContent::Problems { count } => write!(f, "{count} facts unavailable"),
         }
     }
 }
