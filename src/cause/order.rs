@@ -104,6 +104,7 @@ const REBALANCE_TUNING_REMEDIES: &[Candidate] = &[
     (&departures::SLOW_POLL, departures::slow_poll),
     (&departures::SESSION_TIMEOUT, departures::killed_in_rollout),
     (&departures::SESSION_TIMEOUT, departures::session_timeout),
+    (&settling::AWAIT_EFFECT, departures::await_end_of_cured_storm),
     (&departures::RESTARTS, departures::advise_static_membership),
     (&assignment::EAGER_PROTOCOL, assignment::eager_protocol),
 ];

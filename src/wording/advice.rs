@@ -59,6 +59,10 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
         return Some(format!("The {} change {broken}", look.zone.minute(last.began, now)));
     }
     let last = group.changes.last().filter(|it| it.is_in_open_incident && it.before.and(it.after).is_some())?;
+    // Members that went may have crashed. Nothing shows that anyone meant that as a cure.
+    if last.members.1 < last.members.0 && last.assignor.is_none() && !last.is_deployment() && !last.has_helped() {
+        return None;
+    }
     let outcome = if last.has_helped() { "helped" } else { "did not help" };
     let (time, to) = (look.zone.minute(last.began, now), look.glyphs().to);
     Some(format!("The {time} change ({}) {outcome}: {}", last.describe(to), last.effect(to)?))
@@ -175,5 +179,21 @@ fn subject(group: &GroupView, plan: &PlanView) -> String {
         (Some(members), _) => format!("{assignor} with {members}"),
         (None, _) if plan.if_used => format!("If it used {}, it", plan.assignor),
         (None, _) => assignor,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_loss_of_members_is_no_cure_that_failed() {
+        let outcome = |members| {
+            let (before, after) = (Some(20.0), Some(10.0));
+            let change = Change { members, before, after, is_in_open_incident: true, ..Change::default() };
+            last_change(&GroupView { changes: vec![change], ..GroupView::default() }, None, &Look::default())
+        };
+        assert!(outcome((2, 4)).is_some_and(|words| words.contains("did not help")));
+        assert_eq!(outcome((4, 2)), None);
     }
 }

@@ -267,6 +267,30 @@ pub(in crate::cause) fn session_timeout(case: &Case<'_>) -> Option<Found> {
     Some(found)
 }
 
+/// A storm counts the rebalances of the last minutes, so it outlasts its cure. Until it has passed, the departures under
+/// the old timeout still explain it. The first departure under the new timeout ends that explanation.
+pub(in crate::cause) fn await_end_of_cured_storm(case: &Case<'_>) -> Option<Found> {
+    let is_storm = case.rebalances.frequency.storm.is_some() && case.judgement.verdict == Verdict::Rebalancing;
+    if !is_storm || case.rebalances.ongoing.is_some() {
+        return None;
+    }
+    let (session, poll_interval) = (case.session_timeout(), case.rebalance_timeout());
+    let had_shorter_session = |gone: &DepartedMember| was_timeout_raised(gone.why.session_timeout, session);
+    let had_shorter_interval = |gone: &DepartedMember| was_timeout_raised(gone.why.rebalance_timeout, poll_interval);
+    let newest_departures = &case.rebalances.list.iter().find(|rebalance| rebalance.gone.count > 0)?.gone.list;
+    let lost_sessions = absences_a_session_could_cover(case, DepartureCause::Crashed).len();
+    let slow_polls = case.absences.iter().filter(|absence| absence.is_slow_poll).count();
+    let (departures, timeout) = if lost_sessions >= 2 && newest_departures.iter().all(had_shorter_session) {
+        ("lost their session", format!("session timeout is now {}", duration(session?)))
+    } else if slow_polls >= 2 && newest_departures.iter().all(had_shorter_interval) {
+        ("polled too slowly", format!("poll interval is now {}", duration(poll_interval?)))
+    } else {
+        return None;
+    };
+    let why = format!("Members repeatedly {departures}, and the {timeout}");
+    Some(Found::because(why, "Wait: no member has left under the new timeout").with_subject(Subject::Rebalances))
+}
+
 /// Advises closing the consumer on SIGTERM if a rollout kills its members. A killed member sends no leave request, so
 /// its successor waits for the session to end, and a longer session timeout would make that worse.
 pub(in crate::cause) fn killed_in_rollout(case: &Case<'_>) -> Option<Found> {

@@ -153,7 +153,8 @@ pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     docs: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, \
            less than 5 min ago, and the throughput since is not known yet. After a change of the assignor, lagtop \
            waits the full 5 min if the group reads more than it receives. New members without partitions do not count \
-           as a change. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the change).",
+           as a change. Or the group is still in a rebalance storm, but the timeout that its members had missed was \
+           raised, and none has left since. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the change).",
 };
 
 pub(in crate::cause) fn await_commits(case: &Case<'_>) -> Option<Found> {

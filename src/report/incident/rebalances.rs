@@ -20,7 +20,7 @@ fn between<'a>(incident: &Incident, story: &'a Story, from: At, to: At) -> Vec<&
 }
 
 pub(super) fn causes(incident: &Incident, story: &Story, rebalance: &Rebalance) -> String {
-    cause::of_finished(&story.typical().group, rebalance, usize::MAX, &incident.look)
+    cause::of_finished(story.view_after(rebalance), rebalance, usize::MAX, &incident.look)
 }
 
 /// Counts those of an episode, if it had any.
@@ -29,7 +29,7 @@ pub(super) fn sentence(incident: &Incident, story: &Story, episode: &Episode) ->
     match between(incident, story, incident.lead_up(episode), episode.until()).as_slice() {
         [] => None,
         [only] => Some(format!("One rebalance: {}", causes(incident, story, only))),
-        all => Some(format!("{least}{} rebalances: {}", all.len(), kinds(&story.typical().group, all))),
+        all => Some(format!("{least}{} rebalances: {}", all.len(), kinds(story, all))),
     }
 }
 
@@ -68,9 +68,9 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Part {
 }
 
 /// How often each kind of cause began a rebalance, the most frequent first.
-fn kinds(group: &GroupView, rebalances: &[&Rebalance]) -> String {
+fn kinds(story: &Story, rebalances: &[&Rebalance]) -> String {
     let mut kinds: Vec<(usize, &str)> = Vec::new();
-    for kind in rebalances.iter().filter_map(|rebalance| kind(group, rebalance)) {
+    for kind in rebalances.iter().filter_map(|rebalance| kind(story.view_after(rebalance), rebalance)) {
         match kinds.iter_mut().find(|(_, known)| *known == kind) {
             Some((count, _)) => *count += 1,
             None => kinds.push((1, kind)),

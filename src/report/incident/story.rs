@@ -153,6 +153,16 @@ impl Story {
         self.episodes.worst().and_then(|episode| episode.typical()).unwrap_or(&self.last)
     }
 
+    /// A view that knows what led to a rebalance, such as an outage. The typical one is preferred, because the rest of the
+    /// review names members as that view does.
+    pub(super) fn view_after(&self, rebalance: &Rebalance) -> &GroupView {
+        let ending = self.episodes.worst().and_then(|episode| episode.last.as_ref());
+        let mut views = [self.typical()].into_iter().chain(ending).map(|moment| &moment.group);
+        views
+            .find(|view| view.rebalances.list.iter().any(|known| known.began == rebalance.began))
+            .unwrap_or(&self.last.group)
+    }
+
     /// Its latest rebalances and those of its worst episode, oldest first. A view only has the latest.
     pub(super) fn rebalances(&self) -> Vec<&Rebalance> {
         let ending = self.episodes.worst().and_then(|episode| episode.last.as_ref());

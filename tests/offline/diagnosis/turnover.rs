@@ -77,6 +77,20 @@ fn a_timeout_takes_two_losses_and_stays_the_cure_after_more() {
 }
 
 #[test]
+fn a_timeout_that_was_raised_remains_the_explanation_until_the_storm_has_passed() {
+    // The members were frozen for 9 s every 30 s. At 17:13:20 they were restarted with a session timeout of 15 s.
+    let group = "frozen-members-then-broker/rd-app";
+    at(group, "17:13:01", says("Raise session.timeout.ms to 15s"));
+    throughout(group, "17:13:23", "17:14:10", says("session timeout is now 15s"));
+}
+
+#[test]
+fn a_review_counts_the_rejoin_after_a_frozen_broker_apart_from_earlier_crashes() {
+    let review = output("report", "frozen-members-then-broker", &["--format", "markdown", "-g", "rd-app"]);
+    assert!(review.contains("4 after crashes") && review.contains("1 after an outage"), "{review}");
+}
+
+#[test]
 fn a_storm_among_the_same_members_is_no_reconfiguration() {
     throughout("same-members-rejoin/push-sender", "08:12:20", "08:14:20", says("why one keeps rejoining"));
 }
