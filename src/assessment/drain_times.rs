@@ -3,59 +3,70 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::evidence::DrainView;
-use crate::evidence::{Direction, Drain, LagTotals, MemberForecast, NoDrain, PartitionLag, Reset, Speed, Start};
+use crate::evidence::{
+    Direction, Drain, DrainView, LagTotals, MemberForecast, NoDrain, PartitionLag, Reset, Speed, Start,
+};
 use crate::rank::{Severity, Verdict};
 use crate::view::{GroupView, MemberView, PartitionView, Rates};
 
-/// The least relative error of a drain time, and the largest that still helps: a range from 0.67 to 2 times the figure.
-const MIN_ERROR: f64 = 0.05;
-const MAX_ERROR: f64 = 0.5;
-/// The relative error of a drain time that rests on another member's capacity, or on an earlier one.
-const ASSUMED_ERROR: f64 = 0.4;
+/// The smallest relative error that lagtop assumes for a drain time, however steady the measured rates were.
+const MIN_RELATIVE_DRAIN_ERROR: f64 = 0.05;
+/// The largest relative error at which a drain time is still shown. The range is then 0.67 to 2 times the figure.
+const MAX_RELATIVE_DRAIN_ERROR: f64 = 0.5;
+/// The relative error of a drain time that is based on another member's capacity, or on an earlier measurement.
+const UNMEASURED_RELATIVE_DRAIN_ERROR: f64 = 0.4;
 
-/// Real input wanders by this share while a backlog drains, however steady it was while it was measured.
-const INPUT_WANDER: f64 = 0.1;
+/// The fraction by which the write rate is expected to vary while a backlog drains, even if the rate was steady so far.
+const EXPECTED_INPUT_VARIATION: f64 = 0.1;
 
-/// Sets the trends and the ranges of drain times in a group that was just judged, and removes drain times without a basis.
+/// Sets the lag trend and the drain time range of a group and its members, and removes drain times that lack evidence.
 pub(crate) fn finish(group: &mut GroupView, verdict: Verdict) {
     let partitions = &group.partitions;
     group.direction = trend(partitions.iter());
     let start = group.lazy_plan.start;
     let (mut uncertain, mut lacks_start) = (false, false);
     for member in &mut group.members {
-        let held = member.partitions.iter().flatten().filter_map(|index| partitions.get(*index));
-        member.direction = trend(held.clone());
-        let is_open = depends_on_start(start, member.drain.drain, held.clone());
-        lacks_start |= is_open;
-        member.drain = member.drain.withheld(no_drain(member.judgement.verdict, &member.totals, held, is_open));
-        let too_wide = matches!(member.drain.drain, Drain::In(_)) && relative_error(member) > MAX_ERROR;
-        member.drain = checked(member.drain, member.direction, too_wide);
-        member.drain_range = range(member.drain.drain, relative_error(member), member.rates);
+        let assigned = member.partitions.iter().flatten().filter_map(|index| partitions.get(*index));
+        member.direction = trend(assigned.clone());
+        let needs_start = depends_on_start_offset(start, member.drain.drain, assigned.clone());
+        lacks_start |= needs_start;
+        member.drain = member.drain.withheld(reason_for_no_drain_time(
+            member.judgement.verdict,
+            &member.totals,
+            assigned,
+            needs_start,
+        ));
+        let too_wide =
+            matches!(member.drain.drain, Drain::In(_)) && relative_drain_error(member) > MAX_RELATIVE_DRAIN_ERROR;
+        member.drain = withhold_if_unreliable(member.drain, member.direction, too_wide);
+        member.drain_range = likely_drain_range(member.drain.drain, relative_drain_error(member), member.rates);
         uncertain |= member.drain.drain == Drain::None(NoDrain::Uncertain);
     }
     if group.members.is_empty() {
-        lacks_start = depends_on_start(start, Drain::Unknown, partitions.iter());
+        lacks_start = depends_on_start_offset(start, Drain::Unknown, partitions.iter());
     }
-    let why = no_drain(verdict, &group.totals, partitions.iter(), lacks_start);
+    let why = reason_for_no_drain_time(verdict, &group.totals, partitions.iter(), lacks_start);
     if let Some(drains) = &mut group.drains {
         let too_wide = uncertain && matches!(drains.group.drain, Drain::In(_));
-        drains.group = checked(drains.group.withheld(why), group.direction, too_wide);
+        drains.group = withhold_if_unreliable(drains.group.withheld(why), group.direction, too_wide);
         let draining = group.members.iter().filter(|member| matches!(member.drain.drain, Drain::In(_)));
         // A member without a range may be the last to finish.
         let slowest = draining.map(|member| member.drain_range).reduce(|a, b| Some((a?.0.max(b?.0), a?.1.max(b?.1))));
-        group.drain_range = slowest.unwrap_or(group.drain_range).filter(|_| matches!(drains.group.drain, Drain::In(_)));
+        let has_drain_time = matches!(drains.group.drain, Drain::In(_));
+        group.drain_range = if has_drain_time { slowest.unwrap_or(group.drain_range) } else { None };
     }
-    // This is for the plan and for what-if questions.
-    if let Some(basis) = group.basis.as_mut().filter(|_| why.is_some()) {
+    // Plans and what-if questions must not show a drain time that the group itself does not show.
+    if why.is_some()
+        && let Some(basis) = &mut group.basis
+    {
         Arc::make_mut(basis).pace.none = why;
         group.lazy_plan.forget();
     }
 }
 
 impl GroupView {
-    /// The partitions with records and without a commit: their number, and their records.
-    fn unstarted(&self) -> Option<(usize, u128)> {
+    /// Counts the assigned partitions that have records but no committed offset. Returns (partitions, records).
+    fn uncommitted_partitions_and_records(&self) -> Option<(usize, u128)> {
         let each = self.partitions.iter().filter_map(|row| match row.lag {
             PartitionLag::NoCommit { held: Some(records @ 1..) } if row.owner.is_some() => Some((1, records.into())),
             _ => None,
@@ -63,41 +74,43 @@ impl GroupView {
         each.reduce(|all, next| (all.0 + next.0, all.1 + next.1))
     }
 
-    /// Those partitions, if forecasts count their records although the measured lag does not.
+    /// The (partitions, records) without a committed offset that forecasts count as backlog, because the group is taken
+    /// to start at the earliest offset. The measured lag does not include these records.
     pub(crate) fn assumed_backlog(&self) -> Option<(usize, u128)> {
-        if self.lazy_plan.start.reset() == Reset::Earliest { self.unstarted() } else { None }
+        if self.lazy_plan.start.reset() == Reset::Earliest { self.uncommitted_partitions_and_records() } else { None }
     }
 
-    /// Those partitions, if there is no forecast because the group may or may not read their records.
+    /// The (partitions, records) without a committed offset that prevent a forecast, because the group's
+    /// `auto.offset.reset` is unknown.
     pub(crate) fn possible_backlog(&self) -> Option<(usize, u128)> {
         let is_withheld = self.basis.as_ref()?.pace.none == Some(NoDrain::NotKnown) && !self.totals.at_least();
-        if is_withheld && self.lazy_plan.start == Start::Unknown { self.unstarted() } else { None }
-    }
-
-    /// The drain time that a plan must beat. It is also known while the trend is too young or too flat to confirm it.
-    pub(crate) fn drain_at_present_rates(&self) -> Drain {
-        match self.drains.unwrap_or_default().group.drain {
-            shown @ Drain::None(NoDrain::Uncertain) => self.any_basis().map_or(shown, |it| it.now().drains.group.drain),
-            shown => shown,
+        if is_withheld && self.lazy_plan.start == Start::Unknown {
+            self.uncommitted_partitions_and_records()
+        } else {
+            None
         }
     }
 }
 
-/// Sets the forecast of a group whose consumers assign themselves.
+/// Sets the drain time of a group whose consumers use `assign()` and so are not members.
 pub(crate) fn of_standalone(group: &mut GroupView, speed: Speed) {
     let running = group.partitions.iter().any(|partition| partition.signs.unheld);
-    let Some((capacity, written)) = speed.capacity.zip(group.rates.written).filter(|_| running) else { return };
-    let Some(error) = speed.drain_error.map(|error| error.max(MIN_ERROR)) else { return };
-    let backlog = |it: &PartitionView| it.lag.records().unwrap_or(0).saturating_sub(it.rates.uncommitted) as f64;
+    if !running {
+        return;
+    }
+    let Some((capacity, written)) = speed.capacity.zip(group.rates.written) else { return };
+    let Some(error) = speed.drain_error.map(|error| error.max(MIN_RELATIVE_DRAIN_ERROR)) else { return };
+    let backlog = |row: &PartitionView| row.lag.records().unwrap_or(0).saturating_sub(row.rates.uncommitted) as f64;
     let drain = match Drain::of(group.partitions.iter().map(backlog).sum(), capacity, written.per_second) {
-        Drain::In(_) if error > MAX_ERROR => Drain::None(NoDrain::Uncertain),
+        Drain::In(_) if error > MAX_RELATIVE_DRAIN_ERROR => Drain::None(NoDrain::Uncertain),
         drain => drain,
     };
     group.drains = Some(DrainView { group: MemberForecast { drain, assumed: false }, ..DrainView::default() });
-    group.drain_range = range(drain, error, group.rates);
+    group.drain_range = likely_drain_range(drain, error, group.rates);
 }
 
-/// The trend of the consumer that is worst off. One that catches up does not make up for one that falls behind.
+/// The lag trend of the partition with the worst verdict. A consumer that catches up does not make up for another that
+/// falls behind.
 pub(crate) fn trend<'a>(partitions: impl Iterator<Item = &'a PartitionView>) -> Direction {
     let ranked = partitions.filter(|partition| partition.lag.records().is_some()).map(|partition| {
         let (judgement, backlog) = (&partition.judgement, partition.signs.owner_trend);
@@ -114,8 +127,8 @@ pub(crate) fn trend<'a>(partitions: impl Iterator<Item = &'a PartitionView>) -> 
     ranked.min_by_key(|(rank, _)| *rank).map(|(_, direction)| direction).unwrap_or_default()
 }
 
-/// The forecast, unless its range is too wide or the lag does not move as it predicts.
-fn checked(forecast: MemberForecast, trend: Direction, too_wide: bool) -> MemberForecast {
+/// Returns the forecast, or withholds its drain time if the range is too wide or the observed lag trend contradicts it.
+fn withhold_if_unreliable(forecast: MemberForecast, trend: Direction, too_wide: bool) -> MemberForecast {
     let contradicted = match forecast.drain {
         Drain::In(_) => trend != Direction::Falling,
         Drain::Never => matches!(trend, Direction::Falling | Direction::Unknown),
@@ -124,20 +137,22 @@ fn checked(forecast: MemberForecast, trend: Direction, too_wide: bool) -> Member
     forecast.withheld((too_wide || contradicted).then_some(NoDrain::Uncertain))
 }
 
-fn relative_error(member: &MemberView) -> f64 {
-    member.drain_error.unwrap_or(ASSUMED_ERROR).max(MIN_ERROR)
+/// The relative error of a member's drain time: 0.1 means ±10 %.
+fn relative_drain_error(member: &MemberView) -> f64 {
+    member.drain_error.unwrap_or(UNMEASURED_RELATIVE_DRAIN_ERROR).max(MIN_RELATIVE_DRAIN_ERROR)
 }
 
-/// `None` if it would be too wide to help. With a quarter to spare, a tenth more input takes 40 % of the gain.
-fn range(drain: Drain, error: f64, rates: Rates) -> Option<(Duration, Duration)> {
+/// The shortest and the longest likely drain time, or `None` if the range is too wide to help. The range widens as the
+/// spare capacity shrinks: a consumer that reads 125/s of 100/s loses 40 % of its margin if the input rises by 10 %.
+fn likely_drain_range(drain: Drain, error: f64, rates: Rates) -> Option<(Duration, Duration)> {
     let Drain::In(time) = drain else { return None };
     let (input, output) = (rates.written?.per_second, rates.consumed?.per_second);
-    let error = error + INPUT_WANDER * input / (output - input).max(f64::EPSILON);
-    (error <= MAX_ERROR).then(|| (time.div_f64(1.0 + error), time.div_f64(1.0 - error)))
+    let error = error + EXPECTED_INPUT_VARIATION * input / (output - input).max(f64::EPSILON);
+    (error <= MAX_RELATIVE_DRAIN_ERROR).then(|| (time.div_f64(1.0 + error), time.div_f64(1.0 - error)))
 }
 
-/// Whether a consumer with a backlog has not come to some partitions yet, and its drain time depends on where it begins.
-fn depends_on_start<'a>(
+/// Whether a consumer's drain time depends on its unknown start offset in partitions that have no commit yet.
+fn depends_on_start_offset<'a>(
     start: Start,
     drain: Drain,
     partitions: impl Iterator<Item = &'a PartitionView> + Clone,
@@ -156,11 +171,12 @@ fn depends_on_start<'a>(
         }
     }
     // A consumer that receives more than it can read never catches up, wherever it begins.
-    start == Start::Unknown && drain != Drain::Never && uncommitted > MIN_ERROR * lag
+    start == Start::Unknown && drain != Drain::Never && uncommitted > MIN_RELATIVE_DRAIN_ERROR * lag
 }
 
-/// Why there is no drain time. It needs a known lag and a consumer that makes progress.
-fn no_drain<'a>(
+/// The reason to show no drain time, if there is one. A drain time needs a known lag and a consumer that makes
+/// progress.
+fn reason_for_no_drain_time<'a>(
     verdict: Verdict,
     totals: &LagTotals,
     mut partitions: impl Iterator<Item = &'a PartitionView>,

@@ -1,8 +1,8 @@
-//! Why a partition with late records may be less than a warning. This file grants every excuse, from the partition's
-//! evidence. No finding of a rule grants one, so a rule that overlooks late records cannot make a group OK.
+//! Excuses: the reasons why a partition with late records may be rated below a warning. This file grants every excuse,
+//! from the partition's evidence. No rule can grant one, so a rule that overlooks late records cannot make a group OK.
 //!
-//! Each excuse comes with its deadline, and [`Claim::holds_at`] enforces them all. An excuse only lifts the floor of a
-//! warning. It never lowers the severity of a finding.
+//! Each excuse has a deadline, which [`ExcuseClaim::holds_at`] enforces. Late records are at least a warning, and an
+//! excuse only removes that minimum. It never lowers the severity of a finding.
 
 use std::fmt;
 use std::mem::discriminant;
@@ -17,31 +17,36 @@ use crate::rank::Verdict;
 use crate::tuning::LONG_TRANSACTION;
 use crate::view::{GroupView, PartitionView};
 
+/// A reason why records that are older than the time-lag limit do not raise a warning.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Excuse {
-    /// Nobody has read the topic for this long.
+    /// No member has subscribed to the topic or read it for this long.
     Abandoned(Duration),
+    /// The group has had no members and no commits for a day, and lagtop never saw it running.
     Dormant,
+    /// The group id was generated, as by a console consumer, so no consumer will return to the group.
     GeneratedId,
-    /// An open transaction holds the commit.
+    /// An open transaction keeps a `read_committed` consumer from reading further.
     Transaction,
-    /// One record waits, and the client may commit one offset too low.
+    /// The lag is one record, and the client may commit the last offset that it read instead of the next one.
     LastRecord,
-    /// The partition has no commit, and none is due.
+    /// The partition has no committed offset, and its first commit is not due yet.
     NoCommit,
-    /// The last commit caught up, and the next one is not late.
+    /// The group commits rarely: its last commit left no backlog, and the next commit is not overdue.
     Rhythm,
+    /// The records have waited no longer than lagtop has learned to be usual for this group.
     UsualWait(RaisedLimit),
     /// The backlog will be gone within `--drain-within`.
     Drain,
-    /// The records are only late by the time in which the brokers did not answer.
+    /// The records are late only by the time during which the brokers did not answer.
     Outage,
-    /// A consumer that assigns itself shows only by its commits.
+    /// A consumer that uses `assign()` is visible only by its commits, and lagtop has not watched long enough to see
+    /// one.
     FirstCommit,
 }
 
 impl Excuse {
-    /// Its name in JSON, and its few words in the row of a group.
+    /// The excuse's name in JSON, and its short label in the group table.
     pub(crate) fn names(self) -> (&'static str, &'static str) {
         match self {
             Self::Abandoned(_) => ("abandoned", "abandoned"),
@@ -58,7 +63,7 @@ impl Excuse {
         }
     }
 
-    /// What it rests on.
+    /// The evidence for the excuse, as a clause that follows "accepted because".
     pub(crate) fn evidence(self) -> String {
         match self {
             Self::Abandoned(time) => format!("no member has subscribed to the topic or read it for {}", duration(time)),
@@ -76,15 +81,15 @@ impl Excuse {
     }
 }
 
-/// An excuse for which there is evidence, and the last moment at which it holds.
+/// An excuse that the evidence supports, with the time at which the excuse expires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Claim {
+pub(crate) struct ExcuseClaim {
     pub excuse: Excuse,
-    /// `None` only for what is [`set_aside`]. That ends when a consumer returns.
+    /// `None` only for partitions that no consumer is meant to read. Their excuse ends when a consumer returns.
     pub deadline: Option<At>,
 }
 
-impl Claim {
+impl ExcuseClaim {
     pub(super) fn until(excuse: Excuse, deadline: At) -> Self {
         Self { excuse, deadline: Some(deadline) }
     }
@@ -94,73 +99,79 @@ impl Claim {
     }
 }
 
-/// What is the same for all partitions of a group in one poll.
+/// The inputs for excuses that all partitions of a group share in one poll.
 #[derive(Clone, Copy)]
-pub(super) struct Terms {
+pub(super) struct ExcuseContext {
     pub now: At,
     pub drain_within: Duration,
-    /// The drain that the group has promised, or may promise now.
-    pub drain: Claim,
+    /// The excuse of a draining backlog, with the deadline that the group already has or would get now.
+    pub drain: ExcuseClaim,
 }
 
 /// The excuses that a late partition has evidence for, in the order in which they are tried.
-fn claims(group: &GroupView, row: &PartitionView, evidence: &PartitionEvidence, terms: Terms) -> Vec<Claim> {
-    if let Some(excuse) = set_aside(group, row) {
-        return vec![Claim { excuse, deadline: None }];
+fn candidate_excuses(
+    group: &GroupView,
+    row: &PartitionView,
+    evidence: &PartitionEvidence,
+    terms: ExcuseContext,
+) -> Vec<ExcuseClaim> {
+    if let Some(excuse) = excuse_if_unused(group, row) {
+        return vec![ExcuseClaim { excuse, deadline: None }];
     }
     let drains = matches!(evidence.recovery, Recovery::Within(time) if time <= terms.drain_within);
     let drain = drains.then_some(terms.drain);
-    // Whatever caused a backlog that is being worked off, only the time to its end can excuse it.
+    // A backlog that is draining is excused only if it will be gone in time, whatever caused it.
     if row.judgement.verdict == Verdict::CatchingUp {
         return drain.into_iter().collect();
     }
     let (signs, given) = (&evidence.signs, group.thresholds.time_lag);
     let age = evidence.time_lag.at_least().unwrap_or_default();
     // An excuse for something that has lasted `so_far`, and may last `at_most`.
-    let lasting = |excuse, so_far, at_most| Claim::until(excuse, terms.now.minus(so_far).plus(at_most));
-    let mut claims = Vec::new();
+    let lasting = |excuse, so_far, at_most| ExcuseClaim::until(excuse, terms.now.minus(so_far).plus(at_most));
+    let mut candidate_excuses = Vec::new();
     if is_behind_transaction(row) {
         let open_for = row.open_for.at_least().unwrap_or_default();
-        claims.push(lasting(Excuse::Transaction, open_for, LONG_TRANSACTION.max(given)));
+        candidate_excuses.push(lasting(Excuse::Transaction, open_for, LONG_TRANSACTION.max(given)));
     }
     if signs.record_found && row.lag.records() == Some(1) && row.owner.is_some() {
         let silent = if signs.in_turn { signs.silent.min(signs.stalled_for) } else { signs.silent };
-        claims.push(lasting(Excuse::LastRecord, silent, signs.patience));
+        candidate_excuses.push(lasting(Excuse::LastRecord, silent, signs.patience));
     }
     if matches!(row.lag, PartitionLag::NoCommit { .. }) && (signs.in_turn || row.owner.is_none()) {
-        // A consumer that has not found a partition goes on committing its others. A job or a sink that has not committed
-        // since the records became late gets its usual time.
+        // A consumer that has not found a partition goes on committing its others. A job or a sink that has not
+        // committed since the records became late gets its usual time.
         let has_committed_elsewhere = signs.group_committed && group.last_commit_age + given < age;
         let at_most = if has_committed_elsewhere { given } else { evidence.limit.time().max(given + signs.patience) };
-        claims.push(lasting(Excuse::NoCommit, age, at_most));
+        candidate_excuses.push(lasting(Excuse::NoCommit, age, at_most));
     }
     if evidence.rates.in_flight {
-        claims.push(lasting(Excuse::Rhythm, signs.stalled_for, evidence.limit.time()));
+        candidate_excuses.push(lasting(Excuse::Rhythm, signs.stalled_for, evidence.limit.time()));
     }
     if let (Limit::Raised(raised), Some(AgeTrend::Usual(_))) = (evidence.limit, signs.age_trend) {
-        claims.push(lasting(Excuse::UsualWait(raised), age, raised.time()));
+        candidate_excuses.push(lasting(Excuse::UsualWait(raised), age, raised.time()));
     }
-    claims.extend(drain);
+    candidate_excuses.extend(drain);
     if let Some(away) = signs.away {
-        claims.push(lasting(Excuse::Outage, age, away.time + given));
+        candidate_excuses.push(lasting(Excuse::Outage, age, away.time + given));
     }
     if group.simple && !signs.unheld && signs.arrives {
-        claims.push(lasting(Excuse::FirstCommit, signs.watched, signs.patience));
+        candidate_excuses.push(lasting(Excuse::FirstCommit, signs.watched, signs.patience));
     }
-    claims
+    candidate_excuses
 }
 
-/// An excuse that holds, with all partitions that have its kind.
+/// An excuse that is in force, summed over all partitions of a group that have this kind of excuse.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Granted {
-    /// That of the partition whose deadline comes first.
-    pub claim: Claim,
-    /// The index of that partition.
+    /// The excuse with the earliest deadline among these partitions.
+    pub claim: ExcuseClaim,
+    /// The index of the partition with the earliest deadline.
     pub partition: usize,
+    /// The unread records of all partitions that have this kind of excuse.
     pub waiting: Waiting,
 }
 
-/// `12k records have waited for 40m; accepted because it has twice come back after about 55m`.
+/// Formats as `12k records have waited for 40m; accepted because it has twice come back after about 55m`.
 impl fmt::Display for Granted {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.waiting.records {
@@ -172,33 +183,34 @@ impl fmt::Display for Granted {
     }
 }
 
-/// The late partitions of a group.
+/// The excuses that a group's late partitions were granted, and the worst late partition without an excuse.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Excuses {
     pub granted: Box<[Granted]>,
-    /// The index of the partition with the oldest record among those without an excuse.
+    /// Among the late partitions without an excuse, the index of the one with the oldest unread record.
     pub refused: Option<usize>,
 }
 
 impl Excuses {
-    pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], terms: Terms) -> Self {
+    pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], terms: ExcuseContext) -> Self {
         let (mut granted, mut refused) = (Vec::<Granted>::new(), None);
         for (partition, (row, evidence)) in group.partitions.iter().zip(evidence).enumerate() {
             let lateness = Lateness::of(row, evidence, group.thresholds.time_lag, group.thresholds.lag);
-            // At a first look, the records of an abandoned topic may have no known age. No lag shows them either.
+            // In the first poll, the records of an abandoned topic may have no known age, and no lag includes them.
             let is_unseen = lateness == Lateness::Unknown && matches!(row.lag, PartitionLag::Abandoned { .. });
             if lateness < Lateness::Estimated && !is_unseen {
                 continue;
             }
             let waiting = Waiting::of(evidence);
-            let Some(claim) = claims(group, row, evidence, terms).into_iter().find(|claim| claim.holds_at(terms.now))
+            let Some(claim) =
+                candidate_excuses(group, row, evidence, terms).into_iter().find(|claim| claim.holds_at(terms.now))
             else {
                 refused = refused.max(Some((waiting.age.at_least(), partition)));
                 continue;
             };
             match granted.iter_mut().find(|known| discriminant(&known.claim.excuse) == discriminant(&claim.excuse)) {
                 Some(known) => {
-                    known.waiting = known.waiting.and(waiting);
+                    known.waiting = known.waiting.combine(waiting);
                     if claim.deadline < known.claim.deadline {
                         (known.claim, known.partition) = (claim, partition);
                     }
@@ -209,20 +221,21 @@ impl Excuses {
         Self { granted: granted.into(), refused: refused.map(|(_, partition)| partition) }
     }
 
-    pub(super) fn has_drain(&self) -> bool {
+    pub(super) fn has_drain_excuse(&self) -> bool {
         self.granted.iter().any(|granted| granted.claim.excuse == Excuse::Drain)
     }
 }
 
-/// Why nobody is meant to read a partition, if that is so.
-pub(super) fn set_aside(group: &GroupView, row: &PartitionView) -> Option<Excuse> {
+/// The excuse of a partition that no consumer is meant to read: its topic is abandoned, or its group is dormant.
+pub(super) fn excuse_if_unused(group: &GroupView, row: &PartitionView) -> Option<Excuse> {
     if is_in_abandoned_topic(group, row) {
         return Some(Excuse::Abandoned(group.thresholds.abandoned_after));
     }
     Some(if row.signs.dormancy? == Dormancy::Throwaway { Excuse::GeneratedId } else { Excuse::Dormant })
 }
 
-/// Only a partition with a commit has the state "abandoned". The others of its topic go with it.
+/// Whether a partition's topic is abandoned. Only partitions with a commit are marked as abandoned, so a partition
+/// without one follows the other partitions of its topic.
 fn is_in_abandoned_topic(group: &GroupView, row: &PartitionView) -> bool {
     let is_abandoned = |row: &PartitionView| matches!(row.lag, PartitionLag::Abandoned { .. });
     if group.totals.abandoned == 0 || !matches!(row.lag, PartitionLag::NoCommit { .. }) {
@@ -232,6 +245,7 @@ fn is_in_abandoned_topic(group: &GroupView, row: &PartitionView) -> bool {
     group.partitions[first..].iter().take_while(|other| other.topic == row.topic).any(is_abandoned)
 }
 
+/// Whether an open transaction keeps the consumer from reading the rest of a partition.
 pub(super) fn is_behind_transaction(row: &PartitionView) -> bool {
     let to_end = row.raw().and_then(|raw| u64::try_from(raw).ok());
     to_end.is_some_and(|to_end| is_held(to_end, row.open_transaction, row.without_records))

@@ -1,9 +1,11 @@
-//! Hands a group's view to the rules, which rate its partitions and members. `assessment` decides on the group.
+//! Passes a group's view to the rules in [`crate::verdict`], which rate each partition and member. The severity of the
+//! whole group is decided afterwards, by [`super::assess`].
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::{Conditions, drain_times, mark_late_rows};
+use super::own_limit::mark_late_rows;
+use super::{Conditions, drain_times};
 use crate::assign::client::is_cooperative;
 use crate::evidence::PartitionEvidence;
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
@@ -17,22 +19,24 @@ use crate::verdict::{
 };
 use crate::view::{GroupView, MemberView, PartitionView};
 
-/// Lets the rules rate the partitions of a group whose rows have their evidence.
+/// Runs the verdict rules on each partition of a group, and returns the circumstances under which they ran. The
+/// partitions must already have their evidence.
 pub(crate) fn begin(group: &mut GroupView, membership: Membership, conditions: &Conditions<'_>) -> JudgedAt {
     let now = conditions.now;
     let wall = conditions.started.map(|zero| zero.at(now).plus(group.rebalances.clock_ahead.unwrap_or_default()));
     if group.runs_on_schedule() {
         group.rebalances.frequency.storm = None;
     }
-    let between_rounds = wall.and_then(|wall| between_rounds(group, wall));
-    let is_calm = group.rebalances.frequency.storm.is_some() && wall.is_some_and(|wall| is_calm(group, wall));
-    let at = JudgedAt { now, rebalancing: rebalancing(group), between_rounds, is_calm, membership };
+    let between_rounds = wall.and_then(|wall| time_between_cooperative_rounds(group, wall));
+    let is_calm =
+        group.rebalances.frequency.storm.is_some() && wall.is_some_and(|wall| is_stable_without_backlog(group, wall));
+    let at = JudgedAt { now, rebalancing: time_rebalancing(group), between_rounds, is_calm, membership };
     judge_partitions(group, at);
     at
 }
 
-/// Gives each partition the trouble that it has not recovered from.
-pub(super) fn carry_unresolved(
+/// Adds to each partition's judgement any earlier problem from which the partition has not yet recovered.
+pub(super) fn carry_over_unresolved_problems(
     group: &mut GroupView,
     evidence: &[PartitionEvidence],
     incidents: &mut Incidents,
@@ -55,21 +59,22 @@ pub(super) fn carry_unresolved(
     }
 }
 
-/// Whether partitions seem to be late at a moment of the past, and no sample of a log shows that any was.
+/// Whether, at a backfilled moment, every partition that seems late has only an interpolated age as evidence.
 pub(crate) fn is_only_interpolated(group: &GroupView, evidence: &[PartitionEvidence]) -> bool {
-    let is_troubled = |it: &Judgement| it.severity <= Severity::Warn || it.verdict == Verdict::CatchingUp;
-    let mut troubled = group.partitions.iter().zip(evidence).filter(|(it, _)| is_troubled(&it.judgement)).peekable();
-    troubled.peek().is_some() && troubled.all(|(_, it)| it.is_interpolated)
+    let is_troubled =
+        |judgement: &Judgement| judgement.severity <= Severity::Warn || judgement.verdict == Verdict::CatchingUp;
+    let mut troubled = group.partitions.iter().zip(evidence).filter(|(row, _)| is_troubled(&row.judgement)).peekable();
+    troubled.peek().is_some() && troubled.all(|(_, evidence)| evidence.is_interpolated)
 }
 
-/// Whether a group has been Stable for a while, and has no backlog.
-fn is_calm(group: &GroupView, now: Wall) -> bool {
+/// Whether a group is Stable, has not rebalanced for a minute, and has no backlog.
+fn is_stable_without_backlog(group: &GroupView, now: Wall) -> bool {
     group.state == GroupState::Stable
         && group.rebalances.list.first().is_none_or(|last| now.since(last.ended) > COMPLETE)
-        && group.partitions.iter().all(|it| it.signs.owner_trend.is_none())
+        && group.partitions.iter().all(|row| row.signs.owner_trend.is_none())
 }
 
-/// Restores the verdicts on the rows of a group that was judged before.
+/// Recomputes the judgements of the partitions and members of an already assessed group, such as one that was unpacked.
 pub(crate) fn judge_rows(group: &mut GroupView, at: JudgedAt) {
     judge_partitions(group, at);
     mark_late_rows(group, &group.assessment().beyond_own_limit.clone());
@@ -99,19 +104,20 @@ pub(super) fn judge_members(group: &mut GroupView, at: JudgedAt) -> Judgement {
         group.members.iter_mut().for_each(|member| member.idle = None);
     }
     let judged: Vec<Judgement> =
-        group.members.iter().map(|member| of_member(group, member, at.rebalancing())).collect();
+        group.members.iter().map(|member| member_judgement(group, member, at.rebalancing())).collect();
     for (member, judgement) in group.members.iter_mut().zip(judged) {
         member.judgement = judgement;
     }
-    let quiet = nothing_arrives(group, at.membership.count);
+    let quiet = members_without_input(group, at.membership.count);
     for first in &quiet {
         if let Some(member) = group.members.get_mut(*first) {
             member.judgement.note(Remark::NothingArrives { members: 1, first: *first });
         }
     }
     let mut signs = group_signs(group, &quiet, at);
-    let past_storm = signs.storm.take_if(|_| at.is_calm);
-    let mut judgement = judge_group(&signs, (0..group.partitions.len()).filter_map(|place| grouped(group, place)));
+    let past_storm = if at.is_calm { signs.storm.take() } else { None };
+    let mut judgement =
+        judge_group(&signs, (0..group.partitions.len()).filter_map(|index| judged_partition(group, index)));
     if let Some((count, window)) = past_storm {
         judgement.add_note(Rebalancing::Storm { count, window }.into());
     }
@@ -125,6 +131,7 @@ pub(super) fn judge_members(group: &mut GroupView, at: JudgedAt) -> Judgement {
     judgement
 }
 
+/// Collects the facts about one partition that the verdict rules read.
 fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgedAt) -> PartitionSigns {
     let (now, rebalancing) = (at.now, at.rebalancing());
     PartitionSigns {
@@ -151,27 +158,28 @@ fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgedAt) -
     }
 }
 
-/// A partition with its index in the group and its verdict.
-fn grouped(group: &GroupView, place: usize) -> Option<Grouped<'_>> {
-    group.partitions.get(place).map(|partition| (place, &partition.lag, &partition.judgement))
+/// The index, lag and judgement of a partition, in the form that the rules for members and groups take.
+fn judged_partition(group: &GroupView, index: usize) -> Option<Grouped<'_>> {
+    group.partitions.get(index).map(|partition| (index, &partition.lag, &partition.judgement))
 }
 
-fn of_member(group: &GroupView, member: &MemberView, rebalancing: Lasting) -> Judgement {
+/// Judges a member by the judgements of its assigned partitions.
+fn member_judgement(group: &GroupView, member: &MemberView, rebalancing: Lasting) -> Judgement {
     match &member.partitions {
         _ if !group.kind.reads_partitions() => Judgement::unknown(Unread::NoOffsets),
         // A member without partitions waits for its assignment.
-        Some(held) if held.is_empty() && group.state.is_assigning() => {
+        Some(assigned) if assigned.is_empty() && group.state.is_assigning() => {
             judge_group(&GroupSigns { rebalancing, ..GroupSigns::of_member() }, [])
         }
-        Some(held) if !held.is_empty() || member.others() == 0 => {
-            let denied = held.iter().filter_map(|place| group.partitions.get(*place)).filter(|held| held.denied);
+        Some(assigned) if !assigned.is_empty() || member.others() == 0 => {
+            let denied = assigned.iter().filter_map(|index| group.partitions.get(*index)).filter(|row| row.denied);
             let topics: BTreeSet<&Name> = denied.map(|partition| &partition.topic).collect();
             let hidden = (!topics.is_empty()).then_some(Hidden::Topics(topics.len()));
-            judge_member(held.iter().filter_map(|place| grouped(group, *place)), hidden)
+            judge_member(assigned.iter().filter_map(|index| judged_partition(group, *index)), hidden)
         }
-        // What it holds is not known, was not selected, or is only known by topic id.
+        // The member's assignment is unknown, was not selected, or names its topics only by id.
         _ => {
-            let undecodable = member.undecodable.filter(|_| member.partitions.is_none());
+            let undecodable = if member.partitions.is_none() { member.undecodable } else { None };
             Judgement::unknown(undecodable.map_or(Unread::NotRead, |bytes| Unread::NotDecodable { bytes }))
         }
     }
@@ -181,7 +189,7 @@ fn of_member(group: &GroupView, member: &MemberView, rebalancing: Lasting) -> Ju
 fn group_signs(group: &GroupView, quiet: &[usize], at: JudgedAt) -> GroupSigns {
     let (Membership { count, most, largest, owned, undecodable, .. }, rebalancing) = (at.membership, at.rebalancing());
     GroupSigns {
-        described: is_read(group),
+        described: is_read_enough_to_judge(group),
         reads_partitions: group.kind.reads_partitions(),
         needs_log: group.kind == GroupKind::ShareOrStreams,
         members: count,
@@ -198,21 +206,23 @@ fn group_signs(group: &GroupView, quiet: &[usize], at: JudgedAt) -> GroupSigns {
     }
 }
 
-/// Whether members, state and partitions were read. A group only counts as reading nothing if its commits were read.
-fn is_read(group: &GroupView) -> bool {
+/// Whether lagtop has read enough of a group to judge it. A group without partitions counts only after its commits were
+/// fetched, because the commits may name partitions.
+fn is_read_enough_to_judge(group: &GroupView) -> bool {
     let nothing = group.kind.reads_partitions() && group.partitions.is_empty();
     group.described_at.is_some() && (group.progress_read || !nothing)
 }
 
 /// How long the group has been rebalancing; `None` if it is not.
-fn rebalancing(group: &GroupView) -> Lasting {
+fn time_rebalancing(group: &GroupView) -> Lasting {
     let moving = group.state.is_assigning() || group.state == GroupState::Reconciling;
     let ongoing = group.rebalances.ongoing.as_ref();
     moving.then(|| ongoing.map_or((Duration::ZERO, true), |ongoing| (ongoing.lasting, ongoing.at_least)))
 }
 
-/// The same for a cooperative group that has revoked partitions in a first round. It is Stable until the second.
-fn between_rounds(group: &GroupView, now: Wall) -> Lasting {
+/// How long a cooperative group has been rebalancing, if it has revoked partitions in a first round and awaits the
+/// second. The broker reports such a group as Stable.
+fn time_between_cooperative_rounds(group: &GroupView, now: Wall) -> Lasting {
     let first = group.rebalances.list.first().filter(|first| now.since(first.ended) <= SECOND_ROUND_WITHIN)?;
     let is_cooperative = group.kind == GroupKind::Classic && is_cooperative(group.assignor.as_ref()?);
     let is_revoked = |partition: &PartitionView| partition.owner.is_none() && partition.subscribed != Some(false);
@@ -220,13 +230,14 @@ fn between_rounds(group: &GroupView, now: Wall) -> Lasting {
     (is_cooperative && has_revoked && group.state == GroupState::Stable).then(|| (now.since(first.began), true))
 }
 
+/// Whether a partition is assigned to a member and, if not, why.
 fn owner(group: &GroupView, partition: &PartitionView, at: JudgedAt) -> Owner {
     match group.state {
         _ if partition.owner.is_some() => Owner::Member,
         _ if group.described_at.is_none() || at.rebalancing().is_some() => Owner::Unsettled,
         GroupState::Empty | GroupState::Dead => Owner::NoMembers { ever: !group.simple },
         _ if at.membership.count == 0 => Owner::NoMembers { ever: !group.simple },
-        // lagtop does not know everything that the members hold.
+        // lagtop does not know the full assignment of every member.
         _ if !at.membership.knows_assignments || at.membership.has_unnamed => Owner::Unsettled,
         GroupState::Stable => Owner::Nobody { subscribed: partition.subscribed.unwrap_or(true) },
         _ => Owner::Unsettled,
@@ -234,7 +245,7 @@ fn owner(group: &GroupView, partition: &PartitionView, at: JudgedAt) -> Owner {
 }
 
 /// The indexes of members whose partitions all receive nothing, while other partitions do receive records.
-fn nothing_arrives(group: &GroupView, members: usize) -> Vec<usize> {
+fn members_without_input(group: &GroupView, members: usize) -> Vec<usize> {
     let arrives = |partition: &PartitionView| partition.rates.written.is_some_and(|rate| rate.per_second > 0.0);
     if group.kind == GroupKind::Share || group.partitions.iter().all(arrives) || !group.partitions.iter().any(arrives) {
         return Vec::new();

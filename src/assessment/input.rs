@@ -9,12 +9,14 @@ use crate::model::Name;
 use crate::rank::{Severity, Verdict};
 use crate::view::GroupView;
 
-/// The time in which none of a group's topics has received a record. A retry topic alone is silent for weeks.
+/// A period in which none of a group's topics received a record. One silent topic does not count, because a retry topic
+/// can be silent for weeks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct InputSilence {
     pub lasting: Duration,
-    /// No record was seen to arrive, so it may have lasted longer.
+    /// lagtop never saw a record arrive, so the silence may have lasted longer than `lasting`.
     pub at_least: bool,
+    /// The group's `max-silence` setting. A longer silence is critical.
     pub max_silence: Duration,
 }
 
@@ -22,14 +24,15 @@ fn topics(group: &GroupView) -> impl Iterator<Item = &Name> {
     group.partitions.chunk_by(|a, b| a.topic == b.topic).map(|rows| &rows[0].topic)
 }
 
-/// The stop of the topic that was its busiest.
-pub(super) fn stop(group: &GroupView, conditions: &Conditions<'_>) -> Option<InputStop> {
+/// Among the group's topics that stopped receiving records, the stop of the topic that had the highest write rate.
+pub(super) fn busiest_stopped_topic(group: &GroupView, conditions: &Conditions<'_>) -> Option<InputStop> {
     let stops = topics(group).filter_map(|topic| conditions.logs.inflow(topic)?.stop(topic));
     stops.max_by(|a, b| a.before.total_cmp(&b.before))
 }
 
-/// Follows the input of a group with a `max-silence`. The silence outlasts a restart, unlike the history of the logs.
-pub(super) fn follow_silence(
+/// Updates the time of the last record for a group with a `max-silence` setting, and returns the silence since then.
+/// The time is saved across restarts of lagtop, unlike the history of the log end offsets.
+pub(super) fn track_input_silence(
     group: &GroupView,
     memory: &mut Remembered<'_>,
     conditions: &Conditions<'_>,

@@ -1,4 +1,5 @@
-//! The one definition of late records, and which way their backlog goes. It reads offsets and ages, and excuses nothing.
+//! The one definition of late records, and the trend of a late backlog. This file only compares offsets and ages with a
+//! limit. Excuses are applied afterwards.
 
 use std::time::Duration;
 
@@ -14,38 +15,41 @@ pub(crate) struct Waiting {
 }
 
 impl Waiting {
-    /// Unlike a lag, it counts an abandoned topic, and what has arrived in a partition without a commit.
+    /// The unread records of one partition. Unlike the lag, they include the records of an abandoned topic, and those
+    /// that arrived in a partition without a commit.
     pub(super) fn of(evidence: &PartitionEvidence) -> Self {
         Self { records: evidence.lag.behind().unwrap_or(evidence.uncommitted).into(), age: evidence.time_lag }
     }
 
-    pub(super) fn and(self, other: Self) -> Self {
+    /// Adds the record counts, and keeps the greater age.
+    pub(super) fn combine(self, other: Self) -> Self {
         Self { records: self.records + other.records, age: TimeLag::longest([self.age, other.age]) }
     }
 }
 
-/// The worst comes last.
+/// Whether a partition's unread records exceed the limit on their age or number. Ordered from best to worst.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Lateness {
-    /// No record is known to wait.
+    /// No unread record is known.
     NothingWaits,
     OnTime,
-    /// The age is not known, or only a lower bound within the limit.
+    /// The age of the oldest unread record is unknown, or only a lower bound is known that is within the limit.
     #[default]
     Unknown,
-    /// The same, but lag ÷ input is beyond the limit. That needs an excuse, and never pages.
+    /// The age is not known to exceed the limit, but its estimate (lag ÷ write rate) does. Without an excuse this is a
+    /// warning. It is never critical.
     Estimated,
     Late(Trend),
 }
 
-/// The worst comes last.
+/// How the backlog of a late partition develops. Ordered from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Trend {
     Draining,
     Steady,
     Undecided,
     Growing,
-    /// Its commit does not move.
+    /// The committed offset does not advance.
     Stopped,
 }
 
@@ -54,8 +58,13 @@ impl Lateness {
         matches!(self, Self::Late(_))
     }
 
-    /// Compares a partition with a limit on the age, and with `--lag`.
-    pub(super) fn of(row: &PartitionView, evidence: &PartitionEvidence, limit: Duration, most: Option<u64>) -> Self {
+    /// Compares a partition's unread records with the age `limit`, and with `max_records`, which is `--lag`.
+    pub(super) fn of(
+        row: &PartitionView,
+        evidence: &PartitionEvidence,
+        limit: Duration,
+        max_records: Option<u64>,
+    ) -> Self {
         let has_no_record = match row.lag {
             PartitionLag::TopicGone
             | PartitionLag::PartitionGone
@@ -68,7 +77,7 @@ impl Lateness {
         let Waiting { records, age } = Waiting::of(evidence);
         if has_no_record || row.control_record {
             Self::NothingWaits
-        } else if age.at_least() > Some(limit) || most.is_some_and(|most| records > most.into()) {
+        } else if age.at_least() > Some(limit) || max_records.is_some_and(|max| records > max.into()) {
             Self::Late(Trend::of(row))
         } else if row.rates.in_flight || age.is_at_most(limit) {
             Self::OnTime

@@ -1,5 +1,24 @@
-//! How bad it is. [`assess`] decides that once for each group and poll, in the steps of docs/reference/health-rules.md. No other file
-//! sets a group's severity: rules rate single findings, and screens, alerts and advice read the result.
+//! How bad is it? [`assess`] decides a group's severity once per poll, in steps 1 to 3 of
+//! docs/reference/health-rules.md. No other module sets that severity: the rules in [`crate::verdict`] rate single
+//! findings, and screens, alerts and advice read the result.
+//!
+//! | entry | what it decides |
+//! | --- | --- |
+//! | this file | the group's severity, and the [`Ground`] for it |
+//! | [`findings`] | what the verdict rules find in each partition and member |
+//! | [`lateness`] | whether unread records exceed a limit |
+//! | [`excuse`] | whether late records are acceptable, and until when |
+//! | [`own_limit`] | whether the group misses a limit that the user set for it |
+//! | [`input`] | whether the group's topics still receive records |
+//! | [`drain_times`] | the lag trends, and which drain times are reliable enough to show |
+//!
+//! # Example
+//!
+//! The oldest unread record of orders-3 is 5 minutes old. The default limit is 1 minute, so the partition is late.
+//! Its consumer is catching up, and the rules rate that below a warning. If the backlog will be gone in 10 minutes,
+//! which is within the default `--drain-within` of 30 minutes, the partition gets [`Excuse::Drain`] with a deadline
+//! 30 minutes from now. If the backlog needs 45 minutes, or outlasts the deadline, the partition has no excuse, and the
+//! group is a warning on the ground [`Ground::SlowDrain`].
 
 pub(crate) mod drain_times;
 mod excuse;
@@ -23,86 +42,91 @@ use crate::rank::{Severity, Verdict};
 use crate::verdict::incident::{Incidents, Timeliness};
 use crate::verdict::{Distance, Finding, JudgedAt, Judgement, Readers, Reason, Remark, Unresolved};
 use crate::view::{GroupView, PartitionView};
-use excuse::{Claim, Excuses, Terms, set_aside};
 pub(crate) use excuse::{Excuse, Granted};
+use excuse::{ExcuseClaim, ExcuseContext, Excuses, excuse_if_unused};
 use input::InputSilence;
 pub(crate) use lateness::{Lateness, Trend, Waiting};
-use own_limit::OwnLimit;
-use own_limit::mark_late_rows;
+use own_limit::{OwnLimitStatus, mark_late_rows};
 
 /// The moment of an assessment, and the settings and logs that all groups share.
 #[derive(Clone, Copy)]
 pub(crate) struct Conditions<'a> {
     pub now: At,
-    /// The wall clock at the stream's time 0.
+    /// The wall-clock time at which the stream of frames began, which is time 0 of [`At`].
     pub started: Option<Wall>,
-    /// This is a moment before lagtop watched.
+    /// The assessed moment lies before lagtop started, and was reconstructed from historical commits.
     pub is_past: bool,
+    /// The `--drain-within` setting: how soon a backlog must be gone to be excused.
     pub drain_within: Duration,
     pub rules: &'a RuleBook,
     pub logs: &'a Logs,
 }
 
-/// What an assessment carries from one poll of a group to the next.
+/// The state of one group that an assessment reads and updates, and that the monitor keeps between polls.
 pub(crate) struct Remembered<'a> {
     pub incidents: &'a mut Incidents,
     pub last_input: &'a mut Option<LastInput>,
-    /// The severity and the verdict when the lags were last fresh.
+    /// The group's severity and verdict in the last poll whose lags were not stale.
     pub fresh_rank: &'a mut Option<(Severity, Verdict)>,
-    /// The incident that was open when the process before this one ended.
+    /// The incident that was open when the previous lagtop process ended, from the state file.
     pub resumed_incident: Option<SavedIncident>,
 }
 
+/// The reasoning behind a group's severity in one poll.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Assessment {
-    /// The index of the partition that is worst off. The limit and the lateness are its.
+    /// The index of the partition that is most late. `limit` and `lateness` describe this partition.
     pub partition: Option<usize>,
     pub limit: Limit,
     pub lateness: Lateness,
     pub excuses: Excuses,
-    /// When a drain was due that it did not finish.
+    /// The deadline by which the backlog should have drained, if that deadline has passed.
     pub overdue_drain: Option<At>,
-    /// The indexes of the partitions that make it miss its own limit.
+    /// The indexes of the partitions that exceed the limit which the user set for this group.
     pub beyond_own_limit: Box<[usize]>,
-    /// What waits in partitions without a commit. That is in no lag, but counts against the limits of `check`.
+    /// The unread records in partitions without a commit. No lag includes them, but `lagtop check` counts them.
     pub uncommitted: Option<Waiting>,
     pub ground: Ground,
-    /// One of its topics receives nothing any more, whether or not that decides.
+    /// Set if one of the group's topics stopped receiving records, even if that did not decide the severity.
     pub input_stop: Option<Arc<InputStop>>,
-    /// Its severity and verdict when its lags were last fresh.
+    /// The group's severity and verdict in the last poll whose lags were not stale.
     pub fresh_rank: Option<(Severity, Verdict)>,
 }
 
-/// What a group's severity rests on.
+/// The reason that decided a group's severity.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Ground {
-    /// The gravest finding about it or its partitions.
+    /// The most severe finding of the rules about the group or its partitions.
     #[default]
     Finding,
-    /// It is beyond the limit that the user gave it, and will not be on time within `--drain-within`.
+    /// The group exceeds the limit that the user set for it, and will not be on time within `--drain-within`.
     OwnLimit,
-    /// It cannot be judged now, and an incident has been open for this long.
+    /// The group cannot be judged now, so it keeps the severity of an incident that has been open for this long.
     OpenIncident(Duration),
-    /// Its input is, or may be, silent for longer than its `max-silence`.
+    /// The group's topics have, or may have, received no record for longer than its `max-silence`.
     Silence(InputSilence),
+    /// The group is late, and there are too few samples to show whether its backlog drains.
     NoTrend,
-    /// It catches up, but is not known to be done within this time.
+    /// The group is catching up, but is not known to finish within this time.
     SlowDrain(Duration),
-    /// The partition with this index is late and has no excuse, although no rule objects.
+    /// The partition with this index is late and has no excuse, although no rule raised a warning.
     Unexcused(usize),
-    /// It is on time, but only just, and not for long. Its incident has been open for this long.
+    /// The group is back within its limit, but too narrowly and too briefly to close the incident, which has been open
+    /// for this long.
     Unrecovered(Duration),
-    /// It has no members, and a partition has records but no commit. Nothing shows whether they were meant to be read.
+    /// The group has no members, and a partition has records but no commit. The records may or may not be meant for the
+    /// group.
     Uncommitted,
-    /// A topic is under `min.insync.replicas`.
+    /// A topic has fewer in-sync replicas than `min.insync.replicas`, so its consumers get no new records.
     Starved,
     /// A busy topic has received nothing for this long.
     InputStopped(Duration),
+    /// No record is late yet, but the group receives more than it reads.
     FallingBehind,
 }
 
 impl Assessment {
-    /// For how long there was no input, if that is the ground.
+    /// How long the group's topics have received no record, if that silence decided the severity.
     pub(crate) fn silence(&self) -> Option<Duration> {
         match self.ground {
             Ground::Silence(InputSilence { lasting, .. }) | Ground::InputStopped(lasting) => Some(lasting),
@@ -112,22 +136,25 @@ impl Assessment {
 }
 
 impl GroupView {
-    /// A released struct gets no new field, so it is kept beside the advice.
+    /// The reasoning behind the group's severity. It is stored in `lazy_advice`, because `GroupView` is released and
+    /// cannot get a new field.
     pub(crate) fn assessment(&self) -> &Assessment {
         &self.lazy_advice.assessment
     }
 
-    /// Why its late records are no warning. Beside trouble, an excuse would only confuse.
+    /// The excuses for the group's late records. Empty if the group is a warning or critical anyway, where an excuse
+    /// would only confuse.
     pub(crate) fn excuses(&self) -> &[Granted] {
         if self.judgement.severity > Severity::Warn { &self.assessment().excuses.granted } else { &[] }
     }
 
-    /// The excuse of its oldest records.
+    /// The excuse that covers the group's oldest unread record.
     pub(crate) fn main_excuse(&self) -> Option<&Granted> {
         self.excuses().iter().max_by_key(|granted| granted.waiting.age.at_least())
     }
 
-    /// That excuse, if the first finding would call the group fine without a word about the records that wait.
+    /// The main excuse, if a summary should show it instead of the first finding, because that finding would call the
+    /// group fine without mentioning its late records.
     pub(crate) fn excuse_instead_of_lead(&self) -> Option<&Granted> {
         let hides_wait = match self.judgement.lead()?.reason {
             Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. } | Distance::Within { .. })
@@ -142,7 +169,7 @@ impl GroupView {
     }
 }
 
-/// Assesses a group whose partitions have their findings, and gives it its judgement.
+/// Decides a group's severity and verdict, and stores them in the view. [`findings::begin`] must have run first.
 pub(crate) fn assess(
     group: &mut GroupView,
     evidence: &[PartitionEvidence],
@@ -150,7 +177,7 @@ pub(crate) fn assess(
     memory: &mut Remembered<'_>,
     conditions: &Conditions<'_>,
 ) {
-    // 1 and 2. The limit in force, and whether records are late. Each partition has the limit for its kind of wait.
+    // Steps 1 and 2 of health-rules.md: the limit, and whether records are late. Each partition has its own limit.
     let (now, drain_within) = (conditions.now, conditions.drain_within);
     let lateness_of = |index: usize| {
         Lateness::of(&group.partitions[index], &evidence[index], evidence[index].limit.time(), group.thresholds.lag)
@@ -159,39 +186,41 @@ pub(crate) fn assess(
     let limit = partition.map_or_else(|| conditions.rules.of(&group.id).limit(), |index| evidence[index].limit);
     let lateness = partition.map(lateness_of).unwrap_or_default();
     memory.incidents.spell.follow(timeliness(group, evidence), now);
-    let backlog = whole_backlog(group);
-    let drain = Claim::until(Excuse::Drain, memory.incidents.spell.drain_deadline(backlog, drain_within, now));
-    let excuses = Excuses::of(group, evidence, Terms { now, drain_within, drain });
+    let backlog = total_backlog_if_complete(group);
+    let drain = ExcuseClaim::until(Excuse::Drain, memory.incidents.spell.drain_deadline(backlog, drain_within, now));
+    let excuses = Excuses::of(group, evidence, ExcuseContext { now, drain_within, drain });
 
-    // 3. The severity. The user's own limit comes first, and makes each late partition critical.
-    let own_limit = OwnLimit::of(group, evidence, drain, now);
-    let drains_to_own_limit = own_limit == OwnLimit::Promised;
-    let beyond_own_limit = if let OwnLimit::Missed(late) = own_limit { late } else { Box::default() };
+    // Step 3: the severity. A limit that the user set comes first, and makes each late partition critical.
+    let own_limit = OwnLimitStatus::of(group, evidence, drain, now);
+    let drains_to_own_limit = own_limit == OwnLimitStatus::DrainsInTime;
+    let beyond_own_limit = if let OwnLimitStatus::Missed(late) = own_limit { late } else { Box::default() };
     mark_late_rows(group, &beyond_own_limit);
     // A partition's earlier trouble stays until something shows a recovery.
-    findings::carry_unresolved(group, evidence, memory.incidents, conditions.now);
+    findings::carry_over_unresolved_problems(group, evidence, memory.incidents, conditions.now);
     let findings = findings::judge_members(group, at);
     drain_times::finish(group, findings.verdict);
-    // Logs and replicas are only known as they are now.
+    // The state of logs and replicas is known only for the present.
     let is_present = !conditions.is_past;
-    let input_stop = is_present.then(|| input::stop(group, conditions)).flatten().map(Arc::new);
+    let input_stop = if is_present { input::busiest_stopped_topic(group, conditions).map(Arc::new) } else { None };
     let has_readers = at.membership.count > 0 || (group.simple && findings.verdict == Verdict::Ok);
-    let signs = Signs {
+    let signs = SeverityInputs {
         findings: &findings,
         excuses: &excuses,
         misses_own_limit: !beyond_own_limit.is_empty(),
-        silence: is_present.then(|| input::follow_silence(group, memory, conditions)).flatten(),
-        input_stop: input_stop.as_deref().filter(|_| has_readers),
-        is_starved: is_present && has_readers && group.problems.iter().any(|problem| problem.starved_topic().is_some()),
+        silence: if is_present { input::track_input_silence(group, memory, conditions) } else { None },
+        input_stop: if has_readers { input_stop.as_deref() } else { None },
+        has_topic_under_min_isr: is_present
+            && has_readers
+            && group.problems.iter().any(|problem| problem.starved_topic().is_some()),
         incidents: memory.incidents,
     };
     let (severity, verdict, ground) = signs.decide(group, conditions);
-    // A drain is promised only when it spares the group something, or its time would run out during a page.
-    let is_promised =
-        (drains_to_own_limit && severity > Severity::Critical) || (excuses.has_drain() && severity > Severity::Warn);
+    // The drain deadline starts only when it lowers the severity. Otherwise it could run out while the group pages.
+    let is_promised = (drains_to_own_limit && severity > Severity::Critical)
+        || (excuses.has_drain_excuse() && severity > Severity::Warn);
     memory.incidents.spell.follow_drain(backlog, if is_promised { drain.deadline } else { None });
 
-    group.judgement = ground.word(severity, verdict, findings, group);
+    group.judgement = ground.to_judgement(severity, verdict, findings, group);
     if severity > Severity::Warn && !excuses.granted.is_empty() {
         // Events and JSON quote the findings, and this one speaks only for the other partitions.
         group.judgement.reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
@@ -206,20 +235,20 @@ pub(crate) fn assess(
         excuses,
         overdue_drain: if drain.holds_at(now) { None } else { drain.deadline },
         beyond_own_limit,
-        uncommitted: uncommitted(group, evidence),
+        uncommitted: records_without_commit(group, evidence),
         ground,
         input_stop,
         fresh_rank: *memory.fresh_rank,
     };
 }
 
-/// How the partitions that someone is meant to read stand against their limits.
+/// The worst timeliness among the partitions that a consumer is meant to read. It decides when an incident closes.
 fn timeliness(group: &GroupView, evidence: &[PartitionEvidence]) -> Timeliness {
     let of_partition = |(row, evidence): (&PartitionView, &PartitionEvidence)| {
         let (limit, most) = (evidence.limit.time(), group.thresholds.lag);
         match Lateness::of(row, evidence, limit / 2, most.map(|most| most / 2)) {
             Lateness::NothingWaits | Lateness::OnTime => Timeliness::CaughtUp,
-            _ if set_aside(group, row).is_some() => Timeliness::CaughtUp,
+            _ if excuse_if_unused(group, row).is_some() => Timeliness::CaughtUp,
             _ => match Lateness::of(row, evidence, limit, most) {
                 Lateness::Late(_) => Timeliness::Late,
                 // After a restart, records that are hours old may only be known to be seconds old.
@@ -230,40 +259,42 @@ fn timeliness(group: &GroupView, evidence: &[PartitionEvidence]) -> Timeliness {
             },
         }
     };
-    let at_best = if is_whole(group) { Timeliness::CaughtUp } else { Timeliness::Unknown };
+    let at_best = if are_all_offsets_read(group) { Timeliness::CaughtUp } else { Timeliness::Unknown };
     group.partitions.iter().zip(evidence).map(of_partition).fold(at_best, Timeliness::max)
 }
 
-/// Whether the commits and the log ends of all its partitions were read.
-fn is_whole(group: &GroupView) -> bool {
+/// Whether the committed offsets and log end offsets of all the group's partitions were read.
+fn are_all_offsets_read(group: &GroupView) -> bool {
     group.progress_read && !group.totals.at_least()
 }
 
-/// A partition that cannot be read must not pass for a new low.
-fn whole_backlog(group: &GroupView) -> Option<u64> {
-    if is_whole(group) { group.totals.behind()?.try_into().ok() } else { None }
+/// The group's total backlog in records. `None` if a partition could not be read, because a partial sum would look like
+/// progress.
+fn total_backlog_if_complete(group: &GroupView) -> Option<u64> {
+    if are_all_offsets_read(group) { group.totals.behind()?.try_into().ok() } else { None }
 }
 
-fn uncommitted(group: &GroupView, evidence: &[PartitionEvidence]) -> Option<Waiting> {
+/// The unread records in partitions without a commit, except in abandoned topics and dormant groups.
+fn records_without_commit(group: &GroupView, evidence: &[PartitionEvidence]) -> Option<Waiting> {
     let rows = group.partitions.iter().zip(evidence);
-    let counted = rows.filter(|(row, evidence)| evidence.uncommitted > 0 && set_aside(group, row).is_none());
-    counted.map(|(_, evidence)| Waiting::of(evidence)).reduce(Waiting::and)
+    let counted = rows.filter(|(row, evidence)| evidence.uncommitted > 0 && excuse_if_unused(group, row).is_none());
+    counted.map(|(_, evidence)| Waiting::of(evidence)).reduce(Waiting::combine)
 }
 
-/// What the severity follows from.
-struct Signs<'a> {
-    /// What the rules found, with the rank of the gravest finding.
+/// The facts from which [`Self::decide`] derives a group's severity.
+struct SeverityInputs<'a> {
+    /// The findings of the rules, with the severity and verdict of the most severe finding.
     findings: &'a Judgement,
     excuses: &'a Excuses,
     misses_own_limit: bool,
     silence: Option<InputSilence>,
     input_stop: Option<&'a InputStop>,
-    is_starved: bool,
+    has_topic_under_min_isr: bool,
     incidents: &'a Incidents,
 }
 
-impl Signs<'_> {
-    /// The first ground that holds. The gravest come first, so none needs to correct another.
+impl SeverityInputs<'_> {
+    /// Returns the severity, the verdict and the first ground that applies. The most severe grounds are tried first.
     fn decide(&self, group: &GroupView, conditions: &Conditions<'_>) -> (Severity, Verdict, Ground) {
         let (found, verdict) = self.findings.rank();
         if self.misses_own_limit {
@@ -275,7 +306,7 @@ impl Signs<'_> {
         if let Some(silence) = self.silence.filter(|silence| silence.lasting > silence.max_silence) {
             return (Severity::Critical, Verdict::Empty, Ground::Silence(silence));
         }
-        // That a coordinator or lagtop restarts must not resolve a page.
+        // A restart of the coordinator or of lagtop must not close an incident.
         let is_unread = self.findings.is_unread() && !group.totals.has_known();
         if verdict == Verdict::Unknown
             && let Some(open) = self.incidents.open()
@@ -284,7 +315,7 @@ impl Signs<'_> {
         {
             return (severity, verdict, Ground::OpenIncident(conditions.now.since(open.began)));
         }
-        // A group that is late lags until something shows that it drains.
+        // A late group counts as lagging until its trend shows that the backlog drains.
         if verdict == Verdict::Unknown && self.findings.awaits_trend() {
             return (Severity::Warn, Verdict::Lagging, Ground::NoTrend);
         }
@@ -297,11 +328,11 @@ impl Signs<'_> {
                 _ => (Severity::Warn, verdict.min(Verdict::Lagging), Ground::Unexcused(partition)),
             };
         }
-        // Kafka holds the high watermark of such a topic: consumers get nothing, and look caught up.
-        if self.is_starved {
+        // Kafka does not advance the high watermark of such a topic, so consumers get nothing and seem caught up.
+        if self.has_topic_under_min_isr {
             return (Severity::Warn, Verdict::Unknown, Ground::Starved);
         }
-        if verdict == Verdict::Empty && group.partitions.iter().any(may_be_unread) {
+        if verdict == Verdict::Empty && group.partitions.iter().any(has_records_without_commit) {
             return (Severity::Unknown, Verdict::Unknown, Ground::Uncommitted);
         }
         if verdict != Verdict::Ok {
@@ -310,7 +341,8 @@ impl Signs<'_> {
         if let Some(open) = self.incidents.awaiting_recovery() {
             return (Severity::Warn, Verdict::Lagging, Ground::Unrecovered(conditions.now.since(open.began)));
         }
-        // Records that wait for a healthy group are young. Without any, `max-silence` may have passed before lagtop looked.
+        // A healthy group's unread records are recent. Without any, `max-silence` may have passed before lagtop
+        // started.
         if let Some(silence) = self.silence.filter(|silence| silence.at_least && group.totals.lag == 0) {
             return (Severity::Unknown, Verdict::Unknown, Ground::Silence(silence));
         }
@@ -326,13 +358,15 @@ impl Signs<'_> {
     }
 }
 
-fn may_be_unread(row: &PartitionView) -> bool {
+/// Whether a partition of a group that is not dormant has records but no committed offset.
+fn has_records_without_commit(row: &PartitionView) -> bool {
     matches!(row.lag, PartitionLag::NoCommit { held: Some(1..) }) && row.signs.dormancy.is_none()
 }
 
 impl Ground {
-    /// The released form of a decision: the findings, with this ground among them.
-    fn word(self, severity: Severity, verdict: Verdict, findings: Judgement, group: &GroupView) -> Judgement {
+    /// Builds the public [`Judgement`] for a decision: the findings of the rules, adjusted so that they state this
+    /// ground.
+    fn to_judgement(self, severity: Severity, verdict: Verdict, findings: Judgement, group: &GroupView) -> Judgement {
         let gravest = findings.rank();
         let Judgement { mut reasons, completeness, .. } = findings;
         let mut lead_with = |reason: Reason| {

@@ -1,7 +1,7 @@
-//! The limit that the user gave a group. Late records are critical, whatever the rules and the learned limits say. This file
-//! has all exceptions.
+//! The time-lag limit that the user set for one group. Records beyond that limit are critical, whatever the rules and
+//! the learned limits say. This file has all the exceptions.
 
-use super::excuse::{Claim, is_behind_transaction, set_aside};
+use super::excuse::{ExcuseClaim, excuse_if_unused, is_behind_transaction};
 use super::lateness::Lateness;
 use crate::evidence::{OnTimeSoon, PartitionEvidence};
 use crate::model::At;
@@ -9,18 +9,19 @@ use crate::rank::{Severity, Verdict};
 use crate::verdict::{Distance, Finding, Judgement, Reason};
 use crate::view::GroupView;
 
+/// Whether a group meets the limit that the user set for it.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum OwnLimit {
-    /// Also if it has none.
-    Kept,
-    /// Records are late, but will be on time when its drain is due.
-    Promised,
+pub(super) enum OwnLimitStatus {
+    /// The group is within its limit, or the user set none.
+    Met,
+    /// Records are late, but the group is catching up and will be on time by its drain deadline.
+    DrainsInTime,
     /// The partitions with these indexes are late.
     Missed(Box<[usize]>),
 }
 
-impl OwnLimit {
-    pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], drain: Claim, now: At) -> Self {
+impl OwnLimitStatus {
+    pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], drain: ExcuseClaim, now: At) -> Self {
         let is_late = |index: &usize| {
             let (row, evidence) = (&group.partitions[*index], &evidence[*index]);
             // Records that a transaction has just released were not readable before.
@@ -28,9 +29,9 @@ impl OwnLimit {
             evidence.limit.is_own()
                 && Lateness::of(row, evidence, evidence.limit.time(), group.thresholds.lag).is_late()
                 && is_readable
-                && set_aside(group, row).is_none()
+                && excuse_if_unused(group, row).is_none()
         };
-        // A partition that its owner passes over does not share that owner's forecast.
+        // A partition that its owner is not reading does not share the owner's forecast.
         let drains = |index: &usize| {
             let findings = &group.partitions[*index].judgement.reasons;
             findings.iter().any(|finding| finding.verdict == Verdict::CatchingUp)
@@ -38,16 +39,16 @@ impl OwnLimit {
         };
         let late: Box<[usize]> = (0..evidence.len()).filter(is_late).collect();
         if late.is_empty() {
-            Self::Kept
+            Self::Met
         } else if drain.holds_at(now) && late.iter().all(drains) {
-            Self::Promised
+            Self::DrainsInTime
         } else {
             Self::Missed(late)
         }
     }
 }
 
-/// Makes the partitions with these indexes critical. Their members and the incident follow them.
+/// Makes the partitions with the indexes in `late` critical. Their members and the incident inherit that severity.
 pub(super) fn mark_late_rows(group: &mut GroupView, late: &[usize]) {
     let threshold = group.thresholds.time_lag;
     for index in late {

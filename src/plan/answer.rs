@@ -1,19 +1,20 @@
-//! From a [`Basis`] and a [`Question`] to a [`PlanView`].
+//! Answers a [`Question`] about a [`Basis`] with a [`PlanView`].
 
 use std::collections::HashMap;
 
 use super::forecast::Forecast;
-use super::forecast::load::{DrainRange, Loads, MemberLoad};
+use super::forecast::load::DrainRange;
 use super::forecast::pauses::Pauses;
-use super::forecast::solver::{Solved, Solver};
-use super::view::{Fit, MemberChange, PlanView, PlannedMember};
-use super::{Basis, Drawbacks, Held, PartialCure, PoolGrowth, Question, QuestionError, notes};
+use super::forecast::solver::{Solution, Solver};
+use super::{
+    Basis, Drawbacks, Fit, Held, Loads, MemberChange, MemberLoad, PartialCure, PlanView, PlannedMember, PoolGrowth,
+    Question, QuestionError, notes,
+};
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::{Moves, Owner};
 use crate::assign::{Assignment, Assignor, GroupInput};
-use crate::evidence::DrainView;
-use crate::evidence::{Drain, MemberForecast};
+use crate::evidence::{Drain, DrainView, MemberForecast};
 use crate::model::Name;
 use crate::model::figures::plural;
 
@@ -21,13 +22,15 @@ use crate::model::figures::plural;
 #[derive(Debug, Clone, PartialEq)]
 pub struct Answer {
     pub plan: PlanView,
-    /// The owners by topic of the basis and partition number, as indexes into [`PlanView::members`].
+    /// The planned owner of each partition, by topic index and partition number, as an index into
+    /// [`PlanView::members`].
     owners: Vec<Vec<Option<u32>>>,
-    /// In the order of [`PlanView::members`].
+    /// The load of each member under the plan, in the order of [`PlanView::members`].
     pub(super) loads: Vec<Option<MemberLoad>>,
     pub(crate) drawbacks: Drawbacks,
+    /// Set if the plan lets only some of the late partitions catch up.
     pub(crate) partial: Option<PartialCure>,
-    /// That part is worth the moves.
+    /// The partitions that catch up justify the rebalance, even if the group as a whole drains no sooner.
     pub(super) gains_in_part: bool,
 }
 
@@ -49,7 +52,7 @@ impl Answer {
     }
 }
 
-/// Figures for the current assignment.
+/// The lag metrics and drain times of a group under its current assignment.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Answered {
     pub metrics: Metrics,
@@ -64,7 +67,7 @@ impl Basis {
         Assignment::current(&self.input)
     }
 
-    /// Figures for the current assignment.
+    /// Computes the lag metrics and drain times of the current assignment.
     pub fn now(&self) -> Answered {
         let current = self.current();
         let forecast = self.pace.forecast(&self.input, &current, 0);
@@ -76,7 +79,7 @@ impl Basis {
         }
     }
 
-    /// The answer to a question.
+    /// Runs the question's assignor on the group with the question's changes, and forecasts the result.
     ///
     /// # Errors
     /// If the question makes no sense for this group.
@@ -84,7 +87,7 @@ impl Basis {
         self.answer_holding(question, None, self.client())
     }
 
-    /// The same for a known client, with the plan that is held for the question if there is one.
+    /// Like [`Self::answer`], for a known client library. Reuses the plan in `held` if that has one for the question.
     pub(crate) fn answer_holding(
         &self,
         question: &Question,
@@ -93,42 +96,47 @@ impl Basis {
     ) -> Result<Answer, QuestionError> {
         let solver = Solver::new(self, held).for_client(client);
         let result = solver.solve(question)?;
-        let (remarks, cost_assumption) = (solver.remarks(&result), solver.cost_assumption(&result));
+        let (rate_plan_notes, cost_assumption) = (solver.rate_plan_notes(&result), solver.cost_assumption(&result));
         let asked_loads = self.member_loads(solver.pace_for(&result), &result.asked, &result.assignment);
         let drawbacks = Drawbacks::of(&solver, &result);
         let cure = solver.cure(&result);
         let gains_in_part = cure.partial.is_some()
-            && cure.gains_in_part(&solver.cure(&solver.unchanged()), solver.growing_now().len(), solver.within);
-        let Solved { asked, assignment, frontier, moves, forecast, pools, .. } = result;
+            && cure.gains_in_part(
+                &solver.cure(&solver.current_solution()),
+                solver.currently_growing_partitions().len(),
+                solver.within,
+            );
+        let Solution { asked, assignment, frontier, moves, forecast, pools, .. } = result;
         let metrics = Metrics::of(&asked, &assignment);
         let members = self.members(&asked, &metrics, &forecast, &moves);
-        let places: HashMap<&Name, usize> =
-            members.iter().enumerate().map(|(place, member)| (&member.id, place)).collect();
-        let place = |member: usize| places.get(&asked.members[member].id).copied();
+        let indexes_by_id: HashMap<&Name, usize> =
+            members.iter().enumerate().map(|(index, member)| (&member.id, index)).collect();
+        let index_of = |member: usize| indexes_by_id.get(&asked.members[member].id).copied();
         let mut owners: Vec<Vec<Option<u32>>> =
             asked.topics.iter().map(|topic| vec![None; topic.count() as usize]).collect();
-        for (member, held) in assignment.members.iter().enumerate() {
-            let owner = place(member).map(|place| place as u32);
-            for tp in held {
+        for (member, assigned) in assignment.members.iter().enumerate() {
+            let owner = index_of(member).map(|index| index as u32);
+            for tp in assigned {
                 owners[tp.topic as usize][tp.partition as usize] = owner;
             }
         }
         let mut loads = vec![None; members.len()];
         for (member, load) in asked_loads.into_iter().enumerate() {
-            if let Some(place) = place(member) {
-                loads[place] = Some(load);
+            if let Some(index) = index_of(member) {
+                loads[index] = Some(load);
             }
         }
-        let rebalance = self.pace.rebalance.filter(|_| moves.count() > 0);
+        let rebalance = if moves.count() > 0 { self.pace.rebalance } else { None };
         // The outlook counts records as if all cost the same.
         let ahead =
             if solver.costs.is_some() { [None; 2] } else { self.pace.outlook(&asked, &assignment, moves.count()) };
         let mut drains = DrainView::of(&forecast, rebalance, ahead);
-        drains.last = drains.last.and_then(place);
+        drains.last = drains.last.and_then(index_of);
         let pauses = self.pauses(question.assignor, moves.count());
-        let doubt = self.approximation(question.assignor, solver.model()).map(|why| format!("approximate: {why}"));
-        let mut notes: Vec<String> = doubt.iter().cloned().chain(remarks).collect();
-        notes.extend(notes::of_assignor(question.assignor, &asked, &metrics, self.protocol));
+        let approximation_note =
+            self.why_approximate(question.assignor, solver.model()).map(|why| format!("approximate: {why}"));
+        let mut notes: Vec<String> = approximation_note.iter().cloned().chain(rate_plan_notes).collect();
+        notes.extend(notes::assignor_caveats(question.assignor, &asked, &metrics, self.protocol));
         notes.extend(pauses.map(Pauses::words));
         notes.extend(self.unknown_assignor().map(|own| {
             format!(
@@ -137,13 +145,13 @@ impl Basis {
             )
         }));
         let plan = PlanView {
-            approximate: doubt.is_some(),
+            approximate: approximation_note.is_some(),
             assignor: question.assignor,
             question: question.clone(),
             if_used: self.unknown_assignor().is_some(),
             notes,
             pauses,
-            fit: self.fit_for(question.assignor, client),
+            fit: self.fit_for_client(question.assignor, client),
             hash_order: question.assignor.depends_on_hash_order(),
             moves: moves.count(),
             forced: moves.forced.len(),
@@ -158,10 +166,10 @@ impl Basis {
 
     /// Whether the group could use an assignor.
     pub fn fit(&self, assignor: Assignor) -> Fit {
-        self.fit_for(assignor, self.client())
+        self.fit_for_client(assignor, self.client())
     }
 
-    fn fit_for(&self, assignor: Assignor, client: Client) -> Fit {
+    fn fit_for_client(&self, assignor: Assignor, client: Client) -> Fit {
         match self.protocol {
             Some(protocol) if !assignor.protocols().contains(&protocol) => Fit::NotThisProtocol,
             None => Fit::NotThisProtocol,
@@ -171,7 +179,7 @@ impl Basis {
         }
     }
 
-    /// All members of the basis, followed by new ones.
+    /// One row for each current member, followed by one for each member that the question adds.
     fn members(&self, asked: &GroupInput, metrics: &Metrics, forecast: &Forecast, moves: &Moves) -> Vec<PlannedMember> {
         let all = asked.members.iter().zip(&metrics.loads).zip(&forecast.members);
         let planned = all.map(|((member, load), drain)| PlannedMember {
@@ -183,7 +191,8 @@ impl Basis {
             ..PlannedMember::default()
         });
         let (mut planned, mut departed): (Vec<_>, _) = (planned.collect(), vec![0; asked.departed.len()]);
-        let handovers = moves.voluntary.iter().chain(&moves.forced).map(|it| (it.partition, Some(it.from), it.to));
+        let handovers =
+            moves.voluntary.iter().chain(&moves.forced).map(|moved| (moved.partition, Some(moved.from), moved.to));
         for (partition, from, to) in handovers.chain(moves.taken.iter().map(|(partition, to)| (*partition, None, *to)))
         {
             let has_backlog = self.pace.backlog(partition) > 0;
@@ -198,7 +207,8 @@ impl Basis {
                 None => {}
             }
         }
-        let mut known: HashMap<&Name, PlannedMember> = asked.members.iter().map(|it| &it.id).zip(planned).collect();
+        let mut known: HashMap<&Name, PlannedMember> =
+            asked.members.iter().map(|member| &member.id).zip(planned).collect();
         let lost_by =
             |id: &Name| asked.departed.iter().position(|gone| gone.id == *id).map_or(0, |gone| departed[gone]);
         let mut members: Vec<PlannedMember> = Vec::with_capacity(known.len());
@@ -217,8 +227,9 @@ impl Basis {
         members
     }
 
+    /// The assumptions behind a plan, as sentences for the user.
     fn assumptions_of(&self, question: &Question, drains: &DrainView, pools: &[PoolGrowth]) -> Vec<String> {
-        let reset = Some(self.reset.words().to_owned()).filter(|_| !self.uncommitted.is_empty());
+        let reset = if self.uncommitted.is_empty() { None } else { Some(self.reset.words().to_owned()) };
         let mut assumptions: Vec<String> = reset.into_iter().chain(self.assumptions.iter().cloned()).collect();
         if drains.group.assumed {
             let DrainView { measured, of, .. } = drains;
@@ -237,33 +248,36 @@ impl Basis {
 }
 
 impl Solver<'_> {
-    /// What a reader would not expect of a plan by rates.
-    fn remarks(&self, solved: &Solved<'_>) -> Vec<String> {
-        let mut remarks = Vec::new();
+    /// Notes for the user on results of a rate-based plan that may surprise, such as uneven partition counts.
+    fn rate_plan_notes(&self, solved: &Solution<'_>) -> Vec<String> {
+        let mut rate_plan_notes = Vec::new();
         if !self.limits.is_empty() {
             let partitions = plural(self.limits.len(), "partition");
-            remarks.push(format!("no member would read {partitions} faster than now: each has a limit of its own"));
+            rate_plan_notes
+                .push(format!("no member would read {partitions} faster than now: each has a limit of its own"));
         }
         if !solved.is_by_rate {
-            return remarks;
+            return rate_plan_notes;
         }
         if self.cure(solved).curable == Drain::Never || (solved.drain() == Drain::Never && solved.moves.count() == 0) {
-            remarks.push("no assignment found that drains the lag; it grows most slowly under this one".to_owned());
+            rate_plan_notes
+                .push("no assignment found that drains the lag; it grows most slowly under this one".to_owned());
         } else if !self.has_headroom(solved) {
-            remarks.push("a member has less than 5 % of its capacity to spare".to_owned());
+            rate_plan_notes.push("a member has less than 5 % of its capacity to spare".to_owned());
         }
         let counts = || solved.assignment.members.iter().map(Vec::len);
         let (least, most) = (counts().min().unwrap_or(0), counts().max().unwrap_or(0));
         if most > least + 1 && solved.moves.count() > 0 {
-            remarks.push(format!("partition counts are uneven on purpose: {least} to {most}"));
+            rate_plan_notes.push(format!("partition counts are uneven on purpose: {least} to {most}"));
         }
-        remarks
+        rate_plan_notes
     }
 
-    /// What the drain time of a plan for several topics assumes about their records.
-    fn cost_assumption(&self, solved: &Solved<'_>) -> Option<String> {
+    /// A sentence on what a plan for several topics assumes about the processing cost of each topic's records.
+    fn cost_assumption(&self, solved: &Solution<'_>) -> Option<String> {
         let topics = &self.basis.input.topics;
-        let read = (0..topics.len()).filter(|topic| self.pace.written.get(*topic).is_some_and(|it| !it.is_empty()));
+        let read =
+            (0..topics.len()).filter(|topic| self.pace.written.get(*topic).is_some_and(|rates| !rates.is_empty()));
         if read.clone().count() < 2 || solved.moves.count() == 0 || !self.basis.is_planned_by_rate() {
             return None;
         }
@@ -272,10 +286,10 @@ impl Solver<'_> {
             return Some(format!("records of all topics cost the same{spread}"));
         };
         let by_cost = |a: &usize, b: &usize| costs[*a].total_cmp(&costs[*b]);
-        let (cheap, dear) = read.clone().min_by(by_cost).zip(read.max_by(by_cost))?;
-        let (ratio, cheap, dear) = (costs[dear] / costs[cheap], &topics[cheap].name, &topics[dear].name);
+        let (cheap, costly) = read.clone().min_by(by_cost).zip(read.max_by(by_cost))?;
+        let (ratio, cheap, costly) = (costs[costly] / costs[cheap], &topics[cheap].name, &topics[costly].name);
         Some(format!(
-            "a record of {dear} costs {ratio:.1} times as much as one of {cheap}, going by the members' throughput; \
+            "a record of {costly} costs {ratio:.1} times as much as one of {cheap}, going by the members' throughput; \
              members that keep up have room"
         ))
     }

@@ -1,5 +1,5 @@
-//! An assignment as a picture: each member is a bar, and its partitions are the segments. The screen and the report both
-//! draw these.
+//! An assignment as a picture: each member is a bar, and its partitions are the segments. The screen and the report
+//! both draw these.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -9,34 +9,36 @@ use crate::evidence::{PartitionLag, Reset};
 use crate::model::Name;
 use crate::view::{GroupView, PartitionView};
 
-/// A longer bar is cut at this load, so that the members below 100 % still have a third of the width.
+/// The load at which a bar is cut off (3.0 is 300 %), so that a load of 100 % still fills a third of the width.
 const MAX_DRAWN_LOAD: f64 = 3.0;
 
-/// What the length of a bar means.
+/// The quantity that the length of a member's bar shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Measure {
     Load,
     Lag,
 }
 
+/// Which of the two assignments is drawn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Side {
     Current,
     Planned,
 }
 
-/// A partition in a bar.
+/// The part of a member's bar that stands for one partition.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Segment<'a> {
-    /// Empty if the group has one topic.
+    /// The letter that abbreviates the partition's topic. Empty if the group has one topic.
     pub topic_letter: &'a str,
     pub partition: i32,
-    /// Its part of the bar, from 0 to 1.
+    /// The partition's fraction of the bar's length, from 0 to 1.
     pub share: f64,
+    /// The plan gives the partition to another member.
     pub moves: bool,
 }
 
-/// The bars of a group. Both sides have one measure and one scale.
+/// The bar chart of a group. The current and the planned assignment share one measure and one scale.
 #[derive(Clone, Copy)]
 pub(crate) struct Bars<'a> {
     pub group: &'a GroupView,
@@ -44,7 +46,7 @@ pub(crate) struct Bars<'a> {
     pub has_plan: bool,
 }
 
-/// The letter that stands for a topic before the numbers of its partitions.
+/// The letter that abbreviates a topic in partition labels, such as the `p` of payments in `p3`.
 #[derive(Debug, Clone)]
 pub(crate) struct TopicLetter {
     pub topic: Name,
@@ -62,7 +64,7 @@ impl Measure {
 }
 
 impl Segment<'_> {
-    /// Such as `3`, or `p3*` for a partition of payments that moves.
+    /// The text on the segment, such as `3`, or `p3*` for partition 3 of payments if the plan moves it.
     pub(crate) fn label(&self) -> String {
         format!("{}{}{}", self.topic_letter, self.partition, if self.moves { "*" } else { "" })
     }
@@ -77,18 +79,19 @@ impl<'a> Bars<'a> {
         }
     }
 
-    /// On either side. It is 0 if no load is known.
+    /// The highest load of any member under the current or the planned assignment. It is 0 if no load is known.
     pub(crate) fn highest_load(self) -> f64 {
         let highest = [Side::Current, Side::Planned].into_iter().filter_map(|side| self.loads(side)?.highest());
         highest.map(|(_, load)| load.ratio).fold(0.0, f64::max)
     }
 
-    /// A member that receives more than it reads never catches up, whatever its lag. Otherwise the lag decides who is last.
+    /// Chooses load if any member is overloaded, because such a member never catches up, whatever its lag. Otherwise
+    /// chooses lag, which then decides who finishes last.
     pub(crate) fn measure(self) -> Measure {
         if self.highest_load() > 1.0 { Measure::Load } else { Measure::Lag }
     }
 
-    /// The value that fills the whole width.
+    /// The load or lag at which a bar fills the whole width.
     pub(crate) fn scale(self) -> f64 {
         if self.measure() == Measure::Load {
             return self.highest_load().min(MAX_DRAWN_LOAD);
@@ -97,7 +100,7 @@ impl<'a> Bars<'a> {
         self.group.metrics.iter().chain(planned).map(|metrics| metrics.largest_lag).fold(1, u128::max) as f64
     }
 
-    /// The load or the lag of a member.
+    /// The load or the lag of a member, whichever [`Self::measure`] chooses.
     pub(crate) fn value(self, member: usize, side: Side) -> f64 {
         let group = self.group;
         let value = match (self.measure(), side) {
@@ -112,7 +115,7 @@ impl<'a> Bars<'a> {
         value.unwrap_or(0.0)
     }
 
-    /// A member's partitions, by topic and number.
+    /// One segment for each of a member's partitions, sorted by topic and partition number.
     pub(crate) fn segments(self, member: usize, side: Side) -> Vec<Segment<'a>> {
         let group = self.group;
         let indexes = match side {
@@ -140,7 +143,7 @@ impl<'a> Bars<'a> {
         partitions.map(segment).collect()
     }
 
-    /// The topics with their letters. Those with a backlog come first, since a narrow legend names only some.
+    /// The topics with their letters, largest backlog first, because a narrow legend has room for only some topics.
     pub(crate) fn legend(self) -> Vec<&'a TopicLetter> {
         let mut topics: Vec<&TopicLetter> = self.group.topic_letters().iter().collect();
         topics.sort_by_key(|topic| Reverse(topic.backlog));
@@ -148,15 +151,15 @@ impl<'a> Bars<'a> {
     }
 }
 
-/// The lag that plans count for a partition.
+/// The lag that plans count for a partition, in records. Without a commit, it depends on `auto.offset.reset`.
 fn assumed_lag(group: &GroupView, partition: &PartitionView) -> u64 {
     match partition.lag {
         PartitionLag::NoCommit { held } if group.lazy_plan.start.reset() == Reset::Earliest => held.unwrap_or(0),
-        lag => basis::counted(&lag),
+        lag => basis::lag_for_planning(&lag),
     }
 }
 
-/// The initials of the topics if they all differ, and otherwise a, b, c and so on.
+/// Gives each topic a letter: its initial if all initials differ, and otherwise a, b, c and so on.
 pub(super) fn topic_letters(partitions: &[PartitionView]) -> Box<[TopicLetter]> {
     let topics: Vec<&[PartitionView]> = partitions.chunk_by(|a, b| a.topic == b.topic).collect();
     let initial = |rows: &[PartitionView]| rows[0].topic.raw().chars().next().filter(char::is_ascii_alphabetic);
@@ -166,7 +169,7 @@ pub(super) fn topic_letters(partitions: &[PartitionView]) -> Box<[TopicLetter]> 
         letter: match initial(rows) {
             _ if topics.len() == 1 => String::new(),
             Some(initial) if initials.len() == topics.len() => initial.to_string(),
-            _ => alphabetic(index),
+            _ => letters_for_index(index),
         },
         backlog: rows
             .iter()
@@ -178,9 +181,9 @@ pub(super) fn topic_letters(partitions: &[PartitionView]) -> Box<[TopicLetter]> 
     topics.iter().enumerate().map(letter).collect()
 }
 
-/// Counts as spreadsheets do: a to z, and then aa.
-fn alphabetic(index: usize) -> String {
-    let mut letters = if index < 26 { String::new() } else { alphabetic(index / 26 - 1) };
+/// Converts an index to letters like a spreadsheet column: 0 is a, 25 is z, and 26 is aa.
+fn letters_for_index(index: usize) -> String {
+    let mut letters = if index < 26 { String::new() } else { letters_for_index(index / 26 - 1) };
     letters.push(char::from(b'a' + (index % 26) as u8));
     letters
 }
@@ -199,6 +202,6 @@ mod tests {
         assert_eq!(letters(&["orders", "refunds"]), ["o", "r"]);
         assert_eq!(letters(&["prod.orders", "prod.refunds"]), ["a", "b"]);
         assert_eq!(letters(&["\x1b", "7"]), ["a", "b"]);
-        assert_eq!([25, 26, 27, 702].map(alphabetic), ["z", "aa", "ab", "aaa"]);
+        assert_eq!([25, 26, 27, 702].map(letters_for_index), ["z", "aa", "ab", "aaa"]);
     }
 }

@@ -1,53 +1,52 @@
-//! The plan of a group's view. It is made when a screen, a report or advice first asks for it, because most groups of a
-//! cluster are on no screen.
+//! The plan in a group's view. It is computed only when a screen, a report or the advice asks for it, because most
+//! groups of a cluster are never displayed.
 
 use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 
-use super::answer::Answer;
 use super::bars::{self, TopicLetter};
-use super::forecast::load::{DrainRange, Loads};
+use super::forecast::load::DrainRange;
 use super::options::review::RatedReview;
-use super::view::{PlanView, Way};
-use super::{Basis, Drawbacks, Held, HeldFigures, Options, PartialCure, Question};
+use super::{Answer, Basis, Drawbacks, Held, HeldFigures, Loads, Options, PartialCure, PlanView, Question, Way};
 use crate::assign::Assignor;
-use crate::evidence::Start;
+use crate::evidence::{Drain, NoDrain, Start};
 use crate::model::Name;
 use crate::view::{GroupView, MemberView, PartitionView};
 
-/// A plan that is made on demand.
+/// A group's plan, computed on first use and then cached.
 #[derive(Debug, Clone, Default)]
 pub struct LazyPlan {
     pub(crate) question: Question,
-    /// Where the group is taken to begin in partitions without a commit.
+    /// The offset at which the group is assumed to start in partitions without a commit.
     pub(crate) start: Start,
-    origin: Origin,
+    origin: PlanOrigin,
+    /// The rates and backlogs that plans are made from. They are kept across polls so that the plan stays stable.
     figures: Option<HeldFigures>,
-    /// What follows from them.
-    held: OnceLock<Option<Arc<RatedReview>>>,
-    made: OnceLock<Option<Box<Placed>>>,
+    /// The review of the group's options, computed from `figures` on first use.
+    review: OnceLock<Option<Arc<RatedReview>>>,
+    computed: OnceLock<Option<Box<MappedPlan>>>,
     way: OnceLock<Option<Box<Way>>>,
-    /// Those of the current assignment.
+    /// The load of each member under the current assignment.
     loads: OnceLock<Box<Loads>>,
     topic_letters: OnceLock<Box<[TopicLetter]>>,
 }
 
-/// Why a view has the plan that it has.
+/// What chose the plan in a view: the configuration, a what-if question, or the advice.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Origin {
+pub(super) enum PlanOrigin {
     #[default]
     Configured,
     Asked,
     Recommended,
 }
 
-/// A plan, and the owner of each partition of the view under it.
+/// A plan, with its owners mapped to the partition rows of a [`GroupView`].
 #[derive(Debug, Clone)]
-struct Placed {
+struct MappedPlan {
     plan: PlanView,
-    /// By place in [`GroupView::partitions`].
+    /// The planned owner of each partition, in the order of [`GroupView::partitions`].
     owners: Vec<Option<usize>>,
-    /// The same by member. Only a plan that is drawn needs it.
+    /// The partition indexes of each member. Computed only when the plan is drawn.
     partitions: OnceLock<Vec<Vec<usize>>>,
     loads: Loads,
     drawbacks: Drawbacks,
@@ -55,7 +54,7 @@ struct Placed {
     gains_in_part: bool,
 }
 
-impl Placed {
+impl MappedPlan {
     fn new(answer: Answer, partitions: &[PartitionView]) -> Box<Self> {
         // The basis has the topics in the same order as the partitions.
         let topics = partitions.chunk_by(|a, b| a.topic == b.topic).enumerate();
@@ -73,7 +72,7 @@ impl Placed {
     }
 }
 
-/// The question decides the plan: the rest follows from the group's other fields.
+/// Compares only the questions, because the rest of a plan follows from the group's other fields.
 impl PartialEq for LazyPlan {
     fn eq(&self, other: &Self) -> bool {
         self.question == other.question
@@ -81,26 +80,27 @@ impl PartialEq for LazyPlan {
 }
 
 impl LazyPlan {
-    /// The plan that answers `question`, when something asks for it.
+    /// Creates a plan that will answer `question` on first use.
     pub fn of(question: Question) -> Self {
         Self { question, ..Self::default() }
     }
 
-    /// The same group's plan for another question, with its answer.
-    pub(super) fn answered(&self, answer: Answer, partitions: &[PartitionView], origin: Origin) -> Self {
-        let (question, made) = (answer.plan.question.clone(), Some(Placed::new(answer, partitions)).into());
-        let (start, figures, held) = (self.start, self.figures.clone(), self.held.clone());
-        Self { question, start, origin, figures, held, made, ..Self::default() }
+    /// Returns a copy of this plan that has `answer`, and the question that it answers, in place of its own.
+    pub(super) fn with_answer(&self, answer: Answer, partitions: &[PartitionView], origin: PlanOrigin) -> Self {
+        let (question, computed) = (answer.plan.question.clone(), Some(MappedPlan::new(answer, partitions)).into());
+        let (start, figures, review) = (self.start, self.figures.clone(), self.review.clone());
+        Self { question, start, origin, figures, review, computed, ..Self::default() }
     }
 
-    pub(super) fn hold(&mut self, figures: HeldFigures) {
+    /// Sets the figures that plans are made from, and discards everything that was computed from the previous ones.
+    pub(super) fn set_figures(&mut self, figures: HeldFigures) {
         self.forget();
         self.figures = Some(figures);
     }
 
-    /// Forgets the plan, because the group's basis has changed.
+    /// Discards the cached plan. Call this after the group's basis has changed.
     pub(crate) fn forget(&mut self) {
-        (self.held, self.made, self.way, self.loads, self.topic_letters) = Default::default();
+        (self.review, self.computed, self.way, self.loads, self.topic_letters) = Default::default();
     }
 
     fn held(&self, basis: &Basis) -> Option<&Held> {
@@ -108,28 +108,29 @@ impl LazyPlan {
     }
 
     fn review(&self, basis: &Basis) -> Option<&RatedReview> {
-        self.held.get_or_init(|| Some(self.figures.as_ref()?.review(basis))).as_deref()
+        self.review.get_or_init(|| Some(self.figures.as_ref()?.review(basis))).as_deref()
     }
 
-    fn make(&self, group: &GroupView) -> Option<Box<Placed>> {
+    fn compute(&self, group: &GroupView) -> Option<Box<MappedPlan>> {
         let mut whole = Cow::Borrowed(group);
         if group.packed.is_some() {
             whole.to_mut().unpack();
         }
         let basis = whole.basis.as_ref().filter(|basis| !basis.current().is_empty())?;
-        let answer =
-            basis.answer_holding(&whole.without_silent(&self.question), self.held(basis), whole.client()).ok()?;
-        Some(Placed::new(answer, &group.partitions))
+        let answer = basis
+            .answer_holding(&whole.question_without_stalled_members(&self.question), self.held(basis), whole.client())
+            .ok()?;
+        Some(MappedPlan::new(answer, &group.partitions))
     }
 }
 
-/// For tests and benches, which need no answer to a question.
+/// Wraps a finished plan, for tests and benchmarks. The result knows no owners of partitions.
 impl From<PlanView> for LazyPlan {
     fn from(plan: PlanView) -> Self {
         let question = plan.question.clone();
         Self {
             question,
-            made: Some(Box::new(Placed {
+            computed: Some(Box::new(MappedPlan {
                 plan,
                 owners: Vec::new(),
                 partitions: OnceLock::new(),
@@ -145,8 +146,8 @@ impl From<PlanView> for LazyPlan {
 }
 
 impl GroupView {
-    /// The basis, also of a packed group.
-    pub(crate) fn any_basis(&self) -> Option<Arc<Basis>> {
+    /// The group's basis. A packed group stores none, so a copy of the group is unpacked to get it.
+    pub(crate) fn basis_even_if_packed(&self) -> Option<Arc<Basis>> {
         if self.packed.is_none() {
             return self.basis.clone();
         }
@@ -155,13 +156,24 @@ impl GroupView {
         whole.basis
     }
 
-    fn placed(&self) -> Option<&Placed> {
-        self.lazy_plan.made.get_or_init(|| self.lazy_plan.make(self)).as_deref()
+    /// The drain time of the current assignment, which a plan must beat. Unlike the displayed drain time, it is also
+    /// available while the lag trend is too short or too flat to confirm it.
+    pub(crate) fn drain_at_present_rates(&self) -> Drain {
+        match self.drains.unwrap_or_default().group.drain {
+            shown @ Drain::None(NoDrain::Uncertain) => {
+                self.basis_even_if_packed().map_or(shown, |basis| basis.now().drains.group.drain)
+            }
+            shown => shown,
+        }
     }
 
-    /// A member that has crashed stays in the group until its session ends, with the capacity that it once had.
-    /// A lag-balanced plan must leave it nothing, as long as others read.
-    pub(super) fn without_silent(&self, question: &Question) -> Question {
+    fn mapped_plan(&self) -> Option<&MappedPlan> {
+        self.lazy_plan.computed.get_or_init(|| self.lazy_plan.compute(self)).as_deref()
+    }
+
+    /// Returns the question with members removed that have a backlog but read nothing while others read. A crashed
+    /// member stays in the group until its session times out, and a lag-balanced plan must not give it partitions.
+    pub(super) fn question_without_stalled_members(&self, question: &Question) -> Question {
         let is_silent = |member: &&MemberView| {
             let mut rows = member.partitions.iter().flatten().filter_map(|index| self.partitions.get(*index));
             rows.clone().any(|row| row.signs.owner_trend.is_some() && !row.rates.awaits_commit)
@@ -175,47 +187,52 @@ impl GroupView {
         question
     }
 
-    /// Another assignment for the group, next to the current one. `None` while nothing is assigned (during a rebalance,
-    /// or without topics), for groups that assign no partitions, and if it is not known who owns what.
+    /// The planned assignment, for comparison with the current one. `None` while nothing is assigned (during a
+    /// rebalance, or without topics), for groups that assign no partitions, and if the owners are unknown.
     pub fn plan(&self) -> Option<&PlanView> {
-        self.placed().map(|placed| &placed.plan)
+        self.mapped_plan().map(|mapped_plan| &mapped_plan.plan)
     }
 
-    /// The loads of its members now.
+    /// The load (write rate ÷ capacity) of each member under the current assignment.
     pub(crate) fn loads(&self) -> &Loads {
-        self.lazy_plan.loads.get_or_init(|| Box::new(self.any_basis().map(|basis| basis.loads()).unwrap_or_default()))
+        self.lazy_plan
+            .loads
+            .get_or_init(|| Box::new(self.basis_even_if_packed().map(|basis| basis.loads()).unwrap_or_default()))
     }
 
-    /// The same under the plan, by index into [`PlanView::members`].
+    /// The load of each member under the plan, in the order of [`PlanView::members`].
     pub(crate) fn planned_loads(&self) -> Option<&Loads> {
-        self.placed().map(|placed| &placed.loads)
+        self.mapped_plan().map(|mapped_plan| &mapped_plan.loads)
     }
 
-    /// What the plan cures, if that is not the whole lag.
+    /// Which late partitions catch up under the plan, if only some of them do.
     pub(crate) fn planned_partial_cure(&self) -> Option<&PartialCure> {
-        self.placed()?.partial.as_ref()
+        self.mapped_plan()?.partial.as_ref()
     }
 
-    /// Whether that part is worth the plan's moves.
+    /// Whether the plan is worth a rebalance for the partitions that catch up, although others stay behind.
     pub(crate) fn gains_in_part(&self) -> bool {
-        self.placed().is_some_and(|placed| placed.gains_in_part)
+        self.mapped_plan().is_some_and(|mapped_plan| mapped_plan.gains_in_part)
     }
 
-    /// What the plan costs in the long run, in sentences.
+    /// Sentences on the plan's lasting disadvantages, such as reads across racks.
     pub(crate) fn plan_drawbacks(&self) -> Vec<String> {
-        self.placed().map(|placed| placed.drawbacks.sentences(&|id| self.name_by_id(id))).unwrap_or_default()
+        self.mapped_plan()
+            .map(|mapped_plan| mapped_plan.drawbacks.sentences(&|id| self.name_by_id(id)))
+            .unwrap_or_default()
     }
 
+    /// The display name of the member with this id, or the id itself if the group has no such member.
     pub(crate) fn name_by_id(&self, id: &Name) -> Name {
         self.members.iter().find(|member| member.id == *id).map_or_else(|| id.clone(), MemberView::name)
     }
 
-    /// The plans and the recommendation that hold for a group with a backlog and known rates.
+    /// The cached plans and recommendation. Only a group with a backlog and known rates has them.
     pub(crate) fn held(&self) -> Option<&Held> {
         self.lazy_plan.held(self.basis.as_ref()?)
     }
 
-    /// The list of options that follows from [`Self::held`].
+    /// The options of the review in [`Self::held`], each with its forecast.
     pub(crate) fn held_options(&self) -> Option<Options> {
         Some(self.lazy_plan.review(self.basis.as_ref()?)?.options.clone())
     }
@@ -223,29 +240,31 @@ impl GroupView {
     /// Whether the user asked for the plan, with a what-if question or `--plan-assignor`.
     pub(crate) fn is_plan_requested(&self) -> bool {
         match self.lazy_plan.origin {
-            Origin::Configured => self.lazy_plan.question != Question::of(Assignor::default()),
-            Origin::Asked => true,
-            Origin::Recommended => false,
+            PlanOrigin::Configured => self.lazy_plan.question != Question::of(Assignor::default()),
+            PlanOrigin::Asked => true,
+            PlanOrigin::Recommended => false,
         }
     }
 
-    /// Whether Do is about the plan: it was asked for, or it is the recommended option.
+    /// Whether the `Do` line of the advice refers to the plan: the user asked for the plan, or the advice recommends
+    /// it.
     pub(crate) fn is_plan_next_step(&self) -> bool {
         self.is_plan_requested()
             || self.advised_switch().is_some_and(|advised| advised.assignor == Assignor::LagBalanced)
     }
 
-    /// Whether the plan is the one to copy: Do is about it, or it would help and Do names no other option.
+    /// Whether to offer the plan for copying: the `Do` line refers to the plan, or the plan would help and the advice
+    /// names no other change.
     pub(crate) fn offers_plan(&self) -> bool {
         self.is_plan_next_step() || (self.would_gain() && self.advised_change().is_none())
     }
 
     /// The partitions that the plan gives a member, as indexes into [`Self::partitions`].
     pub(crate) fn planned_partitions(&self, member: usize) -> &[usize] {
-        let Some(placed) = self.placed() else { return &[] };
-        let by_member = placed.partitions.get_or_init(|| {
-            let mut by_member = vec![Vec::new(); placed.plan.members.len()];
-            for (index, owner) in placed.owners.iter().enumerate() {
+        let Some(mapped_plan) = self.mapped_plan() else { return &[] };
+        let by_member = mapped_plan.partitions.get_or_init(|| {
+            let mut by_member = vec![Vec::new(); mapped_plan.plan.members.len()];
+            for (index, owner) in mapped_plan.owners.iter().enumerate() {
                 if let Some(partitions) = owner.and_then(|owner| by_member.get_mut(owner)) {
                     partitions.push(index);
                 }
@@ -255,14 +274,14 @@ impl GroupView {
         by_member.get(member).map_or(&[], Vec::as_slice)
     }
 
-    /// Makes the plan, and all that the bars of both assignments need.
+    /// Computes and caches the plan, the loads and the topic letters, so that drawing the bars computes nothing.
     pub(crate) fn prepare_bars(&self) {
         self.loads();
         self.topic_letters();
         self.planned_partitions(0);
     }
 
-    /// Sorted by topic.
+    /// The letter that abbreviates each topic, sorted by topic name.
     pub(super) fn topic_letters(&self) -> &[TopicLetter] {
         self.lazy_plan.topic_letters.get_or_init(|| bars::topic_letters(&self.partitions))
     }
@@ -272,41 +291,42 @@ impl GroupView {
         self.planned_loads()?.drain_range(self.plan()?)
     }
 
-    /// How to get the plan, or come close to it, with an assignor that Kafka ships. `None` if none beats the current
-    /// assignment.
+    /// The built-in assignor that gives the plan or comes closest to it. `None` if no built-in assignor beats the
+    /// current assignment.
     pub fn way(&self) -> Option<&Way> {
         self.lazy_plan.way.get_or_init(|| self.basis.as_ref()?.way(self.plan()?).map(Box::new)).as_deref()
     }
 
-    /// The owner of a partition under the plan, as an index into [`PlanView::members`]. `place` is an index into
-    /// [`Self::partitions`].
-    pub fn planned_owner(&self, place: usize) -> Option<usize> {
-        *self.placed()?.owners.get(place)?
+    /// The owner under the plan of the partition at `index` in [`Self::partitions`], as an index into
+    /// [`PlanView::members`].
+    pub fn planned_owner(&self, index: usize) -> Option<usize> {
+        *self.mapped_plan()?.owners.get(index)?
     }
 }
 
 impl GroupView {
-    /// How many records less the most loaded member has under the plan. Negative if it has more; `None` without a plan.
+    /// By how many records the plan lowers the largest member lag. Negative if that lag rises; `None` without a plan.
     pub fn gain(&self) -> Option<i128> {
         let (plan, now) = (self.plan()?, self.metrics.as_ref()?);
-        Some(difference(now.largest_lag, plan.metrics.largest_lag))
+        Some(signed_difference(now.largest_lag, plan.metrics.largest_lag))
     }
 
-    /// How many records less a member has under the plan. Negative if it has more; `None` without a plan.
-    pub fn member_gain(&self, place: usize) -> Option<i128> {
-        let then = self.plan()?.members.get(place)?.lag;
-        let now = self.metrics.as_ref()?.loads.get(place).map_or(0, |load| load.lag);
-        Some(difference(now, then))
+    /// By how many records the plan lowers the lag of the member at `index`. Negative if the lag rises; `None` without
+    /// a plan.
+    pub fn member_gain(&self, index: usize) -> Option<i128> {
+        let then = self.plan()?.members.get(index)?.lag;
+        let now = self.metrics.as_ref()?.loads.get(index).map_or(0, |load| load.lag);
+        Some(signed_difference(now, then))
     }
 
-    /// Why the group can have no plan, in a few words. `None` if it only lacks an assignment.
+    /// Why this kind of group never has a plan, in a few words. `None` for groups that can have one.
     pub fn no_plan(&self) -> Option<&'static str> {
         let tasks = self.basis.as_ref().is_some_and(|basis| basis.assigns_tasks());
         tasks.then_some("no plan: Kafka Streams assigns whole tasks")
     }
 }
 
-/// `a − b`. Sums of lags are far from the limits of 128 bits.
-fn difference(a: u128, b: u128) -> i128 {
+/// Returns `a − b` with its sign. Sums of lags are far too small to overflow 128 bits.
+fn signed_difference(a: u128, b: u128) -> i128 {
     i128::try_from(a).unwrap_or(i128::MAX) - i128::try_from(b).unwrap_or(i128::MAX)
 }

@@ -1,8 +1,27 @@
-//! Plans: other assignments for a group, next to the current one. A [`Basis`] is the group as an assignor sees it, a
-//! [`Question`] is what to change, and a [`PlanView`] is the answer. The dashboard, the reports and the replay of a
-//! saved plan all use this code, so the same facts give the same figures.
+//! What would help? This stage forecasts how a group's lag would drain under other assignors and with other members.
+//! A [`Basis`] is the group as an assignor sees it, a [`Question`] says what to change, and a [`PlanView`] is the
+//! answer. The dashboard, the reports and saved plans all use this code, so the same facts give the same figures.
 //!
-//! [`PlanView`]: self::view::PlanView
+//! | entry | subject |
+//! | --- | --- |
+//! | [`basis`] | the input of a plan: members, lags, rates, and what lagtop has learned about the consumers |
+//! | [`forecast`] | runs an assignor, and predicts drain times, loads and pauses |
+//! | [`options`] | the ranked list of changes that an operator can make |
+//! | [`answer`] | answers one question with a plan |
+//! | [`notes`] | the caveats that are shown with a plan |
+//! | [`view`] | the plan as screens and reports see it |
+//! | [`lazy`] | computes the plan of a group's view on first use |
+//! | [`mod@what_if`] | a group's view under a what-if question |
+//! | [`bars`] | the bar chart of the current and the planned assignment |
+//!
+//! # Example
+//!
+//! Members a and b can each read 50 records a second. Range gives a the partitions 0 and 1, which each receive 30/s
+//! and have a backlog of 3,000 records. It gives b the partitions 2 and 3, which each receive 10/s. The load of a is
+//! 60 ÷ 50 = 120 %, so its lag never drains. Round robin would give each member one busy and one quiet partition.
+//! Each load would be 80 %, which is below the 95 % that a plan may use, and the backlog would drain in
+//! 3,000 ÷ (50 − 40) = 300 s, plus the delay of the rebalance. That is within the default `--drain-within` of
+//! 30 minutes and needs only a setting, so round robin is the recommended option.
 
 mod answer;
 mod bars;
@@ -21,14 +40,11 @@ use crate::assign::client_model::ClientModel;
 use crate::assign::stack::Stack;
 use crate::assign::switch::Setup;
 use crate::assign::what_if::WhatIfError;
-use crate::assign::{AssignError, Assignor, GroupInput, Protocol, TopicPartition};
-use crate::evidence::DrainView;
-use crate::evidence::NoDrain;
-use crate::evidence::Outlook;
+use crate::assign::{AssignError, Assignor, GroupInput, MemberInput, Protocol, TopicPartition};
+use crate::evidence::{DrainView, NoDrain, Outlook, Reset};
 use crate::model::Name;
 use forecast::{Forecast, Pace};
 
-use crate::evidence::Reset;
 pub use answer::{Answer, Answered};
 pub(crate) use bars::{Bars, Measure, Segment, Side};
 pub(crate) use basis::holding::HeldFigures;
@@ -37,7 +53,6 @@ pub(crate) use forecast::drawbacks::Drawbacks;
 pub(crate) use forecast::load::{Loads, MemberLoad};
 pub(crate) use forecast::outlook::AHEAD;
 pub(crate) use forecast::promise::BrokenPromise;
-use forecast::promise::Promises;
 pub use lazy::LazyPlan;
 pub(crate) use options::change::Change;
 #[cfg(test)]
@@ -52,20 +67,22 @@ pub(crate) use view::{Fit, MemberChange, PlanView, PlannedMember, Way};
 pub(crate) use what_if::recommending;
 pub use what_if::what_if;
 
-/// The input of a plan.
+/// The input of a plan: a group's members, subscriptions, assignment, lags and rates at one moment.
 #[derive(Debug, Clone, Default, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Basis {
-    /// The group's protocol, which decides what assignors it can use; `None` if it is not known.
+    /// The group's protocol, which decides what assignors the group can use; `None` if it is not known.
     pub protocol: Option<Protocol>,
-    /// The group's current assignor, by the group's name for it.
+    /// The name of the group's current assignor, as the broker reports it.
     pub assignor: Option<Name>,
+    /// The members, topics and lags, in the form that assignors take.
     pub input: GroupInput,
+    /// The write rates, backlogs and member capacities that forecasts use.
     pub pace: Pace,
     /// Partitions without a commit, and how many records each of them holds.
     pub uncommitted: Vec<(TopicPartition, u64)>,
-    /// What they count for.
+    /// The assumed `auto.offset.reset`, which decides whether the records in `uncommitted` count as lag.
     pub reset: Reset,
-    /// What the plan assumes besides, in words.
+    /// Further assumptions of the plan, as sentences for the user.
     pub assumptions: Vec<String>,
 }
 
@@ -73,17 +90,17 @@ pub struct Basis {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Question {
     pub assignor: Assignor,
-    /// `lag-balanced` only: the most partitions that may change hands.
+    /// The most partitions that may move to another member. Only `lag-balanced` accepts this limit.
     pub max_moves: Option<u32>,
-    /// How many members to add or, if negative, to remove. Those with the least lag leave.
+    /// How many members to add or, if negative, to remove. The members with the least lag are removed first.
     pub members: i32,
-    /// Members that leave.
+    /// The ids of members to remove from the group.
     pub without: Vec<Name>,
-    /// Topics, and how many partitions each of them would have.
+    /// New partition counts, as pairs of a topic name and its total number of partitions.
     pub partitions: Vec<(Name, u32)>,
 }
 
-/// Why a question has no answer.
+/// Why a [`Question`] cannot be answered for a group.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum QuestionError {
     #[error(transparent)]
@@ -98,12 +115,12 @@ pub enum QuestionError {
 }
 
 impl Basis {
-    /// The same group, if its consumers have this `auto.offset.reset`.
+    /// Returns this basis with the lags of uncommitted partitions recomputed for an `auto.offset.reset` of `reset`.
     #[must_use]
     pub fn with_reset(mut self, reset: Reset) -> Self {
         self.reset = reset;
-        for (TopicPartition { topic, partition }, held) in &self.uncommitted {
-            let lag = if reset == Reset::Earliest { *held } else { 0 };
+        for (TopicPartition { topic, partition }, retained) in &self.uncommitted {
+            let lag = if reset == Reset::Earliest { *retained } else { 0 };
             let (topic, partition) = (*topic as usize, *partition as usize);
             let lags = self.input.topics.get_mut(topic).and_then(|topic| topic.lags.get_mut(partition));
             let backlog = self.pace.backlog.get_mut(topic).and_then(|topic| topic.get_mut(partition));
@@ -112,7 +129,8 @@ impl Basis {
         self
     }
 
-    /// The same for a group that has no forecast only because that setting was unknown.
+    /// Like [`Self::with_reset`], and also re-enables the forecast of a group that had none only because its
+    /// `auto.offset.reset` was unknown.
     pub(crate) fn starting_at(self, reset: Reset) -> Self {
         let mut basis = self.with_reset(reset);
         // Nothing shows how many records have arrived since a consumer began at the end of such a partition.
@@ -134,7 +152,7 @@ impl Basis {
         Assignor::of_group(self.protocol?, self.assignor.as_ref()?.raw())
     }
 
-    /// Its consumers, as far as the member ids reveal them.
+    /// The client library and framework of the group's consumers, as far as the member ids reveal them.
     pub(crate) fn stack(&self) -> Stack {
         Stack::of_group(self.input.members.iter().map(|member| &member.id), self.assignor.as_ref())
     }
@@ -143,7 +161,7 @@ impl Basis {
         self.stack().client
     }
 
-    /// Whose assignors forecast the group, if `assumed` is what its client seems to be.
+    /// The client library whose assignors forecasts imitate. `assumed` is the library that the group seems to use.
     pub(crate) fn model(&self, assumed: Client) -> ClientModel {
         match self.own_assignor() {
             Some(own) if own.is_built_in() && self.protocol == Some(Protocol::Classic) => {
@@ -153,7 +171,7 @@ impl Basis {
         }
     }
 
-    /// The same stack, with the library that the assignment reveals if no client id does.
+    /// Returns `stack`. If its client library is unknown, substitutes the library that the current assignment reveals.
     pub(crate) fn with_revealed_client(&self, stack: Stack) -> Stack {
         if stack.client != Client::Unknown {
             return stack;
@@ -161,18 +179,19 @@ impl Basis {
         self.model(stack.client).revealed_client().map_or(stack, Stack::plain)
     }
 
-    /// What a switch of the assignor starts from.
+    /// The group's client library, assignor and kind of membership, which decide the instructions for switching
+    /// assignors.
     pub(crate) fn setup(&self, Stack { client, runtime }: Stack) -> Setup {
         let has_static_members = self.input.members.iter().any(|member| member.instance_id.is_some());
         Setup { client, runtime, assignor: self.own_assignor(), has_static_members, topics: self.input.topics.len() }
     }
 
-    /// Whether consumers have stopped or are stuck, which no assignment cures.
-    fn is_blocked(&self) -> bool {
+    /// Whether the consumers have stopped or stalled, which no other assignment would fix.
+    fn is_stopped_or_stalled(&self) -> bool {
         matches!(self.pace.none, Some(NoDrain::Stopped | NoDrain::Stalled))
     }
 
-    /// The group's assignor, if lagtop does not know what it does.
+    /// The name of the group's assignor, if it is a custom one that lagtop cannot simulate.
     pub fn unknown_assignor(&self) -> Option<&Name> {
         let (protocol, name) = (self.protocol?, self.assignor.as_ref()?);
         (!name.is_empty() && Assignor::of_group(protocol, name.raw()).is_none()).then_some(name)
@@ -181,23 +200,23 @@ impl Basis {
     /// The number of tasks that the assignment shows. Partitions with the same number on the same member are one task
     /// (a-0 and b-0).
     pub fn tasks(&self) -> usize {
-        let held = |member: &crate::assign::MemberInput| {
+        let tasks_of = |member: &MemberInput| {
             let mut numbers: Vec<u32> = member.owned.iter().map(|tp| tp.partition).collect();
             numbers.sort_unstable();
             numbers.dedup();
             numbers.len()
         };
-        self.input.members.iter().map(held).sum()
+        self.input.members.iter().map(tasks_of).sum()
     }
 }
 
 impl Question {
-    /// The question for the unchanged group under this assignor.
+    /// A question that changes only the assignor.
     pub fn of(assignor: Assignor) -> Self {
         Self { assignor, ..Self::default() }
     }
 
-    /// Whether the question leaves the group unchanged.
+    /// Whether the question changes only the assignor: no members, no partition counts, and no limit on moves.
     pub fn is_plain(&self) -> bool {
         *self == Self::of(self.assignor)
     }

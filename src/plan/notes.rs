@@ -6,8 +6,8 @@ use crate::assign::metrics::Metrics;
 use crate::assign::{Assignor, GroupInput, Protocol};
 
 impl Basis {
-    /// Why the group's client may assign differently than `model` says.
-    pub(super) fn approximation(&self, assignor: Assignor, model: ClientModel) -> Option<String> {
+    /// Why the group's client library may assign differently than lagtop predicts, as a sentence for the user.
+    pub(super) fn why_approximate(&self, assignor: Assignor, model: ClientModel) -> Option<String> {
         if self.protocol != Some(Protocol::Classic)
             || !assignor.is_built_in()
             || assignor.protocols() != [Protocol::Classic]
@@ -25,8 +25,8 @@ impl Basis {
     }
 }
 
-/// Notes about an assignor's plan, for the user.
-pub(super) fn of_assignor(
+/// Caveats about an assignor's plan, as sentences for the user.
+pub(super) fn assignor_caveats(
     assignor: Assignor,
     asked: &GroupInput,
     metrics: &Metrics,
@@ -35,7 +35,8 @@ pub(super) fn of_assignor(
     let mut notes = Vec::new();
     let counts = || metrics.loads.iter().map(|load| load.partitions);
     let (most, least) = (counts().max().unwrap_or(0), counts().min().unwrap_or(0));
-    let share_topics = || asked.members.windows(2).all(|it| it[0].topics == it[1].topics && it[0].topics.len() > 1);
+    let share_topics =
+        || asked.members.windows(2).all(|pair| pair[0].topics == pair[1].topics && pair[0].topics.len() > 1);
     if assignor == Assignor::LagBased && most > least + 1 && share_topics() {
         notes.push(format!(
             "lag-based works topic by topic: one member gets {most} partitions, another {least}, with the same topics"

@@ -1,14 +1,12 @@
-//! The view of a plan, for screens and reports.
-
-use crate::assign::Assignor;
-use crate::assign::lag_balanced::FrontierPoint;
-use crate::assign::metrics::Metrics;
-use crate::evidence::DrainView;
-use crate::evidence::{Drain, MemberForecast};
-use crate::model::Name;
+//! A plan as screens and reports see it.
 
 use super::Question;
 use super::forecast::pauses::Pauses;
+use crate::assign::Assignor;
+use crate::assign::lag_balanced::FrontierPoint;
+use crate::assign::metrics::Metrics;
+use crate::evidence::{Drain, DrainView, MemberForecast};
+use crate::model::Name;
 
 /// The assignment that an assignor would make, for the group as it is or with the changes that a question asks for.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -20,41 +18,45 @@ pub struct PlanView {
     /// Figures for the members that stay or are new, in the order of [`Self::members`].
     pub metrics: Metrics,
     pub drains: DrainView,
-    /// How many partitions change hands.
+    /// How many partitions move to another member.
     pub moves: usize,
-    /// How many of these moves any plan needs, because the owner left or does not subscribe to the topic.
+    /// How many of the moves are unavoidable, because the owner left or does not subscribe to the topic.
     pub forced: usize,
-    /// The smallest possible lag of the most loaded member for each number of moves, while more moves still help.
-    /// Forced moves count. Only `lag-balanced` has it. A plan by rates has two points: no moves, and the plan.
+    /// For each number of moves, the lowest lag that the most loaded member can have, up to the point where more moves
+    /// stop helping. Forced moves are included. Only `lag-balanced` has a frontier. A plan that is made from rates has
+    /// just two points: no moves, and the plan.
     pub frontier: Vec<FrontierPoint>,
+    /// Whether the group could switch to the plan's assignor.
     pub fit: Fit,
-    /// The plan depends on the order of a Java hash table. Another run may assign other partitions, but the same
-    /// number.
+    /// The plan depends on the iteration order of a Java hash table. In a real rebalance a member may get other
+    /// partitions, but the same number of them.
     pub hash_order: bool,
     /// lagtop does not know the group's own assignor. This is the plan that the group would have if it used
     /// [`Self::assignor`].
     pub if_used: bool,
     /// The group's client may assign differently than lagtop predicts. A note says why.
     pub approximate: bool,
-    /// Which partitions pause on the way to it; `None` if nothing moves, or if that is not known.
+    /// How many partitions pause during the switch to the plan; `None` if nothing moves, or if that is not known.
     pub pauses: Option<Pauses>,
-    /// Notes for the user.
+    /// Caveats about the plan, as sentences for the user.
     pub notes: Vec<String>,
-    /// What the plan assumes, in words.
+    /// The assumptions behind the plan, as sentences for the user.
     pub assumptions: Vec<String>,
 }
 
+/// One member's partitions, lag and drain time under a plan.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PlannedMember {
     pub id: Name,
     pub presence: MemberChange,
     pub partitions: usize,
-    /// Lag of those partitions, in records.
+    /// The total lag of the member's planned partitions, in records.
     pub lag: u128,
-    /// How many partitions the member would get, and how many it would give up.
+    /// How many partitions the member would receive that it does not have now.
     pub gained: usize,
+    /// How many of its current partitions the member would give up.
     pub lost: usize,
-    /// Some of them have a backlog.
+    /// At least one partition that the member gains or loses has a backlog.
     pub moves_backlog: bool,
     pub drain: MemberForecast,
 }
@@ -71,41 +73,44 @@ pub enum MemberChange {
 /// Whether a group could use an assignor.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Fit {
-    /// Yes, by configuration only.
+    /// The group can switch to the assignor by configuration alone.
     BuiltIn,
-    /// Only with a custom class in `partition.assignment.strategy`: the assignor is not part of Kafka.
+    /// The group needs a custom class in `partition.assignment.strategy`, because the assignor is not part of Kafka.
     OwnClass,
-    /// No, the assignor is not available to groups of this protocol.
+    /// The assignor is not available to groups of this protocol.
     #[default]
     NotThisProtocol,
 }
 
-/// An assignor that Kafka ships and that gives the plan, or comes close to it.
+/// A built-in assignor that gives a plan's result or comes close to it, with the client setting that selects it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Way {
-    /// The client's property.
+    /// The name of the client property that selects the assignor, such as `partition.assignment.strategy`.
     pub property: &'static str,
     pub value: &'static str,
     pub assignor: Assignor,
-    /// It is the plan's own assignor.
+    /// The built-in assignor is the one that the plan was made with.
     pub exact: bool,
-    /// It does as well as the plan: no more lag for the most loaded member, the same partition counts, and no more
-    /// moves. Members may get other partitions.
+    /// The built-in assignor does as well as the plan: no more lag for the most loaded member, the same partition
+    /// counts, and no more moves. Members may get other partitions.
     pub same: bool,
-    /// The largest member lag, and the number of moves, that it gives.
+    /// The largest member lag under the built-in assignor, in records.
     pub largest_lag: u128,
+    /// How many partitions the built-in assignor would move.
     pub moves: usize,
 }
 
 impl PlannedMember {
-    /// Whether it stays, and has no backlog under the plan, nor with its drain time `now`.
+    /// Whether the plan hardly concerns this member: it stays, gains and loses no backlog, and is caught up both under
+    /// the plan and in its current forecast `now`.
     pub(crate) fn is_bystander(&self, now: MemberForecast) -> bool {
         self.presence == MemberChange::Stays && !self.moves_backlog && [now.drain, self.drain.drain] == [Drain::Done; 2]
     }
 }
 
 impl PlanView {
-    /// How many of its members share one row: the bystanders, if they are many and not all.
+    /// How many members a table collapses into one row: all the unaffected members (`bystanders`) if there are at least
+    /// 6 and some member is affected, and otherwise 0.
     pub(crate) fn folded(&self, bystanders: usize) -> usize {
         if (6..self.members.len()).contains(&bystanders) { bystanders } else { 0 }
     }

@@ -1,26 +1,27 @@
 //! The view of a group under a what-if question.
 
-use super::lazy::Origin;
+use super::lazy::PlanOrigin;
 use super::{MemberChange, Question, QuestionError};
 use crate::view::{GroupView, MemberView};
 
-/// The group's view with the answer to `question` as its plan. New members come last. Members that leave stay in the
-/// list and hold nothing under the plan. A group that can have no plan is returned unchanged.
+/// Returns the group's view with the answer to `question` as its plan. New members come last. Members that leave stay
+/// in the list and get no partitions. A group that can have no plan is returned unchanged.
 ///
 /// # Errors
 /// If the question makes no sense for this group.
 pub fn what_if(group: &GroupView, question: &Question) -> Result<GroupView, QuestionError> {
-    with_plan(group, question, Origin::Asked)
+    with_plan(group, question, PlanOrigin::Asked)
 }
 
-/// The group's view with the plan that its advice recommends.
+/// Like [`what_if`], but marks the plan as recommended by the advice instead of requested by the user.
 pub(crate) fn recommending(group: &GroupView, question: &Question) -> Option<GroupView> {
-    with_plan(group, question, Origin::Recommended).ok()
+    with_plan(group, question, PlanOrigin::Recommended).ok()
 }
 
-fn with_plan(group: &GroupView, question: &Question, origin: Origin) -> Result<GroupView, QuestionError> {
+fn with_plan(group: &GroupView, question: &Question, origin: PlanOrigin) -> Result<GroupView, QuestionError> {
     let Some(basis) = &group.basis else { return Ok(group.clone()) };
-    let mut answer = basis.answer_holding(&group.without_silent(question), group.held(), group.client())?;
+    let mut answer =
+        basis.answer_holding(&group.question_without_stalled_members(question), group.held(), group.client())?;
     answer.plan.question = question.clone();
     // The advice is about the group as it is, without the question.
     group.advice();
@@ -28,6 +29,6 @@ fn with_plan(group: &GroupView, question: &Question, origin: Origin) -> Result<G
     for member in answer.plan.members.iter().filter(|member| member.presence == MemberChange::New) {
         asked.members.push(MemberView { id: member.id.clone(), partitions: Some(Vec::new()), ..MemberView::default() });
     }
-    asked.lazy_plan = group.lazy_plan.answered(answer, &asked.partitions, origin);
+    asked.lazy_plan = group.lazy_plan.with_answer(answer, &asked.partitions, origin);
     Ok(asked)
 }

@@ -266,7 +266,7 @@ fn one_that_takes_its_partitions_in_turn_leaves_none_of_them() {
     assert!(
         behind.iter().all(|now| *now == ((Verdict::Lagging, Severity::Critical), "behind")),
         "{:?}",
-        behind.iter().map(|it| it.1).collect::<Vec<_>>()
+        behind.iter().map(|entry| entry.1).collect::<Vec<_>>()
     );
     let less = look(&mut scene, 5);
     assert!(less[65..].iter().all(|group| verdict(group) == (Verdict::CatchingUp, Severity::Note)));

@@ -1,4 +1,5 @@
-//! What is known about the application behind a group: the user's word, its client ids, and what it did under a backlog.
+//! What is known about the application behind a group: from the configuration, from its client ids, and from its
+//! behaviour under a backlog.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,77 +9,85 @@ use crate::assign::client::Client;
 use crate::assign::stack::Stack;
 use crate::assign::switch::Setup;
 use crate::model::{At, Wall};
-use crate::plan::{BrokenPromise, HeldFigures, Promises};
+use crate::plan::forecast::promise::ForecastTracker;
+use crate::plan::{BrokenPromise, HeldFigures};
 use crate::view::GroupView;
 
-/// How often an assignment is compared with those of the known libraries. That runs their assignors, and after a rebalance
-/// no forecast has rates any sooner.
-const IDENTIFY_EVERY: Duration = Duration::from_secs(15);
+/// How often lagtop tries to identify a group's client library from its assignment. Each try runs the assignors of the
+/// known libraries, and after a rebalance the rates for a forecast take this long anyway.
+const CLIENT_DETECTION_INTERVAL: Duration = Duration::from_secs(15);
 
-/// What a view knows about its group's consumers, besides their ids.
+/// What lagtop knows about a group's consumers in one poll: their client library, speed limits and missed forecasts.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Consumers {
-    /// By `--assume-client`, by a group's rule, or by the application's own file.
+    /// The client library that the user named: with `--assume-client`, in a group's rule, or in the application's
+    /// configuration file.
     pub named: Option<Stack>,
-    revealed: Option<Client>,
+    /// The client library that the group's assignment has revealed.
+    inferred_client: Option<Client>,
+    /// The partitions that no member can read faster than a certain rate.
     pub limits: Option<Arc<[PartitionLimit]>>,
     broken_promise: Option<Arc<BrokenPromise>>,
 }
 
-/// What the monitor has learned about them.
+/// What the monitor has learned about a group's consumers, kept from one poll to the next.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Experience {
-    /// The library that an assignment has revealed. A later one, such as a partition for each member, may fit them all.
-    revealed: Option<Client>,
-    backlog: Option<Box<DuringBacklog>>,
+    /// The client library that an assignment has revealed. It is remembered because a later assignment, such as one
+    /// partition for each member, may fit every library.
+    inferred_client: Option<Client>,
+    backlog: Option<Box<BacklogHistory>>,
 }
 
+/// The history that is kept only while a group has a backlog.
 #[derive(Debug, Clone, Default)]
-struct DuringBacklog {
-    identified_at: Option<At>,
+struct BacklogHistory {
+    client_checked_at: Option<At>,
     speeds: SpeedHistory,
-    promises: Promises,
+    forecasts: ForecastTracker,
 }
 
 impl Experience {
-    /// Takes in a group that was just judged, and gives its view what its forecasts need.
+    /// Learns from a group that was just assessed, and stores the client library and the partition limits in its view.
     pub(crate) fn observe(&mut self, group: &mut GroupView, now: At) {
-        group.lazy_advice.consumers.revealed = self.revealed;
+        group.lazy_advice.consumers.inferred_client = self.inferred_client;
         if !group.partitions.iter().any(may_have_backlog) {
             self.backlog = None;
         }
         let Some(basis) = group.basis.as_ref().filter(|basis| basis.has_backlog()) else { return };
         let backlog = self.backlog.get_or_insert_default();
-        if backlog.identified_at.is_none_or(|at| now.since(at) >= IDENTIFY_EVERY) {
-            backlog.identified_at = Some(now);
-            if group.stated_stack().client == Client::Unknown {
-                let model = basis.model(self.revealed.unwrap_or_default());
-                self.revealed = if model.fits { model.revealed_client() } else { None };
-                group.lazy_advice.consumers.revealed = self.revealed;
+        if backlog.client_checked_at.is_none_or(|at| now.since(at) >= CLIENT_DETECTION_INTERVAL) {
+            backlog.client_checked_at = Some(now);
+            if group.configured_or_client_id_stack().client == Client::Unknown {
+                let model = basis.model(self.inferred_client.unwrap_or_default());
+                self.inferred_client = if model.fits { model.revealed_client() } else { None };
+                group.lazy_advice.consumers.inferred_client = self.inferred_client;
             }
         }
         group.lazy_advice.consumers.limits = Some(backlog.speeds.observe(group, group.client()));
     }
 
-    /// Compares the group's last change with its forecast. The view must have its changes, and `figures` are those held.
+    /// Compares the effect of the group's last change with the forecast for that change, and stores a miss in the view.
+    /// `group.changes` must be filled in already. `figures` are the figures that plans are currently made from.
     pub(crate) fn check_promise(&mut self, group: &mut GroupView, figures: Option<&HeldFigures>, now: Wall) {
         if let Some(backlog) = &mut self.backlog {
-            group.lazy_advice.consumers.broken_promise = backlog.promises.observe(group, figures, now);
+            group.lazy_advice.consumers.broken_promise = backlog.forecasts.observe(group, figures, now);
         }
     }
 }
 
 impl GroupView {
-    /// What its members run or, while it has none, what the last ones did.
+    /// The client library and framework of the group's members, or of its last members while the group is empty.
     pub(crate) fn stack(&self) -> Stack {
-        match (self.stated_stack(), self.lazy_advice.consumers.revealed) {
-            (Stack { client: Client::Unknown, .. }, Some(revealed)) => Stack::plain(revealed),
+        match (self.configured_or_client_id_stack(), self.lazy_advice.consumers.inferred_client) {
+            (Stack { client: Client::Unknown, .. }, Some(inferred_client)) => Stack::plain(inferred_client),
             (stated, _) => stated,
         }
     }
 
-    /// The same by the user's word or the client ids alone.
-    fn stated_stack(&self) -> Stack {
+    /// The client library and framework according to the configuration or the client ids, without regard to the
+    /// assignment.
+    fn configured_or_client_id_stack(&self) -> Stack {
         if let Some(named) = self.lazy_advice.consumers.named {
             return named;
         }
@@ -93,17 +102,18 @@ impl GroupView {
         self.stack().client
     }
 
-    /// Set if its last change did not do what lagtop had forecast.
+    /// The forecast that the group's last change of assignor or member count failed to meet, if any.
     pub(crate) fn broken_promise(&self) -> Option<&BrokenPromise> {
         self.lazy_advice.consumers.broken_promise.as_deref()
     }
 
-    /// Whether that change added members, which did nothing.
+    /// Whether the group's last change added members, and the throughput did not rise as forecast.
     pub(crate) fn has_scaled_in_vain(&self) -> bool {
         self.broken_promise().is_some_and(|broken| broken.has_scaled_in_vain)
     }
 
-    /// What a switch of its assignor starts from.
+    /// The group's client library, assignor and kind of membership, which decide the instructions for switching
+    /// assignors.
     pub(crate) fn setup(&self) -> Setup {
         let stack @ Stack { client, runtime } = self.stack();
         self.basis.as_ref().map_or(Setup { client, runtime, ..Setup::default() }, |basis| basis.setup(stack))

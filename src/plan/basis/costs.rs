@@ -1,37 +1,46 @@
-//! What a record of each topic costs, where the members' throughput shows that topics differ.
+//! Estimates the processing cost of a record of each topic, if the members' throughput shows that topics differ.
 //!
-//! A member with a backlog is busy all the time, so its rates times the costs add up to 1. A member that keeps up is busy
-//! for less. If members of about equal speed cannot explain that with one cost for all topics, and can with a cost for
-//! each, plans count records by those costs.
+//! A member with a backlog is busy all the time, so its rates times the costs in seconds add up to 1. For a member that
+//! keeps up, the sum is less. Members are assumed to be about equally fast. If one cost for all topics cannot explain
+//! their throughput, and a cost for each topic can, plans weight records by these costs.
 
 use crate::assign::{MemberInput, TopicPartition};
 use crate::plan::Basis;
 use crate::plan::forecast::Pace;
 
-/// Speeds that differ from the typical one by more than this factor need an explanation.
-const UNEQUAL: f64 = 1.5;
-/// Costs explain them if no speed then differs by more than this.
-const EXPLAINED: f64 = 1.25;
-/// How busy members that keep up are at most. The first value that fits the other members counts.
-const BUSY: [f64; 2] = [0.5, 1.0];
-const ROUNDS: usize = 100;
-/// Any cheaper record costs as good as nothing.
-const MAX_RATIO: f64 = 1000.0;
+/// The factor by which a member's speed may differ from the median before lagtop tries a separate cost for each topic.
+const MAX_SPEED_RATIO_WITH_EQUAL_COSTS: f64 = 1.5;
+/// Costs by topic are accepted only if they predict every member's speed within this factor.
+const MAX_SPEED_RATIO_WITH_TOPIC_COSTS: f64 = 1.25;
+/// The highest utilization that is assumed for a member without a backlog. The values are tried in order, and the first
+/// that explains all members' speeds is used.
+const UTILIZATIONS_WITHOUT_BACKLOG: [f64; 2] = [0.5, 1.0];
+const COST_FIT_ITERATIONS: usize = 100;
+/// The largest cost of a record, as a multiple of the cheapest topic's. Beyond that, the cheap records are as good as
+/// free.
+const MAX_TOPIC_COST_RATIO: f64 = 1000.0;
 
 /// The records per second that a member reads, by topic.
-struct Throughput {
+struct MemberThroughput {
     rates: Vec<(usize, f64)>,
+    /// The member was measured under a backlog, so the rates add up to its capacity.
     is_saturated: bool,
 }
 
-impl Throughput {
-    fn work(&self, costs: &[f64]) -> f64 {
+impl MemberThroughput {
+    /// The sum of the member's rates, each weighted by the cost of a record of its topic.
+    fn weighted_rate(&self, costs: &[f64]) -> f64 {
         self.rates.iter().map(|(topic, rate)| rate * costs[*topic]).sum()
     }
 
-    /// The logarithm of the factor by which it is faster than a typical member would be at these costs.
-    fn misfit(&self, costs: &[f64], busy: f64) -> f64 {
-        if self.is_saturated { self.work(costs).ln() } else { (self.work(costs) / busy).ln().max(0.0) }
+    /// The logarithm of the factor by which this member is faster than `costs` predict. A member without a backlog is
+    /// expected to be busy for at most the fraction `busy` of its time.
+    fn log_speed_error(&self, costs: &[f64], busy: f64) -> f64 {
+        if self.is_saturated {
+            self.weighted_rate(costs).ln()
+        } else {
+            (self.weighted_rate(costs) / busy).ln().max(0.0)
+        }
     }
 }
 
@@ -39,21 +48,24 @@ impl Basis {
     /// The cost of a record of each topic, as a multiple of the cheapest. `None` if nothing shows that they differ.
     pub(crate) fn topic_costs(&self) -> Option<Vec<f64>> {
         let typical = self.pace.typical().filter(|typical| *typical > 0.0 && self.input.topics.len() > 1)?;
-        let members: Vec<Throughput> = self.input.members.iter().filter_map(|member| self.throughput(member)).collect();
-        let worst =
-            |costs: &[f64], busy| members.iter().map(|it| it.misfit(costs, busy).abs()).fold(0.0, f64::max).exp();
+        let members: Vec<MemberThroughput> =
+            self.input.members.iter().filter_map(|member| self.throughput(member)).collect();
+        let worst = |costs: &[f64], busy| {
+            members.iter().map(|member| member.log_speed_error(costs, busy).abs()).fold(0.0, f64::max).exp()
+        };
         let equal = vec![1.0 / typical; self.input.topics.len()];
-        if worst(&equal, 1.0) <= UNEQUAL {
+        if worst(&equal, 1.0) <= MAX_SPEED_RATIO_WITH_EQUAL_COSTS {
             return None;
         }
-        let mut fitted = BUSY.into_iter().map(|busy| (fit(&members, equal.clone(), busy), busy));
-        let (costs, _) = fitted.find(|(costs, busy)| worst(costs, *busy) <= EXPLAINED)?;
+        let mut fitted =
+            UTILIZATIONS_WITHOUT_BACKLOG.into_iter().map(|busy| (fit_topic_costs(&members, equal.clone(), busy), busy));
+        let (costs, _) = fitted.find(|(costs, busy)| worst(costs, *busy) <= MAX_SPEED_RATIO_WITH_TOPIC_COSTS)?;
         let cheapest = costs.iter().copied().fold(f64::INFINITY, f64::min);
-        Some(costs.into_iter().map(|cost| (cost / cheapest).min(MAX_RATIO)).collect())
+        Some(costs.into_iter().map(|cost| (cost / cheapest).min(MAX_TOPIC_COST_RATIO)).collect())
     }
 
-    /// The pace in records of the cheapest topic.
-    pub(in crate::plan) fn weighted_pace(&self, costs: &[f64]) -> Pace {
+    /// The group's rates, backlogs and capacities, converted by `costs` into records of the cheapest topic.
+    pub(in crate::plan) fn cost_weighted_pace(&self, costs: &[f64]) -> Pace {
         let mut pace = self.pace.clone();
         for ((written, backlog), cost) in pace.written.iter_mut().zip(&mut pace.backlog).zip(costs) {
             written.iter_mut().flatten().for_each(|rate| *rate *= cost);
@@ -63,47 +75,59 @@ impl Basis {
         }
         for member in &self.input.members {
             if let Some((capacity, throughput)) = pace.capacity.get_mut(&member.id).zip(self.throughput(member)) {
-                *capacity = throughput.work(costs);
+                *capacity = throughput.weighted_rate(costs);
             }
         }
         pace
     }
 
-    /// `None` if it reads nothing, or is behind without a measured capacity.
-    fn throughput(&self, member: &MemberInput) -> Option<Throughput> {
+    /// The rates at which a member reads each topic. `None` if the member reads nothing, or has a backlog but no
+    /// measured capacity.
+    fn throughput(&self, member: &MemberInput) -> Option<MemberThroughput> {
         let rates = |of: &dyn Fn(TopicPartition) -> Option<f64>| {
-            let rates = member.owned.iter().filter_map(|tp| Some((tp.topic as usize, of(*tp).filter(|it| *it > 0.0)?)));
+            let rates =
+                member.owned.iter().filter_map(|tp| Some((tp.topic as usize, of(*tp).filter(|rate| *rate > 0.0)?)));
             Some(rates.collect::<Vec<_>>()).filter(|rates| !rates.is_empty())
         };
         let written = || rates(&|tp| self.pace.written(tp));
         let Some(capacity) = self.pace.capacity.get(&member.id) else {
             self.pace.keeps_up_with(&member.owned).filter(|input| *input > 0.0)?;
-            return Some(Throughput { rates: written()?, is_saturated: false });
+            return Some(MemberThroughput { rates: written()?, is_saturated: false });
         };
         let consumed = |tp: TopicPartition| *self.pace.consumed.get(tp.topic as usize)?.get(tp.partition as usize)?;
-        let mut rates = rates(&consumed).or_else(written).filter(|_| *capacity > 0.0)?;
+        let has_capacity = *capacity > 0.0;
+        if !has_capacity {
+            return None;
+        }
+        let mut rates = rates(&consumed).or_else(written)?;
         let scale = capacity / rates.iter().map(|(_, rate)| rate).sum::<f64>();
         for (_, rate) in &mut rates {
             *rate *= scale;
         }
-        Some(Throughput { rates, is_saturated: true })
+        Some(MemberThroughput { rates, is_saturated: true })
     }
 }
 
-/// Corrects each topic's cost, again and again, by the misfits of the members that spend their time on it.
-fn fit(members: &[Throughput], mut costs: Vec<f64>, busy: f64) -> Vec<f64> {
-    for _ in 0..ROUNDS {
+/// Fits a cost to each topic. Each iteration corrects a cost by the speed errors of the members that read the topic.
+fn fit_topic_costs(members: &[MemberThroughput], mut costs: Vec<f64>, busy: f64) -> Vec<f64> {
+    for _ in 0..COST_FIT_ITERATIONS {
         let mut corrections = vec![(0.0, 0.0); costs.len()];
         for member in members {
-            let (work, misfit) = (member.work(&costs), member.misfit(&costs, busy));
-            for (topic, rate) in member.rates.iter().filter(|_| member.is_saturated || misfit > 0.0) {
-                let share = rate * costs[*topic] / work;
-                corrections[*topic].0 += share * misfit;
+            let (weighted_rate, log_speed_error) = (member.weighted_rate(&costs), member.log_speed_error(&costs, busy));
+            let constrains_costs = member.is_saturated || log_speed_error > 0.0;
+            if !constrains_costs {
+                continue;
+            }
+            for (topic, rate) in &member.rates {
+                let share = rate * costs[*topic] / weighted_rate;
+                corrections[*topic].0 += share * log_speed_error;
                 corrections[*topic].1 += share;
             }
         }
-        for (cost, (misfit, weight)) in costs.iter_mut().zip(corrections).filter(|(_, (_, weight))| *weight > 0.0) {
-            *cost *= (-0.5 * misfit / weight).exp();
+        for (cost, (log_speed_error, weight)) in
+            costs.iter_mut().zip(corrections).filter(|(_, (_, weight))| *weight > 0.0)
+        {
+            *cost *= (-0.5 * log_speed_error / weight).exp();
         }
     }
     costs

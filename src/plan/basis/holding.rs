@@ -1,5 +1,6 @@
-//! Rates are noisy, and a plan that follows them would change in every poll. So plans are made from figures that the monitor
-//! holds until they are clearly outdated. Those depend on the group's own polls alone, and holding them costs no plan.
+//! Keeps plans stable. Rates are noisy, so a plan that followed them would change in every poll. Plans are therefore
+//! made from figures (rates, backlogs and capacities) that the monitor keeps until they are clearly outdated. The
+//! figures depend only on the group's own polls, and keeping them runs no assignor.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -13,85 +14,92 @@ use crate::plan::options::review::RatedReview;
 use crate::plan::{Basis, Held, Terms};
 use crate::view::GroupView;
 
-/// How long figures are held, at least and at most.
-const SHORTEST_HOLD: Duration = Duration::from_secs(15);
-const LONGEST_HOLD: Duration = Duration::from_secs(300);
-/// A change by this share outdates them.
-const DRIFT: f64 = 0.15;
-/// A held recommendation yields to a change that was the cheapest cure in this many samples in a row, which span a minute.
-const SAMPLES_TO_YIELD: usize = 3;
-const SAMPLE_EVERY: Duration = Duration::from_secs(30);
-/// It must have had this share of the capacity to spare besides its headroom. A change that is just short of working has an
-/// occasional lucky minute. A nearer case is decided when the figures are renewed.
-const MARGIN_TO_YIELD: f64 = 0.03;
+/// The shortest time for which the figures behind a plan are kept before newer ones may replace them.
+const MIN_PLAN_REFRESH_INTERVAL: Duration = Duration::from_secs(15);
+/// The longest time for which the figures behind a plan are kept, even if the rates have not changed.
+const MAX_PLAN_INPUT_AGE: Duration = Duration::from_secs(300);
+/// A plan's figures are outdated once a capacity, a required rate or a partition limit changes by this fraction.
+const MAX_RELATIVE_RATE_DRIFT: f64 = 0.15;
+/// The recommendation switches to another change once that change was the best fix in this many consecutive samples,
+/// which span a minute.
+const SAMPLES_TO_CHANGE_ADVICE: usize = 3;
+/// How often the rates are sampled to check whether another change should be recommended.
+const RATE_SAMPLE_INTERVAL: Duration = Duration::from_secs(30);
+/// The fraction of capacity that a change must leave spare, beyond the usual headroom, to replace the recommendation. A
+/// change that almost works has an occasional lucky minute. Closer cases wait until the figures are renewed.
+const SPARE_CAPACITY_TO_CHANGE_ADVICE: f64 = 0.03;
 
-/// In a group with this many partitions, the rows are forecast when the recent figures are renewed, and not in each poll.
-/// That takes milliseconds for each row. A smaller group can afford that its list agrees with each poll.
+/// From this many partitions on, a group's options are forecast only when its figures are renewed, because each option
+/// takes milliseconds. The options of a smaller group are forecast in every poll.
 const LARGE_GROUP_PARTITIONS: usize = 200;
 
-/// The rates of one poll since the figures settled.
+/// The rates of one poll after the baseline figures were taken.
 #[derive(Debug)]
-struct Sample {
+struct RateSample {
     pace: Pace,
     at: At,
-    /// Among the rows of the settled review.
-    cheapest_cure: OnceLock<Option<Choice>>,
+    /// The best option of the baseline review at these rates, if that option fixes the lag in time.
+    best_timely_choice: OnceLock<Option<Choice>>,
 }
 
-/// The figures of one poll. They are reviewed when something first asks.
+/// The basis and the partition limits of one poll, with a review of the options that is computed on first use.
 #[derive(Debug)]
-struct Figures {
+struct PlanInputs {
     basis: Arc<Basis>,
     limits: Arc<[PartitionLimit]>,
     at: At,
     review: OnceLock<Arc<Held>>,
 }
 
-/// What is held for a group with a backlog and known rates.
+/// The rates and backlogs that a group's plans are made from. They are kept across polls so that plans stay stable.
 #[derive(Debug, Clone)]
 pub(crate) struct HeldFigures {
-    settled: Arc<Figures>,
-    /// For when the newest poll does not bear out what follows from the settled ones.
-    recent: Arc<Figures>,
-    /// Oldest first. They stay until new figures settle, so that advice which has yielded does not come back.
-    samples: Vec<Arc<Sample>>,
+    /// The figures that the recommendation normally comes from. They are kept for up to five minutes.
+    baseline: Arc<PlanInputs>,
+    /// Newer figures, used when the latest poll contradicts the recommendation that follows from `baseline`.
+    recent: Arc<PlanInputs>,
+    /// Rate samples, oldest first. They are kept until the baseline is renewed, so that a replaced recommendation does
+    /// not come back.
+    samples: Vec<Arc<RateSample>>,
     pub(in crate::plan) terms: Terms,
-    /// The list of a large group. Views share it until any of the figures change.
-    rated: Option<Arc<OnceLock<Arc<RatedReview>>>>,
+    /// The cached options of a large group. Successive views share them until any of the figures change.
+    cached_options: Option<Arc<OnceLock<Arc<RatedReview>>>>,
 }
 
 impl HeldFigures {
-    /// What to hold after a group was judged. Its view gets that, too.
+    /// Returns the figures to keep after a poll, and stores them in the group's view too. `held` has the figures of the
+    /// previous poll, which are renewed only if they are outdated.
     pub(crate) fn after(held: Option<Self>, group: &mut GroupView, now: At, within: Duration) -> Option<Self> {
-        let is_planned = |basis: &&Arc<Basis>| basis.is_planned_by_rate() && !basis.assigns_tasks();
-        let Some(basis) = group.basis.as_ref().filter(is_planned).filter(|_| group.metrics.is_some()) else {
-            return held.filter(|held| now.since(held.settled.at) < LONGEST_HOLD);
+        let has_metrics = group.metrics.is_some();
+        let is_planned = |basis: &&Arc<Basis>| basis.is_planned_by_rate() && !basis.assigns_tasks() && has_metrics;
+        let Some(basis) = group.basis.as_ref().filter(is_planned) else {
+            return held.filter(|held| now.since(held.baseline.at) < MAX_PLAN_INPUT_AGE);
         };
         let limits = group.lazy_advice.consumers.limits.clone().unwrap_or_default();
         let figures_at = |basis: Arc<Basis>, at: At| {
-            Arc::new(Figures { basis, limits: Arc::clone(&limits), at, review: OnceLock::new() })
+            Arc::new(PlanInputs { basis, limits: Arc::clone(&limits), at, review: OnceLock::new() })
         };
         let figures = |basis| figures_at(basis, now);
         let newest = || figures(Arc::clone(basis));
         let client = group.client();
-        let fits = |held: &Self| held.terms.client == client && held.settled.basis.has_shape_of(basis);
-        // A limit that appears or ends makes every row wrong, which cannot wait.
+        let fits = |held: &Self| held.terms.client == client && held.baseline.basis.has_same_assignment_as(basis);
+        // A partition limit that appears or ends makes every forecast wrong, so the figures are renewed at once.
         let is_limited_alike = |held: &Self| held.recent.limits.is_empty() == limits.is_empty();
-        let mut rated = None;
-        let (settled, recent, mut samples) = match held.filter(fits) {
-            Some(held) if now.since(held.recent.at) < SHORTEST_HOLD && is_limited_alike(&held) => {
-                rated = held.rated;
-                (held.settled, held.recent, held.samples)
+        let mut cached_options = None;
+        let (baseline, recent, mut samples) = match held.filter(fits) {
+            Some(held) if now.since(held.recent.at) < MIN_PLAN_REFRESH_INTERVAL && is_limited_alike(&held) => {
+                cached_options = held.cached_options;
+                (held.baseline, held.recent, held.samples)
             }
-            Some(held) if held.settled.basis.is_close_to(basis, within) => {
-                if now.since(held.settled.at) >= LONGEST_HOLD {
-                    (figures(basis.with_mean_input(&held.samples).into()), newest(), Vec::new())
-                } else if are_close(&held.settled.limits, &limits) {
-                    (held.settled, newest(), held.samples)
+            Some(held) if held.baseline.basis.has_similar_rates_to(basis, within) => {
+                if now.since(held.baseline.at) >= MAX_PLAN_INPUT_AGE {
+                    (figures(basis.with_mean_write_rates(&held.samples).into()), newest(), Vec::new())
+                } else if are_limits_similar(&held.baseline.limits, &limits) {
+                    (held.baseline, newest(), held.samples)
                 } else {
-                    // Other limits say nothing against the settled rates. They change just after a rebalance, when the
-                    // newest rates are at their worst.
-                    (figures_at(Arc::clone(&held.settled.basis), held.settled.at), newest(), Vec::new())
+                    // Changed limits do not make the baseline rates wrong. Limits change just after a rebalance, when
+                    // the newest rates are least reliable.
+                    (figures_at(Arc::clone(&held.baseline.basis), held.baseline.at), newest(), Vec::new())
                 }
             }
             _ => {
@@ -99,73 +107,84 @@ impl HeldFigures {
                 (Arc::clone(&figures), figures, Vec::new())
             }
         };
-        if now.since(samples.last().map_or(settled.at, |last| last.at)) >= SAMPLE_EVERY {
-            samples.push(Arc::new(Sample { pace: basis.pace.clone(), at: now, cheapest_cure: OnceLock::new() }));
-            rated = None;
+        if now.since(samples.last().map_or(baseline.at, |last| last.at)) >= RATE_SAMPLE_INTERVAL {
+            samples.push(Arc::new(RateSample {
+                pace: basis.pace.clone(),
+                at: now,
+                best_timely_choice: OnceLock::new(),
+            }));
+            cached_options = None;
         }
         let is_large = basis.pace.backlog.iter().map(Vec::len).sum::<usize>() >= LARGE_GROUP_PARTITIONS;
-        let rated = is_large.then(|| rated.unwrap_or_default());
-        let held = Self { settled, recent, samples, terms: Terms { client, within }, rated };
-        group.lazy_plan.hold(held.clone());
+        let cached_options = is_large.then(|| cached_options.unwrap_or_default());
+        let held = Self { baseline, recent, samples, terms: Terms { client, within }, cached_options };
+        group.lazy_plan.set_figures(held.clone());
         Some(held)
     }
 
-    /// The review and the list for a poll with these figures.
+    /// The review of the group's options, with a forecast for each option. `newest` is the basis of the latest poll.
     pub(in crate::plan) fn review(&self, newest: &Basis) -> Arc<RatedReview> {
-        match &self.rated {
-            Some(rated) => Arc::clone(rated.get_or_init(|| self.first_borne_out(&self.recent.basis).into())),
-            None => self.first_borne_out(newest).into(),
+        match &self.cached_options {
+            Some(cached_options) => {
+                Arc::clone(cached_options.get_or_init(|| self.first_valid_review(&self.recent.basis).into()))
+            }
+            None => self.first_valid_review(newest).into(),
         }
     }
 
-    /// The first review that these figures bear out, or else their own.
-    fn first_borne_out(&self, newest: &Basis) -> RatedReview {
-        let review_of = |figures: &Figures| {
+    /// The first kept review whose recommendation still works with the figures in `newest`, or else a fresh review.
+    fn first_valid_review(&self, newest: &Basis) -> RatedReview {
+        let review_of = |figures: &PlanInputs| {
             let review = || figures.basis.review_with_limits(self.terms, &figures.limits).into();
             Arc::clone(figures.review.get_or_init(review))
         };
-        let yielded = self.yielded(&review_of(&self.settled)).map(Arc::new);
-        let reviews = yielded.into_iter().chain([&*self.settled, &*self.recent].into_iter().map(review_of));
-        let rate = |held: Arc<Held>| RatedReview { options: newest.rate(&held, self.terms), held };
-        let borne_out = reviews.map(rate).find(|review| review.is_borne_out(newest, self.terms.within));
+        let with_better_recommendation = self.with_better_recommendation(&review_of(&self.baseline)).map(Arc::new);
+        let reviews =
+            with_better_recommendation.into_iter().chain([&*self.baseline, &*self.recent].into_iter().map(review_of));
+        let rate = |held: Arc<Held>| RatedReview { options: newest.forecast_options(&held, self.terms), held };
+        let borne_out = reviews.map(rate).find(|review| review.is_recommendation_valid(newest, self.terms.within));
         let own_review = || rate(newest.review_with_limits(self.terms, &self.recent.limits).into());
         let RatedReview { held, options } = borne_out.unwrap_or_else(own_review);
-        RatedReview { held, options: options.marking_approximate(newest, self.terms.client) }
+        RatedReview { held, options: options.with_approximate_flags(newest, self.terms.client) }
     }
 
-    /// The settled review with a better recommendation, if one has worked for a while: a cheaper one, or one that is
-    /// in time where the held one is late.
-    fn yielded(&self, settled: &Held) -> Option<Held> {
-        let recommended = settled.choices.first()?;
-        let cure_at = |sample: &Arc<Sample>| {
-            *sample.cheapest_cure.get_or_init(|| {
-                let mut basis = Basis { pace: sample.pace.clone(), ..Basis::clone(&self.settled.basis) };
-                basis.pace.capacity.values_mut().for_each(|capacity| *capacity *= 1.0 - MARGIN_TO_YIELD);
-                basis.best_cure(settled, self.terms)
+    /// The baseline review with a new recommendation, if another change has worked in several consecutive samples. That
+    /// change must be cheaper, or drain in time where the old recommendation does not.
+    fn with_better_recommendation(&self, baseline: &Held) -> Option<Held> {
+        let recommended = baseline.choices.first()?;
+        let cure_at = |sample: &Arc<RateSample>| {
+            *sample.best_timely_choice.get_or_init(|| {
+                let mut basis = Basis { pace: sample.pace.clone(), ..Basis::clone(&self.baseline.basis) };
+                basis
+                    .pace
+                    .capacity
+                    .values_mut()
+                    .for_each(|capacity| *capacity *= 1.0 - SPARE_CAPACITY_TO_CHANGE_ADVICE);
+                basis.best_choice_if_in_time(baseline, self.terms)
             })
         };
-        let lasting = self.samples.windows(SAMPLES_TO_YIELD).filter_map(|run| {
+        let lasting = self.samples.windows(SAMPLES_TO_CHANGE_ADVICE).filter_map(|run| {
             let cure = cure_at(&run[0])?;
             run.iter().all(|sample| cure_at(sample) == Some(cure)).then_some(cure)
         });
         let cheapest = lasting.min_by_key(|cure| cure.cost())?;
-        (cheapest.cost() < recommended.cost() || !settled.is_in_time).then(|| settled.recommending(cheapest))
+        (cheapest.cost() < recommended.cost() || !baseline.is_in_time).then(|| baseline.recommending(cheapest))
     }
 }
 
-/// Whether the same partitions have about the same limits, on the same evidence.
-fn are_close(before: &[PartitionLimit], now: &[PartitionLimit]) -> bool {
+/// Whether two lists limit the same partitions to about the same rates, on the same kind of evidence.
+fn are_limits_similar(before: &[PartitionLimit], now: &[PartitionLimit]) -> bool {
     before.len() == now.len()
         && before.iter().zip(now).all(|(before, now)| {
             (before.partition, before.is_seen) == (now.partition, now.is_seen)
-                && (now.per_second - before.per_second).abs() <= DRIFT * before.per_second
+                && (now.per_second - before.per_second).abs() <= MAX_RELATIVE_RATE_DRIFT * before.per_second
         })
 }
 
 impl Basis {
-    /// The group with the mean input of this poll and of earlier ones. While nothing has changed, one poll that happens to
-    /// flatter an assignor must not decide the next five minutes.
-    fn with_mean_input(&self, samples: &[Arc<Sample>]) -> Self {
+    /// This basis with each write rate averaged over this poll and the samples. One poll that happens to favour an
+    /// assignor must not decide the recommendation for the next five minutes.
+    fn with_mean_write_rates(&self, samples: &[Arc<RateSample>]) -> Self {
         let mut mean = self.clone();
         for (polls, sample) in (2..).zip(samples) {
             for pair in mean.pace.written.iter_mut().flatten().zip(sample.pace.written.iter().flatten()) {
@@ -177,31 +196,34 @@ impl Basis {
         mean
     }
 
-    /// Whether the same members own, and could own, the same partitions.
-    fn has_shape_of(&self, other: &Self) -> bool {
+    /// Whether both bases have the same assignor, topics, members, subscriptions and assignment.
+    fn has_same_assignment_as(&self, other: &Self) -> bool {
         let (ours, theirs) = (&self.input, &other.input);
-        let [topics, other_topics] = [ours, theirs].map(|it| it.topics.iter().map(|it| (&it.name, it.partitions)));
+        let [topics, other_topics] =
+            [ours, theirs].map(|group| group.topics.iter().map(|topic| (&topic.name, topic.partitions)));
         let [members, other_members] =
-            [ours, theirs].map(|it| it.members.iter().map(|it| (&it.id, &it.topics, &it.owned)));
+            [ours, theirs].map(|group| group.members.iter().map(|member| (&member.id, &member.topics, &member.owned)));
         (&self.assignor, self.protocol) == (&other.assignor, other.protocol)
             && topics.eq(other_topics)
             && members.eq(other_members)
     }
 
-    /// Whether the capacity and the demand are about the same, in all and for each partition. Both have the same shape.
-    fn is_close_to(&self, other: &Self, within: Duration) -> bool {
-        let [capacity, other_capacity] = [self, other].map(|it| it.pace.typical().unwrap_or(0.0));
-        let is_close = |before: f64, now: f64, scale: f64| (now - before).abs() <= DRIFT * scale;
-        let total = self.demands(within).sum();
+    /// Whether both bases have about the same median capacity and required rates, in total and for each partition. The
+    /// bases must have the same partitions.
+    fn has_similar_rates_to(&self, other: &Self, within: Duration) -> bool {
+        let [capacity, other_capacity] = [self, other].map(|basis| basis.pace.typical().unwrap_or(0.0));
+        let is_close = |before: f64, now: f64, scale: f64| (now - before).abs() <= MAX_RELATIVE_RATE_DRIFT * scale;
+        let total = self.required_rates(within).sum();
         is_close(capacity, other_capacity, capacity)
-            && is_close(total, other.demands(within).sum(), total)
+            && is_close(total, other.required_rates(within).sum(), total)
             && self
-                .demands(within)
-                .zip(other.demands(within))
+                .required_rates(within)
+                .zip(other.required_rates(within))
                 .all(|(before, now)| is_close(before, now, capacity.max(before)))
     }
 
-    fn demands(&self, within: Duration) -> impl Iterator<Item = f64> {
+    /// For each partition, the records per second that must be read to drain its backlog within `within`.
+    fn required_rates(&self, within: Duration) -> impl Iterator<Item = f64> {
         let partitions = self.pace.written.iter().flatten().zip(self.pace.backlog.iter().flatten());
         partitions.map(move |(input, backlog)| required_rate(*input, *backlog, within))
     }

@@ -1,4 +1,7 @@
-//! From a group's facts to a [`Basis`], with the assumptions that this needs.
+//! Builds a [`Basis`], the input of a plan, from what lagtop has observed, and lists the assumptions that this needs.
+//!
+//! [`consumers`] identifies the client library, [`costs`] and [`partition_limits`] refine the members' speeds, and
+//! [`holding`] keeps the figures stable across polls.
 
 pub(crate) mod consumers;
 mod costs;
@@ -16,15 +19,16 @@ use crate::evidence::{PartitionLag, Reset};
 use crate::model::{Cluster, Description, FlatGroup, FlatMember, GroupKind, Name, Snapshot, Topic, TopicSet};
 use crate::view::PartitionView;
 
-/// The input of a [`Basis`].
+/// The observations of one group from which a [`Basis`] is built.
 pub struct Facts<'a> {
     pub kind: &'a GroupKind,
     pub description: &'a Description,
     pub snapshot: &'a Snapshot,
-    /// Sorted by topic and number.
+    /// The group's partitions with their lags and rates, sorted by topic and partition number.
     pub partitions: &'a [PartitionView],
+    /// The `auto.offset.reset` to assume for partitions without a commit.
     pub reset: Reset,
-    /// Some member's assignment differs from its target.
+    /// Some member's assignment differs from its target assignment (KIP-848).
     pub reconciling: bool,
     /// How many records per second each member can process, by member id.
     pub capacity: &'a BTreeMap<Name, f64>,
@@ -33,12 +37,12 @@ pub struct Facts<'a> {
 }
 
 impl Basis {
-    /// The group as an assignor sees it, and how fast its members are.
+    /// Builds the input of a plan from the observations of a group.
     pub fn of(facts: &Facts<'_>) -> Self {
         Self::of_flat(&FlatGroup::new(facts.kind.clone(), facts.description.clone()), facts)
     }
 
-    /// The same with the assignments of `group`. The description in `facts` needs none.
+    /// Like [`Self::of`], but takes the members' assignments from `group`, so `facts.description` may omit them.
     pub(crate) fn of_flat(group: &FlatGroup, facts: &Facts<'_>) -> Self {
         let mut basis = Self {
             protocol: match facts.kind {
@@ -54,26 +58,26 @@ impl Basis {
             reset: facts.reset,
             assumptions: assumptions(facts),
         };
-        let places = basis.take_topics(facts);
-        basis.take_consumed(facts, &places);
-        basis.take_members(group, &places);
+        let topic_indexes = basis.add_topics(facts);
+        basis.add_consumption_rates(facts, &topic_indexes);
+        basis.add_members(group, &topic_indexes);
         basis.with_reset(facts.reset)
     }
 
-    /// Adds the topics with their lags and rates. Returns the index of each.
-    fn take_topics<'a>(&mut self, facts: &Facts<'a>) -> BTreeMap<&'a Name, u32> {
-        let mut places: BTreeMap<&Name, u32> = BTreeMap::new();
+    /// Adds the group's topics with their lags and write rates. Returns the index of each topic by name.
+    fn add_topics<'a>(&mut self, facts: &Facts<'a>) -> BTreeMap<&'a Name, u32> {
+        let mut topic_indexes: BTreeMap<&Name, u32> = BTreeMap::new();
         let with_racks = facts.description.members.iter().any(|member| member.rack.is_some());
-        let brokers = facts.snapshot.cluster.as_ref().filter(|_| with_racks);
+        let brokers = if with_racks { facts.snapshot.cluster.as_ref() } else { None };
         let Self { input, pace, uncommitted, .. } = self;
-        // Views keep their basis, so spare capacity would add up.
+        // Every view keeps its basis, so unused capacity in these vectors would add up.
         let topics = facts.partitions.chunk_by(|a, b| a.topic == b.topic).count();
         input.topics.reserve_exact(topics);
         input.members.reserve_exact(facts.description.members.len());
         pace.written.reserve_exact(topics);
         pace.backlog.reserve_exact(topics);
         for partition in facts.partitions {
-            let at = *places.entry(&partition.topic).or_insert_with(|| {
+            let at = *topic_indexes.entry(&partition.topic).or_insert_with(|| {
                 let topic = topic_input(&partition.topic, facts.snapshot.topics.get(&partition.topic), brokers, input);
                 pace.written.push(vec![None; topic.lags.len()]);
                 pace.backlog.push(vec![0; topic.lags.len()]);
@@ -82,7 +86,7 @@ impl Basis {
             }) as usize;
             let Ok(number) = usize::try_from(partition.partition) else { continue };
             let Some(lag) = input.topics[at].lags.get_mut(number) else { continue };
-            *lag = counted(&partition.lag);
+            *lag = lag_for_planning(&partition.lag);
             if let PartitionLag::NoCommit { held } = partition.lag {
                 let tp = TopicPartition { topic: at as u32, partition: number as u32 };
                 uncommitted.push((tp, held.unwrap_or(0)));
@@ -93,55 +97,58 @@ impl Basis {
         }
         // A subscribed topic without partitions does not exist, or lagtop may not see it.
         for topic in facts.description.subscriptions().flatten() {
-            if !places.contains_key(topic) {
+            if !topic_indexes.contains_key(topic) {
                 input.topics.push(TopicInput { name: topic.clone(), ..TopicInput::default() });
                 pace.written.push(Vec::new());
                 pace.backlog.push(Vec::new());
-                places.insert(topic, input.topics.len() as u32 - 1);
+                topic_indexes.insert(topic, input.topics.len() as u32 - 1);
             }
         }
-        places
+        topic_indexes
     }
 
-    /// Adds what [`Self::topic_costs`] needs.
-    fn take_consumed(&mut self, facts: &Facts<'_>, places: &BTreeMap<&Name, u32>) {
-        if places.len() < 2 || facts.capacity.is_empty() {
+    /// Adds the consumption rate of each partition. Only [`Self::topic_costs`] needs these rates, so a group with one
+    /// topic or without a measured capacity gets none.
+    fn add_consumption_rates(&mut self, facts: &Facts<'_>, topic_indexes: &BTreeMap<&Name, u32>) {
+        if topic_indexes.len() < 2 || facts.capacity.is_empty() {
             return;
         }
         self.pace.consumed = self.pace.written.iter().map(|rates| vec![None; rates.len()]).collect();
         for partition in facts.partitions {
-            let rates = &mut self.pace.consumed[places[&partition.topic] as usize];
+            let rates = &mut self.pace.consumed[topic_indexes[&partition.topic] as usize];
             if let Some(rate) = usize::try_from(partition.partition).ok().and_then(|number| rates.get_mut(number)) {
                 *rate = partition.rates.consumed.map(|rate| rounded(rate.per_second));
             }
         }
     }
 
-    fn take_members(&mut self, group: &FlatGroup, places: &BTreeMap<&Name, u32>) {
+    /// Adds the members with their subscriptions and assignments. A member whose subscription is unknown is assumed to
+    /// subscribe to every topic that any member reads.
+    fn add_members(&mut self, group: &FlatGroup, topic_indexes: &BTreeMap<&Name, u32>) {
         let owned_by_any = LazyCell::new(|| {
-            let held = group.members().flat_map(FlatMember::assigned);
-            let held = held.filter(|(_, numbers)| !numbers.is_empty()).map(|(topic, _)| topic);
-            let owned = held.chain(group.outline.subscriptions().flatten());
-            let mut owned: Vec<u32> = owned.filter_map(|topic| places.get(topic).copied()).collect();
+            let assigned = group.members().flat_map(FlatMember::assigned);
+            let assigned = assigned.filter(|(_, numbers)| !numbers.is_empty()).map(|(topic, _)| topic);
+            let owned = assigned.chain(group.outline.subscriptions().flatten());
+            let mut owned: Vec<u32> = owned.filter_map(|topic| topic_indexes.get(topic).copied()).collect();
             owned.sort_unstable();
             owned.dedup();
             owned
         });
-        // The last subscription with the places of its topics. Mostly the next member has the same.
+        // The previous member's subscription, with the indexes of its topics. The next member usually has the same one.
         let mut last: Option<(&TopicSet, Vec<u32>)> = None;
         for flat in group.members() {
             let member = flat.outline;
             let topics = match (&member.subscription, &last) {
-                (Some(topics), Some((known, places))) if topics.is_shared_with(known) => places.clone(),
+                (Some(topics), Some((known, topic_indexes))) if topics.is_shared_with(known) => topic_indexes.clone(),
                 (Some(topics), _) => {
-                    let found: Vec<u32> = topics.iter().filter_map(|topic| places.get(topic).copied()).collect();
+                    let found: Vec<u32> = topics.iter().filter_map(|topic| topic_indexes.get(topic).copied()).collect();
                     last = Some((topics, found.clone()));
                     found
                 }
                 (None, _) => (*owned_by_any).clone(),
             };
-            let held = flat.assigned().filter_map(|(topic, numbers)| Some((*places.get(topic)?, numbers)));
-            let owned = held.flat_map(|(topic, numbers)| {
+            let assigned = flat.assigned().filter_map(|(topic, numbers)| Some((*topic_indexes.get(topic)?, numbers)));
+            let owned = assigned.flat_map(|(topic, numbers)| {
                 let numbers = numbers.iter().filter_map(|number| u32::try_from(*number).ok());
                 numbers.map(move |partition| TopicPartition { topic, partition })
             });
@@ -184,7 +191,7 @@ fn assumptions(facts: &Facts<'_>) -> Vec<String> {
     assumptions
 }
 
-/// The topic as an assignor sees it. `cluster` is only given if racks matter.
+/// Converts a topic to the form that assignors take. `cluster` is given only if members have racks.
 fn topic_input(name: &Name, topic: Option<&Topic>, cluster: Option<&Cluster>, input: &mut GroupInput) -> TopicInput {
     let partitions = topic.map(|topic| topic.partitions.len() as u32).filter(|count| *count > 0);
     let racks = cluster.zip(topic).map(|(cluster, topic)| {
@@ -203,15 +210,16 @@ fn topic_input(name: &Name, topic: Option<&Topic>, cluster: Option<&Cluster>, in
     }
 }
 
-/// The weight of a partition in a plan, in records. One without a commit follows later.
-pub(super) fn counted(lag: &PartitionLag) -> u64 {
+/// The lag that plans count for a partition, in records: the last known lag if it is stale, and 0 if it is unknown.
+/// [`Basis::with_reset`] later sets the lag of partitions without a commit.
+pub(super) fn lag_for_planning(lag: &PartitionLag) -> u64 {
     match lag {
         PartitionLag::Stale { last, .. } => *last,
         lag => lag.readable().unwrap_or(0),
     }
 }
 
-/// The rate, rounded to thousandths so that a saved plan has the same figure as the screen.
+/// Rounds a rate to three decimals, so that a saved plan has the same figure as the screen.
 pub fn rounded(per_second: f64) -> f64 {
     (per_second * 1000.0).round() / 1000.0
 }

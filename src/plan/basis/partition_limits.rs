@@ -1,8 +1,8 @@
 //! Partitions with a speed limit of their own, which no assignment and no further member lifts.
 //!
-//! Forecasts take a member's capacity to be shared among its partitions, so that one of them is read faster once the others
-//! are gone. That is false for a consumer with one handler for each partition. sarama is built that way, so its partitions
-//! are presumed to be limited until they show otherwise. For any other client, the limit must be seen.
+//! Forecasts take a member's capacity to be shared among its partitions, so that one of them is read faster once the
+//! others are gone. That is false for a consumer with one handler for each partition. sarama is built that way, so its
+//! partitions are presumed to be limited until they show otherwise. For any other client, the limit must be seen.
 //!
 //! For example, a member reads orders-0 at 5/s and its other partitions at 8/s. After a rebalance, the others take only
 //! 4.5/s, and orders-0 is still behind at 5/s. With a shared capacity, it would have got 8.5/s.
@@ -22,80 +22,93 @@ use crate::model::{Name, Wall};
 use crate::tuning::RATE_NOISE;
 use crate::view::{GroupView, PartitionView};
 
-/// A rate over less time follows the steps of single commits. Records that have waited less may be in flight.
-const MIN_EVIDENCE_TIME: Duration = Duration::from_secs(20);
-/// The neighbours that a partition has lost must have taken this share of its own speed. With less, a new owner that is a
-/// little slower than the old one would look like a limit.
-const MIN_FREED_SHARE: f64 = 0.5;
+/// The shortest rate window, and the lowest record age, that count as evidence of a speed limit. A shorter window shows
+/// the steps of single commits, and younger records may be in flight.
+const MIN_SPEED_MEASUREMENT_TIME: Duration = Duration::from_secs(20);
+/// How much throughput a partition's owner must have shed, as a fraction of the partition's own speed, before an
+/// unchanged speed proves a limit. With less, a slightly slower new owner would look like a limit.
+const MIN_FREED_THROUGHPUT_SHARE: f64 = 0.5;
 
+/// The highest rate at which any member can read one partition, such as with one handler thread for each partition.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub(crate) struct PartitionLimit {
     pub partition: TopicPartition,
     pub per_second: f64,
-    /// It was read no faster after it lost its neighbours. Otherwise only its client suggests the limit.
+    /// The limit was observed: the partition was read no faster after its owner had less other work. If false, the
+    /// limit is only presumed from the client library.
     pub is_seen: bool,
 }
 
-/// How fast the partitions of a group were read during their present backlogs.
+/// How fast each partition of a group has been read during its current backlog.
 #[derive(Debug, Clone, Default)]
 pub(super) struct SpeedHistory {
-    /// In the order of the view's partitions, and so of its basis.
-    topics: Vec<(Name, Vec<Option<Track>>)>,
-    /// A partition got faster without its neighbours, so the handlers of a member share a lock, a pool or a core. That a quiet
-    /// partition is behind too shows no such thing: sarama fetches no more until the busy one has taken the last response.
+    /// Each topic with the history of each partition, in the order of the view's partitions and of the basis.
+    topics: Vec<(Name, Vec<Option<PartitionSpeeds>>)>,
+    /// A partition got faster when its owner had less other work, so a member's handlers share a lock, a pool or a
+    /// core. A quiet partition that is also behind does not prove this: sarama fetches no more until the busy partition
+    /// has taken the last response.
     has_shared_limit: bool,
 }
 
+/// The consumption speeds of one partition during its current backlog.
 #[derive(Debug, Clone, Copy)]
-struct Track {
-    latest: Sample,
-    /// From an earlier assignment: the one in which its neighbours took the most.
-    crowded: Option<Sample>,
+struct PartitionSpeeds {
+    latest: SpeedSample,
+    /// The sample from the earlier assignment in which the owner read the most from its other partitions.
+    most_crowded: Option<SpeedSample>,
     fastest: f64,
-    /// The speed at which it stayed after it lost its neighbours.
+    /// The speed in records per second at which the partition stayed after its owner had less other work.
     limit: Option<f64>,
 }
 
-/// Speeds are records per second.
+/// The consumption speed of one partition in one poll, in records per second.
 #[derive(Debug, Clone, Copy)]
-struct Sample {
+struct SpeedSample {
     speed: f64,
-    /// What its owner read from other partitions meanwhile.
-    neighbours: f64,
-    /// The end of the last rebalance before it.
+    /// The records per second that the partition's owner read from its other partitions at the same time.
+    other_partitions_rate: f64,
+    /// When the last rebalance before this sample ended, which identifies the assignment.
     assigned_at: Option<Wall>,
 }
 
-/// A member's partitions in one poll.
+/// A member's total records per second, and the number of its partitions with a backlog, in one poll.
 #[derive(Clone, Copy, Default)]
-struct Owner {
+struct MemberWorkload {
     throughput: f64,
-    backlogs: usize,
+    partitions_with_backlog: usize,
 }
 
 impl SpeedHistory {
-    /// Takes in a poll, and returns the limits, sorted.
+    /// Records the speeds of one poll, and returns the known limits, sorted by partition.
     pub(super) fn observe(&mut self, group: &GroupView, client: Client) -> Arc<[PartitionLimit]> {
         let topics: Vec<&[PartitionView]> = group.partitions.chunk_by(|a, b| a.topic == b.topic).collect();
         let shapes = topics.iter().map(|rows| (&rows[0].topic, rows.len()));
         if shapes.clone().ne(self.topics.iter().map(|(topic, tracks)| (topic, tracks.len()))) {
             self.topics = shapes.map(|(topic, partitions)| (topic.clone(), vec![None; partitions])).collect();
         }
-        let (owners, min_age) = (owners(group), MIN_EVIDENCE_TIME.min(group.thresholds.time_lag / 2));
+        let (member_workloads, min_age) =
+            (member_workloads(group), MIN_SPEED_MEASUREMENT_TIME.min(group.thresholds.time_lag / 2));
         let assigned_at = group.rebalances.list.first().map(|rebalance| rebalance.ended);
         for (rows, (_, tracks)) in topics.iter().zip(&mut self.topics) {
             for (row, track) in rows.iter().zip(tracks.iter_mut()) {
-                track.take_if(|_| !may_have_backlog(row));
+                if !may_have_backlog(row) {
+                    *track = None;
+                }
                 let Some((speed, owner)) =
-                    saturated_speed(row, min_age).zip(row.owner.and_then(|index| owners.get(index)))
+                    saturated_speed(row, min_age).zip(row.owner.and_then(|index| member_workloads.get(index)))
                 else {
                     continue;
                 };
-                let sample = Sample { speed, neighbours: owner.throughput - speed, assigned_at };
-                let track = track.get_or_insert(Track { latest: sample, crowded: None, fastest: speed, limit: None });
-                track.record(sample, owner.backlogs == 1 || speed > sample.neighbours);
+                let sample = SpeedSample { speed, other_partitions_rate: owner.throughput - speed, assigned_at };
+                let track = track.get_or_insert(PartitionSpeeds {
+                    latest: sample,
+                    most_crowded: None,
+                    fastest: speed,
+                    limit: None,
+                });
+                track.record(sample, owner.partitions_with_backlog == 1 || speed > sample.other_partitions_rate);
             }
-            self.has_shared_limit |= has_any_gained(tracks);
+            self.has_shared_limit |= has_any_partition_sped_up(tracks);
         }
         self.limits(&topics, client == Client::Sarama && !self.has_shared_limit)
     }
@@ -115,60 +128,67 @@ impl SpeedHistory {
     }
 }
 
-impl Track {
-    /// `is_main_work` says that the partition is its owner's only backlog, or most of what that reads. Among several busy
-    /// partitions, each one's share varies so much that two speeds could be equal by chance.
-    fn record(&mut self, sample: Sample, is_main_work: bool) {
+impl PartitionSpeeds {
+    /// Adds a sample, and updates the partition's limit. `is_main_work` says that the partition is its owner's only
+    /// backlog, or most of what the owner reads. Among several busy partitions, each one's share varies so much that
+    /// two speeds could be equal by chance.
+    fn record(&mut self, sample: SpeedSample, is_main_work: bool) {
         let before = std::mem::replace(&mut self.latest, sample);
         if before.assigned_at != sample.assigned_at
-            && self.crowded.is_none_or(|other| other.neighbours < before.neighbours)
+            && self.most_crowded.is_none_or(|other| other.other_partitions_rate < before.other_partitions_rate)
         {
-            self.crowded = Some(before);
+            self.most_crowded = Some(before);
         }
         self.fastest = self.fastest.max(sample.speed);
         let is_same_speed = |other: f64| (sample.speed - other).abs() <= RATE_NOISE * other;
         if is_main_work && self.speed_when_crowded().is_some_and(is_same_speed) {
             self.limit = Some(sample.speed);
         }
-        // A release may have made its handler faster.
+        // A new release of the application may have made the handler faster.
         self.limit.take_if(|limit| sample.speed > (1.0 + RATE_NOISE) * *limit);
     }
 
-    /// Its earlier speed, if it has since lost so many neighbours that a shared capacity would show.
+    /// The partition's speed in its most crowded earlier assignment, if its owner now has so much less other work that
+    /// the partition should have sped up.
     fn speed_when_crowded(&self) -> Option<f64> {
-        let crowded = self.crowded?;
-        (crowded.neighbours - self.latest.neighbours >= MIN_FREED_SHARE * crowded.speed).then_some(crowded.speed)
+        let most_crowded = self.most_crowded?;
+        (most_crowded.other_partitions_rate - self.latest.other_partitions_rate
+            >= MIN_FREED_THROUGHPUT_SHARE * most_crowded.speed)
+            .then_some(most_crowded.speed)
     }
 }
 
-/// Whether a partition of a topic lost its neighbours, and is now read clearly faster than any of them was before.
-fn has_any_gained(tracks: &[Option<Track>]) -> bool {
+/// Whether some partition of a topic is read clearly faster, now that its owner has less other work, than any partition
+/// of the topic was read before.
+fn has_any_partition_sped_up(tracks: &[Option<PartitionSpeeds>]) -> bool {
     let tracks = || tracks.iter().flatten();
-    let fastest_before = tracks().filter_map(|track| Some(track.crowded?.speed)).fold(0.0, f64::max);
+    let fastest_before = tracks().filter_map(|track| Some(track.most_crowded?.speed)).fold(0.0, f64::max);
     tracks().any(|track| {
-        track.speed_when_crowded().is_some() && track.latest.speed > (1.0 + MIN_FREED_SHARE / 2.0) * fastest_before
+        track.speed_when_crowded().is_some()
+            && track.latest.speed > (1.0 + MIN_FREED_THROUGHPUT_SHARE / 2.0) * fastest_before
     })
 }
 
-/// A lag that cannot be read ends no backlog.
+/// Whether a partition has a backlog, or a lag that cannot be read. A failed read must not erase the speed history.
 pub(super) fn may_have_backlog(row: &PartitionView) -> bool {
     row.signs.owner_trend.is_some() || matches!(row.lag, PartitionLag::Unknown | PartitionLag::Stale { .. })
 }
 
-/// How fast a partition is read, if records have waited all the while. Otherwise its speed is only that of its input.
+/// The records per second at which a partition is read, if it had a backlog throughout the measurement. Without a
+/// backlog, the rate shows only how fast records are written.
 fn saturated_speed(row: &PartitionView, min_age: Duration) -> Option<f64> {
     let rate = row.rates.consumed?;
     let is_saturated = row.signs.owner_trend.is_some() && !row.may_wait && row.time_lag.at_least() >= Some(min_age);
-    (is_saturated && rate.per_second > 0.0 && rate.window >= MIN_EVIDENCE_TIME).then_some(rate.per_second)
+    (is_saturated && rate.per_second > 0.0 && rate.window >= MIN_SPEED_MEASUREMENT_TIME).then_some(rate.per_second)
 }
 
-fn owners(group: &GroupView) -> Vec<Owner> {
-    let mut owners = vec![Owner::default(); group.members.len()];
+fn member_workloads(group: &GroupView) -> Vec<MemberWorkload> {
+    let mut member_workloads = vec![MemberWorkload::default(); group.members.len()];
     for row in &group.partitions {
-        if let Some(owner) = row.owner.and_then(|index| owners.get_mut(index)) {
+        if let Some(owner) = row.owner.and_then(|index| member_workloads.get_mut(index)) {
             owner.throughput += row.rates.consumed.map_or(0.0, |rate| rate.per_second);
-            owner.backlogs += usize::from(row.signs.owner_trend.is_some());
+            owner.partitions_with_backlog += usize::from(row.signs.owner_trend.is_some());
         }
     }
-    owners
+    member_workloads
 }

@@ -1,24 +1,25 @@
-//! What a plan costs once the backlog is gone.
+//! The disadvantages of a plan that remain after the backlog is gone.
 
-use super::solver::{Solved, Solver};
+use super::solver::{Solution, Solver};
 use crate::assign::TopicPartition;
 use crate::assign::moves::{Move, Owner};
 use crate::model::Name;
 use crate::model::figures::plural;
 
+/// The lasting disadvantages of a plan: an overloaded member once traffic evens out, and reads across racks.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Drawbacks {
-    /// The id and the load of the member that even traffic would overload most.
+    /// The id and load of the most overloaded member, if every partition of a topic received the same traffic.
     overloaded: Option<(Name, f64)>,
     out_of_rack: usize,
 }
 
 impl Drawbacks {
-    pub(in crate::plan) fn of(solver: &Solver<'_>, plan: &Solved<'_>) -> Self {
+    pub(in crate::plan) fn of(solver: &Solver<'_>, plan: &Solution<'_>) -> Self {
         Self { overloaded: overloaded_by_even_traffic(solver, plan), out_of_rack: out_of_rack(plan) }
     }
 
-    /// In lower case. `name_of` takes a member id.
+    /// Describes each drawback in a sentence that begins in lower case. `name_of` maps a member id to its display name.
     pub(crate) fn sentences(&self, name_of: &dyn Fn(&Name) -> Name) -> Vec<String> {
         let overload = self.overloaded.as_ref().map(|(id, load)| {
             format!("if the traffic evens out, the plan puts {} at {:.0}%", name_of(id), 100.0 * load)
@@ -29,8 +30,8 @@ impl Drawbacks {
     }
 }
 
-/// How many partitions are read from a replica in their reader's rack now (KIP-392), and would not be.
-pub(in crate::plan) fn out_of_rack(plan: &Solved<'_>) -> usize {
+/// How many partitions have a replica in their consumer's rack now (KIP-392), but would not under the plan.
+pub(in crate::plan) fn out_of_rack(plan: &Solution<'_>) -> usize {
     let group = &*plan.asked;
     let is_local = |member: u32, tp: TopicPartition| {
         let racks = group.topics[tp.topic as usize].racks.get(tp.partition as usize)?;
@@ -45,7 +46,7 @@ pub(in crate::plan) fn out_of_rack(plan: &Solved<'_>) -> usize {
     plan.moves.voluntary.iter().filter(leaves_rack).count()
 }
 
-fn overloaded_by_even_traffic(solver: &Solver<'_>, plan: &Solved<'_>) -> Option<(Name, f64)> {
+fn overloaded_by_even_traffic(solver: &Solver<'_>, plan: &Solution<'_>) -> Option<(Name, f64)> {
     // Only a plan by rates gives up even partition counts.
     if !plan.is_by_rate || plan.moves.count() == 0 {
         return None;

@@ -4,27 +4,29 @@ use std::fmt;
 use std::time::Duration;
 
 use super::Pace;
-use crate::assign::{Assignment, GroupInput, TopicPartition};
+use crate::assign::{Assignment, GroupInput, MemberInput, TopicPartition};
 use crate::evidence::Drain;
-use crate::plan::Basis;
-use crate::plan::view::{PlanView, PlannedMember};
+use crate::plan::{Basis, PlanView, PlannedMember};
 
-/// How far a member's real capacity may be from the one that a plan counts on, as factors.
-const MEASURED_CAPACITY: (f64, f64) = (0.96, 1.04);
-/// Capacities are measured in the members that fell behind, and those tend to be the slow ones.
-const ASSUMED_CAPACITY: (f64, f64) = (0.95, 1.2);
+/// The lowest and the highest factor by which a member's real capacity may differ from its measured capacity.
+const MEASURED_CAPACITY_FACTOR_RANGE: (f64, f64) = (0.96, 1.04);
+/// The lowest and the highest factor by which an unmeasured member's capacity may differ from the assumed one. The
+/// range leans upwards, because only members that fell behind are measured, and those tend to be slow.
+const ASSUMED_CAPACITY_FACTOR_RANGE: (f64, f64) = (0.95, 1.2);
 
 /// The shortest and the longest likely drain time. The longest is [`Duration::MAX`] if the lag may never drain.
 pub(crate) type DrainRange = (Duration, Duration);
 
+/// How busy a member is under an assignment.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct MemberLoad {
+    /// The write rate of the member's partitions divided by its capacity. Above 1, the member's lag grows.
     pub ratio: f64,
-    /// The capacity is that of other members.
+    /// The member's capacity was not measured, but assumed from other members.
     pub is_assumed: bool,
 }
 
-/// The loads of a group's members, by their index. Empty if the rates are not known.
+/// The load of each member of a group, by member index. Empty if the rates are not known.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Loads {
     members: Vec<Option<MemberLoad>>,
@@ -41,14 +43,15 @@ impl Loads {
         self.highest
     }
 
-    /// The likely drain times of a plan whose members have these loads. A member drains with what is left of its capacity,
-    /// so at a load of 90 %, a capacity that is 5 % higher cuts its time by a third.
+    /// The shortest and the longest likely drain time of a plan whose members have these loads. A member drains with
+    /// its spare capacity, so at a load of 90 %, a capacity that is 5 % higher cuts the time by a third.
     pub(crate) fn drain_range(&self, plan: &PlanView) -> Option<DrainRange> {
         let Drain::In(_) = plan.drains.group.drain else { return None };
         let pause = plan.drains.rebalance.unwrap_or_default();
         let of_member = |(member, load): (&PlannedMember, &Option<MemberLoad>)| {
             let (Drain::In(time), Some(load)) = (member.drain.drain, load) else { return None };
-            let (slower, faster) = if load.is_assumed { ASSUMED_CAPACITY } else { MEASURED_CAPACITY };
+            let (slower, faster) =
+                if load.is_assumed { ASSUMED_CAPACITY_FACTOR_RANGE } else { MEASURED_CAPACITY_FACTOR_RANGE };
             let at = |capacity: f64| {
                 let seconds = time.as_secs_f64() * (1.0 - load.ratio) / (capacity - load.ratio);
                 Duration::try_from_secs_f64(seconds).map_or(Duration::MAX, |time| time.saturating_add(pause))
@@ -68,26 +71,27 @@ impl FromIterator<Option<MemberLoad>> for Loads {
 }
 
 impl Basis {
-    /// Those of the current assignment.
+    /// The load of each member under the current assignment.
     pub(in crate::plan) fn loads(&self) -> Loads {
         self.member_loads(&self.pace, &self.input, &self.current()).into_iter().map(Some).collect()
     }
 
-    /// Empty unless all inputs and some capacity are known, and the consumers make progress.
+    /// The load of each member under `assignment`. Empty unless all write rates and some capacity are known, and the
+    /// consumers make progress.
     pub(in crate::plan) fn member_loads(
         &self,
         pace: &Pace,
         group: &GroupInput,
         assignment: &Assignment,
     ) -> Vec<MemberLoad> {
-        let load = |((member, held), capacity): ((&crate::assign::MemberInput, &Vec<TopicPartition>), Option<f64>)| {
-            let input: f64 = held.iter().filter_map(|tp| pace.written(*tp)).sum();
+        let load = |((member, assigned), capacity): ((&MemberInput, &Vec<TopicPartition>), Option<f64>)| {
+            let input: f64 = assigned.iter().filter_map(|tp| pace.written(*tp)).sum();
             let ratio = (input / capacity.filter(|capacity| *capacity > 0.0)?).max(0.0);
             Some(MemberLoad { ratio, is_assumed: !pace.capacity.contains_key(&member.id) })
         };
         let loads = group.members.iter().zip(&assignment.members).zip(pace.capacities(group)).map(load);
-        let is_known = pace.none.is_none() && self.knows_input();
-        is_known.then(|| loads.collect::<Option<_>>()).flatten().unwrap_or_default()
+        let is_known = pace.none.is_none() && self.knows_all_write_rates();
+        if is_known { loads.collect::<Option<_>>().unwrap_or_default() } else { Vec::new() }
     }
 }
 

@@ -1,8 +1,8 @@
 //! How long the lag takes to drain, now and under a plan. For a member that is its backlog ÷ (capacity − write rate).
 //!
-//! A member's capacity is its recent throughput with a backlog. Members without one are assumed to have the median
-//! capacity of the others, but never less than they keep up with now, with a little to spare. The drain time is `unknown` if no capacity or no
-//! write rate is known.
+//! A member's capacity is its recent throughput under a backlog. A member that had no backlog is assumed to have the
+//! median capacity of the others, but at least a little more than it reads now. The drain time is `unknown` if no
+//! capacity or no write rate is known.
 
 pub(super) mod drawbacks;
 pub(super) mod join_order;
@@ -28,9 +28,10 @@ use crate::tuning::UNMEASURED;
 pub struct Pace {
     /// Records written per second, by topic and partition; `None` if not known.
     pub written: Vec<Vec<Option<f64>>>,
-    /// Records consumed per second, in the same way. Only a group with several topics and a capacity has them.
+    /// Records consumed per second, by topic and partition. Empty unless the group has several topics and a measured
+    /// capacity.
     pub consumed: Vec<Vec<Option<f64>>>,
-    /// Records behind, by topic and partition. Records in flight between two commits do not count.
+    /// The backlog in records, by topic and partition. Records in flight between two commits do not count.
     pub backlog: Vec<Vec<u64>>,
     /// Records per second that each member can consume. Only members seen with a backlog are listed.
     pub capacity: BTreeMap<Name, f64>,
@@ -40,16 +41,16 @@ pub struct Pace {
     pub none: Option<NoDrain>,
 }
 
-/// How the lag drains under an assignment.
+/// The drain times of a group and of each member under one assignment.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Forecast {
     /// The forecast of each member, in the order of the group's members.
     pub members: Vec<MemberForecast>,
     /// The forecast of the slowest member, plus the time for a rebalance if the plan needs one.
     pub group: MemberForecast,
-    /// The member that decides the group's drain time.
+    /// The index of the member that finishes last, and so decides the group's drain time.
     pub last: Option<usize>,
-    /// A partition with a backlog that is not assigned.
+    /// A partition that has a backlog but no owner, if there is one.
     pub unheld: Option<TopicPartition>,
     /// The number of members whose capacity was measured.
     pub measured: usize,
@@ -67,17 +68,17 @@ impl Pace {
         topic.and_then(|topic| topic.get(tp.partition as usize)).copied().unwrap_or(0)
     }
 
-    /// The median of the measured capacities.
+    /// The median of the members' measured capacities, in records per second.
     pub fn typical(&self) -> Option<f64> {
         median(self.capacity.values().copied().collect())
     }
 
-    /// The capacity of each member, measured or assumed; `None` if no member's is measured.
+    /// The capacity of each member in records per second, measured or assumed; `None` if no member was measured.
     pub(crate) fn capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
         self.capacities_assuming(group, median)
     }
 
-    /// The same if members without a measured capacity are slower than the median, as half of them are.
+    /// Like [`Self::capacities`], but assumes that unmeasured members are slower than the median, as half of them are.
     pub(crate) fn cautious_capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
         self.capacities_assuming(group, |measured| {
             let slowest = measured.iter().copied().fold(f64::INFINITY, f64::min);
@@ -85,26 +86,30 @@ impl Pace {
         })
     }
 
-    /// `assume` derives a capacity from measured ones. Those of a member's own pool count first, because members with
-    /// another subscription run other code.
+    /// The capacity of each member, where `assume` derives an unmeasured member's capacity from measured ones. Members
+    /// of the same pool are used if possible, because members with another subscription run other code.
     fn capacities_assuming<'a>(
         &'a self,
         group: &'a GroupInput,
         assume: fn(Vec<f64>) -> Option<f64>,
     ) -> impl Iterator<Item = Option<f64>> + 'a {
-        // In a group that is behind, all members are usually measured, and each option of each poll comes here.
-        let by_pool = LazyCell::new(move || self.assumed_by_pool(group, assume));
+        // Computed lazily: this runs for each option in each poll, and usually all members are measured.
+        let by_pool = LazyCell::new(move || self.assumed_capacity_by_pool(group, assume));
         let of_group = LazyCell::new(move || assume(self.capacity.values().copied().collect()));
         group.members.iter().map(move |member| {
             let of_pool = || if by_pool.is_empty() { None } else { by_pool.get(&member.pool()) };
             let capacity = self.capacity.get(&member.id).or_else(of_pool).copied().or_else(|| *of_group)?;
-            // Without some room, it would not keep up all the time.
+            // A member that keeps up all the time must have some spare capacity.
             Some(capacity.max(self.keeps_up_with(&member.owned).unwrap_or(0.0) / (USABLE - 1e-6)))
         })
     }
 
-    /// Empty if the whole group is one pool.
-    fn assumed_by_pool(&self, group: &GroupInput, assume: fn(Vec<f64>) -> Option<f64>) -> BTreeMap<Vec<u32>, f64> {
+    /// The capacity to assume for an unmeasured member of each pool, by subscription. Empty if the group is one pool.
+    fn assumed_capacity_by_pool(
+        &self,
+        group: &GroupInput,
+        assume: fn(Vec<f64>) -> Option<f64>,
+    ) -> BTreeMap<Vec<u32>, f64> {
         let mut measured: BTreeMap<Vec<u32>, Vec<f64>> = BTreeMap::new();
         if !self.capacity.is_empty() && group.has_several_pools() {
             for member in &group.members {
@@ -116,16 +121,16 @@ impl Pace {
 
     /// The forecast for `group` under the assignment `plan`, which moves `moves` partitions.
     pub fn forecast(&self, group: &GroupInput, plan: &Assignment, moves: usize) -> Forecast {
-        let pause = self.rebalance.filter(|_| moves > 0).unwrap_or_default();
-        let mut forecast = Forecast { unheld: self.unheld(group, plan), ..Forecast::default() };
-        for ((member, held), capacity) in group.members.iter().zip(&plan.members).zip(self.capacities(group)) {
+        let pause = if moves > 0 { self.rebalance.unwrap_or_default() } else { Duration::ZERO };
+        let mut forecast = Forecast { unheld: self.first_unassigned_backlog(group, plan), ..Forecast::default() };
+        for ((member, assigned), capacity) in group.members.iter().zip(&plan.members).zip(self.capacities(group)) {
             let own = self.capacity.get(&member.id).copied();
             forecast.measured += usize::from(own.is_some());
-            let drain = self.drain(held, capacity, pause);
+            let drain = self.drain(assigned, capacity, pause);
             let assumed = own.is_none() && matches!(drain, Drain::In(_) | Drain::Never);
             forecast.members.push(MemberForecast { drain, assumed });
         }
-        let longest = forecast.members.iter().enumerate().max_by_key(|(place, member)| {
+        let longest = forecast.members.iter().enumerate().max_by_key(|(index, member)| {
             let (kind, time) = match member.drain {
                 Drain::Done => (0, Duration::ZERO),
                 Drain::In(time) => (1, time),
@@ -133,11 +138,11 @@ impl Pace {
                 Drain::Never => (3, Duration::ZERO),
             };
             // On a tie, a measured member comes before an assumed one, and then the first member wins.
-            (kind, time, !member.assumed, std::cmp::Reverse(*place))
+            (kind, time, !member.assumed, std::cmp::Reverse(*index))
         });
-        let Some((place, last)) = longest else { return forecast };
+        let Some((index, last)) = longest else { return forecast };
         forecast.group = *last;
-        forecast.last = (last.drain != Drain::Done).then_some(place);
+        forecast.last = (last.drain != Drain::Done).then_some(index);
         match (&mut forecast.group.drain, forecast.unheld) {
             (Drain::In(time), None) => *time = time.saturating_add(pause),
             (drain @ (Drain::Done | Drain::In(_)), Some(_)) => {
@@ -149,13 +154,14 @@ impl Pace {
         // Any member with an estimate may turn out to be the slowest.
         forecast.group.assumed |=
             matches!(forecast.group.drain, Drain::In(_)) && forecast.members.iter().any(|member| member.assumed);
-        for told in forecast.members.iter_mut().chain([&mut forecast.group]) {
-            *told = told.withheld(self.none);
+        for estimate in forecast.members.iter_mut().chain([&mut forecast.group]) {
+            *estimate = estimate.withheld(self.none);
         }
         forecast
     }
 
-    /// The lower bound on the capacity of the owner of these partitions: their write rate, or 0 if it has a backlog.
+    /// A lower bound on the capacity of the member that owns these partitions: their total write rate, or 0 if any of
+    /// them has a backlog.
     pub(crate) fn keeps_up_with(&self, owned: &[TopicPartition]) -> Option<f64> {
         if owned.iter().any(|tp| self.backlog(*tp) > 0) {
             return Some(0.0);
@@ -163,11 +169,12 @@ impl Pace {
         owned.iter().map(|tp| self.written(*tp)).sum()
     }
 
-    /// The time after a pause, in which records keep arriving.
-    fn drain(&self, held: &[TopicPartition], capacity: Option<f64>, pause: Duration) -> Drain {
-        let backlog = held.iter().map(|tp| u128::from(self.backlog(*tp))).sum::<u128>();
+    /// The time that a member needs to drain its partitions, counted from the end of a pause in which records keep
+    /// arriving.
+    fn drain(&self, assigned: &[TopicPartition], capacity: Option<f64>, pause: Duration) -> Drain {
+        let backlog = assigned.iter().map(|tp| u128::from(self.backlog(*tp))).sum::<u128>();
         let rates = capacity
-            .and_then(|capacity| Some((capacity, held.iter().map(|tp| self.written(*tp)).sum::<Option<f64>>()?)));
+            .and_then(|capacity| Some((capacity, assigned.iter().map(|tp| self.written(*tp)).sum::<Option<f64>>()?)));
         match rates {
             Some((capacity, written)) if backlog > 0 || written > capacity => {
                 Drain::of(backlog as f64 + written * pause.as_secs_f64(), capacity, written)
@@ -178,17 +185,19 @@ impl Pace {
     }
 
     /// The first partition with a backlog that a member subscribes to but the plan does not assign.
-    fn unheld(&self, group: &GroupInput, plan: &Assignment) -> Option<TopicPartition> {
-        // Most groups have no backlog. For the others, each option of each poll comes here, and a set would cost too much.
-        let is_held = LazyCell::new(|| {
-            let mut is_held: Vec<Vec<bool>> = self.backlog.iter().map(|topic| vec![false; topic.len()]).collect();
+    fn first_unassigned_backlog(&self, group: &GroupInput, plan: &Assignment) -> Option<TopicPartition> {
+        // Most groups have no backlog. For the others this runs for each option in each poll, so a set would cost too
+        // much.
+        let is_assigned = LazyCell::new(|| {
+            let mut is_assigned: Vec<Vec<bool>> = self.backlog.iter().map(|topic| vec![false; topic.len()]).collect();
             for tp in plan.members.iter().flatten() {
-                if let Some(flag) = is_held.get_mut(tp.topic as usize).and_then(|it| it.get_mut(tp.partition as usize))
+                if let Some(flag) =
+                    is_assigned.get_mut(tp.topic as usize).and_then(|flags| flags.get_mut(tp.partition as usize))
                 {
                     *flag = true;
                 }
             }
-            is_held
+            is_assigned
         });
         let topics = self.backlog.iter().enumerate().filter(|(_, topic)| topic.iter().any(|backlog| *backlog > 0));
         let all = topics.flat_map(|(topic, partitions)| {
@@ -197,7 +206,7 @@ impl Pace {
         });
         let read = |topic: u32| group.members.iter().any(|member| member.topics.contains(&topic));
         all.into_iter()
-            .find(|tp| !is_held[tp.topic as usize][tp.partition as usize] && group.exists(*tp) && read(tp.topic))
+            .find(|tp| !is_assigned[tp.topic as usize][tp.partition as usize] && group.exists(*tp) && read(tp.topic))
     }
 }
 
@@ -220,10 +229,10 @@ mod tests {
 
     /// A group with members a, b, … and one partition for each.
     fn group(backlog: &[u64]) -> (GroupInput, Assignment) {
-        let member = |place: u32| MemberInput {
-            id: Name::new(char::from(b'a' + place as u8).to_string()),
+        let member = |index: u32| MemberInput {
+            id: Name::new(char::from(b'a' + index as u8).to_string()),
             topics: vec![0],
-            owned: vec![tp(place)],
+            owned: vec![tp(index)],
             ..MemberInput::default()
         };
         let topic = TopicInput { partitions: Some(backlog.len() as u32), ..TopicInput::default() };

@@ -7,20 +7,21 @@ use super::Pace;
 use crate::assign::{Assignment, GroupInput, TopicPartition};
 use crate::evidence::Outlook;
 
-/// How far ahead lagtop looks.
+/// The times for which the lag is projected: 10 minutes and 1 hour from now.
 pub const AHEAD: [Duration; 2] = [Duration::from_secs(600), Duration::from_secs(3600)];
 
-/// What decides the lag of a member.
-struct Load {
+/// The backlog and the rates from which one member's future lag is projected.
+struct MemberRates {
     backlog: f64,
-    /// Records per second that arrive, and that it can read.
+    /// The records per second that are written to the member's partitions.
     written: f64,
+    /// The records per second that the member can read.
     capacity: f64,
 }
 
 impl Pace {
-    /// The lags under the assignment `plan` at the times [`AHEAD`]. `None` if they depend on a rate that is not known, or
-    /// if there is a reason not to foretell anything.
+    /// Projects the members' lags under the assignment `plan` to each time in [`AHEAD`]. `None` if a needed rate is not
+    /// known, or if the group has no forecast.
     pub fn outlook(&self, group: &GroupInput, plan: &Assignment, moves: usize) -> [Option<Outlook>; 2] {
         let nothing = || self.backlog.iter().flatten().all(|backlog| *backlog == 0);
         match self.none {
@@ -34,37 +35,36 @@ impl Pace {
         }
     }
 
-    /// The members that may have a lag later, with an empty load for each of the others, and whether a capacity is
-    /// assumed.
-    fn loads(&self, group: &GroupInput, plan: &Assignment) -> Option<(Vec<Load>, bool)> {
+    /// The backlog and rates of each member, all zero for a member that keeps up, and whether any capacity is assumed.
+    fn loads(&self, group: &GroupInput, plan: &Assignment) -> Option<(Vec<MemberRates>, bool)> {
         let typical = self.typical();
         let (mut loads, mut assumed) = (Vec::with_capacity(plan.members.len()), false);
-        for (member, held) in group.members.iter().zip(&plan.members) {
-            let (backlog, written) = (self.behind(held), self.arriving(held)?);
+        for (member, assigned) in group.members.iter().zip(&plan.members) {
+            let (backlog, written) = (self.total_backlog(assigned), self.total_write_rate(assigned)?);
             let keeps_up = self.keeps_up_with(&member.owned)?;
             if backlog <= 0.0 && written <= keeps_up * 1.001 {
-                loads.push(Load { backlog: 0.0, written: 0.0, capacity: 0.0 });
+                loads.push(MemberRates { backlog: 0.0, written: 0.0, capacity: 0.0 });
                 continue;
             }
             let own = self.capacity.get(&member.id).copied();
             assumed |= own.is_none();
-            loads.push(Load { backlog, written, capacity: own.or(typical)?.max(keeps_up) });
+            loads.push(MemberRates { backlog, written, capacity: own.or(typical)?.max(keeps_up) });
         }
         Some((loads, assumed))
     }
 
-    fn behind(&self, held: &[TopicPartition]) -> f64 {
-        held.iter().map(|tp| self.backlog(*tp) as f64).sum()
+    fn total_backlog(&self, assigned: &[TopicPartition]) -> f64 {
+        assigned.iter().map(|tp| self.backlog(*tp) as f64).sum()
     }
 
-    fn arriving(&self, held: &[TopicPartition]) -> Option<f64> {
-        held.iter().map(|tp| self.written(*tp)).sum()
+    fn total_write_rate(&self, assigned: &[TopicPartition]) -> Option<f64> {
+        assigned.iter().map(|tp| self.written(*tp)).sum()
     }
 }
 
 impl Outlook {
-    /// The lags after a time that begins with a pause.
-    fn of(loads: &[Load], assumed: bool, ahead: Duration, pause: Duration) -> Self {
+    /// Projects the lags to the time `ahead`. Nothing is read during the first `pause` of that time.
+    fn of(loads: &[MemberRates], assumed: bool, ahead: Duration, pause: Duration) -> Self {
         let (time, reading) = (ahead.as_secs_f64(), ahead.saturating_sub(pause).as_secs_f64());
         let lags = || loads.iter().map(|load| (load.backlog + load.written * time - load.capacity * reading).max(0.0));
         let largest = lags().fold(0.0, f64::max);

@@ -1,12 +1,12 @@
-//! What the [limits of single partitions](crate::plan::basis::partition_limits) do to a forecast.
+//! Applies the [speed limits of single partitions](crate::plan::basis::partition_limits) to a forecast.
 
-use super::solver::{Solved, Solver};
+use super::solver::{Solution, Solver};
 use crate::assign::TopicPartition;
 use crate::assign::client::Client;
 use crate::evidence::{Drain, MemberForecast};
 use crate::plan::Basis;
 use crate::plan::basis::partition_limits::PartitionLimit;
-use crate::plan::options::cure::latest;
+use crate::plan::options::cure::longest_drain;
 use crate::tuning::{RATE_NOISE, SLOWER};
 
 impl Basis {
@@ -33,14 +33,14 @@ impl Solver<'_> {
         Some(self.limits[index].per_second)
     }
 
-    /// The same in the records that [`Self::pace`] counts.
-    pub(super) fn weighted_limit(&self, partition: TopicPartition) -> Option<f64> {
+    /// A partition's speed limit, weighted by its topic's cost so that it has the same unit as [`Self::pace`].
+    pub(super) fn cost_weighted_speed_limit(&self, partition: TopicPartition) -> Option<f64> {
         let cost = self.costs.as_ref().and_then(|costs| costs.get(partition.topic as usize));
         Some(self.own_limit(partition)? * cost.unwrap_or(&1.0))
     }
 
-    /// Lets no member catch up sooner than its limited partitions do.
-    pub(super) fn apply_limits(&self, solved: &mut Solved<'_>) {
+    /// Lengthens the drain times in `solved`, so that no member catches up sooner than its limited partitions can.
+    pub(super) fn apply_partition_limits(&self, solved: &mut Solution<'_>) {
         if self.limits.is_empty() {
             return;
         }
@@ -52,11 +52,11 @@ impl Solver<'_> {
         let forecast = &mut solved.forecast;
         let members = solved.assignment.members.iter().zip(self.pace.capacities(&solved.asked));
         for (member, (partitions, capacity)) in members.enumerate() {
-            if self.is_held_by_limits(partitions, capacity) {
-                solved.held_by_limits.push(member);
+            if self.is_at_partition_limit(partitions, capacity) {
+                solved.members_at_partition_limit.push(member);
             }
-            let drain = latest(partitions.iter().filter_map(own_drain));
-            let is_later = |other: MemberForecast| latest([drain, other.drain].into_iter()) != other.drain;
+            let drain = longest_drain(partitions.iter().filter_map(own_drain));
+            let is_later = |other: MemberForecast| longest_drain([drain, other.drain].into_iter()) != other.drain;
             if is_later(forecast.members[member]) {
                 forecast.members[member] = MemberForecast { drain, assumed: false };
             }
@@ -66,9 +66,9 @@ impl Solver<'_> {
         }
     }
 
-    /// Whether a member is behind in a limited partition, and has the capacity for its others beside that one. Those others
-    /// are not late, although the member as a whole receives more than it reads.
-    fn is_held_by_limits(&self, partitions: &[TopicPartition], capacity: Option<f64>) -> bool {
+    /// Whether a member is behind only because of a partition's speed limit. Its other partitions are then not late,
+    /// although the member as a whole receives more than it reads.
+    fn is_at_partition_limit(&self, partitions: &[TopicPartition], capacity: Option<f64>) -> bool {
         if !partitions.iter().any(|tp| self.pace.backlog(*tp) > 0 && self.own_limit(*tp).is_some()) {
             return false;
         }
@@ -77,9 +77,12 @@ impl Solver<'_> {
             return true;
         }
         let readable = |partition: &TopicPartition| {
-            self.pace.written(*partition).unwrap_or(0.0).min(self.weighted_limit(*partition).unwrap_or(f64::INFINITY))
+            self.pace
+                .written(*partition)
+                .unwrap_or(0.0)
+                .min(self.cost_weighted_speed_limit(*partition).unwrap_or(f64::INFINITY))
         };
-        // Its capacity was measured at those very limits, so the two are equal but for the noise.
+        // The capacity was measured at these same limits, so the sum equals the capacity except for noise.
         capacity.is_some_and(|capacity| partitions.iter().map(readable).sum::<f64>() <= (1.0 + RATE_NOISE) * capacity)
     }
 }

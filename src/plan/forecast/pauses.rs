@@ -4,13 +4,14 @@ use crate::assign::{Assignor, Protocol};
 use crate::model::figures::plural;
 use crate::plan::Basis;
 
-/// What a group goes through to get to a plan.
+/// How many partitions pause, and over how many rebalances, when a group switches to a plan.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Pauses {
-    /// The partitions that no member reads meanwhile.
+    /// The number of partitions that no member reads during the switch.
     pub partitions: usize,
+    /// The number of partitions that are assigned in the whole group.
     pub of: usize,
-    /// A cooperative assignor takes partitions away in one rebalance, and assigns them in a second one.
+    /// The number of rebalances. A cooperative assignor needs two: one revokes partitions, and one assigns them.
     pub rebalances: usize,
 }
 
@@ -23,7 +24,7 @@ impl Basis {
             return None;
         }
         let own = self.assignor.as_ref().and_then(|name| Assignor::of_group(Protocol::Classic, name.raw()));
-        // An assignor of one's own takes over the way of the present one, which stays in the list during the switch.
+        // A custom assignor rebalances like the current one, which stays in the strategy list during the switch.
         let way = if assignor.is_built_in() { Some(assignor) } else { own };
         match (self.protocol?, way) {
             (Protocol::Consumer, _) => Some(Pauses { partitions: moves, of, rebalances: 1 }),
@@ -37,7 +38,7 @@ impl Basis {
 }
 
 impl Pauses {
-    /// For the notes of a plan.
+    /// Describes the pauses in a sentence for the notes of a plan.
     pub(in crate::plan) fn words(self) -> String {
         let Self { partitions, of, rebalances } = self;
         match rebalances {

@@ -1,5 +1,5 @@
-//! A forecast is a promise. When a group gets another assignor or more members, this compares what follows with what lagtop
-//! had forecast for that change: which partitions it would separate, and when they would catch up.
+//! Checks forecasts against reality. When a group gets another assignor or more members, this file compares the result
+//! with lagtop's forecast for that change: which partitions it would separate, and when they would catch up.
 
 use std::collections::HashMap;
 use std::fmt;
@@ -16,69 +16,85 @@ use crate::rebalances::Change;
 use crate::tuning::{COMPLETE, MAX_GAP_WITHIN_ROLLOUT, RATE_ROSE};
 use crate::view::{GroupView, PartitionView};
 
-/// A drain may take this many times as long as was forecast. At a load of 90 %, a capacity that is 5 % lower does that.
-const TOLERATED_DELAY: u32 = 2;
+/// A forecast counts as missed if the drain takes more than this many times as long. At a load of 90 %, a capacity that
+/// is only 5 % lower already doubles the time.
+const MAX_DRAIN_OVERRUN_FACTOR: u32 = 2;
 
-/// What the monitor keeps of a group with a backlog, to check a change later.
+/// Remembers the state of a group with a backlog, so that a later change can be compared with its forecast.
 #[derive(Debug, Clone, Default)]
-pub(in crate::plan) struct Promises {
-    /// The last poll of the present assignment, and the last one before the newest rollout.
-    latest: Option<Before>,
-    before_rollout: Option<Before>,
-    /// What was forecast for that rollout, by the time at which it ended.
-    promise: Option<(Wall, Option<Promise>)>,
+pub(in crate::plan) struct ForecastTracker {
+    /// The group in the latest poll of its current assignment.
+    latest: Option<GroupBeforeChange>,
+    /// The group in the last poll before its most recent rollout.
+    before_rollout: Option<GroupBeforeChange>,
+    /// The end time of the most recent rollout, and the forecast for that rollout if there was one.
+    promise: Option<(Wall, Option<ChangeForecast>)>,
     broken: Option<Arc<BrokenPromise>>,
 }
 
-/// A group as lagtop's forecasts saw it.
+/// The figures from which lagtop made its forecasts for a group in one poll.
 #[derive(Debug, Clone)]
-struct Before {
+struct GroupBeforeChange {
     basis: Arc<Basis>,
     figures: HeldFigures,
-    /// The end of its last rebalance until then.
+    /// When the group's last rebalance before this poll ended.
     assigned_at: Option<Wall>,
 }
 
+/// What lagtop forecast for one change of the assignor or of the member count.
 #[derive(Debug, Clone)]
-struct Promise {
+struct ChangeForecast {
     assignor: Assignor,
-    /// The late partitions that were to catch up, the busiest first, and when the last one would.
-    cured: Vec<Cured>,
+    /// The late partitions that were forecast to catch up, the busiest first.
+    cured: Vec<RecoveringPartition>,
+    /// The time that the last of the partitions in `cured` was forecast to take.
     time: Duration,
-    /// What all partitions received, in records per second.
+    /// The total write rate at the time of the forecast, in records per second.
     input: f64,
 }
 
+/// A late partition that was forecast to catch up after a change.
 #[derive(Debug, Clone)]
-struct Cured {
+struct RecoveringPartition {
     topic: Name,
     partition: i32,
-    /// The indexes of its owners before the change, and in the forecast.
+    /// The index of the member that owned the partition before the change.
     old_owner: usize,
+    /// The index of the member that owns the partition in the forecast.
     new_owner: usize,
 }
 
-/// A change that did not do what lagtop had forecast.
+/// A forecast that did not come true after the group changed its assignor or its member count.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct BrokenPromise {
     /// The drain time that was forecast.
     time: Duration,
-    miss: Miss,
-    /// More members did nothing, although they got the partitions that they were to relieve.
+    miss: MissReason,
+    /// Added members did not raise the throughput, although the partitions were spread as forecast.
     pub has_scaled_in_vain: bool,
 }
 
-/// What went otherwise. Rates are records per second.
+/// Why a change missed its forecast. Rates are records per second.
 #[derive(Debug, Clone, PartialEq)]
-enum Miss {
+enum MissReason {
+    /// The assignor gave one member two partitions that it was forecast to separate.
     KeptTogether(Assignor, [(Name, i32); 2]),
-    InputRose { before: f64, now: f64 },
-    NoFaster { throughput: f64 },
-    TooLittleFaster { before: f64, now: f64 },
+    InputRose {
+        before: f64,
+        now: f64,
+    },
+    NoFaster {
+        throughput: f64,
+    },
+    TooLittleFaster {
+        before: f64,
+        now: f64,
+    },
 }
 
-impl Promises {
-    /// Takes in a poll of a group whose changes are known. Returns the promise that its last change has broken.
+impl ForecastTracker {
+    /// Records one poll, and returns the forecast that the group's last change has missed, if any. `group.changes` must
+    /// be filled in already.
     pub(in crate::plan) fn observe(
         &mut self,
         group: &GroupView,
@@ -90,19 +106,20 @@ impl Promises {
         if let Some(before) = self.latest.take_if(|latest| latest.assigned_at != assigned_at) {
             (self.before_rollout, self.promise, self.broken) = (Some(before), None, None);
         }
-        // Between two restarts of a rollout, the group is neither what it was nor what it will be.
+        // Between two restarts of a rollout, the group is in a transient state that is no basis for a forecast.
         let is_calm = group.rebalances.ongoing.is_none()
             && assigned_at.is_none_or(|ended| now.since(ended) > MAX_GAP_WITHIN_ROLLOUT);
         if let Some((basis, figures)) = group.basis.as_ref().zip(figures)
             && is_calm
             && basis.is_planned_by_rate()
         {
-            self.latest = Some(Before { basis: Arc::clone(basis), figures: figures.clone(), assigned_at });
+            self.latest = Some(GroupBeforeChange { basis: Arc::clone(basis), figures: figures.clone(), assigned_at });
         }
         self.check(group, now);
         self.broken.clone()
     }
 
+    /// Updates `broken` by comparing the current drain times with the forecast for the group's last change.
     fn check(&mut self, group: &GroupView, now: Wall) {
         let (Some(before), Some(basis), [earlier @ .., change]) =
             (&self.before_rollout, &group.basis, &group.changes[..])
@@ -117,10 +134,11 @@ impl Promises {
             return;
         }
         self.promise.take_if(|(ended, _)| *ended != change.ended);
-        let (_, Some(promise)) = self.promise.get_or_insert_with(|| (change.ended, before.promise_for(basis))) else {
+        let (_, Some(promise)) = self.promise.get_or_insert_with(|| (change.ended, before.forecast_for_change(basis)))
+        else {
             return;
         };
-        let deadline = promise.time.saturating_mul(TOLERATED_DELAY).saturating_add(COMPLETE);
+        let deadline = promise.time.saturating_mul(MAX_DRAIN_OVERRUN_FACTOR).saturating_add(COMPLETE);
         let time_left = deadline.saturating_sub(now.since(change.ended));
         let (mut late, mut is_open) = (Vec::new(), false);
         for cured in &promise.cured {
@@ -136,79 +154,85 @@ impl Promises {
             }
         }
         // A chance burst shortens the window of a rate. So only a whole minute can change the reason for a miss.
-        let is_brief = |(cured, _): &(&Cured, usize)| {
+        let is_brief = |(cured, _): &(&RecoveringPartition, usize)| {
             cured.row(group).and_then(|row| row.rates.written).is_none_or(|rate| rate.window < COMPLETE)
         };
         if self.broken.is_some() && late.iter().any(is_brief) {
             return;
         }
-        // A poll without a drain time changes no verdict on the promise.
+        // A poll without a drain time neither confirms nor refutes the forecast.
         if !late.is_empty() || !is_open {
             self.broken = promise.miss(&late, change, basis).map(|miss| {
                 // The total cannot show what one more member did in a group that lacked only a few per cent.
                 let was_to_show = change.before.is_some_and(|before| promise.input > RATE_ROSE * before);
                 let has_scaled_in_vain =
-                    change.members.1 > change.members.0 && was_to_show && matches!(miss, Miss::NoFaster { .. });
+                    change.members.1 > change.members.0 && was_to_show && matches!(miss, MissReason::NoFaster { .. });
                 Arc::new(BrokenPromise { time: promise.time, miss, has_scaled_in_vain })
             });
         }
     }
 }
 
-impl Before {
-    /// What lagtop had forecast for the change that led to `after`. `None` if that is no option, or was to cure nothing.
-    fn promise_for(&self, after: &Basis) -> Option<Promise> {
+impl GroupBeforeChange {
+    /// The forecast for the change that led to `after`. `None` if the change is not one of lagtop's options, or was not
+    /// expected to let any partition catch up.
+    fn forecast_for_change(&self, after: &Basis) -> Option<ChangeForecast> {
         let (basis, assignor) = (&*self.basis, after.own_assignor()?);
         let added = after.input.members.len().checked_sub(basis.input.members.len())?;
         if added == 0 && basis.own_assignor() == Some(assignor) {
             return None;
         }
         let review = self.figures.review(basis);
-        let solver = Solver::new(basis, Some(&review.held)).under(self.figures.terms);
+        let solver = Solver::new(basis, Some(&review.held)).with_terms(self.figures.terms);
         let forecast = solver.solve(&Question { members: added.try_into().ok()?, ..Question::of(assignor) }).ok()?;
         let old_owners = basis.input.members.iter().enumerate();
         let old_owners: HashMap<TopicPartition, usize> =
             old_owners.flat_map(|(index, member)| member.owned.iter().map(move |tp| (*tp, index))).collect();
         let (mut cured, mut time) = (Vec::new(), Duration::ZERO);
-        for (new_owner, drain) in solver.curable_drains(&forecast).enumerate() {
+        for (new_owner, drain) in solver.member_drains_without_hot(&forecast).enumerate() {
             let Drain::In(own_time) = drain else { continue };
             time = time.max(own_time);
             for tp in forecast.assignment.members[new_owner].iter().filter(|tp| basis.pace.backlog(**tp) > 0) {
                 let Some(&old_owner) = old_owners.get(tp) else { continue };
                 let (topic, partition) =
                     (basis.input.topics[tp.topic as usize].name.clone(), tp.partition.try_into().ok()?);
-                cured.push((basis.pace.written(*tp).unwrap_or(0.0), Cured { topic, partition, old_owner, new_owner }));
+                cured.push((
+                    basis.pace.written(*tp).unwrap_or(0.0),
+                    RecoveringPartition { topic, partition, old_owner, new_owner },
+                ));
             }
         }
         cured.sort_by(|(a, _), (b, _)| b.total_cmp(a));
-        let cured: Vec<Cured> = cured.into_iter().map(|(_, cured)| cured).collect();
-        (!cured.is_empty()).then(|| Promise { assignor, cured, time, input: total_input(basis) })
+        let cured: Vec<RecoveringPartition> = cured.into_iter().map(|(_, cured)| cured).collect();
+        (!cured.is_empty()).then(|| ChangeForecast { assignor, cured, time, input: total_input(basis) })
     }
 }
 
-impl Promise {
-    /// Why these partitions, each with its owner, do not catch up. `None` if there are none.
-    fn miss(&self, late: &[(&Cured, usize)], change: &Change, after: &Basis) -> Option<Miss> {
+impl ChangeForecast {
+    /// Why the partitions in `late`, each given with its owner's index, do not catch up as forecast. `None` if `late`
+    /// is empty.
+    fn miss(&self, late: &[(&RecoveringPartition, usize)], change: &Change, after: &Basis) -> Option<MissReason> {
         let (busiest, owner) = *late.first()?;
-        let was_to_leave = |other: &Cured| other.old_owner == busiest.old_owner && other.new_owner != busiest.new_owner;
+        let was_to_leave =
+            |other: &RecoveringPartition| other.old_owner == busiest.old_owner && other.new_owner != busiest.new_owner;
         if let Some((other, _)) = late.iter().find(|(other, other_owner)| *other_owner == owner && was_to_leave(other))
         {
             let mut pair = [busiest, other].map(|cured| (cured.topic.clone(), cured.partition));
             pair.sort();
-            return Some(Miss::KeptTogether(self.assignor, pair));
+            return Some(MissReason::KeptTogether(self.assignor, pair));
         }
         let (input, now) = (total_input(after), change.after?);
         Some(if input > RATE_ROSE * self.input {
-            Miss::InputRose { before: self.input, now: input }
+            MissReason::InputRose { before: self.input, now: input }
         } else if now > RATE_ROSE * change.before? {
-            Miss::TooLittleFaster { before: change.before?, now }
+            MissReason::TooLittleFaster { before: change.before?, now }
         } else {
-            Miss::NoFaster { throughput: now }
+            MissReason::NoFaster { throughput: now }
         })
     }
 }
 
-impl Cured {
+impl RecoveringPartition {
     fn row<'a>(&self, group: &'a GroupView) -> Option<&'a PartitionView> {
         let index =
             group.partitions.binary_search_by(|row| (&row.topic, row.partition).cmp(&(&self.topic, self.partition)));
@@ -220,17 +244,19 @@ fn total_input(basis: &Basis) -> f64 {
     basis.pace.written.iter().flatten().flatten().sum()
 }
 
-/// Such as `was to clear the lag in 2m, but roundrobin kept orders-1 and orders-2 together`.
+/// Formats as `was to clear the lag in 2m, but roundrobin kept orders-1 and orders-2 together`.
 impl fmt::Display for BrokenPromise {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "was to clear the lag in {}, but ", Drain::In(self.time))?;
         match &self.miss {
-            Miss::KeptTogether(assignor, [(topic, partition), (other_topic, other_partition)]) => {
+            MissReason::KeptTogether(assignor, [(topic, partition), (other_topic, other_partition)]) => {
                 write!(f, "{assignor} kept {topic}-{partition} and {other_topic}-{other_partition} together")
             }
-            Miss::InputRose { before, now } => write!(f, "the input rose from {} to {}", rate(*before), rate(*now)),
-            Miss::NoFaster { throughput } => write!(f, "the group still reads only {}", rate(*throughput)),
-            Miss::TooLittleFaster { before, now } => {
+            MissReason::InputRose { before, now } => {
+                write!(f, "the input rose from {} to {}", rate(*before), rate(*now))
+            }
+            MissReason::NoFaster { throughput } => write!(f, "the group still reads only {}", rate(*throughput)),
+            MissReason::TooLittleFaster { before, now } => {
                 write!(f, "the throughput rose only from {} to {}", rate(*before), rate(*now))
             }
         }
@@ -243,16 +269,16 @@ mod tests {
 
     #[test]
     fn a_miss_is_blamed_on_the_input_before_the_throughput() {
-        let cured = Cured { topic: "orders".into(), partition: 0, old_owner: 0, new_owner: 1 };
-        let promise = Promise { assignor: Assignor::Range, cured: Vec::new(), time: COMPLETE, input: 100.0 };
+        let cured = RecoveringPartition { topic: "orders".into(), partition: 0, old_owner: 0, new_owner: 1 };
+        let promise = ChangeForecast { assignor: Assignor::Range, cured: Vec::new(), time: COMPLETE, input: 100.0 };
         let miss = |input: f64, output: f64| {
             let mut after = Basis::default();
             after.pace.written = vec![vec![Some(input)]];
             let change = Change { before: Some(80.0), after: Some(output), ..Change::default() };
             promise.miss(&[(&cured, 1)], &change, &after)
         };
-        assert_eq!(miss(200.0, 120.0), Some(Miss::InputRose { before: 100.0, now: 200.0 }));
-        assert_eq!(miss(102.0, 100.0), Some(Miss::TooLittleFaster { before: 80.0, now: 100.0 }));
-        assert_eq!(miss(102.0, 81.0), Some(Miss::NoFaster { throughput: 81.0 }));
+        assert_eq!(miss(200.0, 120.0), Some(MissReason::InputRose { before: 100.0, now: 200.0 }));
+        assert_eq!(miss(102.0, 100.0), Some(MissReason::TooLittleFaster { before: 80.0, now: 100.0 }));
+        assert_eq!(miss(102.0, 81.0), Some(MissReason::NoFaster { throughput: 81.0 }));
     }
 }

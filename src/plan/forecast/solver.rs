@@ -1,4 +1,4 @@
-//! [`Solver`]: runs an assignor on a group as a [`Question`] wants it, and says when the lag would be gone.
+//! [`Solver`] runs an assignor on a group with the changes of a [`Question`], and forecasts when the lag would be gone.
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
@@ -15,48 +15,52 @@ use crate::assign::{Assignment, Assignor, GroupInput, Protocol, TopicPartition, 
 use crate::evidence::Drain;
 use crate::plan::basis::partition_limits::PartitionLimit;
 use crate::plan::options::change::Choice;
-use crate::plan::options::cure::{hot_partitions, latest};
+use crate::plan::options::cure::{hot_partitions, longest_drain};
 use crate::plan::options::needed::added_members;
 use crate::plan::options::pools::with_more_members;
 use crate::plan::{Basis, Held, PoolGrowth, Question, QuestionError, Terms};
 use crate::tuning::DRAIN_WITHIN;
 
+/// Runs assignors on one group, and forecasts the drain time of each resulting assignment.
 #[derive(Clone)]
 pub(in crate::plan) struct Solver<'a> {
     pub basis: &'a Basis,
-    /// The basis's pace, weighted by `costs` if there are any.
+    /// The rates and backlogs of the basis, weighted by `costs` if topics differ in cost.
     pub pace: Cow<'a, Pace>,
+    /// The processing cost of a record of each topic, as a multiple of the cheapest; `None` if all cost the same.
     pub costs: Option<Vec<f64>>,
     /// The time in which the lag should be gone.
     pub within: Duration,
-    /// Its plans are the answers to their questions.
+    /// A cached review. Its assignments are reused instead of running an assignor again.
     held: Option<&'a Held>,
+    /// The group has a backlog and known rates, so plans balance rates and not only lags.
     pub is_by_rate: bool,
-    /// Those of `held`, sorted.
+    /// The partitions with a speed limit of their own, from the cached review, sorted.
     pub limits: &'a [PartitionLimit],
-    /// What the group is taken to run. By default, its member ids decide.
+    /// The group's client library. If `None`, it is inferred from the member ids.
     pub client: Option<Client>,
     model: OnceCell<ClientModel>,
     hot: OnceCell<Vec<HotPartition>>,
-    growing_now: OnceCell<Vec<TopicPartition>>,
+    currently_growing_partitions: OnceCell<Vec<TopicPartition>>,
 }
 
-/// What an assignor made of a group.
-pub(in crate::plan) struct Solved<'a> {
+/// The assignment that an assignor produced for a group, with its moves and its forecast.
+pub(in crate::plan) struct Solution<'a> {
+    /// The group with the members and partitions that the question asks for.
     pub asked: Cow<'a, GroupInput>,
     pub assignment: Assignment,
     pub frontier: Vec<FrontierPoint>,
     pub moves: Moves,
     pub forecast: Forecast,
-    /// It is lag-balanced, and was made from rates.
+    /// The assignment is a lag-balanced plan that was made from rates, not only from lags.
     pub is_by_rate: bool,
-    /// Where its new members go. Empty if all members have one subscription.
+    /// The pools that get the new members. Empty if all members have one subscription.
     pub pools: Vec<PoolGrowth>,
-    /// The members that only the limits of their partitions hold back, sorted.
-    pub held_by_limits: Vec<usize>,
+    /// The indexes of the members that are behind only because of partition speed limits, sorted.
+    pub members_at_partition_limit: Vec<usize>,
 }
 
-impl Solved<'_> {
+impl Solution<'_> {
     pub(in crate::plan) fn is_unchanged(&self) -> bool {
         matches!(self.asked, Cow::Borrowed(_)) && self.moves == Moves::default()
     }
@@ -67,9 +71,13 @@ impl Solved<'_> {
 }
 
 impl Basis {
-    /// Whether there is a backlog, and the rates that say how it would drain.
+    /// Whether plans can be made from rates: the group has a backlog, makes progress, and has known write rates and a
+    /// measured capacity.
     pub(crate) fn is_planned_by_rate(&self) -> bool {
-        self.pace.none.is_none() && self.pace.typical() > Some(0.0) && self.has_backlog() && self.knows_input()
+        self.pace.none.is_none()
+            && self.pace.typical() > Some(0.0)
+            && self.has_backlog()
+            && self.knows_all_write_rates()
     }
 
     pub(crate) fn has_backlog(&self) -> bool {
@@ -77,18 +85,22 @@ impl Basis {
     }
 
     /// Whether the write rate of every partition that a member could get is known.
-    pub(in crate::plan) fn knows_input(&self) -> bool {
+    pub(in crate::plan) fn knows_all_write_rates(&self) -> bool {
         let is_read = |topic: u32| self.input.members.iter().any(|member| member.topics.contains(&topic));
         (0..).zip(&self.pace.written).all(|(topic, rates)| rates.iter().all(Option::is_some) || !is_read(topic))
     }
 
     /// Whether members own only partitions of topics that they subscribe to.
-    fn is_subscribed(&self) -> bool {
+    fn owns_only_subscribed_topics(&self) -> bool {
         self.input.members.iter().all(|member| member.owned.iter().all(|tp| member.topics.contains(&tp.topic)))
     }
 
     /// The group with the changes that the question asks for.
-    fn asked(&self, question: &Question, pools: &[PoolGrowth]) -> Result<Cow<'_, GroupInput>, QuestionError> {
+    fn group_for_question(
+        &self,
+        question: &Question,
+        pools: &[PoolGrowth],
+    ) -> Result<Cow<'_, GroupInput>, QuestionError> {
         if self.assigns_tasks() {
             return Err(QuestionError::Tasks);
         }
@@ -115,12 +127,13 @@ impl<'a> Solver<'a> {
     pub(in crate::plan) fn new(basis: &'a Basis, held: Option<&'a Held>) -> Self {
         let is_by_rate = basis.is_planned_by_rate();
         let costs = is_by_rate.then(|| basis.topic_costs()).flatten();
-        let pace = costs.as_ref().map_or(Cow::Borrowed(&basis.pace), |costs| Cow::Owned(basis.weighted_pace(costs)));
+        let pace =
+            costs.as_ref().map_or(Cow::Borrowed(&basis.pace), |costs| Cow::Owned(basis.cost_weighted_pace(costs)));
         let within = held.and_then(|held| held.within).unwrap_or(DRAIN_WITHIN);
         let held = if is_by_rate { held } else { None };
         let limits = held.map_or(&[][..], |held| &held.limits);
-        let (client, model, hot, growing_now) = Default::default();
-        Self { basis, pace, costs, within, held, is_by_rate, limits, client, model, hot, growing_now }
+        let (client, model, hot, currently_growing_partitions) = Default::default();
+        Self { basis, pace, costs, within, held, is_by_rate, limits, client, model, hot, currently_growing_partitions }
     }
 
     pub(in crate::plan) fn draining_within(self, within: Duration) -> Self {
@@ -131,19 +144,19 @@ impl<'a> Solver<'a> {
         Self { client: Some(client), ..self }
     }
 
-    pub(in crate::plan) fn under(self, terms: Terms) -> Self {
+    pub(in crate::plan) fn with_terms(self, terms: Terms) -> Self {
         self.draining_within(terms.within).for_client(terms.client)
     }
 
-    /// Whose range and round robin the group gets.
+    /// The client library whose implementation of range and round robin the forecasts imitate.
     pub(in crate::plan) fn model(&self) -> ClientModel {
         *self.model.get_or_init(|| self.basis.model(self.client.unwrap_or_else(|| self.basis.client())))
     }
 
-    /// The partitions that are planned apart, sorted.
-    pub(in crate::plan) fn hot(&self) -> &[HotPartition] {
+    /// The hot partitions, which no member can drain in time and which plans isolate, sorted.
+    pub(in crate::plan) fn hot_partitions(&self) -> &[HotPartition] {
         self.hot.get_or_init(|| {
-            let own_limit = |partition| self.weighted_limit(partition);
+            let own_limit = |partition| self.cost_weighted_speed_limit(partition);
             if self.is_by_rate {
                 hot_partitions(&self.basis.input, &self.pace, own_limit, self.within)
             } else {
@@ -153,92 +166,113 @@ impl<'a> Solver<'a> {
     }
 
     /// The partitions that never catch up if nothing changes, sorted.
-    pub(in crate::plan) fn growing_now(&self) -> &[TopicPartition] {
-        self.growing_now.get_or_init(|| self.growing_partitions(&self.unchanged()))
+    pub(in crate::plan) fn currently_growing_partitions(&self) -> &[TopicPartition] {
+        self.currently_growing_partitions.get_or_init(|| self.growing_partitions(&self.current_solution()))
     }
 
-    /// The group as it is.
-    pub(in crate::plan) fn unchanged(&self) -> Solved<'a> {
-        self.judge(Cow::Borrowed(&self.basis.input), self.basis.current())
+    /// The current assignment with its forecast.
+    pub(in crate::plan) fn current_solution(&self) -> Solution<'a> {
+        self.forecast_assignment(Cow::Borrowed(&self.basis.input), self.basis.current())
     }
 
-    pub(in crate::plan) fn solve(&self, question: &Question) -> Result<Solved<'a>, QuestionError> {
+    pub(in crate::plan) fn solve(&self, question: &Question) -> Result<Solution<'a>, QuestionError> {
         let held = self.held.and_then(|held| held.pools(question)).map(<[PoolGrowth]>::to_vec);
-        let pools = held.unwrap_or_else(|| self.deal_members(question.members.max(0).unsigned_abs() as usize));
-        self.solve_with(question, pools)
+        let pools =
+            held.unwrap_or_else(|| self.distribute_new_members(question.members.max(0).unsigned_abs() as usize));
+        self.solve_with_pools(question, pools)
     }
 
-    /// Runs an assignor on the group with these new members.
-    pub(in crate::plan) fn solve_grown(
+    /// Runs an assignor on the group with the new members that `pools` lists.
+    pub(in crate::plan) fn solve_with_new_members(
         &self,
         assignor: Assignor,
         pools: Vec<PoolGrowth>,
-    ) -> Result<Solved<'a>, QuestionError> {
+    ) -> Result<Solution<'a>, QuestionError> {
         let question = Choice { assignor, more_members: added_members(&pools) }.question();
-        self.solve_with(&question, if self.basis.input.has_several_pools() { pools } else { Vec::new() })
+        self.solve_with_pools(&question, if self.basis.input.has_several_pools() { pools } else { Vec::new() })
     }
 
-    fn solve_with(&self, question: &Question, pools: Vec<PoolGrowth>) -> Result<Solved<'a>, QuestionError> {
-        let solved = self.run_assignor(question, self.basis.asked(question, &pools)?)?;
-        Ok(Solved { pools, ..solved })
+    fn solve_with_pools(&self, question: &Question, pools: Vec<PoolGrowth>) -> Result<Solution<'a>, QuestionError> {
+        let solved = self.run_assignor(question, self.basis.group_for_question(question, &pools)?)?;
+        Ok(Solution { pools, ..solved })
     }
 
-    fn run_assignor(&self, question: &Question, asked: Cow<'a, GroupInput>) -> Result<Solved<'a>, QuestionError> {
+    fn run_assignor(&self, question: &Question, asked: Cow<'a, GroupInput>) -> Result<Solution<'a>, QuestionError> {
         if question.assignor != Assignor::LagBalanced {
             let held = self.held.and_then(|held| held.built_in_assignment(question));
             let assignment = held.map_or_else(|| assign(&asked, question.assignor, self.model().client), Ok)?;
-            return Ok(self.judge(asked, assignment));
+            return Ok(self.forecast_assignment(asked, assignment));
         }
         if !self.is_by_rate {
-            return Ok(self.by_lag(asked, question.max_moves));
+            return Ok(self.plan_by_lag(asked, question.max_moves));
         }
         let mut solved = match self.held.and_then(|held| held.assignment(question)) {
-            Some(held) => self.judge(asked, held),
-            None => self.by_rate(asked, question.max_moves),
+            Some(held) => self.forecast_assignment(asked, held),
+            None => self.plan_by_rate(asked, question.max_moves),
         };
         solved.is_by_rate = true;
         solved.frontier = frontier(&solved);
         Ok(solved)
     }
 
-    pub(in crate::plan) fn judge(&self, asked: Cow<'a, GroupInput>, assignment: Assignment) -> Solved<'a> {
+    /// Computes the moves and the forecast for a given assignment.
+    pub(in crate::plan) fn forecast_assignment(
+        &self,
+        asked: Cow<'a, GroupInput>,
+        assignment: Assignment,
+    ) -> Solution<'a> {
         let moves = Moves::between(&asked, &assignment);
-        let (frontier, forecast, pools, held_by_limits) = Default::default();
-        let mut solved =
-            Solved { asked, assignment, frontier, moves, forecast, is_by_rate: false, pools, held_by_limits };
+        let (frontier, forecast, pools, members_at_partition_limit) = Default::default();
+        let mut solved = Solution {
+            asked,
+            assignment,
+            frontier,
+            moves,
+            forecast,
+            is_by_rate: false,
+            pools,
+            members_at_partition_limit,
+        };
         solved.forecast = self.pace_for(&solved).forecast(&solved.asked, &solved.assignment, solved.moves.count());
-        self.apply_limits(&mut solved);
+        self.apply_partition_limits(&mut solved);
         solved
     }
 
-    /// Each member's own figures say best how it does with the partitions that it has.
-    pub(in crate::plan) fn pace_for(&self, solved: &Solved<'_>) -> &Pace {
+    /// The rates to forecast `solved` with. The current assignment uses the unweighted rates, because each member was
+    /// measured on exactly these partitions.
+    pub(in crate::plan) fn pace_for(&self, solved: &Solution<'_>) -> &Pace {
         if solved.is_unchanged() { &self.basis.pace } else { &self.pace }
     }
 
-    fn by_lag(&self, asked: Cow<'a, GroupInput>, max_moves: Option<u32>) -> Solved<'a> {
+    /// Makes a lag-balanced plan from the lags alone, for a group without a backlog or without known rates.
+    fn plan_by_lag(&self, asked: Cow<'a, GroupInput>, max_moves: Option<u32>) -> Solution<'a> {
         // Lag in flight is no reason to move anything.
-        let is_in_flight = self.basis.knows_input() && !self.basis.has_backlog();
+        let is_in_flight = self.basis.knows_all_write_rates() && !self.basis.has_backlog();
         let mut weighed = Cow::Borrowed(&*asked);
         if is_in_flight {
-            let current = self.judge(asked.clone(), Assignment::current(&asked));
+            let current = self.forecast_assignment(asked.clone(), Assignment::current(&asked));
             let (frontier, is_whole) =
-                (frontier(&current), current.assignment.len() == self.basis.readable_partitions());
+                (frontier(&current), current.assignment.len() == self.basis.subscribed_partition_count());
             // Most groups of a cluster are like this, and need no search.
-            if matches!(asked, Cow::Borrowed(_)) && is_whole && frontier[0].even && self.basis.is_subscribed() {
-                return Solved { frontier, ..current };
+            if matches!(asked, Cow::Borrowed(_))
+                && is_whole
+                && frontier[0].even
+                && self.basis.owns_only_subscribed_topics()
+            {
+                return Solution { frontier, ..current };
             }
             weighed.to_mut().topics.iter_mut().for_each(|topic| topic.lags.clear());
         }
         let plan = lag_balanced::plan(&weighed, max_moves);
-        let mut solved = self.judge(asked, plan.assignment);
+        let mut solved = self.forecast_assignment(asked, plan.assignment);
         let forced = solved.moves.forced.len() as u32;
         let points = plan.frontier.into_iter().map(|point| FrontierPoint { moves: point.moves + forced, ..point });
         solved.frontier = if is_in_flight { frontier(&solved) } else { points.collect() };
         solved
     }
 
-    fn by_rate(&self, asked: Cow<'a, GroupInput>, max_moves: Option<u32>) -> Solved<'a> {
+    /// Makes a lag-balanced plan from the write rates, backlogs and capacities.
+    fn plan_by_rate(&self, asked: Cow<'a, GroupInput>, max_moves: Option<u32>) -> Solution<'a> {
         let pause = self.pace.rebalance.unwrap_or_default().as_secs_f64();
         let demand = |tp| {
             let input = self.pace.written(tp).unwrap_or(0.0).max(0.0);
@@ -251,7 +285,7 @@ impl<'a> Solver<'a> {
                 &Rates {
                     demand: &demand,
                     capacities,
-                    hot: self.hot(),
+                    hot: self.hot_partitions(),
                     spreads_topics: self.costs.is_none(),
                     drain_within: self.within.as_secs_f64() - pause,
                 },
@@ -262,25 +296,26 @@ impl<'a> Solver<'a> {
         let cautious: Vec<f64> = self.pace.cautious_capacities(&asked).map(known).collect();
         let safe = (cautious != likely).then(|| plan(&cautious)).filter(|(_, outcome)| *outcome == Outcome::Drains);
         let (assignment, outcome) = safe.unwrap_or_else(|| plan(&likely));
-        let planned = self.judge(asked.clone(), assignment);
+        let planned = self.forecast_assignment(asked.clone(), assignment);
         if outcome == Outcome::Grows || !planned.moves.forced.is_empty() || !planned.moves.taken.is_empty() {
             return planned;
         }
-        // Staying as it is needs no pause.
+        // Keeping the current assignment needs no rebalance, so it may be faster.
         let current = Assignment::current(&asked);
         let unchanged = Some(current).filter(|current| current.len() == planned.assignment.len());
-        let unchanged = unchanged.map(|current| self.judge(asked, current));
-        let is_no_slower = |now: &Solved<'_>| {
+        let unchanged = unchanged.map(|current| self.forecast_assignment(asked, current));
+        let is_no_slower = |now: &Solution<'_>| {
             let (curable_now, curable_then) = (self.cure(now).curable, self.cure(&planned).curable);
             matches!((now.drain(), planned.drain()), (Drain::In(now), Drain::In(then)) if now <= then)
-                && latest([curable_now, curable_then].into_iter()) == curable_then
+                && longest_drain([curable_now, curable_then].into_iter()) == curable_then
         };
         unchanged.filter(is_no_slower).unwrap_or(planned)
     }
 }
 
-/// The frontier of a plan that does not balance lag: where the group is without moves, and the plan.
-fn frontier(solved: &Solved<'_>) -> Vec<FrontierPoint> {
+/// The frontier (largest lag by number of moves) of a plan that was not searched by lag. It has at most two points: the
+/// current assignment, and the plan.
+fn frontier(solved: &Solution<'_>) -> Vec<FrontierPoint> {
     let point = |assignment: &Assignment, moves: usize| {
         let Metrics { largest_lag, loads, .. } = Metrics::of(&solved.asked, assignment);
         let counts = || loads.iter().map(|load| load.partitions);
@@ -296,7 +331,8 @@ fn frontier(solved: &Solved<'_>) -> Vec<FrontierPoint> {
     now.into_iter().chain([point(&solved.assignment, solved.moves.count())]).collect()
 }
 
-/// A coordinator leaves topics that do not exist out of subscriptions, so its assignors never see them.
+/// Runs an assignor. A broker-side assignor gets subscriptions without the topics that do not exist, because the
+/// coordinator removes those too.
 fn assign(asked: &GroupInput, assignor: Assignor, client: Client) -> Result<Assignment, QuestionError> {
     let by_client = assignor.protocols().contains(&Protocol::Classic);
     let missing = |topic: &u32| asked.topics.get(*topic as usize).is_none_or(|topic| topic.partitions.is_none());

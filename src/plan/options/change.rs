@@ -1,4 +1,4 @@
-//! The changes that a group's operator can make, what each one takes, and what stands in its way.
+//! The changes that a group's operator can make, the instructions for each, and what can rule a change out.
 
 use std::fmt;
 
@@ -11,44 +11,49 @@ use crate::model::Name;
 use crate::model::figures::plural;
 use crate::plan::{Basis, Question};
 
-/// The built-in assignors to try. The classic sticky ones are missing: a switch restarts the members, and their result
-/// depends on the order of the restarts, so no forecast would hold.
-const PREDICTABLE: [Assignor; 4] = [Assignor::RoundRobin, Assignor::Range, Assignor::ServerRange, Assignor::Uniform];
+/// The built-in assignors to try. The classic sticky assignors are left out: a switch restarts the members, and the
+/// result depends on the order of the restarts, so it cannot be forecast.
+const PREDICTABLE_ASSIGNORS: [Assignor; 4] =
+    [Assignor::RoundRobin, Assignor::Range, Assignor::ServerRange, Assignor::Uniform];
 
+/// A change that an operator can make to a group that is behind.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) enum Change {
+    /// Leave the group as it is.
     #[default]
     Leave,
     /// Switch to an assignor, and add this many members.
     Assignor(Assignor, usize),
-    /// Run this many members in all.
+    /// Scale the group to this total number of members.
     Members(usize),
     /// Stop the slow member with this id.
     Without(Name),
-    /// Replace it with one that is as fast as the others.
+    /// Replace the slow member with this id by one that is as fast as the others.
     Replace(Name),
 }
 
-/// An assignor, and how many members to add. Saved plans have changes in this form.
+/// An assignor and a number of members to add. Saved plans store changes in this form.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(in crate::plan) struct Choice {
     pub assignor: Assignor,
     pub more_members: usize,
 }
 
-/// Why a group cannot use a change.
+/// Why a group cannot make a change, or why the change would not work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Obstacle {
+    /// The change needs a client-side assignor, but the group's protocol assigns on the broker.
     BrokerAssigns,
+    /// The group's client library does not have the assignor.
     NotInClient(Client),
     /// The client's assignor raises an error if subscriptions differ.
     FailsInClient(Client),
-    /// An application with an assignor of its own probably depends on it.
+    /// The group uses a custom assignor, on which the application probably depends.
     CustomAssignor,
-    /// Whatever the assignor or the number of members, the slow one would get its share.
+    /// A slow member causes the lag, and would get its share under any assignor and with any number of members.
     SlowMember,
-    /// The members that were last added raised no throughput, against the forecast.
-    AddedInVain,
+    /// The last scale-out did not raise the throughput, although the forecast said that it would.
+    ScaleOutDidNotHelp,
 }
 
 impl Choice {
@@ -60,41 +65,45 @@ impl Choice {
         Question { members: i32::try_from(self.more_members).unwrap_or(i32::MAX), ..Question::of(self.assignor) }
     }
 
-    /// A setting is cheaper than a class, and either is cheaper than a member.
+    /// A sort key for the effort of a change. A built-in assignor is cheaper than a custom class, and both are cheaper
+    /// than another member.
     pub(in crate::plan) fn cost(self) -> impl Ord {
         (self.more_members, !self.assignor.is_built_in())
     }
 }
 
 impl Basis {
-    /// The other assignors of its protocol, and the plan. A group that follows a plan can get a new one.
+    /// The assignors that the group could switch to: the other built-in ones of its protocol, and `lag-balanced`. A
+    /// group that already uses `lag-balanced` can get a new plan.
     pub(super) fn other_assignors(&self) -> Vec<Assignor> {
         let Some(protocol) = self.protocol else { return Vec::new() };
         let is_other = |other: &Assignor| other.protocols().contains(&protocol) && self.own_assignor() != Some(*other);
-        PREDICTABLE.into_iter().filter(is_other).chain([Assignor::LagBalanced]).collect()
+        PREDICTABLE_ASSIGNORS.into_iter().filter(is_other).chain([Assignor::LagBalanced]).collect()
     }
 
-    /// The assignor that stands for the group's own if only the number of members changes. `None` if the group follows
-    /// a plan, since more members need a new one.
-    pub(super) fn scaled_assignor(&self) -> Option<Assignor> {
+    /// The assignor that forecasts use if only the number of members changes. `None` if the group uses `lag-balanced`,
+    /// because more members then need a new plan.
+    pub(super) fn assignor_for_scale_out(&self) -> Option<Assignor> {
         let own = self.own_assignor();
         (own != Some(Assignor::LagBalanced)).then(|| own.unwrap_or_default())
     }
 
+    /// Describes a choice as a change: a plain scale-out if the assignor stays, and otherwise a switch of the assignor.
     pub(in crate::plan) fn change(&self, Choice { assignor, more_members }: Choice) -> Change {
-        if more_members > 0 && self.scaled_assignor() == Some(assignor) {
+        if more_members > 0 && self.assignor_for_scale_out() == Some(assignor) {
             Change::Members(self.input.members.len() + more_members)
         } else {
             Change::Assignor(assignor, more_members)
         }
     }
 
-    /// The reverse of [`Self::change`].
+    /// The assignor and the added members that a change amounts to. `None` for changes that are neither a switch nor a
+    /// scale-out.
     pub(super) fn choice(&self, change: &Change) -> Option<Choice> {
         match *change {
             Change::Assignor(assignor, more_members) => Some(Choice { assignor, more_members }),
             Change::Members(members) => Some(Choice {
-                assignor: self.scaled_assignor()?,
+                assignor: self.assignor_for_scale_out()?,
                 more_members: members.checked_sub(self.input.members.len())?,
             }),
             Change::Leave | Change::Without(_) | Change::Replace(_) => None,
@@ -116,22 +125,23 @@ impl Basis {
 }
 
 impl Change {
-    /// The question that shows a switch of the assignor.
+    /// The what-if question for this change, if the change switches the assignor.
     pub(crate) fn reassignment(&self) -> Option<Question> {
         let Self::Assignor(assignor, more_members) = *self else { return None };
         Some(Choice { assignor, more_members }.question())
     }
 
+    /// Whether the change stops or replaces a single slow member.
     pub(crate) fn is_of_one_member(&self) -> bool {
         matches!(self, Self::Without(_) | Self::Replace(_))
     }
 
-    /// Whether it takes one of the Java classes in examples/.
+    /// Whether the change needs one of the custom Java assignors in examples/.
     pub(crate) fn needs_java(&self) -> bool {
         matches!(self, Self::Assignor(assignor, _) if !assignor.is_built_in())
     }
 
-    /// The name in JSON.
+    /// The name of this kind of change in JSON output.
     pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::Leave => "none",
@@ -142,7 +152,8 @@ impl Change {
         }
     }
 
-    /// How to make the change, if it takes a setting. `plan_command` prints the plan with a number of added members.
+    /// The instruction for the user, if the change switches the assignor. `plan_command` returns the command line that
+    /// prints the plan for a given number of added members.
     pub(crate) fn instruction(&self, setup: Setup, plan_command: impl Fn(usize) -> Option<String>) -> Option<String> {
         let Self::Assignor(assignor, more_members) = *self else { return None };
         let setting = setup.instruction(assignor)?;
@@ -180,7 +191,7 @@ impl fmt::Display for Obstacle {
             Self::FailsInClient(client) => write!(f, "fails in {} if subscriptions differ", client.name()),
             Self::CustomAssignor => f.write_str("the group may need its own assignor"),
             Self::SlowMember => f.write_str("the slow member would keep a share"),
-            Self::AddedInVain => f.write_str("more members did not help"),
+            Self::ScaleOutDidNotHelp => f.write_str("more members did not help"),
         }
     }
 }

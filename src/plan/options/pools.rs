@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::cure::is_within;
+use super::cure::drains_within;
 use crate::assign::{Assignor, GroupInput, TopicPartition, what_if};
 use crate::evidence::Drain;
 use crate::model::Name;
@@ -15,10 +15,10 @@ use crate::plan::Basis;
 use crate::plan::forecast::solver::Solver;
 use crate::tuning::HOT;
 
-/// A label names at most this many pools, and counts them if there are more.
+/// An option's label names at most this many pools. With more pools, the label gives only their number.
 const MAX_NAMED_POOLS: usize = 2;
 
-/// A pool that is behind, and the members that it gets. Saved plans have it, too.
+/// A pool (the members with one subscription) that is behind, and how many members to add to it. Stored in saved plans.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct PoolGrowth {
     pub topics: Vec<Name>,
@@ -28,42 +28,44 @@ pub(crate) struct PoolGrowth {
     subscription: Vec<u32>,
 }
 
-/// A pool that is behind, as it is.
+/// The members that share one subscription, and their partitions, before any member is added.
 pub(super) struct Pool {
-    /// The indexes of its members.
+    /// The indexes of the pool's members within the group.
     pub members: Vec<usize>,
-    /// The partitions that those members have now, without the hot ones.
+    /// The partitions that the pool's members own now, except the hot ones.
     pub curable: Vec<TopicPartition>,
     pub has_hot_partition: bool,
-    /// Some partition is much busier than the others, so it matters which of them share a member.
+    /// Some partition is much busier than the others, so it matters which partitions share a member.
     pub is_uneven: bool,
-    /// The capacity of its fastest member. A new one is no faster. `None` without rates.
+    /// The capacity of the pool's fastest member in records per second, or `None` if unknown. No new member is assumed
+    /// to be faster.
     pub fastest: Option<f64>,
     growth: PoolGrowth,
 }
 
 impl PoolGrowth {
+    /// The number of members in the pool after the new ones have joined.
     pub(crate) fn target(&self) -> usize {
         self.members + self.more_members
     }
 
-    /// Its topics, such as `orders and 2 more`.
+    /// Names the pool by its topics, such as `orders and 2 more`.
     pub(crate) fn label(&self) -> String {
         self.topics.first().map(|first| format!("{first}{}", and_more(self.topics.len() - 1))).unwrap_or_default()
     }
 
-    /// Such as `from 6 to 12 members for rebates`.
+    /// Describes the scale-out, such as `from 6 to 12 members for rebates`.
     pub(crate) fn step(&self) -> String {
         format!("from {} to {} members for {}", self.members, self.target(), self.label())
     }
 
-    /// Whether a label can name each of these pools, and stay short.
+    /// Whether the pools are few enough for a label to name each of them.
     pub(crate) fn are_few(pools: &[Self]) -> bool {
         pools.len() <= MAX_NAMED_POOLS
     }
 
-    /// The members of some pools, such as `3 members for orders, 12 for refunds` or `24 members in each of 5 pools`.
-    /// `count` is the number for a pool.
+    /// Describes the sizes of pools, such as `3 members for orders, 12 for refunds` or `24 members in each of 5 pools`.
+    /// `count` returns the number to show for a pool.
     pub(crate) fn counted(pools: &[Self], count: fn(&Self) -> usize) -> Option<String> {
         let (first, others) = pools.split_first()?;
         let members = plural(count(first), "member");
@@ -77,7 +79,7 @@ impl PoolGrowth {
         })
     }
 
-    /// Whether it is about the topics and the members of this group. A file may say anything.
+    /// Whether the pool's member count and topic indexes are valid for `group`. A pool from a saved plan is untrusted.
     pub(in crate::plan) fn fits(&self, group: &GroupInput) -> bool {
         self.members <= group.members.len()
             && self.subscription.iter().all(|topic| (*topic as usize) < group.topics.len())
@@ -89,9 +91,9 @@ impl Pool {
         PoolGrowth { more_members: members.saturating_sub(self.members.len()), ..self.growth.clone() }
     }
 
-    /// The size beyond which a new member would get no partition that matters.
-    pub(super) fn most_members(&self, group: &GroupInput, assignor: Assignor) -> usize {
-        // Range deals each topic by itself.
+    /// The pool size beyond which a new member would get no partition.
+    pub(super) fn max_useful_members(&self, group: &GroupInput, assignor: Assignor) -> usize {
+        // Range assigns each topic separately, so the largest topic sets the limit.
         if !assignor.is_range() {
             return self.growth.partitions;
         }
@@ -99,13 +101,14 @@ impl Pool {
     }
 }
 
-/// The rate at which a partition must be read for its backlog to be gone in time.
+/// The records per second at which a partition must be read to drain its backlog within `within`.
 pub(in crate::plan) fn required_rate(input: Option<f64>, backlog: u64, within: Duration) -> f64 {
     input.unwrap_or(0.0) + backlog as f64 / within.as_secs_f64().max(1.0)
 }
 
 impl Basis {
-    /// Whether the busiest partition with a backlog stands out in its topic. Then only the members that separate it help.
+    /// Whether the busiest partition with a backlog needs over 1.5 times the mean rate of its topic. More members then
+    /// help only if they separate that partition from others.
     pub(crate) fn has_busy_partitions(&self, within: Duration) -> bool {
         let demand = |tp| required_rate(self.pace.written(tp), self.pace.backlog(tp), within);
         let owned = self.input.members.iter().flat_map(|member| member.owned.iter().copied());
@@ -116,7 +119,7 @@ impl Basis {
         demand(busiest) * f64::from(partitions) > HOT * total
     }
 
-    /// The pools that are behind, without new members. Empty if the whole group is one pool.
+    /// The pools that are behind, each with 0 members to add. Empty if all members have the same subscription.
     pub(crate) fn pools_behind(&self, within: Duration) -> Vec<PoolGrowth> {
         if !self.input.has_several_pools() {
             return Vec::new();
@@ -126,8 +129,8 @@ impl Basis {
 }
 
 impl Solver<'_> {
-    /// The pools that new members would help to be in time. If there are none, those that will be late all the same, or
-    /// else those with a backlog. A group with one subscription is one pool.
+    /// The pools to which to add members: those that are late and could be helped, or else all late pools, or else
+    /// those with a backlog. A group with one subscription is one pool.
     pub(super) fn pools_behind(&self) -> Vec<Pool> {
         let group = &self.basis.input;
         let capacities: Vec<Option<f64>> = self.pace.capacities(group).collect();
@@ -166,11 +169,11 @@ impl Solver<'_> {
         pools.into_iter().map(pool).collect()
     }
 
-    /// For each member, whether it makes its pool one of [`Self::pools_behind`].
+    /// For each member, whether it is behind by the first criterion of [`Self::pools_behind`] that any member meets.
     fn members_behind(&self) -> Vec<bool> {
-        let now = self.unchanged();
-        let is_late = |drain: Drain| matches!(drain, Drain::In(_) | Drain::Never) && !is_within(drain, self.within);
-        let can_be_helped: Vec<bool> = self.curable_drains(&now).map(is_late).collect();
+        let now = self.current_solution();
+        let is_late = |drain: Drain| matches!(drain, Drain::In(_) | Drain::Never) && !drains_within(drain, self.within);
+        let can_be_helped: Vec<bool> = self.member_drains_without_hot(&now).map(is_late).collect();
         if can_be_helped.contains(&true) {
             return can_be_helped;
         }
@@ -181,15 +184,15 @@ impl Solver<'_> {
         now.assignment.members.iter().map(|owned| owned.iter().any(|tp| self.pace.backlog(*tp) > 0)).collect()
     }
 
-    /// Deals the members of a what-if question to the pools that are behind, each to the one that is then the most loaded.
-    /// Empty if the whole group is one pool.
-    pub(in crate::plan) fn deal_members(&self, more_members: usize) -> Vec<PoolGrowth> {
+    /// Distributes the new members of a what-if question over the pools that are behind, each to the pool that is then
+    /// the most loaded. Empty if the whole group is one pool.
+    pub(in crate::plan) fn distribute_new_members(&self, more_members: usize) -> Vec<PoolGrowth> {
         if more_members == 0 || !self.basis.input.has_several_pools() {
             return Vec::new();
         }
         let with_work = |pool: Pool| {
             let rate = |tp: &TopicPartition| required_rate(self.pace.written(*tp), self.pace.backlog(*tp), self.within);
-            // In members. Without rates, every member counts as equally fast.
+            // The work is measured in members. Without rates, every member counts as equally fast.
             let work = pool.curable.iter().map(rate).sum::<f64>() / pool.fastest.unwrap_or(1.0).max(f64::EPSILON);
             (pool.growth, work + f64::from(u8::from(pool.has_hot_partition)))
         };
@@ -206,7 +209,8 @@ impl Solver<'_> {
     }
 }
 
-/// Adds members to the end of `group`, pool by pool. Those that `pools` do not count get the most common subscription.
+/// Returns `group` with `count` members appended, pool by pool. Members beyond those in `pools` get the most common
+/// subscription.
 pub(in crate::plan) fn with_more_members(group: &GroupInput, count: usize, pools: &[PoolGrowth]) -> GroupInput {
     let mut grown = what_if::with_more_members(group, count);
     let subscriptions = pools.iter().flat_map(|pool| std::iter::repeat_n(&pool.subscription, pool.more_members));

@@ -1,5 +1,5 @@
-//! The costly part of the [list of options](super): the plan, the member counts, and what each assignor would
-//! assign. A review finds them once, and they are held while the members own the same partitions.
+//! The review: the costly search behind the [list of options](super). It finds the lag-balanced plan, the member
+//! counts, and what each assignor would assign. The result is cached while the members own the same partitions.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -7,51 +7,55 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::change::{Change, Choice};
-use super::cure::is_within;
-use super::needed::{Needed, Sizing, added_members};
-use super::{Comparison, Outcome};
+use super::cure::drains_within;
+use super::needed::{GroupSizing, Needed, added_members};
+use super::{OptionRater, Outcome};
 use crate::assign::client::Client;
 use crate::assign::{Assignment, Assignor, TopicPartition};
 use crate::plan::basis::partition_limits::PartitionLimit;
-use crate::plan::forecast::solver::{Solved, Solver};
+use crate::plan::forecast::solver::{Solution, Solver};
 use crate::plan::{Basis, Options, PlanOption, PoolGrowth, Question};
 
-/// Two changes at once are offered only if they save this many members.
-const MEMBERS_SAVED_BY_SWITCH: usize = 2;
+/// A switch of the assignor together with a scale-out is offered only if it needs at least this many members fewer than
+/// a scale-out alone.
+const MIN_MEMBERS_SAVED_BY_SWITCH: usize = 2;
 
-/// What a review found. Saved plans have it, too.
+/// The cached result of the search for a group's options: plans, member counts and the recommendation. Stored in saved
+/// plans.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Held {
-    /// The lag-balanced plans, with the number of members that each adds.
+    /// The lag-balanced plans, as pairs of the number of added members and each member's partitions.
     plans: Vec<(usize, Vec<Vec<TopicPartition>>)>,
-    /// What the built-in assignors would assign. That does not depend on lags, so no poll need run them again.
+    /// What the built-in assignors would assign. Their results do not depend on lags, so later polls can reuse them.
     #[serde(skip)]
     built_in: Vec<(Choice, Assignment)>,
-    /// The recommended change cures in time all that can be cured.
+    /// The recommended change drains all but the hot partitions within `--drain-within`.
     #[serde(default)]
     pub(in crate::plan) is_in_time: bool,
-    /// What would help, the recommendation first.
+    /// The changes that would help, with the recommended change first.
     pub(in crate::plan) choices: Vec<Choice>,
-    /// The rows that add members, whether or not they help. Plans of 0.6.0 and earlier have only those in `choices`.
+    /// The changes that add members, whether or not they help. Plans saved by 0.6.0 and earlier list only the helpful
+    /// ones, in `choices`.
     #[serde(default)]
     scale_outs: Vec<Choice>,
-    /// Where the members of those rows go, if the group has several pools.
+    /// For each change that adds members, the pools that get them. Empty if the group has one pool.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pools: Vec<(Choice, Vec<PoolGrowth>)>,
-    /// How many members the group's own assignor needs.
+    /// How many members the group needs under its current assignor.
     pub needed: Option<Needed>,
-    /// The partitions that no member reads faster than they were read, sorted.
+    /// The partitions that have a speed limit of their own, sorted by partition.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub limits: Vec<PartitionLimit>,
-    /// The change that would drain the lag in time if those limits are only presumed, and are really the members'.
+    /// The change that would drain the lag in time if the partition limits do not exist. Set only if all limits are
+    /// presumed and none was observed.
     #[serde(skip)]
     cure_without_limits: Option<Choice>,
-    /// Its `--drain-within`, for what-if questions. Saved plans do not have it.
+    /// The `--drain-within` setting of the review, which what-if questions reuse. Not stored in saved plans.
     #[serde(skip)]
     pub(in crate::plan) within: Option<Duration>,
 }
 
-/// What a review needs besides the group.
+/// The settings under which a group's options are rated: its client library and `--drain-within`.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Terms {
     pub client: Client,
@@ -60,7 +64,7 @@ pub(crate) struct Terms {
 }
 
 impl Held {
-    /// The lag-balanced plan that answers a question, if this has one.
+    /// The cached lag-balanced assignment for a question, if there is one.
     pub(in crate::plan) fn assignment(&self, question: &Question) -> Option<Assignment> {
         let is_answer = |more_members| Choice { assignor: Assignor::LagBalanced, more_members }.question() == *question;
         self.plans.iter().find(|(more, _)| is_answer(*more)).map(|(_, members)| Assignment { members: members.clone() })
@@ -85,7 +89,8 @@ impl Held {
         all
     }
 
-    /// Whether each plan gives existing partitions to the members that it is for. A file may say anything.
+    /// Whether the plans, pools and limits are valid for the members and partitions of `basis`. A review from a saved
+    /// plan is untrusted.
     pub(crate) fn fits(&self, basis: &Basis) -> bool {
         let partitions: usize = basis.input.topics.iter().map(|topic| topic.count() as usize).sum();
         self.choices.iter().chain(&self.scale_outs).all(|choice| choice.more_members <= partitions)
@@ -105,16 +110,16 @@ impl Held {
         Some(basis.change(self.cure_without_limits?))
     }
 
-    /// The same review with another recommendation, which drains in time.
+    /// A copy of this review that recommends `cure`, which must drain the lag in time.
     pub(in crate::plan) fn recommending(&self, cure: Choice) -> Self {
         let others = self.choices.iter().copied().filter(|choice| *choice != cure);
         Self { choices: std::iter::once(cure).chain(others).collect(), is_in_time: true, ..self.clone() }
     }
 
-    /// Runs the assignor of a row on the group with these new members, and keeps its result.
-    fn add(&mut self, solver: &Solver<'_>, assignor: Assignor, growth: Vec<PoolGrowth>) {
+    /// Runs `assignor` on the group with the new members in `growth`, and caches the assignment.
+    fn add_assignment(&mut self, solver: &Solver<'_>, assignor: Assignor, growth: Vec<PoolGrowth>) {
         let choice = Choice { assignor, more_members: added_members(&growth) };
-        let Ok(Solved { assignment, pools, .. }) = solver.solve_grown(assignor, growth) else { return };
+        let Ok(Solution { assignment, pools, .. }) = solver.solve_with_new_members(assignor, growth) else { return };
         if choice.more_members > 0 {
             self.scale_outs.push(choice);
         }
@@ -130,54 +135,54 @@ impl Held {
 }
 
 impl Basis {
-    /// Finds the rows of the list, and chooses the recommendation.
+    /// Searches for the group's options, and chooses the recommendation. This runs assignors many times.
     pub(crate) fn review(&self, terms: Terms) -> Held {
         self.review_with_limits(terms, &[])
     }
 
-    /// The same for a group in which these partitions have limits of their own.
+    /// Like [`Self::review`], for a group in which some partitions have speed limits of their own.
     pub(in crate::plan) fn review_with_limits(&self, terms: Terms, limits: &[PartitionLimit]) -> Held {
         let blank = Held { within: Some(terms.within), limits: limits.to_vec(), ..Held::default() };
         let mut held = blank.clone();
-        if Comparison::of(self, &held, terms).is_none() {
+        if OptionRater::of(self, &held, terms).is_none() {
             return held;
         }
-        let solver = Solver::new(self, Some(&blank)).under(terms);
+        let solver = Solver::new(self, Some(&blank)).with_terms(terms);
         for assignor in self.other_assignors() {
-            held.add(&solver, assignor, Vec::new());
+            held.add_assignment(&solver, assignor, Vec::new());
         }
         let own_assignor = self.own_assignor().unwrap_or_default();
         if let Some(sizing) = solver.sizing(own_assignor) {
-            let needs_members = self.best_cure(&held, terms).is_none();
+            let needs_members = self.best_choice_if_in_time(&held, terms).is_none();
             let switch = if needs_members { switch_with_members(&solver, &sizing, terms) } else { None };
             held.needed = Some(sizing.needed);
             if !sizing.growth.is_empty() {
-                held.add(&solver, own_assignor, sizing.growth);
+                held.add_assignment(&solver, own_assignor, sizing.growth);
             }
             if let Some((assignor, growth)) = switch {
-                held.add(&solver, assignor, growth);
+                held.add_assignment(&solver, assignor, growth);
             }
         }
-        let options = self.rate(&held, terms);
-        held.is_in_time = options.helpful().next().is_some_and(PlanOption::is_cure);
+        let options = self.forecast_options(&held, terms);
+        held.is_in_time = options.helpful().next().is_some_and(PlanOption::drains_in_time);
         held.choices = options.helpful().filter_map(|row| self.choice(&row.change)).collect();
         if !limits.is_empty() && limits.iter().all(|limit| !limit.is_seen) {
-            let unlimited = self.rate(&self.review(terms), terms);
+            let unlimited = self.forecast_options(&self.review(terms), terms);
             let cure = unlimited.helpful().find(|row| row.outcome == Outcome::InTime);
             held.cure_without_limits = cure.and_then(|row| self.choice(&row.change));
         }
         held
     }
 
-    /// The best change of a review's list with these figures, if it cures in time all that can be cured.
-    pub(in crate::plan) fn best_cure(&self, held: &Held, terms: Terms) -> Option<Choice> {
-        let options = self.rate(held, terms).without_preference();
-        self.choice(&options.helpful().next().filter(|row| row.is_cure())?.change)
+    /// The best change in `held` at the rates of this basis, if that change drains all but the hot partitions in time.
+    pub(in crate::plan) fn best_choice_if_in_time(&self, held: &Held, terms: Terms) -> Option<Choice> {
+        let options = self.forecast_options(held, terms).without_preference();
+        self.choice(&options.helpful().next().filter(|row| row.drains_in_time())?.change)
     }
 }
 
-/// A review, rated with newer figures. The ratings decide whether it still holds, and then become the list, so that each
-/// row is forecast once.
+/// A cached review with its options forecast from newer rates. These forecasts decide whether the review is still
+/// valid, and are then displayed, so that each option is forecast only once.
 #[derive(Debug)]
 pub(in crate::plan) struct RatedReview {
     pub held: Arc<Held>,
@@ -185,31 +190,34 @@ pub(in crate::plan) struct RatedReview {
 }
 
 impl RatedReview {
-    /// Whether what the review recommended still does what it was chosen for. It may use up its headroom: that is there
-    /// for the noise in the rates. `basis` has the figures of the ratings.
-    pub(in crate::plan) fn is_borne_out(&self, basis: &Basis, within: Duration) -> bool {
+    /// Whether the recommended change still does what it was chosen for. The change may have used up its headroom,
+    /// which exists to absorb noise in the rates. `basis` is the basis from which the options were forecast.
+    pub(in crate::plan) fn is_recommendation_valid(&self, basis: &Basis, within: Duration) -> bool {
         let Some(recommended) = self.held.choices.first() else { return self.options.helpful().next().is_none() };
         let row = self.options.row(&basis.change(*recommended));
-        row.is_some_and(|row| row.helps() && (!self.held.is_in_time || is_within(row.cure.curable, within)))
+        row.is_some_and(|row| row.helps() && (!self.held.is_in_time || drains_within(row.cure.curable, within)))
     }
 }
 
-/// Another assignor with more members, if the group's own needs many more. Range keeps neighbours together, so it may
-/// take a member for each of 200 partitions to separate two busy ones.
-fn switch_with_members(solver: &Solver<'_>, own: &Sizing, terms: Terms) -> Option<(Assignor, Vec<PoolGrowth>)> {
+/// Finds another assignor that needs fewer added members than the group's own. Range keeps adjacent partitions
+/// together, so it may need a member for each of 200 partitions to separate two busy ones.
+fn switch_with_members(solver: &Solver<'_>, own: &GroupSizing, terms: Terms) -> Option<(Assignor, Vec<PoolGrowth>)> {
     let basis = solver.basis;
     let own_assignor = basis.own_assignor()?;
-    let mut most_added =
-        if own.is_cure { added_members(&own.growth).saturating_sub(MEMBERS_SAVED_BY_SWITCH) } else { usize::MAX };
+    let mut most_added = if own.drains_in_time {
+        added_members(&own.growth).saturating_sub(MIN_MEMBERS_SAVED_BY_SWITCH)
+    } else {
+        usize::MAX
+    };
     let mut best = None;
     for assignor in basis.other_assignors() {
         if assignor == own_assignor || basis.obstacle(assignor, terms.client).is_some() {
             continue;
         }
-        let Some(growth) = solver.fewest_with_switch(assignor, most_added) else { continue };
+        let Some(growth) = solver.fewest_new_members_with_assignor(assignor, most_added) else { continue };
         // If as many would do under the group's own assignor but for the headroom, only noise favours the switch.
-        let unswitched = solver.solve_grown(own_assignor, growth.clone());
-        if !unswitched.is_ok_and(|solved| is_within(solver.cure(&solved).curable, terms.within)) {
+        let unswitched = solver.solve_with_new_members(own_assignor, growth.clone());
+        if !unswitched.is_ok_and(|solved| drains_within(solver.cure(&solved).curable, terms.within)) {
             most_added = added_members(&growth) - 1;
             best = Some((assignor, growth));
         }

@@ -11,25 +11,28 @@ use crate::view::{GroupView, MemberView};
 /// A member that is much slower than those that read the same topics. Rates are records per second.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(crate) struct SlowMember {
-    /// Its index among the members.
+    /// The slow member's index within the group.
     pub member: usize,
     pub capacity: f64,
-    /// The median peer's capacity if `peer_measured`, or else a lower bound of it.
+    /// The median peer's capacity in records per second, or only a lower bound on it if `peer_measured` is
+    /// false.
     pub peer_rate: f64,
     pub peer_measured: bool,
     /// How many other members are slow, too.
     pub also_slow: usize,
-    /// Whether all normal peers can handle their input.
+    /// Whether all peers that are not slow can keep up with their input.
     pub peers_keep_up: bool,
 }
 
-/// [`SLOWER`] for peers that keep up. Their throughput is a lower bound, so the real difference is larger.
-const SLOW_BESIDE_BOUND: f64 = 0.8;
-/// With the errors of both speeds against it, it must still be below this share.
-const SLOW_WITH_ERROR: f64 = 0.9;
+/// A member is slow below this fraction of the throughput of peers without a backlog. The fraction is higher than
+/// [`SLOWER`], because such peers could read faster than they do.
+const MAX_SLOW_SHARE_OF_UNMEASURED_PEER: f64 = 0.8;
+/// A slow member must stay below this fraction of its peers' speed even if both measurement errors are in its favour.
+const MAX_SLOW_SHARE_AFTER_ERRORS: f64 = 0.9;
 
-/// How far a member's speed may be off, in records per second, by member id. Commits come in steps, so a few of them can
-/// make any member look slow. The speed of a member that keeps up is its input, but it may not have read a burst yet.
+/// The possible error of each member's speed in records per second, by member id. Commits come in steps, so a few
+/// commits can make any member look slow. A member that keeps up is taken to read at its write rate, but may not have
+/// read a burst yet.
 pub(crate) type CapacityErrors = BTreeMap<Name, f64>;
 
 impl GroupView {
@@ -50,14 +53,14 @@ impl GroupView {
     }
 }
 
-/// How fast a member is known to be, in records per second.
-struct Speed {
+/// One member's known speed, with its error and its input, in records per second.
+struct MemberSpeed {
     member: usize,
     rate: f64,
     error: f64,
-    /// Measured under a backlog. Otherwise the rate is the input that the member keeps up with.
+    /// `rate` was measured under a backlog. Otherwise `rate` is only the write rate that the member keeps up with.
     measured: bool,
-    behind: bool,
+    has_backlog: bool,
     input: f64,
 }
 
@@ -65,18 +68,23 @@ impl Basis {
     /// The slowest member with a backlog, if its median peer is much faster. Peers read the same topics, since records
     /// of another topic may cost more.
     pub(crate) fn slow_member(&self, errors: &CapacityErrors) -> Option<SlowMember> {
-        let mut by_topics: BTreeMap<BTreeSet<u32>, Vec<Speed>> = BTreeMap::new();
+        let mut by_topics: BTreeMap<BTreeSet<u32>, Vec<MemberSpeed>> = BTreeMap::new();
         for (index, member) in self.input.members.iter().enumerate() {
             if let Some((topics, speed)) = self.speed(index, member, errors) {
                 by_topics.entry(topics).or_default().push(speed);
             }
         }
-        by_topics.into_values().filter_map(slowest).min_by(|a, b| a.capacity.total_cmp(&b.capacity))
+        by_topics.into_values().filter_map(find_slow_member).min_by(|a, b| a.capacity.total_cmp(&b.capacity))
     }
 
-    /// The topics that keep a member busy, and its speed.
-    fn speed(&self, index: usize, member: &MemberInput, errors: &CapacityErrors) -> Option<(BTreeSet<u32>, Speed)> {
-        let (mut topics, mut input, mut behind) = (BTreeSet::new(), 0.0, false);
+    /// The topics in which a member has work, and the member's speed. `None` if the speed is not known.
+    fn speed(
+        &self,
+        index: usize,
+        member: &MemberInput,
+        errors: &CapacityErrors,
+    ) -> Option<(BTreeSet<u32>, MemberSpeed)> {
+        let (mut topics, mut input, mut has_backlog) = (BTreeSet::new(), 0.0, false);
         for tp in &member.owned {
             let (topic, partition) = (tp.topic as usize, tp.partition as usize);
             let written = (*self.pace.written.get(topic)?.get(partition)?)?;
@@ -85,33 +93,34 @@ impl Basis {
             if (written > 0.0 || backlog > 0) && self.uncommitted.binary_search_by_key(tp, |(tp, _)| *tp).is_err() {
                 topics.insert(tp.topic);
                 input += written;
-                behind |= backlog > 0;
+                has_backlog |= backlog > 0;
             }
         }
         let capacity = self.pace.capacity.get(&member.id).copied();
         if topics.is_empty() {
             topics.extend(member.owned.iter().map(|tp| tp.topic));
         }
-        let rate = capacity.or((!behind).then_some(input)).filter(|rate| *rate > 0.0)?;
+        let rate = capacity.or((!has_backlog).then_some(input)).filter(|rate| *rate > 0.0)?;
         let error = errors.get(&member.id).copied().unwrap_or(0.0);
-        Some((topics, Speed { member: index, rate, error, measured: capacity.is_some(), behind, input }))
+        Some((topics, MemberSpeed { member: index, rate, error, measured: capacity.is_some(), has_backlog, input }))
     }
 }
 
-fn slowest(mut peers: Vec<Speed>) -> Option<SlowMember> {
+/// The slowest member with a backlog among `peers`, if it is clearly slower than their median.
+fn find_slow_member(mut peers: Vec<MemberSpeed>) -> Option<SlowMember> {
     peers.sort_by(|a, b| a.rate.total_cmp(&b.rate));
-    let slow = peers.remove(peers.iter().position(|speed| speed.behind)?);
+    let slow = peers.remove(peers.iter().position(|speed| speed.has_backlog)?);
     // A peer with little input says nothing about how fast members can be.
     peers.retain(|peer| peer.measured || peer.rate > slow.rate);
     let median = peers.get(peers.len() / 2)?;
-    let limit = median.rate * if median.measured { SLOWER } else { SLOW_BESIDE_BOUND };
-    let is_proven = slow.rate + slow.error < SLOW_WITH_ERROR * (median.rate - median.error);
+    let limit = median.rate * if median.measured { SLOWER } else { MAX_SLOW_SHARE_OF_UNMEASURED_PEER };
+    let is_proven = slow.rate + slow.error < MAX_SLOW_SHARE_AFTER_ERRORS * (median.rate - median.error);
     (slow.rate <= limit && is_proven).then(|| SlowMember {
         member: slow.member,
         capacity: slow.rate,
         peer_rate: median.rate,
         peer_measured: median.measured,
-        also_slow: peers.iter().filter(|peer| peer.behind && peer.rate <= limit).count(),
-        peers_keep_up: peers.iter().all(|peer| !peer.behind || peer.rate <= limit || peer.rate > peer.input),
+        also_slow: peers.iter().filter(|peer| peer.has_backlog && peer.rate <= limit).count(),
+        peers_keep_up: peers.iter().all(|peer| !peer.has_backlog || peer.rate <= limit || peer.rate > peer.input),
     })
 }

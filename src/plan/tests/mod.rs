@@ -71,7 +71,7 @@ fn the_plan_stands_beside_the_assignment_now() {
     let Drain::In(time) = plan.drains.group.drain else { panic!("{plan:?}") };
     assert_eq!(time.as_secs(), 2 + 54, "the rebalance, and (600 + 2) ÷ (12 − 1)");
     assert!(plan.drains.group.assumed && plan.assumptions[0].contains("(1 of 3 measured)"), "{:?}", plan.assumptions);
-    assert_eq!((0..6).map(|it| answer.owner(0, it).unwrap()).collect::<Vec<_>>(), [0, 2, 1, 1, 2, 2]);
+    assert_eq!((0..6).map(|partition| answer.owner(0, partition).unwrap()).collect::<Vec<_>>(), [0, 2, 1, 1, 2, 2]);
     assert_eq!((answer.owner(0, 6), answer.owner(1, 0), answer.owner(0, -1)), (None, None, None));
 }
 
@@ -263,7 +263,8 @@ fn changes(basis: &Basis, client: Client) -> Vec<Change> {
 
 #[test]
 fn options_are_what_the_client_and_the_protocol_have() {
-    let [planned, round_robin] = [Assignor::LagBalanced, Assignor::RoundRobin].map(|it| Change::Assignor(it, 0));
+    let [planned, round_robin] =
+        [Assignor::LagBalanced, Assignor::RoundRobin].map(|assignor| Change::Assignor(assignor, 0));
     let classic = basis(Protocol::Classic);
     assert_eq!(changes(&classic, Client::Java), [round_robin.clone(), planned]);
     // With four members, kafka-go's range gives the first one a single partition, and Java's gives it two.

@@ -86,7 +86,7 @@ fn a_hopeless_pool_keeps_no_other_from_its_cure() {
     let basis = pools(&[(group(2, &[(80.0, 1000); 4]), 100.0), skewed]);
     let options = options(&basis, Client::Java);
     let plan = options.row(&Change::Assignor(Assignor::LagBalanced, 0)).unwrap();
-    assert_eq!(plan.outcome, Outcome::HelpsSome);
+    assert_eq!(plan.outcome, Outcome::HelpsSomePartitions);
     assert_eq!(plan.effect(), "2 of 6 late partitions catch up in 24s; t0-3 and 3 more still grow by 120/s");
 }
 
