@@ -17,7 +17,7 @@ pub const PATIENCE: Duration = seconds(300);
 pub(crate) const FIRST_COMMIT_OVERDUE_AFTER: Duration = PATIENCE.saturating_add(COMMIT_GRACE);
 /// The longest commit interval that lagtop allows for before it has measured one: a checkpoint every 10 minutes, plus a
 /// margin.
-pub(crate) const LONGEST_CYCLE: Duration = seconds(660);
+pub(crate) const MAX_ASSUMED_COMMIT_INTERVAL: Duration = seconds(660);
 /// How much later than usual a commit may be: three default auto-commit intervals.
 pub(crate) const COMMIT_GRACE: Duration = seconds(15);
 /// The most records that one poll returns, by the Java client's default for `max.poll.records`.
@@ -27,10 +27,10 @@ pub(crate) const MAX_UNBATCHED_COMMIT_INTERVAL: Duration = seconds(7);
 /// The shortest `max.poll.interval.ms` that a real consumer is assumed to have.
 pub(crate) const MIN_POLL_INTERVAL: Duration = seconds(5);
 /// How soon the members of a cooperative group rejoin after they have revoked partitions: three heartbeats.
-pub(crate) const SECOND_ROUND_WITHIN: Duration = seconds(10);
+pub(crate) const MAX_COOPERATIVE_REJOIN_DELAY: Duration = seconds(10);
 /// The shortest time for which a job has members. A new group waits 3 s for its members, so polls that are at most this
 /// far apart see every run.
-pub(crate) const SHORTEST_RUN: Duration = seconds(5);
+pub(crate) const MIN_JOB_RUN_TIME: Duration = seconds(5);
 /// How long after an outage consumers may still be reconnecting.
 pub(crate) const MAX_RECONNECT_TIME: Duration = seconds(60);
 /// How far the log start may trail the commit after a purge, in seconds of consumption. Kafka Streams purges every 30
@@ -50,19 +50,19 @@ pub const ARRIVES: Duration = PATIENCE;
 /// The window over which a partition's input rate is measured when there are no commits to measure between.
 pub(crate) const INPUT_RATE_WINDOW: Duration = seconds(30);
 /// A group with at least this many rebalances in an hour counts as rebalancing frequently.
-pub(crate) const FREQUENT_REBALANCES: usize = 5;
+pub(crate) const FREQUENT_REBALANCES_PER_HOUR: usize = 5;
 /// How much older a commit's timestamp may be than the last poll that did not see the commit. A larger difference means
 /// that the coordinator's clock differs from ours, so the time of the poll is used instead.
 pub(crate) const MAX_COMMIT_DELAY: Duration = seconds(3);
 /// How far a commit's timestamp may lie after the poll that saw the commit, before lagtop distrusts the timestamp.
 pub(crate) const MAX_CLOCK_LEAD: Duration = Duration::from_millis(250);
 /// How long a partition's offsets may be stale before the group becomes UNKNOWN. One slow response does not matter.
-pub(crate) const LONG_UNREAD: Duration = seconds(30);
+pub(crate) const MAX_STALE_OFFSETS_TIME: Duration = seconds(30);
 
 // Rhythm
 
 /// The shortest time after which a commit can be overdue. A session timeout and a rebalance fit into this time.
-pub(crate) const LEAST_PATIENCE: Duration = seconds(60);
+pub(crate) const MIN_COMMIT_OVERDUE_TIME: Duration = seconds(60);
 /// A commit is overdue after this many usual commit intervals. A consumer that commits by size pauses that much longer
 /// when its traffic is low.
 pub(crate) const COMMIT_PAUSES_UNTIL_OVERDUE: u32 = 6;
@@ -81,7 +81,7 @@ pub(crate) const MIN_RARE_COMMIT_INTERVAL: Duration = seconds(25);
 pub(crate) const MAX_FIRST_PAUSE_FACTOR: u32 = 2;
 /// A consumer has passed over a stalled partition only if it reads records that arrived at least this long after the
 /// stall began. The margin is needed because brokers answer at different speeds.
-pub(crate) const OVERTAKEN_BY: Duration = seconds(30);
+pub(crate) const MIN_OVERTAKING_LEAD: Duration = seconds(30);
 
 // Ages and trends
 
@@ -106,7 +106,7 @@ pub(crate) const USUAL_WAIT_TOLERANCE_FACTOR: f64 = 1.5;
 /// excuse older records.
 pub(crate) const MAX_EXCUSED_BACKLOG_AGE: Duration = seconds(1800);
 /// How long lagtop remembers a wait or a commit pause that it has learned. Traffic and schedules repeat each week.
-pub(crate) const USUAL_FOR: Duration = seconds(7 * 24 * 3600);
+pub(crate) const LEARNED_WAIT_RETENTION: Duration = seconds(7 * 24 * 3600);
 /// How long a backlog still counts as falling after the rates last showed a fall. This is one rate window.
 pub(crate) const FALLING_TREND_HOLD_TIME: Duration = seconds(30);
 /// A consumer will surely meet its own limit in time if it needs less than this share of its throughput. Only then does
@@ -128,7 +128,7 @@ pub(crate) const MIN_LEAP_SPEED_FACTOR: f64 = 20.0;
 /// The fewest records that a commit must pass to count as a leap over unread records.
 pub(crate) const MIN_LEAP_RECORDS: u64 = 1000;
 /// How long skipped records are a warning: long enough for an alert to fire.
-pub(crate) const SKIP_SHOWN: Duration = seconds(300);
+pub(crate) const SKIP_WARNING_DURATION: Duration = seconds(300);
 
 // Members
 
@@ -137,9 +137,9 @@ pub(crate) const DORMANT_AFTER: Duration = seconds(24 * 3600);
 /// The shortest time without members that counts as the gap between two runs of a job. A shorter gap is a restart.
 pub(crate) const MIN_ABSENCE: Duration = seconds(30);
 /// How many successive owners must stop at the same offset to make a crash loop. Two may be just a deployment.
-pub(crate) const CRASH_LOOP_OWNERS: usize = 3;
+pub(crate) const MIN_CRASH_LOOP_OWNERS: usize = 3;
 /// How long a commit must be stalled before its changing owners count as a crash loop.
-pub(crate) const CRASH_LOOP_TIME: Duration = seconds(30);
+pub(crate) const MIN_CRASH_LOOP_STALL: Duration = seconds(30);
 /// A rebalance that takes at least this long is reported. A shorter rebalance is routine.
 pub(crate) const LONG_REBALANCE: Duration = seconds(30);
 /// How many times the members may be replaced before that counts as a rebalance storm: a deployment, and its rollback.
@@ -151,15 +151,15 @@ pub(crate) const MAX_DEPLOYMENTS: usize = 2;
 pub(crate) const PAGES_AFTER: Duration = seconds(120);
 /// A group that is critical again within this time continues its last incident. This is the `keep_firing_for` of the
 /// shipped alert rule.
-pub(crate) const REOPENS_WITHIN: Duration = seconds(300);
+pub(crate) const INCIDENT_REOPEN_WINDOW: Duration = seconds(300);
 /// How long a group that was late must stay on time to have recovered, unless it catches up. The age falls with each
 /// commit of a batch, and most batches take less.
 pub(crate) const RECOVERS_AFTER: Duration = seconds(60);
 /// How long lagtop keeps reporting a group that vanished while it was critical: long enough for someone to come to
 /// work.
-pub(crate) const VANISHED_FOR: Duration = seconds(24 * 3600);
+pub(crate) const VANISHED_GROUP_RETENTION: Duration = seconds(24 * 3600);
 /// How long a new verdict must last before lagtop emits an event for it.
-pub(crate) const EVENT_AFTER: Duration = seconds(5);
+pub(crate) const EVENT_DEBOUNCE_TIME: Duration = seconds(5);
 
 // Changes and advice
 
@@ -168,27 +168,27 @@ pub(crate) const MAX_GAP_WITHIN_ROLLOUT: Duration = seconds(90);
 /// The time within which a lag should be gone, by default.
 pub const DRAIN_WITHIN: Duration = Duration::from_secs(1800);
 /// How long before an incident a change may have happened and still count as a possible cause.
-pub(crate) const CHANGE_LEAD: Duration = seconds(900);
+pub(crate) const MAX_CHANGE_TO_INCIDENT_DELAY: Duration = seconds(900);
 /// The longest time over which the throughput before a change is measured.
-pub(crate) const BEFORE_CHANGE: Duration = seconds(600);
+pub(crate) const MAX_WINDOW_BEFORE_CHANGE: Duration = seconds(600);
 /// The smallest lag, in records, from which lagtop draws conclusions about a group's capacity.
-pub(crate) const SMALLEST_BACKLOG: u128 = 50;
+pub(crate) const MIN_BACKLOG_FOR_CAPACITY: u128 = 50;
 /// The smallest relative growth of the member count whose effect on the throughput stands out from noise.
-pub(crate) const MEASURABLE_GROWTH: f64 = 1.0 / 3.0;
+pub(crate) const MIN_MEASURABLE_MEMBER_GROWTH: f64 = 1.0 / 3.0;
 /// A group scales if its throughput grows by at least this share of the relative growth of its member count.
-pub(crate) const SCALES: f64 = 1.0 / 3.0;
+pub(crate) const MIN_SCALING_EFFICIENCY: f64 = 1.0 / 3.0;
 /// A throughput below this share of its earlier value has fallen by more than noise can explain.
-pub(crate) const OUTPUT_FELL_CLEARLY: f64 = 0.81;
+pub(crate) const THROUGHPUT_DROP_RATIO: f64 = 0.81;
 /// An input rate or a throughput has risen if it exceeds this multiple of its earlier value.
-pub(crate) const RATE_ROSE: f64 = 1.1;
+pub(crate) const RATE_RISE_FACTOR: f64 = 1.1;
 /// A member is slow if its speed is below this share of its peers' speed, or of its own earlier speed.
-pub(crate) const SLOWER: f64 = 0.65;
+pub(crate) const SLOW_MEMBER_SPEED_RATIO: f64 = 0.65;
 /// A partition is hot if it receives more than this multiple of the mean input of the group's other partitions.
-pub(crate) const HOT: f64 = 1.5;
+pub(crate) const HOT_PARTITION_INPUT_FACTOR: f64 = 1.5;
 /// The smallest share of the group's lag that a partition must have to be reported as hot.
 pub(crate) const HOT_LAG_SHARE: f64 = 0.2;
 /// A member counts as stopped, not just slow, if it has not committed for this share of its backlog's age.
-pub(crate) const MOSTLY_SILENT: f64 = 0.8;
+pub(crate) const STOPPED_MEMBER_SILENCE_SHARE: f64 = 0.8;
 
 // The model of progress
 
@@ -213,7 +213,7 @@ pub(crate) const MIN_UNPAUSED_THROUGHPUT_SHARE: f64 = 0.6;
 /// A consumer was busy between two samples if at least this share of the records that it read were already waiting.
 pub(crate) const MIN_BACKLOG_SHARE_WHEN_BUSY: f64 = 0.9;
 /// Two rates that differ by less than this share count as equal, because a short window cannot measure more exactly.
-pub(crate) const RATE_NOISE: f64 = 0.1;
+pub(crate) const RELATIVE_RATE_NOISE: f64 = 0.1;
 /// The largest share of a lag that counts as processed but not committed, so that some backlog always remains.
 pub(crate) const MAX_UNCOMMITTED_LAG_SHARE: f64 = 0.9;
 /// The length of the rate window after the rates have changed: about six default auto-commit intervals.
@@ -248,7 +248,7 @@ pub(crate) const COMMIT_JITTER_FACTOR: f64 = 1.5;
 pub(crate) const MIN_RATE_ERROR: f64 = 0.01;
 /// The lowest and the highest speed that a plan assumes for an unmeasured member, as shares of the median speed.
 /// Between these bounds, the plan uses the speed of the slowest measured member.
-pub(crate) const UNMEASURED: (f64, f64) = (0.75, 0.9);
+pub(crate) const UNMEASURED_SPEED_SHARE_BOUNDS: (f64, f64) = (0.75, 0.9);
 /// How many batches lagtop needs to measure a capacity if commits may be one batch ahead of the work. The error is then
 /// at most a fifth.
 pub(crate) const MIN_BATCHES_FOR_CAPACITY: f64 = 5.0;

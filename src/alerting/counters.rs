@@ -27,7 +27,7 @@ pub(super) struct Counters {
 
 impl Counters {
     pub(super) fn observe(&mut self, view: &View) {
-        for event in self.cursor.advance(view).into_iter().filter(|event| !event.what.is_of_cluster()) {
+        for event in self.cursor.advance(view).into_iter().filter(|event| !event.what.is_cluster_event()) {
             let counts = self.groups.entry(event.group).or_default();
             match event.what {
                 GroupEventKind::Rebalance(rebalance) => *counts.rebalances.entry(cause(&rebalance)).or_default() += 1,

@@ -160,7 +160,7 @@ impl Reading {
     pub(super) fn group<'a>(&self, view: &'a GroupView) -> GroupReading<'a> {
         let is_described = self.is_recent(self.view.described_at(view)) && !lacks(view, &Missing::Members);
         let has_all_partitions = view.hidden.is_none() && has_whole_topics(view);
-        let partitions = view.partition_figures();
+        let partitions = view.partition_rows_without_verdicts();
         let lag = self.lag(&*partitions, has_all_partitions);
         let has_offsets = !tracks_offsets(view) || (has_all_partitions && lag.unknown == 0);
         let is_complete = is_described && has_offsets;

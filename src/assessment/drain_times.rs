@@ -93,7 +93,7 @@ impl GroupView {
 }
 
 /// Sets the drain time of a group whose consumers use `assign()` and so are not members.
-pub(crate) fn of_standalone(group: &mut GroupView, speed: Speed) {
+pub(crate) fn set_standalone_drain_time(group: &mut GroupView, speed: Speed) {
     let running = group.partitions.iter().any(|partition| partition.signs.unheld);
     if !running {
         return;

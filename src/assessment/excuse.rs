@@ -10,7 +10,9 @@ use std::time::Duration;
 
 use super::lateness::{Lateness, Waiting};
 use crate::evidence::learned::RaisedLimit;
-use crate::evidence::{AgeTrend, Dormancy, Limit, PartitionEvidence, PartitionLag, Recovery, is_held};
+use crate::evidence::{
+    AgeTrend, Dormancy, Limit, PartitionEvidence, PartitionLag, Recovery, is_blocked_by_transaction,
+};
 use crate::model::At;
 use crate::model::figures::{count, duration};
 use crate::rank::Verdict;
@@ -162,7 +164,7 @@ fn candidate_excuses(
 
 /// An excuse that is in force, summed over all partitions of a group that have this kind of excuse.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Granted {
+pub(crate) struct GrantedExcuse {
     /// The excuse with the earliest deadline among these partitions.
     pub claim: ExcuseClaim,
     /// The index of the partition with the earliest deadline.
@@ -172,7 +174,7 @@ pub(crate) struct Granted {
 }
 
 /// Formats as `12k records have waited for 40m; accepted because it has twice come back after about 55m`.
-impl fmt::Display for Granted {
+impl fmt::Display for GrantedExcuse {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.waiting.records {
             1 => f.write_str("1 record has waited")?,
@@ -186,14 +188,14 @@ impl fmt::Display for Granted {
 /// The excuses that a group's late partitions were granted, and the worst late partition without an excuse.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Excuses {
-    pub granted: Box<[Granted]>,
+    pub granted: Box<[GrantedExcuse]>,
     /// Among the late partitions without an excuse, the index of the one with the oldest unread record.
     pub refused: Option<usize>,
 }
 
 impl Excuses {
     pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], terms: ExcuseContext) -> Self {
-        let (mut granted, mut refused) = (Vec::<Granted>::new(), None);
+        let (mut granted, mut refused) = (Vec::<GrantedExcuse>::new(), None);
         for (partition, (row, evidence)) in group.partitions.iter().zip(evidence).enumerate() {
             let lateness = Lateness::of(row, evidence, group.thresholds.time_lag, group.thresholds.lag);
             // In the first poll, the records of an abandoned topic may have no known age, and no lag includes them.
@@ -215,7 +217,7 @@ impl Excuses {
                         (known.claim, known.partition) = (claim, partition);
                     }
                 }
-                None => granted.push(Granted { claim, partition, waiting }),
+                None => granted.push(GrantedExcuse { claim, partition, waiting }),
             }
         }
         Self { granted: granted.into(), refused: refused.map(|(_, partition)| partition) }
@@ -248,5 +250,5 @@ fn is_in_abandoned_topic(group: &GroupView, row: &PartitionView) -> bool {
 /// Whether an open transaction keeps the consumer from reading the rest of a partition.
 pub(super) fn is_behind_transaction(row: &PartitionView) -> bool {
     let to_end = row.raw().and_then(|raw| u64::try_from(raw).ok());
-    to_end.is_some_and(|to_end| is_held(to_end, row.open_transaction, row.without_records))
+    to_end.is_some_and(|to_end| is_blocked_by_transaction(to_end, row.open_transaction, row.without_records))
 }

@@ -5,23 +5,28 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::own_limit::mark_late_rows;
-use super::{Conditions, drain_times};
+use super::{AssessmentContext, drain_times};
 use crate::assign::client::is_cooperative;
 use crate::evidence::PartitionEvidence;
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
 use crate::rank::{Severity, Verdict};
-use crate::rebalances::membership::lost_listener;
-use crate::tuning::{COMPLETE, SECOND_ROUND_WITHIN};
+use crate::rebalances::membership::departed_last_subscriber;
+use crate::tuning::{COMPLETE, MAX_COOPERATIVE_REJOIN_DELAY};
 use crate::verdict::incident::{Incidents, Judged};
 use crate::verdict::{
-    GroupSigns, Grouped, Hidden, JudgedAt, Judgement, Lasting, Membership, Owner, PartitionSigns, Reason, Rebalancing,
-    Remark, Unread, is_quiet, judge, judge_group, judge_member, judge_without_listener,
+    GroupSigns, Grouped, Hidden, Judgement, JudgementContext, Membership, Owner, PartitionSigns, Reason,
+    RebalanceDuration, Rebalancing, Remark, Unread, is_quiet, judge, judge_after_last_subscriber_left, judge_group,
+    judge_member,
 };
 use crate::view::{GroupView, MemberView, PartitionView};
 
 /// Runs the verdict rules on each partition of a group, and returns the circumstances under which they ran. The
 /// partitions must already have their evidence.
-pub(crate) fn begin(group: &mut GroupView, membership: Membership, conditions: &Conditions<'_>) -> JudgedAt {
+pub(crate) fn begin(
+    group: &mut GroupView,
+    membership: Membership,
+    conditions: &AssessmentContext<'_>,
+) -> JudgementContext {
     let now = conditions.now;
     let wall = conditions.started.map(|zero| zero.at(now).plus(group.rebalances.clock_ahead.unwrap_or_default()));
     if group.runs_on_schedule() {
@@ -30,7 +35,7 @@ pub(crate) fn begin(group: &mut GroupView, membership: Membership, conditions: &
     let between_rounds = wall.and_then(|wall| time_between_cooperative_rounds(group, wall));
     let is_calm =
         group.rebalances.frequency.storm.is_some() && wall.is_some_and(|wall| is_stable_without_backlog(group, wall));
-    let at = JudgedAt { now, rebalancing: time_rebalancing(group), between_rounds, is_calm, membership };
+    let at = JudgementContext { now, rebalancing: time_rebalancing(group), between_rounds, is_calm, membership };
     judge_partitions(group, at);
     at
 }
@@ -64,7 +69,7 @@ pub(crate) fn is_only_interpolated(group: &GroupView, evidence: &[PartitionEvide
     let is_troubled =
         |judgement: &Judgement| judgement.severity <= Severity::Warn || judgement.verdict == Verdict::CatchingUp;
     let mut troubled = group.partitions.iter().zip(evidence).filter(|(row, _)| is_troubled(&row.judgement)).peekable();
-    troubled.peek().is_some() && troubled.all(|(_, evidence)| evidence.is_interpolated)
+    troubled.peek().is_some() && troubled.all(|(_, evidence)| evidence.is_late_only_by_interpolation)
 }
 
 /// Whether a group is Stable, has not rebalanced for a minute, and has no backlog.
@@ -75,7 +80,7 @@ fn is_stable_without_backlog(group: &GroupView, now: Wall) -> bool {
 }
 
 /// Recomputes the judgements of the partitions and members of an already assessed group, such as one that was unpacked.
-pub(crate) fn judge_rows(group: &mut GroupView, at: JudgedAt) {
+pub(crate) fn rejudge_partitions_and_members(group: &mut GroupView, at: JudgementContext) {
     judge_partitions(group, at);
     mark_late_rows(group, &group.assessment().beyond_own_limit.clone());
     for row in &mut group.partitions {
@@ -85,20 +90,20 @@ pub(crate) fn judge_rows(group: &mut GroupView, at: JudgedAt) {
     drain_times::finish(group, group.judgement.verdict);
 }
 
-fn judge_partitions(group: &mut GroupView, at: JudgedAt) {
+fn judge_partitions(group: &mut GroupView, at: JudgementContext) {
     for index in 0..group.partitions.len() {
         let row = &group.partitions[index];
         let signs = partition_signs(group, row, at);
         let has_lost_listener = signs.owner == (Owner::Nobody { subscribed: false })
             && row.lag.records() > Some(0)
-            && lost_listener(&row.topic, row.partition, &group.rebalances).is_some();
+            && departed_last_subscriber(&row.topic, row.partition, &group.rebalances).is_some();
         group.partitions[index].judgement =
-            if has_lost_listener { judge_without_listener(&signs) } else { judge(&signs) };
+            if has_lost_listener { judge_after_last_subscriber_left(&signs) } else { judge(&signs) };
     }
 }
 
 /// Judges the members, and returns the findings about the whole group.
-pub(super) fn judge_members(group: &mut GroupView, at: JudgedAt) -> Judgement {
+pub(super) fn judge_members(group: &mut GroupView, at: JudgementContext) -> Judgement {
     if at.between_rounds.is_some() {
         group.idle = 0;
         group.members.iter_mut().for_each(|member| member.idle = None);
@@ -132,7 +137,7 @@ pub(super) fn judge_members(group: &mut GroupView, at: JudgedAt) -> Judgement {
 }
 
 /// Collects the facts about one partition that the verdict rules read.
-fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgedAt) -> PartitionSigns {
+fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgementContext) -> PartitionSigns {
     let (now, rebalancing) = (at.now, at.rebalancing());
     PartitionSigns {
         now,
@@ -164,7 +169,7 @@ fn judged_partition(group: &GroupView, index: usize) -> Option<Grouped<'_>> {
 }
 
 /// Judges a member by the judgements of its assigned partitions.
-fn member_judgement(group: &GroupView, member: &MemberView, rebalancing: Lasting) -> Judgement {
+fn member_judgement(group: &GroupView, member: &MemberView, rebalancing: RebalanceDuration) -> Judgement {
     match &member.partitions {
         _ if !group.kind.reads_partitions() => Judgement::unknown(Unread::NoOffsets),
         // A member without partitions waits for its assignment.
@@ -186,7 +191,7 @@ fn member_judgement(group: &GroupView, member: &MemberView, rebalancing: Lasting
 }
 
 /// The facts that decide the verdict on a group. `quiet` has the indexes of members whose partitions receive nothing.
-fn group_signs(group: &GroupView, quiet: &[usize], at: JudgedAt) -> GroupSigns {
+fn group_signs(group: &GroupView, quiet: &[usize], at: JudgementContext) -> GroupSigns {
     let (Membership { count, most, largest, owned, undecodable, .. }, rebalancing) = (at.membership, at.rebalancing());
     GroupSigns {
         described: is_read_enough_to_judge(group),
@@ -214,7 +219,7 @@ fn is_read_enough_to_judge(group: &GroupView) -> bool {
 }
 
 /// How long the group has been rebalancing; `None` if it is not.
-fn time_rebalancing(group: &GroupView) -> Lasting {
+fn time_rebalancing(group: &GroupView) -> RebalanceDuration {
     let moving = group.state.is_assigning() || group.state == GroupState::Reconciling;
     let ongoing = group.rebalances.ongoing.as_ref();
     moving.then(|| ongoing.map_or((Duration::ZERO, true), |ongoing| (ongoing.lasting, ongoing.at_least)))
@@ -222,8 +227,8 @@ fn time_rebalancing(group: &GroupView) -> Lasting {
 
 /// How long a cooperative group has been rebalancing, if it has revoked partitions in a first round and awaits the
 /// second. The broker reports such a group as Stable.
-fn time_between_cooperative_rounds(group: &GroupView, now: Wall) -> Lasting {
-    let first = group.rebalances.list.first().filter(|first| now.since(first.ended) <= SECOND_ROUND_WITHIN)?;
+fn time_between_cooperative_rounds(group: &GroupView, now: Wall) -> RebalanceDuration {
+    let first = group.rebalances.list.first().filter(|first| now.since(first.ended) <= MAX_COOPERATIVE_REJOIN_DELAY)?;
     let is_cooperative = group.kind == GroupKind::Classic && is_cooperative(group.assignor.as_ref()?);
     let is_revoked = |partition: &PartitionView| partition.owner.is_none() && partition.subscribed != Some(false);
     let has_revoked = first.moves.as_ref()?.dropped > 0 && group.partitions.iter().any(is_revoked);
@@ -231,14 +236,14 @@ fn time_between_cooperative_rounds(group: &GroupView, now: Wall) -> Lasting {
 }
 
 /// Whether a partition is assigned to a member and, if not, why.
-fn owner(group: &GroupView, partition: &PartitionView, at: JudgedAt) -> Owner {
+fn owner(group: &GroupView, partition: &PartitionView, at: JudgementContext) -> Owner {
     match group.state {
         _ if partition.owner.is_some() => Owner::Member,
         _ if group.described_at.is_none() || at.rebalancing().is_some() => Owner::Unsettled,
         GroupState::Empty | GroupState::Dead => Owner::NoMembers { ever: !group.simple },
         _ if at.membership.count == 0 => Owner::NoMembers { ever: !group.simple },
         // lagtop does not know the full assignment of every member.
-        _ if !at.membership.knows_assignments || at.membership.has_unnamed => Owner::Unsettled,
+        _ if !at.membership.knows_assignments || at.membership.has_unnamed_topics => Owner::Unsettled,
         GroupState::Stable => Owner::Nobody { subscribed: partition.subscribed.unwrap_or(true) },
         _ => Owner::Unsettled,
     }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Conditions, Remembered};
+use super::{AssessmentContext, AssessmentMemory};
 use crate::evidence::learned::saved::LastInput;
 use crate::evidence::logs::inflow::{Inflow, InputStop};
 use crate::model::Name;
@@ -25,7 +25,7 @@ fn topics(group: &GroupView) -> impl Iterator<Item = &Name> {
 }
 
 /// Among the group's topics that stopped receiving records, the stop of the topic that had the highest write rate.
-pub(super) fn busiest_stopped_topic(group: &GroupView, conditions: &Conditions<'_>) -> Option<InputStop> {
+pub(super) fn busiest_stopped_topic(group: &GroupView, conditions: &AssessmentContext<'_>) -> Option<InputStop> {
     let stops = topics(group).filter_map(|topic| conditions.logs.inflow(topic)?.stop(topic));
     stops.max_by(|a, b| a.before.total_cmp(&b.before))
 }
@@ -34,8 +34,8 @@ pub(super) fn busiest_stopped_topic(group: &GroupView, conditions: &Conditions<'
 /// The time is saved across restarts of lagtop, unlike the history of the log end offsets.
 pub(super) fn track_input_silence(
     group: &GroupView,
-    memory: &mut Remembered<'_>,
-    conditions: &Conditions<'_>,
+    memory: &mut AssessmentMemory<'_>,
+    conditions: &AssessmentContext<'_>,
 ) -> Option<InputSilence> {
     let max_silence = conditions.rules.of(&group.id).max_silence?;
     let started = conditions.started.unwrap_or_default();

@@ -40,9 +40,9 @@ use crate::evidence::{Limit, PartitionEvidence, PartitionLag};
 use crate::model::{At, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::verdict::incident::{Incidents, Timeliness};
-use crate::verdict::{Distance, Finding, JudgedAt, Judgement, Readers, Reason, Remark, Unresolved};
+use crate::verdict::{Distance, Finding, Judgement, JudgementContext, Readers, Reason, Remark, Unresolved};
 use crate::view::{GroupView, PartitionView};
-pub(crate) use excuse::{Excuse, Granted};
+pub(crate) use excuse::{Excuse, GrantedExcuse};
 use excuse::{ExcuseClaim, ExcuseContext, Excuses, excuse_if_unused};
 use input::InputSilence;
 pub(crate) use lateness::{Lateness, Trend, Waiting};
@@ -50,7 +50,7 @@ use own_limit::{OwnLimitStatus, mark_late_rows};
 
 /// The moment of an assessment, and the settings and logs that all groups share.
 #[derive(Clone, Copy)]
-pub(crate) struct Conditions<'a> {
+pub(crate) struct AssessmentContext<'a> {
     pub now: At,
     /// The wall-clock time at which the stream of frames began, which is time 0 of [`At`].
     pub started: Option<Wall>,
@@ -63,11 +63,11 @@ pub(crate) struct Conditions<'a> {
 }
 
 /// The state of one group that an assessment reads and updates, and that the monitor keeps between polls.
-pub(crate) struct Remembered<'a> {
+pub(crate) struct AssessmentMemory<'a> {
     pub incidents: &'a mut Incidents,
     pub last_input: &'a mut Option<LastInput>,
     /// The group's severity and verdict in the last poll whose lags were not stale.
-    pub fresh_rank: &'a mut Option<(Severity, Verdict)>,
+    pub last_rank_with_fresh_lags: &'a mut Option<(Severity, Verdict)>,
     /// The incident that was open when the previous lagtop process ended, from the state file.
     pub resumed_incident: Option<SavedIncident>,
 }
@@ -90,7 +90,7 @@ pub(crate) struct Assessment {
     /// Set if one of the group's topics stopped receiving records, even if that did not decide the severity.
     pub input_stop: Option<Arc<InputStop>>,
     /// The group's severity and verdict in the last poll whose lags were not stale.
-    pub fresh_rank: Option<(Severity, Verdict)>,
+    pub last_rank_with_fresh_lags: Option<(Severity, Verdict)>,
 }
 
 /// The reason that decided a group's severity.
@@ -144,18 +144,18 @@ impl GroupView {
 
     /// The excuses for the group's late records. Empty if the group is a warning or critical anyway, where an excuse
     /// would only confuse.
-    pub(crate) fn excuses(&self) -> &[Granted] {
+    pub(crate) fn excuses(&self) -> &[GrantedExcuse] {
         if self.judgement.severity > Severity::Warn { &self.assessment().excuses.granted } else { &[] }
     }
 
     /// The excuse that covers the group's oldest unread record.
-    pub(crate) fn main_excuse(&self) -> Option<&Granted> {
+    pub(crate) fn main_excuse(&self) -> Option<&GrantedExcuse> {
         self.excuses().iter().max_by_key(|granted| granted.waiting.age.at_least())
     }
 
     /// The main excuse, if a summary should show it instead of the first finding, because that finding would call the
     /// group fine without mentioning its late records.
-    pub(crate) fn excuse_instead_of_lead(&self) -> Option<&Granted> {
+    pub(crate) fn excuse_replacing_first_finding(&self) -> Option<&GrantedExcuse> {
         let hides_wait = match self.judgement.lead()?.reason {
             Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. } | Distance::Within { .. })
             | Reason::Uncommitted(_)
@@ -173,9 +173,9 @@ impl GroupView {
 pub(crate) fn assess(
     group: &mut GroupView,
     evidence: &[PartitionEvidence],
-    at: JudgedAt,
-    memory: &mut Remembered<'_>,
-    conditions: &Conditions<'_>,
+    at: JudgementContext,
+    memory: &mut AssessmentMemory<'_>,
+    conditions: &AssessmentContext<'_>,
 ) {
     // Steps 1 and 2 of health-rules.md: the limit, and whether records are late. Each partition has its own limit.
     let (now, drain_within) = (conditions.now, conditions.drain_within);
@@ -218,7 +218,7 @@ pub(crate) fn assess(
     // The drain deadline starts only when it lowers the severity. Otherwise it could run out while the group pages.
     let is_promised = (drains_to_own_limit && severity > Severity::Critical)
         || (excuses.has_drain_excuse() && severity > Severity::Warn);
-    memory.incidents.spell.follow_drain(backlog, if is_promised { drain.deadline } else { None });
+    memory.incidents.spell.update_drain_deadline(backlog, if is_promised { drain.deadline } else { None });
 
     group.judgement = ground.to_judgement(severity, verdict, findings, group);
     if severity > Severity::Warn && !excuses.granted.is_empty() {
@@ -226,7 +226,7 @@ pub(crate) fn assess(
         group.judgement.reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
     }
     if group.totals.stale == 0 || group.totals.has_known() {
-        *memory.fresh_rank = Some((severity, verdict));
+        *memory.last_rank_with_fresh_lags = Some((severity, verdict));
     }
     group.lazy_advice.assessment = Assessment {
         partition,
@@ -238,7 +238,7 @@ pub(crate) fn assess(
         uncommitted: records_without_commit(group, evidence),
         ground,
         input_stop,
-        fresh_rank: *memory.fresh_rank,
+        last_rank_with_fresh_lags: *memory.last_rank_with_fresh_lags,
     };
 }
 
@@ -295,7 +295,7 @@ struct SeverityInputs<'a> {
 
 impl SeverityInputs<'_> {
     /// Returns the severity, the verdict and the first ground that applies. The most severe grounds are tried first.
-    fn decide(&self, group: &GroupView, conditions: &Conditions<'_>) -> (Severity, Verdict, Ground) {
+    fn decide(&self, group: &GroupView, conditions: &AssessmentContext<'_>) -> (Severity, Verdict, Ground) {
         let (found, verdict) = self.findings.rank();
         if self.misses_own_limit {
             return (Severity::Critical, verdict, Ground::OwnLimit);

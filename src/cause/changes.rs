@@ -8,7 +8,9 @@ use super::what_changed::ClusterTroubles;
 use crate::model::{At, Wall};
 use crate::rank::Severity;
 use crate::rebalances::{CauseKind, Change, Summary, Turnover};
-use crate::tuning::{BEFORE_CHANGE, CHANGE_LEAD, COMPLETE, MAX_DEPLOYMENTS, MAX_GAP_WITHIN_ROLLOUT};
+use crate::tuning::{
+    COMPLETE, MAX_CHANGE_TO_INCIDENT_DELAY, MAX_DEPLOYMENTS, MAX_GAP_WITHIN_ROLLOUT, MAX_WINDOW_BEFORE_CHANGE,
+};
 use crate::verdict::Incident;
 use crate::view::{GroupView, MemberView};
 
@@ -33,14 +35,16 @@ impl GroupHistory<'_> {
     /// Returns the group's changes since shortly before its first incident, oldest first.
     pub(crate) fn changes(&self) -> Vec<Change> {
         let Some(first) = self.incidents.first() else { return Vec::new() };
-        let mut changes = self.changes_without_throughput(self.started.at(first.began).minus(CHANGE_LEAD));
+        let mut changes =
+            self.changes_without_throughput(self.started.at(first.began).minus(MAX_CHANGE_TO_INCIDENT_DELAY));
         let spans: Vec<(At, At)> =
             changes.iter().map(|change| (self.started.when(change.began), self.started.when(change.ended))).collect();
         let open = self.incidents.last().filter(|incident| incident.ended.is_none());
         let opened = open.map(|incident| incident.began);
         let relapse = self.incidents.iter().rev().nth(1).zip(opened);
-        let relapse =
-            relapse.filter(|(last, opened)| last.ended.is_some_and(|ended| opened.since(ended) <= CHANGE_LEAD));
+        let relapse = relapse.filter(|(last, opened)| {
+            last.ended.is_some_and(|ended| opened.since(ended) <= MAX_CHANGE_TO_INCIDENT_DELAY)
+        });
         let first_opened = relapse.map(|(last, _)| last.began).or(opened);
         // A consumer that waits on purpose is in an incident all the time.
         let worsened =
@@ -54,10 +58,11 @@ impl GroupHistory<'_> {
                 .map(|incident| incident.began.minus(self.time_lag));
             change.is_in_open_incident = busy_since.is_some() && first_opened.is_some_and(|at| at <= *began);
             change.precedes_open_incident =
-                onsets.into_iter().flatten().any(|at| at > *began && at.since(*ended) <= CHANGE_LEAD);
+                onsets.into_iter().flatten().any(|at| at > *began && at.since(*ended) <= MAX_CHANGE_TO_INCIDENT_DELAY);
             let earlier = index.checked_sub(1).map(|earlier| spans[earlier].1);
-            let from =
-                busy_since.max(earlier).map_or(began.minus(BEFORE_CHANGE), |from| from.max(began.minus(BEFORE_CHANGE)));
+            let from = busy_since
+                .max(earlier)
+                .map_or(began.minus(MAX_WINDOW_BEFORE_CHANGE), |from| from.max(began.minus(MAX_WINDOW_BEFORE_CHANGE)));
             change.before = self.flow.mean_throughput(from, *began);
             let until = [spans.get(index + 1).map(|next| next.0), incident.and_then(|incident| incident.ended)];
             change.after = match until.into_iter().flatten().min() {

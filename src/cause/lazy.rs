@@ -9,14 +9,16 @@ use super::remedies::observed::BROKER_TROUBLE;
 use super::remedies::settling::AWAIT_EFFECT;
 use super::shared_cause::SharedCause;
 use super::what_changed::{BrokerHistory, Observation, WhatChanged};
-use super::{Advice, Case, Disturbance, Limit, Planner, Prospects, Provenance, Retention, Surroundings, plan_command};
+use super::{
+    Advice, Case, Disturbance, LagForecast, Limit, Planner, Provenance, Retention, Surroundings, plan_command,
+};
 use crate::assessment::Assessment;
 use crate::assign::Assignor;
 use crate::evidence::limits::rule_book::Ownership;
 use crate::evidence::{Direction, Drain, NoDrain, Tracker};
 use crate::model::{Name, Topic, Wall};
 use crate::plan::basis::consumers::Consumers;
-use crate::plan::{Change, Needed, Options, Outcome, PlanOption, Question, Terms, is_worthwhile, recommending};
+use crate::plan::{Needed, Options, Outcome, PlanOption, PlannedChange, Question, Terms, is_worthwhile, recommending};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::DepartureCause;
 use crate::view::{GroupView, View};
@@ -26,7 +28,7 @@ use crate::view::{GroupView, View};
 const CLUSTER_SWITCH_GRACE: Duration = Duration::from_secs(600);
 
 /// Whether lagtop's address began to lead to another cluster less than [`CLUSTER_SWITCH_GRACE`] ago.
-pub(crate) fn is_new_cluster(view: &View) -> bool {
+pub(crate) fn has_just_switched_cluster(view: &View) -> bool {
     view.switched.as_ref().is_some_and(|switched| view.now.since(switched.at) < CLUSTER_SWITCH_GRACE)
 }
 
@@ -62,7 +64,7 @@ impl PartialEq for LazyAdvice {
 
 /// The user's settings that a group's advice depends on.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Wishes {
+pub(crate) struct AdviceSettings {
     pub drain_within: Duration,
     pub shows_advice: bool,
     pub has_own_limit: bool,
@@ -76,7 +78,7 @@ impl GroupView {
         (tracker, disturbed): (&Tracker, Option<(Wall, Disturbance)>),
         topics: &BTreeMap<Name, Topic>,
         (view, brokers): (&View, &BrokerHistory),
-        wishes: Wishes,
+        wishes: AdviceSettings,
     ) {
         if self.is_dormant() || (self.judgement.severity == Severity::Ok && self.rebalances.frequency.per_hour == 0) {
             return;
@@ -88,7 +90,7 @@ impl GroupView {
             now: view.wall(view.now).unwrap_or_default(),
             at: view.now,
             disturbed,
-            may_pause_by_design: tracker.may_pause_for(self.thresholds.time_lag) && !wishes.has_own_limit,
+            may_pause_by_design: tracker.may_wait_by_design_for(self.thresholds.time_lag) && !wishes.has_own_limit,
             costly_partitions: tracker
                 .costly_partitions()
                 .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
@@ -133,7 +135,7 @@ impl GroupView {
             recommended_view,
             ..std::mem::take(&mut self.lazy_advice)
         };
-        self.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
+        self.packed.iter_mut().for_each(|packed| packed.drop_cached_unpacked_view());
     }
 
     /// Whether a broker failure may explain why a member left the group at `time`.
@@ -168,7 +170,7 @@ impl GroupView {
     }
 
     /// The instruction for applying `change` to this group, if the change needs a client setting.
-    pub(crate) fn instruction(&self, change: &Change) -> Option<String> {
+    pub(crate) fn instruction(&self, change: &PlannedChange) -> Option<String> {
         let bootstrap = self.lazy_advice.context.as_ref().and_then(|basis| basis.bootstrap.as_ref());
         change.instruction(self.setup(), |more_members| plan_command(bootstrap, &self.id, more_members))
     }
@@ -196,7 +198,7 @@ impl GroupView {
     }
 
     fn has_outside_cause(&self) -> bool {
-        self.shared_cause().is_some_and(|cause| cause.clears_consumers())
+        self.shared_cause().is_some_and(|cause| cause.rules_out_consumer_fault())
     }
 
     /// Whether the plan is worth its partition moves, because the lag of the group or of some partitions drains clearly
@@ -213,22 +215,22 @@ impl GroupView {
         let plan = plan.filter(|plan| plan.question.without.is_empty() || self.is_plan_requested());
         plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
             let then = (plan.drains.group.drain, plan.metrics.largest_lag);
-            is_worthwhile((drain, now.largest_lag), then) || self.gains_in_part()
+            is_worthwhile((drain, now.largest_lag), then) || self.is_partial_gain_worthwhile()
         }) && !self.is_plan_ruled_out()
     }
 
     /// Whether no assignment would cure the group's trouble, whatever the forecasts say. In a rebalance storm, no
     /// assignment would last.
     pub(crate) fn is_plan_ruled_out(&self) -> bool {
-        let is_in_storm = self.rebalances.frequency.storm.is_some() && self.advised_switch().is_none();
+        let is_in_storm = self.rebalances.frequency.storm.is_some() && self.advised_reassignment().is_none();
         let is_ruled_out_by_cause = self.advice().iter().any(Advice::rules_out_plans) && !self.has_measured_skew();
         is_in_storm || self.has_outside_cause() || is_ruled_out_by_cause
     }
 
     /// The what-if question whose plan shows the effect of `option`.
-    pub(crate) fn question_of(&self, option: &PlanOption) -> Option<Question> {
+    pub(crate) fn what_if_question_for(&self, option: &PlanOption) -> Option<Question> {
         match option.change {
-            Change::Members(_) => Some(Question {
+            PlannedChange::Members(_) => Some(Question {
                 members: option.more_members.try_into().ok()?,
                 ..Question::of(self.own_assignor().unwrap_or_default())
             }),
@@ -237,9 +239,10 @@ impl GroupView {
     }
 
     /// The option that the `Do` line describes: the option that the user asked for, or else the advised one.
-    pub(crate) fn marked_option(&self) -> Option<&PlanOption> {
+    pub(crate) fn highlighted_option(&self) -> Option<&PlanOption> {
         if self.is_plan_requested() {
-            let is_asked = |option: &&PlanOption| self.question_of(option).as_ref() == Some(&self.lazy_plan.question);
+            let is_asked =
+                |option: &&PlanOption| self.what_if_question_for(option).as_ref() == Some(&self.lazy_plan.question);
             return self.options().rows().iter().find(is_asked);
         }
         self.options().row(self.advised_change()?)
@@ -257,11 +260,11 @@ impl GroupView {
             let mut primary = self.advice().iter().filter(|advice| !advice.is_secondary());
             Box::new(match primary.find_map(Advice::row) {
                 // The plan finds the slowest member, and the diagnosis decides whether that is the cause.
-                Some(change) if change.is_of_one_member() => match basis.slow_member(&self.capacity_errors()) {
+                Some(change) if change.targets_slow_member() => match basis.slow_member(&self.capacity_errors()) {
                     Some(slow) => options.with_slow_member(basis, &slow),
                     None => options,
                 },
-                Some(change @ Change::Members(members)) => {
+                Some(change @ PlannedChange::Members(members)) => {
                     options.with_members(basis, *members, terms).preferring(change.clone())
                 }
                 Some(change) if options.row(change).is_some() => options.preferring(change.clone()),
@@ -296,27 +299,27 @@ impl GroupView {
     pub(super) fn simulated_options(&self) -> &Options {
         self.lazy_advice.simulated_options.get_or_init(|| {
             let (Some(basis), Some(terms)) = (&self.basis, self.option_terms()) else { return Box::default() };
-            let options = self.held_options().unwrap_or_else(|| basis.options(&basis.review(terms), terms));
+            let options = self.reviewed_options().unwrap_or_else(|| basis.options(&basis.review(terms), terms));
             Box::new(if self.has_scaled_in_vain() { options.without_scale_outs() } else { options })
         })
     }
 
     /// The change that the `Do` line recommends. It may be missing from the list of options, because an assignor for
     /// idle members is advised even without a backlog.
-    pub(crate) fn advised_change(&self) -> Option<&Change> {
+    pub(crate) fn advised_change(&self) -> Option<&PlannedChange> {
         self.advice().first()?.row()
     }
 
     /// The advised change as a what-if question, if it is another assignor or a plan. The change may also add members.
-    pub(crate) fn advised_switch(&self) -> Option<Question> {
+    pub(crate) fn advised_reassignment(&self) -> Option<Question> {
         self.advised_change()?.reassignment()
     }
 
     /// The view of this group that shows the recommended plan. This is `self`, unless the advice adds members to the
     /// plan.
-    pub(crate) fn as_recommended(&self) -> &Self {
+    pub(crate) fn with_recommended_plan(&self) -> &Self {
         let other = || {
-            let question = self.advised_switch().filter(|advised| advised.assignor == Assignor::LagBalanced)?;
+            let question = self.advised_reassignment().filter(|advised| advised.assignor == Assignor::LagBalanced)?;
             if question.is_plain() || self.is_plan_requested() {
                 return None;
             }
@@ -329,8 +332,8 @@ impl GroupView {
     pub(crate) fn prepare(&self) {
         self.options();
         self.prepare_bars();
-        self.as_recommended().options();
-        self.as_recommended().prepare_bars();
+        self.with_recommended_plan().options();
+        self.with_recommended_plan().prepare_bars();
     }
 
     /// The advice for this group, with the root cause first. Empty with `--advice=false`.
@@ -343,16 +346,18 @@ impl GroupView {
         self.lazy_advice.cached_advice.get_or_init(|| self.lazy_advice.context.as_ref().map(advise).unwrap_or_default())
     }
 
-    fn lag_forecast(&self) -> Prospects<'_> {
+    fn lag_forecast(&self) -> LagForecast<'_> {
         let shown = self.drains.unwrap_or_default().group.drain;
         // A group whose capacity about equals its input has no drain time that could be shown, and still needs advice.
         let stagnates = shown == Drain::None(NoDrain::Uncertain) && self.direction == Direction::Flat;
-        Prospects {
+        LagForecast {
             drain: if stagnates { self.drain_at_present_rates() } else { shown },
             options: self.simulated_options(),
             slow_member: self.basis.as_ref().and_then(|basis| {
                 let limits = self.lazy_advice.consumers.limits.as_deref().unwrap_or_default();
-                basis.slow_member(&self.capacity_errors()).filter(|slow| !basis.has_usual_handlers(slow.member, limits))
+                basis
+                    .slow_member(&self.capacity_errors())
+                    .filter(|slow| !basis.is_as_fast_per_partition_as_peers(slow.member, limits))
             }),
         }
     }
@@ -383,7 +388,7 @@ fn retention_limits(topic: &Topic) -> Retention {
 impl Planner for GroupView {
     fn nearest(&self) -> Option<(&'static str, &'static str, Assignor, u128)> {
         let (assignor, option) = self.simulated_options().helpful().find_map(|option| match option.change {
-            Change::Assignor(assignor, 0) if assignor.is_built_in() => Some((assignor, option)),
+            PlannedChange::Assignor(assignor, 0) if assignor.is_built_in() => Some((assignor, option)),
             _ => None,
         })?;
         let (property, value) = self.client().setting(assignor)?;

@@ -43,15 +43,15 @@ mod tests;
 pub(crate) mod what_changed;
 
 use crate::model::Name;
-use crate::plan::Change;
+use crate::plan::PlannedChange;
 use crate::verdict::rules::{self, Rule};
 use remedies::{assignment, capacity, partitions, settling, slowness, waiting};
 use what_changed::Observation;
 
-pub(crate) use case::{Case, Prospects, Surroundings, plan_command};
+pub(crate) use case::{Case, LagForecast, Surroundings, plan_command};
 pub use figure::Figure;
 pub use lazy::LazyAdvice;
-pub(crate) use lazy::{Wishes, is_new_cluster};
+pub(crate) use lazy::{AdviceSettings, has_just_switched_cluster};
 pub(crate) use order::Provenance;
 pub use planner::Planner;
 pub(crate) use remedies::assignment::SKEWED_LAG;
@@ -59,7 +59,7 @@ pub use remedies::partitions::{Limit, Retention};
 pub(crate) use remedies::producers::NO_INPUT;
 pub(crate) use remedies::settling::Disturbance;
 pub(crate) use remedies::shared::SHARED_CAUSE;
-pub(crate) use remedies::unexplained::place_to_look;
+pub(crate) use remedies::unexplained::generic_first_step;
 pub use setting::Setting;
 
 /// A kind of advice, such as "add members" or "raise the poll interval".
@@ -142,7 +142,7 @@ pub struct Found {
     check_command: Option<String>,
     configuration: Option<String>,
     /// The entry in the group's list of options that the action recommends.
-    advised_option: Option<Change>,
+    advised_option: Option<PlannedChange>,
     /// The kind of fact that the `Why` line shows if `why` is `None`.
     subject: Subject,
     /// How lagtop knows that this is the cause of the group's trouble. `None` for advice that names no cause.
@@ -200,7 +200,7 @@ impl Advice {
     }
 
     /// The entry in the group's list of options that this advice recommends.
-    pub(crate) fn row(&self) -> Option<&Change> {
+    pub(crate) fn row(&self) -> Option<&PlannedChange> {
         self.found.advised_option.as_ref()
     }
 
@@ -296,7 +296,7 @@ impl Found {
         })
     }
 
-    fn with_option(self, change: Change) -> Self {
+    fn with_option(self, change: PlannedChange) -> Self {
         Self { advised_option: Some(change), ..self }
     }
 

@@ -8,7 +8,7 @@ use super::remedies::{
 };
 use super::{Advice, Case, Found, Remedy, RequiredData, Subject};
 use crate::model::Name;
-use crate::plan::Change;
+use crate::plan::PlannedChange;
 use crate::rank::{Severity, Verdict};
 
 /// How lagtop knows the cause of a group's trouble.
@@ -148,7 +148,7 @@ impl Case<'_> {
         }
         given.sort_by_key(Advice::is_secondary);
         // A user who followed the last advice needs to know that it failed before following the next.
-        if let Some((first, broken)) = given.first_mut().zip(self.broken_promise()) {
+        if let Some((first, broken)) = given.first_mut().zip(self.missed_forecast()) {
             first.found = std::mem::take(&mut first.found).with_sentence(&format!("The last change {broken}."));
         }
         given
@@ -210,5 +210,5 @@ fn makes_redundant(earlier: &Advice, later: &Advice) -> bool {
     earlier.remedy == later.remedy
         || (earlier.is(&departures::SLOW_POLL)
             && (later.subject() == Subject::Rebalances || later.is(&offsets::COMMITS_NOTHING)))
-        || (matches!(earlier.row(), Some(Change::Assignor(..))) && later.is(&assignment::SMALL_TOPICS))
+        || (matches!(earlier.row(), Some(PlannedChange::Assignor(..))) && later.is(&assignment::SMALL_TOPICS))
 }

@@ -10,7 +10,7 @@ pub(super) fn with_uncured_partitions(case: &Case<'_>, step: Found, option: &Pla
     let step = step.with_option(option.change.clone());
     let Some(partial) = &option.cure.partial else { return step };
     let remainder = &partial.remainder;
-    let (names, fate) = (remainder.names(), remainder.fate_words());
+    let (names, fate) = (remainder.names(), remainder.describe_outcome());
     let next_step = match remainder.fate {
         // New keys or partitions cannot be undone, so they need real trouble.
         _ if case.judgement.severity > Severity::Warn => None,
@@ -24,7 +24,7 @@ pub(super) fn with_uncured_partitions(case: &Case<'_>, step: Found, option: &Pla
         Some(next_step) => (format!("then {next_step}"), format!("Then {next_step}.")),
         None => (format!("{names} {fate}"), format!("But {names} {fate}.")),
     };
-    let action = format!("{}: {}; {in_action}", step.action, partial.cured_words());
+    let action = format!("{}: {}; {in_action}", step.action, partial.describe_partitions_catching_up());
     let found = Found { action, ..step }.with_sentence(&in_text).with_names([&remainder.topic]);
     found.with_figure("cured", partial.cured).with_figure("late", partial.late)
 }

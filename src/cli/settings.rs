@@ -142,7 +142,7 @@ impl Settings {
 
     /// Whether `--group` or `--owner` leaves out any group.
     pub(super) fn selects_groups(&self) -> bool {
-        self.rules.selects_owners()
+        self.rules.has_owner_filter()
             || !self.watch.groups.is_empty() && !self.watch.groups.iter().any(|pattern| pattern == "*")
     }
 

@@ -101,7 +101,7 @@ pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Poll
     }
     let settings = order::Settings {
         properties,
-        groups: if watch.groups.is_empty() { rules.globs_of_selected() } else { watch.groups.clone() },
+        groups: if watch.groups.is_empty() { rules.group_globs_of_selected_owners() } else { watch.groups.clone() },
         exclude_groups: watch.exclude_groups.clone(),
         topics: watch.topics.clone(),
         named_topics: if polling.all_topics {

@@ -16,7 +16,7 @@ pub fn fresh(interval: Duration) -> Duration {
 
 /// How long a fact stays fresh after this poll. A slow broker's delay is added to the poll interval, because its
 /// responses are already old when they arrive.
-pub(crate) fn fresh_after(poll: Progress) -> Duration {
+pub(crate) fn freshness_limit_after(poll: Progress) -> Duration {
     fresh(Duration::from_millis(poll.interval_ms.saturating_add(poll.delay_ms)))
 }
 

@@ -50,6 +50,6 @@ pub use tracker::{
 };
 pub(crate) use tracker::{
     GroupEvidence, GroupPoll, Limit, OnTimeSoon, PartitionEvidence, PartitionPoll, Recovery, Speed, Start, Tracker,
-    Usage, input_rate, is_held,
+    Usage, input_rate, is_blocked_by_transaction,
 };
 pub use trend::Direction;

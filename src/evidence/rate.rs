@@ -27,7 +27,7 @@ impl Rate {
     }
 
     /// Marks a sum of rates as a lower bound if some of the rates were unknown. The mark is a window of zero.
-    pub(crate) fn lacking_parts(self, lacks_parts: bool) -> Self {
+    pub(crate) fn as_lower_bound_if(self, lacks_parts: bool) -> Self {
         Self { window: if lacks_parts { Duration::ZERO } else { self.window }, ..self }
     }
 

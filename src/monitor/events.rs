@@ -7,7 +7,7 @@ use crate::evidence::{Rewound, Skip};
 use crate::model::{At, Evidence, GroupState, Name, TopicSet, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::{GroupEvent, GroupEventKind};
-use crate::tuning::EVENT_AFTER;
+use crate::tuning::EVENT_DEBOUNCE_TIME;
 use crate::verdict::{Judgement, Reason};
 use crate::view::metadata::news::TOPIC_DELETED_TEXT;
 use crate::view::{GroupView, MetadataLine};
@@ -123,7 +123,7 @@ impl EventReporter {
             .filter(|(pending_verdict, _)| *pending_verdict == rank)
             .map_or(now, |(_, since)| since);
         self.pending_verdict = Some((rank, since));
-        if now.since(since) < EVENT_AFTER {
+        if now.since(since) < EVENT_DEBOUNCE_TIME {
             return None;
         }
         self.pending_verdict = None;

@@ -3,15 +3,15 @@
 use super::events::EventReporter;
 use super::group::pairing::LatePartitions;
 use super::rest::RestingGroup;
-use crate::assessment::Remembered;
+use crate::assessment::AssessmentMemory;
 use crate::cause::Disturbance;
 use crate::cause::lag_rise::FlowHistory;
 use crate::cause::what_changed::Coordinators;
 use crate::evidence::Tracker;
 use crate::evidence::learned::saved::LastInput;
 use crate::model::{At, Name, Wall};
-use crate::plan::HeldFigures;
-use crate::plan::basis::consumers::Experience;
+use crate::plan::StablePlanInputs;
+use crate::plan::basis::consumers::ConsumerObservations;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::PAGES_AFTER;
 use crate::verdict::incident::Incidents;
@@ -45,18 +45,18 @@ pub(super) struct GroupMemory {
     /// The group's severity and verdict at the last time that its lags were not stale.
     pub rank_before_stale: Option<(Severity, Verdict)>,
     pub event_reporter: EventReporter,
-    pub plan_figures: Option<HeldFigures>,
-    pub experience: Experience,
+    pub plan_figures: Option<StablePlanInputs>,
+    pub experience: ConsumerObservations,
     /// Set while the group is inactive, so that polls can update its view without computing a new verdict.
     pub rest: Option<Box<RestingGroup>>,
 }
 
 impl GroupMemory {
-    pub(super) fn for_assessment(&mut self) -> Remembered<'_> {
-        Remembered {
+    pub(super) fn for_assessment(&mut self) -> AssessmentMemory<'_> {
+        AssessmentMemory {
             incidents: &mut self.incidents,
             last_input: &mut self.last_input,
-            fresh_rank: &mut self.rank_before_stale,
+            last_rank_with_fresh_lags: &mut self.rank_before_stale,
             resumed_incident: self.tracker.learned.resumed.as_ref().and_then(|saved| saved.incident),
         }
     }

@@ -49,7 +49,7 @@ use foldhash::HashMap;
 use crate::cause::lag_rise::Flow;
 use crate::cause::shared_cause::search::SharedCauses;
 use crate::cause::shared_cause::symptoms;
-use crate::evidence::freshness::fresh_after;
+use crate::evidence::freshness::freshness_limit_after;
 use crate::evidence::limits::rule_book::RuleBook;
 use crate::evidence::logs;
 use crate::frame::{Extent, Frame, Gap, Level, Note, Stamped};
@@ -167,7 +167,7 @@ impl Monitor {
     /// view can then drop the old groups one by one, so that two complete views never exist at once.
     pub(crate) fn fold_streaming(&mut self, mut frame: Frame, on_group: RebuiltGroupCallback<'_>) {
         // The collector selects by globs, and does not know which rule applies to a group.
-        if self.rules.selects_owners() {
+        if self.rules.has_owner_filter() {
             frame.retain_groups(|id| self.rules.selects(id));
         }
         match frame {
@@ -297,14 +297,14 @@ impl Monitor {
     /// Whether unselected groups could change the view of the selected groups, by replacing one or by sharing a cause
     /// with one. A shared cause needs at least two groups with symptoms.
     pub(crate) fn may_depend_on_other_groups(&self, is_selected: &dyn Fn(&Name) -> bool) -> bool {
-        let with_symptoms = || self.view.groups.iter().filter(|group| symptoms::may_have_any(group));
+        let with_symptoms = || self.view.groups.iter().filter(|group| symptoms::may_have_symptoms(group));
         (with_symptoms().any(|group| is_selected(&group.id)) && with_symptoms().count() > 1)
             || self.groups.iter().any(|(id, group)| succession::may_have_successor(id, group) && is_selected(id))
     }
 
     /// Whether a committed offset is past its log end offset, and another poll is needed to confirm that.
     pub fn unconfirmed_past_end(&self) -> bool {
-        self.group_memories.values().any(|memory| memory.tracker.has_unconfirmed)
+        self.group_memories.values().any(|memory| memory.tracker.has_unconfirmed_past_end)
     }
 
     /// Rebuilds the view as of `at`. `touched` names the groups with new data, and `topics` the topics whose metadata
@@ -335,7 +335,7 @@ impl Monitor {
             group_memories,
             ..
         } = self;
-        let (started, max_data_age) = (view.started, fresh_after(view.progress));
+        let (started, max_data_age) = (view.started, freshness_limit_after(view.progress));
         let context =
             BuildContext { cluster_state, logs, now: at, started, max_data_age, preferences, rules, past: None };
         let refresh = RefreshPass {
@@ -360,7 +360,7 @@ impl Monitor {
         view.groups = refresh.run(previous, group_memories, (touched, &new_metadata), on_group);
         // A one-off read has no interval, and may end with any snapshot.
         if ends_poll || view.progress.interval_ms == 0 {
-            self.shared_causes.search(view).into_iter().for_each(|event| self.history.add_of_cluster(event));
+            self.shared_causes.search(view).into_iter().for_each(|event| self.history.add_cluster_event(event));
         }
         if ends_poll {
             self.history.tidy(|name| self.groups.contains_key(name));
@@ -387,7 +387,7 @@ impl Monitor {
         view.log.clone_from(&cluster_state.log);
         view.problems = Arc::new(cluster_state.problems.clone().unwrap_or_default());
         // `--owner` gives the collector the globs of the owner's rules, and a rule need not match in every cluster.
-        if self.rules.selects_owners() && !self.groups.is_empty() {
+        if self.rules.has_owner_filter() && !self.groups.is_empty() {
             Arc::make_mut(&mut view.problems).retain(|problem| !problem.is_unmatched_pattern());
         }
         if cluster_state.listing.is_some() {

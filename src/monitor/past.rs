@@ -17,7 +17,7 @@ use super::group::{self, DetailLevel, adapters};
 use super::memory::GroupMemory;
 use super::parallel::{self, MANY_GROUPS_THRESHOLD};
 use crate::evidence::Between;
-use crate::evidence::freshness::fresh_after;
+use crate::evidence::freshness::freshness_limit_after;
 use crate::model::past::spacing;
 use crate::model::{
     At, Column, Commit, Commits, Description, Group, GroupPast, GroupState, Member, Name, NoPast, Past, PastCommit,
@@ -94,7 +94,7 @@ impl Monitor {
     /// Replays the historical commits of groups to backfill their lags and verdicts.
     fn backfill(&mut self, groups: &BTreeMap<Name, GroupPast>, coordinators: Wall, now: At) {
         let Self { cluster_state, logs, preferences, rules, view, group_memories, history, log_reach, .. } = self;
-        let max_data_age = fresh_after(cluster_state.progress.unwrap_or_default());
+        let max_data_age = freshness_limit_after(cluster_state.progress.unwrap_or_default());
         let context = BuildContext {
             cluster_state,
             logs,
@@ -170,7 +170,7 @@ impl Backfill<'_> {
         let watched = std::mem::replace(&mut memory.tracker, replaying);
         let seen = outage.map(|outage| {
             // Nobody could commit while the brokers were away, so that time gets no verdicts.
-            let judged_until = if watched.brokers_were_away(end) { end.plus(max_data_age) } else { outage };
+            let judged_until = if watched.had_recent_broker_outage(end) { end.plus(max_data_age) } else { outage };
             let mut incidents = std::mem::take(&mut memory.incidents);
             incidents.rewind(judged_until);
             (judged_until, incidents, memory.verdict_since)

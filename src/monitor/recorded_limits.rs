@@ -35,7 +35,7 @@ impl Monitor {
     /// The monitor's thresholds, in the form that a recording stores.
     pub(crate) fn limits(&self) -> RecordedLimits {
         let text = |time: Duration| humantime::format_duration(time).to_string();
-        let groups = self.rules.judging_rules().map(|rule| {
+        let groups = self.rules.rules_that_affect_verdicts().map(|rule| {
             let [time_lag, abandoned_after, max_silence] =
                 [rule.time_lag, rule.abandoned_after, rule.max_silence].map(|time| time.map(text));
             (rule.groups.text().to_owned(), Limits { lag: rule.lag, time_lag, abandoned_after, max_silence })

@@ -20,9 +20,9 @@ use super::resume::UnlistedGroups;
 use super::selection::Selection;
 use super::succession::ExpiredGroups;
 use crate::cause::shared_cause::search::SharedCauses;
-use crate::cause::{self, Disturbance, Wishes, changes, lag_rise, what_changed};
+use crate::cause::{self, AdviceSettings, Disturbance, changes, lag_rise, what_changed};
 use crate::model::{Name, NoPast, Snapshot};
-use crate::plan::HeldFigures;
+use crate::plan::StablePlanInputs;
 use crate::rank::Verdict;
 use crate::rebalances::{GroupEvent, History, Reach};
 use crate::view::packed::{self, UnpackInputs};
@@ -80,7 +80,7 @@ impl RefreshPass<'_> {
                 let Some(mut view) = before else { continue };
                 if new_metadata.contains(id) {
                     let view = Arc::make_mut(&mut view);
-                    view.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
+                    view.packed.iter_mut().for_each(|packed| packed.drop_cached_unpacked_view());
                     view.metadata = self.metadata_watch.of(id).cloned().unwrap_or_default();
                 }
                 if (new_history.contains(id) || ageing.binary_search(id).is_ok())
@@ -132,7 +132,7 @@ impl RefreshPass<'_> {
                     self.view.started.unwrap_or_default(),
                     self.view.now,
                 );
-                if let Some(usage) = memory.tracker.into_expired() {
+                if let Some(usage) = memory.tracker.into_usage_if_unread() {
                     self.expired_groups.insert(id, usage, self.view.now);
                 }
             }
@@ -166,7 +166,7 @@ impl RefreshPass<'_> {
             return false;
         }
         if let Some(poll) = adapters::rebalance_poll((id, group), None, memory, self.polls, &context) {
-            self.history.poll_flat(&poll, &group.described);
+            self.history.poll_with_assignments(&poll, &group.described);
         }
         let summary =
             adapters::rebalance_summary(self.history, (id, group), &view.rebalances, self.log_reach, &context);
@@ -187,7 +187,7 @@ impl RefreshPass<'_> {
         self.history.set_session_timeout(id, group.session_timeout_ms);
         let rows = PolledPartitions::of((id, group), &mut memory.late_partitions, &context);
         if let Some(poll) = adapters::rebalance_poll((id, group), Some(&rows.polls), memory, self.polls, &context) {
-            self.history.poll_flat(&poll, &group.described);
+            self.history.poll_with_assignments(&poll, &group.described);
         }
         let summary = adapters::rebalance_summary(
             self.history,
@@ -207,14 +207,19 @@ impl RefreshPass<'_> {
             self.history.pace(id, pace);
         }
         memory.experience.observe(&mut view, now);
-        memory.plan_figures = HeldFigures::after(memory.plan_figures.take(), &mut view, now, preferences.drain_within);
+        memory.plan_figures =
+            StablePlanInputs::after(memory.plan_figures.take(), &mut view, now, preferences.drain_within);
         view.set_ownership(settings.ownership.clone());
         if let Some(started) = started {
             let cluster = &self.shared_causes.brokers.troubles;
             view.lag_rise = lag_rise::explain(&mut memory.flow_history, &view, &cluster.outages, started);
             view.changes =
                 changes::of_group(&memory.flow_history, &view, judged_at.membership.count, cluster, started, now);
-            memory.experience.check_promise(&mut view, memory.plan_figures.as_ref(), started.at(now));
+            memory.experience.check_last_change_against_forecast(
+                &mut view,
+                memory.plan_figures.as_ref(),
+                started.at(now),
+            );
             self.events.extend(memory.event_reporter.new_events(
                 &view,
                 group.layout(cluster_state).subscribed.as_ref(),
@@ -225,9 +230,9 @@ impl RefreshPass<'_> {
         self.shared_causes.observe(&mut view, now, started);
         memory.last_disturbance = self.view.wall(now).zip(Disturbance::of(&view)).or(memory.last_disturbance);
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
-        if !cause::is_new_cluster(self.view) && !is_healthy_job {
+        if !cause::has_just_switched_cluster(self.view) && !is_healthy_job {
             let brokers = &self.shared_causes.brokers;
-            let wishes = Wishes {
+            let wishes = AdviceSettings {
                 drain_within: preferences.drain_within,
                 shows_advice: preferences.advice,
                 has_own_limit: settings.has_own_limit,

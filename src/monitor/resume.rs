@@ -18,7 +18,7 @@ use crate::evidence::learned::saved::{SavedGroup, SavedPartition};
 use crate::model::group_id::is_throwaway;
 use crate::model::{At, Name, Wall};
 use crate::rank::Severity;
-use crate::tuning::{COMPLETE, PAGES_AFTER, USUAL_FOR, VANISHED_FOR};
+use crate::tuning::{COMPLETE, LEARNED_WAIT_RETENTION, PAGES_AFTER, VANISHED_GROUP_RETENTION};
 use crate::verdict::incident::Incidents;
 
 /// The most partitions that are saved for one group, unless more of its topics have problems. The worst partitions
@@ -61,7 +61,7 @@ pub(super) struct UnlistedGroups {
 impl UnlistedGroups {
     /// Remembers a group that the cluster no longer lists as vanished, if the group was critical to the end.
     pub(super) fn remember_if_critical(&mut self, id: &Name, memory: &GroupMemory, started: Wall, now: At) {
-        if memory.incidents.was_critical_to_the_end(now) {
+        if memory.incidents.was_critical_until_it_vanished(now) {
             self.add_vanished(id, SavedGroup::new(&memory.tracker.learned, None, started.at(now)), started.at(now));
         }
     }
@@ -91,13 +91,13 @@ impl UnlistedGroups {
 impl Monitor {
     /// Makes the monitor continue from the one of `states` that belongs to its cluster. All groups in that state must
     /// be selected, because a critical group that is not listed counts as vanished.
-    pub(crate) fn resuming_any(mut self, states: Vec<SavedState>, is_live: bool) -> Self {
+    pub(crate) fn resuming_from_saved_states(mut self, states: Vec<SavedState>, is_live: bool) -> Self {
         (self.unlisted_groups.states_of_all_clusters, self.unlisted_groups.is_live) = (Some(Arc::new(states)), is_live);
         self
     }
 
     /// Gives the monitor the saved states of unselected groups, for use if a later selection adds those groups.
-    pub(crate) fn with_unselected(mut self, states: Vec<SavedState>) -> Self {
+    pub(crate) fn with_saved_unselected_groups(mut self, states: Vec<SavedState>) -> Self {
         self.unlisted_groups.unselected_states = Some(Arc::new(states));
         self
     }
@@ -106,7 +106,7 @@ impl Monitor {
     /// state. Other groups keep their ages and incidents, but forget their pace. The next snapshot must be full.
     pub(crate) fn restart_groups(&mut self, state: SavedState) {
         self.group_memories.retain(|id, _| !state.groups.contains_key(id));
-        self.group_memories.values_mut().for_each(|memory| memory.tracker.forget_pace());
+        self.group_memories.values_mut().for_each(|memory| memory.tracker.forget_rates_and_commit_intervals());
         self.unlisted_groups.not_yet_listed = Some(Arc::new(state));
     }
 
@@ -160,7 +160,7 @@ impl Monitor {
     pub(super) fn restore_saved_groups(&mut self, at: At) {
         let started = self.view.started.unwrap_or_default();
         let now = started.at(at);
-        self.unlisted_groups.vanished.retain(|_, saved| now.since(saved.seen) <= VANISHED_FOR);
+        self.unlisted_groups.vanished.retain(|_, saved| now.since(saved.seen) <= VANISHED_GROUP_RETENTION);
         let mut appeared: Vec<(Name, SavedGroup)> =
             remove_groups_if(&mut self.unlisted_groups.vanished, |id| self.groups.contains_key(id));
         if let Some(cluster) = &self.cluster_state.cluster
@@ -217,7 +217,7 @@ impl Monitor {
                 if let Some((commit, (written, is_exact))) =
                     commit.filter(|saved| Some(*saved) == current).zip(*written)
                 {
-                    self.logs.date_record((topic, *partition, commit), started.when(written), is_exact);
+                    self.logs.set_record_write_time((topic, *partition, commit), started.when(written), is_exact);
                 }
             }
         }
@@ -256,7 +256,7 @@ impl Monitor {
                 let waited = age.at_least().filter(|waited| *waited >= COMPLETE)?;
                 Some((started.at(seen.minus(waited)), matches!(age, TimeLag::Known { .. })))
             });
-            let trouble = incidents.trouble_of(topic, partition);
+            let trouble = incidents.unresolved_trouble_of(topic, partition);
             (written.is_some() || trouble.is_some()).then(|| SavedPartition {
                 topic: topic.clone(),
                 partition,
@@ -288,9 +288,9 @@ impl Monitor {
 /// Whether a saved group that is not listed counts as vanished.
 fn has_vanished(saved: &SavedGroup, now: Wall) -> bool {
     if saved.vanished {
-        return now.since(saved.seen) <= VANISHED_FOR;
+        return now.since(saved.seen) <= VANISHED_GROUP_RETENTION;
     }
-    now.since(saved.seen) <= USUAL_FOR
+    now.since(saved.seen) <= LEARNED_WAIT_RETENTION
         && saved.incident.is_some_and(|incident| {
             incident.latest.0 == Severity::Critical && saved.seen.since(incident.began) >= PAGES_AFTER
         })

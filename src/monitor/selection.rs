@@ -148,7 +148,7 @@ impl Monitor {
             .sort_by_key(|id| self.group_memories.get(*id).is_none_or(|memory| memory.incidents.open().is_none()));
         for id in by_urgency.into_iter().take(MAX_DESELECTION_EVENTS) {
             let what = GroupEventKind::unwatched();
-            self.history.add_of_cluster(GroupEvent { group: id.clone(), wall, log: None, what });
+            self.history.add_cluster_event(GroupEvent { group: id.clone(), wall, log: None, what });
         }
         for id in groups {
             // A retired group seems to have stopped until the coordinator log is read. If it leaves before that, the

@@ -64,7 +64,7 @@ impl Monitor {
         let superseded = candidates.filter(|(id, stem, group)| {
             newest
                 .get(&(*stem, topics(group)))
-                .is_some_and(|at| tracker(id).is_none_or(|tracker| tracker.may_precede(*at)))
+                .is_some_and(|at| tracker(id).is_none_or(|tracker| tracker.may_be_replaced_by(*at)))
         });
         for id in superseded.map(|(id, ..)| id).collect::<Vec<_>>() {
             self.group_memories.entry(id.clone()).or_default().tracker.usage.is_superseded = true;

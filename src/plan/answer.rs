@@ -7,7 +7,7 @@ use super::forecast::load::DrainRange;
 use super::forecast::pauses::Pauses;
 use super::forecast::solver::{Solution, Solver};
 use super::{
-    Basis, Drawbacks, Fit, Held, Loads, MemberChange, MemberLoad, PartialCure, PlanView, PlannedMember, PoolGrowth,
+    Basis, Drawbacks, Fit, Held, Loads, MemberChange, MemberLoad, PartialRecovery, PlanView, PlannedMember, PoolGrowth,
     Question, QuestionError, notes,
 };
 use crate::assign::client::Client;
@@ -29,9 +29,9 @@ pub struct Answer {
     pub(super) loads: Vec<Option<MemberLoad>>,
     pub(crate) drawbacks: Drawbacks,
     /// Set if the plan lets only some of the late partitions catch up.
-    pub(crate) partial: Option<PartialCure>,
+    pub(crate) partial: Option<PartialRecovery>,
     /// The partitions that catch up justify the rebalance, even if the group as a whole drains no sooner.
-    pub(super) gains_in_part: bool,
+    pub(super) is_partial_gain_worthwhile: bool,
 }
 
 impl Answer {
@@ -84,11 +84,11 @@ impl Basis {
     /// # Errors
     /// If the question makes no sense for this group.
     pub fn answer(&self, question: &Question) -> Result<Answer, QuestionError> {
-        self.answer_holding(question, None, self.client())
+        self.answer_with_cached_review(question, None, self.client())
     }
 
     /// Like [`Self::answer`], for a known client library. Reuses the plan in `held` if that has one for the question.
-    pub(crate) fn answer_holding(
+    pub(crate) fn answer_with_cached_review(
         &self,
         question: &Question,
         held: Option<&Held>,
@@ -100,8 +100,8 @@ impl Basis {
         let asked_loads = self.member_loads(solver.pace_for(&result), &result.asked, &result.assignment);
         let drawbacks = Drawbacks::of(&solver, &result);
         let cure = solver.cure(&result);
-        let gains_in_part = cure.partial.is_some()
-            && cure.gains_in_part(
+        let is_partial_gain_worthwhile = cure.partial.is_some()
+            && cure.is_partial_gain_worthwhile(
                 &solver.cure(&solver.current_solution()),
                 solver.currently_growing_partitions().len(),
                 solver.within,
@@ -161,7 +161,7 @@ impl Basis {
             drains,
             frontier,
         };
-        Ok(Answer { plan, owners, loads, drawbacks, partial: cure.partial, gains_in_part })
+        Ok(Answer { plan, owners, loads, drawbacks, partial: cure.partial, is_partial_gain_worthwhile })
     }
 
     /// Whether the group could use an assignor.

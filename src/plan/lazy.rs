@@ -7,7 +7,9 @@ use std::sync::{Arc, OnceLock};
 use super::bars::{self, TopicLetter};
 use super::forecast::load::DrainRange;
 use super::options::review::RatedReview;
-use super::{Answer, Basis, Drawbacks, Held, HeldFigures, Loads, Options, PartialCure, PlanView, Question, Way};
+use super::{
+    Answer, Basis, Drawbacks, Held, Loads, Options, PartialRecovery, PlanView, Question, StablePlanInputs, Way,
+};
 use crate::assign::Assignor;
 use crate::evidence::{Drain, NoDrain, Start};
 use crate::model::Name;
@@ -21,7 +23,7 @@ pub struct LazyPlan {
     pub(crate) start: Start,
     origin: PlanOrigin,
     /// The rates and backlogs that plans are made from. They are kept across polls so that the plan stays stable.
-    figures: Option<HeldFigures>,
+    figures: Option<StablePlanInputs>,
     /// The review of the group's options, computed from `figures` on first use.
     review: OnceLock<Option<Arc<RatedReview>>>,
     computed: OnceLock<Option<Box<MappedPlan>>>,
@@ -50,8 +52,8 @@ struct MappedPlan {
     partitions: OnceLock<Vec<Vec<usize>>>,
     loads: Loads,
     drawbacks: Drawbacks,
-    partial: Option<PartialCure>,
-    gains_in_part: bool,
+    partial: Option<PartialRecovery>,
+    is_partial_gain_worthwhile: bool,
 }
 
 impl MappedPlan {
@@ -67,7 +69,7 @@ impl MappedPlan {
             loads: answer.loads.into_iter().collect(),
             drawbacks: answer.drawbacks,
             partial: answer.partial,
-            gains_in_part: answer.gains_in_part,
+            is_partial_gain_worthwhile: answer.is_partial_gain_worthwhile,
         })
     }
 }
@@ -93,7 +95,7 @@ impl LazyPlan {
     }
 
     /// Sets the figures that plans are made from, and discards everything that was computed from the previous ones.
-    pub(super) fn set_figures(&mut self, figures: HeldFigures) {
+    pub(super) fn set_figures(&mut self, figures: StablePlanInputs) {
         self.forget();
         self.figures = Some(figures);
     }
@@ -118,7 +120,11 @@ impl LazyPlan {
         }
         let basis = whole.basis.as_ref().filter(|basis| !basis.current().is_empty())?;
         let answer = basis
-            .answer_holding(&whole.question_without_stalled_members(&self.question), self.held(basis), whole.client())
+            .answer_with_cached_review(
+                &whole.question_without_stalled_members(&self.question),
+                self.held(basis),
+                whole.client(),
+            )
             .ok()?;
         Some(MappedPlan::new(answer, &group.partitions))
     }
@@ -137,7 +143,7 @@ impl From<PlanView> for LazyPlan {
                 loads: Loads::default(),
                 drawbacks: Drawbacks::default(),
                 partial: None,
-                gains_in_part: false,
+                is_partial_gain_worthwhile: false,
             }))
             .into(),
             ..Self::default()
@@ -206,13 +212,13 @@ impl GroupView {
     }
 
     /// Which late partitions catch up under the plan, if only some of them do.
-    pub(crate) fn planned_partial_cure(&self) -> Option<&PartialCure> {
+    pub(crate) fn planned_partial_recovery(&self) -> Option<&PartialRecovery> {
         self.mapped_plan()?.partial.as_ref()
     }
 
     /// Whether the plan is worth a rebalance for the partitions that catch up, although others stay behind.
-    pub(crate) fn gains_in_part(&self) -> bool {
-        self.mapped_plan().is_some_and(|mapped_plan| mapped_plan.gains_in_part)
+    pub(crate) fn is_partial_gain_worthwhile(&self) -> bool {
+        self.mapped_plan().is_some_and(|mapped_plan| mapped_plan.is_partial_gain_worthwhile)
     }
 
     /// Sentences on the plan's lasting disadvantages, such as reads across racks.
@@ -233,7 +239,7 @@ impl GroupView {
     }
 
     /// The options of the review in [`Self::held`], each with its forecast.
-    pub(crate) fn held_options(&self) -> Option<Options> {
+    pub(crate) fn reviewed_options(&self) -> Option<Options> {
         Some(self.lazy_plan.review(self.basis.as_ref()?)?.options.clone())
     }
 
@@ -250,7 +256,7 @@ impl GroupView {
     /// it.
     pub(crate) fn is_plan_next_step(&self) -> bool {
         self.is_plan_requested()
-            || self.advised_switch().is_some_and(|advised| advised.assignor == Assignor::LagBalanced)
+            || self.advised_reassignment().is_some_and(|advised| advised.assignor == Assignor::LagBalanced)
     }
 
     /// Whether to offer the plan for copying: the `Do` line refers to the plan, or the plan would help and the advice

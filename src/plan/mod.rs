@@ -47,17 +47,17 @@ use forecast::{Forecast, Pace};
 
 pub use answer::{Answer, Answered};
 pub(crate) use bars::{Bars, Measure, Segment, Side};
-pub(crate) use basis::holding::HeldFigures;
+pub(crate) use basis::holding::StablePlanInputs;
 pub use basis::{Facts, rounded};
 pub(crate) use forecast::drawbacks::Drawbacks;
 pub(crate) use forecast::load::{Loads, MemberLoad};
 pub(crate) use forecast::outlook::AHEAD;
-pub(crate) use forecast::promise::BrokenPromise;
+pub(crate) use forecast::promise::MissedForecast;
 pub use lazy::LazyPlan;
-pub(crate) use options::change::Change;
 #[cfg(test)]
 pub(crate) use options::change::Obstacle;
-pub(crate) use options::cure::{Fate, Limit, PartialCure};
+pub(crate) use options::change::PlannedChange;
+pub(crate) use options::cure::{Fate, Limit, PartialRecovery};
 pub use options::needed::Needed;
 pub(crate) use options::pools::PoolGrowth;
 pub(crate) use options::review::{Held, Terms};

@@ -20,8 +20,11 @@ pub(crate) fn recommending(group: &GroupView, question: &Question) -> Option<Gro
 
 fn with_plan(group: &GroupView, question: &Question, origin: PlanOrigin) -> Result<GroupView, QuestionError> {
     let Some(basis) = &group.basis else { return Ok(group.clone()) };
-    let mut answer =
-        basis.answer_holding(&group.question_without_stalled_members(question), group.held(), group.client())?;
+    let mut answer = basis.answer_with_cached_review(
+        &group.question_without_stalled_members(question),
+        group.held(),
+        group.client(),
+    )?;
     answer.plan.question = question.clone();
     // The advice is about the group as it is, without the question.
     group.advice();

@@ -3,7 +3,7 @@
 use super::Turnover;
 use crate::model::figures::{plural, rate};
 use crate::model::{Name, Wall};
-use crate::tuning::RATE_NOISE;
+use crate::tuning::RELATIVE_RATE_NOISE;
 
 /// A change to a group: members were added, removed or replaced, or the assignor changed.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -44,7 +44,7 @@ impl Change {
     }
 
     pub(crate) fn has_helped(&self) -> bool {
-        self.before.zip(self.after).is_some_and(|(before, after)| after > before * (1.0 + 2.0 * RATE_NOISE))
+        self.before.zip(self.after).is_some_and(|(before, after)| after > before * (1.0 + 2.0 * RELATIVE_RATE_NOISE))
     }
 
     /// Describes the change, such as `4 to 6 members`. `to` is the word or arrow between the two counts.

@@ -93,7 +93,7 @@ pub(crate) struct SharedCauseEvent<'a> {
 
 impl GroupEventKind {
     /// Whether the event concerns the whole cluster, and not one group.
-    pub(crate) fn is_of_cluster(&self) -> bool {
+    pub(crate) fn is_cluster_event(&self) -> bool {
         matches!(self, Self::OtherCluster { .. }) || self.shared_cause().is_some()
     }
 
@@ -143,7 +143,7 @@ impl fmt::Display for GroupEventKind {
             Self::Skipped { cause, partitions, records, topic, partition } => {
                 write!(f, "{topic}-{partition}{}: {}", and_more(partitions - 1), cause.describe((*records).into()))
             }
-            Self::Metadata { text, .. } if self.is_of_cluster() || self.is_unwatched() => f.write_str(text),
+            Self::Metadata { text, .. } if self.is_cluster_event() || self.is_unwatched() => f.write_str(text),
             Self::Metadata { subject, text } => write!(f, "{subject}: {text}"),
             Self::TopicLeft { topic } => write!(f, "no member subscribes to {topic} any more"),
             Self::CommitsBack { partitions, records, topic, partition, from, to } => {

@@ -6,7 +6,7 @@ use crate::assign::client::Client;
 use crate::model::Name;
 
 /// The fewest characters of the member id that are appended to a member's name to make it unique.
-pub(crate) const SHORTEST_SUFFIX: usize = 4;
+pub(crate) const MIN_ID_SUFFIX_CHARS: usize = 4;
 
 /// Which parts a member's display name needs in order to be unique in its group.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -85,7 +85,7 @@ pub(crate) fn unique_forms(members: &[NameParts<'_>]) -> Vec<NameForm> {
             let id = |index: usize| members[index].reversed_id();
             namesakes.sort_unstable_by(|a, b| id(*a).cmp(id(*b)));
             let needed = |pair: &[usize]| id(pair[0]).zip(id(pair[1])).take_while(|(a, b)| a == b).count() + 1;
-            NameForm::WithSuffix(namesakes.windows(2).map(needed).fold(SHORTEST_SUFFIX, usize::max))
+            NameForm::WithSuffix(namesakes.windows(2).map(needed).fold(MIN_ID_SUFFIX_CHARS, usize::max))
         };
         for index in namesakes {
             forms[*index] = form;

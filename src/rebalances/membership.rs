@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::{DepartedMember, DepartureCause, MAX_REBALANCES, Move, Rebalance, Summary};
 use crate::assign::client::Client;
 use crate::model::{Name, Wall};
-use crate::tuning::{CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, MIN_ABSENCE, MIN_POLL_INTERVAL};
+use crate::tuning::{MIN_ABSENCE, MIN_CRASH_LOOP_OWNERS, MIN_CRASH_LOOP_STALL, MIN_POLL_INTERVAL};
 
 /// The longest gap between two steps of one deployment. By default, Kubernetes gives up a rollout that makes no
 /// progress for this long.
@@ -78,8 +78,8 @@ pub(crate) fn crash_loop(
         newest = newest.or(Some(rebalance.ended));
     }
     let interval = stalled.stalled_for / owners.max(1) as u32;
-    let goes_on = now.since(newest?) <= 3 * interval.max(CRASH_LOOP_TIME);
-    (owners >= CRASH_LOOP_OWNERS && owners > 2 * evicted && goes_on).then_some(owners)
+    let goes_on = now.since(newest?) <= 3 * interval.max(MIN_CRASH_LOOP_STALL);
+    (owners >= MIN_CRASH_LOOP_OWNERS && owners > 2 * evicted && goes_on).then_some(owners)
 }
 
 /// Whether a partition got or lost an owner within the last `time`.
@@ -97,7 +97,11 @@ pub(crate) fn moved_within(
 /// The last owner of a partition, if that member left while the other members stayed and no member replaced it. This
 /// suggests that one listener of the application died. A deployment that drops a topic also removes the owner, but
 /// brings a new member at about that time.
-pub(crate) fn lost_listener<'a>(topic: &Name, partition: i32, history: &'a Summary) -> Option<&'a DepartedMember> {
+pub(crate) fn departed_last_subscriber<'a>(
+    topic: &Name,
+    partition: i32,
+    history: &'a Summary,
+) -> Option<&'a DepartedMember> {
     let departure = history.list.iter().find(|rebalance| move_of(rebalance, topic, partition).is_some())?;
     if departure.emptied {
         return None;
@@ -120,9 +124,9 @@ pub(crate) fn lost_listener<'a>(topic: &Name, partition: i32, history: &'a Summa
 }
 
 /// Whether a partition's last owner left without a successor, and so long ago that no deployment can still bring one.
-pub(crate) fn has_lost_listener_for_good(topic: &Name, partition: i32, history: &Summary, now: Wall) -> bool {
+pub(crate) fn has_lost_last_subscriber_for_good(topic: &Name, partition: i32, history: &Summary, now: Wall) -> bool {
     !moved_within(topic, partition, &history.list, MAX_ROLLOUT_STEP_GAP, now)
-        && lost_listener(topic, partition, history).is_some()
+        && departed_last_subscriber(topic, partition, history).is_some()
 }
 
 fn move_of<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a Move> {

@@ -48,7 +48,7 @@ mod turnover;
 pub use cause::{Cause, CauseKind, Certainty, DepartureCause, DepartureEvidence};
 pub(crate) use change::Change;
 pub use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};
-pub(crate) use duration::rebalance_time;
+pub(crate) use duration::typical_rebalance_duration;
 pub(crate) use event::SharedCauseEvent;
 pub use event::{GroupEvent, GroupEventKind};
 pub(crate) use frequency::FIVE_MINUTES;

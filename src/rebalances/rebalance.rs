@@ -5,7 +5,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::member_name::{NameForm, NameParts, SHORTEST_SUFFIX};
+use super::member_name::{MIN_ID_SUFFIX_CHARS, NameForm, NameParts};
 use super::{Cause, Cost, DepartureEvidence};
 use crate::assign::client::Client;
 use crate::model::{EventMember, Evidence, Member, MemberEpoch, Name, Wall};
@@ -169,7 +169,7 @@ impl fmt::Display for MemberIdentity {
             return write!(f, "{}", self.id);
         }
         if Client::is_default_id(self.client_id.raw()) && self.instance_id.is_none() {
-            return write!(f, "{}", NameParts::of(self).name(NameForm::WithSuffix(SHORTEST_SUFFIX)));
+            return write!(f, "{}", NameParts::of(self).name(NameForm::WithSuffix(MIN_ID_SUFFIX_CHARS)));
         }
         write!(f, "{}", self.client_id)?;
         if let Some(instance) = &self.instance_id {

@@ -5,11 +5,11 @@ use std::time::Duration;
 use crate::assessment::Ground;
 use crate::assign::Assignor;
 pub use crate::cause::{Advice, Figure, Found, Limit, Planner, Remedy, Retention, Setting};
-use crate::cause::{Case, Prospects, Surroundings, remedies};
+use crate::cause::{Case, LagForecast, Surroundings, remedies};
 use crate::evidence::{CommitSigns, Drain, LagTotals, MemberForecast, PartitionLag, PartitionRates, Rate, TimeLag};
 use crate::model::{GroupKind, Name, Wall};
 pub use crate::plan::Needed;
-use crate::plan::{Change, Options, Outcome, PlanOption};
+use crate::plan::{Options, Outcome, PlanOption, PlannedChange};
 use crate::rebalances::{IdleReason, Summary};
 use crate::verdict::{Judgement, Reason, RemarkContent};
 use crate::view::{GroupView, MemberView, PartitionView};
@@ -131,7 +131,7 @@ pub struct Partition<'a> {
 /// The advice for a group whose client is not known, the root cause first.
 pub fn advise(situation: &Situation<'_>) -> Vec<Advice> {
     let options = Options::of_rows(situation.rows(), situation.drain_within);
-    let prospects = Prospects { drain: situation.drain, options: &options, slow_member: None };
+    let prospects = LagForecast { drain: situation.drain, options: &options, slow_member: None };
     let group = situation.to_view();
     Case::new(&group, &situation.surroundings(), group.client(), prospects, situation.planner).advise()
 }
@@ -143,7 +143,7 @@ impl Situation<'_> {
         let largest_lag = self.plan.as_ref().map_or(0, |plan| plan.largest.0);
         let leave = PlanOption { drain: forecast(self.drain), largest_lag, ..PlanOption::default() };
         let plan = self.plan.as_ref().filter(|plan| plan.gains).map(|plan| PlanOption {
-            change: Change::Assignor(plan.assignor, 0),
+            change: PlannedChange::Assignor(plan.assignor, 0),
             drain: forecast(plan.drain),
             largest_lag: plan.largest.1,
             moves: plan.moves,

@@ -7,7 +7,7 @@ use std::time::Duration;
 use crate::evidence::TimeLag;
 pub use crate::evidence::{Away, Between, Committed, Rewound};
 use crate::model::{At, Name, Wall};
-use crate::tuning::LEAST_PATIENCE;
+use crate::tuning::MIN_COMMIT_OVERDUE_TIME;
 pub use crate::tuning::PATIENCE;
 
 /// A commit is overdue after this many times the longest pause that the group came back from.
@@ -285,9 +285,9 @@ impl PartitionHistory {
     }
 
     /// How long a commit may take before it is overdue. That is twice the longest pause that the group came back from,
-    /// and at least [`LEAST_PATIENCE`]. If no pause is known, it is [`PATIENCE`].
+    /// and at least [`MIN_COMMIT_OVERDUE_TIME`]. If no pause is known, it is [`PATIENCE`].
     pub fn patience(&self) -> Duration {
-        self.pause.map_or(PATIENCE, |(_, longest)| LEAST_PATIENCE.max(longest * PAUSES))
+        self.pause.map_or(PATIENCE, |(_, longest)| MIN_COMMIT_OVERDUE_TIME.max(longest * PAUSES))
     }
 }
 

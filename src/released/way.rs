@@ -3,7 +3,7 @@
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
-use crate::plan::{Basis, Change, Options, PlanOption, PlanView, Question, Way};
+use crate::plan::{Basis, Options, PlanOption, PlanView, PlannedChange, Question, Way};
 
 impl Basis {
     /// How to get the plan, or come close to it, with a built-in assignor. `None` if none is better than the current
@@ -38,7 +38,7 @@ impl Basis {
     /// The same, but if the list of options has a built-in assignor that helps, it is that one.
     pub(crate) fn listed_way(&self, plan: &PlanView, options: &Options, client: Client) -> Option<Way> {
         let built_in = |row: &PlanOption| match row.change {
-            Change::Assignor(assignor, 0) if assignor.is_built_in() => Some(assignor),
+            PlannedChange::Assignor(assignor, 0) if assignor.is_built_in() => Some(assignor),
             _ => None,
         };
         match options.helpful().find_map(built_in) {
@@ -55,7 +55,7 @@ impl Basis {
         }
         let (property, value) = client.setting(assignor)?;
         let question = Question { assignor, max_moves: None, ..plan.question.clone() };
-        let built_in = self.answer_holding(&question, None, client).ok()?.plan;
+        let built_in = self.answer_with_cached_review(&question, None, client).ok()?.plan;
         let exact = assignor == plan.question.assignor;
         let (largest_lag, moves) = (built_in.metrics.largest_lag, built_in.moves);
         let is_as_good =

@@ -53,9 +53,10 @@ impl StateFile {
         warn: Warn,
     ) -> (Self, Monitor) {
         let mut store = Store::open(path, scope, warn);
-        let mut monitor = monitor.resuming_any(store.entries.selected(&is_selected), store.entries.scope.is_live);
+        let mut monitor =
+            monitor.resuming_from_saved_states(store.entries.selected(&is_selected), store.entries.scope.is_live);
         if store.entries.scope.is_live {
-            monitor = monitor.with_unselected(store.entries.selected(|id| !is_selected(id)));
+            monitor = monitor.with_saved_unselected_groups(store.entries.selected(|id| !is_selected(id)));
         }
         let lost_until = store.lost_until();
         let (states, received) = mpsc::sync_channel::<SavedState>(1);
@@ -78,7 +79,7 @@ impl StateFile {
 
     /// A monitor that continues with what the file has. It never writes the file.
     pub(crate) fn read_only(path: &Path, monitor: Monitor, warn: Warn) -> Monitor {
-        monitor.resuming_any(Store::read_only(path, warn).entries.selected(|_| true), false)
+        monitor.resuming_from_saved_states(Store::read_only(path, warn).entries.selected(|_| true), false)
     }
 
     /// Saves the monitor's state if that is due: once it has seen every group, and then each minute.

@@ -76,8 +76,8 @@ impl Table for Events {
     const COLUMNS: &'static [E] = &[
         E::new("time", "TIME", Fixed, time).titled(time_title).down('t', by_time),
         E::new("group", "GROUP", RowName, |it, cx| {
-            let is_of_cluster = matches!(it.event, Event::Other(event) if event.what.is_of_cluster());
-            when(!is_of_cluster, || cx.name(it.event.group()))
+            let is_cluster_event = matches!(it.event, Event::Other(event) if event.what.is_cluster_event());
+            when(!is_cluster_event, || cx.name(it.event.group()))
         })
         .up('g', |it| SortKey::text(it.event.group())),
         E::new("event", "EVENT", Optional(0), |it, cx| cx.paint(it.role(), event::kind_of(&it.event)))

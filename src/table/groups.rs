@@ -13,7 +13,7 @@ use crate::look::theme::Role;
 use crate::model::{GroupState, Name, Probe};
 use crate::plan::Question;
 use crate::rank::Verdict;
-use crate::tuning::FREQUENT_REBALANCES;
+use crate::tuning::FREQUENT_REBALANCES_PER_HOUR;
 use crate::view::GroupView;
 use crate::wording::figures::{drain, duration, plural, rate, ratio, round_time};
 use crate::wording::plan_effect::{self, PlanEffect, has_lag_to_balance};
@@ -241,7 +241,7 @@ fn rebalances(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     match group.rebalances.frequency.per_hour {
         0 => cx.muted(count),
         // Every start and each deployment brings some.
-        few if few < FREQUENT_REBALANCES && group.storm_count().is_none() => count.into(),
+        few if few < FREQUENT_REBALANCES_PER_HOUR && group.storm_count().is_none() => count.into(),
         _ => cx.highlighted(count),
     }
 }

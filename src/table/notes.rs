@@ -6,7 +6,7 @@ use ratatui::style::Style;
 
 use super::groups::GroupRow;
 use super::{Cell, Context};
-use crate::assessment::{Excuse, Granted};
+use crate::assessment::{Excuse, GrantedExcuse};
 use crate::cause::remedies::capacity::MORE_MEMBERS;
 use crate::cause::{SKEWED_LAG, Subject};
 use crate::look::text;
@@ -106,13 +106,13 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'
 }
 
 /// The excuse that a row names. For a drain, the verdict and the drain time say it all.
-fn noted_excuse(group: &GroupView) -> Option<&Granted> {
+fn noted_excuse(group: &GroupView) -> Option<&GrantedExcuse> {
     group.main_excuse().filter(|granted| granted.claim.excuse != Excuse::Drain)
 }
 
 /// Why late records are accepted. Those that are in no lag get their figures here.
 fn excuse_note(group: &GroupView, style: Style) -> Option<Note> {
-    let Granted { claim, waiting, .. } = noted_excuse(group)?;
+    let GrantedExcuse { claim, waiting, .. } = noted_excuse(group)?;
     let (_, why) = claim.excuse.names();
     if !matches!(claim.excuse, Excuse::Abandoned(_) | Excuse::NoCommit) {
         return Some(Note::new(style, why));

@@ -22,7 +22,7 @@ pub(crate) struct Membership {
     /// Whether the assignment of every member is known.
     pub knows_assignments: bool,
     /// Whether some member owns partitions of a topic of which only the id is known.
-    pub has_unnamed: bool,
+    pub has_unnamed_topics: bool,
 }
 
 impl Membership {
@@ -40,29 +40,29 @@ impl Membership {
             all.idle += usize::from(owned == 0);
             all.undecodable += usize::from(member.undecodable.is_some());
             all.knows_assignments &= assignment.is_some();
-            all.has_unnamed |= member.unnamed.is_some();
+            all.has_unnamed_topics |= member.unnamed.is_some();
         }
         all
     }
 }
 
 /// How long a rebalance has lasted, and whether that duration is only a lower bound; `None` without a rebalance.
-pub(crate) type Lasting = Option<(Duration, bool)>;
+pub(crate) type RebalanceDuration = Option<(Duration, bool)>;
 
 /// The time at which a group is judged, and the state of its rebalances and members at that time.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct JudgedAt {
+pub(crate) struct JudgementContext {
     pub now: At,
-    pub rebalancing: Lasting,
+    pub rebalancing: RebalanceDuration,
     /// Set while the group waits for the second round of a cooperative rebalance.
-    pub between_rounds: Lasting,
+    pub between_rounds: RebalanceDuration,
     /// Whether the count of rebalances still makes a storm, but the storm seems to be over.
     pub is_calm: bool,
     pub membership: Membership,
 }
 
-impl JudgedAt {
-    pub(crate) fn rebalancing(self) -> Lasting {
+impl JudgementContext {
+    pub(crate) fn rebalancing(self) -> RebalanceDuration {
         self.rebalancing.or(self.between_rounds)
     }
 }

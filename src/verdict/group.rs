@@ -7,7 +7,7 @@ use super::rules::{rebalancing, remarks, unread};
 use super::{Distance, Finding, Hidden, Judgement, Readers, Reason, Rebalancing, Records, Unread, Unused};
 use crate::evidence::PartitionLag;
 use crate::rank::{Severity, Verdict};
-use crate::tuning::LONG_UNREAD;
+use crate::tuning::MAX_STALE_OFFSETS_TIME;
 
 /// The facts about a whole group that decide its verdict, besides the verdicts on its partitions.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
@@ -123,7 +123,7 @@ fn prevents_ok_verdict(finding: &Finding) -> bool {
     match finding.reason {
         Reason::Distance(Distance::WatchedShortly { .. } | Distance::NoTrend { .. }) | Reason::Unresolved(_) => true,
         Reason::Unread(Unread::NotRead) => finding.partition.is_some(),
-        Reason::Unread(Unread::Stale { since }) => since > LONG_UNREAD,
+        Reason::Unread(Unread::Stale { since }) => since > MAX_STALE_OFFSETS_TIME,
         _ => false,
     }
 }

@@ -30,7 +30,7 @@ mod signs;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use circumstances::{JudgedAt, Lasting, Membership};
+pub(crate) use circumstances::{JudgementContext, Membership, RebalanceDuration};
 pub use group::{GroupSigns, Grouped, judge_group, judge_member};
 pub(crate) use incident::{Incident, VerdictSpan};
 pub use partition::judge;
@@ -39,7 +39,7 @@ pub use reason::{Reason, Records};
 pub use rules::distance::Distance;
 pub use rules::position::Position;
 pub use rules::readers::Readers;
-pub(crate) use rules::readers::judge_without_listener;
+pub(crate) use rules::readers::judge_after_last_subscriber_left;
 pub use rules::rebalancing::Rebalancing;
 pub use rules::remarks::Remark;
 pub(crate) use rules::remarks::RemarkContent;

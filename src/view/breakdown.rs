@@ -130,8 +130,8 @@ impl SliceBuilder {
             partitions: self.write_rates.values().map(Vec::len).sum(),
             time_lag: TimeLag::longest(self.time_lags),
             rates: Rates {
-                written: written.map(|sum| sum.lacking_parts(lacks_write_rate)),
-                consumed: self.slice.rates.consumed.map(|sum| sum.lacking_parts(self.lacks_consume_rate)),
+                written: written.map(|sum| sum.as_lower_bound_if(lacks_write_rate)),
+                consumed: self.slice.rates.consumed.map(|sum| sum.as_lower_bound_if(self.lacks_consume_rate)),
             },
             ..self.slice
         }
@@ -164,7 +164,7 @@ impl View {
             // Nobody waits for the lag of a dormant group.
             if !group.is_dormant() {
                 builder.add_judgement(&group.judgement);
-                group.partition_figures().iter().for_each(|partition| builder.add_partition(partition));
+                group.partition_rows_without_verdicts().iter().for_each(|partition| builder.add_partition(partition));
             }
             builder.slice.members += group.member_summaries().count();
             builder.slice.idle += group.idle;

@@ -46,7 +46,7 @@ pub use metadata::{
 };
 pub use packed::PackedRows;
 pub use rows::{MemberView, PartitionView, Rates};
-pub(crate) use standing::{Counts, FreshCounts};
+pub(crate) use standing::{Counts, CountsBeforeStale};
 pub use standing::{Tally, TallyPart, VerdictSince};
 
 /// The message that is shown if the brokers list no groups at all.

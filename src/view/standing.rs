@@ -113,7 +113,7 @@ pub(crate) struct Counts {
 
 /// [`Counts`] in which a group with stale data has the severity from before its data became stale.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct FreshCounts(pub Counts);
+pub(crate) struct CountsBeforeStale(pub Counts);
 
 impl<'a> FromIterator<&'a TallyPart> for Counts {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
@@ -121,7 +121,7 @@ impl<'a> FromIterator<&'a TallyPart> for Counts {
     }
 }
 
-impl<'a> FromIterator<&'a TallyPart> for FreshCounts {
+impl<'a> FromIterator<&'a TallyPart> for CountsBeforeStale {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
         Self(Counts::count_by_severity(parts, |part| part.rank_before_stale))
     }
@@ -150,7 +150,7 @@ impl Counts {
 impl TallyPart {
     pub fn of(group: &GroupView) -> Self {
         let rank = group.judgement.rank();
-        let rank_before_stale = group.assessment().fresh_rank.unwrap_or(rank);
+        let rank_before_stale = group.assessment().last_rank_with_fresh_lags.unwrap_or(rank);
         let dormant = group.is_dormant();
         let has_rebalance_storm = group.rebalances.frequency.storm.is_some();
         if dormant || !group.kind.reads_partitions() {
@@ -203,7 +203,7 @@ impl<'a> FromIterator<&'a TallyPart> for Tally {
             lacks_parts |= lacks_rates;
         }
         let [written, consumed] =
-            [tally.rates.written, tally.rates.consumed].map(|sum| Some(sum?.lacking_parts(lacks_parts)));
+            [tally.rates.written, tally.rates.consumed].map(|sum| Some(sum?.as_lower_bound_if(lacks_parts)));
         tally.rates = Rates { written, consumed };
         tally
     }

@@ -55,7 +55,7 @@ pub(crate) fn observation(observation: &Observation, tense: Tense, now: Option<W
 
 /// What the last change has done for the open incident.
 pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> Option<String> {
-    if let Some((last, broken)) = group.changes.last().zip(group.broken_promise()) {
+    if let Some((last, broken)) = group.changes.last().zip(group.missed_forecast()) {
         return Some(format!("The {} change {broken}", look.zone.minute(last.began, now)));
     }
     let last = group.changes.last().filter(|it| it.is_in_open_incident && it.before.and(it.after).is_some())?;
@@ -83,7 +83,7 @@ pub(crate) fn built_in_step(group: &GroupView) -> Option<Assignor> {
     let assignor = if group.is_plan_requested() {
         group.plan().filter(|plan| plan.fit == Fit::BuiltIn)?.assignor
     } else {
-        group.advised_switch()?.assignor
+        group.advised_reassignment()?.assignor
     };
     (assignor.is_built_in() && group.own_assignor() != Some(assignor)).then_some(assignor)
 }
@@ -153,7 +153,7 @@ fn of_plan(group: &GroupView, plan: &PlanView, look: &Look) -> String {
         };
     }
     // The highest load would be that of the hot partition, before and after.
-    if let Some(partial) = group.planned_partial_cure() {
+    if let Some(partial) = group.planned_partial_recovery() {
         return format!("{subject} would move {moves}: {partial}.");
     }
     let (bound, to) = (verdict::bound(&group.totals, look), look.glyphs().to);

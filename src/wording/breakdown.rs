@@ -29,7 +29,7 @@ pub(crate) fn concentration(
     };
     let cause = causes.iter().find(|cause| match breakdown {
         Dimension::Hosts => matches!(cause.fault, Fault::Host { .. }),
-        _ => cause.is_of_brokers(),
+        _ => cause.is_broker_fault(),
     });
     if let Some(cause) = cause {
         return Some((format!("{}.", capital(&cause.to_string())), true));

@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use crate::assessment::Ground;
-use crate::cause::{Advice, NO_INPUT, Provenance, Subject, place_to_look};
+use crate::cause::{Advice, NO_INPUT, Provenance, Subject, generic_first_step};
 use crate::evidence::{Drain, Limit, SkipCause, TimeLag};
 use crate::look::Look;
 use crate::model::{Problem, Tense, Wall};
@@ -142,7 +142,7 @@ fn first_aid(group: &GroupView) -> Option<String> {
         }
         verdict => {
             let remedy = group.problems.iter().find_map(Problem::remedy).filter(|_| verdict == Verdict::Unknown);
-            let place = place_to_look(verdict).filter(|_| group.judgement.severity <= Severity::Warn);
+            let place = generic_first_step(verdict).filter(|_| group.judgement.severity <= Severity::Warn);
             remedy.map(|remedy| capital(&remedy)).or(place.map(str::to_owned))
         }
     }
@@ -242,7 +242,7 @@ pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
         return Some(format!("gets no new records from {}", look.name(topic, PART)));
     }
     let reason = needs(&group.kind).map(str::to_owned);
-    let reason = reason.or_else(|| group.excuse_instead_of_lead().map(ToString::to_string));
+    let reason = reason.or_else(|| group.excuse_replacing_first_finding().map(ToString::to_string));
     let reason = reason.or_else(|| overall_lag(group, verdict::bound(&group.totals, look)));
     let loss = group.loss_beside_lead().map(|loss| format!("{loss}; ")).unwrap_or_default();
     reason.or_else(|| group.judgement.lead().map(|lead| main_reason(group, lead, look))).map(|reason| loss + &reason)
@@ -285,7 +285,7 @@ fn main_reason(group: &GroupView, lead: &Finding, look: &Look) -> String {
     let hanging = group.members.iter().filter(|member| member.judgement.verdict == Verdict::Stopped).count();
     match lead.reason {
         Reason::Silence(Silence::Silent { .. })
-            if hanging > 0 && !group.shared_cause().is_some_and(|cause| cause.clears_consumers()) =>
+            if hanging > 0 && !group.shared_cause().is_some_and(|cause| cause.rules_out_consumer_fault()) =>
         {
             let hang = if hanging == 1 { "hangs" } else { "hang" };
             format!(

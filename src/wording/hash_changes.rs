@@ -93,7 +93,7 @@ pub(crate) fn changes(view: &View, group: Option<&GroupView>, look: &Look) -> Ha
     let groups = view.groups.iter().map(Arc::as_ref).filter(|other| group.is_none_or(|group| group.id == other.id));
     let earlier = groups.flat_map(|other| {
         let name = if group.is_some() { "this group".to_owned() } else { look.name(&other.id, NAME_WIDTH) };
-        other.unwatched_metadata_changes().map(move |(rebalance, cause)| {
+        other.inferred_metadata_changes().map(move |(rebalance, cause)| {
             let sentence = format!("{}, and {name} rebalanced.", super::metadata::of_cause(cause, look));
             HashChange {
                 time: Some(rebalance.began),
@@ -102,7 +102,7 @@ pub(crate) fn changes(view: &View, group: Option<&GroupView>, look: &Look) -> Ha
             }
         })
     });
-    let deleted = group.into_iter().flat_map(GroupView::unwatched_deletions).map(|(time, topic)| HashChange {
+    let deleted = group.into_iter().flat_map(GroupView::inferred_topic_deletions).map(|(time, topic)| HashChange {
         time: Some(time),
         sentence: format!("{} was deleted, and this group's commits went with it.", look.name(topic, NAME_WIDTH)),
         hashes: Vec::new(),

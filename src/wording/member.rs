@@ -2,7 +2,7 @@
 
 use crate::model::Name;
 use crate::rebalances::Move;
-use crate::rebalances::member_name::{NameForm, NameParts, SHORTEST_SUFFIX};
+use crate::rebalances::member_name::{MIN_ID_SUFFIX_CHARS, NameForm, NameParts};
 use crate::verdict::Unread;
 use crate::view::{GroupView, MemberView};
 
@@ -10,7 +10,7 @@ use crate::view::{GroupView, MemberView};
 pub(crate) fn owners(group: &GroupView, moved: &Move) -> [Option<Name>; 2] {
     let [from, to] = [&moved.from, &moved.to].map(|who| who.as_ref().map(|who| group.name_of(who)));
     let namesake = moved.from.as_ref().filter(|_| from == to);
-    [namesake.map(|who| NameParts::of(who).name(NameForm::WithSuffix(SHORTEST_SUFFIX))).or(from), to]
+    [namesake.map(|who| NameParts::of(who).name(NameForm::WithSuffix(MIN_ID_SUFFIX_CHARS))).or(from), to]
 }
 
 /// The member's host, without the slash that Java puts before an address.

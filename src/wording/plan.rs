@@ -6,7 +6,7 @@ use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::evidence::{Drain, MemberForecast};
 use crate::look::{Look, text};
-use crate::plan::{Bars, Change, Fit, Measure, PartialCure, PlanOption, PlanView, Question};
+use crate::plan::{Bars, Fit, Measure, PartialRecovery, PlanOption, PlanView, PlannedChange, Question};
 use crate::rank::Verdict;
 use crate::view::GroupView;
 use crate::wording::figures::{likely_time, plural, round_time};
@@ -45,7 +45,7 @@ pub(crate) fn outcome_now(group: &GroupView) -> Option<String> {
 /// The moves of the plan that is shown, and when it drains the lag.
 pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> String {
     let moves = plural(plan.moves, "move");
-    let partial = if group.would_gain() { group.planned_partial_cure() } else { None };
+    let partial = if group.would_gain() { group.planned_partial_recovery() } else { None };
     match plan.drains.group.drain {
         _ if plan.moves == 0 => "no move would help".to_owned(),
         _ if !plan.question.without.is_empty() => "without a silent member".to_owned(),
@@ -63,12 +63,12 @@ pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> String {
 }
 
 /// The late partitions that catch up, such as `7 of 8`.
-pub(crate) fn cured_share(partial: &PartialCure) -> String {
+pub(crate) fn cured_share(partial: &PartialRecovery) -> String {
     format!("{} of {}", partial.cured, partial.late)
 }
 
 /// When they do, rounded.
-pub(crate) fn cure_time(partial: &PartialCure) -> String {
+pub(crate) fn cure_time(partial: &PartialRecovery) -> String {
     match partial.time.drain {
         Drain::In(time) => round_time(time),
         other => other.to_string(),
@@ -133,10 +133,10 @@ pub(crate) fn caveat(group: &GroupView, plan: &PlanView) -> Option<&'static str>
 /// A change and its effect.
 pub(crate) fn option(option: &PlanOption) -> String {
     match option.change {
-        Change::Without(_) => format!("stop the slow member ({})", option.effect()),
-        Change::Replace(_) => format!("replace the slow member ({})", option.effect()),
-        Change::Assignor(assignor, 0) => format!("{assignor} ({})", option.effect()),
-        Change::Leave | Change::Assignor(..) | Change::Members(_) => {
+        PlannedChange::Without(_) => format!("stop the slow member ({})", option.effect()),
+        PlannedChange::Replace(_) => format!("replace the slow member ({})", option.effect()),
+        PlannedChange::Assignor(assignor, 0) => format!("{assignor} ({})", option.effect()),
+        PlannedChange::Leave | PlannedChange::Assignor(..) | PlannedChange::Members(_) => {
             format!("{} ({})", option.label(), option.effect())
         }
     }
@@ -149,12 +149,12 @@ pub(crate) fn effort(option: &PlanOption, setup: Setup) -> String {
     }
     let members = plural(option.more_members, "more member");
     let effort = match option.change {
-        Change::Leave => "nothing".to_owned(),
-        Change::Assignor(assignor, 0) => setup.effort(assignor).to_owned(),
-        Change::Assignor(assignor, _) => format!("{members}, {}", setup.effort(assignor)),
-        Change::Members(_) => members,
-        Change::Without(_) => "one member fewer".to_owned(),
-        Change::Replace(_) => "one new member".to_owned(),
+        PlannedChange::Leave => "nothing".to_owned(),
+        PlannedChange::Assignor(assignor, 0) => setup.effort(assignor).to_owned(),
+        PlannedChange::Assignor(assignor, _) => format!("{members}, {}", setup.effort(assignor)),
+        PlannedChange::Members(_) => members,
+        PlannedChange::Without(_) => "one member fewer".to_owned(),
+        PlannedChange::Replace(_) => "one new member".to_owned(),
     };
     match option.out_of_rack {
         0 => effort,
@@ -167,7 +167,7 @@ pub(crate) fn drawbacks(group: &GroupView) -> Vec<String> {
     if group.is_plan_next_step() {
         return group.plan_drawbacks();
     }
-    match group.marked_option() {
+    match group.highlighted_option() {
         Some(option) if option.out_of_rack > 0 => {
             vec![format!("that change moves {} out of the reader's rack", plural(option.out_of_rack, "partition"))]
         }

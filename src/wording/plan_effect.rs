@@ -47,7 +47,7 @@ pub(crate) fn plan_effect(group: &GroupView, look: &Look) -> Option<PlanEffect> 
     };
     let at_most = if group.totals.at_most() { look.glyphs().at_most } else { "" };
     let lag = |lag| format!("{at_most}{}", count(lag));
-    let (now, then) = if let Some(partial) = group.planned_partial_cure() {
+    let (now, then) = if let Some(partial) = group.planned_partial_recovery() {
         (now.to_string(), format!("{} in {}", plan::cured_share(partial), plan::cure_time(partial)))
     } else if sooner {
         (now.to_string(), then.to_string())

@@ -10,7 +10,7 @@ use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::model::Name;
 use crate::model::figures::{capital, plural};
 use crate::model::name::safe;
-use crate::plan::{Basis, MemberChange, PartialCure, PlanView};
+use crate::plan::{Basis, MemberChange, PartialRecovery, PlanView};
 use crate::view::GroupView;
 use crate::wording::figures::likely_time;
 use crate::wording::plan;
@@ -25,7 +25,7 @@ pub(crate) struct Planned<'a> {
     pub setup: Setup,
     pub plan: &'a PlanView,
     pub drain_range: Option<(Duration, Duration)>,
-    pub partial: Option<&'a PartialCure>,
+    pub partial: Option<&'a PartialRecovery>,
     pub drawbacks: Vec<String>,
     /// Each partition with its owner, as an index into [`PlanView::members`].
     pub owners: Vec<(TopicPartition, usize)>,
@@ -58,7 +58,7 @@ pub(crate) fn of_shown(group: &GroupView) -> Option<String> {
         drain_range: group.planned_drain_range(),
         owners: owners.collect(),
         name_of: &|id| group.name_by_id(id),
-        partial: group.planned_partial_cure(),
+        partial: group.planned_partial_recovery(),
         drawbacks: group.plan_drawbacks(),
     }))
 }

@@ -186,7 +186,7 @@ fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
         format!("incomplete data: {}", problem.as_deref().unwrap_or("its members or some offsets are not current"))
     } else {
         let lead = judgement.lead();
-        let instead = view.excuse_instead_of_lead();
+        let instead = view.excuse_replacing_first_finding();
         let partition = instead.map(|excuse| excuse.partition).or_else(|| lead?.partition);
         let partition = partition.and_then(|index| view.partitions.get(index));
         let place = partition.map(|partition| format!(" at {}-{}", partition.topic, partition.partition));

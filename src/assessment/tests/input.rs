@@ -96,7 +96,7 @@ fn a_silence_outlasts_a_restart_unless_records_arrived_meanwhile() {
         simulation.write(written);
         simulation.input = 0.0;
         simulation.run(120);
-        simulation.observer = Observer::with(monitor(limit).resuming_any(vec![state], false));
+        simulation.observer = Observer::with(monitor(limit).resuming_from_saved_states(vec![state], false));
         simulation.observer.lacks_history = true;
         for group in simulation.watch(60) {
             assert_eq!(group.judgement.severity == Severity::Critical, written == 0.0, "{silent} s, {is_old_file}");

@@ -21,7 +21,7 @@ use crate::model::{At, FetchQuota, GroupKind, MemberLog, Name, Wall};
 use crate::plan::{Options, PlanOption, SlowMember};
 use crate::rank::Verdict;
 use crate::rebalances::Change;
-use crate::tuning::{COMPLETE, LONGEST_CYCLE, MAX_GAP_WITHIN_ROLLOUT};
+use crate::tuning::{COMPLETE, MAX_ASSUMED_COMMIT_INTERVAL, MAX_GAP_WITHIN_ROLLOUT};
 use crate::verdict::rules::{self, Rule};
 use crate::verdict::{Finding, Reason};
 use crate::view::{self, GroupView, MemberView, PartitionView};
@@ -59,7 +59,7 @@ pub(crate) struct Surroundings {
 
 /// The forecasts for a group's lag, under the current assignment and under each option.
 #[derive(Clone, Copy)]
-pub(crate) struct Prospects<'a> {
+pub(crate) struct LagForecast<'a> {
     /// How long the lag takes to drain under the current assignment.
     pub drain: Drain,
     /// The options for clearing the lag, simulated from the rates alone.
@@ -73,7 +73,7 @@ pub(crate) struct Case<'a> {
     pub(super) context: &'a Surroundings,
     pub(super) now: Wall,
     pub(super) client: Client,
-    pub(super) forecast: Prospects<'a>,
+    pub(super) forecast: LagForecast<'a>,
     pub(super) planner: &'a dyn Planner,
     pub(super) framework: &'static Framework,
     /// The members that left and came back in the last hour, oldest first.
@@ -99,7 +99,7 @@ impl<'a> Case<'a> {
         group: &'a GroupView,
         context: &'a Surroundings,
         client: Client,
-        forecast: Prospects<'a>,
+        forecast: LagForecast<'a>,
         planner: &'a dyn Planner,
     ) -> Self {
         let (now, speeds) = (context.now, Speeds::default());
@@ -287,7 +287,7 @@ impl<'a> Case<'a> {
     /// Whether members were added so recently that no commits show their throughput yet.
     pub(super) fn has_unmeasured_scale_out(&self) -> bool {
         let is_unmeasured = |change: &Change| self.owner_count_increase(change).is_some() && change.after.is_none();
-        let last = self.changes.last().filter(|change| self.now.since(change.ended) < LONGEST_CYCLE);
+        let last = self.changes.last().filter(|change| self.now.since(change.ended) < MAX_ASSUMED_COMMIT_INTERVAL);
         last.is_some_and(is_unmeasured) || self.last_scale_out().is_some_and(is_unmeasured)
     }
 

@@ -4,8 +4,8 @@ use crate::cause::Case;
 use crate::cause::lag_rise::RiseCause;
 use crate::evidence::{Direction, Drain};
 use crate::model::GroupKind;
-use crate::plan::{Change, SlowMember};
-use crate::tuning::{RATE_ROSE, SLOWER, SMALLEST_BACKLOG};
+use crate::plan::{PlannedChange, SlowMember};
+use crate::tuning::{MIN_BACKLOG_FOR_CAPACITY, RATE_RISE_FACTOR, SLOW_MEMBER_SPEED_RATIO};
 use crate::verdict::rules;
 use crate::view::PartitionView;
 
@@ -49,7 +49,7 @@ pub(in crate::cause) struct OwnerRates {
 
 impl OwnerRates {
     pub(in crate::cause) fn has_slowed(&self) -> bool {
-        self.speed.zip(self.highest_input_handled).is_some_and(|(now, before)| now < SLOWER * before)
+        self.speed.zip(self.highest_input_handled).is_some_and(|(now, before)| now < SLOW_MEMBER_SPEED_RATIO * before)
     }
 
     /// Whether the member has slowed and reads a single topic. With several topics, its rate also falls when the
@@ -101,7 +101,7 @@ fn measure_owners(case: &Case<'_>) -> Vec<OwnerRates> {
 fn has_traffic_moved(case: &Case<'_>, owners: &[OwnerRates]) -> bool {
     let is_as_fast_as_ever = |owner: &OwnerRates| match (owner.speed, owner.highest_input_handled) {
         (None, _) => false,
-        (Some(speed), Some(before)) => RATE_ROSE * speed >= before && owner.input > RATE_ROSE * before,
+        (Some(speed), Some(before)) => RATE_RISE_FACTOR * speed >= before && owner.input > RATE_RISE_FACTOR * before,
         // Nothing shows that this member was ever faster, and its busy partitions explain why it is behind.
         (Some(_), None) => {
             case.basis.as_ref().is_some_and(|basis| basis.has_busy_partitions(case.context.drain_within))
@@ -138,9 +138,10 @@ impl Speeds {
             case.partitions.iter().map(PartitionView::output_rate).sum::<Option<f64>>().filter(|rate| *rate > 0.0);
         // A burst lasts seconds, and few commits fall into it.
         let output_during = rise.filter(|rise| rise.cause != RiseCause::Burst).map(|rise| rise.during.output);
-        let has_more_input = before.is_some_and(|before| input > RATE_ROSE * before.input);
-        let has_more_output =
-            before.zip(output_during.or(output_now)).is_some_and(|(before, now)| now > RATE_ROSE * before.output);
+        let has_more_input = before.is_some_and(|before| input > RATE_RISE_FACTOR * before.input);
+        let has_more_output = before
+            .zip(output_during.or(output_now))
+            .is_some_and(|(before, now)| now > RATE_RISE_FACTOR * before.output);
         // Fewer members read less, and none of them is slower for it.
         let has_shrunk =
             !had_enough_members(case) && case.changes.last().is_some_and(|change| change.members.1 < change.members.0);
@@ -185,7 +186,7 @@ impl Speeds {
         let are_most_compared = 2 * compared.clone().count() > self.owners_behind().count();
         let is_general = !self.throughput_rose_with_input
             && are_most_compared
-            && compared.all(|shift| RATE_ROSE * shift.now < shift.before);
+            && compared.all(|shift| RATE_RISE_FACTOR * shift.now < shift.before);
         let slower = self.owners_behind().filter(|owner| is_general || owner.has_surely_slowed()).filter_map(shift);
         slower.reduce(|a, b| RateChange { before: a.before + b.before, now: a.now + b.now })
     }
@@ -230,9 +231,9 @@ impl Speeds {
     fn is_last_to_recover(&self, speed: f64, fall: RateChange) -> bool {
         let average = fall.now / self.owners.len() as f64;
         // A much lower average comes from a stop, which says nothing about speeds.
-        (SLOWER * speed..=speed).contains(&average)
+        (SLOW_MEMBER_SPEED_RATIO * speed..=speed).contains(&average)
             && self.owners.iter().all(|owner| owner.is_behind)
-            && self.owners.iter().any(|owner| owner.speed > Some(RATE_ROSE * speed))
+            && self.owners.iter().any(|owner| owner.speed > Some(RATE_RISE_FACTOR * speed))
     }
 
     /// Whether a member that is slower than its peers is the cause of the lag, and not merely the slowest.
@@ -252,7 +253,7 @@ impl Speeds {
         // After the input rose, members fall behind at their old speeds, the slowest first. It is only at fault if a
         // member like its peers would keep up in its place: it reads 60/s of 100/s, and they read their 100/s.
         let input = self.owners.iter().find(|owner| owner.member == slow.member).map_or(0.0, |owner| owner.input);
-        is_alone && slow.peers_keep_up && input <= RATE_ROSE * slow.peer_rate
+        is_alone && slow.peers_keep_up && input <= RATE_RISE_FACTOR * slow.peer_rate
     }
 }
 
@@ -266,7 +267,7 @@ pub(in crate::cause) fn had_enough_members(case: &Case<'_>) -> bool {
         .filter_map(PartitionView::input_rate)
         .sum();
     let as_few = case.changes.iter().filter(|change| (1..=case.members.len()).contains(&change.members.0));
-    input > 0.0 && as_few.filter_map(|change| change.before).any(|read| RATE_ROSE * read >= input)
+    input > 0.0 && as_few.filter_map(|change| change.before).any(|read| RATE_RISE_FACTOR * read >= input)
 }
 
 pub(in crate::cause) fn drains_too_late(case: &Case<'_>, drain: Drain) -> bool {
@@ -279,7 +280,7 @@ pub(in crate::cause) fn drains_too_late(case: &Case<'_>, drain: Drain) -> bool {
 
 /// Whether the group has a backlog that is known not to drain within `--drain-within`.
 pub(in crate::cause) fn lacks_capacity(case: &Case<'_>) -> bool {
-    case.totals.lag >= SMALLEST_BACKLOG && case.is_behind() && drains_too_late(case, case.forecast.drain)
+    case.totals.lag >= MIN_BACKLOG_FOR_CAPACITY && case.is_behind() && drains_too_late(case, case.forecast.drain)
 }
 
 /// Whether the group is behind because its members receive more records than they can read.
@@ -287,7 +288,8 @@ pub(in crate::cause) fn is_overloaded(case: &Case<'_>) -> bool {
     // Without a measured speed, only more input shows that a member which is behind has too much to read.
     let grows_with_input = case.speeds.has_more_input && case.direction == Direction::Rising;
     let loses = |owner: &OwnerRates| owner.speed.map_or(grows_with_input, |speed| speed < owner.input);
-    let needs_no_change = case.forecast.options.recommended().is_some_and(|option| option.change == Change::Leave);
+    let needs_no_change =
+        case.forecast.options.recommended().is_some_and(|option| option.change == PlannedChange::Leave);
     if !case.speeds.is_too_slow || needs_no_change {
         return false;
     }

@@ -11,10 +11,10 @@ use crate::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting, S
 use crate::evidence::Drain;
 use crate::model::figures::{count, plural};
 use crate::model::{GroupKind, Name};
-use crate::plan::{Change, PoolGrowth};
+use crate::plan::{PlannedChange, PoolGrowth};
 use crate::rank::Severity;
 use crate::rebalances::IdleReason;
-use crate::tuning::FREQUENT_REBALANCES;
+use crate::tuning::FREQUENT_REBALANCES_PER_HOUR;
 use crate::verdict::rules;
 use crate::view::MemberView;
 
@@ -65,7 +65,7 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
 
 pub(in crate::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     let row = case.recommended_switch()?;
-    let Change::Assignor(assignor, adds) = row.change else { return None };
+    let PlannedChange::Assignor(assignor, adds) = row.change else { return None };
     if !is_overloaded(case) || (case.judgement.severity > Severity::Warn && !lacks_capacity(case)) {
         return None;
     }
@@ -75,9 +75,9 @@ pub(in crate::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     if case.has_unmeasured_scale_out() && !is_still_overloaded {
         return None;
     }
-    let (now, then) = (case.forecast.options.row(&Change::Leave)?.largest_lag, row.largest_lag);
+    let (now, then) = (case.forecast.options.row(&PlannedChange::Leave)?.largest_lag, row.largest_lag);
     let effect = match (case.forecast.drain, row.drain.drain, &row.cure.partial) {
-        (.., Some(partial)) => partial.cured_words(),
+        (.., Some(partial)) => partial.describe_partitions_catching_up(),
         (before @ (Drain::In(_) | Drain::Never), after @ Drain::In(_), _) => {
             format!("drains in {after} (now {before})")
         }
@@ -140,7 +140,7 @@ pub(in crate::cause) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
         .filter(|began| case.now.since(*began) < HOUR && (Some(*began) <= cured || case.may_be_attempted_fix(*began)))
         .count();
     let (rebalances, members) = (case.rebalances.frequency.per_hour, case.members.len());
-    if rebalances < FREQUENT_REBALANCES + explained || members < 2 {
+    if rebalances < FREQUENT_REBALANCES_PER_HOUR + explained || members < 2 {
         return None;
     }
     let cost = case.rebalances.cost.as_ref();
@@ -224,7 +224,7 @@ fn assignor_for_idle_members(case: &Case<'_>) -> Option<Found> {
     let members = plural(idle, "member");
     let found = if let Some(better) = better {
         let text = format!("Switch to the {better} assignor, to use the {members} that range leaves out.");
-        with_assignor_setting(case, Found::new(text).with_option(Change::Assignor(better, 0)), better)
+        with_assignor_setting(case, Found::new(text).with_option(PlannedChange::Assignor(better, 0)), better)
     } else {
         let why = format!("kafka-go's balancers deal each topic by itself, and leave {members} idle");
         Found::because(why, "Use one group per topic, and copy this group's offsets to each one before it starts")

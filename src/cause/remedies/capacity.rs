@@ -8,7 +8,7 @@ use crate::cause::what_changed::Observed;
 use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Provenance, Remedy, RequiredData, Setting, Subject};
 use crate::evidence::Drain;
 use crate::model::figures::{duration, plural};
-use crate::plan::{Change, Needed, Outcome, PlanOption, PoolGrowth};
+use crate::plan::{Needed, Outcome, PlanOption, PlannedChange, PoolGrowth};
 use crate::rank::Severity;
 use crate::view::PartitionView;
 
@@ -125,7 +125,7 @@ struct ScalingScope<'a> {
 
 impl<'a> ScalingScope<'a> {
     fn of(case: &Case<'a>) -> Self {
-        let option = case.forecast.options.helpful().find(|option| matches!(option.change, Change::Members(_)));
+        let option = case.forecast.options.helpful().find(|option| matches!(option.change, PlannedChange::Members(_)));
         let pools = match (option, &case.basis) {
             (Some(option), _) => option.pools.clone(),
             (None, Some(basis)) => basis.pools_behind(case.context.drain_within),
@@ -156,7 +156,7 @@ impl<'a> ScalingScope<'a> {
         } else {
             format!("Scale from {} to {target} members{}", self.members, self.pools_phrase())
         };
-        Found::new(action).with_option(Change::Members(target + self.other_pool_members))
+        Found::new(action).with_option(PlannedChange::Members(target + self.other_pool_members))
     }
 }
 
@@ -194,7 +194,7 @@ fn advice_from_forecast(case: &Case<'_>, scope: &ScalingScope<'_>, needed: Neede
         (Some(goal), Some(option)) => match &option.cure.partial {
             Some(partial) => {
                 let step = scope.scale_to(goal);
-                let text = format!("{}: {}.", step.action, partial.cured_words());
+                let text = format!("{}: {}.", step.action, partial.describe_partitions_catching_up());
                 with_uncured_partitions(case, Found { text, ..step }, option)
             }
             None => finish_sentence(scope.scale_to(goal), &format!(", to clear the lag in {}.", option.drain.drain)),

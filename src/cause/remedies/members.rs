@@ -8,7 +8,7 @@ use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, Require
 use crate::model::figures::{and_more, capital, duration, plural};
 use crate::model::{GroupKind, Name};
 use crate::rebalances::{CauseKind, GroupEventKind, IdleReason, Rebalance};
-use crate::tuning::LEAST_PATIENCE;
+use crate::tuning::MIN_COMMIT_OVERDUE_TIME;
 use crate::verdict::rules;
 use crate::view::MemberView;
 
@@ -192,7 +192,8 @@ pub(in crate::cause) fn shared_group_id(case: &Case<'_>) -> Option<Found> {
     let is_calm = |at| {
         let mut rebalances = case.rebalances.list.iter();
         !rebalances.any(|rebalance| {
-            (rebalance.began.minus(LEAST_PATIENCE)..=rebalance.ended.plus(LEAST_PATIENCE)).contains(&at)
+            (rebalance.began.minus(MIN_COMMIT_OVERDUE_TIME)..=rebalance.ended.plus(MIN_COMMIT_OVERDUE_TIME))
+                .contains(&at)
         })
     };
     let events = case.rebalances.side.iter().filter(|event| case.now.since(event.wall) <= REWIND_COUNT_WINDOW);

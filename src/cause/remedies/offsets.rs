@@ -13,7 +13,7 @@ use crate::evidence::{PartitionLag, SkipCause};
 use crate::model::Name;
 use crate::model::figures::{and_more, capital, count, duration};
 use crate::rank::{Severity, Verdict};
-use crate::tuning::CRASH_LOOP_OWNERS;
+use crate::tuning::MIN_CRASH_LOOP_OWNERS;
 use crate::verdict::{Position, Reason, rules};
 use crate::view::PartitionView;
 
@@ -167,7 +167,7 @@ pub(in crate::cause) fn unmoved_by_successive_owners(case: &Case<'_>) -> Option<
     let row = late.max_by_key(|partition| (partition.signs.new_owners, partition.oldest_record_age()))?;
     // Owners that were evicted in mid-batch, or restarted in turn, had no chance to commit.
     let had_no_chance = case.rebalances.restart.is_some() || case.absences.iter().any(|absence| absence.is_slow_poll);
-    if usize::from(row.signs.new_owners) < CRASH_LOOP_OWNERS
+    if usize::from(row.signs.new_owners) < MIN_CRASH_LOOP_OWNERS
         || had_no_chance
         || case.judgement.severity > Severity::Warn
     {

@@ -10,7 +10,7 @@ use crate::cause::case::speeds::{drains_too_late, is_overloaded};
 use crate::cause::{Case, Found};
 use crate::evidence::Drain;
 use crate::model::figures::{plural, rate};
-use crate::plan::Change;
+use crate::plan::PlannedChange;
 use crate::plan::basis::partition_limits::PartitionLimit;
 
 pub(in crate::cause) fn partition_at_own_limit(case: &Case<'_>) -> Option<Found> {
@@ -34,15 +34,15 @@ pub(in crate::cause) fn partition_at_own_limit(case: &Case<'_>) -> Option<Found>
     };
     let why = format!("{topic}-{number} receives {} and is read at {}: {evidence}", rate(input), rate(speed));
     let spread = ((input / (speed * TARGET_UTILIZATION_AFTER_SPREADING)).ceil() as usize).max(2);
-    let found = if let Some(change) = held.cure_without_limits(basis) {
+    let found = if let Some(change) = held.fix_if_partitions_are_unlimited(basis) {
         // Only the application's code tells the two cases apart, and new keys cannot be undone.
         let (step, remedy) = match change {
-            Change::Members(members) => (format!("scale to {members} members"), &MORE_MEMBERS),
-            Change::Assignor(assignor, 0) => (format!("switch to {assignor}"), &SKEWED_LAG),
-            Change::Assignor(assignor, more) => {
+            PlannedChange::Members(members) => (format!("scale to {members} members"), &MORE_MEMBERS),
+            PlannedChange::Assignor(assignor, 0) => (format!("switch to {assignor}"), &SKEWED_LAG),
+            PlannedChange::Assignor(assignor, more) => {
                 (format!("switch to {assignor} and add {}", plural(more, "member")), &SKEWED_LAG)
             }
-            Change::Leave | Change::Without(_) | Change::Replace(_) => return None,
+            PlannedChange::Leave | PlannedChange::Without(_) | PlannedChange::Replace(_) => return None,
         };
         let action = format!("Speed up the handlers; if those of a member share a lock or a pool, {step} instead");
         Found::because(why, action).with_alternative(remedy)

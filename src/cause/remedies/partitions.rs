@@ -11,7 +11,7 @@ use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, Require
 use crate::evidence::Drain;
 use crate::model::figures::{count, duration, rate};
 use crate::rank::Severity;
-use crate::tuning::{HOT, HOT_LAG_SHARE};
+use crate::tuning::{HOT_LAG_SHARE, HOT_PARTITION_INPUT_FACTOR};
 use crate::verdict::rules;
 use crate::view::PartitionView;
 
@@ -67,7 +67,7 @@ pub(in crate::cause) fn hot_partition(case: &Case<'_>) -> Option<Found> {
     let is_alone = case.partitions.iter().filter(|partition| partition.topic == hot.topic).count() == 1;
     let compared = || case.partitions.iter().filter(|partition| is_alone || partition.topic == hot.topic);
     let (input, total) = (hot.input_rate()?, compared().filter_map(PartitionView::input_rate).sum::<f64>());
-    let stands_out = input * (compared().count() - 1) as f64 > HOT * (total - input);
+    let stands_out = input * (compared().count() - 1) as f64 > HOT_PARTITION_INPUT_FACTOR * (total - input);
     let share = hot.lag.readable()? as f64 / totals.lag.max(1) as f64;
     // New keys or partitions cannot be undone, so this advice needs real trouble and an exact lag.
     let is_certain = case.judgement.severity <= Severity::Warn && !totals.at_least() && !totals.at_most();

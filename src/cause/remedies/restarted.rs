@@ -8,7 +8,7 @@ use crate::model::GroupKind;
 use crate::model::figures::{and_more, duration};
 use crate::rank::Severity;
 use crate::rebalances::{GroupEventKind, IdleReason};
-use crate::tuning::{COMMIT_GRACE, CRASH_LOOP_OWNERS, LEAST_PATIENCE};
+use crate::tuning::{COMMIT_GRACE, MIN_COMMIT_OVERDUE_TIME, MIN_CRASH_LOOP_OWNERS};
 use crate::verdict::rules;
 
 /// How often a static member must be replaced before lagtop suspects a shared instance id. A rollout and its rollback
@@ -44,7 +44,7 @@ pub(in crate::cause) fn wait_for_state_restore(case: &Case<'_>) -> Option<Found>
         .iter()
         .filter(|partition| partition.owner.is_some() && partition.oldest_record_age() > case.thresholds.time_lag);
     let waiting: Vec<_> =
-        late.filter(|partition| (1..CRASH_LOOP_OWNERS).contains(&partition.signs.new_owners.into())).collect();
+        late.filter(|partition| (1..MIN_CRASH_LOOP_OWNERS).contains(&partition.signs.new_owners.into())).collect();
     let why = if let Some(first) = waiting.first() {
         format!(
             "It may be restoring its state: a new member has not committed {}{}",
@@ -92,7 +92,7 @@ pub(in crate::cause) fn shared_instance_id(case: &Case<'_>) -> Option<Found> {
     let (id, calm) = restarts.clone().next()?;
     let times: Vec<Duration> =
         restarts.filter(|(other, ago)| *other == id && *ago <= window).map(|(_, ago)| ago).collect();
-    let goes_on = calm <= LEAST_PATIENCE.max(times.get(least - 1)?.saturating_sub(calm));
+    let goes_on = calm <= MIN_COMMIT_OVERDUE_TIME.max(times.get(least - 1)?.saturating_sub(calm));
     let first = *times.last()?;
     let stopped_before = case.partitions.iter().any(|partition| partition.signs.stalled_for + COMMIT_GRACE >= first);
     if !goes_on || stopped_before || case.finding(&rules::NO_MEMBERS).is_some() {

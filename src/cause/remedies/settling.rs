@@ -30,7 +30,7 @@ impl Disturbance {
     /// Returns the shared cause or open transaction that blocks the group now. The caller must remember it, because the
     /// group's view keeps no trace of it once it ends.
     pub(crate) fn of(group: &GroupView) -> Option<Self> {
-        if group.shared_cause().is_some_and(|cause| cause.clears_consumers()) {
+        if group.shared_cause().is_some_and(|cause| cause.rules_out_consumer_fault()) {
             return Some(Self::SharedCause);
         }
         let lead = group.judgement.lead().filter(|lead| lead.severity <= Severity::Note)?;

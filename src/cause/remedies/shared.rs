@@ -22,14 +22,16 @@ pub(crate) const SHARED_CAUSE: Remedy = Remedy {
 
 /// Drops or qualifies a group's own advice if a shared cause shows that its consumers are probably not at fault.
 pub(in crate::cause) fn adjust_for_shared_cause(case: &Case<'_>, remedy: &Remedy, found: Found) -> Option<Found> {
-    let Some(shared) = case.shared_cause().filter(|shared| shared.clears_consumers()) else { return Some(found) };
+    let Some(shared) = case.shared_cause().filter(|shared| shared.rules_out_consumer_fault()) else {
+        return Some(found);
+    };
     let is_among = |remedies: &[Remedy]| remedies.iter().any(|other| other.name == remedy.name);
     // A guess must not hide which member or offset stands still.
     if shared.is_inferred() && is_among(&[STUCK_RECORD, SILENT_MEMBERS]) {
         return Some(Found { text: format!("If the shared cause is wrong: {}", found.text), ..found });
     }
     // Consumers that all stopped may just not be running.
-    let may_be_down = is_among(&[NO_CONSUMERS]) && !shared.is_of_brokers();
+    let may_be_down = is_among(&[NO_CONSUMERS]) && !shared.is_broker_fault();
     (may_be_down || is_among(&[SHARED_CAUSE, NO_LEADER, RETENTION, SKIPPED_RECORDS, PAST_END])).then_some(found)
 }
 

@@ -11,7 +11,10 @@ use crate::evidence::Drain;
 use crate::model::figures::{and_more, duration, rate};
 use crate::plan;
 use crate::rebalances::Change;
-use crate::tuning::{MEASURABLE_GROWTH, OUTPUT_FELL_CLEARLY, RATE_ROSE, SCALES, SLOWER};
+use crate::tuning::{
+    MIN_MEASURABLE_MEMBER_GROWTH, MIN_SCALING_EFFICIENCY, RATE_RISE_FACTOR, SLOW_MEMBER_SPEED_RATIO,
+    THROUGHPUT_DROP_RATIO,
+};
 
 fn describe_fall(RateChange { before, now }: RateChange) -> String {
     format!("fell from {} to {}", rate(before), rate(now))
@@ -44,7 +47,7 @@ pub(in crate::cause) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     }
     let last = case.changes.iter().rfind(|change| change.replaces_all())?;
     let output = last.before.zip(last.after).map(|(before, now)| RateChange { before, now });
-    let output = output.filter(|output| output.now < OUTPUT_FELL_CLEARLY * output.before);
+    let output = output.filter(|output| output.now < THROUGHPUT_DROP_RATIO * output.before);
     // A deployment during the incident did not begin it, and is only blamed for making it worse.
     // The same holds if the lag grew before it, and records only became late afterwards.
     let fits = if last.is_in_open_incident || case.lag_grew_before(last) {
@@ -119,11 +122,11 @@ pub(in crate::cause) fn does_not_scale(case: &Case<'_>) -> Option<Found> {
     let busy = case.owners_where(|partition| partition.has_backlog() && !case.may_delay_on_purpose(partition)).len();
     // Members without a backlog read no more than arrives, so their number proves nothing.
     let are_busy = busy > from || (is_slower && busy > 1 && 2 * busy >= from);
-    let has_scaled = output.now >= output.before * (1.0 + SCALES * growth);
-    if growth < MEASURABLE_GROWTH - f64::EPSILON || has_scaled || !are_busy || !lacks_capacity(case) {
+    let has_scaled = output.now >= output.before * (1.0 + MIN_SCALING_EFFICIENCY * growth);
+    if growth < MIN_MEASURABLE_MEMBER_GROWTH - f64::EPSILON || has_scaled || !are_busy || !lacks_capacity(case) {
         return None;
     }
-    let more = if output.now > RATE_ROSE * output.before { "little more" } else { "no more" };
+    let more = if output.now > RATE_RISE_FACTOR * output.before { "little more" } else { "no more" };
     let evidence = format!("{to} members read {more} than {from} did ({})", rate(output.now));
     let found = shared_limit_advice(case, &evidence, Some(output))
         .with_figure("members_before", from)
@@ -182,7 +185,7 @@ pub(in crate::cause) fn costly_topic(case: &Case<'_>) -> Option<Found> {
         rate(others)
     );
     let found = Found::because(why, "Give that topic consumers of its own, or find what makes its records slow");
-    (speed < SLOWER * others)
+    (speed < SLOW_MEMBER_SPEED_RATIO * others)
         .then(|| found.with_names([topic]).with_figure("topic", topic).with_figure("capacity", speed))
 }
 
@@ -195,7 +198,8 @@ pub(in crate::cause) fn costly_partition(case: &Case<'_>) -> Option<Found> {
         Some((owned().find(|candidate| (&candidate.topic, candidate.partition) == (topic, *partition))?, *speed))
     });
     // A partition that was slow under its former owner, too, has taken the slowness with it.
-    let was_as_slow = |before: f32| case.speeds.owners.len() > 1 && SLOWER * f64::from(before) <= speed;
+    let was_as_slow =
+        |before: f32| case.speeds.owners.len() > 1 && SLOW_MEMBER_SPEED_RATIO * f64::from(before) <= speed;
     let moved = owned()
         .filter(|partition| partition.rates.slowest_before.is_some_and(was_as_slow))
         .max_by_key(|partition| partition.oldest_record_age());
@@ -221,7 +225,9 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
 
 fn describe_comparison(reference: SlownessEvidence) -> String {
     match reference {
-        SlownessEvidence::Peers(peers) if peers.peer_measured => format!("the others {}", rate(peers.peer_rate)),
+        SlownessEvidence::Peers(peers) if peers.is_peer_rate_measured => {
+            format!("the others {}", rate(peers.peer_rate))
+        }
         SlownessEvidence::Peers(peers) => format!("the others at least {}", rate(peers.peer_rate)),
         SlownessEvidence::Past(before) => format!("and has kept up with {} before", rate(before)),
         SlownessEvidence::Output(output) => format!("and the group's throughput {}", describe_fall(output)),
@@ -267,7 +273,7 @@ pub(in crate::cause) fn slow_member(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     let why = format!("Probably a slow member: {label} reads {}, {}", rate(speed), describe_comparison(reference));
-    let who = format!("{}{}", case.member_name_with_host(member), and_more(peers.also_slow));
+    let who = format!("{}{}", case.member_name_with_host(member), and_more(peers.other_slow_members));
     let found = Found::because(why, format!("Check or replace {who}"))
         .with_sentence("If its replacement is as slow, the cause is in the records.")
         .with_alternative(&COSTLY_RECORDS);
@@ -283,7 +289,7 @@ pub(in crate::cause) fn slow_member(case: &Case<'_>) -> Option<Found> {
         .with_figure("capacity", speed)
         .with_figure("peer_rate", peers.peer_rate);
     let rows = case.basis.as_ref().map(|basis| basis.slow_member_options(&peers)).unwrap_or_default();
-    let without = rows.iter().find(|option| matches!(option.change, plan::Change::Without(_)));
+    let without = rows.iter().find(|option| matches!(option.change, plan::PlannedChange::Without(_)));
     let found = Found { advised_option: rows.first().map(|replace| replace.change.clone()), ..found };
     Some(match without.map(|option| option.drain.drain).unwrap_or_default() {
         drain @ Drain::In(time) if !matches!(case.forecast.drain, Drain::In(now) if now <= time) => found

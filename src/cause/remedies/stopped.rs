@@ -8,8 +8,8 @@ use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, Require
 use crate::model::GroupKind;
 use crate::model::figures::{and_more, capital, count, duration};
 use crate::rank::Severity;
-use crate::rebalances::membership::lost_listener;
-use crate::tuning::{CRASH_LOOP_OWNERS, OVERTAKEN_BY};
+use crate::rebalances::membership::departed_last_subscriber;
+use crate::tuning::{MIN_CRASH_LOOP_OWNERS, MIN_OVERTAKING_LEAD};
 use crate::verdict::rules;
 use crate::view::PartitionView;
 
@@ -36,7 +36,7 @@ pub(crate) const FETCH_QUOTA: Remedy = Remedy {
 pub(in crate::cause) fn fetch_quota(case: &Case<'_>) -> Option<Found> {
     let (_, first) = case.finding(&rules::STUCK).or_else(|| case.finding(&rules::REPEATS))?;
     let stands_still = |partition: &PartitionView| {
-        partition.signs.stalled_for >= OVERTAKEN_BY
+        partition.signs.stalled_for >= MIN_OVERTAKING_LEAD
             && partition.owner.is_some()
             && !partition.has_finding(&rules::SILENT)
     };
@@ -89,7 +89,7 @@ pub(in crate::cause) fn silent_despite_rebalances(case: &Case<'_>) -> Option<Fou
     let why = match silent {
         2.. => format!("{silent} members keep rejoining, and commit nothing"),
         // One member may also hang in a storm that others make.
-        _ if usize::from(worst.signs.new_owners) < CRASH_LOOP_OWNERS && case.members.len() > 1 => return None,
+        _ if usize::from(worst.signs.new_owners) < MIN_CRASH_LOOP_OWNERS && case.members.len() > 1 => return None,
         _ => format!("The owner of {} keeps rejoining, and commits nothing", worst.name()),
     };
     let action = format!(
@@ -213,7 +213,7 @@ pub(in crate::cause) fn no_consumers(case: &Case<'_>) -> Option<Found> {
 /// is never the first step.
 fn unsubscribed_topic_advice(case: &Case<'_>, partition: &PartitionView) -> Found {
     let topic = &partition.topic;
-    let found = if let Some(listener) = lost_listener(topic, partition.partition, &case.rebalances) {
+    let found = if let Some(listener) = departed_last_subscriber(topic, partition.partition, &case.rebalances) {
         let who = case.name_of(&listener.who);
         let why = format!("{who}, the last reader of {topic}, left while the other members stayed");
         Found::because(why, format!("Check the log of {who} for a poll timeout, an error or a shutdown"))

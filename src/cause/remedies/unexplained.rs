@@ -11,11 +11,11 @@ use crate::model::GroupKind;
 use crate::model::figures::{count, duration, plural, rate};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::{CauseKind, Rebalance};
-use crate::tuning::MOSTLY_SILENT;
+use crate::tuning::STOPPED_MEMBER_SILENCE_SHARE;
 use crate::view;
 
 /// The generic first step for a verdict whose cause is unknown. `None` for the verdicts that are no trouble.
-pub(crate) fn place_to_look(verdict: Verdict) -> Option<&'static str> {
+pub(crate) fn generic_first_step(verdict: Verdict) -> Option<&'static str> {
     Some(match verdict {
         Verdict::Stalled | Verdict::Stopped => "Check the consumers' logs for the partitions that stand still",
         Verdict::Lagging => "Look for slow calls or retries in the members' logs",
@@ -43,7 +43,7 @@ pub(in crate::cause) fn where_to_look(case: &Case<'_>) -> Option<Found> {
     if judgement.severity > Severity::Warn {
         return None;
     }
-    let action = place_to_look(judgement.verdict)?;
+    let action = generic_first_step(judgement.verdict)?;
     let action = more_specific_action(case).unwrap_or_else(|| action.to_owned());
     let rates = case.rates.consumed.zip(case.rates.written);
     let seen =
@@ -103,7 +103,8 @@ pub(in crate::cause) fn lone_silent_member(case: &Case<'_>) -> Option<Found> {
         case.partitions.iter().filter(|partition| partition.owner == Some(member) && partition.input_rate() > Some(0.0))
     };
     let lasting = owned().map(|partition| partition.signs.silent).min()?;
-    let is_silent = owned().all(|partition| lasting >= partition.oldest_record_age().mul_f64(MOSTLY_SILENT))
+    let is_silent = owned()
+        .all(|partition| lasting >= partition.oldest_record_age().mul_f64(STOPPED_MEMBER_SILENCE_SHARE))
         || owned().all(|partition| partition.output_rate() == Some(0.0));
     if !is_silent
         || owned().any(|partition| !partition.has_backlog())

@@ -14,7 +14,7 @@ use crate::model::figures::{capital, duration, plural, rate};
 use crate::plan;
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::Change;
-use crate::tuning::{AGE_MARGIN, RATE_ROSE};
+use crate::tuning::{AGE_MARGIN, RATE_RISE_FACTOR};
 use crate::verdict::Distance::{self, Behind, BehindBy};
 use crate::verdict::{Reason, rules};
 
@@ -128,14 +128,14 @@ pub(in crate::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Found> {
         _ => ("Wait for the next commits before you change anything".to_owned(), None),
     };
     let found = explain_backlog_origin(case, &action).unwrap_or_else(|| Found::new(format!("{action}.")));
-    Some(found.with_known_figures([("drain_ms", time)]).with_option(plan::Change::Leave))
+    Some(found.with_known_figures([("drain_ms", time)]).with_option(plan::PlannedChange::Leave))
 }
 
 /// Whether the backlog is expected to drain within `--drain-within`, or is shrinking and has no drain time yet.
 pub(in crate::cause) fn is_draining(case: &Case<'_>) -> bool {
     let is_replay = case.lag_rise.as_ref().is_some_and(|rise| rise.cause == RiseCause::Rewind);
     let mut behind = case.speeds.owners_behind().peekable();
-    let all_gain = behind.peek().is_some() && behind.all(|owner| owner.speed > Some(RATE_ROSE * owner.input));
+    let all_gain = behind.peek().is_some() && behind.all(|owner| owner.speed > Some(RATE_RISE_FACTOR * owner.input));
     let drains = match (case.forecast.drain, case.judgement.lead().map(|lead| lead.reason)) {
         (Drain::In(time), _) => time <= case.context.drain_within,
         // What is seen to grow does not drain, whatever the rates promise.

@@ -199,13 +199,13 @@ impl SharedCause {
         }
     }
 
-    pub(crate) fn is_of_brokers(&self) -> bool {
+    pub(crate) fn is_broker_fault(&self) -> bool {
         matches!(self.fault, Fault::Replicas(_) | Fault::Leader { .. } | Fault::Coordinator { .. })
     }
 
     /// Whether the fault probably lies outside the consumers, so that changing or restarting them would not help.
-    pub(crate) fn clears_consumers(&self) -> bool {
-        self.is_of_brokers() || matches!(self.fault, Fault::Standstill { .. })
+    pub(crate) fn rules_out_consumer_fault(&self) -> bool {
+        self.is_broker_fault() || matches!(self.fault, Fault::Standstill { .. })
     }
 
     /// The next step for the user, as a sentence without a full stop.

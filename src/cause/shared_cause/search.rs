@@ -10,12 +10,12 @@ use std::time::Duration;
 use super::{
     CommitProgress, CommonFactor, Fault, HealthyPeers, Location, ReplicaFault, SharedCause, Symptoms, symptoms,
 };
-use crate::cause::is_new_cluster;
+use crate::cause::has_just_switched_cluster;
 use crate::cause::what_changed::{BrokerHistory, BrokerState, Outage};
 use crate::model::{At, Missing, Name, Problem, ReplicaProblem, Scope, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::{GroupEvent, GroupEventKind};
-use crate::tuning::EVENT_AFTER;
+use crate::tuning::EVENT_DEBOUNCE_TIME;
 use crate::view::{self, GroupView, View};
 
 /// Trouble that begins within this time before or after a group's own trouble counts as "in the same minute".
@@ -137,7 +137,7 @@ impl SharedCauses {
         ReplicaFault { down_since: first_loss.map(|wall| started.when(wall)), ..fault }
     }
 
-    /// Returns an event for each cause that has lasted for [`EVENT_AFTER`], has changed its name, or has been gone for
+    /// Returns an event for each cause that has lasted for [`EVENT_DEBOUNCE_TIME`], has changed its name, or has been gone for
     /// that long.
     fn report_cause_changes(&mut self, view: &View) -> Vec<GroupEvent> {
         let mut events = Vec::new();
@@ -146,7 +146,7 @@ impl SharedCauses {
             events.extend(view.wall(at).map(|wall| GroupEvent { group: Name::default(), wall, log: None, what }));
         };
         self.tracked.retain_mut(|TrackedCause { cause, first_seen, missing_since, reported_name, .. }| {
-            let has_held = |since: &At| view.now.since(*since) >= EVENT_AFTER;
+            let has_held = |since: &At| view.now.since(*since) >= EVENT_DEBOUNCE_TIME;
             let ended = missing_since.filter(has_held);
             if let Some(at) = ended
                 && reported_name.is_some()
@@ -237,12 +237,12 @@ impl View {
         }
         let has_replicas = causes.iter().any(|cause| matches!(cause.fault, Fault::Replicas(_)));
         let replicas = (!has_replicas).then(|| self.replica_fault()).filter(ReplicaFault::is_worth_reporting);
-        let switched = if is_new_cluster(self) { self.switched.as_ref() } else { None };
+        let switched = if has_just_switched_cluster(self) { self.switched.as_ref() } else { None };
         let another = switched.map(|switch| Fault::AnotherCluster { from: switch.from.clone(), to: switch.to.clone() });
         causes.extend(
             replicas.map(Fault::Replicas).into_iter().chain(another).map(SharedCause::of_cluster).map(Arc::new),
         );
-        causes.sort_by_key(|cause| (cause.groups == 0, !cause.is_of_brokers(), std::cmp::Reverse(cause.groups)));
+        causes.sort_by_key(|cause| (cause.groups == 0, !cause.is_broker_fault(), std::cmp::Reverse(cause.groups)));
         causes
     }
 

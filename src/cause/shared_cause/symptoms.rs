@@ -8,7 +8,7 @@ use crate::cause::lag_rise::RiseCause;
 use crate::evidence::{PartitionLag, Rate, TimeLag};
 use crate::model::{At, Name, Wall};
 use crate::rank::{Severity, Verdict};
-use crate::tuning::OVERTAKEN_BY;
+use crate::tuning::MIN_OVERTAKING_LEAD;
 use crate::verdict::rules;
 use crate::view::{GroupView, PartitionView, host};
 
@@ -18,7 +18,7 @@ pub(crate) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
     if group.assessment().ground == Ground::Starved {
         return Some(Symptoms { is_starved: true, ..Symptoms::default() });
     }
-    let may_wait = group.time_lag.at_least() >= Some(OVERTAKEN_BY) || group.totals.no_leader > 0;
+    let may_wait = group.time_lag.at_least() >= Some(MIN_OVERTAKING_LEAD) || group.totals.no_leader > 0;
     if !may_wait || group.is_dormant() || group.judgement.verdict == Verdict::CatchingUp {
         return None;
     }
@@ -32,7 +32,7 @@ pub(crate) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
     let stopped = affected.iter().filter_map(|partition| stopped_since(partition, now)).min();
     let stopped = stopped.filter(|at| has_provably_stopped || opened.is_none_or(|opened| opened >= *at));
     let rise = if stopped.is_none() && !has_provably_stopped { group.lag_rise.as_ref() } else { None };
-    let commits = match group.last_commit_age >= OVERTAKEN_BY {
+    let commits = match group.last_commit_age >= MIN_OVERTAKING_LEAD {
         true if has_provably_stopped || stopped.is_some() => CommitProgress::StandStill,
         _ if group.partitions.iter().any(|partition| partition.signs.has_moved) => CommitProgress::Move,
         _ => CommitProgress::Unseen,
@@ -68,8 +68,8 @@ pub(crate) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
 /// Whether this group, which comes from a quick preview, could show symptoms to a monitor that has watched for longer.
 /// A preview does not know the age of the records since its last sample. Those records are young, so an unknown age
 /// does not count, but an unknown lag does.
-pub(crate) fn may_have_any(group: &GroupView) -> bool {
-    group.time_lag.at_least() >= Some(OVERTAKEN_BY)
+pub(crate) fn may_have_symptoms(group: &GroupView) -> bool {
+    group.time_lag.at_least() >= Some(MIN_OVERTAKING_LEAD)
         || group.totals.at_least()
         || group.assessment().ground == Ground::Starved
 }
@@ -77,11 +77,11 @@ pub(crate) fn may_have_any(group: &GroupView) -> bool {
 /// Whether records are being consumed. The first poll has no rates yet, so a young lag also counts as evidence.
 pub(crate) fn is_read(consumed: Option<Rate>, age: TimeLag) -> bool {
     consumed.is_some_and(|rate| rate.per_second > 0.0)
-        || matches!(age, TimeLag::Known { time, .. } if time < OVERTAKEN_BY)
+        || matches!(age, TimeLag::Known { time, .. } if time < MIN_OVERTAKING_LEAD)
 }
 
 fn is_commit_stalled(partition: &PartitionView) -> bool {
-    partition.signs.stalled_for >= OVERTAKEN_BY && !partition.rates.in_flight && !partition.signs.in_turn
+    partition.signs.stalled_for >= MIN_OVERTAKING_LEAD && !partition.rates.in_flight && !partition.signs.in_turn
 }
 
 fn is_affected(partition: &PartitionView) -> bool {
@@ -92,7 +92,7 @@ fn is_affected(partition: &PartitionView) -> bool {
     let (severity, verdict) = partition.judgement.rank();
     let is_late = severity <= Severity::Warn
         && verdict != Verdict::Rewound
-        && partition.time_lag.at_least() >= Some(OVERTAKEN_BY);
+        && partition.time_lag.at_least() >= Some(MIN_OVERTAKING_LEAD);
     let waits = is_late || (is_commit_stalled(partition) && partition.signs.run_period.is_none());
     matches!(partition.lag, PartitionLag::NoLeader) || (waits && partition.leader.is_some())
 }

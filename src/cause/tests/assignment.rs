@@ -21,7 +21,8 @@ fn a_skewed_lag_needs_another_assignment() {
         Some("org.apache.kafka.clients.consumer.RoundRobinAssignor,org.apache.kafka.clients.consumer.RangeAssignor")
     );
     scene.plan = None;
-    scene.rows = vec![PlanOption { moves: 2, ..row(plan::Change::Assignor(Assignor::LagBalanced, 1), seconds(160)) }];
+    scene.rows =
+        vec![PlanOption { moves: 2, ..row(plan::PlannedChange::Assignor(Assignor::LagBalanced, 1), seconds(160)) }];
     let expected = "Apply the lag-balanced plan with lagtop's Java assignor and add 1 member: drains in 2m40s (now \
     never), \
                     2 moves.";
@@ -29,7 +30,7 @@ fn a_skewed_lag_needs_another_assignment() {
     let command = "lagtop plan -b b:9092 -g 'my group' --members +1 --format properties";
     assert_eq!(scene.advice()[0].command(), Some(command));
     scene.context.client = Client::Unknown;
-    scene.rows.push(row(plan::Change::Members(12), seconds(60)));
+    scene.rows.push(row(plan::PlannedChange::Members(12), seconds(60)));
     assert!(scene.says("skewed_lag").unwrap().ends_with("Clients other than Java: 12 members (drains in 1m)."));
     scene.judgement.severity = Severity::Note;
     assert_eq!(scene.says("skewed_lag"), None, "moving partitions of a group that is fine helps nobody");

@@ -66,7 +66,7 @@ fn a_scale_out_is_tried_awaited_and_judged() {
 fn a_group_that_cannot_apply_the_plan_is_told_that_its_load_is_uneven() {
     let mut scene = overloaded();
     let is_told = [Outcome::Helps, Outcome::InTime].map(|outcome| {
-        let planned = row(plan::Change::Assignor(Assignor::LagBalanced, 0), seconds(120));
+        let planned = row(plan::PlannedChange::Assignor(Assignor::LagBalanced, 0), seconds(120));
         scene.rows = vec![PlanOption { outcome, obstacle: Some(plan::Obstacle::BrokerAssigns), ..planned }];
         scene.advice()[0].text().contains("The load is uneven")
     });

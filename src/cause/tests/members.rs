@@ -37,7 +37,7 @@ fn a_lag_that_grows_needs_more_members() {
     scene.drain = Drain::In(seconds(7200));
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(4), most: 6 });
     assert_eq!(scene.says("more_members").unwrap(), "Scale from 2 to 4 members, to clear the lag within 30m.");
-    scene.rows = vec![PlanOption { more_members: 2, ..row(plan::Change::Members(4), seconds(2880)) }];
+    scene.rows = vec![PlanOption { more_members: 2, ..row(plan::PlannedChange::Members(4), seconds(2880)) }];
     assert!(scene.says("more_members").unwrap().ends_with("to clear the lag in 48m."), "as the option says");
     scene.partitions[0].lag = PartitionLag::Known(6);
     assert_eq!(scene.says("more_members"), None, "a retry topic that is read with a delay");

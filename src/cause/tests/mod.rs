@@ -36,7 +36,7 @@ fn seconds(seconds: u64) -> Duration {
 }
 
 /// An option that is in time.
-fn row(change: plan::Change, drain: Duration) -> PlanOption {
+fn row(change: plan::PlannedChange, drain: Duration) -> PlanOption {
     let drain = crate::evidence::MemberForecast { drain: Drain::In(drain), assumed: false };
     PlanOption { change, drain, outcome: Outcome::InTime, is_by_rate: true, ..PlanOption::default() }
 }
@@ -208,7 +208,7 @@ impl Scene {
         let (mut group, mut context) = (situation.to_view(), situation.surroundings());
         self.context.apply(&mut group, &mut context);
         let options = Options::of_rows([situation.rows(), self.rows.clone()].concat(), situation.drain_within);
-        let forecast = Prospects { drain: self.drain, options: &options, slow_member: self.slow_member };
+        let forecast = LagForecast { drain: self.drain, options: &options, slow_member: self.slow_member };
         let all = Case::new(&group, &context, self.context.client, forecast, self).advise();
         for (_, action) in all.iter().map(|advice| advice.brief(ToString::to_string)) {
             assert!(!action.contains(". ") && action.len() <= 2 * 74, "not one sentence of two lines: {action}");
@@ -314,5 +314,5 @@ fn a_measured_skew_keeps_its_options_while_its_coordinator_is_away() {
     let what = Observed::Broker { trouble, role: Some(BrokerRole::Coordinator) };
     group.set_what_changed(Some(WhatChanged { list: vec![Observation { at: began, what, fits: true }], lost: 0 }));
     assert_eq!(group.advice()[0].remedy, "broker_trouble");
-    assert!(group.options().helpful().count() > 0 && group.marked_option().is_none() && group.would_gain());
+    assert!(group.options().helpful().count() > 0 && group.highlighted_option().is_none() && group.would_gain());
 }

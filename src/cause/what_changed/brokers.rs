@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::{FAILOVER_TIME, Outage};
 use crate::model::Wall;
 use crate::rebalances::DepartureCause;
-use crate::tuning::EVENT_AFTER;
+use crate::tuning::EVENT_DEBOUNCE_TIME;
 
 /// The longest gap between two sightings of a slow or lost broker that still count as one episode. An overloaded broker
 /// answers some requests in time, so only some polls see it as slow.
@@ -123,7 +123,7 @@ impl BrokerHistory {
         }
         // One failed request is no outage, and neither is a cluster that lagtop has never reached.
         let began = lost_since?;
-        if now.since(began) < EVENT_AFTER || self.brokers_ever_seen_up.is_empty() {
+        if now.since(began) < EVENT_DEBOUNCE_TIME || self.brokers_ever_seen_up.is_empty() {
             return None;
         }
         let outage = Outage { began, until: now, is_over: false };

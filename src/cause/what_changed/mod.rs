@@ -19,7 +19,7 @@ use crate::evidence::SkipCause;
 use crate::model::figures::{count, duration, plural, rate};
 use crate::model::{Name, Tense, Wall};
 use crate::rebalances::{Change, DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Summary};
-use crate::tuning::{CHANGE_LEAD, LONG_REBALANCE, PAGES_AFTER, RATE_ROSE};
+use crate::tuning::{LONG_REBALANCE, MAX_CHANGE_TO_INCIDENT_DELAY, PAGES_AFTER, RATE_RISE_FACTOR};
 use brokers::MAX_GAP_IN_BROKER_TROUBLE;
 pub(crate) use brokers::{BrokerHistory, BrokerState, BrokerTrouble, ClusterTroubles, Coordinators};
 pub(crate) use of_group::of_group;
@@ -157,7 +157,7 @@ impl WhatChanged {
 
 impl IncidentFacts<'_> {
     fn observations(&self) -> Vec<Observation> {
-        let since = self.onset.minus(CHANGE_LEAD);
+        let since = self.onset.minus(MAX_CHANGE_TO_INCIDENT_DELAY);
         let changes = self.changes.iter().filter(|change| change.ended >= since);
         let members = changes
             .map(|change| (change.began, Observed::Members { change: change.clone(), are_static: self.are_static }));
@@ -210,7 +210,7 @@ impl IncidentFacts<'_> {
             RiseCause::Burst => Observed::Burst { records: rise.arrived() },
             // Against a small deficit, a rise from 20.0/s to 20.4/s counts as a part of it. Nobody would call it a
             // change.
-            RiseCause::Both if rise.during.input < RATE_ROSE * rise.before?.input => return None,
+            RiseCause::Both if rise.during.input < RATE_RISE_FACTOR * rise.before?.input => return None,
             RiseCause::InputUp | RiseCause::Both => {
                 Observed::InputRose { before: rise.before?.input, now: rise.during.input }
             }

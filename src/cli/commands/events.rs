@@ -59,7 +59,7 @@ fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> 
     warn_of_unmatched(&selection, &tape);
     let (state_file, monitor) = settings.monitor(say)?;
     let (mut cursor, mut has_match) = (EventCursor::with_history(), false);
-    let is_selected = |event: &&GroupEvent| selection.group(event.group.raw()) || event.what.is_of_cluster();
+    let is_selected = |event: &&GroupEvent| selection.group(event.group.raw()) || event.what.is_cluster_event();
     let monitor = play_every_poll(&tape, monitor, |monitor| {
         let view = monitor.view();
         has_match = has_match || view.groups.iter().any(|group| selection.group(group.id.raw()));
@@ -72,8 +72,9 @@ fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> 
 
 fn print(event: &GroupEvent, view: &View, format: EventFormat, settings: &Settings) -> io::Result<()> {
     let GroupEvent { group, wall, what, .. } = event;
-    let ownership = (!what.is_of_cluster()).then(|| settings.rules.of(group).ownership).flatten().unwrap_or_default();
-    let group = if what.is_of_cluster() { "(cluster)".to_owned() } else { group.to_string() };
+    let ownership =
+        (!what.is_cluster_event()).then(|| settings.rules.of(group).ownership).flatten().unwrap_or_default();
+    let group = if what.is_cluster_event() { "(cluster)".to_owned() } else { group.to_string() };
     let text = cause::of_event(event, view);
     let line = match format {
         EventFormat::Text => {

@@ -15,8 +15,8 @@ use std::time::Duration;
 use crate::model::Wall;
 use crate::model::figures::duration;
 use crate::tuning::{
-    AGE_MARGIN, COMMIT_PAUSE_DECAY_DIVISOR, COMMIT_PAUSE_TOLERANCE_FACTOR, MAX_EXCUSED_BACKLOG_AGE, USUAL_FOR,
-    USUAL_WAIT_TOLERANCE_FACTOR,
+    AGE_MARGIN, COMMIT_PAUSE_DECAY_DIVISOR, COMMIT_PAUSE_TOLERANCE_FACTOR, LEARNED_WAIT_RETENTION,
+    MAX_EXCUSED_BACKLOG_AGE, USUAL_WAIT_TOLERANCE_FACTOR,
 };
 pub(crate) use rest::DailyRest;
 use saved::SavedGroup;
@@ -84,7 +84,7 @@ impl Learned {
 
     /// Forgets what the group has not shown for a week.
     pub(super) fn expire(&mut self, now: Wall) {
-        self.rhythm.take_if(|rhythm| now.since(rhythm.confirmed) > USUAL_FOR);
+        self.rhythm.take_if(|rhythm| now.since(rhythm.confirmed) > LEARNED_WAIT_RETENTION);
         self.waits.expire(now);
     }
 

@@ -13,7 +13,7 @@ use super::waits::PastWait;
 use super::{CommitRhythm, Learned, Wait, WaitHistory, WaitKind};
 use crate::model::{Name, Wall};
 use crate::rank::{Severity, Verdict};
-use crate::tuning::{MIN_RARE_COMMIT_INTERVAL, USUAL_FOR};
+use crate::tuning::{LEARNED_WAIT_RETENTION, MIN_RARE_COMMIT_INTERVAL};
 
 /// The most members whose speed is saved. A few members are enough to show whether all have slowed down.
 const MAX_SAVED_MEMBER_SPEEDS: usize = 8;
@@ -256,7 +256,7 @@ impl SavedGroup {
     }
 
     pub(crate) fn is_expired(&self, now: Wall) -> bool {
-        now.since(self.seen) > if self.incident.is_some() { OPEN_INCIDENT_RETENTION } else { USUAL_FOR }
+        now.since(self.seen) > if self.incident.is_some() { OPEN_INCIDENT_RETENTION } else { LEARNED_WAIT_RETENTION }
     }
 
     /// The wait that was in progress when lagtop last read the group.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::rest::DailyRest;
 use crate::model::Wall;
-use crate::tuning::{USUAL_FOR, USUAL_WAIT_TOLERANCE_FACTOR};
+use crate::tuning::{LEARNED_WAIT_RETENTION, USUAL_WAIT_TOLERANCE_FACTOR};
 
 /// The most past waits of one kind that are kept. Only the two highest set the limit; the others take over when those
 /// two expire.
@@ -193,7 +193,7 @@ impl WaitHistory {
     }
 
     pub(super) fn expire(&mut self, now: Wall) {
-        self.waits.retain(|wait| now.since(wait.ended) <= USUAL_FOR);
+        self.waits.retain(|wait| now.since(wait.ended) <= LEARNED_WAIT_RETENTION);
     }
 
     /// Whether a wait of this kind and length may be intended. A stop may be intended only if the group has run for

@@ -156,7 +156,7 @@ impl RuleBook {
     }
 
     /// The rules that can change a verdict.
-    pub(crate) fn judging_rules(&self) -> impl Iterator<Item = &GroupRule> {
+    pub(crate) fn rules_that_affect_verdicts(&self) -> impl Iterator<Item = &GroupRule> {
         self.rules.iter().filter(|rule| rule.has_limit() || rule.singles_out_groups())
     }
 
@@ -226,7 +226,7 @@ impl RuleBook {
     }
 
     /// Whether `--owner` leaves out any group.
-    pub(crate) fn selects_owners(&self) -> bool {
+    pub(crate) fn has_owner_filter(&self) -> bool {
         !self.owner_patterns.is_empty()
     }
 
@@ -238,12 +238,13 @@ impl RuleBook {
     }
 
     pub(crate) fn selects(&self, group: &Name) -> bool {
-        !self.selects_owners() || self.of(group).ownership.is_some_and(|ownership| self.has_selected_owner(&ownership))
+        !self.has_owner_filter()
+            || self.of(group).ownership.is_some_and(|ownership| self.has_selected_owner(&ownership))
     }
 
     /// Globs for the collector that match at least the groups of the selected owners. A literal name gets a `*`,
     /// because the collector would otherwise report a named group that does not exist as missing.
-    pub(crate) fn globs_of_selected(&self) -> Vec<String> {
+    pub(crate) fn group_globs_of_selected_owners(&self) -> Vec<String> {
         let globs = self.rules.iter().filter(|rule| self.has_selected_owner(&rule.ownership)).map(|rule| &rule.groups);
         globs.map(|glob| format!("{}{}", glob.text(), if glob.is_literal() { "*" } else { "" })).collect()
     }

@@ -111,7 +111,12 @@ impl Logs {
 
     /// Records when the record at an offset was written, if the record is older than the history of its log. Unless
     /// `is_exact`, `written` is only the latest possible time.
-    pub(crate) fn date_record(&mut self, (topic, partition, offset): (&Name, i32, i64), written: At, is_exact: bool) {
+    pub(crate) fn set_record_write_time(
+        &mut self,
+        (topic, partition, offset): (&Name, i32, i64),
+        written: At,
+        is_exact: bool,
+    ) {
         let topic = self.topics.get_mut(topic);
         let Some(log) = topic.and_then(|topic| topic.partitions.get_mut(usize::try_from(partition).ok()?)) else {
             return;

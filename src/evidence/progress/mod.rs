@@ -18,8 +18,8 @@ use super::{Direction, Rate};
 use crate::assign::client::CommitBatch;
 use crate::model::At;
 use crate::tuning::{
-    BATCH_GROWTH_FACTOR, CAPACITY_LIFETIME, COMMIT_GRACE, DEFAULT_MAX_POLL_RECORDS, LONGEST_CYCLE,
-    MAX_UNBATCHED_COMMIT_INTERVAL, MIN_RARE_COMMIT_INTERVAL, PATIENCE, RATE_NOISE, RECENT_RATE_WINDOW,
+    BATCH_GROWTH_FACTOR, CAPACITY_LIFETIME, COMMIT_GRACE, DEFAULT_MAX_POLL_RECORDS, MAX_ASSUMED_COMMIT_INTERVAL,
+    MAX_UNBATCHED_COMMIT_INTERVAL, MIN_RARE_COMMIT_INTERVAL, PATIENCE, RECENT_RATE_WINDOW, RELATIVE_RATE_NOISE,
 };
 use bounds::SpeedBounds;
 pub(crate) use cost::RecordCostFit;
@@ -63,7 +63,7 @@ pub(crate) struct PartitionRateEstimate {
 impl PartitionRateEstimate {
     /// Returns this estimate with a newer input rate, and with the trend that follows from that rate.
     pub(crate) fn with_input(self, written: Rate) -> Self {
-        let error = RATE_NOISE * self.consumed.per_second;
+        let error = RELATIVE_RATE_NOISE * self.consumed.per_second;
         Self { written, direction: Direction::of_change(written.per_second - self.consumed.per_second, error), ..self }
     }
 }
@@ -100,11 +100,13 @@ impl ConsumerProgress {
         let Some(window) = self.window else { return };
         if window.is_saturated_throughout && !self.has_unknown_offsets {
             // A surplus within the noise would give a drain time to a lag that does not fall.
-            let level = window.direction() == Direction::Flat && window.throughput < (1.0 + RATE_NOISE) * window.input;
+            let level =
+                window.direction() == Direction::Flat && window.throughput < (1.0 + RELATIVE_RATE_NOISE) * window.input;
             let capacity = if level { window.throughput.min(window.input) } else { window.throughput };
             self.capacity = Some((capacity, time.at));
             self.capacity_upper_bound = self.bounds.map(|bounds| bounds.max_speed);
-        } else if self.capacity.is_some_and(|(capacity, _)| window.throughput > (1.0 + RATE_NOISE) * capacity) {
+        } else if self.capacity.is_some_and(|(capacity, _)| window.throughput > (1.0 + RELATIVE_RATE_NOISE) * capacity)
+        {
             self.capacity = None;
         }
     }
@@ -175,7 +177,7 @@ impl ConsumerProgress {
         let (records, longest) = match batch {
             CommitBatch::Poll if self.is_saturated() => (self.largest_recent_batch(), PATIENCE),
             CommitBatch::Poll => (waiting.sum::<f64>().min(DEFAULT_MAX_POLL_RECORDS), PATIENCE),
-            CommitBatch::Fetch => (waiting.fold(0.0, f64::max), LONGEST_CYCLE),
+            CommitBatch::Fetch => (waiting.fold(0.0, f64::max), MAX_ASSUMED_COMMIT_INTERVAL),
         };
         let seconds =
             self.throughput().filter(|pace| *pace > 0.0).map_or(0.0, |pace| BATCH_GROWTH_FACTOR * records / pace);
@@ -187,7 +189,7 @@ impl ConsumerProgress {
     pub(crate) fn trend_after_burst(&self, input: impl FnOnce() -> Option<f64>) -> Option<Direction> {
         let window = self.window.filter(|window| window.direction() == Direction::Rising && !window.has_bursts)?;
         let input = input().filter(|input| *input < window.input / 2.0)?;
-        if input < (1.0 - RATE_NOISE) * window.throughput {
+        if input < (1.0 - RELATIVE_RATE_NOISE) * window.throughput {
             return Some(Direction::Falling);
         }
         // Without a backlog, the throughput was only a lower bound.

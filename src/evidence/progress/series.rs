@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use crate::model::At;
 use crate::tuning::{
-    BATCH_GROWTH_FACTOR, COMMIT_INTERVAL_SAMPLES, LEAST_PATIENCE, MAX_CAUGHT_UP_LATENCY_SECONDS, MAX_SAMPLES_CAUGHT_UP,
-    MAX_SAMPLES_WITH_BACKLOG, MIN_BACKLOG_SHARE_WHEN_BUSY, MIN_SAMPLE_INTERVAL, MIN_SHARE_OF_INPUT_READ,
-    MIN_UNPAUSED_THROUGHPUT_SHARE, NEGLIGIBLE_LAG,
+    BATCH_GROWTH_FACTOR, COMMIT_INTERVAL_SAMPLES, MAX_CAUGHT_UP_LATENCY_SECONDS, MAX_SAMPLES_CAUGHT_UP,
+    MAX_SAMPLES_WITH_BACKLOG, MIN_BACKLOG_SHARE_WHEN_BUSY, MIN_COMMIT_OVERDUE_TIME, MIN_SAMPLE_INTERVAL,
+    MIN_SHARE_OF_INPUT_READ, MIN_UNPAUSED_THROUGHPUT_SHARE, NEGLIGIBLE_LAG,
 };
 
 /// A partition's committed offset, and its log end offset at the time of the commit.
@@ -185,7 +185,7 @@ impl CommitSeries {
         let normal_lag =
             BATCH_GROWTH_FACTOR * step + written.min(consumed) / seconds * (MAX_CAUGHT_UP_LATENCY_SECONDS + error);
         // With minutes between commits, a whole step of backlog would take too long to show.
-        let over_a_minute = lag > (LEAST_PATIENCE.as_secs_f64() + error) * written / seconds;
+        let over_a_minute = lag > (MIN_COMMIT_OVERDUE_TIME.as_secs_f64() + error) * written / seconds;
         let has_backlog = lag > normal_lag
             || (over_a_minute
                 && (consumed < MIN_SHARE_OF_INPUT_READ * written || (base.has_backlog && lag > step / 2.0)));

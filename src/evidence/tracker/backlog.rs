@@ -13,7 +13,7 @@ use crate::evidence::{Direction, TimeLag};
 use crate::model::{At, Name};
 use crate::tuning::{
     BATCH_GROWTH_FACTOR, COMMIT_GRACE, COMMIT_PAUSES_UNTIL_OVERDUE, FALLING_TREND_HOLD_TIME,
-    FIRST_COMMIT_OVERDUE_AFTER, LEAST_PATIENCE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE,
+    FIRST_COMMIT_OVERDUE_AFTER, MAX_ASSUMED_COMMIT_INTERVAL, MIN_COMMIT_OVERDUE_TIME, MIN_OVERTAKING_LEAD, PATIENCE,
 };
 
 /// What lagtop remembers about a partition's backlog. This state outlasts a change of the owner.
@@ -81,11 +81,11 @@ impl BacklogState {
 
     /// Forgets what an outage makes doubtful: that the backlog was falling and, if the brokers were down, that the
     /// partition was passed over.
-    pub(super) fn reset_after_outage(&mut self, brokers_were_away: bool) {
+    pub(super) fn reset_after_outage(&mut self, had_recent_broker_outage: bool) {
         if self.last_falling_at.take().is_some() {
             self.trend = Self::NONE.trend;
         }
-        if brokers_were_away {
+        if had_recent_broker_outage {
             self.fetch_turn = FetchTurn::Waits;
         }
     }
@@ -121,7 +121,7 @@ impl BacklogState {
     /// do not excuse a stall for ever.
     fn reset_turn_after_rebalance(&mut self, rebalanced_at: Option<At>, stalled_out_of_turn: Duration) {
         if matches!(self.fetch_turn, FetchTurn::Passed(at) if Some(at) <= rebalanced_at)
-            && stalled_out_of_turn <= LONGEST_CYCLE
+            && stalled_out_of_turn <= MAX_ASSUMED_COMMIT_INTERVAL
         {
             self.fetch_turn = FetchTurn::Waits;
         }
@@ -139,7 +139,7 @@ impl BacklogState {
     ) {
         let is_after =
             |time: At| matches!(read_frontier, ReadFrontier::Known(at) | ReadFrontier::Assumed(at) if at > time);
-        let is_newer = is_after(now.minus(stalled_for).plus(OVERTAKEN_BY));
+        let is_newer = is_after(now.minus(stalled_for).plus(MIN_OVERTAKING_LEAD));
         let is_proven = matches!(read_frontier, ReadFrontier::Known(_));
         self.fetch_turn = match self.fetch_turn {
             FetchTurn::Overtaken { is_proven: was } if was || is_newer => {
@@ -148,10 +148,10 @@ impl BacklogState {
             FetchTurn::Passed(at) if is_after(at) => FetchTurn::Overtaken { is_proven },
             FetchTurn::Passed(_) | FetchTurn::Stuck => self.fetch_turn,
             _ if is_newer => FetchTurn::Passed(now),
-            _ if !has_moved && is_after(now.minus(age).plus(OVERTAKEN_BY.max(age / 2))) => FetchTurn::Doubtful,
+            _ if !has_moved && is_after(now.minus(age).plus(MIN_OVERTAKING_LEAD.max(age / 2))) => FetchTurn::Doubtful,
             _ => FetchTurn::Waits,
         };
-        if self.fetch_turn == FetchTurn::Waits && !is_after(now.minus(OVERTAKEN_BY)) {
+        if self.fetch_turn == FetchTurn::Waits && !is_after(now.minus(MIN_OVERTAKING_LEAD)) {
             self.last_waited_in_turn_at = Some(now);
         }
     }
@@ -187,18 +187,18 @@ fn commit_overdue_after(
     let now = context.poll.now;
     let usual = match (reading.track.usual_commit_pause(), owner.consumer_kind) {
         (Some(_), _) => (usual_commit_pause * COMMIT_PAUSES_UNTIL_OVERDUE)
-            .clamp(LEAST_PATIENCE, PATIENCE)
+            .clamp(MIN_COMMIT_OVERDUE_TIME, PATIENCE)
             .max(2 * usual_commit_pause),
         (None, ConsumerKind::Group) if owner.since_standalone_commit.is_some() && owner.late_after.is_none() => {
-            LONGEST_CYCLE
+            MAX_ASSUMED_COMMIT_INTERVAL
         }
         (None, _) if owner.late_after.is_some() && reading.exceeds_any_commit_interval(now) => {
-            LEAST_PATIENCE.max(2 * usual_commit_pause)
+            MIN_COMMIT_OVERDUE_TIME.max(2 * usual_commit_pause)
         }
         (None, _) if owner.late_after.is_none() => FIRST_COMMIT_OVERDUE_AFTER.max(2 * usual_commit_pause),
         (None, _) => PATIENCE.max(2 * usual_commit_pause),
     };
-    let batch = (2 * reading.track.trouble.backlog.longest_batch_time).min(LONGEST_CYCLE);
+    let batch = (2 * reading.track.trouble.backlog.longest_batch_time).min(MAX_ASSUMED_COMMIT_INTERVAL);
     context.limits.commit_overdue_after(usual.max(batch).max(owner.late_after.unwrap_or_default()), reading, context)
 }
 

@@ -20,7 +20,7 @@ impl Tracker {
         self.learned.has_reached_end = earlier.learned.has_reached_end;
         self.start = self.start.combined_with(earlier.start);
         self.usage = earlier.usage.clone();
-        self.broker_outage = if earlier.brokers_were_away(now) { earlier.broker_outage } else { None };
+        self.broker_outage = if earlier.had_recent_broker_outage(now) { earlier.broker_outage } else { None };
         for (topic, tracks) in &mut self.topics {
             let before = search_by_name(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);
             for (index, track) in tracks.iter_mut().enumerate() {
@@ -50,7 +50,7 @@ impl Tracker {
 
     /// Forgets the measured rates and commit intervals. If polls were minutes apart, every consumer seemed to commit
     /// that rarely, which would excuse a consumer that hangs.
-    pub(crate) fn forget_pace(&mut self) {
+    pub(crate) fn forget_rates_and_commit_intervals(&mut self) {
         (self.members, self.unassigned, self.commit_interval, self.rate_before_slowdown, self.peak_throughput) =
             Default::default();
         self.learned.forget_rhythm();

@@ -10,8 +10,8 @@ use super::{AgeTrend, CommitSigns, PartitionEvidence, PartitionRates, PollContex
 use crate::evidence::{Direction, TimeLag};
 use crate::rebalances::membership::{self, StalledPartition};
 use crate::tuning::{
-    ARRIVES, COMMIT_GRACE, COMMIT_PAUSE_TOLERANCE_FACTOR, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, LEAST_PATIENCE,
-    MIN_RARE_COMMIT_INTERVAL, SHORTEST,
+    ARRIVES, COMMIT_GRACE, COMMIT_PAUSE_TOLERANCE_FACTOR, MIN_COMMIT_OVERDUE_TIME, MIN_CRASH_LOOP_OWNERS,
+    MIN_CRASH_LOOP_STALL, MIN_RARE_COMMIT_INTERVAL, SHORTEST,
 };
 
 /// The trends of a partition's own lag, of its owner's lag and of its record age. The last two exist only for a
@@ -71,7 +71,7 @@ pub(super) fn partition_evidence(
         rates,
         signs,
         limit: allowance.limit,
-        is_interpolated: reading.is_late_by_interpolation(context),
+        is_late_only_by_interpolation: reading.is_late_by_interpolation(context),
         ..PartitionEvidence::default()
     }
 }
@@ -158,7 +158,8 @@ fn commit_signs(
         has_moved: track.moved_at.is_some(),
         // A new owner commits the offset at which it starts.
         repeats: stall.is_within_patience(track.recommitted_at.map(|at| now.since(at) + COMMIT_GRACE))
-            && handover.is_none_or(|handover| now.since(handover.last_owner_at) + COMMIT_GRACE >= LEAST_PATIENCE),
+            && handover
+                .is_none_or(|handover| now.since(handover.last_owner_at) + COMMIT_GRACE >= MIN_COMMIT_OVERDUE_TIME),
         owner_moves: stall.owner_moves,
         unheld: (alone && moves)
             || (stall.is_within_patience(owner.since_standalone_commit) && (in_turn || stall.is_overtaken)),
@@ -218,7 +219,7 @@ fn crash_loop(
     context: &PollContext<'_>,
 ) -> Option<usize> {
     let group = context.poll;
-    if stalled_for < CRASH_LOOP_TIME || group.is_deploying {
+    if stalled_for < MIN_CRASH_LOOP_STALL || group.is_deploying {
         return None;
     }
     // The restarts of a static member cause no rebalance.
@@ -227,6 +228,6 @@ fn crash_loop(
     let stalled = StalledPartition { topic: reading.poll.topic, partition: reading.poll.partition, stalled_for };
     let assignor = group.description.assignor.as_ref();
     let departures =
-        group.rebalances_now.and_then(|now| membership::crash_loop(&stalled, group.rebalances, assignor, now));
-    departures.max(restarts.filter(|restarts| is_static && *restarts >= CRASH_LOOP_OWNERS))
+        group.now_by_rebalance_clock.and_then(|now| membership::crash_loop(&stalled, group.rebalances, assignor, now));
+    departures.max(restarts.filter(|restarts| is_static && *restarts >= MIN_CRASH_LOOP_OWNERS))
 }

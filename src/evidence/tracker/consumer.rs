@@ -10,8 +10,8 @@ use crate::evidence::progress::{CommitTime, ConsumerProgress, Offsets, RecordCos
 use crate::evidence::{Direction, LogHistory, PartitionLag, Rate};
 use crate::model::{At, GroupKind, Member, Name};
 use crate::tuning::{
-    COMMIT_GRACE, FIRST_COMMIT_OVERDUE_AFTER, INPUT_RATE_WINDOW, LEAST_PATIENCE, LONGEST_CYCLE,
-    MAX_UNCOMMITTED_LAG_SHARE, SHORTEST,
+    COMMIT_GRACE, FIRST_COMMIT_OVERDUE_AFTER, INPUT_RATE_WINDOW, MAX_ASSUMED_COMMIT_INTERVAL,
+    MAX_UNCOMMITTED_LAG_SHARE, MIN_COMMIT_OVERDUE_TIME, SHORTEST,
 };
 
 /// The kind of consumer that reads a set of partitions.
@@ -204,7 +204,7 @@ impl Consumer {
                 _ if consumer_kind == ConsumerKind::Nobody => SHORTEST,
                 Some(late) => late.max(context.usual_commit_pause),
                 None if readings.iter().any(|reading| reading.exceeds_any_commit_interval(group.now)) => 2 * SHORTEST,
-                None if consumer_kind == ConsumerKind::Group => LONGEST_CYCLE,
+                None if consumer_kind == ConsumerKind::Group => MAX_ASSUMED_COMMIT_INTERVAL,
                 None => FIRST_COMMIT_OVERDUE_AFTER,
             };
         let lag: f64 = readings.iter().map(|reading| reading.records() as f64).sum();
@@ -216,7 +216,7 @@ impl Consumer {
             && (progress.commits_rarely()
                 || lag <= throughput * progress.late_after().unwrap_or_default().as_secs_f64());
         let processed_lag_share =
-            if progress.is_saturated() && time_without_advance <= late_after.unwrap_or(LEAST_PATIENCE) {
+            if progress.is_saturated() && time_without_advance <= late_after.unwrap_or(MIN_COMMIT_OVERDUE_TIME) {
                 let age = progress.time_since_commit(seen).min(cycle);
                 ((throughput * age.as_secs_f64() - progress.max_records_committed_ahead()) / lag.max(1.0))
                     .clamp(0.0, MAX_UNCOMMITTED_LAG_SHARE)
@@ -388,9 +388,10 @@ impl PartitionReading<'_> {
     pub(super) fn exceeds_any_commit_interval(&self, now: At) -> bool {
         let Some(age) = self.age else { return false };
         let input = || self.log.input_rate_before(SHORTEST, now).map(|rate| rate.per_second);
-        age.time > LONGEST_CYCLE
+        age.time > MAX_ASSUMED_COMMIT_INTERVAL
             || (self.is_before_history()
-                && input().is_some_and(|input| self.records() as f64 > input * LONGEST_CYCLE.as_secs_f64()))
+                && input()
+                    .is_some_and(|input| self.records() as f64 > input * MAX_ASSUMED_COMMIT_INTERVAL.as_secs_f64()))
     }
 }
 
@@ -423,8 +424,8 @@ impl ConsumerState<'_> {
         context: &PollContext<'_>,
     ) -> (PartitionRates, Direction) {
         let (progress, now) = (self.progress, context.poll.now);
-        let at_rest =
-            self.time_without_advance > self.late_after.unwrap_or(LEAST_PATIENCE).max(context.usual_commit_pause);
+        let at_rest = self.time_without_advance
+            > self.late_after.unwrap_or(MIN_COMMIT_OVERDUE_TIME).max(context.usual_commit_pause);
         let (known, lag) = (reading.offset.is_some(), reading.records());
         let estimate = if known { progress.partition(index) } else { None };
         let lately = self.input_window_after_burst.and_then(|span| reading.log.input_rate_before(span, now));

@@ -9,7 +9,7 @@ use super::track::ages::RecordAge;
 use super::{AgeTrend, PartitionEvidence, PollContext, waits};
 use crate::evidence::{Direction, TimeLag};
 use crate::model::At;
-use crate::tuning::{LONGEST_CYCLE, RATE_NOISE, SAFE_THROUGHPUT_SHARE, SHORTEST};
+use crate::tuning::{MAX_ASSUMED_COMMIT_INTERVAL, RELATIVE_RATE_NOISE, SAFE_THROUGHPUT_SHARE, SHORTEST};
 
 /// How far a late partition has got with draining its backlog.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -97,7 +97,7 @@ pub(super) fn update_backlog_course(
         let is_older_than_watch = !signs.has_moved && signs.silent + SHORTEST >= signs.watched;
         let hangs = owner.is_stalled
             && is_older_than_watch
-            && reading.time_lag.at_least() > Some(LONGEST_CYCLE)
+            && reading.time_lag.at_least() > Some(MAX_ASSUMED_COMMIT_INTERVAL)
             && signs.silent >= 2 * SHORTEST;
         let age = reading.time_lag.at_least().unwrap_or_default();
         // Nothing that was learned excuses more records than `--lag`.
@@ -173,7 +173,8 @@ fn update_backlog_marks(
     let input: Option<f64> = readings().map(|reading| Some(evidence[reading.index].rates.written?.per_second)).sum();
     let oldest = readings().map(|reading| estimated_age(reading, &evidence[reading.index])).max().unwrap_or_default();
     let sample = BacklogSample {
-        is_input_low: input.is_some_and(|input| input * oldest.as_secs_f64() < (1.0 - RATE_NOISE) * total as f64),
+        is_input_low: input
+            .is_some_and(|input| input * oldest.as_secs_f64() < (1.0 - RELATIVE_RATE_NOISE) * total as f64),
         is_resumed: readings().any(|reading| waits::is_resumed(reading, context)),
         records: total,
         max_records_ahead: owner.max_records_committed_ahead(),

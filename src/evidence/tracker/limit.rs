@@ -134,7 +134,7 @@ impl GroupLimits {
         };
         // Runs that commit nothing are failed starts.
         let run_period = self.usual_waits[WaitKind::Absence as usize]
-            .filter(|usual| Limit::usual_stop_covers(*usual, standstill.stalled_out_of_turn))
+            .filter(|usual| Limit::is_within_usual_absence(*usual, standstill.stalled_out_of_turn))
             .or_else(|| Some(self.limit_for_daily_rest(WaitKind::Absence, reading, context)?.usual_wait()?.1));
         AppliedLimit {
             limit: raised.map_or(self.configured, Limit::Raised),
@@ -194,7 +194,7 @@ impl Limit {
     }
 
     /// Whether `wait` is still normal for a job whose absences usually last `usual`.
-    pub(crate) fn usual_stop_covers(usual: Duration, wait: Duration) -> bool {
+    pub(crate) fn is_within_usual_absence(usual: Duration, wait: Duration) -> bool {
         wait <= RaisedLimit::Usual(WaitKind::Absence, usual).time()
     }
 

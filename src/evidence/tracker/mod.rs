@@ -46,7 +46,7 @@ use super::freshness::Looks;
 use super::learned::{Learned, Wait, WaitKind};
 use crate::model::{At, GroupKind, Member, Name, Wall};
 use crate::rebalances::membership;
-use crate::tuning::{MAX_RECONNECT_TIME, OUTPUT_FELL_CLEARLY, SHORTEST};
+use crate::tuning::{MAX_RECONNECT_TIME, SHORTEST, THROUGHPUT_DROP_RATIO};
 use comparison::{compare_partitions, share_steady_age_within_topics};
 use consumer::Consumer;
 pub(crate) use consumer::input_rate;
@@ -56,7 +56,7 @@ pub(crate) use limit::Limit;
 pub(crate) use poll::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll, Speed};
 pub(crate) use start::Start;
 use track::{PartitionReading, PartitionTrack};
-pub(crate) use transaction::is_held;
+pub(crate) use transaction::is_blocked_by_transaction;
 pub(crate) use usage::Usage;
 
 /// The history of one group's commits and consumers, from which the evidence of each poll is derived.
@@ -93,7 +93,7 @@ pub(crate) struct Tracker {
     /// When the last gap in the reads of the group's commits began.
     last_outage_start: Option<At>,
     /// Whether a commit seems to be past the end of its log, and another poll must confirm that.
-    pub has_unconfirmed: bool,
+    pub has_unconfirmed_past_end: bool,
     /// The number of records that the group's commits have skipped since the first poll.
     pub skipped: u64,
 }
@@ -177,7 +177,7 @@ impl Tracker {
             reading.advance.and(reading.poll.owner).is_some() && reading.lag.records() == Some(0)
         };
         self.learned.has_reached_end = context.has_reached_end || (!poll.is_past && readings.iter().any(is_at_end));
-        self.has_unconfirmed = readings.iter().any(|reading| reading.track.may_be_past_end());
+        self.has_unconfirmed_past_end = readings.iter().any(|reading| reading.track.may_be_past_end());
         self.skipped = readings.iter().fold(self.skipped, |sum, reading| sum.saturating_add(reading.skipped));
         let unmoved = readings.iter().map(|reading| reading.track.unmoved_for(poll.now)).min();
         let recorded = poll.started.zip(context.newest_commit).map(|(zero, newest)| zero.at(poll.now).since(newest));
@@ -214,7 +214,8 @@ impl Tracker {
         let previous_read_at = self.last_read_at;
         self.last_read_at = poll.seen.or(self.last_read_at);
         self.learned.expire(poll.wall_time_at(poll.now));
-        self.learned.run_period = poll.rebalances_now.and_then(|now| membership::run_period(poll.rebalances, now));
+        self.learned.run_period =
+            poll.now_by_rebalance_clock.and_then(|now| membership::run_period(poll.rebalances, now));
         let resumed = self.learned.resumed.as_deref();
         PollContext {
             poll,
@@ -256,14 +257,14 @@ impl Tracker {
         }
         self.members.shrink_to_fit();
         if let [Some(Speed { capacity: Some(capacity), kept_up_with, .. })] = speeds[..] {
-            self.rate_before_slowdown = kept_up_with.filter(|before| capacity < OUTPUT_FELL_CLEARLY * before);
+            self.rate_before_slowdown = kept_up_with.filter(|before| capacity < THROUGHPUT_DROP_RATIO * before);
         }
         speeds.into_iter().map(Option::unwrap_or_default).collect()
     }
 
     /// Whether the group may be a job or a sink whose records wait for `time` by design. That is possible if the group
     /// has run on time for less than `time`.
-    pub(crate) fn may_pause_for(&self, time: Duration) -> bool {
+    pub(crate) fn may_wait_by_design_for(&self, time: Duration) -> bool {
         [WaitKind::Pause, WaitKind::Absence].into_iter().any(|kind| self.learned.waits.may_be_by_design(kind, time))
     }
 
@@ -308,7 +309,7 @@ impl Tracker {
     }
 
     /// Whether a broker outage ended so recently that consumers may still be reconnecting.
-    pub(crate) fn brokers_were_away(&self, now: At) -> bool {
+    pub(crate) fn had_recent_broker_outage(&self, now: At) -> bool {
         self.broker_outage.is_some_and(|(_, until)| now.since(until) <= MAX_RECONNECT_TIME)
     }
 

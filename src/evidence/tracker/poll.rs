@@ -28,7 +28,7 @@ pub(crate) struct GroupPoll<'a> {
     /// The group's rebalances so far, newest first.
     pub rebalances: &'a [Arc<Rebalance>],
     /// The current time by the clock that dates the rebalances.
-    pub rebalances_now: Option<Wall>,
+    pub now_by_rebalance_clock: Option<Wall>,
     /// When the group was created, if the coordinator log shows that.
     pub created: Option<At>,
     /// Whether the group's members are being replaced one after the other.
@@ -43,7 +43,7 @@ pub(crate) struct GroupPoll<'a> {
     /// Whether the group has an incident that has been open for long enough to have paged.
     pub has_lasting_incident: bool,
     /// Returns whether a topic may count as abandoned just because enough time has passed.
-    pub may_abandon: &'a dyn Fn(&Name) -> bool,
+    pub may_count_as_abandoned: &'a dyn Fn(&Name) -> bool,
     /// How long a rewind or an outage is remembered.
     pub keep: Duration,
     pub drain_within: Duration,
@@ -62,7 +62,7 @@ impl GroupPoll<'_> {
 
     /// How long ago the last rebalance ended.
     pub(super) fn since_rebalance(&self) -> Option<Duration> {
-        self.rebalances_now.zip(self.rebalances.first()).map(|(now, newest)| now.since(newest.ended))
+        self.now_by_rebalance_clock.zip(self.rebalances.first()).map(|(now, newest)| now.since(newest.ended))
     }
 }
 
@@ -112,7 +112,7 @@ pub(crate) struct PartitionEvidence {
     pub on_time_soon: OnTimeSoon,
     pub limit: Limit,
     /// Whether the partition seems late at a past moment only by interpolation between two distant samples of its log.
-    pub is_interpolated: bool,
+    pub is_late_only_by_interpolation: bool,
 }
 
 /// How fast a consumer is, in records per second.

@@ -7,7 +7,7 @@ use crate::model::At;
 
 /// Whether an open transaction blocks a commit. `to_end` counts the offsets from the commit to the log end, and `open`
 /// those from the last stable offset to the log end.
-pub(crate) fn is_held(to_end: u64, open: u64, without_records: u64) -> bool {
+pub(crate) fn is_blocked_by_transaction(to_end: u64, open: u64, without_records: u64) -> bool {
     // A consumer may commit before it has passed the marker of the transaction before.
     open > 0 && to_end.checked_sub(open).is_some_and(|readable| readable <= without_records)
 }
@@ -20,7 +20,8 @@ impl PartitionReading<'_> {
             .offset
             .zip(self.poll.facts.end)
             .and_then(|(offset, (end, _))| end.checked_sub(offset)?.try_into().ok());
-        if to_end.is_some_and(|to_end| is_held(to_end, open, self.poll.without_records.unwrap_or(0))) {
+        if to_end.is_some_and(|to_end| is_blocked_by_transaction(to_end, open, self.poll.without_records.unwrap_or(0)))
+        {
             self.track.anomalies.to_mut().blocked_by_transaction_at = Some(context.poll.now);
         }
         self.track.anomalies.blocked_by_transaction_at

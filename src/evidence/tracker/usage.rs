@@ -8,7 +8,7 @@ use super::track::PartitionReading;
 use super::{Dormancy, GroupPoll, PollContext, Tracker};
 use crate::model::group_id::is_throwaway;
 use crate::model::{At, GroupState, Name, Wall};
-use crate::tuning::{CHANGE_LEAD, DORMANT_AFTER};
+use crate::tuning::{DORMANT_AFTER, MAX_CHANGE_TO_INCIDENT_DELAY};
 
 /// What lagtop remembers to decide whether a group is still in use, and whether it skipped records after its offsets
 /// expired.
@@ -94,10 +94,11 @@ impl Tracker {
 
     /// Whether a group that appeared at the time `other` may have replaced this group. A group that ran beside this
     /// group for long has not.
-    pub(crate) fn may_precede(&self, other: Wall) -> bool {
+    pub(crate) fn may_be_replaced_by(&self, other: Wall) -> bool {
         // Of the time before this process, it is not known which groups ran side by side.
         let alive = self.learned.alive.filter(|alive| self.usage.appeared.is_some_and(|appeared| *alive >= appeared));
-        alive.is_none_or(|alive| Some(other) > self.usage.appeared && other >= alive.minus(CHANGE_LEAD))
+        alive
+            .is_none_or(|alive| Some(other) > self.usage.appeared && other >= alive.minus(MAX_CHANGE_TO_INCIDENT_DELAY))
     }
 
     /// Drops the tracks of the topics whose commits are gone, and remembers which of their offsets were unread.
@@ -111,7 +112,7 @@ impl Tracker {
 
     /// What to remember about a deleted group in case it returns; `None` if the group had read everything, or was
     /// replaced.
-    pub(crate) fn into_expired(mut self) -> Option<Usage> {
+    pub(crate) fn into_usage_if_unread(mut self) -> Option<Usage> {
         self.expire_topics(|_| true);
         Some(self.usage).filter(|usage| !usage.unread_at_expiry.is_empty() && !usage.is_superseded)
     }

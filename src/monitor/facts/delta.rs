@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, btree_map};
 use std::sync::Arc;
 
 use super::UpdateExtent;
-use crate::evidence::freshness::fresh_after;
+use crate::evidence::freshness::freshness_limit_after;
 use crate::model::{At, Name, Snapshot};
 use crate::monitor::group::adapters;
 use crate::monitor::{Monitor, brokers_and_topics_of};
@@ -91,7 +91,7 @@ impl Monitor {
     /// The groups outside `touched` whose commits are stale at `now`. Such groups need a rebuild although no snapshot
     /// names them, as happens while no broker answers.
     pub(in crate::monitor) fn groups_with_stale_commits(&self, now: At, touched: &BTreeSet<Name>) -> Vec<Name> {
-        let max_data_age = fresh_after(self.cluster_state.progress.unwrap_or_default());
+        let max_data_age = freshness_limit_after(self.cluster_state.progress.unwrap_or_default());
         let overdue = self.groups.iter().filter(|(id, group)| {
             !touched.contains(*id)
                 && adapters::commits_confirmed_at(group, &self.cluster_state)

@@ -8,7 +8,7 @@ use crate::evidence::{GroupEvidence, GroupPoll, PartitionLag, PartitionPoll};
 use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, LogProgress, Name, Snapshot, Wall};
 use crate::monitor::facts::GroupFacts;
 use crate::monitor::memory::GroupMemory;
-use crate::rebalances::membership::has_lost_listener_for_good;
+use crate::rebalances::membership::has_lost_last_subscriber_for_good;
 use crate::rebalances::{Asked, Committed, GroupEventKind, History, Pace, Poll, Reach};
 use crate::view::{GroupView, PartitionView, RebalanceView, last_confirmed_at};
 
@@ -156,21 +156,21 @@ pub(crate) fn gather_evidence(
     let BuildContext { cluster_state, now, started, max_data_age, preferences, rules, past, .. } = *context;
     let settings = rules.of(id);
     let seen = commits_confirmed_at(group, cluster_state);
-    let rebalances_now = started.map(|zero| zero.at(now).plus(rebalances.clock_ahead.unwrap_or_default()));
+    let now_by_rebalance_clock = started.map(|zero| zero.at(now).plus(rebalances.clock_ahead.unwrap_or_default()));
     if past.is_none() {
         memory.first_live_poll.get_or_insert(now);
         update_topics_without_consumer(
             &mut memory.topics_without_consumer,
             partitions,
             rebalances,
-            rebalances_now.unwrap_or_default(),
+            now_by_rebalance_clock.unwrap_or_default(),
         );
     }
     // As for a dormant group, time alone decides only where nothing shows that someone misses the records.
     let is_missed = |topic: &Name| {
         settings.is_named
             || settings.has_own_limit
-            || memory.incidents.is_critical_in(topic)
+            || memory.incidents.has_critical_partition_in(topic)
             || memory.topics_without_consumer.contains(topic)
     };
     // Only partitions without a commit need it, and few groups have any.
@@ -189,7 +189,7 @@ pub(crate) fn gather_evidence(
         fresh: max_data_age,
         started,
         rebalances: &rebalances.list,
-        rebalances_now,
+        now_by_rebalance_clock,
         created: started.zip(created).map(|(zero, created)| zero.when(created)),
         is_deploying: rebalances.restart.is_some(),
         is_past: past.is_some(),
@@ -197,7 +197,7 @@ pub(crate) fn gather_evidence(
         limit: settings.limit(),
         is_named: settings.is_named,
         has_lasting_incident: memory.has_lasting_incident(now),
-        may_abandon: &|topic| settings.has_abandoned_after || !is_missed(topic),
+        may_count_as_abandoned: &|topic| settings.has_abandoned_after || !is_missed(topic),
         keep: preferences.keep,
         drain_within: preferences.drain_within,
     };
@@ -215,7 +215,7 @@ fn update_topics_without_consumer(
     for of_topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
         let topic = of_topic[0].topic;
         let has_lost_listener =
-            |poll: &PartitionPoll<'_>| has_lost_listener_for_good(topic, poll.partition, rebalances, now);
+            |poll: &PartitionPoll<'_>| has_lost_last_subscriber_for_good(topic, poll.partition, rebalances, now);
         match of_topic[0].facts.subscribed {
             Some(true) => lost.retain(|known| known != topic),
             Some(false) if !lost.contains(topic) && of_topic.iter().any(has_lost_listener) => lost.push(topic.clone()),

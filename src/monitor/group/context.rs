@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::assessment::Conditions;
+use crate::assessment::AssessmentContext;
 use crate::evidence::Between;
 use crate::evidence::limits::rule_book::RuleBook;
 use crate::evidence::logs::Logs;
@@ -31,9 +31,9 @@ pub(in crate::monitor) struct BuildContext<'a> {
 }
 
 impl<'a> BuildContext<'a> {
-    pub(in crate::monitor) fn conditions(&self) -> Conditions<'a> {
+    pub(in crate::monitor) fn conditions(&self) -> AssessmentContext<'a> {
         let Self { now, started, rules, logs, preferences, past, .. } = *self;
-        Conditions { now, started, is_past: past.is_some(), drain_within: preferences.drain_within, rules, logs }
+        AssessmentContext { now, started, is_past: past.is_some(), drain_within: preferences.drain_within, rules, logs }
     }
 
     /// Whether the group's lag counts up to the last stable offset, as for `isolation.level=read_committed`.

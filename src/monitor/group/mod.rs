@@ -25,8 +25,8 @@ use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Sc
 use crate::plan::{Answered, Basis, Facts, Question};
 use crate::rank::Verdict;
 use crate::rebalances::idle::AssignmentState;
-use crate::rebalances::{IdleReason, rebalance_time};
-use crate::verdict::JudgedAt;
+use crate::rebalances::{IdleReason, typical_rebalance_duration};
+use crate::verdict::JudgementContext;
 use crate::view::lag_curve::LagChart;
 use crate::view::{GroupView, MemberView, PartitionView, RebalanceView, VerdictSince, sums};
 use context::BuildContext;
@@ -47,7 +47,7 @@ pub(super) enum DetailLevel {
 pub(super) struct BuiltGroup {
     pub view: GroupView,
     pub speeds: Vec<Speed>,
-    pub judged_at: JudgedAt,
+    pub judged_at: JudgementContext,
 }
 
 /// Adds one poll to the group's `memory`, and returns the group's view with its verdict.
@@ -133,7 +133,7 @@ pub(super) fn build(
         view.lazy_plan.question = Question::of(preferences.assignor);
     }
     if membership.count == 0 {
-        drain_times::of_standalone(&mut view, evidence.standalone);
+        drain_times::set_standalone_drain_time(&mut view, evidence.standalone);
     }
     let conditions = context.conditions();
     let judged_at = findings::begin(&mut view, membership, &conditions);
@@ -141,7 +141,7 @@ pub(super) fn build(
     if is_estimate && memory.incidents.open().is_none() {
         // An estimate opens no incident, so this moment stays UNKNOWN.
         memory.verdict_since = VerdictSince::default();
-        memory.incidents.lose_sight();
+        memory.incidents.record_observation_gap();
     } else {
         assessment::assess(&mut view, &evidence.partitions, judged_at, &mut memory.for_assessment(), &conditions);
         memory.incidents.record(&view.judgement, view.time_lag, context.now, preferences.keep);
@@ -163,10 +163,10 @@ pub(crate) fn add_members_and_row_verdicts(
     described: &FlatGroup,
     speeds: &[Speed],
     metadata: &Snapshot,
-    judged_at: JudgedAt,
+    judged_at: JudgementContext,
 ) {
     add_members(view, described, speeds, Some(metadata));
-    findings::judge_rows(view, judged_at);
+    findings::rejudge_partitions_and_members(view, judged_at);
 }
 
 fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], metadata: Option<&Snapshot>) {
@@ -193,7 +193,7 @@ fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], me
                 reset: view.lazy_plan.start.reset(),
                 reconciling: members.iter().any(|member| member.reconciling),
                 capacity: &capacity,
-                rebalance: rebalance_time(&view.rebalances, &described.outline.members),
+                rebalance: typical_rebalance_duration(&view.rebalances, &described.outline.members),
             },
         );
         if view.lazy_plan.start == Start::Oldest && basis.uncommitted.iter().any(|(_, records)| *records > 0) {

@@ -14,7 +14,7 @@ const MINUTE: i64 = 60;
 fn restarted(observer: &Observer) -> Observer {
     let mut state = observer.monitor.saved_state().unwrap();
     state.groups = serde_json::from_str(&serde_json::to_string(&state.groups).unwrap()).unwrap();
-    Observer::with(Monitor::default().resuming_any(vec![state], false))
+    Observer::with(Monitor::default().resuming_from_saved_states(vec![state], false))
 }
 
 /// What an alert would make of it.
@@ -153,7 +153,8 @@ fn a_service_that_died_before_the_restart_is_not_dormant_and_its_records_keep_th
     let (mut simulation, state) = dead_service();
     simulation.run(26 * 60 * MINUTE);
     assert!(Observer::default().poll(&simulation, true).is_dormant());
-    let group = Observer::with(Monitor::default().resuming_any(vec![state], false)).poll(&simulation, true);
+    let group =
+        Observer::with(Monitor::default().resuming_from_saved_states(vec![state], false)).poll(&simulation, true);
     assert_eq!(group.judgement.severity, Severity::Critical);
     assert!(
         group.time_lag.at_least().unwrap().as_secs().abs_diff(simulation.age() as u64) < 30,
@@ -168,7 +169,7 @@ fn a_resumed_incident_stays_open_until_the_group_is_read() {
     let (mut simulation, state) = dead_service();
     simulation.start();
     simulation.run(10 * MINUTE);
-    let mut observer = Observer::with(Monitor::default().resuming_any(vec![state], false));
+    let mut observer = Observer::with(Monitor::default().resuming_from_saved_states(vec![state], false));
     observer.monitor.fold(Frame::Hello(crate::frame::Hello {
         started: crate::diagnosis::simulator::observer::EPOCH,
         ..Default::default()
@@ -187,7 +188,9 @@ fn the_state_of_another_cluster_or_of_the_future_is_not_used() {
     let (mut simulation, state) = dead_service();
     simulation.run(26 * 60 * MINUTE);
     let is_dormant = |state| {
-        Observer::with(Monitor::default().resuming_any(vec![state], false)).poll(&simulation, true).is_dormant()
+        Observer::with(Monitor::default().resuming_from_saved_states(vec![state], false))
+            .poll(&simulation, true)
+            .is_dormant()
     };
     assert!(is_dormant(SavedState { cluster_id: Some("other".into()), ..state.clone() }));
     for days in [-400, 2] {
@@ -206,7 +209,7 @@ fn a_critical_group_that_vanishes_is_reported_for_a_day_or_until_it_returns() {
         monitor.vanished()
     };
     let new_process = |state| {
-        let mut monitor = Monitor::default().resuming_any(vec![state], false);
+        let mut monitor = Monitor::default().resuming_from_saved_states(vec![state], false);
         monitor.view.started = simulation.observer.monitor.view.started;
         monitor
     };

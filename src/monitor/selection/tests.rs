@@ -173,12 +173,14 @@ fn no_look_at_a_retired_group_makes_it_critical() {
 #[test]
 fn an_added_group_continues_its_saved_incident_and_a_dropped_one_has_not_vanished() {
     let saved = Run::start(Monitor::default(), ALL).poll(20).monitor.saved_state().unwrap();
-    let mut adding =
-        Run::start(Monitor::default().resuming_any(vec![], true).with_unselected(vec![saved.clone()]), "sorter");
+    let mut adding = Run::start(
+        Monitor::default().resuming_from_saved_states(vec![], true).with_saved_unselected_groups(vec![saved.clone()]),
+        "sorter",
+    );
     adding.now = 2 * DAY;
     assert!(adding.poll(3).select(ALL).poll(3).is_critical("ledger"));
 
-    let mut dropping = Run::start(Monitor::default().resuming_any(vec![saved], true), ALL);
+    let mut dropping = Run::start(Monitor::default().resuming_from_saved_states(vec![saved], true), ALL);
     dropping.now = 2 * DAY;
     assert_eq!(dropping.select("sorter").poll(3).monitor.vanished(), []);
     assert!(dropping.select(ALL).poll(3).is_critical("ledger"));

@@ -10,7 +10,7 @@ use crate::assign::stack::Stack;
 use crate::assign::switch::Setup;
 use crate::model::{At, Wall};
 use crate::plan::forecast::promise::ForecastTracker;
-use crate::plan::{BrokenPromise, HeldFigures};
+use crate::plan::{MissedForecast, StablePlanInputs};
 use crate::view::GroupView;
 
 /// How often lagtop tries to identify a group's client library from its assignment. Each try runs the assignors of the
@@ -27,12 +27,12 @@ pub(crate) struct Consumers {
     inferred_client: Option<Client>,
     /// The partitions that no member can read faster than a certain rate.
     pub limits: Option<Arc<[PartitionLimit]>>,
-    broken_promise: Option<Arc<BrokenPromise>>,
+    missed_forecast: Option<Arc<MissedForecast>>,
 }
 
 /// What the monitor has learned about a group's consumers, kept from one poll to the next.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Experience {
+pub(crate) struct ConsumerObservations {
     /// The client library that an assignment has revealed. It is remembered because a later assignment, such as one
     /// partition for each member, may fit every library.
     inferred_client: Option<Client>,
@@ -47,7 +47,7 @@ struct BacklogHistory {
     forecasts: ForecastTracker,
 }
 
-impl Experience {
+impl ConsumerObservations {
     /// Learns from a group that was just assessed, and stores the client library and the partition limits in its view.
     pub(crate) fn observe(&mut self, group: &mut GroupView, now: At) {
         group.lazy_advice.consumers.inferred_client = self.inferred_client;
@@ -69,9 +69,14 @@ impl Experience {
 
     /// Compares the effect of the group's last change with the forecast for that change, and stores a miss in the view.
     /// `group.changes` must be filled in already. `figures` are the figures that plans are currently made from.
-    pub(crate) fn check_promise(&mut self, group: &mut GroupView, figures: Option<&HeldFigures>, now: Wall) {
+    pub(crate) fn check_last_change_against_forecast(
+        &mut self,
+        group: &mut GroupView,
+        figures: Option<&StablePlanInputs>,
+        now: Wall,
+    ) {
         if let Some(backlog) = &mut self.backlog {
-            group.lazy_advice.consumers.broken_promise = backlog.forecasts.observe(group, figures, now);
+            group.lazy_advice.consumers.missed_forecast = backlog.forecasts.observe(group, figures, now);
         }
     }
 }
@@ -103,13 +108,13 @@ impl GroupView {
     }
 
     /// The forecast that the group's last change of assignor or member count failed to meet, if any.
-    pub(crate) fn broken_promise(&self) -> Option<&BrokenPromise> {
-        self.lazy_advice.consumers.broken_promise.as_deref()
+    pub(crate) fn missed_forecast(&self) -> Option<&MissedForecast> {
+        self.lazy_advice.consumers.missed_forecast.as_deref()
     }
 
     /// Whether the group's last change added members, and the throughput did not rise as forecast.
     pub(crate) fn has_scaled_in_vain(&self) -> bool {
-        self.broken_promise().is_some_and(|broken| broken.has_scaled_in_vain)
+        self.missed_forecast().is_some_and(|broken| broken.has_scaled_in_vain)
     }
 
     /// The group's client library, assignor and kind of membership, which decide the instructions for switching

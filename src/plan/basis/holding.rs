@@ -53,7 +53,7 @@ struct PlanInputs {
 
 /// The rates and backlogs that a group's plans are made from. They are kept across polls so that plans stay stable.
 #[derive(Debug, Clone)]
-pub(crate) struct HeldFigures {
+pub(crate) struct StablePlanInputs {
     /// The figures that the recommendation normally comes from. They are kept for up to five minutes.
     baseline: Arc<PlanInputs>,
     /// Newer figures, used when the latest poll contradicts the recommendation that follows from `baseline`.
@@ -66,7 +66,7 @@ pub(crate) struct HeldFigures {
     cached_options: Option<Arc<OnceLock<Arc<RatedReview>>>>,
 }
 
-impl HeldFigures {
+impl StablePlanInputs {
     /// Returns the figures to keep after a poll, and stores them in the group's view too. `held` has the figures of the
     /// previous poll, which are renewed only if they are outdated.
     pub(crate) fn after(held: Option<Self>, group: &mut GroupView, now: At, within: Duration) -> Option<Self> {

@@ -19,7 +19,7 @@ use crate::assign::TopicPartition;
 use crate::assign::client::Client;
 use crate::evidence::PartitionLag;
 use crate::model::{Name, Wall};
-use crate::tuning::RATE_NOISE;
+use crate::tuning::RELATIVE_RATE_NOISE;
 use crate::view::{GroupView, PartitionView};
 
 /// The shortest rate window, and the lowest record age, that count as evidence of a speed limit. A shorter window shows
@@ -140,12 +140,12 @@ impl PartitionSpeeds {
             self.most_crowded = Some(before);
         }
         self.fastest = self.fastest.max(sample.speed);
-        let is_same_speed = |other: f64| (sample.speed - other).abs() <= RATE_NOISE * other;
+        let is_same_speed = |other: f64| (sample.speed - other).abs() <= RELATIVE_RATE_NOISE * other;
         if is_main_work && self.speed_when_crowded().is_some_and(is_same_speed) {
             self.limit = Some(sample.speed);
         }
         // A new release of the application may have made the handler faster.
-        self.limit.take_if(|limit| sample.speed > (1.0 + RATE_NOISE) * *limit);
+        self.limit.take_if(|limit| sample.speed > (1.0 + RELATIVE_RATE_NOISE) * *limit);
     }
 
     /// The partition's speed in its most crowded earlier assignment, if its owner now has so much less other work that

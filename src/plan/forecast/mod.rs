@@ -21,7 +21,7 @@ use crate::assign::by_rate::USABLE;
 use crate::assign::{Assignment, GroupInput, TopicPartition};
 use crate::evidence::{Drain, MemberForecast, NoDrain};
 use crate::model::Name;
-use crate::tuning::UNMEASURED;
+use crate::tuning::UNMEASURED_SPEED_SHARE_BOUNDS;
 
 /// The rates and backlogs of a group, indexed like its [`GroupInput`].
 #[derive(Debug, Clone, Default, PartialEq, serde::Serialize, serde::Deserialize)]
@@ -82,7 +82,9 @@ impl Pace {
     pub(crate) fn cautious_capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
         self.capacities_assuming(group, |measured| {
             let slowest = measured.iter().copied().fold(f64::INFINITY, f64::min);
-            median(measured).map(|median| slowest.min(UNMEASURED.1 * median).max(UNMEASURED.0 * median))
+            median(measured).map(|median| {
+                slowest.min(UNMEASURED_SPEED_SHARE_BOUNDS.1 * median).max(UNMEASURED_SPEED_SHARE_BOUNDS.0 * median)
+            })
         })
     }
 

@@ -7,12 +7,12 @@ use crate::evidence::{Drain, MemberForecast};
 use crate::plan::Basis;
 use crate::plan::basis::partition_limits::PartitionLimit;
 use crate::plan::options::cure::longest_drain;
-use crate::tuning::{RATE_NOISE, SLOWER};
+use crate::tuning::{RELATIVE_RATE_NOISE, SLOW_MEMBER_SPEED_RATIO};
 
 impl Basis {
     /// Whether a member only seems slow because it has fewer busy partitions than its peers. With one handler for each
     /// partition, a member that reads 5/s from one is as fast as a peer that reads 15/s from three.
-    pub(crate) fn has_usual_handlers(&self, member: usize, limits: &[PartitionLimit]) -> bool {
+    pub(crate) fn is_as_fast_per_partition_as_peers(&self, member: usize, limits: &[PartitionLimit]) -> bool {
         let limit = |tp: &TopicPartition| {
             let index = limits.binary_search_by_key(tp, |limit| limit.partition).ok()?;
             Some(limits[index].per_second)
@@ -22,7 +22,12 @@ impl Basis {
         let Some(own) = self.input.members[member].owned.iter().filter_map(limit).reduce(f64::max) else {
             return false;
         };
-        self.input.members.iter().flat_map(|peer| &peer.owned).filter_map(speed).all(|other| own >= SLOWER * other)
+        self.input
+            .members
+            .iter()
+            .flat_map(|peer| &peer.owned)
+            .filter_map(speed)
+            .all(|other| own >= SLOW_MEMBER_SPEED_RATIO * other)
     }
 }
 
@@ -83,6 +88,8 @@ impl Solver<'_> {
                 .min(self.cost_weighted_speed_limit(*partition).unwrap_or(f64::INFINITY))
         };
         // The capacity was measured at these same limits, so the sum equals the capacity except for noise.
-        capacity.is_some_and(|capacity| partitions.iter().map(readable).sum::<f64>() <= (1.0 + RATE_NOISE) * capacity)
+        capacity.is_some_and(|capacity| {
+            partitions.iter().map(readable).sum::<f64>() <= (1.0 + RELATIVE_RATE_NOISE) * capacity
+        })
     }
 }

@@ -11,9 +11,9 @@ use crate::assign::{Assignor, TopicPartition};
 use crate::evidence::Drain;
 use crate::model::figures::rate;
 use crate::model::{Name, Wall};
-use crate::plan::{Basis, HeldFigures, Question};
+use crate::plan::{Basis, Question, StablePlanInputs};
 use crate::rebalances::Change;
-use crate::tuning::{COMPLETE, MAX_GAP_WITHIN_ROLLOUT, RATE_ROSE};
+use crate::tuning::{COMPLETE, MAX_GAP_WITHIN_ROLLOUT, RATE_RISE_FACTOR};
 use crate::view::{GroupView, PartitionView};
 
 /// A forecast counts as missed if the drain takes more than this many times as long. At a load of 90 %, a capacity that
@@ -29,14 +29,14 @@ pub(in crate::plan) struct ForecastTracker {
     before_rollout: Option<GroupBeforeChange>,
     /// The end time of the most recent rollout, and the forecast for that rollout if there was one.
     promise: Option<(Wall, Option<ChangeForecast>)>,
-    broken: Option<Arc<BrokenPromise>>,
+    broken: Option<Arc<MissedForecast>>,
 }
 
 /// The figures from which lagtop made its forecasts for a group in one poll.
 #[derive(Debug, Clone)]
 struct GroupBeforeChange {
     basis: Arc<Basis>,
-    figures: HeldFigures,
+    figures: StablePlanInputs,
     /// When the group's last rebalance before this poll ended.
     assigned_at: Option<Wall>,
 }
@@ -66,7 +66,7 @@ struct RecoveringPartition {
 
 /// A forecast that did not come true after the group changed its assignor or its member count.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct BrokenPromise {
+pub(crate) struct MissedForecast {
     /// The drain time that was forecast.
     time: Duration,
     miss: MissReason,
@@ -98,9 +98,9 @@ impl ForecastTracker {
     pub(in crate::plan) fn observe(
         &mut self,
         group: &GroupView,
-        figures: Option<&HeldFigures>,
+        figures: Option<&StablePlanInputs>,
         now: Wall,
-    ) -> Option<Arc<BrokenPromise>> {
+    ) -> Option<Arc<MissedForecast>> {
         let now = now.plus(group.rebalances.clock_ahead.unwrap_or_default());
         let assigned_at = group.rebalances.list.first().map(|rebalance| rebalance.ended);
         if let Some(before) = self.latest.take_if(|latest| latest.assigned_at != assigned_at) {
@@ -164,10 +164,10 @@ impl ForecastTracker {
         if !late.is_empty() || !is_open {
             self.broken = promise.miss(&late, change, basis).map(|miss| {
                 // The total cannot show what one more member did in a group that lacked only a few per cent.
-                let was_to_show = change.before.is_some_and(|before| promise.input > RATE_ROSE * before);
+                let was_to_show = change.before.is_some_and(|before| promise.input > RATE_RISE_FACTOR * before);
                 let has_scaled_in_vain =
                     change.members.1 > change.members.0 && was_to_show && matches!(miss, MissReason::NoFaster { .. });
-                Arc::new(BrokenPromise { time: promise.time, miss, has_scaled_in_vain })
+                Arc::new(MissedForecast { time: promise.time, miss, has_scaled_in_vain })
             });
         }
     }
@@ -222,9 +222,9 @@ impl ChangeForecast {
             return Some(MissReason::KeptTogether(self.assignor, pair));
         }
         let (input, now) = (total_input(after), change.after?);
-        Some(if input > RATE_ROSE * self.input {
+        Some(if input > RATE_RISE_FACTOR * self.input {
             MissReason::InputRose { before: self.input, now: input }
-        } else if now > RATE_ROSE * change.before? {
+        } else if now > RATE_RISE_FACTOR * change.before? {
             MissReason::TooLittleFaster { before: change.before?, now }
         } else {
             MissReason::NoFaster { throughput: now }
@@ -245,7 +245,7 @@ fn total_input(basis: &Basis) -> f64 {
 }
 
 /// Formats as `was to clear the lag in 2m, but roundrobin kept orders-1 and orders-2 together`.
-impl fmt::Display for BrokenPromise {
+impl fmt::Display for MissedForecast {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "was to clear the lag in {}, but ", Drain::In(self.time))?;
         match &self.miss {

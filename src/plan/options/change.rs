@@ -18,7 +18,7 @@ const PREDICTABLE_ASSIGNORS: [Assignor; 4] =
 
 /// A change that an operator can make to a group that is behind.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) enum Change {
+pub(crate) enum PlannedChange {
     /// Leave the group as it is.
     #[default]
     Leave,
@@ -89,24 +89,24 @@ impl Basis {
     }
 
     /// Describes a choice as a change: a plain scale-out if the assignor stays, and otherwise a switch of the assignor.
-    pub(in crate::plan) fn change(&self, Choice { assignor, more_members }: Choice) -> Change {
+    pub(in crate::plan) fn change(&self, Choice { assignor, more_members }: Choice) -> PlannedChange {
         if more_members > 0 && self.assignor_for_scale_out() == Some(assignor) {
-            Change::Members(self.input.members.len() + more_members)
+            PlannedChange::Members(self.input.members.len() + more_members)
         } else {
-            Change::Assignor(assignor, more_members)
+            PlannedChange::Assignor(assignor, more_members)
         }
     }
 
     /// The assignor and the added members that a change amounts to. `None` for changes that are neither a switch nor a
     /// scale-out.
-    pub(super) fn choice(&self, change: &Change) -> Option<Choice> {
+    pub(super) fn choice(&self, change: &PlannedChange) -> Option<Choice> {
         match *change {
-            Change::Assignor(assignor, more_members) => Some(Choice { assignor, more_members }),
-            Change::Members(members) => Some(Choice {
+            PlannedChange::Assignor(assignor, more_members) => Some(Choice { assignor, more_members }),
+            PlannedChange::Members(members) => Some(Choice {
                 assignor: self.assignor_for_scale_out()?,
                 more_members: members.checked_sub(self.input.members.len())?,
             }),
-            Change::Leave | Change::Without(_) | Change::Replace(_) => None,
+            PlannedChange::Leave | PlannedChange::Without(_) | PlannedChange::Replace(_) => None,
         }
     }
 
@@ -124,7 +124,7 @@ impl Basis {
     }
 }
 
-impl Change {
+impl PlannedChange {
     /// The what-if question for this change, if the change switches the assignor.
     pub(crate) fn reassignment(&self) -> Option<Question> {
         let Self::Assignor(assignor, more_members) = *self else { return None };
@@ -132,7 +132,7 @@ impl Change {
     }
 
     /// Whether the change stops or replaces a single slow member.
-    pub(crate) fn is_of_one_member(&self) -> bool {
+    pub(crate) fn targets_slow_member(&self) -> bool {
         matches!(self, Self::Without(_) | Self::Replace(_))
     }
 
@@ -170,7 +170,7 @@ impl Change {
     }
 }
 
-impl fmt::Display for Change {
+impl fmt::Display for PlannedChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Leave => f.write_str("leave it"),

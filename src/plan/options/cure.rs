@@ -16,7 +16,7 @@ use crate::model::Name;
 use crate::model::figures::{and_more, plural, rate};
 use crate::plan::forecast::Pace;
 use crate::plan::forecast::solver::{Solution, Solver};
-use crate::tuning::HOT;
+use crate::tuning::HOT_PARTITION_INPUT_FACTOR;
 
 /// A partition that does catch up counts as hot only if it takes at least this many times as long as the next slowest.
 const MIN_HOT_DRAIN_TIME_RATIO: f64 = 2.0;
@@ -28,12 +28,12 @@ pub(crate) struct Cure {
     /// drain time.
     pub curable: Drain,
     /// Set if only some late partitions catch up. `None` if all of them catch up together, or none does.
-    pub partial: Option<PartialCure>,
+    pub partial: Option<PartialRecovery>,
 }
 
 /// A forecast in which some late partitions catch up, and others never do or take much longer.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct PartialCure {
+pub(crate) struct PartialRecovery {
     /// The number of partitions that have a backlog now, or are on an overloaded member.
     pub late: usize,
     /// The number of late partitions that catch up.
@@ -242,7 +242,7 @@ impl Solver<'_> {
         Cure { curable: longest_drain(self.member_drains_without_hot(solved)), partial: self.partial_cure(solved) }
     }
 
-    fn partial_cure(&self, solved: &Solution<'_>) -> Option<PartialCure> {
+    fn partial_cure(&self, solved: &Solution<'_>) -> Option<PartialRecovery> {
         let is_growing_now =
             |partition: &TopicPartition| self.currently_growing_partitions().binary_search(partition).is_ok();
         let is_late = |partition: &TopicPartition| self.pace.backlog(*partition) > 0 || is_growing_now(partition);
@@ -283,7 +283,7 @@ impl Solver<'_> {
             harmed,
             fate,
         };
-        Some(PartialCure { late: cured + remaining.filter(is_late).count(), cured, time, remainder })
+        Some(PartialRecovery { late: cured + remaining.filter(is_late).count(), cured, time, remainder })
     }
 
     /// The records per second that the given members receive beyond their capacities, in records of the topic of
@@ -311,7 +311,7 @@ impl Solver<'_> {
         let inputs = &self.pace.written[partition.topic as usize];
         let input = self.pace.written(partition).unwrap_or(0.0);
         let others = inputs.iter().flatten().sum::<f64>() - input;
-        let stands_out = inputs.len() > 1 && input * (inputs.len() - 1) as f64 > HOT * others;
+        let stands_out = inputs.len() > 1 && input * (inputs.len() - 1) as f64 > HOT_PARTITION_INPUT_FACTOR * others;
         if stands_out { Limit::HotKeys } else { Limit::TooFewPartitions }
     }
 }
@@ -335,7 +335,7 @@ pub(super) fn drains_within(drain: Drain, within: Duration) -> bool {
 impl Cure {
     /// Whether the partitions that catch up justify a rebalance, even if the group as a whole drains no sooner. `now`
     /// is the forecast for the current assignment, under which `growing_now` partitions never catch up.
-    pub(in crate::plan) fn gains_in_part(
+    pub(in crate::plan) fn is_partial_gain_worthwhile(
         &self,
         now: &Self,
         currently_growing_partitions: usize,
@@ -356,9 +356,9 @@ impl Cure {
     }
 }
 
-impl PartialCure {
+impl PartialRecovery {
     /// Describes the partitions that catch up, such as `7 of 8 late partitions catch up in 9m`.
-    pub(crate) fn cured_words(&self) -> String {
+    pub(crate) fn describe_partitions_catching_up(&self) -> String {
         let verb = if self.cured == 1 { "catches" } else { "catch" };
         format!("{} of {} {verb} up in {}", self.cured, plural(self.late, "late partition"), self.time)
     }
@@ -371,7 +371,7 @@ impl RemainingPartitions {
     }
 
     /// Describes what becomes of the partitions that stay behind, such as `still grows by 12/s`.
-    pub(crate) fn fate_words(&self) -> String {
+    pub(crate) fn describe_outcome(&self) -> String {
         let ending = if self.partitions == 1 { "s" } else { "" };
         match self.fate {
             Fate::Takes(time) => format!("take{ending} {}", Drain::In(time)),
@@ -381,8 +381,14 @@ impl RemainingPartitions {
     }
 }
 
-impl std::fmt::Display for PartialCure {
+impl std::fmt::Display for PartialRecovery {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}; {} {}", self.cured_words(), self.remainder.names(), self.remainder.fate_words())
+        write!(
+            f,
+            "{}; {} {}",
+            self.describe_partitions_catching_up(),
+            self.remainder.names(),
+            self.remainder.describe_outcome()
+        )
     }
 }

@@ -18,7 +18,7 @@ use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
 use crate::evidence::{Drain, MemberForecast};
 use crate::model::figures::count;
-use change::{Change, Choice, Obstacle};
+use change::{Choice, Obstacle, PlannedChange};
 use cure::{Cure, drains_within};
 use slow_member::SlowMember;
 
@@ -50,7 +50,7 @@ pub(crate) enum Outcome {
 /// One entry in the list of options: a change with its predicted effect.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct PlanOption {
-    pub change: Change,
+    pub change: PlannedChange,
     /// The time until the group's whole lag is gone after the change.
     pub drain: MemberForecast,
     pub cure: Cure,
@@ -76,7 +76,7 @@ pub(crate) struct Options {
     /// The options, cheapest first. The first option is to leave the group as it is.
     rows: Vec<PlanOption>,
     /// A change that ranks first as long as it helps.
-    preferred: Option<Change>,
+    preferred: Option<PlannedChange>,
     /// The `--drain-within` setting against which the options were rated.
     within: Duration,
 }
@@ -115,13 +115,15 @@ impl Options {
         &self.rows
     }
 
-    pub(crate) fn row(&self, change: &Change) -> Option<&PlanOption> {
+    pub(crate) fn row(&self, change: &PlannedChange) -> Option<&PlanOption> {
         self.rows.iter().find(|row| row.change == *change)
     }
 
     /// The options to display. A switch of the assignor that would move no partition is left out.
     pub(crate) fn shown(&self) -> impl Iterator<Item = &PlanOption> {
-        self.rows.iter().filter(|row| row.moves > 0 || row.helps() || !matches!(row.change, Change::Assignor(_, 0)))
+        self.rows
+            .iter()
+            .filter(|row| row.moves > 0 || row.helps() || !matches!(row.change, PlannedChange::Assignor(_, 0)))
     }
 
     /// The changes that the group can make and that would help, the best first.
@@ -136,8 +138,8 @@ impl Options {
     pub(crate) fn recommended(&self) -> Option<&PlanOption> {
         let leave = self.rows.first()?;
         let is_left_alone = match &self.preferred {
-            Some(Change::Leave) => true,
-            Some(change) if change.is_of_one_member() => false,
+            Some(PlannedChange::Leave) => true,
+            Some(change) if change.targets_slow_member() => false,
             _ => leave.outcome == Outcome::InTime,
         };
         if is_left_alone { Some(leave) } else { self.helpful().next() }
@@ -145,7 +147,7 @@ impl Options {
 
     /// Returns the list with the change that the advice names ranked first. That may be to leave a group without
     /// headroom alone: headroom guards against forecast errors, and this backlog is already seen to drain.
-    pub(crate) fn preferring(self, change: Change) -> Self {
+    pub(crate) fn preferring(self, change: PlannedChange) -> Self {
         Self { preferred: Some(change), ..self }
     }
 
@@ -155,7 +157,7 @@ impl Options {
 
     /// The best option that only switches the assignor, even if an obstacle keeps the group from using it.
     pub(crate) fn better_assignment(&self) -> Option<&PlanOption> {
-        let switches = self.rows.iter().filter(|row| matches!(row.change, Change::Assignor(_, 0)));
+        let switches = self.rows.iter().filter(|row| matches!(row.change, PlannedChange::Assignor(_, 0)));
         rank_helpful_options(switches, self.within).into_iter().next()
     }
 
@@ -189,7 +191,7 @@ impl Options {
     pub(crate) fn with_members(mut self, basis: &Basis, members: usize, terms: Terms) -> Self {
         let more_members = members.saturating_sub(basis.input.members.len());
         let Some(assignor) = basis.assignor_for_scale_out() else { return self };
-        if more_members > 0 && !self.rows.is_empty() && self.row(&Change::Members(members)).is_none() {
+        if more_members > 0 && !self.rows.is_empty() && self.row(&PlannedChange::Members(members)).is_none() {
             let held = Held::default();
             let comparison = OptionRater::of(basis, &held, terms);
             self.rows.extend(comparison.and_then(|comparison| comparison.row(Choice { assignor, more_members })));
@@ -235,12 +237,12 @@ impl Basis {
         let mut healthy = self.clone();
         healthy.pace.capacity.remove(id);
         let solver = Solver::new(&healthy, None);
-        let replace = PlanOption::of(Change::Replace(id.clone()), &solver, &solver.current_solution());
+        let replace = PlanOption::of(PlannedChange::Replace(id.clone()), &solver, &solver.current_solution());
         let question = Question { without: vec![id.clone()], ..Question::of(self.own_assignor().unwrap_or_default()) };
         let has_room = |solved: &Solution<'_>| solver.has_headroom(solved) && solved.drain() != Drain::Never;
         let without = solver.solve(&question).ok().filter(has_room).map(|solved| PlanOption {
             approximate: self.why_approximate(question.assignor, solver.model()).is_some(),
-            ..PlanOption::of(Change::Without(id.clone()), &solver, &solved)
+            ..PlanOption::of(PlannedChange::Without(id.clone()), &solver, &solved)
         });
         std::iter::once(replace).chain(without).map(|row| PlanOption { outcome: Outcome::Helps, ..row }).collect()
     }
@@ -262,7 +264,7 @@ impl<'a> OptionRater<'a> {
         if now.drain() == Drain::Done || now.assignment.is_empty() || basis.is_stopped_or_stalled() {
             return None;
         }
-        let mut leave = PlanOption::of(Change::Leave, &solver, &now);
+        let mut leave = PlanOption::of(PlannedChange::Leave, &solver, &now);
         if drains_within(leave.drain.drain, terms.within) {
             leave.outcome = if solver.has_headroom(&now) { Outcome::InTime } else { Outcome::NoHeadroom };
         }
@@ -289,7 +291,11 @@ impl<'a> OptionRater<'a> {
         let ends_lateness = is_in_time && matches!(leave.drain.drain, Drain::In(time) if time > within);
         let is_gain = ends_lateness
             || is_worthwhile((leave.drain.drain, leave.largest_lag), (row.drain.drain, row.largest_lag))
-            || row.cure.gains_in_part(&leave.cure, self.solver.currently_growing_partitions().len(), within);
+            || row.cure.is_partial_gain_worthwhile(
+                &leave.cure,
+                self.solver.currently_growing_partitions().len(),
+                within,
+            );
         if !is_gain {
             Outcome::NoGain
         } else if row.cure.curable == Drain::Never {
@@ -307,7 +313,7 @@ impl<'a> OptionRater<'a> {
 }
 
 impl PlanOption {
-    fn of(change: Change, solver: &Solver<'_>, result: &Solution<'_>) -> Self {
+    fn of(change: PlannedChange, solver: &Solver<'_>, result: &Solution<'_>) -> Self {
         Self {
             change,
             drain: result.forecast.group,
@@ -330,7 +336,7 @@ impl PlanOption {
 
     /// Whether the option changes something, and is forecast to improve the lag.
     pub(crate) fn helps(&self) -> bool {
-        self.change != Change::Leave && self.outcome != Outcome::NoGain
+        self.change != PlannedChange::Leave && self.outcome != Outcome::NoGain
     }
 
     /// Whether the option helps, and no obstacle rules it out.
@@ -346,14 +352,14 @@ impl PlanOption {
     /// The option's name for the user. Members are counted by pool if there are several: `12 members for rebates`.
     pub(crate) fn label(&self) -> String {
         match (&self.change, PoolGrowth::counted(&self.pools, PoolGrowth::target)) {
-            (Change::Members(_), Some(pools)) => pools,
-            (Change::Assignor(assignor, _), Some(pools)) => format!("{assignor} assignor and {pools}"),
+            (PlannedChange::Members(_), Some(pools)) => pools,
+            (PlannedChange::Assignor(assignor, _), Some(pools)) => format!("{assignor} assignor and {pools}"),
             (change, _) => change.to_string(),
         }
     }
 
     /// The pools that get new members, if they are too many for [`Self::label`] to name. Otherwise empty.
-    pub(crate) fn unnamed_pools(&self) -> &[PoolGrowth] {
+    pub(crate) fn pools_omitted_from_label(&self) -> &[PoolGrowth] {
         if PoolGrowth::are_few(&self.pools) { &[] } else { &self.pools }
     }
 
@@ -362,10 +368,10 @@ impl PlanOption {
         let effect = match (self.drain.drain, &self.change, &self.cure.partial) {
             (.., Some(partial)) => partial.to_string(),
             (Drain::In(_), ..) => format!("drains in {}", self.drain),
-            (Drain::Never, Change::Without(_) | Change::Replace(_), _) => "not enough alone".to_owned(),
+            (Drain::Never, PlannedChange::Without(_) | PlannedChange::Replace(_), _) => "not enough alone".to_owned(),
             (Drain::Never, ..) => "never drains".to_owned(),
-            (_, Change::Without(_), _) => "only if the others have capacity to spare".to_owned(),
-            (_, Change::Replace(_), _) => "drain time unknown".to_owned(),
+            (_, PlannedChange::Without(_), _) => "only if the others have capacity to spare".to_owned(),
+            (_, PlannedChange::Replace(_), _) => "drain time unknown".to_owned(),
             _ => format!("largest member lag {}", count(self.largest_lag)),
         };
         let headroom = if self.outcome == Outcome::NoHeadroom { ", without headroom" } else { "" };

@@ -13,7 +13,7 @@ use crate::model::Name;
 use crate::model::figures::{and_more, plural};
 use crate::plan::Basis;
 use crate::plan::forecast::solver::Solver;
-use crate::tuning::HOT;
+use crate::tuning::HOT_PARTITION_INPUT_FACTOR;
 
 /// An option's label names at most this many pools. With more pools, the label gives only their number.
 const MAX_NAMED_POOLS: usize = 2;
@@ -116,7 +116,7 @@ impl Basis {
         let Some(busiest) = behind.max_by(|a, b| demand(*a).total_cmp(&demand(*b))) else { return false };
         let partitions = self.input.topics[busiest.topic as usize].count();
         let total: f64 = (0..partitions).map(|partition| demand(TopicPartition { partition, ..busiest })).sum();
-        demand(busiest) * f64::from(partitions) > HOT * total
+        demand(busiest) * f64::from(partitions) > HOT_PARTITION_INPUT_FACTOR * total
     }
 
     /// The pools that are behind, each with 0 members to add. Empty if all members have the same subscription.
@@ -150,7 +150,8 @@ impl Solver<'_> {
             let (hot, curable): (Vec<_>, _) = owned.partition(|partition| self.is_hot(*partition));
             let rates =
                 curable.iter().map(|tp| required_rate(self.pace.written(*tp), self.pace.backlog(*tp), self.within));
-            let stands_out = rates.clone().fold(0.0, f64::max) * curable.len() as f64 > HOT * rates.sum::<f64>();
+            let stands_out = rates.clone().fold(0.0, f64::max) * curable.len() as f64
+                > HOT_PARTITION_INPUT_FACTOR * rates.sum::<f64>();
             Pool {
                 is_uneven: stands_out || !hot.is_empty(),
                 curable,

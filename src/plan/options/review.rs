@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::change::{Change, Choice};
+use super::change::{Choice, PlannedChange};
 use super::cure::drains_within;
 use super::needed::{GroupSizing, Needed, added_members};
 use super::{OptionRater, Outcome};
@@ -49,7 +49,7 @@ pub(crate) struct Held {
     /// The change that would drain the lag in time if the partition limits do not exist. Set only if all limits are
     /// presumed and none was observed.
     #[serde(skip)]
-    cure_without_limits: Option<Choice>,
+    fix_if_partitions_are_unlimited: Option<Choice>,
     /// The `--drain-within` setting of the review, which what-if questions reuse. Not stored in saved plans.
     #[serde(skip)]
     pub(in crate::plan) within: Option<Duration>,
@@ -106,8 +106,8 @@ impl Held {
             })
     }
 
-    pub(crate) fn cure_without_limits(&self, basis: &Basis) -> Option<Change> {
-        Some(basis.change(self.cure_without_limits?))
+    pub(crate) fn fix_if_partitions_are_unlimited(&self, basis: &Basis) -> Option<PlannedChange> {
+        Some(basis.change(self.fix_if_partitions_are_unlimited?))
     }
 
     /// A copy of this review that recommends `cure`, which must drain the lag in time.
@@ -169,7 +169,7 @@ impl Basis {
         if !limits.is_empty() && limits.iter().all(|limit| !limit.is_seen) {
             let unlimited = self.forecast_options(&self.review(terms), terms);
             let cure = unlimited.helpful().find(|row| row.outcome == Outcome::InTime);
-            held.cure_without_limits = cure.and_then(|row| self.choice(&row.change));
+            held.fix_if_partitions_are_unlimited = cure.and_then(|row| self.choice(&row.change));
         }
         held
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::assign::MemberInput;
 use crate::model::Name;
 use crate::plan::{Basis, rounded};
-use crate::tuning::SLOWER;
+use crate::tuning::SLOW_MEMBER_SPEED_RATIO;
 use crate::view::{GroupView, MemberView};
 
 /// A member that is much slower than those that read the same topics. Rates are records per second.
@@ -14,18 +14,18 @@ pub(crate) struct SlowMember {
     /// The slow member's index within the group.
     pub member: usize,
     pub capacity: f64,
-    /// The median peer's capacity in records per second, or only a lower bound on it if `peer_measured` is
+    /// The median peer's capacity in records per second, or only a lower bound on it if `is_peer_rate_measured` is
     /// false.
     pub peer_rate: f64,
-    pub peer_measured: bool,
+    pub is_peer_rate_measured: bool,
     /// How many other members are slow, too.
-    pub also_slow: usize,
+    pub other_slow_members: usize,
     /// Whether all peers that are not slow can keep up with their input.
     pub peers_keep_up: bool,
 }
 
 /// A member is slow below this fraction of the throughput of peers without a backlog. The fraction is higher than
-/// [`SLOWER`], because such peers could read faster than they do.
+/// [`SLOW_MEMBER_SPEED_RATIO`], because such peers could read faster than they do.
 const MAX_SLOW_SHARE_OF_UNMEASURED_PEER: f64 = 0.8;
 /// A slow member must stay below this fraction of its peers' speed even if both measurement errors are in its favour.
 const MAX_SLOW_SHARE_AFTER_ERRORS: f64 = 0.9;
@@ -113,14 +113,14 @@ fn find_slow_member(mut peers: Vec<MemberSpeed>) -> Option<SlowMember> {
     // A peer with little input says nothing about how fast members can be.
     peers.retain(|peer| peer.measured || peer.rate > slow.rate);
     let median = peers.get(peers.len() / 2)?;
-    let limit = median.rate * if median.measured { SLOWER } else { MAX_SLOW_SHARE_OF_UNMEASURED_PEER };
+    let limit = median.rate * if median.measured { SLOW_MEMBER_SPEED_RATIO } else { MAX_SLOW_SHARE_OF_UNMEASURED_PEER };
     let is_proven = slow.rate + slow.error < MAX_SLOW_SHARE_AFTER_ERRORS * (median.rate - median.error);
     (slow.rate <= limit && is_proven).then(|| SlowMember {
         member: slow.member,
         capacity: slow.rate,
         peer_rate: median.rate,
-        peer_measured: median.measured,
-        also_slow: peers.iter().filter(|peer| peer.has_backlog && peer.rate <= limit).count(),
+        is_peer_rate_measured: median.measured,
+        other_slow_members: peers.iter().filter(|peer| peer.has_backlog && peer.rate <= limit).count(),
         peers_keep_up: peers.iter().all(|peer| !peer.has_backlog || peer.rate <= limit || peer.rate > peer.input),
     })
 }

@@ -34,8 +34,8 @@ fn a_member_with_fewer_busy_handlers_is_not_slow() {
             is_seen: false,
         })
     };
-    assert_eq!([5.0, 2.0].map(|own| basis.has_usual_handlers(0, &limits(own))), [true, false]);
-    assert!(!basis.has_usual_handlers(0, &[]));
+    assert_eq!([5.0, 2.0].map(|own| basis.is_as_fast_per_partition_as_peers(0, &limits(own))), [true, false]);
+    assert!(!basis.is_as_fast_per_partition_as_peers(0, &[]));
 }
 
 fn plan(basis: &Basis) -> view::PlanView {

@@ -253,7 +253,7 @@ fn a_plan_says_what_pauses_on_the_way() {
     assert_eq!(pauses(Protocol::Classic, "range", Assignor::Range), None, "nothing moves");
 }
 
-fn changes(basis: &Basis, client: Client) -> Vec<Change> {
+fn changes(basis: &Basis, client: Client) -> Vec<PlannedChange> {
     let mut options = basis.options(&basis.review(terms(client)), terms(client));
     if let Some(slow) = basis.slow_member(&CapacityErrors::new()) {
         options = options.with_slow_member(basis, &slow);
@@ -264,11 +264,11 @@ fn changes(basis: &Basis, client: Client) -> Vec<Change> {
 #[test]
 fn options_are_what_the_client_and_the_protocol_have() {
     let [planned, round_robin] =
-        [Assignor::LagBalanced, Assignor::RoundRobin].map(|assignor| Change::Assignor(assignor, 0));
+        [Assignor::LagBalanced, Assignor::RoundRobin].map(|assignor| PlannedChange::Assignor(assignor, 0));
     let classic = basis(Protocol::Classic);
     assert_eq!(changes(&classic, Client::Java), [round_robin.clone(), planned]);
     // With four members, kafka-go's range gives the first one a single partition, and Java's gives it two.
-    assert_eq!(changes(&classic, Client::KafkaGo), [round_robin.clone(), Change::Members(4)]);
+    assert_eq!(changes(&classic, Client::KafkaGo), [round_robin.clone(), PlannedChange::Members(4)]);
     assert_eq!(changes(&classic, Client::Librdkafka), [round_robin]);
     assert_eq!(changes(&basis(Protocol::Consumer), Client::Java), []);
 }
@@ -298,7 +298,7 @@ fn a_slow_member_is_stopped_only_if_the_others_have_room() {
         basis.pace.capacity = ["m0", "m1", "m2"].map(Name::new).into_iter().zip(capacities).collect();
         changes(&basis, Client::Java)
     };
-    let (replace, stop) = (Change::Replace("m0".into()), Change::Without("m0".into()));
+    let (replace, stop) = (PlannedChange::Replace("m0".into()), PlannedChange::Without("m0".into()));
     assert!(!with([10.0, 12.0, 12.0]).contains(&replace));
     assert_eq!(with([1.0, 12.0, 12.0]), [replace.clone(), stop]);
     assert_eq!(with([1.0, 3.0, 3.0]), [replace]);
@@ -325,8 +325,8 @@ fn a_what_if_is_approximate_if_the_current_assignment_is_not_reproduced() {
 fn no_assignor_is_offered_that_would_overload_a_member_without_a_backlog() {
     let mut basis = basis(Protocol::Classic);
     basis.pace.backlog = vec![vec![600, 300, 0, 0, 0, 0]];
-    assert!(changes(&basis, Client::Librdkafka).contains(&Change::Assignor(Assignor::RoundRobin, 0)));
+    assert!(changes(&basis, Client::Librdkafka).contains(&PlannedChange::Assignor(Assignor::RoundRobin, 0)));
     // Roundrobin puts these two together.
     (basis.pace.written[0][2], basis.pace.written[0][5]) = (Some(8.0), Some(8.0));
-    assert!(!changes(&basis, Client::Librdkafka).contains(&Change::Assignor(Assignor::RoundRobin, 0)));
+    assert!(!changes(&basis, Client::Librdkafka).contains(&PlannedChange::Assignor(Assignor::RoundRobin, 0)));
 }

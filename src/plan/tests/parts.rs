@@ -51,7 +51,7 @@ fn a_row_says_what_it_cures_and_what_remains() {
 #[test]
 fn an_assignor_that_makes_other_partitions_late_does_not_help() {
     let options = options(&with_hot_partition(112.0), Client::Java);
-    let round_robin = options.row(&Change::Assignor(Assignor::RoundRobin, 0)).unwrap();
+    let round_robin = options.row(&PlannedChange::Assignor(Assignor::RoundRobin, 0)).unwrap();
     assert_eq!(round_robin.effect(), "3 of 4 late partitions catch up in ~30s; t-0 and 1 more grow by 22/s");
     assert_eq!(round_robin.outcome, Outcome::NoGain);
 }
@@ -72,7 +72,7 @@ fn each_pool_is_sized_by_its_own_input_and_capacity() {
     let question = Question { members: 11, ..asked(Assignor::Range) };
     assert!(held.fits(&basis) && !held.fits(&group(4, &[(1.0, 1); 12])));
     assert!(matches!(
-        basis.answer_holding(&question, Some(&held), Client::Java).unwrap().plan.drains.group.drain,
+        basis.answer_with_cached_review(&question, Some(&held), Client::Java).unwrap().plan.drains.group.drain,
         Drain::In(_)
     ));
 }
@@ -85,7 +85,7 @@ fn a_hopeless_pool_keeps_no_other_from_its_cure() {
     let skewed = (group(2, &[(70.0, 600), (60.0, 600), (5.0, 0), (5.0, 0)]), 100.0);
     let basis = pools(&[(group(2, &[(80.0, 1000); 4]), 100.0), skewed]);
     let options = options(&basis, Client::Java);
-    let plan = options.row(&Change::Assignor(Assignor::LagBalanced, 0)).unwrap();
+    let plan = options.row(&PlannedChange::Assignor(Assignor::LagBalanced, 0)).unwrap();
     assert_eq!(plan.outcome, Outcome::HelpsSomePartitions);
     assert_eq!(plan.effect(), "2 of 6 late partitions catch up in 24s; t0-3 and 3 more still grow by 120/s");
 }
@@ -133,7 +133,8 @@ fn a_cheaper_row_that_is_late_may_take_twice_as_long_as_the_best() {
             outcome: Outcome::Helps,
             ..PlanOption::default()
         };
-        let rows = [row(Change::Assignor(Assignor::RoundRobin, 0), minutes), row(Change::Members(12), 31)];
+        let rows =
+            [row(PlannedChange::Assignor(Assignor::RoundRobin, 0), minutes), row(PlannedChange::Members(12), 31)];
         let rows = std::iter::once(PlanOption::default()).chain(rows).collect();
         Options::of_rows(rows, Duration::from_secs(1800)).recommended().unwrap().label()
     };

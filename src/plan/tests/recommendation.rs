@@ -12,22 +12,22 @@ fn skewed(busy: [f64; 3], quiet: f64) -> Basis {
 #[test]
 fn the_cheapest_change_that_is_enough_comes_first() {
     let first = |basis: &Basis, client| changes(basis, client).remove(0);
-    let planned = Change::Assignor(Assignor::LagBalanced, 0);
-    assert_eq!(first(&skewed([50.0; 3], 5.0), Client::Java), Change::Assignor(Assignor::RoundRobin, 0));
+    let planned = PlannedChange::Assignor(Assignor::LagBalanced, 0);
+    assert_eq!(first(&skewed([50.0; 3], 5.0), Client::Java), PlannedChange::Assignor(Assignor::RoundRobin, 0));
     // Round robin would leave the first member 98 of 100.
     let zipf = skewed([68.0, 38.0, 27.0], 15.0);
     assert_eq!(first(&zipf, Client::Java), planned);
-    assert_eq!(first(&zipf, Client::Librdkafka), Change::Assignor(Assignor::RoundRobin, 2));
+    assert_eq!(first(&zipf, Client::Librdkafka), PlannedChange::Assignor(Assignor::RoundRobin, 2));
     // kafka-go's range gives the busiest partition a member of its own from seven members on.
-    assert_eq!(first(&zipf, Client::KafkaGo), Change::Members(7));
-    assert_eq!(first(&group(2, &[(35.0, 3000); 6]), Client::Java), Change::Members(3));
+    assert_eq!(first(&zipf, Client::KafkaGo), PlannedChange::Members(7));
+    assert_eq!(first(&group(2, &[(35.0, 3000); 6]), Client::Java), PlannedChange::Members(3));
 }
 
 #[test]
 fn a_group_that_follows_a_plan_needs_a_new_one_for_more_members() {
     let basis = Basis { assignor: Some("lag-balanced".into()), ..group(2, &[(35.0, 3000); 6]) };
-    assert!(matches!(changes(&basis, Client::Java)[..], [Change::Assignor(_, 1), ..]));
-    assert!(!changes(&basis, Client::Java).contains(&Change::Members(3)));
+    assert!(matches!(changes(&basis, Client::Java)[..], [PlannedChange::Assignor(_, 1), ..]));
+    assert!(!changes(&basis, Client::Java).contains(&PlannedChange::Members(3)));
 }
 
 /// The plan and the recommendation after each of these polls, which are 15 s apart.
@@ -36,7 +36,7 @@ fn held(polls: impl Iterator<Item = Basis>) -> Vec<Held> {
     let after = |(poll, basis): (i64, Basis)| {
         let metrics = Some(basis.now().metrics);
         let mut group = GroupView { metrics, basis: Some(basis.into()), ..GroupView::default() };
-        figures = HeldFigures::after(figures.take(), &mut group, At(15_000 * poll), terms(Client::Java).within);
+        figures = StablePlanInputs::after(figures.take(), &mut group, At(15_000 * poll), terms(Client::Java).within);
         group.held().unwrap().clone()
     };
     (0..).zip(polls).map(after).collect()
@@ -103,7 +103,8 @@ fn the_rows_of_a_large_group_are_forecast_only_when_its_figures_are_renewed() {
                     basis: Some(basis.clone().into()),
                     ..GroupView::default()
                 };
-                figures = HeldFigures::after(figures.take(), &mut group, At(2000 * poll), terms(Client::Java).within);
+                figures =
+                    StablePlanInputs::after(figures.take(), &mut group, At(2000 * poll), terms(Client::Java).within);
                 figures.as_ref().unwrap().review(&basis)
             })
             .collect();

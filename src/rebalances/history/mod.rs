@@ -221,12 +221,12 @@ impl History {
     /// Adds what one poll showed of a group. Polls time classic rebalances, and stand in for `__consumer_offsets` if
     /// that topic cannot be read.
     pub fn poll(&mut self, poll: &Poll<'_>) {
-        self.poll_flat(poll, &Arc::new(FlatGroup::new(poll.kind.clone(), poll.description.clone())));
+        self.poll_with_assignments(poll, &Arc::new(FlatGroup::new(poll.kind.clone(), poll.description.clone())));
     }
 
     /// Adds a poll like [`Self::poll`], but takes the members' assignments from `described`. The description in `poll`
     /// needs no assignments.
-    pub(crate) fn poll_flat(&mut self, poll: &Poll<'_>, described: &Arc<FlatGroup>) {
+    pub(crate) fn poll_with_assignments(&mut self, poll: &Poll<'_>, described: &Arc<FlatGroup>) {
         let group = self.groups.entry(poll.group.clone()).or_default();
         group.defaults = with_group_session_timeout(self.defaults, self.session_timeouts.get(poll.group));
         let mut out = Vec::new();
@@ -263,11 +263,11 @@ impl History {
     /// Adds an event that says that lagtop reads another cluster from now on.
     pub fn other_cluster(&mut self, wall: Wall, from: Name, to: Name) {
         let what = GroupEventKind::OtherCluster { from, to };
-        self.add_of_cluster(GroupEvent { group: Name::default(), wall, log: None, what });
+        self.add_cluster_event(GroupEvent { group: Name::default(), wall, log: None, what });
     }
 
     /// Adds an event to the feed alone, because the event concerns the cluster or a group that is not watched.
-    pub(crate) fn add_of_cluster(&mut self, event: GroupEvent) {
+    pub(crate) fn add_cluster_event(&mut self, event: GroupEvent) {
         self.add_to_feed(vec![event]);
     }
 

@@ -136,7 +136,7 @@ fn paused(moves: &[i64], until: i64) -> PartitionHistory {
 fn patience_is_twice_the_longest_pause() {
     assert_eq!(paused(&[], 100).patience(), PATIENCE, "no rhythm is known");
     assert_eq!(paused(&[10], 100).patience(), PATIENCE, "before the first step nobody looked");
-    assert_eq!(paused(&[10, 16], 100).patience(), LEAST_PATIENCE);
+    assert_eq!(paused(&[10, 16], 100).patience(), MIN_COMMIT_OVERDUE_TIME);
     assert_eq!(paused(&[10, 610, 620], 700).patience(), Duration::from_secs(1200));
     // A pause from an hour ago is forgotten.
     assert_eq!(paused(&[10, 610, 620], 4300).patience(), PATIENCE);

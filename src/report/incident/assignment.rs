@@ -25,7 +25,7 @@ const LATER: Duration = Duration::from_secs(60);
 /// The picture of the two assignments at the worst moment, and the options then.
 pub(super) fn beside_plan(incident: &Incident, story: &Story) -> impl Iterator<Item = Part> {
     let worst = story.typical();
-    let picture = super::bars::figure(worst.group.as_recommended(), &incident.time(worst.at), &incident.look);
+    let picture = super::bars::figure(worst.group.with_recommended_plan(), &incident.time(worst.at), &incident.look);
     picture.map(Part::Figure).into_iter().chain(options(incident, worst).map(Part::Table))
 }
 
@@ -48,7 +48,7 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
     if labels.is_empty() {
         return None;
     }
-    let recommended = worst.group.as_recommended();
+    let recommended = worst.group.with_recommended_plan();
     let planned = shown_plan(recommended);
     let is_planned = |moment: &Moment| planned.is_some() && moment.at == worst.at;
     let mut head = vec![Title::Text("MEMBER".to_owned())];
@@ -85,7 +85,7 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
 /// The list of options, if the group needed one of them.
 fn options(incident: &Incident, moment: &Moment) -> Option<Table> {
     let options = moment.group.options();
-    let recommended = options.recommended().filter(|option| option.helps() && !option.change.is_of_one_member())?;
+    let recommended = options.recommended().filter(|option| option.helps() && !option.change.targets_slow_member())?;
     let row = |option: &PlanOption| {
         let mark = if option == recommended { " (recommended)" } else { "" };
         [option.label() + mark, option.effect(), plan::effort(option, moment.group.setup())].map(Cell::from).into()

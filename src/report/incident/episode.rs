@@ -13,7 +13,7 @@ use crate::evidence::SkipCause;
 use crate::model::{At, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::{GroupEvent, GroupEventKind};
-use crate::tuning::{PAGES_AFTER, SKIP_SHOWN};
+use crate::tuning::{PAGES_AFTER, SKIP_WARNING_DURATION};
 use crate::verdict::{Incident, VerdictSpan};
 
 /// The most episodes that a review lists.
@@ -81,7 +81,7 @@ impl Episode {
 
     /// Whether a reset came just before its end. The warning of a skip lasts a while.
     pub(super) fn ended_by_reset(&self, started: Wall) -> bool {
-        let since = started.at(self.until().minus(SKIP_SHOWN + PAGES_AFTER));
+        let since = started.at(self.until().minus(SKIP_WARNING_DURATION + PAGES_AFTER));
         self.mere_reset().is_none() && self.skips.last().is_some_and(|last| is_reset(last) && last.wall >= since)
     }
 

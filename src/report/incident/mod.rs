@@ -26,7 +26,7 @@ use crate::model::{At, Name, Wall};
 use crate::monitor::Monitor;
 use crate::playback::Timeline;
 use crate::rebalances::GroupEventKind;
-use crate::tuning::CHANGE_LEAD;
+use crate::tuning::MAX_CHANGE_TO_INCIDENT_DELAY;
 use crate::view::View;
 use causes::CauseSpan;
 use chart::Range;
@@ -183,7 +183,7 @@ impl Incident {
 
     /// From when on changes and rebalances may have led to an episode.
     fn lead_up(&self, episode: &episode::Episode) -> At {
-        episode.began.minus(CHANGE_LEAD).max(self.from)
+        episode.began.minus(MAX_CHANGE_TO_INCIDENT_DELAY).max(self.from)
     }
 
     fn range(&self) -> Range<'_> {

@@ -8,7 +8,7 @@ use crate::model::figures::{and_more, count, duration, plural};
 use crate::rank::Verdict;
 use crate::rebalances::Change;
 use crate::report::document::{Cell, Part, Table, Title};
-use crate::tuning::CHANGE_LEAD;
+use crate::tuning::MAX_CHANGE_TO_INCIDENT_DELAY;
 
 /// The worst episode of an incident, with the index of its story, and those of other groups that have the same cause.
 struct Row<'a> {
@@ -114,7 +114,7 @@ impl Incident {
 
     /// The last change after which the group read faster, or soon got better.
     fn fix<'a>(&self, episode: &Episode, after: &'a Moment) -> Option<&'a Change> {
-        let just_before = self.wall(episode.turned.minus(CHANGE_LEAD))..=self.wall(episode.turned);
+        let just_before = self.wall(episode.turned.minus(MAX_CHANGE_TO_INCIDENT_DELAY))..=self.wall(episode.turned);
         let changes = after.group.changes.iter().filter(|it| it.ended > self.wall(episode.began) && it.members.1 > 0);
         changes.rev().find(|change| change.has_helped() || just_before.contains(&change.began))
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
-use crate::assessment::Granted;
+use crate::assessment::GrantedExcuse;
 use crate::evidence::{Direction, Thresholds, TimeLag};
 use crate::model::{At, Name, NoPast, millis, rfc3339};
 use crate::verdict::{Finding, Incident, Judgement, Reason, number};
@@ -62,7 +62,7 @@ struct ExcuseRow {
     partition: Option<i32>,
 }
 
-fn excuse(granted: &Granted, group: &GroupView, view: &View) -> ExcuseRow {
+fn excuse(granted: &GrantedExcuse, group: &GroupView, view: &View) -> ExcuseRow {
     let shown = group.partitions.get(granted.partition);
     ExcuseRow {
         excuse: granted.claim.excuse.names().0,

@@ -6,7 +6,7 @@ use super::plans::{self, DrainRow};
 use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::model::Name;
-use crate::plan::{Change, Fate, Options, PartialCure, PlanOption, rounded};
+use crate::plan::{Fate, Options, PartialRecovery, PlanOption, PlannedChange, rounded};
 use crate::view::GroupView;
 use crate::wording::plan::effort;
 
@@ -52,7 +52,7 @@ struct PartialRow {
 }
 
 impl PartialRow {
-    fn of(partial: &PartialCure) -> Self {
+    fn of(partial: &PartialRecovery) -> Self {
         let remainder = &partial.remainder;
         Self {
             text: partial.to_string(),
@@ -81,9 +81,9 @@ struct PoolRow {
 impl OptionRow {
     pub(in crate::report) fn of(option: &PlanOption, list: &Options, setup: Setup, members_now: usize) -> Self {
         let (assignor, member) = match &option.change {
-            Change::Assignor(assignor, _) => (Some(*assignor), None),
-            Change::Without(member) | Change::Replace(member) => (None, Some(member.clone())),
-            Change::Leave | Change::Members(_) => (None, None),
+            PlannedChange::Assignor(assignor, _) => (Some(*assignor), None),
+            PlannedChange::Without(member) | PlannedChange::Replace(member) => (None, Some(member.clone())),
+            PlannedChange::Leave | PlannedChange::Members(_) => (None, None),
         };
         let usable = option.obstacle.is_none();
         let to_set = if usable { assignor } else { None };

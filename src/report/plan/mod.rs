@@ -14,7 +14,7 @@ use crate::cause::plan_command;
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{Foreseen, foresee};
 use crate::model::{Name, name};
-use crate::plan::{Answer, Answered, Change, Options, PlanOption, PlanView, Question, QuestionError, Terms};
+use crate::plan::{Answer, Answered, Options, PlanOption, PlanView, PlannedChange, Question, QuestionError, Terms};
 
 pub(crate) use input::MemberDetails;
 pub use input::{InputError, Saved};
@@ -79,7 +79,7 @@ impl<'a> PlanReport<'a> {
         let terms = Terms { client: setup.client, within: crate::monitor::DRAIN_WITHIN };
         // The answer and the list must have the same plan, and add their members to the same pools.
         let held = members.held.clone().unwrap_or_else(|| basis.review(terms));
-        let mut answer = basis.answer_holding(question, Some(&held), setup.client)?;
+        let mut answer = basis.answer_with_cached_review(question, Some(&held), setup.client)?;
         answer.plan.notes.extend(answer.drawbacks.sentences(&|id| members.names.name(id).clone()));
         let by_itself = saved.metadata.as_ref().and_then(|(observation, reader)| {
             let count = |(topic, count): &(Name, u32)| Edit::Partitions {
@@ -115,14 +115,14 @@ impl<'a> PlanReport<'a> {
         Self { with_statistics, ..self }
     }
 
-    fn instruction(&self, change: &Change) -> Option<String> {
+    fn instruction(&self, change: &PlannedChange) -> Option<String> {
         change.instruction(self.setup, |more_members| plan_command(None, &self.saved.group, more_members))
     }
 
     /// A change, with the short name of the member that it is about.
     fn label(&self, option: &PlanOption) -> String {
         let mut option = option.clone();
-        if let Change::Without(member) | Change::Replace(member) = &mut option.change {
+        if let PlannedChange::Without(member) | PlannedChange::Replace(member) = &mut option.change {
             *member = self.members.names.name(member).clone();
         }
         option.label()

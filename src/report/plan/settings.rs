@@ -4,7 +4,7 @@
 use super::PlanReport;
 use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::model::Name;
-use crate::plan::Change;
+use crate::plan::PlannedChange;
 use crate::wording::plan_properties::{Planned, comment, properties};
 
 const DOWNGRADE: [&str; 3] = [
@@ -56,7 +56,7 @@ impl PlanReport<'_> {
             return (asked.protocols().contains(&protocol) && self.setup.value(asked).is_some()).then_some(asked);
         }
         self.options.helpful().find_map(|option| match option.change {
-            Change::Assignor(assignor, more) if usize::try_from(question.members) == Ok(more) => Some(assignor),
+            PlannedChange::Assignor(assignor, more) if usize::try_from(question.members) == Ok(more) => Some(assignor),
             _ => None,
         })
     }

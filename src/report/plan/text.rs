@@ -14,7 +14,7 @@ use crate::metadata::what_if::Foreseen;
 use crate::model::Name;
 use crate::model::figures::{count, duration, plural};
 use crate::model::name::safe;
-use crate::plan::{AHEAD, Change, Fit, MemberChange, PlanOption, PlannedMember, Question};
+use crate::plan::{AHEAD, Fit, MemberChange, PlanOption, PlannedChange, PlannedMember, Question};
 use crate::report::document::escape_markdown;
 use crate::report::grid::Column::{self, Figures, Text};
 use crate::report::grid::Grid;
@@ -167,7 +167,7 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
     let own = basis.own_assignor().filter(|own| *own != plan.assignor && plan.question.members != 0);
     let unswitched = own.and_then(|assignor| {
         let question = Question { assignor, max_moves: None, ..plan.question.clone() };
-        basis.answer_holding(&question, report.members.held.as_ref(), report.setup.client).ok()
+        basis.answer_with_cached_review(&question, report.members.held.as_ref(), report.setup.client).ok()
     });
     if let Some((alone, members)) =
         unswitched.map(|answer| answer.plan).zip(crate::wording::plan::members(&plan.question))
@@ -297,7 +297,7 @@ fn how(report: &PlanReport<'_>) -> String {
     if let Some(obstacle) = report.obstacle().filter(|_| is_planned) {
         return obstacle;
     }
-    match report.instruction(&Change::Assignor(plan.assignor, 0)) {
+    match report.instruction(&PlannedChange::Assignor(plan.assignor, 0)) {
         _ if plan.fit == Fit::NotThisProtocol => plan.fit.words().to_owned(),
         Some(_) if is_planned => {
             let only = if client == Client::Java { "" } else { " (Java only)" };
@@ -326,7 +326,8 @@ fn options(page: &mut Page, report: &PlanReport<'_>) {
     let setting =
         |option: &PlanOption| Some(format!("{}: set {}", option.label(), report.instruction(&option.change)?));
     let steps = |option: &PlanOption| -> Vec<String> {
-        let pools = option.unnamed_pools().iter().map(|pool| format!("{}: scale {}", option.label(), pool.step()));
+        let pools =
+            option.pools_omitted_from_label().iter().map(|pool| format!("{}: scale {}", option.label(), pool.step()));
         setting(option).into_iter().chain(pools).collect()
     };
     let settings: Vec<String> = options.helpful().flat_map(steps).map(|line| page.text(&line)).collect();

@@ -13,7 +13,7 @@ use crate::look::{Charset, Look};
 use crate::model::figures::duration;
 use crate::model::{Wall, Zone};
 use crate::monitor::Monitor;
-use crate::plan::{Change, PlanOption};
+use crate::plan::{PlanOption, PlannedChange};
 use crate::rank::{Severity, Verdict};
 use crate::recording::Stream;
 use crate::report::document::{Cell, Part};
@@ -72,7 +72,7 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
     let waits = count(&["draining", "await_effect", "handover", "waits_on_purpose"]);
     let first_option = group.options().helpful().next().map(|option| &option.change);
     let has_forecast = group.options().helpful().any(|option| option.is_by_rate);
-    let (marked, recommended) = (group.marked_option(), group.options().recommended());
+    let (marked, recommended) = (group.highlighted_option(), group.options().recommended());
     let grows = said.what.contains("grow") || said.what.contains("further behind");
     let drains_soon = matches!(drain, Drain::In(time) if time <= crate::monitor::DRAIN_WITHIN);
     // A steady level is rounded, and is no age of this moment.
@@ -131,15 +131,15 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
             "Do ignores Why",
         ),
         (
-            first_option.is_some_and(Change::is_of_one_member) && count(&["slow_member"]) == 0,
+            first_option.is_some_and(PlannedChange::targets_slow_member) && count(&["slow_member"]) == 0,
             "only the plan blames a member",
         ),
         (
-            count(&["skewed_lag"]) > 0 && !matches!(first_option, Some(Change::Assignor(..))),
+            count(&["skewed_lag"]) > 0 && !matches!(first_option, Some(PlannedChange::Assignor(..))),
             "the plan has another first option",
         ),
         (
-            action.starts_with("Scale") && has_forecast && !matches!(first_option, Some(Change::Members(_))),
+            action.starts_with("Scale") && has_forecast && !matches!(first_option, Some(PlannedChange::Members(_))),
             "members are not the first option",
         ),
         (

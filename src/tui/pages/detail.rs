@@ -6,7 +6,7 @@ use crate::evidence::PartitionRates;
 use crate::evidence::limits::rule_book::Ownership;
 use crate::look::Look;
 use crate::model::{At, Evidence, GroupKind, Name};
-use crate::plan::{AHEAD, Change, Fit, PlanView};
+use crate::plan::{AHEAD, Fit, PlanView, PlannedChange};
 use crate::tui::pages::Entry;
 use crate::tui::pages::detail_advice;
 use crate::tui::pages::detail_assessment;
@@ -182,7 +182,7 @@ fn of_plan(group: &GroupView, plan: &PlanView) -> Vec<Entry> {
         entries.push(Entry::new("largest lag by moves", points.join(", ")));
     }
     entries.push(Entry::new("availability", plan.fit.words()));
-    let change = Change::Assignor(plan.assignor, plan.question.members.max(0).unsigned_abs() as usize);
+    let change = PlannedChange::Assignor(plan.assignor, plan.question.members.max(0).unsigned_abs() as usize);
     let setting = detail_advice::instruction(group, &change).filter(|_| plan.fit != Fit::NotThisProtocol);
     entries.extend(setting.map(|setting| Entry::new("set", setting)));
     entries.extend(plan.notes.iter().map(|note| Entry::new("note", note.clone())));

@@ -3,7 +3,7 @@
 use crate::cause::Setting;
 use crate::look::Look;
 use crate::model::{Tense, Wall};
-use crate::plan::Change;
+use crate::plan::PlannedChange;
 use crate::tui::pages::Entry;
 use crate::view::GroupView;
 use crate::wording::{advice, plan, plan_properties};
@@ -26,7 +26,7 @@ pub(super) fn first_step(group: &GroupView, look: &Look) -> Vec<Entry> {
 }
 
 /// How to make a change. For the plan on screen, that is no command: `lagtop plan` would make a new one.
-pub(super) fn instruction(group: &GroupView, change: &Change) -> Option<String> {
+pub(super) fn instruction(group: &GroupView, change: &PlannedChange) -> Option<String> {
     match plan_properties::applicable(group) {
         Some(plan) if change.reassignment().as_ref() == Some(&plan.question) => Some(
             "the properties that y copies on the Assignment tab, for lagtop's examples/planned-assignor".to_owned(),
@@ -62,7 +62,7 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
         );
         entries.extend(advice.check_command().map(|command| Entry::new("  check first", command)));
         let is_shown_plan =
-            advice.row().is_some_and(Change::needs_java) && plan_properties::applicable(group).is_some();
+            advice.row().is_some_and(PlannedChange::needs_java) && plan_properties::applicable(group).is_some();
         entries.extend(advice.command().filter(|_| !is_shown_plan).map(|command| Entry::new("  command", command)));
         let lines = advice.configuration().into_iter().flat_map(str::lines).enumerate();
         entries.extend(lines.map(|(index, line)| Entry::new(if index == 0 { "  config.toml" } else { " " }, line)));
@@ -80,7 +80,7 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
             entries.push(Entry::new(label, plan::effort(option, group.setup())));
         }
         if option.is_advisable() {
-            entries.extend(option.unnamed_pools().iter().map(|pool| Entry::new("  scale", pool.step())));
+            entries.extend(option.pools_omitted_from_label().iter().map(|pool| Entry::new("  scale", pool.step())));
             entries.extend(instruction(group, &option.change).map(|setting| Entry::new("  set", setting)));
         }
     }

@@ -147,7 +147,7 @@ fn planned(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView, pl
         }
         _ => outcome,
     };
-    let cures_part = group.planned_partial_cure().is_some() && group.would_gain();
+    let cures_part = group.planned_partial_recovery().is_some() && group.would_gain();
     let style = if cures_part { BOLD } else { outcome_style(canvas, group, plan.drains.group.drain) };
     Panel {
         top_right: Label(plan::caveat(group, plan).unwrap_or_default().to_owned(), canvas.look.style(Role::Muted)),

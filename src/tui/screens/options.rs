@@ -9,7 +9,7 @@ use ratatui::widgets::{Row, Table};
 use crate::evidence::Drain;
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::plan::{Change, Outcome, PlanOption};
+use crate::plan::{Outcome, PlanOption, PlannedChange};
 use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::tui::keymap::{self, Command};
 use crate::tui::state::State;
@@ -26,7 +26,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     let (look, muted) = (canvas.look, canvas.look.style(Role::Muted));
     let inner = canvas.frames.inner(area);
     let all = state.listed_options(group);
-    let marked = group.marked_option();
+    let marked = group.highlighted_option();
     let shown = fitting(&all, marked, inner.height.into());
     let has_titles = shown.len() < usize::from(inner.height);
     let hidden = all.len() - shown.len();
@@ -75,11 +75,11 @@ fn fitting<'a>(all: &[&'a PlanOption], marked: Option<&PlanOption>, rows: usize)
 
 fn name(option: &PlanOption, group: &GroupView) -> String {
     match &option.change {
-        Change::Assignor(assignor, 0) => assignor.to_string(),
-        Change::Assignor(assignor, more) => format!("{assignor} +{more}"),
-        Change::Without(member) => format!("stop {}", group.name_by_id(member)),
-        Change::Replace(member) => format!("replace {}", group.name_by_id(member)),
-        Change::Leave | Change::Members(_) => option.label(),
+        PlannedChange::Assignor(assignor, 0) => assignor.to_string(),
+        PlannedChange::Assignor(assignor, more) => format!("{assignor} +{more}"),
+        PlannedChange::Without(member) => format!("stop {}", group.name_by_id(member)),
+        PlannedChange::Replace(member) => format!("replace {}", group.name_by_id(member)),
+        PlannedChange::Leave | PlannedChange::Members(_) => option.label(),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::evidence::freshness::fresh_after;
+use crate::evidence::freshness::freshness_limit_after;
 use crate::model::{At, Missing, Name, Problem, Scope, Wall};
 use crate::tui::state::State;
 use crate::view::{Feed, GroupView, Switched};
@@ -69,7 +69,7 @@ impl State {
             Feed::Failed { cause } => Freshness::Failed(cause.clone()),
             Feed::Live => {
                 let interval = self.view.progress.interval_ms;
-                let fresh = fresh_after(self.view.progress);
+                let fresh = freshness_limit_after(self.view.progress);
                 let stale = interval > 0 && !self.paused && self.age().is_none_or(|age| age > fresh);
                 if stale { Freshness::Stale(None) } else { Freshness::Live }
             }

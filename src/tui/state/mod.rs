@@ -61,7 +61,7 @@ use crate::tui::state::palette::Palette;
 use crate::tui::state::travel::Travel;
 use crate::tui::state::what_if::Asked;
 use crate::tui::state::widths::Widths;
-use crate::view::{Breakdown, Counts, FreshCounts, GroupView, Slice, Tally, View};
+use crate::view::{Breakdown, Counts, CountsBeforeStale, GroupView, Slice, Tally, View};
 
 pub(crate) use crate::tui::state::freshness::Freshness;
 pub(crate) use crate::tui::state::tab::Tab;
@@ -130,7 +130,7 @@ pub struct State {
     /// The totals of all groups in the view.
     pub tally: Tally,
     pub(in crate::tui) counts: Counts,
-    pub(in crate::tui) fresh_counts: FreshCounts,
+    pub(in crate::tui) fresh_counts: CountsBeforeStale,
     /// Those of the last whole view. Groups of the next one arrive ahead of it.
     pub(in crate::tui) shared_causes: Vec<Arc<SharedCause>>,
     /// The newest view while the screen is paused.
@@ -253,7 +253,7 @@ impl State {
             view: View::default(),
             tally: Tally::default(),
             counts: Counts::default(),
-            fresh_counts: FreshCounts::default(),
+            fresh_counts: CountsBeforeStale::default(),
             shared_causes: Vec::new(),
             waiting: None,
             paused: false,

@@ -37,7 +37,7 @@ impl State {
 
     pub(super) fn with_answer<'a>(&'a self, group: &'a GroupView) -> &'a GroupView {
         let asked = self.asked.as_ref().and_then(|asked| asked.view.as_ref());
-        asked.filter(|asked| asked.id == group.id).unwrap_or_else(|| group.as_recommended())
+        asked.filter(|asked| asked.id == group.id).unwrap_or_else(|| group.with_recommended_plan())
     }
 
     /// The plan in the right half. The list has that half only if the plan would help.
@@ -57,21 +57,25 @@ impl State {
         if !self.is_fresh_group(group) || (is_quiet(group) && shown_plan(group).is_none()) {
             return Vec::new();
         }
-        let (options, marked) = (group.options(), group.marked_option());
-        if !options.shown().any(|option| option.is_by_rate && option.change != plan::Change::Leave) {
+        let (options, marked) = (group.options(), group.highlighted_option());
+        if !options.shown().any(|option| option.is_by_rate && option.change != plan::PlannedChange::Leave) {
             return Vec::new();
         }
-        options.shown().filter(|option| option.change != plan::Change::Leave || Some(*option) == marked).collect()
+        options
+            .shown()
+            .filter(|option| option.change != plan::PlannedChange::Leave || Some(*option) == marked)
+            .collect()
     }
 
     /// What `a` draws for a group with options: the one that Do means, the others, and then the assignors without a row.
     /// `None` if the user has asked for something else, such as other members, which must then stay.
     fn next_option(&self) -> Option<Question> {
-        let group = self.asked_group()?.unpacked().as_recommended();
+        let group = self.asked_group()?.unpacked().with_recommended_plan();
         let mut options = self.listed_options(group);
-        let marked = options.iter().position(|option| Some(*option) == group.marked_option());
+        let marked = options.iter().position(|option| Some(*option) == group.highlighted_option());
         options.rotate_left(marked.unwrap_or(0));
-        let mut questions: Vec<Question> = options.into_iter().filter_map(|option| group.question_of(option)).collect();
+        let mut questions: Vec<Question> =
+            options.into_iter().filter_map(|option| group.what_if_question_for(option)).collect();
         let first = questions.first()?.clone();
         for other in Assignor::ALL.into_iter().filter(|assignor| is_offered(group, *assignor)).map(Question::of) {
             if !questions.contains(&other) {
@@ -161,7 +165,7 @@ impl State {
 
     /// Asks a question, unless the screen answers it without being asked.
     fn pose(&mut self, question: Question, is_assignor_chosen: bool) {
-        let usual = self.asked_group().and_then(|group| self.offered_plan(group.as_recommended()));
+        let usual = self.asked_group().and_then(|group| self.offered_plan(group.with_recommended_plan()));
         let is_usual =
             usual.is_some_and(|plan| plan.question == question) || (!is_assignor_chosen && question.is_plain());
         let view = self.asked.take().and_then(|asked| asked.view);
@@ -180,7 +184,8 @@ impl State {
         // Which members are silent is worked out for each answer.
         question.without.clear();
         // The advice has a number of members of its own, which must not replace one that the user has chosen.
-        let advised = group.advised_switch().filter(|advised| advised.assignor.is_built_in() && self.asked.is_none());
+        let advised =
+            group.advised_reassignment().filter(|advised| advised.assignor.is_built_in() && self.asked.is_none());
         let advised = self.next_option().or(advised);
         let was_chosen = self.asked.as_ref().is_some_and(|asked| asked.is_assignor_chosen);
         let changes_members = matches!(change, Change::More | Change::Fewer);

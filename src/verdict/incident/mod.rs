@@ -11,7 +11,7 @@ use crate::evidence::learned::saved::{SavedGroup, SavedIncident};
 use crate::evidence::{OnTimeSoon, PartitionEvidence, Recovery, TimeLag};
 use crate::model::{At, Name, Wall};
 use crate::rank::{Severity, Verdict};
-use crate::tuning::{COMPLETE, PAGES_AFTER, PATIENCE, REOPENS_WITHIN};
+use crate::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER, PATIENCE};
 pub(crate) use spell::Timeliness;
 use spell::{DrainPromise, LatePeriod};
 
@@ -178,13 +178,13 @@ impl Incidents {
     }
 
     /// The severity and verdict that a partition has not recovered from; `None` if the partition is not in trouble.
-    pub(crate) fn trouble_of(&self, topic: &Name, partition: i32) -> Option<(Severity, Verdict)> {
+    pub(crate) fn unresolved_trouble_of(&self, topic: &Name, partition: i32) -> Option<(Severity, Verdict)> {
         let index = self.partitions.binary_search_by(|open| (&open.topic, open.partition).cmp(&(topic, partition)));
         index.ok().map(|index| (self.partitions[index].severity, self.partitions[index].verdict))
     }
 
     /// Whether a partition of this topic was critical, and has not recovered.
-    pub(crate) fn is_critical_in(&self, topic: &Name) -> bool {
+    pub(crate) fn has_critical_partition_in(&self, topic: &Name) -> bool {
         let from = self.partitions.partition_point(|open| open.topic < *topic);
         self.partitions[from..]
             .iter()
@@ -194,7 +194,7 @@ impl Incidents {
 
     /// Whether a group that has vanished was critical until then, and for long enough to fire an alert. The group's
     /// commits may vanish one poll before the group does, so a short final EMPTY or UNKNOWN is ignored.
-    pub(crate) fn was_critical_to_the_end(&self, now: At) -> bool {
+    pub(crate) fn was_critical_until_it_vanished(&self, now: At) -> bool {
         let Some(last) = self.list.as_ref().and_then(|list| list.last()) else { return false };
         let has_no_commits = |span: &&VerdictSpan| {
             matches!(span.verdict, Verdict::Empty | Verdict::Unknown) && now.since(span.at) <= PAGES_AFTER
@@ -276,7 +276,7 @@ impl Incidents {
     }
 
     /// Records that the group could not be judged for a moment. The next incident may have begun during that gap.
-    pub(crate) fn lose_sight(&mut self) {
+    pub(crate) fn record_observation_gap(&mut self) {
         self.was_seen_healthy = false;
     }
 
@@ -308,7 +308,7 @@ impl Incidents {
                 self.backlog = BacklogProgress::Open;
             }
             if let Some(last) =
-                list.last_mut().filter(|last| is_same_backlog || last.ended >= Some(now.minus(REOPENS_WITHIN)))
+                list.last_mut().filter(|last| is_same_backlog || last.ended >= Some(now.minus(INCIDENT_REOPEN_WINDOW)))
             {
                 last.ended = None;
             } else {

@@ -61,7 +61,7 @@ impl LatePeriod {
     }
 
     /// Records the backlog of a poll. `promised` is the drain deadline, if a drain excused the group in that poll.
-    pub(crate) fn follow_drain(&mut self, backlog: Option<u64>, promised: Option<At>) {
+    pub(crate) fn update_drain_deadline(&mut self, backlog: Option<u64>, promised: Option<At>) {
         let lowest_backlog =
             self.promise.map(|promise| promise.lowest_backlog).into_iter().chain(backlog).min().unwrap_or(u64::MAX);
         self.promise =
@@ -79,7 +79,7 @@ mod tests {
         let mut deadline = |(now, backlog, timeliness)| {
             spell.follow(timeliness, minute(now));
             let deadline = spell.drain_deadline(Some(backlog), Duration::from_secs(1800), minute(now));
-            spell.follow_drain(Some(backlog), (timeliness == Timeliness::Late).then_some(deadline));
+            spell.update_drain_deadline(Some(backlog), (timeliness == Timeliness::Late).then_some(deadline));
             deadline.0 / 60_000
         };
         let late = [(0, 900), (20, 500), (31, 600), (40, 500), (50, 499), (81, 700)];

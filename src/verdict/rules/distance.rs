@@ -138,7 +138,7 @@ pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Finding {
                 Finding::new(Severity::Warn, Verdict::Lagging, Distance::Steady { level, threshold: longest })
             }
             // A lower bound within the learned limit does not prove that the true age is within that limit.
-            (Some(AgeTrend::Usual(peak)), _) if !Limit::usual_stop_covers(peak, estimate.unwrap_or_default()) => {
+            (Some(AgeTrend::Usual(peak)), _) if !Limit::is_within_usual_absence(peak, estimate.unwrap_or_default()) => {
                 watched_shortly(signs.commit.watched)
             }
             (Some(AgeTrend::Usual(peak)), _) => {

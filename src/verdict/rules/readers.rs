@@ -115,7 +115,7 @@ pub(in crate::verdict) fn find_missing_consumer(
 /// The verdict on a partition whose only subscriber has left while the other members stayed. This is as severe as a
 /// stop of the whole group, unlike a changed subscription. The function is separate from [`judge`] because the released
 /// [`PartitionSigns`] cannot get another field.
-pub(crate) fn judge_without_listener(signs: &PartitionSigns) -> Judgement {
+pub(crate) fn judge_after_last_subscriber_left(signs: &PartitionSigns) -> Judgement {
     let mut judgement = judge(&PartitionSigns { owner: Owner::Nobody { subscribed: true }, ..*signs });
     for finding in &mut judgement.reasons {
         if let Reason::Readers(Readers::NoOwner { lag }) = finding.reason {

@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde_json::{Value, json};
 
-use crate::evidence::{AgeTrend, TimeLag, is_held};
+use crate::evidence::{AgeTrend, TimeLag, is_blocked_by_transaction};
 use crate::model::figures::count;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::LONG_TRANSACTION;
@@ -45,7 +45,7 @@ pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Fi
         return Some(Finding::new(Severity::Ok, Verdict::Ok, Unreadable::NoRecords { lag }));
     }
     // No API shows a group's isolation level. But one whose commit is beyond the open transaction does not wait for it.
-    if is_held(signs.to_end, signs.open_transaction, signs.without_records) {
+    if is_blocked_by_transaction(signs.to_end, signs.open_transaction, signs.without_records) {
         find_open_transaction(signs)
     } else {
         None

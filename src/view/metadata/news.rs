@@ -11,7 +11,7 @@ pub(crate) const TOPIC_DELETED_TEXT: &str = "deleted";
 impl GroupView {
     /// The group's rebalances that a metadata change caused, newest first. Empty if lagtop has itself observed a
     /// metadata change that affects the group.
-    pub(crate) fn unwatched_metadata_changes(&self) -> impl Iterator<Item = (&Rebalance, &Cause)> {
+    pub(crate) fn inferred_metadata_changes(&self) -> impl Iterator<Item = (&Rebalance, &Cause)> {
         let rebalances = if self.metadata.newest().is_none() { &self.rebalances.list[..] } else { &[] };
         rebalances.iter().filter_map(|rebalance| {
             // Added partitions are the better cause to show, because that cause names the topic.
@@ -32,7 +32,7 @@ impl GroupView {
     }
 
     /// The topic deletions that lagtop inferred from lost commits and did not see in the metadata, each with its time.
-    pub(crate) fn unwatched_deletions(&self) -> impl Iterator<Item = (Wall, &Name)> {
+    pub(crate) fn inferred_topic_deletions(&self) -> impl Iterator<Item = (Wall, &Name)> {
         self.rebalances.side.iter().filter_map(move |event| match &event.what {
             GroupEventKind::Metadata { subject, text }
                 if text == TOPIC_DELETED_TEXT && !self.saw_deletion_of(subject) =>
@@ -47,7 +47,7 @@ impl GroupView {
     /// last hour reveals has the number 0.
     pub(crate) fn metadata_news(&self) -> Option<u64> {
         self.metadata.newest().or_else(|| {
-            let (rebalance, _) = self.unwatched_metadata_changes().next()?;
+            let (rebalance, _) = self.inferred_metadata_changes().next()?;
             let oldest_of_hour = self.rebalances.list.iter().take(self.rebalances.frequency.per_hour).next_back()?;
             (rebalance.began >= oldest_of_hour.began).then_some(0)
         })

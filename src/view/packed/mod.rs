@@ -19,7 +19,7 @@ use std::sync::{Arc, OnceLock};
 use super::{GroupView, PartitionView};
 use crate::evidence::Speed;
 use crate::model::{At, FlatGroup, Name, Snapshot, TopicSet};
-use crate::verdict::JudgedAt;
+use crate::verdict::JudgementContext;
 use layout::GroupLayout;
 use row::PackedRow;
 use update::RowUpdate;
@@ -48,7 +48,7 @@ pub(crate) struct UnpackInputs {
     /// A snapshot that contains only the cluster's brokers and topics.
     pub metadata: Arc<Snapshot>,
     pub speeds: Vec<Speed>,
-    pub judged_at: JudgedAt,
+    pub judged_at: JudgementContext,
 }
 
 /// A member's identity and subscription, which filters and metadata predictions read without unpacking the group.
@@ -79,7 +79,7 @@ impl PackedRows {
     }
 
     /// Drops the cached complete view. Call this whenever another field of the group changes.
-    pub(crate) fn forget_unpacked(&mut self) {
+    pub(crate) fn drop_cached_unpacked_view(&mut self) {
         self.unpacked.take();
     }
 }
@@ -104,11 +104,11 @@ impl GroupView {
         packed.end_offsets_read_at = update.topics.iter().map(|logs| logs.read_at).max();
         update.elapsed += packed.update.as_ref().map(|earlier| earlier.elapsed).unwrap_or_default();
         packed.update = Some(update);
-        packed.forget_unpacked();
+        packed.drop_cached_unpacked_view();
     }
 
     /// The group's partition rows. If the group is packed, the rows lack their judgements.
-    pub(crate) fn partition_figures(&self) -> Cow<'_, [PartitionView]> {
+    pub(crate) fn partition_rows_without_verdicts(&self) -> Cow<'_, [PartitionView]> {
         self.packed.as_ref().map_or(Cow::Borrowed(&self.partitions), |packed| packed.partitions().into())
     }
 

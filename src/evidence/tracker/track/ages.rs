@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use crate::model::At;
 use crate::tuning::{
-    AGE_LEVEL_HOLD_TIME, AGE_MARGIN, LEAST_PATIENCE, MAX_TIME_TO_STEADY_AGE, MIN_TIME_TO_STEADY_AGE, RATE_NOISE,
+    AGE_LEVEL_HOLD_TIME, AGE_MARGIN, MAX_TIME_TO_STEADY_AGE, MIN_COMMIT_OVERDUE_TIME, MIN_TIME_TO_STEADY_AGE,
+    RELATIVE_RATE_NOISE,
 };
 
 /// The age of a record, with the margin of error of that age.
@@ -23,7 +24,7 @@ impl RecordAge {
 
     /// The lowest and the highest likely age. The range leaves out the margin that all ages have.
     pub(in crate::evidence::tracker) fn range(self) -> (Duration, Duration) {
-        let error = self.margin.saturating_sub(AGE_MARGIN).min(self.time.mul_f64(RATE_NOISE));
+        let error = self.margin.saturating_sub(AGE_MARGIN).min(self.time.mul_f64(RELATIVE_RATE_NOISE));
         (self.time.saturating_sub(error), self.time + error)
     }
 }
@@ -76,7 +77,7 @@ impl AgeLevel {
         // In an overload, the age also stands still for a while whenever the input has been low.
         let took = if self.has_grown { took.max(self.level.time) } else { took };
         // An age that is known roughly must hold for longer. An exact wait below the level does not confirm rough ones.
-        let must_hold = took.max(wait.margin.max(self.level.margin).div_f64(RATE_NOISE));
+        let must_hold = took.max(wait.margin.max(self.level.margin).div_f64(RELATIVE_RATE_NOISE));
         if !is_lower && self.level_confirmed_at.since(self.level_since) >= must_hold {
             self.steady_age = Some(self.level.time);
             self.has_grown &= now.since(self.level_since) < MAX_TIME_TO_STEADY_AGE;
@@ -93,7 +94,7 @@ impl AgeLevel {
         time_lag: Duration,
     ) -> Option<Duration> {
         // With a whole limit as slack, an age of 15 min could double and still be called steady.
-        let slack = |level: Duration| time_lag.min(LEAST_PATIENCE.max(level.mul_f64(RATE_NOISE)));
+        let slack = |level: Duration| time_lag.min(MIN_COMMIT_OVERDUE_TIME.max(level.mul_f64(RELATIVE_RATE_NOISE)));
         self.steady_age.filter(|level| *level + age.margin > time_lag && age.time <= *level + pause + slack(*level))
     }
 }

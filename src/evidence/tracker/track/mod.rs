@@ -17,7 +17,7 @@ use crate::evidence::progress::CommitTime;
 use crate::evidence::{LogHistory, PartitionFacts, PartitionLag, TimeLag};
 use crate::model::{At, GroupKind, Name, Wall};
 use crate::rebalances::membership;
-use crate::tuning::{CHECKPOINT_TIME_DIVISOR, MIN_ABSENCE, SHORTEST, SKIP_SHOWN};
+use crate::tuning::{CHECKPOINT_TIME_DIVISOR, MIN_ABSENCE, SHORTEST, SKIP_WARNING_DURATION};
 use ages::RecordAge;
 use purge::{PurgeEvidence, is_repartition_topic};
 use trouble::{BoxedUnlessEmpty, CommitAnomalies, Handover, PastEnd, TroubleState};
@@ -193,7 +193,7 @@ impl PartitionTrack {
             // At the end of the log there is nothing to read again. A reset of a commit past the end leads there.
             anomalies.rewound =
                 anomalies.rewound.filter(|rewound| lag.behind() != Some(0) && is_recent(rewound.at, group.keep));
-            anomalies.skip = anomalies.skip.filter(|skip| is_recent(skip.at, SKIP_SHOWN));
+            anomalies.skip = anomalies.skip.filter(|skip| is_recent(skip.at, SKIP_WARNING_DURATION));
             anomalies.last_outage = anomalies.last_outage.filter(|(ended, _)| is_recent(*ended, group.keep));
         });
         PartitionReading {
@@ -276,9 +276,9 @@ impl PartitionTrack {
         let unassigned = if self.was_assigned() { self.trouble.unassigned } else { None };
         let moved_lately = |now| membership::moved_within(poll.topic, poll.partition, group.rebalances, long, now);
         at_rest
-            && (group.may_abandon)(poll.topic)
+            && (group.may_count_as_abandoned)(poll.topic)
             && unassigned.is_none_or(|(since, _)| group.now.since(since) >= long)
-            && !group.rebalances_now.is_some_and(moved_lately)
+            && !group.now_by_rebalance_clock.is_some_and(moved_lately)
     }
 
     /// Whether the commit is past the end of its log, and was also past an end that was read earlier. One read is not

@@ -8,7 +8,7 @@ use crate::evidence::tracker::PollContext;
 use crate::evidence::tracker::consumer::ConsumerState;
 use crate::evidence::{Direction, TimeLag};
 use crate::tuning::{
-    AGE_MARGIN, COMMIT_PAUSE_TOLERANCE_FACTOR, MAX_FIRST_PAUSE_FACTOR, MIN_RARE_COMMIT_INTERVAL, OVERTAKEN_BY,
+    AGE_MARGIN, COMMIT_PAUSE_TOLERANCE_FACTOR, MAX_FIRST_PAUSE_FACTOR, MIN_OVERTAKING_LEAD, MIN_RARE_COMMIT_INTERVAL,
 };
 
 impl PartitionReading<'_> {
@@ -69,7 +69,8 @@ impl PartitionReading<'_> {
         }
         // Waiting for its turn is no pause of the consumer.
         let in_turn = track.trouble.backlog.is_next_to_be_read();
-        let pause = if in_turn { advance.pause.min(owner.pause_before_poll + OVERTAKEN_BY) } else { advance.pause };
+        let pause =
+            if in_turn { advance.pause.min(owner.pause_before_poll + MIN_OVERTAKING_LEAD) } else { advance.pause };
         // Nor is the time in which it was away. Otherwise a nightly job would be allowed to hang for a day.
         let pause = advance.owned_since_absence_for.map_or(pause, |present| pause.min(present));
         // A part of a pause shows no more than that pauses can be long.

@@ -6,7 +6,9 @@ use super::{CommitAdvance, PartitionReading};
 use crate::evidence::PartitionLag;
 use crate::evidence::tracker::{PollContext, Skip, SkipCause};
 use crate::model::Evidence;
-use crate::tuning::{LONGEST_CYCLE, MIN_LEAP_RECORDS, MIN_LEAP_SPEED_FACTOR, MIN_SKIP_STEP_FACTOR, SHORTEST_RUN};
+use crate::tuning::{
+    MAX_ASSUMED_COMMIT_INTERVAL, MIN_JOB_RUN_TIME, MIN_LEAP_RECORDS, MIN_LEAP_SPEED_FACTOR, MIN_SKIP_STEP_FACTOR,
+};
 
 impl PartitionReading<'_> {
     /// Detects whether the commit skipped records instead of reading them. `throughput` is the consumer's current rate
@@ -88,9 +90,9 @@ impl PartitionReading<'_> {
     fn is_offset_reset(&self, advance: CommitAdvance, context: &PollContext<'_>) -> bool {
         let (group, track) = (context.poll, &self.track);
         let unseen = context.commits_read_at.since(context.previous_read_at.unwrap_or(context.commits_read_at));
-        let sees_every_run = group.description.evidence == Evidence::Log || unseen <= SHORTEST_RUN;
+        let sees_every_run = group.description.evidence == Evidence::Log || unseen <= MIN_JOB_RUN_TIME;
         // Otherwise this may be the first commit that lagtop sees of a consumer that assigns itself.
-        let had_stopped = track.owner.is_some() || advance.pause > LONGEST_CYCLE;
+        let had_stopped = track.owner.is_some() || advance.pause > MAX_ASSUMED_COMMIT_INTERVAL;
         track.advances_while_unassigned() == 1
             && group.kind.is_consumer()
             && group.description.members.is_empty()
@@ -98,6 +100,6 @@ impl PartitionReading<'_> {
             && had_stopped
             && sees_every_run
             // The last commit of a member may arrive a poll later than the news that it has left.
-            && group.since_rebalance().is_none_or(|ago| ago > unseen + unseen.min(SHORTEST_RUN))
+            && group.since_rebalance().is_none_or(|ago| ago > unseen + unseen.min(MIN_JOB_RUN_TIME))
     }
 }
