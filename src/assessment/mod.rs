@@ -136,12 +136,6 @@ impl Assessment {
 }
 
 impl GroupView {
-    /// The reasoning behind the group's severity. It is stored in `lazy_advice`, because `GroupView` is released and
-    /// cannot get a new field.
-    pub(crate) fn assessment(&self) -> &Assessment {
-        &self.lazy_advice.assessment
-    }
-
     /// The excuses for the group's late records. Empty if the group is a warning or critical anyway, where an excuse
     /// would only confuse.
     pub(crate) fn excuses(&self) -> &[GrantedExcuse] {

@@ -45,7 +45,7 @@ pub struct LazyAdvice {
     shared_cause: Option<Arc<SharedCause>>,
     pub(crate) assessment: Assessment,
     what_changed: Option<Arc<WhatChanged>>,
-    ownership: Option<Arc<Ownership>>,
+    pub(crate) ownership: Option<Arc<Ownership>>,
     cached_advice: OnceLock<Vec<Advice>>,
     /// The options for clearing the lag, simulated from the rates alone, before the cause is taken into account.
     simulated_options: OnceLock<Box<Options>>,
@@ -152,21 +152,8 @@ impl GroupView {
         self.lazy_advice.what_changed = what_changed.map(Arc::new);
     }
 
-    pub(crate) fn ownership(&self) -> Option<&Ownership> {
-        self.lazy_advice.ownership.as_deref()
-    }
-
-    pub(crate) fn owner(&self) -> Option<&Name> {
-        self.ownership()?.owner.as_ref()
-    }
-
     pub(crate) fn set_ownership(&mut self, ownership: Option<Arc<Ownership>>) {
         self.lazy_advice.ownership = ownership;
-    }
-
-    /// The assignor that the group uses, if lagtop implements that assignor.
-    pub(crate) fn own_assignor(&self) -> Option<Assignor> {
-        self.basis.as_ref()?.own_assignor()
     }
 
     /// The instruction for applying `change` to this group, if the change needs a client setting.
@@ -401,5 +388,20 @@ impl Planner for GroupView {
             Some(held) if is_cached => held.needed,
             _ => self.basis.as_ref()?.needed(within),
         }
+    }
+}
+
+impl GroupView {
+    /// Whether the `Do` line of the advice refers to the plan: the user asked for the plan, or the advice recommends
+    /// it.
+    pub(crate) fn is_plan_next_step(&self) -> bool {
+        self.is_plan_requested()
+            || self.advised_reassignment().is_some_and(|advised| advised.assignor == Assignor::LagBalanced)
+    }
+
+    /// Whether to offer the plan for copying: the `Do` line refers to the plan, or the plan would help and the advice
+    /// names no other change.
+    pub(crate) fn offers_plan(&self) -> bool {
+        self.is_plan_next_step() || (self.would_gain() && self.advised_change().is_none())
     }
 }

@@ -252,19 +252,6 @@ impl GroupView {
         }
     }
 
-    /// Whether the `Do` line of the advice refers to the plan: the user asked for the plan, or the advice recommends
-    /// it.
-    pub(crate) fn is_plan_next_step(&self) -> bool {
-        self.is_plan_requested()
-            || self.advised_reassignment().is_some_and(|advised| advised.assignor == Assignor::LagBalanced)
-    }
-
-    /// Whether to offer the plan for copying: the `Do` line refers to the plan, or the plan would help and the advice
-    /// names no other change.
-    pub(crate) fn offers_plan(&self) -> bool {
-        self.is_plan_next_step() || (self.would_gain() && self.advised_change().is_none())
-    }
-
     /// The partitions that the plan gives a member, as indexes into [`Self::partitions`].
     pub(crate) fn planned_partitions(&self, member: usize) -> &[usize] {
         let Some(mapped_plan) = self.mapped_plan() else { return &[] };

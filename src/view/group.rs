@@ -6,9 +6,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{GroupMetadata, MemberView, PackedRows, PartitionView, Rates, RebalanceView, VerdictSince};
+use crate::assessment::Assessment;
 use crate::assign::metrics::Metrics;
 use crate::cause::LazyAdvice;
 use crate::cause::lag_rise::LagRise;
+use crate::evidence::limits::rule_book::Ownership;
 use crate::evidence::{Direction, Drain, DrainView, LagTotals, Thresholds, TimeLag};
 use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, Name, NoPast, Probes, Problem};
 use crate::plan::{Basis, LazyPlan};
@@ -118,6 +120,20 @@ pub struct GroupView {
 }
 
 impl GroupView {
+    /// The reasoning behind the group's severity. It is stored in `lazy_advice`, because `GroupView` is released and
+    /// cannot get a new field.
+    pub(crate) fn assessment(&self) -> &Assessment {
+        &self.lazy_advice.assessment
+    }
+
+    pub(crate) fn ownership(&self) -> Option<&Ownership> {
+        self.lazy_advice.ownership.as_deref()
+    }
+
+    pub(crate) fn owner(&self) -> Option<&Name> {
+        self.ownership()?.owner.as_ref()
+    }
+
     /// The lag in records that lists show and sort by. If the current lag is unknown, this is the last known lag.
     pub fn shown_lag(&self) -> Option<u128> {
         self.totals.behind().or_else(|| self.totals.was_behind())

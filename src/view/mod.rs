@@ -10,6 +10,7 @@
 //! | `standing` | how long a verdict has lasted, and how many groups have each verdict |
 //! | `breakdown` | totals of all groups by topic, host, broker or owner |
 //! | `metadata` | topic hashes, metadata changes, and their consequences for groups |
+//! | `replicas` | brokers that are down, and replicas that are out of sync |
 //! | `packed` | the compact form in which the dashboard and the exporter store a group |
 //!
 //! # Example
@@ -24,6 +25,7 @@ mod group;
 pub(crate) mod lag_curve;
 pub(crate) mod metadata;
 pub(crate) mod packed;
+mod replicas;
 mod rows;
 pub(crate) mod standing;
 pub(crate) mod sums;

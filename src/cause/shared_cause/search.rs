@@ -12,7 +12,7 @@ use super::{
 };
 use crate::cause::has_just_switched_cluster;
 use crate::cause::what_changed::{BrokerHistory, BrokerState, Outage};
-use crate::model::{At, Missing, Name, Problem, ReplicaProblem, Scope, Wall};
+use crate::model::{At, Missing, Name, Problem, ReplicaProblem, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::{GroupEvent, GroupEventKind};
 use crate::tuning::EVENT_DEBOUNCE_TIME;
@@ -244,30 +244,6 @@ impl View {
         );
         causes.sort_by_key(|cause| (cause.groups == 0, !cause.is_broker_fault(), std::cmp::Reverse(cause.groups)));
         causes
-    }
-
-    /// The brokers that have replicas of the groups' topics or of `__consumer_offsets`, and are not in the cluster.
-    pub(crate) fn missing_brokers(&self) -> BTreeSet<i32> {
-        // The rack of a broker that is down is never certain.
-        let replicas =
-            self.topics.values().flat_map(|topic| topic.last_seen.iter().chain(&topic.unknown).chain(&topic.inferred));
-        let is_down = |id: &i32| !self.cluster.nodes.is_empty() && !self.cluster.nodes.contains_key(id);
-        replicas.copied().chain(self.out_of_sync_brokers()).filter(is_down).collect()
-    }
-
-    fn out_of_sync_brokers(&self) -> impl Iterator<Item = i32> {
-        let kinds = [ReplicaProblem::OutOfSync, ReplicaProblem::SpareOutOfSync];
-        kinds.into_iter().flat_map(|kind| self.replica_problems(kind)).filter_map(|scope| match scope {
-            Scope::Broker(id) => Some(*id),
-            _ => None,
-        })
-    }
-
-    fn replica_problems(&self, kind: ReplicaProblem) -> impl Iterator<Item = &Scope> {
-        self.problems
-            .iter()
-            .filter(move |problem| ReplicaProblem::of(&problem.missing) == Some(kind))
-            .map(|problem| &problem.scope)
     }
 
     fn replica_fault(&self) -> ReplicaFault {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::partition_limits::{PartitionLimit, SpeedHistory, may_have_backlog};
+use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::stack::Stack;
 use crate::assign::switch::Setup;
@@ -82,6 +83,11 @@ impl ConsumerObservations {
 }
 
 impl GroupView {
+    /// The assignor that the group uses, if lagtop implements that assignor.
+    pub(crate) fn own_assignor(&self) -> Option<Assignor> {
+        self.basis.as_ref()?.own_assignor()
+    }
+
     /// The client library and framework of the group's members, or of its last members while the group is empty.
     pub(crate) fn stack(&self) -> Stack {
         match (self.configured_or_client_id_stack(), self.lazy_advice.consumers.inferred_client) {
