@@ -9,6 +9,7 @@ use crate::metadata::{TopicInput, group_hash, topic_hash};
 use crate::model::{
     Broker, Cluster, Description, Evidence, Group, GroupKind, Member, Partition, Presence, Topic, TopicPartitions,
 };
+use crate::view::Consequence;
 use crate::view::metadata::{Explanation, HashState};
 
 /// Facts that a test changes, and the watch that looks at them.
