@@ -81,8 +81,8 @@ impl CauseKind {
         }
     }
 
-    /// Counts the members of `other` into this cause if both describe the same event. Returns false if the causes
-    /// differ.
+    /// Merges another cause into this one if both describe the same event, by adding up their member counts. Returns
+    /// whether the causes were merged.
     pub(super) fn merge(&mut self, other: &Self) -> bool {
         match (self, other) {
             (Self::Joined { members, .. }, Self::Joined { members: more, .. })
@@ -103,7 +103,8 @@ impl CauseKind {
 }
 
 impl Cause {
-    /// A copy of the cause that prints its member as the result of `name`, without client id or host.
+    /// A copy of the cause whose member prints as a short display name, without client id or host. The closure `name`
+    /// supplies that name.
     pub(crate) fn renamed(&self, name: impl FnOnce(&MemberIdentity) -> Name) -> Self {
         let mut cause = self.clone();
         if let CauseKind::Joined { first: who, .. }
@@ -170,15 +171,15 @@ impl fmt::Display for Cause {
 #[allow(clippy::struct_excessive_bools)]
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct DepartureEvidence {
-    /// The cause that lagtop infers from the other fields.
+    /// Why the member left its group, as lagtop infers it from the rest of this evidence.
     pub verdict: DepartureCause,
     /// The time from the member's last commit until the member was gone; `None` if no commit of the member is known.
     pub quiet: Option<Duration>,
-    /// By how much `quiet` may be too long, because polls give only approximate times. Zero if a record shows the
-    /// departure.
+    /// By how much the time since the member's last commit (`quiet`) may be overestimated, because polls give only
+    /// approximate times. Zero if a record in `__consumer_offsets` shows the departure.
     pub quiet_error: Duration,
     /// Whether other members left in the same generation. The rebalance may have waited for their sessions to expire,
-    /// so `quiet` points to a crash only if it is at least a whole session timeout.
+    /// so the time since this member's last commit points to a crash only if it is at least a whole session timeout.
     pub held_up: bool,
     /// Whether the member had no partitions when it left.
     pub idle: bool,
@@ -194,8 +195,8 @@ pub struct DepartureEvidence {
     /// Whether `session_timeout` comes from the configuration of the group or the brokers, because no record has the
     /// member's own timeout.
     pub session_default: bool,
-    /// The shortest session timeout that the broker allows. lagtop uses this bound if the member's timeout is not
-    /// known.
+    /// The shortest session timeout that the broker allows. lagtop uses this bound if the member's own session timeout
+    /// is not known.
     pub session_least: Option<Duration>,
     /// How long after the departure a member with the same client id and host joined; `None` if none joined within two
     /// rebalance timeouts.
@@ -236,8 +237,9 @@ impl DepartureCause {
 pub(super) const MAX_CLEAN_DEPARTURE_DELAY: Duration = Duration::from_secs(10);
 /// The longest time from the commit in `close()` until the coordinator removes the member.
 const MAX_CLOSE_DURATION: Duration = Duration::from_secs(2);
-/// How much longer than a timeout a member's last commit may precede the record of its departure. Java commits every
-/// 5 s (`auto.commit.interval.ms`), and the other members have to join again.
+/// The slack that is added to a timeout when it is compared with the time from a member's last commit to its departure.
+/// The Java client commits only every 5 s (`auto.commit.interval.ms`), and the departure is recorded only after the
+/// other members have joined again.
 const DEPARTURE_DETECTION_MARGIN: Duration = Duration::from_secs(15);
 /// The rebalance timeout of a member whose record has none. This is Java's default of `max.poll.interval.ms`.
 const DEFAULT_REBALANCE_TIMEOUT: Duration = Duration::from_secs(300);
@@ -259,7 +261,8 @@ impl From<Wall> for DepartureTime {
 }
 
 impl DepartureEvidence {
-    /// Collects the evidence for why a member left. `defaults` and `kind` give the session timeout if no record has it.
+    /// Collects the evidence for why a member left. `was_away` is true for a static member that had left temporarily
+    /// (member epoch −2). If no record has the session timeout, the brokers' default for this kind of group is used.
     pub(super) fn of(
         departure: &Departure,
         left: DepartureTime,
@@ -283,7 +286,8 @@ impl DepartureEvidence {
         why
     }
 
-    /// Records that a member with the same client id and host joined this long `after` the departure.
+    /// Records that a member with the same client id and host joined the group. `after` is the time from the departure
+    /// to that join.
     pub(super) fn record_return(&mut self, after: Duration) {
         self.back_after = Some(after);
         self.update_cause();
@@ -323,9 +327,9 @@ impl DepartureEvidence {
         self.quiet.zip(earliest).is_some_and(|(quiet, earliest)| quiet < earliest)
     }
 
-    /// Records that the member was gone at the end of a rebalance that lasted its whole timeout. The coordinator waits
-    /// that long only for a member that keeps its session and does not join, and then removes the member. If several
-    /// members are gone, one may have shut down at the start, so each must show that it lived until the end.
+    /// Records that the member was missing after a rebalance that lasted its whole timeout, and concludes a slow poll
+    /// where that fits. The coordinator waits that long only for a member that keeps its session but does not rejoin.
+    /// If several members are missing, the conclusion applies only to those whose last commit was recent.
     pub(super) fn record_rebalance_timeout(&mut self) {
         let timeouts = self.session_timeout.zip(self.rebalance_timeout);
         let kept_its_session =

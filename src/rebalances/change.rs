@@ -12,7 +12,7 @@ pub struct Change {
     pub ended: Wall,
     /// The number of members before the change and after it.
     pub members: (usize, usize),
-    /// The number of members that left and got a successor.
+    /// The number of members that left the group and were replaced by a new member.
     pub replaced: usize,
     /// The new assignor; `None` if the assignor did not change.
     pub assignor: Option<Name>,
@@ -38,7 +38,8 @@ impl Change {
         self.replaced > 0 && self.replaced >= self.members.0.min(self.members.1)
     }
 
-    /// The words for a change that replaced all members: "the deployment" or "the change of all members".
+    /// The label for a change that replaced all members: "the deployment" if that was done on purpose, or else "the
+    /// change of all members".
     pub(crate) fn as_noun(&self) -> &'static str {
         if self.is_deployment() { "the deployment" } else { "the change of all members" }
     }

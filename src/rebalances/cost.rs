@@ -18,11 +18,11 @@ pub const COMPARED: [Assignor; 5] =
     [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky, Assignor::CooperativeSticky, Assignor::Uniform];
 /// The most members plus partitions that a group may have for lagtop to simulate other assignors on it.
 const MAX_COMPARED_GROUP_SIZE: usize = 5_000;
-/// How long a group's measured rates serve to estimate the cost of rebalances. During a storm, the group is never
-/// stable for long enough to measure new rates.
+/// The maximum age of a group's measured consume and produce rates for estimating the cost of a rebalance. Old rates
+/// are needed because a group that rebalances constantly is never stable for long enough to measure new ones.
 const MAX_PACE_AGE: Duration = Duration::from_secs(900);
 
-/// How many partitions each of [`COMPARED`] moves.
+/// The number of partitions that each simulated assignor would move, in the order of [`COMPARED`].
 pub type Compared = [u32; COMPARED.len()];
 
 /// What a rebalance cost: paused partitions and records that were not consumed.
@@ -95,7 +95,7 @@ impl HourlyCost {
     }
 }
 
-/// A group's rates and lag when it was last stable. They serve to estimate what a rebalance cost.
+/// A group's consume rate, produce rate and lag when it was last stable. They serve to estimate what a rebalance cost.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Pace {
     pub at: At,
@@ -107,8 +107,9 @@ pub struct Pace {
 }
 
 impl Pace {
-    /// About how many records a group did not consume while `paused` of its `total` partitions were paused. The group
-    /// cannot have consumed more than its lag and the records that arrived meanwhile.
+    /// Estimates how many records a group did not consume because a rebalance paused some of its partitions. The
+    /// estimate is capped at the group's lag plus the records produced meanwhile. `None` if the rates are too old, or
+    /// the group has no partitions.
     fn records_not_consumed(&self, now: At, took: Took, (paused, total): (usize, usize)) -> Option<u64> {
         if now.since(self.at) > MAX_PACE_AGE || total == 0 {
             return None;

@@ -62,7 +62,7 @@ pub enum GroupEventKind {
         from: Verdict,
         to: Verdict,
         severity: Severity,
-        /// The reason that decided the new verdict. `partition` is the partition that it affects most.
+        /// The reason that decided the group's new verdict. The next field names the partition that is affected most.
         reason: Reason,
         partition: Option<(Name, i32)>,
     },
@@ -83,10 +83,10 @@ pub enum GroupEventKind {
     },
 }
 
-/// The start or the end of a cause that several groups share.
+/// An event that reports the start or the end of a problem that affects several groups at once.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct SharedCauseEvent<'a> {
-    /// The name of the cause in JSON.
+    /// The name that JSON reports use for the problem that the groups share.
     pub name: &'a str,
     pub has_ended: bool,
 }

@@ -25,7 +25,7 @@ pub struct Storm {
 }
 
 impl Default for Storm {
-    /// Five rebalances within five minutes.
+    /// By default, five rebalances within five minutes are a rebalance storm.
     fn default() -> Self {
         Self { count: 5, window: FIVE_MINUTES }
     }
@@ -34,7 +34,8 @@ impl Default for Storm {
 impl FromStr for Storm {
     type Err = String;
 
-    /// `5/5m` means five or more within five minutes.
+    /// Parses a threshold of the form `COUNT/TIME`. For example, `5/5m` means five or more rebalances within five
+    /// minutes.
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let error = || format!("invalid storm \"{}\": use COUNT/TIME, such as 5/5m", crate::model::name::safe(text));
         let (count, window) = text.split_once('/').ok_or_else(error)?;
@@ -60,8 +61,8 @@ impl fmt::Display for Storm {
 pub struct Frequency {
     pub per_5min: usize,
     pub per_hour: usize,
-    /// The number of rebalances within the storm window; `None` if they are too few for a storm. The second round of a
-    /// cooperative rebalance does not count.
+    /// The number of rebalances within the time window of `--storm`; `None` if the number is below that option's
+    /// threshold. The second round of a cooperative rebalance does not count.
     pub storm: Option<usize>,
     /// The generations of a classic group in the last hour that never completed their sync phase.
     pub missed_per_hour: u32,
@@ -75,8 +76,9 @@ pub struct Frequency {
 }
 
 impl Frequency {
-    /// The frequency as of `now`. `list` can be in any order, `ongoing` is when the current rebalance began, and
-    /// `since` is when the history begins.
+    /// Computes how often a group has rebalanced up to the time `now`. `list` has the finished rebalances in any order,
+    /// `ongoing` is when the current rebalance began, `since` is when the history begins, and `storm` is the threshold
+    /// of a rebalance storm.
     pub fn of<'a>(
         list: impl Iterator<Item = &'a Rebalance>,
         ongoing: Option<Wall>,

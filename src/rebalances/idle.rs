@@ -67,7 +67,8 @@ impl IdleReason {
         matches!(self, Self::NothingSubscribed | Self::MoreMembersThanPartitions { .. } | Self::LeftOut)
     }
 
-    /// Why the member at index `member` of `group` has no partitions.
+    /// Why a member has no partitions. `member` is the member's index in the group, and `at` says whether the
+    /// assignment is final.
     pub fn of(group: &GroupInput, member: usize, at: AssignmentState) -> Self {
         if let Some(reason) = at.idle_reason() {
             return reason;
@@ -94,8 +95,8 @@ impl IdleReason {
         Self::of_tasks(&Tasks::default(), members, tasks, at)
     }
 
-    /// Why a member of a streams group has no active task. `own` are the member's tasks, and `tasks` is the number of
-    /// active tasks in the whole group.
+    /// Why a member of a streams group has no active task. `own` has the member's tasks, `members` and `tasks` count
+    /// the members and active tasks of the whole group, and `at` says whether the assignment is final.
     pub fn of_tasks(own: &Tasks, members: usize, tasks: usize, at: AssignmentState) -> Self {
         let any = |tasks: &TopicPartitions| tasks.values().any(|numbers| !numbers.is_empty());
         let (standby, warmup) = (any(&own.standby), any(&own.warmup));

@@ -31,7 +31,7 @@ fn was_evicted_for_slow_poll(member: &DepartedMember) -> bool {
     member.why.verdict == DepartureCause::SlowPoll
 }
 
-/// A partition whose commit stands still although records wait.
+/// A partition whose committed offset does not advance although it has unread records.
 pub(crate) struct StalledPartition<'a> {
     pub topic: &'a Name,
     pub partition: i32,
@@ -82,7 +82,8 @@ pub(crate) fn crash_loop(
     (owners >= MIN_CRASH_LOOP_OWNERS && owners > 2 * evicted && goes_on).then_some(owners)
 }
 
-/// Whether a partition got or lost an owner within the last `time`.
+/// Whether a rebalance gave the partition a new owner, or took its owner away, recently. `time` is how far to look
+/// back.
 pub(crate) fn moved_within(
     topic: &Name,
     partition: i32,
@@ -95,7 +96,7 @@ pub(crate) fn moved_within(
 }
 
 /// The last owner of a partition, if that member left while the other members stayed and no member replaced it. This
-/// suggests that one listener of the application died. A deployment that drops a topic also removes the owner, but
+/// suggests that one consumer within the application died. A deployment that drops a topic also removes the owner, but
 /// brings a new member at about that time.
 pub(crate) fn departed_last_subscriber<'a>(
     topic: &Name,
@@ -123,7 +124,8 @@ pub(crate) fn departed_last_subscriber<'a>(
     (history.since? <= from && history.list.len() < MAX_REBALANCES).then_some(listener)
 }
 
-/// Whether a partition's last owner left without a successor, and so long ago that no deployment can still bring one.
+/// Whether a partition's last owner left and was not replaced, and so long ago that a deployment can no longer be
+/// expected to start a replacement.
 pub(crate) fn has_lost_last_subscriber_for_good(topic: &Name, partition: i32, history: &Summary, now: Wall) -> bool {
     !moved_within(topic, partition, &history.list, MAX_ROLLOUT_STEP_GAP, now)
         && departed_last_subscriber(topic, partition, history).is_some()

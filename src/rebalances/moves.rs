@@ -67,7 +67,7 @@ impl UnassignedPartitions {
     }
 }
 
-/// How much of a topic the group's assignment covers.
+/// How many of a topic's partitions the group's assignment includes, and the highest partition number among them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct TopicCoverage {
     /// The number of partitions that are assigned, or revoked and waiting for a new owner.
@@ -76,8 +76,8 @@ pub(super) struct TopicCoverage {
 }
 
 impl TopicCoverage {
-    /// The topic's partition count before and `now`, if the topic has certainly grown: all of its partitions were
-    /// assigned before, and a higher partition is assigned now.
+    /// The topic's old and new partition count, if the topic has certainly grown: all of its partitions were assigned
+    /// in this earlier coverage, and the later coverage (`now`) includes a higher partition.
     pub(super) fn added_partitions(self, now: Self) -> Option<(usize, usize)> {
         (self.count == self.highest_partition + 1 && now.highest_partition > self.highest_partition)
             .then_some((self.count, now.highest_partition + 1))
@@ -102,8 +102,9 @@ pub(super) fn topic_coverage<'a>(
     topic_coverage
 }
 
-/// The partitions that changed owner from the assignments `before` to those of `now`. Callers may leave out members
-/// whose partitions cannot have changed. `None` if the partitions of a member cannot be decoded.
+/// The partitions that changed owner between an earlier and a later assignment; `None` if the partitions of a member
+/// cannot be decoded. Callers may leave out members whose partitions cannot have changed. `assigned` describes the
+/// whole group, and `unassigned` is updated with the partitions that lost or got an owner.
 pub(super) fn between(
     before: &[MemberAssignment],
     now: &[MemberAssignment],

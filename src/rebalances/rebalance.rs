@@ -26,8 +26,8 @@ pub struct Rebalance {
     pub from: Option<i32>,
     /// The generation or group epoch after the rebalance.
     pub to: Option<i32>,
-    /// The number of classic generations between `from` and `to`. These rounds never synced, or compaction has removed
-    /// their records.
+    /// The number of classic generations that lie between the generations before and after this rebalance. These
+    /// generations never completed their sync phase, or compaction has removed their records.
     pub missed: u32,
     /// How often the group epoch rose during the rebalance. Classic groups have no epoch.
     pub bumps: u32,
@@ -260,7 +260,8 @@ pub struct Ongoing {
     pub waits_for: Vec<Waiting>,
 }
 
-/// Describes a rebalance in one line: its `causes`, and then the events in `beside`, which did not trigger it.
+/// Describes a rebalance in one line: first its causes, and then the events that happened during the rebalance without
+/// triggering it (the argument `beside`).
 pub fn in_words(causes: &[Cause], beside: &[Cause]) -> String {
     let joined = |causes: &[Cause]| causes.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ");
     match (causes, beside) {

@@ -19,7 +19,7 @@ pub struct RollingRestart {
 /// The recent rebalances of a group that deployments, scaling or the runs of a job explain.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct PlannedRebalances {
-    /// How many of the rebalances do not count towards a storm.
+    /// How many of the recent rebalances are planned, and so do not count towards the threshold of a rebalance storm.
     pub excused: usize,
     /// The rolling restart, if all of the rebalances belong to one deployment.
     pub restart: Option<RollingRestart>,
@@ -91,8 +91,8 @@ impl Rebalance {
     }
 }
 
-/// Whether a member may have been stopped on purpose. A member that is killed on purpose loses its session, but does
-/// not come back.
+/// Whether a member may have been stopped on purpose. That includes a member whose session expired and that never came
+/// back, because it may have been killed on purpose.
 fn may_be_planned(gone: &DepartedMember, rebalance: &Rebalance) -> bool {
     match gone.why.verdict {
         DepartureCause::Left => true,

@@ -20,7 +20,8 @@ pub(crate) enum Turnover {
 }
 
 impl Turnover {
-    /// Classifies rebalances in which `replaced` members got a successor. Evidence about half of those members is
+    /// Infers why members were replaced in these rebalances. `replaced` is the number of replaced members, and
+    /// `follows_outage` says whether an outage explains a departure. Evidence about half of the replaced members is
     /// enough, because a member that closes without new records commits nothing, and so leaves no evidence.
     pub(crate) fn of(
         rebalances: &[Arc<Rebalance>],

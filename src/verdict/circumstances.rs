@@ -11,7 +11,7 @@ pub(crate) struct Membership {
     pub count: usize,
     /// The most partitions that one member owns.
     pub most: usize,
-    /// The index of the first member that owns `most` partitions.
+    /// The index of the member that owns the most partitions. In a tie, the first such member counts.
     pub largest: usize,
     /// The number of partitions that all members own together.
     pub owned: usize,
@@ -54,9 +54,11 @@ pub(crate) type RebalanceDuration = Option<(Duration, bool)>;
 pub(crate) struct JudgementContext {
     pub now: At,
     pub rebalancing: RebalanceDuration,
-    /// Set while the group waits for the second round of a cooperative rebalance.
+    /// How long the group has been waiting for the second round of a cooperative rebalance; `None` if it is not
+    /// waiting.
     pub between_rounds: RebalanceDuration,
-    /// Whether the count of rebalances still makes a storm, but the storm seems to be over.
+    /// Whether a rebalance storm seems to be over, although the number of recent rebalances is still at the threshold
+    /// of `--storm` or above.
     pub is_calm: bool,
     pub membership: Membership,
 }

@@ -26,17 +26,18 @@ pub struct GroupSigns {
     pub nothing_arrives: Option<(usize, usize)>,
     /// The most partitions that one member owns.
     pub most: usize,
-    /// The index of the member that owns `most` partitions.
+    /// The index of the member that owns the most partitions.
     pub largest: usize,
     /// The number of partitions that all members own together.
     pub owned: usize,
     /// How long the group has been rebalancing, and whether that duration is only a lower bound.
     pub rebalancing: Option<(Duration, bool)>,
-    /// The number of rebalances in a storm, and the window in which they were counted; `None` if there is no storm.
+    /// The number of recent rebalances and the time window in which they were counted; `None` unless they reach the
+    /// threshold of `--storm`.
     pub storm: Option<(usize, Duration)>,
     /// The number of members whose assignment cannot be decoded.
     pub undecodable: usize,
-    /// The number of facts about the group that lagtop could not get.
+    /// How many pieces of information about the group lagtop failed to get from the cluster.
     pub problems: usize,
     /// The part of the group that lagtop may be unable to see for lack of ACLs; `None` if nothing is hidden.
     pub hidden: Option<Hidden>,

@@ -58,7 +58,7 @@ use crate::rank::{Severity, Verdict};
 pub struct Judgement {
     pub verdict: Verdict,
     pub severity: Severity,
-    /// How complete the evidence is, from 0 (one poll) to 1 (all of it).
+    /// How much of the history that the rules need has been observed, from 0 (a single poll) to 1 (all of it).
     pub completeness: f64,
     /// The findings behind the verdict. The deciding one comes first, and the others follow by severity.
     pub reasons: Vec<Finding>,
@@ -89,7 +89,8 @@ impl Finding {
 }
 
 impl Judgement {
-    /// Whether records are late, but there are too few commits yet to show whether the backlog grows or drains.
+    /// Whether the time lag exceeds its limit, but there are too few commits yet to show whether the backlog grows or
+    /// drains.
     pub(crate) fn awaits_trend(&self) -> bool {
         matches!(self.lead().map(|lead| lead.reason), Some(Reason::Distance(Distance::NoTrend { .. })))
     }
@@ -104,8 +105,8 @@ impl Judgement {
         self.reasons.first()
     }
 
-    /// The finding that retention has deleted unread records or is about to; `None` if such a finding already decides
-    /// the verdict. Screens mention a loss before anything else.
+    /// The finding that retention has deleted unread records or is about to, if a different finding decides the
+    /// verdict. Screens use it to mention the loss first anyway.
     pub(crate) fn loss_beside_lead(&self) -> Option<&Finding> {
         if self.lead().is_some_and(Finding::is_loss) {
             return None;

@@ -58,8 +58,8 @@ fn apply_rules(signs: &PartitionSigns) -> Vec<Finding> {
     findings
 }
 
-/// Adds the findings for a partition with readable records: how long they have waited (the symptom), and why. A missing
-/// consumer, a crash loop or an unread last record replaces the symptom. Other causes are listed beside the symptom.
+/// Adds the findings for a partition with readable unread records: one about how long they have waited, and others
+/// about why. If the cause is a missing consumer, a crash loop or an unread last record, only that cause is added.
 fn add_backlog_findings(signs: &PartitionSigns, findings: &mut Vec<Finding>) {
     let symptom = distance::find_in_partition(signs);
     if symptom.severity > Severity::Warn

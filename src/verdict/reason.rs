@@ -26,7 +26,8 @@ pub(crate) fn number(sum: u128) -> Value {
 }
 
 impl Records {
-    /// Adds this count to the JSON object `more`, as the fields `lag` and `at_most`.
+    /// Adds two fields to the given JSON object: `lag`, which is this count, and `at_most`, which says whether the
+    /// count is only an upper bound.
     pub(super) fn add_to_json(self, mut more: Value) -> Value {
         (more["lag"], more["at_most"]) = (number(self.count), self.at_most().into());
         more
@@ -58,7 +59,8 @@ impl fmt::Display for Records {
     }
 }
 
-/// What every family of reasons provides: its rule, its sentence, its figures for JSON, and the size of the problem.
+/// What each type of reason for a verdict provides: the rule that found it, a sentence for users, its numbers for JSON,
+/// and a magnitude for ranking partitions.
 pub(super) trait Explains: fmt::Display {
     fn rule(&self) -> &'static Rule;
 
@@ -78,8 +80,8 @@ pub(super) trait Explains: fmt::Display {
         0
     }
 
-    /// The reason's sentence without what the verdict already says: `for 40s` follows REBALANCING, in place of
-    /// `rebalancing for 40s`.
+    /// The text of the reason, shortened for display right after the verdict's name. For example, `rebalancing for 40s`
+    /// becomes `for 40s`, to follow REBALANCING.
     fn after_verdict(&self) -> String {
         self.to_string()
     }
@@ -144,8 +146,8 @@ impl Reason {
         self.family().figures()
     }
 
-    /// The reason's sentence without what the verdict already says: `for 40s` follows REBALANCING, in place of
-    /// `rebalancing for 40s`.
+    /// The text of the reason, shortened for display right after the verdict's name. For example, `rebalancing for 40s`
+    /// becomes `for 40s`, to follow REBALANCING.
     pub fn after_verdict(&self) -> String {
         self.family().after_verdict()
     }

@@ -44,7 +44,8 @@ pub struct PartitionSigns {
     pub time_lag: TimeLag,
     pub direction: Direction,
     pub written: Option<Rate>,
-    /// How many records may normally wait for the next commit; `None` if the lag is larger than that.
+    /// The largest lag that is normal between two commits of a consumer that keeps up; `None` if the current lag is
+    /// larger than that.
     pub in_flight: Option<u64>,
     pub commit: CommitSigns,
     /// Whether any partition of the group has a commit.
@@ -65,8 +66,8 @@ impl PartitionSigns {
         self.time_lag.at_least() > Some(self.thresholds.time_lag)
     }
 
-    /// The lag divided by the input rate; `None` if the age of the oldest unread record is known. The estimate can be
-    /// far too high, because a burst of 40 minutes' input may be seconds old. So it keeps a group from being OK, but
+    /// An estimate of the time lag: the lag divided by the produce rate; `None` if the age of the oldest unread record
+    /// is known. The estimate can be far too high after a burst of records, so it keeps a group from being OK, but
     /// never makes it critical.
     pub(super) fn age_estimated_from_input(&self) -> Option<Duration> {
         self.time_lag.estimate(self.unread_records().count, self.written)
@@ -78,7 +79,8 @@ impl PartitionSigns {
         self.is_late() || self.thresholds.lag.is_some_and(|most| self.unread_records().count > most.into())
     }
 
-    /// The severity of a commit that has not moved for the time `lasting`.
+    /// The severity of a committed offset that has stopped advancing. `lasting` is how long the offset has been
+    /// unchanged.
     pub(super) fn severity_of_stalled_commit(&self, lasting: Duration) -> Severity {
         if self.is_over_limit() || lasting > self.thresholds.time_lag { Severity::Critical } else { Severity::Warn }
     }
@@ -90,7 +92,8 @@ impl PartitionSigns {
     }
 }
 
-/// Whether a partition is known to have no lag and no input, so that its owner has nothing to do there.
+/// Whether a partition is known to have no lag and a produce rate (`written`) of zero, so that its owner has nothing to
+/// do there.
 pub fn is_quiet(lag: PartitionLag, written: Option<Rate>) -> bool {
     let read = lag.records() == Some(0) || lag == PartitionLag::NoCommit { held: Some(0) };
     read && written.is_some_and(|rate| rate.per_second <= 0.0)

@@ -147,8 +147,8 @@ impl GroupHistory {
         self.finished.push(&event.group, rebalance, out);
     }
 
-    /// Adds to the draft how a member of the new generation has changed: it joined, restarted, or changed its
-    /// subscription.
+    /// Compares a member of the new generation with the previous generation, and records in the pending rebalance
+    /// whether the member joined, restarted, or changed its subscription.
     fn compare_with_previous_generation(&mut self, event: &Event, member: &TrackedMember, out: &mut Vec<GroupEvent>) {
         let Some(before) = find_same_member(&member.who, &self.members) else {
             self.members_known = true;
@@ -160,7 +160,8 @@ impl GroupHistory {
         self.draft.compare_subscriptions(before, member, event.wall);
     }
 
-    /// Whether a member committed so shortly before the time `left` that its session cannot have expired.
+    /// Whether a member's last commit was so recent that its session cannot have expired. `left` is when the member
+    /// left the group.
     fn had_live_session(&self, member: &TrackedMember, record: &Generation, left: Wall) -> bool {
         let mut departure =
             record.gone.iter().find(|gone| gone.member.id == member.who.id).cloned().unwrap_or_default();

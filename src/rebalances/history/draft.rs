@@ -6,8 +6,9 @@ use super::members::TrackedMember;
 use crate::model::{Event, Name, Wall};
 use crate::rebalances::{Cause, CauseKind, Certainty, DepartedMember, MemberIdentity, Members, Moves, Rebalance, Took};
 
-/// What is known so far about a group's next rebalance. The coordinator writes the causes before it bumps the epoch, in
-/// the same batch of records, so a draft exists before its rebalance begins.
+/// A pending rebalance: the causes, joins and departures that have been collected since the group's last rebalance
+/// ended. Collecting starts before the rebalance does, because the coordinator writes the causes before it bumps the
+/// group epoch.
 #[derive(Debug, Clone, Default)]
 pub(super) struct RebalanceDraft {
     /// The start of the rebalance; `None` if the epoch has not been bumped yet.
@@ -18,7 +19,7 @@ pub(super) struct RebalanceDraft {
     pub beside: Vec<Cause>,
     pub joined: Members<Arc<MemberIdentity>>,
     pub gone: Members<DepartedMember>,
-    /// When the coordinator deleted the records of each member that `gone` lists.
+    /// For each member in the list of departed members, the time at which the coordinator deleted the member's records.
     departure_times: Vec<Wall>,
 }
 
@@ -84,7 +85,8 @@ impl RebalanceDraft {
         }
     }
 
-    /// Turns the draft into a rebalance. The caller fills in the epochs, the position in the log and the cost.
+    /// Turns the pending rebalance into a finished one. The caller fills in the epochs, the position in
+    /// `__consumer_offsets` and the cost.
     pub(super) fn finish(self, ended: Wall, took: Took, moves: Option<Moves>) -> Rebalance {
         let Self { bumps, causes, beside, joined, gone, .. } = self;
         let began = ended.minus(took.known());
@@ -99,9 +101,9 @@ impl RebalanceDraft {
         }
     }
 
-    /// Removes and returns the departure of a static member that has only restarted under a new id. The departure and
-    /// the return are then in one batch of records, with the same time. A member that left earlier was expelled, and
-    /// really joins again.
+    /// Removes and returns the recorded departure of a static member that has only restarted under a new member id.
+    /// `back` is the member's new identity, and `wall` is when it rejoined. Only a departure at that same time counts
+    /// as a restart, because a member that left earlier was expelled.
     pub(super) fn undo_static_departure(&mut self, back: &MemberIdentity, wall: Wall) -> Option<DepartedMember> {
         let is_same_member =
             |(gone, left): (&DepartedMember, &Wall)| gone.who.instance_id == back.instance_id && *left == wall;
@@ -134,14 +136,15 @@ impl RebalanceDraft {
         }
     }
 
-    /// Begins the rebalance. The group epoch was bumped, and is now ahead of the assignment.
+    /// Marks the rebalance as begun, because the event bumped the group epoch. `from` is the group epoch before the
+    /// bump.
     pub(super) fn begin(&mut self, event: &Event, from: i32) {
         self.start = Some(RebalanceStart { log: event.log, wall: event.wall, from });
         self.drop_earlier_non_triggers(event.wall);
     }
 
-    /// Drops changes of the assignor, and absences and returns of static members, unless they happened at `wall`. Such
-    /// events do not bump the epoch by themselves, so earlier ones do not belong to this rebalance.
+    /// Drops the assignor changes, and the leaves and rejoins of static members, whose timestamp differs from `wall`.
+    /// Such events do not bump the group epoch, so earlier ones do not belong to this rebalance.
     fn drop_earlier_non_triggers(&mut self, wall: Wall) {
         self.causes.retain(|cause| !matches!(cause.kind, CauseKind::Assignor { .. }) || cause.wall == wall);
         self.beside.retain(|cause| cause.wall == wall);

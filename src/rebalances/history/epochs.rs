@@ -66,8 +66,8 @@ impl GroupHistory {
         }
     }
 
-    /// Stores the new group hash. If the hash changed although the subscribed topics did not, adds changed metadata as
-    /// a cause.
+    /// Stores the new hash of the subscribed topics' metadata (KIP-1101). If the hash changed although the group
+    /// subscribes to the same topics, records a metadata change as a cause of the rebalance.
     fn update_group_hash(&mut self, event: &Event, hash: Option<i64>, changed_type: bool) {
         let (topics_changed, topics_known) = self.topics.take_changed();
         let from = std::mem::replace(&mut self.group_hash, hash);
@@ -105,8 +105,8 @@ impl GroupHistory {
         self.add_member(known);
     }
 
-    /// Removes and returns the static member that `member` continues under a new member id. The coordinator deleted the
-    /// old member's records just before.
+    /// Handles a static member that rejoins under a new member id: removes and returns the state of its old member id.
+    /// `None` if no earlier member has the same instance id.
     fn take_static_predecessor(
         &mut self,
         event: &Event,

@@ -12,15 +12,15 @@ use crate::rebalances::{
 
 /// The most rebalances that the history of one group keeps.
 pub(crate) const MAX_REBALANCES: usize = 500;
-/// The most members and moves that a group's rebalances list together. Beyond this limit, older rebalances keep only
-/// their counts.
+/// The most entries (joined members, departed members and partition moves) that are kept across all rebalances of a
+/// group. Beyond this limit, older rebalances keep only their counts.
 const MAX_LISTED_DETAILS: usize = 20_000;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct FinishedRebalances {
     /// The rebalances that are kept, oldest first.
     pub list: VecDeque<Arc<Rebalance>>,
-    /// How many members and moves the rebalances in `list` name together.
+    /// The number of entries (joined members, departed members and partition moves) across all kept rebalances.
     listed_details: usize,
     /// The number of all rebalances, including those that are no longer listed.
     pub total: usize,
@@ -76,8 +76,8 @@ impl FinishedRebalances {
     }
 }
 
-/// Applies `update` to the evidence of each departure, both in `gone` and in `causes`. Returns whether any evidence
-/// changed.
+/// Calls a closure to update the evidence for why each member left, both in the list of departed members and in the
+/// rebalance's causes. Returns whether any evidence changed.
 pub(super) fn update_departures(
     gone: &mut [DepartedMember],
     causes: &mut [Cause],
@@ -95,7 +95,7 @@ pub(super) fn update_departures(
     changed
 }
 
-/// The event that shows a rebalance in the feed.
+/// Wraps a rebalance in an event, for the list of events across all groups.
 pub(in crate::rebalances) fn rebalance_event(group: &Name, rebalance: &Arc<Rebalance>) -> GroupEvent {
     let what = GroupEventKind::Rebalance(Arc::clone(rebalance));
     // Like every list of rebalances, the feed shows when they began.

@@ -73,8 +73,8 @@ pub(super) struct GroupHistory {
     /// The group's events other than rebalances, oldest first.
     pub(super) other_events: VecDeque<Arc<GroupEvent>>,
     expected_returns: VecDeque<ExpectedReturn>,
-    /// The members whose records the newest batch deleted. If the group's type changed, the batch writes the remaining
-    /// members anew.
+    /// The members whose records were deleted by the newest record batch in `__consumer_offsets`. They are kept because
+    /// a change of the group's type deletes all members and writes them again.
     pub(super) removed_in_batch: Vec<(TrackedMember, Departure)>,
     /// The members that left when the group changed to the classic protocol. The next generation reports their
     /// departure.
@@ -106,8 +106,9 @@ struct DeletedGroup {
 }
 
 impl GroupHistory {
-    /// Applies a new event to the history, and adds the resulting feed events to `out`. A feed event with the same time
-    /// and log position as an earlier one replaces the earlier one.
+    /// Applies an event from `__consumer_offsets` to the group's history, and appends the resulting user-visible events
+    /// to `out`. A user-visible event replaces an earlier one with the same time and log position. `seen` is when
+    /// lagtop read the event.
     pub(super) fn apply_event(&mut self, event: &Event, seen: ReadAt, out: &mut Vec<GroupEvent>) {
         let first_of_batch = self.newest_event_at != Some(event.wall);
         if first_of_batch {
@@ -157,8 +158,8 @@ impl GroupHistory {
         }
     }
 
-    /// Discards the draft from earlier batches while no group epoch is known. Its records are only what compaction has
-    /// left of old rebalances.
+    /// Discards the rebalance causes that were collected from earlier record batches, as long as no group epoch is
+    /// known. Those records are only what log compaction has left of old rebalances.
     fn discard_compacted_draft(&mut self, first_of_batch: bool) {
         if self.epoch.is_none() && self.deleted.is_none() && first_of_batch {
             self.draft = RebalanceDraft::default();
@@ -222,8 +223,8 @@ impl GroupHistory {
         self.left_during_downgrade.clear();
     }
 
-    /// Records that events up to `until` are missing. The current state of the group is unknown until new events show
-    /// it.
+    /// Records that the group's events are missing up to the given time, and forgets the group's members and epochs
+    /// until new events show them again.
     pub(super) fn mark_events_missing(&mut self, why: HistoryGap, until: Wall) {
         self.clear_current_state();
         self.deleted = None;
@@ -275,7 +276,7 @@ impl GroupHistory {
         );
     }
 
-    /// Adds an event that is not a rebalance.
+    /// Adds an event other than a rebalance to the group's history, and appends it to `out`.
     pub(super) fn record_event(&mut self, event: &Event, what: GroupEventKind, out: &mut Vec<GroupEvent>) {
         self.add_other_event(
             GroupEvent { group: event.group.clone(), wall: event.wall, log: Some(event.log), what },
@@ -308,7 +309,8 @@ impl GroupHistory {
         self.previous_assignments.entry(known.who.id.clone()).or_insert_with(|| known.member_assignment());
     }
 
-    /// Adds a member's departure to the draft, and remembers the member in order to recognise its return.
+    /// Adds a member's departure to the pending rebalance, and remembers the member in order to recognise it if it
+    /// rejoins.
     pub(super) fn record_departure(
         &mut self,
         event: &Event,
@@ -342,8 +344,8 @@ impl GroupHistory {
         self.draft.add_departed(DepartedMember { who, why }, event.wall);
     }
 
-    /// Adds a member's join to the draft. If the member resembles one that left recently, its return becomes evidence
-    /// for why it left.
+    /// Adds a member's join to the pending rebalance. If a member with the same client id and host left recently, the
+    /// join becomes evidence for why that member left.
     pub(super) fn record_join(&mut self, event: &Event, who: &Arc<MemberIdentity>, out: &mut Vec<GroupEvent>) {
         let certainty = if self.members_known { Certainty::Certain } else { Certainty::Likely };
         self.draft.add_joined(Arc::clone(who), certainty, event.wall);
@@ -354,7 +356,8 @@ impl GroupHistory {
         self.amend_last_departure(event, &expected.who.id, |why| why.record_return(after), out);
     }
 
-    /// Applies `amend` to the evidence of the last departure of the member with this id.
+    /// Finds the latest departure of the member with this id, and lets a closure amend the evidence for why the member
+    /// left.
     fn amend_last_departure(
         &mut self,
         event: &Event,

@@ -14,8 +14,8 @@ use crate::rebalances::moves::MemberAssignment;
 /// The members of a group by their ids.
 pub(super) type MembersById = BTreeMap<Name, TrackedMember>;
 
-/// Finds the member `who` in `roster`, by member id or instance id. A static member has a new member id after each
-/// restart.
+/// Looks a member up by its member id or, failing that, by its instance id. A static member has a new member id after
+/// each restart.
 pub(super) fn find_same_member<'a>(who: &MemberIdentity, roster: &'a MembersById) -> Option<&'a TrackedMember> {
     match roster.get(&who.id) {
         None if who.instance_id.is_some() => roster.values().find(|other| other.who.is(who)),
@@ -49,7 +49,7 @@ pub(in crate::rebalances) struct TrackedMember {
     pub epoch_before_absence: Option<MemberEpoch>,
     /// The member's partitions; `None` if they cannot be decoded.
     pub assigned: Option<PartitionTable>,
-    /// How many more partitions the member owns in topics that the poll leaves out.
+    /// The number of partitions that the member owns in topics that are left out of the polled assignment.
     pub omitted_partitions: usize,
 }
 

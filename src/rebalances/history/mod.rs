@@ -34,13 +34,14 @@ use crate::model::{Event, FlatGroup, GroupDefaults, Name, Wall};
 use finished::FinishedRebalances;
 use group::GroupHistory;
 
-/// The most events that the feed keeps, across all groups.
+/// The most events that are kept in the combined event list of all groups.
 const MAX_FEED_EVENTS: usize = 1000;
 /// The most deleted groups whose history is kept, in case a group with the same name appears.
 const MAX_DELETED_GROUPS: usize = 1000;
 
-/// The sort key of an event in the feed: its time, its position in `__consumer_offsets`, its kind, its group and its
-/// subject. Different coordinators have different clocks, so this order is only for display.
+/// The sort key of an event in the combined event list of all groups: its time, its position in `__consumer_offsets`,
+/// its kind, its group, and the member or topic that it is about. Different coordinators have different clocks, so this
+/// order is only for display.
 type EventOrder = (Wall, Option<(i32, i64)>, u8, Name, Option<Name>);
 
 /// The rebalances and other events of all groups.
@@ -60,17 +61,18 @@ pub struct History {
     /// The session timeouts of groups with their own configuration, in milliseconds.
     session_timeouts: BTreeMap<Name, i32>,
     feed: BTreeMap<EventOrder, Arc<GroupEvent>>,
-    /// The number of old events that the feed has dropped to stay within its size.
+    /// The number of old events that were dropped from the combined event list of all groups to limit its size.
     dropped_feed_events: usize,
     /// Groups with changes since the last call of [`Self::take_changed`].
     changed: BTreeSet<Name>,
-    /// The feed as of the last call of [`Self::feed`], newest first.
+    /// The events of all groups, newest first, cached at the last call of [`Self::feed`].
     cached_feed: Arc<Vec<Arc<GroupEvent>>>,
     is_cached_feed_stale: bool,
 }
 
 impl History {
-    /// Moves a group's history from `other`, which has seen more of the group, into this history.
+    /// Moves one group's history out of another [`History`] into this one. Call this if the other has seen more of the
+    /// group.
     pub(crate) fn take_over(&mut self, group: &Name, other: &mut Self) {
         self.groups.extend(other.groups.remove_entry(group));
         self.changed.insert(group.clone());
@@ -218,14 +220,14 @@ impl History {
         }
     }
 
-    /// Adds what one poll showed of a group. Polls time classic rebalances, and stand in for `__consumer_offsets` if
-    /// that topic cannot be read.
+    /// Adds what one poll showed of a group. Polls measure the duration of classic rebalances, and are the only source
+    /// of rebalances if `__consumer_offsets` cannot be read.
     pub fn poll(&mut self, poll: &Poll<'_>) {
         self.poll_with_assignments(poll, &Arc::new(FlatGroup::new(poll.kind.clone(), poll.description.clone())));
     }
 
-    /// Adds a poll like [`Self::poll`], but takes the members' assignments from `described`. The description in `poll`
-    /// needs no assignments.
+    /// Adds what one poll showed of a group, like [`Self::poll`]. The members' assignments come from the argument
+    /// `described`, so the poll itself may omit them.
     pub(crate) fn poll_with_assignments(&mut self, poll: &Poll<'_>, described: &Arc<FlatGroup>) {
         let group = self.groups.entry(poll.group.clone()).or_default();
         group.defaults = with_group_session_timeout(self.defaults, self.session_timeouts.get(poll.group));
@@ -252,7 +254,8 @@ impl History {
         }
     }
 
-    /// Adds an event that lagtop derived itself, such as a new verdict, to the group's history and to the feed.
+    /// Adds an event that lagtop derived itself, such as a new verdict, to the group's history and to the combined
+    /// event list of all groups.
     pub fn add(&mut self, line: GroupEvent) {
         let group = self.groups.entry(line.group.clone()).or_default();
         let mut out = Vec::new();
@@ -266,12 +269,14 @@ impl History {
         self.add_cluster_event(GroupEvent { group: Name::default(), wall, log: None, what });
     }
 
-    /// Adds an event to the feed alone, because the event concerns the cluster or a group that is not watched.
+    /// Adds an event to the combined event list of all groups, but to no group's history. This is for events about the
+    /// cluster, or about a group that is not watched.
     pub(crate) fn add_cluster_event(&mut self, event: GroupEvent) {
         self.add_to_feed(vec![event]);
     }
 
-    /// Forgets the histories of the oldest deleted groups beyond 1,000. Groups for which `there` returns true are kept.
+    /// Limits the histories of deleted groups to the newest 1,000. The closure `there` says whether a group still
+    /// exists, in which case its history is always kept.
     pub fn tidy(&mut self, there: impl Fn(&Name) -> bool) {
         let deleted = self.groups.iter().filter(|(name, group)| group.is_deleted() && !there(name));
         let mut deleted: Vec<(Option<Wall>, Name)> =
@@ -319,7 +324,7 @@ impl History {
         Arc::clone(&self.cached_feed)
     }
 
-    /// The number of old events that the feed has dropped to stay within its size.
+    /// The number of old events that were dropped from the combined event list of all groups to limit its size.
     pub fn forgotten(&self) -> usize {
         self.dropped_feed_events
     }
@@ -330,8 +335,8 @@ impl History {
     }
 }
 
-/// The brokers' defaults, with the session timeout replaced by the group's `own`, in milliseconds, if the group has
-/// one.
+/// The brokers' group defaults, with the session timeout overridden by the group's own configuration. `own` is the
+/// group's timeout in milliseconds, if it has one.
 fn with_group_session_timeout(defaults: GroupDefaults, own: Option<&i32>) -> GroupDefaults {
     let Some(own) = own.copied() else { return defaults };
     GroupDefaults {

@@ -5,15 +5,15 @@ use std::time::Duration;
 use crate::model::At;
 use crate::rebalances::Took;
 
-/// The most by which the shortest and the longest possible duration of a rebalance may differ for an estimate. Beyond
-/// this limit, only the lower bound is reported.
+/// The widest gap between the shortest and the longest possible duration of a rebalance for which lagtop reports an
+/// estimate. If the gap is wider, only the lower bound is reported.
 const MAX_DURATION_UNCERTAINTY: Duration = Duration::from_secs(30);
 
 /// The times of the polls before, during and after one rebalance.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ObservedRebalance {
-    /// When the last poll before the rebalance saw the group stable. Of the times that the poll allows, this is the
-    /// earliest.
+    /// The latest time before the rebalance at which the group is certain to have been stable; `None` if the poll
+    /// before did not see the group stable.
     pub stable_until: Option<At>,
     /// When lagtop received the first answer that showed the group rebalancing.
     pub first_seen_at: At,
@@ -24,8 +24,8 @@ pub(super) struct ObservedRebalance {
 }
 
 impl ObservedRebalance {
-    /// Estimates how long the rebalance took. The caller knows that it was over by `end`, took at least `known`, and
-    /// took at most `longest`.
+    /// Estimates how long the rebalance took. `end` is a time by which the rebalance was over, `known` is a lower bound
+    /// of its duration, and `longest` is an upper bound.
     pub(super) fn took(&self, end: At, known: Duration, longest: Option<Duration>) -> Took {
         let end = self.stable_again_at.map_or(end, |ended| ended.min(end));
         let least = self.last_seen_at.since(self.first_seen_at).min(longest.unwrap_or(Duration::MAX)).max(known);

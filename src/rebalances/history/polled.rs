@@ -34,13 +34,14 @@ pub struct Poll<'a> {
     /// The group's state as screens show it, which may come from the epochs or from the list of groups.
     pub state: GroupState,
     pub description: &'a Description,
-    /// When lagtop sent the request. The answer describes the group at some time between `asked` and `at`.
+    /// When lagtop sent the request. The answer describes the group at some moment between this time and the answer's
+    /// arrival.
     pub asked: At,
     /// When the answer arrived.
     pub at: At,
     pub wall: Wall,
-    /// The latest time at which the group is known to have been in its previous state. Only sources that report nothing
-    /// but changes set this time.
+    /// The latest time at which the group is known to have still been in its previous state. It is set only if the data
+    /// source omits polls in which nothing changed.
     pub unchanged_until: Option<At>,
     /// Whether polls are the only source for this group, because lagtop does not read its events from
     /// `__consumer_offsets`. The group's rebalances are then derived from polls.
@@ -61,7 +62,7 @@ pub(super) struct PollHistory {
     /// When lagtop sent the last poll of the group, and whether the group was rebalancing then.
     last_poll: Option<(At, bool)>,
     observed_rebalance: Option<ObservedRebalance>,
-    /// The group as the last poll that found it stable showed it.
+    /// A snapshot of the group from the last poll that found it stable.
     last_stable: Option<StableSnapshot>,
     /// The group's latest commits, if polls are the only source for the group and the commits have been read.
     commits: Option<Arc<PolledCommits>>,
@@ -100,9 +101,9 @@ enum PolledGroupState {
 }
 
 impl PollHistory {
-    /// How long the classic rebalance took that ends with `event`. The record shows only the length of the sync phase,
-    /// so the rest comes from polls. The rebalance cannot have begun before the previous generation synced, at
-    /// `before`.
+    /// How long a classic rebalance took. The generation record in `event` shows only the length of the sync phase, so
+    /// polls supply the join phase. `joined_at` is when the join phase ended, `before` is when the previous rebalance
+    /// ended, and `seen` is when lagtop read the record.
     pub(super) fn classic_rebalance_duration(
         &mut self,
         event: &Event,
@@ -168,7 +169,8 @@ impl PollHistory {
 }
 
 impl GroupHistory {
-    /// Applies a poll to the group's history, and adds the resulting feed events to `out`.
+    /// Applies a poll to the group's history, and appends the resulting user-visible events to `out`. `described` has
+    /// the members and their assignments.
     pub(in crate::rebalances) fn poll(
         &mut self,
         poll: &Poll<'_>,
@@ -325,8 +327,8 @@ impl PollHistory {
         Some(commits)
     }
 
-    /// Adds causes that a poll saw without a rebalance to the last rebalance, if that ended recently. Returns whether
-    /// the causes were added.
+    /// Attributes changes that a poll noticed late, such as a new subscription, to the last rebalance as likely causes.
+    /// Returns false, and does nothing, unless a rebalance ended recently.
     fn merge_into_last_rebalance(
         &mut self,
         draft: &RebalanceDraft,
@@ -364,8 +366,8 @@ impl StableSnapshot {
         }
     }
 
-    /// A draft with the members that left and joined since this snapshot. `former` are the members of this snapshot,
-    /// and `members` are the current ones.
+    /// Collects the members that left and joined since this snapshot into a pending rebalance. `former` has the members
+    /// of this snapshot, and `members` has the current ones.
     fn draft_member_changes(
         &self,
         former: &MembersById,

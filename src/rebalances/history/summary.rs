@@ -24,7 +24,8 @@ pub struct Summary {
     pub frequency: Frequency,
     /// What the rebalances of the last hour cost; `None` if no partition paused or moved.
     pub cost: Option<HourlyCost>,
-    /// The rolling restart that explains all recent rebalances, if there is one. Such rebalances are no storm.
+    /// The rolling restart that explains all recent rebalances, if there is one. Its rebalances do not count as a
+    /// rebalance storm.
     pub restart: Option<RollingRestart>,
     /// Whether the counts of the last 5 minutes and the last hour are lower bounds. That is so if polls may have missed
     /// rebalances, if the history has gaps or does not reach back an hour, or if `__consumer_offsets` cannot be read at
@@ -71,7 +72,8 @@ pub struct Asked {
     pub reach: Reach,
     /// Whether `__consumer_offsets` cannot be read at the moment.
     pub gap: bool,
-    /// Whether evidence that is newer than the group's last record shows that the group is not rebalancing.
+    /// Whether the group is known not to be rebalancing, from information that is newer than the group's last record in
+    /// `__consumer_offsets`.
     pub at_rest: bool,
 }
 
@@ -88,8 +90,8 @@ pub enum Reach {
 }
 
 impl History {
-    /// A group's history at the moment that `asked` gives. Lists that have not changed share their memory with the
-    /// previous summary, `before`.
+    /// Summarises a group's rebalance history. `asked` gives the current time and the state of the log reader. `before`
+    /// is the previous summary, whose lists are reused if they have not changed.
     pub fn summary(&self, name: &Name, asked: Asked, before: &Summary) -> Summary {
         let Some(group) = self.groups.get(name) else { return Summary::default() };
         let by_log = asked.told_by_log || group.first_event_at.is_some();
@@ -143,7 +145,8 @@ impl History {
     }
 }
 
-/// Returns the list `before` if it has the same items as `now`, or else a new list of the items in `now`.
+/// Returns the previous list if it has the same items as the current one, so that its memory is shared. Otherwise
+/// collects the current items into a new list.
 fn reuse_if_unchanged<'a, T: 'a>(
     before: &Arc<Vec<Arc<T>>>,
     now: impl ExactSizeIterator<Item = &'a Arc<T>> + Clone,

@@ -18,8 +18,8 @@ pub(super) struct Transition<'a> {
 }
 
 impl<'a> Transition<'a> {
-    /// Compares two assignments, and updates `unassigned` with the partitions that were revoked or assigned again.
-    /// `assignor` made the new assignment.
+    /// Compares the assignments before and after a rebalance, and updates `unassigned` with the partitions that were
+    /// revoked or assigned again. `assignor` is the name of the assignor that made the new assignment.
     pub(super) fn new(
         before: &'a MembersById,
         now: &'a MembersById,
@@ -48,9 +48,9 @@ impl<'a> Transition<'a> {
         Self { members, moves, topic_coverage: [was, moves::topic_coverage(assigned(now), unassigned)] }
     }
 
-    /// Adds the causes that only the assignments show: added partitions, and a second cooperative round. Call this
-    /// after the members' causes are in the draft, because a different number of partitions counts as a likely cause
-    /// only if there is no other.
+    /// Adds the rebalance causes that only the assignments show: added partitions, and a second cooperative round. Call
+    /// this after adding the causes that concern members, because a different number of assigned partitions counts as a
+    /// likely cause only if there is no other cause.
     pub(super) fn add_causes(&self, draft: &mut RebalanceDraft, wall: Wall) {
         let ([before, now], has_no_other_cause) = (&self.topic_coverage, draft.causes.is_empty());
         for (topic, was, is) in before.iter().filter_map(|(topic, was)| Some((topic.clone(), was, now.get(topic)?))) {
@@ -81,7 +81,8 @@ fn must_revoke(before: &TrackedMember, now: &MembersById, unassigned: &Unassigne
     topics.any(|(topic, partitions)| subscribed.contains(topic) && unassigned.contains_any(topic, partitions))
 }
 
-/// The assignments of the members in `these` that differ from their assignments in `others`, or cannot be decoded.
+/// The assignments in the first set of members that differ from the same member's assignment in the second set, or that
+/// cannot be decoded.
 fn changed_assignments(these: &MembersById, others: &MembersById) -> Vec<MemberAssignment> {
     let differs = |member: &&TrackedMember| {
         member.assigned.is_none() || others.get(&member.who.id).is_none_or(|other| other.assigned != member.assigned)

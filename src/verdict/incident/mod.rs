@@ -19,7 +19,7 @@ use spell::{DrainPromise, LatePeriod};
 const MAX_INCIDENTS: usize = 16;
 /// The most changes of the verdict that one incident keeps.
 const MAX_VERDICTS_PER_INCIDENT: usize = 64;
-/// The most stuck offsets that one incident keeps.
+/// The cap on the number of stuck committed offsets that are listed for one incident.
 const MAX_STUCK_OFFSETS: usize = 16;
 
 /// A period in which a group was in trouble. The period lasts until the group has caught up.
@@ -35,14 +35,14 @@ pub struct Incident {
     /// The group's verdicts during the incident, oldest first. The last verdict of a closed incident is the one that
     /// closed it.
     pub verdicts: Vec<VerdictSpan>,
-    /// The offsets that were proven to be stuck.
+    /// The committed offsets at which a consumer was proven to be stuck during the incident.
     pub stuck: Vec<StuckOffset>,
 }
 
 impl Incident {
-    /// Appends a verdict. A commit is proven to be stuck only once its owner has read all older records of its other
-    /// partitions. So such a verdict is dated back to when the commit became overdue, and replaces the LAGGING verdicts
-    /// since then.
+    /// Appends a verdict to the incident, unless it repeats the last one. A verdict about a stuck commit is backdated
+    /// to when the commit became overdue, and replaces the LAGGING verdicts since then, because the proof that a commit
+    /// is stuck comes late.
     fn add_verdict(&mut self, span: VerdictSpan, reason: Option<Reason>) {
         let mut at = span.at;
         if let Some(Reason::Silence(Silence::Stuck { silent, patience })) = reason {
@@ -59,7 +59,8 @@ impl Incident {
     }
 }
 
-/// A verdict and severity that a group had from `at` until the next span began.
+/// One entry in an incident's timeline: a verdict and severity that the group had from a start time until the next
+/// entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct VerdictSpan {
     pub at: At,
@@ -100,7 +101,7 @@ struct TroubledPartition {
     verdict: Verdict,
     severity: Severity,
     since: At,
-    /// The rules found that this commit is stuck.
+    /// Whether the consumer was found to be stuck, or in a crash loop, at this partition's committed offset.
     is_stuck: bool,
     /// Whether this partition had the oldest unread record when its owner stopped. A member that blocks at one record
     /// stops all its partitions, and may read the other partitions for a moment after a restart.
@@ -119,7 +120,7 @@ pub(crate) struct Incidents {
     pub spell: LatePeriod,
 }
 
-/// What has become of the backlog of the latest incident.
+/// Whether the lag that built up in the group's latest incident is still there, is draining, or has been cleared.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 enum BacklogProgress {
     /// The group has caught up since, or there was no incident.
@@ -128,8 +129,8 @@ enum BacklogProgress {
     Open,
     /// The backlog has begun to drain.
     Draining,
-    /// The backlog began to drain, and then the consumers stopped again, as a job does whose runs are cut off. The next
-    /// drain does not prove a recovery.
+    /// The backlog began to drain, and then the consumers stopped again, like a job that is terminated before it
+    /// finishes. If the backlog starts to drain again, that does not count as a recovery.
     Relapsed,
 }
 
@@ -207,8 +208,9 @@ impl Incidents {
         self.list.clone()
     }
 
-    /// Updates which partitions are in trouble. `partitions` must be sorted by topic and number. Returns the index and
-    /// the earlier trouble of each partition that has not recovered, although its new verdict looks better.
+    /// Updates the list of partitions that have had a warning or a critical verdict and have not recovered. The given
+    /// partitions must be sorted by topic and number. For each one that looks better now without evidence of recovery,
+    /// returns its index and the verdict that it must keep.
     pub(crate) fn review_partitions<'a>(
         &mut self,
         partitions: impl Iterator<Item = Judged<'a>>,
@@ -255,8 +257,9 @@ impl Incidents {
         carried
     }
 
-    /// The worst severity that any partition has not recovered from. While the group cannot be read (`is_unread`),
-    /// earlier trouble of the whole group counts too, such as missing input or a rebalance storm.
+    /// The worst severity that any partition has not recovered from. `is_unread` says that lagtop lacks current offsets
+    /// for the group. The last severity of the open incident then counts too, because it may concern the whole group,
+    /// as a rebalance storm does.
     pub(crate) fn unresolved_severity(&self, is_unread: bool) -> Option<Severity> {
         // A broker that restarts may show no leader in one poll, and nothing in the next. That is no trouble
         // of the group.
@@ -268,8 +271,8 @@ impl Incidents {
         self.partitions.iter().map(|open| open.severity).chain(of_whole).min()
     }
 
-    /// The open incident, if the group was late a moment ago, and has neither drained its backlog nor stayed on time
-    /// since.
+    /// The open incident, if the group exceeded its time-lag limit a moment ago and has not proven its recovery yet.
+    /// `None` if the group has since stayed within the limit, or its last verdict was CATCHING UP.
     pub(crate) fn awaiting_recovery(&self) -> Option<&Incident> {
         let was_draining = self.open()?.verdicts.last()?.verdict == Verdict::CatchingUp;
         if was_draining || self.spell.has_recovered() { None } else { self.open() }
@@ -284,8 +287,8 @@ impl Incidents {
         self.list.as_ref()?.last().filter(|incident| incident.ended.is_none())
     }
 
-    /// Records the group's final verdict of a poll, which may open, extend or close an incident. Forgets incidents that
-    /// ended more than `keep` ago. `age` is the age of the group's oldest unread record.
+    /// Records the group's final verdict of a poll, which may open, extend or close an incident. `age` is the age of
+    /// the group's oldest unread record, and `keep` is how long closed incidents are retained.
     pub(crate) fn record(&mut self, judgement: &Judgement, age: TimeLag, now: At, keep: Duration) {
         let span = VerdictSpan { at: now, verdict: judgement.verdict, severity: judgement.severity };
         let is_fine = span.ends_incident();
@@ -358,7 +361,7 @@ impl Incidents {
         };
     }
 
-    /// Forgets the verdicts from the time `at` on, so that the group can be judged again from that time.
+    /// Forgets all verdicts at or after the given time, so that the group can be judged again from that time.
     pub(crate) fn rewind(&mut self, at: At) {
         let Some(list) = self.list.as_mut().map(Arc::make_mut) else { return };
         list.retain(|incident| incident.began < at);
@@ -369,8 +372,8 @@ impl Incidents {
     }
 }
 
-/// Whether a finding is trouble that lasts until the partition recovers. Skipped records do not count, because the jump
-/// of the commit is already over when lagtop sees it.
+/// Whether a finding describes a problem that persists until the partition recovers. Skipped records do not count,
+/// because the jump of the committed offset is already over when lagtop sees it.
 fn is_lasting_trouble(finding: &Finding) -> bool {
     finding.severity <= Severity::Warn
         && match finding.verdict {
@@ -382,8 +385,8 @@ fn is_lasting_trouble(finding: &Finding) -> bool {
 }
 
 impl TroubledPartition {
-    /// The earlier verdict and severity that this partition keeps, because its new verdict is milder without evidence
-    /// of recovery; `None` if the new verdict stands. Time alone never ends the trouble.
+    /// The earlier verdict and severity that this partition must keep, because its new verdict is milder without
+    /// evidence of recovery; `None` if the new verdict applies. The mere passing of time never counts as a recovery.
     fn unresolved(&self, judged: &Judged<'_>, backlog: BacklogProgress, now: At) -> Option<Unresolved> {
         let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
         // A stop ends with the owner's first commit, and a record that is or may be stuck with its own.

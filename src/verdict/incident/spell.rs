@@ -16,7 +16,8 @@ pub(crate) enum Timeliness {
     Late,
 }
 
-/// The deadline by which a late group must have drained its backlog. Until then, lagtop tolerates the late records.
+/// The deadline by which a group that exceeds its time-lag limit must have drained its backlog. Until then, lagtop
+/// tolerates the excess.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct DrainPromise {
     pub due: At,
@@ -24,17 +25,18 @@ pub(super) struct DrainPromise {
     pub lowest_backlog: u64,
 }
 
-/// The period from a group's first late record until the group has recovered.
+/// The period from when a group first exceeds its time-lag limit until the group has recovered.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct LatePeriod {
-    /// The time of the last poll that did not show the group on time; `None` once the group has recovered.
+    /// The time of the last poll in which the group exceeded its time-lag limit, or may still have exceeded it; `None`
+    /// once the group has recovered.
     last_late_at: Option<At>,
     pub(super) promise: Option<DrainPromise>,
 }
 
 impl LatePeriod {
-    /// Records whether the group was on time in a poll. An age just under the limit counts as a recovery only after a
-    /// minute, because one commit of a batch gets any group there.
+    /// Records whether the group was within its time-lag limit in a poll. A time lag just under the limit counts as a
+    /// recovery only after a minute, because a single commit can briefly bring any group under the limit.
     pub(crate) fn follow(&mut self, timeliness: Timeliness, now: At) {
         match timeliness {
             Timeliness::Late => self.last_late_at = Some(now),
@@ -48,9 +50,9 @@ impl LatePeriod {
         self.last_late_at.is_none()
     }
 
-    /// Until when a draining backlog may excuse late records. After a missed deadline, the group gets a new one only if
-    /// its backlog is lower than ever since the first deadline. So a backlog that merely dips whenever input is low
-    /// gets no extension.
+    /// The deadline until which a group may exceed its time-lag limit while its backlog drains. `within` is the time
+    /// that a new deadline allows. After a missed deadline, the group gets a new one only if its backlog is at a new
+    /// low, so a backlog that merely dips with the produce rate gets no extension.
     pub(crate) fn drain_deadline(self, backlog: Option<u64>, within: Duration, now: At) -> At {
         match self.promise {
             Some(promise) if now <= promise.due || backlog.is_none_or(|backlog| backlog >= promise.lowest_backlog) => {
@@ -60,7 +62,8 @@ impl LatePeriod {
         }
     }
 
-    /// Records the backlog of a poll. `promised` is the drain deadline, if a drain excused the group in that poll.
+    /// Records a poll's backlog, in records, to track its lowest value. `promised` is the drain deadline to store, and
+    /// is set if the group's time lag was tolerated in that poll because the backlog was draining.
     pub(crate) fn update_drain_deadline(&mut self, backlog: Option<u64>, promised: Option<At>) {
         let lowest_backlog =
             self.promise.map(|promise| promise.lowest_backlog).into_iter().chain(backlog).min().unwrap_or(u64::MAX);

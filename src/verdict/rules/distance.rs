@@ -91,13 +91,13 @@ pub enum Distance {
     WatchedShortly {
         watched: Duration,
     },
-    /// The consumer steadily commits records when they are about `level` old, which is more than `threshold`.
+    /// The consumer is behind by a steady time lag (`level`) that exceeds the time-lag limit (`threshold`).
     Steady {
         level: Duration,
         threshold: Duration,
     },
-    /// The oldest unread record is older than the threshold, but not much older than a `peak` that the group has
-    /// recovered from before.
+    /// The time lag exceeds its limit, but is not much above the peak time lag that the group has recovered from
+    /// before.
     UsualPeak {
         time: TimeLag,
         peak: Duration,
@@ -245,8 +245,8 @@ impl Explains for Distance {
     }
 }
 
-/// Describes a time lag as `12m behind` or `more than 4.0s behind`. If the estimate from lag ÷ input is more than twice
-/// as high, it follows as an amount of unread input, never as an age.
+/// Describes a time lag as `12m behind` or `more than 4.0s behind`. `estimate` is the lag divided by the produce rate.
+/// If it is more than twice the time lag, the text adds it, as in `with 40m of input unread`.
 pub(in crate::verdict) fn describe_age(time: TimeLag, estimate: Option<Duration>) -> String {
     let age = match time {
         TimeLag::Known { time, .. } => format!("{} behind", duration(time)),

@@ -40,7 +40,7 @@ pub enum Position {
     PastEnd { by: u128 },
     /// Records were deleted before they were read.
     Lost { records: Records },
-    /// Retention will delete unread records in about this `time`.
+    /// Retention will soon delete unread records. `time` is the estimated time until then.
     NearLoss { time: Duration },
     /// The committed offset moved backwards. `ago` is the time since then.
     Rewound { from: i64, to: i64, ago: Duration },

@@ -57,7 +57,7 @@ pub enum Readers {
     Dormant { lag: Records, unused_for: Option<Duration> },
 }
 
-/// The finding if records only wait for the next run of a scheduled job.
+/// Reports a group that is a scheduled job and has no members between two runs; `None` for any other group.
 pub(in crate::verdict) fn find_between_runs(signs: &PartitionSigns) -> Option<Finding> {
     if !matches!(signs.owner, Owner::NoMembers { .. }) {
         return None;
@@ -66,7 +66,7 @@ pub(in crate::verdict) fn find_between_runs(signs: &PartitionSigns) -> Option<Fi
     Some(Finding::new(Severity::Note, Verdict::Ok, Readers::BetweenRuns { period }))
 }
 
-/// The finding if records wait in a group that nobody uses any more.
+/// Reports unread records in a group that nobody uses any more; `None` if the group is in use.
 pub(in crate::verdict) fn find_dormant(signs: &PartitionSigns) -> Option<Finding> {
     let unused_for = match signs.commit.dormancy? {
         Dormancy::Unused(time) => Some(time),
@@ -75,8 +75,8 @@ pub(in crate::verdict) fn find_dormant(signs: &PartitionSigns) -> Option<Finding
     Some(Finding::new(Severity::Note, Verdict::Stopped, Readers::Dormant { lag: signs.unread_records(), unused_for }))
 }
 
-/// The finding if the records in `lag` wait and no consumer reads them. The severity depends on `symptom`, the finding
-/// about their age.
+/// Reports unread records that no consumer is there to read; `None` if the partition has or may have a consumer. The
+/// severity depends on `symptom`, which is the finding about the records' age.
 pub(in crate::verdict) fn find_missing_consumer(
     signs: &PartitionSigns,
     lag: Records,
@@ -125,7 +125,7 @@ pub(crate) fn judge_after_last_subscriber_left(signs: &PartitionSigns) -> Judgem
     judgement
 }
 
-/// The finding if a subscribed partition has no lag, but also no owner that would read new records.
+/// Reports a partition of a subscribed topic that has no lag, but also no owner that would read new records.
 pub(in crate::verdict) fn find_unassigned_without_lag(signs: &PartitionSigns) -> Option<Finding> {
     let reason = Readers::NoOwner { lag: Records::default() };
     (signs.owner == (Owner::Nobody { subscribed: true })).then(|| Finding::new(Severity::Note, Verdict::Ok, reason))

@@ -26,9 +26,10 @@ declare! {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Rebalancing {
-    /// The group has been rebalancing for the time `lasting`. With `at_least`, the rebalance may have begun earlier.
+    /// The group is rebalancing. `lasting` is the duration so far, and `at_least` says that this duration is only a
+    /// lower bound.
     Ongoing { lasting: Duration, at_least: bool },
-    /// The group has rebalanced `count` times within `window`, which reaches the threshold of `--storm`.
+    /// The number of rebalances within a time window has reached the threshold of `--storm`.
     Storm { count: usize, window: Duration },
 }
 

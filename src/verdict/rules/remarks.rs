@@ -54,14 +54,14 @@ pub enum Remark {
         members: usize,
         member: usize,
     },
-    /// lagtop could not get this many facts about the group.
+    /// lagtop failed to get some information about the group from the cluster. `count` is the number of missing pieces.
     Problems {
         count: usize,
     },
 }
 
-/// What a [`Remark`] says. The released enum cannot get another variant, so one of its variants has two meanings. They
-/// are two variants here. The other variants and their fields are those of [`Remark`].
+/// The meaning of a [`Remark`], for internal use. It has the same variants, except that [`Remark::NothingArrives`],
+/// which encodes two meanings, is split into two. The public enum cannot get another variant without breaking the API.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RemarkContent {
     OwnersUnknown {

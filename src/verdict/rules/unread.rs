@@ -45,7 +45,7 @@ pub enum Unread {
     NoOffsets,
     /// This is a share or streams group, and lagtop has no READ on `__consumer_offsets`.
     NeedsLog,
-    /// A member's assignment of this many `bytes` cannot be decoded.
+    /// A member's assignment cannot be decoded. `bytes` is the size of the encoded assignment.
     NotDecodable {
         bytes: usize,
     },

@@ -35,7 +35,8 @@ pub enum Unreadable {
     OpenTransaction { to_end: Records, open_for: TimeLag },
 }
 
-/// The finding if the lag may contain no record that a consumer could read.
+/// Reports a lag that may contain no record that a consumer could read, because it consists of transaction markers,
+/// aborted records or an open transaction.
 pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
     if signs.control_record {
         return Some(Finding::new(Severity::Ok, Verdict::Ok, Unreadable::ControlRecord));
@@ -52,8 +53,8 @@ pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Fi
     }
 }
 
-/// The finding if an open transaction holds records back. A long transaction is not the consumer's fault, but it blocks
-/// the consumer.
+/// Reports an open transaction that keeps `read_committed` consumers from reading records. A long transaction is not
+/// the consumer's fault, but it blocks the consumer.
 pub(in crate::verdict) fn find_open_transaction(signs: &PartitionSigns) -> Option<Finding> {
     let (to_end, open_for) = (signs.open_transaction, signs.open_for);
     let long = open_for.at_least().is_some_and(|time| time > signs.thresholds.time_lag);

@@ -40,8 +40,8 @@ impl Judgement {
         self.reasons.iter().any(is_unread)
     }
 
-    /// Whether records are late, or not known to be on time. A steady or usual age counts as on time only if
-    /// `trusts_learned_limit` is set.
+    /// Whether the time lag exceeds its limit, or might do so. With `trusts_learned_limit`, a time lag that is steady,
+    /// or usual for this group, counts as within the limit.
     pub(crate) fn may_be_late(&self, trusts_learned_limit: bool) -> bool {
         self.reasons.iter().any(|finding| match finding.reason {
             Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. }) => false,
@@ -53,8 +53,8 @@ impl Judgement {
         })
     }
 
-    /// Replaces the verdict and severity with those of earlier trouble that has not ended, and makes that trouble the
-    /// deciding reason.
+    /// Replaces the verdict and severity with those of an earlier problem that has not ended, and makes that problem
+    /// the deciding reason.
     pub(crate) fn carry(&mut self, unresolved: Unresolved) {
         (self.verdict, self.severity) = (unresolved.verdict, unresolved.severity);
         self.reasons.insert(0, Finding::new(self.severity, self.verdict, unresolved));
