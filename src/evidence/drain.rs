@@ -38,7 +38,8 @@ pub enum Drain {
 }
 
 impl Drain {
-    /// The time to drain `backlog` records. `capacity` and the input rate `written` are in records per second.
+    /// The time to drain `backlog` records. `capacity` is the highest consume rate and `written` is the produce rate,
+    /// both in records per second.
     pub(crate) fn of(backlog: f64, capacity: f64, written: f64) -> Self {
         // Rates are rounded, so a smaller surplus means nothing.
         if capacity <= written * 1.002 {
@@ -48,8 +49,8 @@ impl Drain {
         if time > MAX_DRAIN_TIME { Self::Never } else { Self::In(time) }
     }
 
-    /// Replaces the drain time by [`Drain::None`] if `why` gives a reason to withhold it. `Unknown` never changes.
-    /// `Done` changes only if part of the lag is not known.
+    /// Replaces the drain time by [`Drain::None`] if the caller passes a reason to hide it. `Unknown` always stays, and
+    /// `Done` is replaced only if the reason is that part of the lag is unknown.
     #[must_use]
     pub fn withheld(self, why: Option<NoDrain>) -> Self {
         match (self, why) {
@@ -96,12 +97,13 @@ impl fmt::Display for NoDrain {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct MemberForecast {
     pub drain: Drain,
-    /// Whether the capacity is assumed, which makes the drain time an estimate.
+    /// Whether the member's highest consume rate is assumed instead of measured, which makes the drain time an
+    /// estimate.
     pub assumed: bool,
 }
 
 impl MemberForecast {
-    /// Returns this forecast without its drain time if `why` gives a reason to withhold the time.
+    /// Returns this forecast without its drain time if the caller passes a reason to hide that time.
     #[must_use]
     pub fn withheld(self, why: Option<NoDrain>) -> Self {
         let drain = self.drain.withheld(why);
@@ -110,7 +112,7 @@ impl MemberForecast {
 }
 
 impl fmt::Display for Drain {
-    /// `0s`, `48s`, `2m10s`, `14m`, `6h05m`, `4d4h`, `never`, `none`, `unknown`.
+    /// Formats the drain time, as in `0s`, `48s`, `2m10s`, `14m`, `6h05m`, `4d4h`, `never`, `none` or `unknown`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let time = match self {
             Self::Done => return f.pad("0s"),
@@ -151,7 +153,7 @@ pub struct DrainView {
     pub measured: usize,
     /// The number of members that the forecast covers.
     pub of: usize,
-    /// The time that is added for the rebalance.
+    /// The expected duration of a needed rebalance, which is included in the group's drain time.
     pub rebalance: Option<Duration>,
     /// The forecast lag of the members in 10 minutes and in an hour; `None` if there is no forecast.
     pub ahead: [Option<Outlook>; 2],
@@ -160,7 +162,7 @@ pub struct DrainView {
 /// The lag of the members some time ahead, if records keep arriving and members keep reading as fast as now.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct Outlook {
-    /// The largest lag of a member, without records in flight.
+    /// The largest lag of any member in records, excluding records that only wait for the next regular commit.
     pub largest_lag: u128,
     /// The largest lag of a member divided by the mean lag; `None` if no member has a lag.
     pub over_mean: Option<f64>,
@@ -169,7 +171,8 @@ pub struct Outlook {
 }
 
 impl DrainView {
-    /// Why the drain time is never or unknown, such as `m3 receives more than its capacity`. `called` names a member.
+    /// Explains why there is no finite drain time, as in `m3 receives more than its capacity`. The function `called`
+    /// turns a member's index into its display name.
     pub fn why(&self, called: impl Fn(usize) -> String) -> Option<String> {
         let last = self.last.map(called);
         match (self.group.drain, last) {

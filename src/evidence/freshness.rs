@@ -4,18 +4,19 @@ use std::time::Duration;
 
 use crate::model::{At, Progress};
 
-/// The number of polls in a row that may fail before facts are stale.
+/// The number of polls in a row that may fail before the last values read from the cluster count as stale.
 const MAX_MISSED_POLLS: u32 = 3;
-/// Extra time for a slow answer, so that a short interval does not make facts stale.
+/// Extra time allowed for a slow broker response, so that polled values do not go stale at once when the poll interval
+/// is short.
 const SLOW_RESPONSE_ALLOWANCE: Duration = Duration::from_secs(5);
 
-/// How long a fact stays fresh if every poll reads it. A longer gap between two samples is an outage.
+/// The age at which a polled value becomes stale, given the poll interval. A longer gap between two reads is an outage.
 pub fn fresh(interval: Duration) -> Duration {
     interval.saturating_mul(MAX_MISSED_POLLS).saturating_add(SLOW_RESPONSE_ALLOWANCE)
 }
 
-/// How long a fact stays fresh after this poll. A slow broker's delay is added to the poll interval, because its
-/// responses are already old when they arrive.
+/// The age at which the values of this poll become stale. A slow broker's delay is added to the poll interval, because
+/// its responses are already old when they arrive.
 pub(crate) fn freshness_limit_after(poll: Progress) -> Duration {
     fresh(Duration::from_millis(poll.interval_ms.saturating_add(poll.delay_ms)))
 }
@@ -30,8 +31,8 @@ pub struct Looks {
 }
 
 impl Looks {
-    /// Records that the commits were current at `at`. If the gap since the previous read was an outage, returns its
-    /// length. `fresh` is the result of [`fresh`].
+    /// Records a read of the group's commits at the time `at`. If the gap since the previous read was long enough to be
+    /// an outage, returns its length. `fresh` is the age at which polled values become stale; see [`fresh`].
     pub fn look(&mut self, at: Option<At>, fresh: Duration) -> Option<Duration> {
         let gap = at.zip(self.last_read_at).filter(|(at, before)| at > before).map(|(at, before)| at.since(before));
         let longest_normal_gap = self.longest_normal_gap(fresh);
@@ -41,13 +42,13 @@ impl Looks {
         gap.filter(|gap| *gap > longest_normal_gap)
     }
 
-    /// When the commits were last known to be current, if that is too long ago. They may have changed since. Log end
-    /// offsets move on even while the group's coordinator does not answer.
+    /// The time of the last read of the group's commits, if that read is now stale; otherwise `None`. The commits may
+    /// have changed since, because log end offsets move on even while the group's coordinator does not answer.
     pub fn stale_since(&self, now: At, fresh: Duration) -> Option<At> {
         self.last_read_at.filter(|last_read_at| now.since(*last_read_at) > self.longest_normal_gap(fresh))
     }
 
-    /// The longest gap between two reads that is no outage.
+    /// The longest normal gap between two reads of the group's commits. A longer gap counts as an outage.
     pub(crate) fn longest_normal_gap(&self, fresh: Duration) -> Duration {
         fresh.max(self.usual_interval.saturating_mul(MAX_MISSED_POLLS))
     }

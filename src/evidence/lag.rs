@@ -20,7 +20,8 @@ pub struct PartitionFacts {
     pub commit: Option<i64>,
     /// When lagtop read the commit, or a share group's progress. The commit itself may be older.
     pub told: Option<At>,
-    /// The previous commit, if `commit` was read after the log end offset was requested.
+    /// The previous committed offset, set if the current one was read after the log end offset was requested. The lag
+    /// is then computed from this older offset.
     pub earlier: Option<i64>,
     /// When lagtop last requested the commit that is compared with the log end offset, and when the response came.
     /// `None` if the log end offset was read right after the commit.
@@ -29,18 +30,19 @@ pub struct PartitionFacts {
     pub start: Option<i64>,
     /// High watermark, and when it was read.
     pub end: Option<(i64, At)>,
-    /// Whether a later request for the log end offset got no response.
+    /// Whether the latest request for the log end offset got no response, so that `end` comes from an earlier request.
     pub unanswered: bool,
     /// The last known lag or backlog of this partition in records, and when the log end offset was read for it.
     pub before: Option<(u64, At)>,
     /// The last stable offset, and when it was read. It is set for a consumer that reads only committed records, which
     /// cannot read past this offset yet.
     pub stable: Option<(i64, At)>,
-    /// Whether the commit was already past the end in an earlier poll, and has not moved forward since.
+    /// Whether the committed offset already exceeded the log end offset in an earlier poll, and has not advanced since.
     pub past_end_before: bool,
     /// How far a share group has read; `None` for other groups. A share group commits nothing.
     pub share: Option<SharePartition>,
-    /// Whether lagtop has not yet read the commit, or a share group's progress. A commit may exist all the same.
+    /// Whether lagtop has yet to fetch the committed offset (or a share group's progress), so that one may exist
+    /// unseen.
     pub unread: bool,
     /// When the group's commits were last read, if that is so long ago that they may have changed.
     pub stale_since: Option<At>,
@@ -48,7 +50,7 @@ pub struct PartitionFacts {
     pub subscribed: Option<bool>,
     /// Whether the partition is assigned to a member.
     pub owned: bool,
-    /// Whether nothing was committed here for [`super::Thresholds::abandoned_after`].
+    /// Whether the group's last commit in this partition is at least [`super::Thresholds::abandoned_after`] old.
     pub at_rest: bool,
 }
 
@@ -62,7 +64,8 @@ pub(crate) struct MeasuredLag {
 }
 
 impl PartitionFacts {
-    /// The commit or, for a share group, the start offset plus the records that are done above it.
+    /// The group's committed offset. For a share group, this is its start offset plus the number of completed records
+    /// above that offset.
     pub(crate) fn position(&self) -> Option<i64> {
         match self.share {
             Some(share) => Some(share.start?.saturating_add(share.done?.into())),
@@ -78,7 +81,8 @@ impl PartitionFacts {
         Some(stable.map_or((end, read_at), |(stable, at)| (stable.min(end), at.min(read_at))))
     }
 
-    /// The group's position at `read_at`, the time at which lagtop requested the log end offset; `None` if unknown.
+    /// The group's committed offset (or a share group's progress) at the time `read_at`, when lagtop requested the log
+    /// end offset; `None` if unknown.
     fn position_at(&self, read_at: At) -> Option<i64> {
         if self.told.is_some_and(|told| told > read_at) { self.earlier } else { self.position() }
     }
@@ -88,11 +92,11 @@ impl PartitionFacts {
         self.commit.and(self.position_at(self.end?.1))
     }
 
-    /// The newest lag whose commit and end belong together.
+    /// The newest lag for which the committed offset and the log end offset were read at about the same time.
     ///
-    /// A later commit minus an earlier end may be any number below the real lag, and an old commit minus a new end any
-    /// number above it. So an end goes only with the commit that was read last before it, and only if it is the first
-    /// end since then and follows within `fresh`. Otherwise the lag stays the one of an earlier poll.
+    /// A commit that is newer than the log end understates the lag, and a much older commit overstates it. So a log end
+    /// is paired only with the commit that was read last before it, and only if it is the first log end since then and
+    /// follows within the time `fresh`. Otherwise the lag of an earlier poll is returned.
     pub(crate) fn measure(&self, now: At, fresh: Duration) -> Option<MeasuredLag> {
         let (end, at) = self.readable_end(now, fresh)?;
         let is_close = self.confirmed.is_none_or(|(asked, answered)| {
@@ -113,8 +117,8 @@ impl PartitionFacts {
 /// The lag of one partition, in records.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PartitionLag {
-    /// end − commit. It is also 0 if only one poll has seen the commit past the end, since the end may have been read
-    /// first.
+    /// The log end offset minus the committed offset. A commit past the log end gives 0 in the first poll that sees it,
+    /// because the log end may have been read before the commit.
     Known(u64),
     /// A share group's backlog: end − share-partition start offset − records done above it. This is the broker's own
     /// formula. It differs from lag, so the two are never added up.
@@ -125,9 +129,11 @@ pub enum PartitionLag {
     /// A share group has no start offset here yet. It gets one when a member first reads the partition, as
     /// `share.auto.offset.reset` says. `held` is the number of records in the log, end − start.
     NotInitialised { held: Option<u64> },
-    /// commit > end in two polls. The offsets were copied from elsewhere, or the topic was recreated.
+    /// The committed offset exceeded the log end offset in two polls, by `by` records. The offsets were copied from
+    /// elsewhere, or the topic was recreated.
     PastEnd { by: u64 },
-    /// commit < log start. `lost` records were deleted before they were read, and `readable` is end − start.
+    /// The committed offset is below the log start offset. `lost` counts the records that were deleted before they were
+    /// read, and `readable` the records still in the log.
     Expired { lost: u64, readable: u64 },
     /// The partition has no leader, so its end cannot be read.
     NoLeader,
@@ -148,8 +154,8 @@ pub enum PartitionLag {
 }
 
 impl PartitionLag {
-    /// The state of a partition at the time `now`. An end that was read longer than `fresh` ago is stale. No other code
-    /// decides the state.
+    /// The lag state of a partition at the time `now`. `fresh` is the age at which a log end offset becomes stale. This
+    /// is the only code that decides the state.
     pub fn of(facts: &PartitionFacts, now: At, fresh: Duration) -> Self {
         let state = Self::from_offsets(facts, now, fresh);
         let Some(records) = state.records() else { return state };
@@ -220,7 +226,8 @@ impl PartitionLag {
         }
     }
 
-    /// The lag or backlog, also for an abandoned partition.
+    /// The number of unread records (the lag, or a share group's backlog), even if the group has abandoned the
+    /// partition.
     pub fn behind(&self) -> Option<u64> {
         match self {
             Self::Abandoned { behind } => *behind,
@@ -281,7 +288,8 @@ pub struct LagTotals {
     pub doubtful: u128,
 }
 
-/// Whether a number of records is only an upper bound, because more than 1 % of them may not exist.
+/// Whether the count `records` is only an upper bound, because more than 1 % of it may be offsets without a record.
+/// `doubtful` is the number of such offsets.
 pub(crate) fn is_at_most(doubtful: u128, records: u128) -> bool {
     doubtful > records / 100
 }
@@ -334,7 +342,7 @@ impl LagTotals {
         if self.has_known() { Some(self.lag) } else { (self.shared > 0).then_some(self.backlog) }
     }
 
-    /// The last known total, if none is known now.
+    /// The sum of the last known lags of the stale partitions, if no partition has a current lag.
     pub fn was_behind(&self) -> Option<u128> {
         (self.behind().is_none() && self.stale > 0).then_some(self.last)
     }
@@ -344,7 +352,8 @@ impl LagTotals {
         self.known + self.expired > 0
     }
 
-    /// The number of partitions in each exceptional state. States without partitions are left out.
+    /// The number of partitions in each abnormal lag state, such as "expired" or "no leader". Counts of zero are left
+    /// out.
     pub fn exceptions(&self) -> Vec<(&'static str, usize)> {
         [
             ("past end", self.past_end),

@@ -19,8 +19,8 @@ pub struct Samples {
 }
 
 impl Samples {
-    /// Adds the value at the time `at`. Samples older than `keep` are dropped, and at most `most` samples (at least 3)
-    /// stay. Samples at `at` or later are replaced.
+    /// Adds a value with the time `at`, replacing any samples from that time on. `keep` is the maximum age of a sample,
+    /// and `most` is the maximum number of samples (at least 3).
     pub fn push(&mut self, at: At, value: i64, keep: Duration, most: usize) {
         while self.ring.back().is_some_and(|(newest, _)| *newest >= at) {
             self.ring.pop_back();
@@ -37,8 +37,8 @@ impl Samples {
         self.drop_expired(at, keep);
     }
 
-    /// Drops samples older than `keep`. If the value has not changed since, the oldest sample moves up to the age
-    /// `keep` instead.
+    /// Drops the samples that are older than the maximum age `keep`. If the value is the same in the next sample, the
+    /// oldest sample is instead moved forward to that age.
     fn drop_expired(&mut self, now: At, keep: Duration) {
         let old = |at: At| now.since(at) > keep;
         while let (Some((oldest, value)), Some((next, after))) = (self.ring.front().copied(), self.ring.get(1).copied())
@@ -107,8 +107,8 @@ impl Samples {
         self.ring.iter().copied()
     }
 
-    /// The values at `from`, and then at ever earlier times, each `step` before the last one. They are interpolated
-    /// linearly between samples. After the newest sample the value stays the same. Before the oldest it is `None`.
+    /// An endless series of interpolated values that starts at the time `from` and goes back in time by `step` for each
+    /// item. Times after the newest sample give its value, and times before the oldest give `None`.
     pub(crate) fn backwards(&self, from: At, step: Duration) -> impl Iterator<Item = Option<f64>> + '_ {
         // Most times are recent, where the samples are in the processor's cache.
         let is_recent = self.ring.iter().rev().nth(LINEAR_SEARCH_SAMPLES).is_none_or(|(at, _)| *at <= from);

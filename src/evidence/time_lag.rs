@@ -13,7 +13,8 @@ use crate::model::millis;
 pub enum TimeLag {
     /// The time lag is zero, because no record waits.
     None,
-    /// Known to within `error`, the time between the two samples of the log end offset around the record.
+    /// The time lag is `time`, give or take `error`, which is the gap between the two log end samples around the
+    /// record.
     Known { time: Duration, error: Duration },
     /// A lower bound. The record is older than the first sample, or was written during an outage.
     MoreThan(Duration),
@@ -37,8 +38,8 @@ impl TimeLag {
         matches!(self, Self::None | Self::Known { .. }) && self.at_least() <= Some(limit)
     }
 
-    /// Estimates the time lag as the lag divided by the input rate; `None` if the time lag is known, or nothing
-    /// arrives.
+    /// Estimates the time lag as the lag in records divided by the produce rate `written`; `None` if the time lag is
+    /// already known exactly, or nothing is produced.
     pub(crate) fn estimate(self, lag: u128, written: Option<super::Rate>) -> Option<Duration> {
         let written = written.filter(|rate| rate.per_second > 0.0 && !matches!(self, Self::Known { .. }))?;
         Some(Duration::try_from_secs_f64(lag as f64 / written.per_second).unwrap_or(Duration::MAX))
@@ -60,7 +61,7 @@ impl TimeLag {
         serde_json::json!({ "state": state, "ms": ms, "error_ms": error_ms })
     }
 
-    /// `for 12m` or `for more than 12m`; `None` if there is no lag or nothing is known.
+    /// The time lag as a phrase, such as `for 12m` or `for more than 12m`; `None` if it is zero or unknown.
     pub fn lasting(self) -> Option<String> {
         match self {
             Self::Known { time, .. } => Some(format!("for {}", duration(time))),

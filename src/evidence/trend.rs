@@ -21,7 +21,7 @@ pub enum Direction {
 }
 
 impl Direction {
-    /// The direction of a lag that changes by `change`, give or take `error`.
+    /// Classifies a change of the lag as rising or falling. It counts as flat if its size is within the margin `error`.
     pub(crate) fn of_change(change: f64, error: f64) -> Self {
         if change > error {
             Self::Rising
@@ -39,8 +39,8 @@ pub fn known(lag: &Samples, window: Duration) -> Duration {
     ends.map_or(Duration::ZERO, |((oldest, _), (newest, _))| newest.since(oldest).min(window))
 }
 
-/// The values for a sparkline, oldest first: the lag at `cells` evenly spaced times over the known part of the last
-/// `window`.
+/// The values for a sparkline, oldest first: the lag at evenly spaced times. `cells` is the number of values, and
+/// `window` is the longest period that they may cover.
 pub fn spark(lag: &Samples, window: Duration, cells: u32) -> Vec<u64> {
     let Some((newest, value)) = lag.newest() else { return Vec::new() };
     let whole = |value: f64| (value + 0.5) as u64;

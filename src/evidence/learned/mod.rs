@@ -28,24 +28,24 @@ pub(crate) use waits::{Wait, WaitKind};
 pub(crate) struct Learned {
     rhythm: Option<CommitRhythm>,
     pub waits: WaitHistory,
-    /// The time between the runs of a job, as its rebalances show it. The coordinator log reveals this time before
-    /// lagtop has watched a run.
+    /// The time between the runs of a periodic batch job, inferred from the group's rebalances. `__consumer_offsets`
+    /// reveals this time before lagtop has watched a run.
     pub run_period: Option<Duration>,
     /// When the group last had members, or a consumer that assigns itself.
     pub alive: Option<Wall>,
-    /// Whether a member has ever committed the log end offset, which proves that the group's commits are not one too
-    /// low.
+    /// Whether a member has ever committed the log end offset. That rules out the off-by-one bug of committing the last
+    /// processed offset instead of the next one.
     pub has_reached_end: bool,
     /// The group's state as the previous lagtop process saved it, including the incident that was open then.
     pub resumed: Option<Box<SavedGroup>>,
 }
 
-/// A group's commit rhythm: the longest pause between commits after which the group regularly catches up.
+/// A group's usual pause between commits: the longest pause after which its next commit regularly clears the lag.
 #[derive(Debug, Clone, Copy)]
 struct CommitRhythm {
     pause: Duration,
     confirmed: Wall,
-    /// Whether the polls were at least as far apart as the pause, so that the real pause may have been shorter.
+    /// Whether lagtop polled too rarely to measure the pause, so that the real time between commits may be shorter.
     is_limited_by_poll_interval: bool,
 }
 
@@ -55,8 +55,9 @@ impl Learned {
         self.rhythm.map_or(Duration::ZERO, |rhythm| rhythm.pause)
     }
 
-    /// Learns from a pause after which a commit caught up. `elapsed` is the time since the previous poll. `is_polled`
-    /// is false in a replay of the past, where each single commit is known.
+    /// Updates the usual pause between commits, after a commit that ended a pause of length `pause` and cleared the
+    /// lag. `elapsed` is the time since the previous poll. `is_polled` is false in a replay of history, where every
+    /// commit is known.
     pub(super) fn observe_commit_pause(&mut self, pause: Duration, elapsed: Duration, is_polled: bool, now: Wall) {
         // A sink that commits by size pauses longest at night, so shorter pauses only wear the rhythm down.
         let known = self
@@ -68,8 +69,8 @@ impl Learned {
             Some(CommitRhythm { pause, confirmed: now, is_limited_by_poll_interval: is_polled && pause <= elapsed });
     }
 
-    /// Takes over the rhythm and the past waits from another record of the same group. Stops that are in progress are
-    /// not changed.
+    /// Copies the usual commit pause, the past periods of high lag and the uptimes from another record of the same
+    /// group. A downtime that is in progress is left unchanged.
     pub(super) fn adopt(&mut self, other: Self) {
         (self.rhythm, self.waits.waits) = (other.rhythm, other.waits.waits);
         self.waits.uptime_since_pause.time = other.waits.uptime_since_pause.time;
@@ -82,13 +83,13 @@ impl Learned {
         self.rhythm = None;
     }
 
-    /// Forgets what the group has not shown for a week.
+    /// Forgets the usual commit pause and the past periods of high lag once they are a week old.
     pub(super) fn expire(&mut self, now: Wall) {
         self.rhythm.take_if(|rhythm| now.since(rhythm.confirmed) > LEARNED_WAIT_RETENTION);
         self.waits.expire(now);
     }
 
-    /// The length of the group's usual wait of this kind; `None` if no such wait is usual.
+    /// How long the group's records usually wait for this cause; `None` if such waits are unusual for the group.
     pub(crate) fn usual(&self, kind: WaitKind) -> Option<Duration> {
         // The period only stands in for waits that lagtop has not watched. Regular input makes regular runs, too.
         let may_be_scheduled = kind == WaitKind::Absence && !self.waits.runs_on_input;
@@ -98,10 +99,10 @@ impl Learned {
     }
 }
 
-/// A limit above `--time-lag`, and what lagtop has learned to justify it.
+/// A time lag limit higher than `--time-lag`, with the past behavior of the group that justifies it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RaisedLimit {
-    /// The group has twice recovered from a wait of this kind and length.
+    /// The group has twice caught up after its records waited this long for this cause.
     Usual(WaitKind, Duration),
     /// The group's commits regularly catch up after a pause of this length.
     Rhythm(Duration),
@@ -124,7 +125,8 @@ impl RaisedLimit {
         }
     }
 
-    /// The kind and the length of the waits that the limit was learned from; `None` for a commit rhythm.
+    /// The cause and the length of the past waits that justify this limit; `None` if the group's usual pause between
+    /// commits justifies it instead.
     pub(crate) fn usual_wait(self) -> Option<(WaitKind, Duration)> {
         match self {
             Self::Usual(kind, length) | Self::Rest { kind, length, .. } => Some((kind, length)),

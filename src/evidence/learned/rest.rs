@@ -6,12 +6,12 @@ use std::time::Duration;
 use super::waits::{DAY, PastWait, WaitKind};
 use crate::model::Wall;
 
-/// Two long waits at the same time of day, such as a job's nights. Only the hours that both waits cover count, because
-/// one wait may have begun or ended as an outage.
+/// A downtime that recurs daily, such as the nights of a job, inferred from two long waits at the same time of day.
+/// Only the hours that both waits cover count, because one wait may have begun or ended as an outage.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct DailyRest {
     pub(super) waits: [PastWait; 2],
-    /// How long records may wait for the job at any hour.
+    /// The time lag limit that applies to the job outside its daily downtime.
     pub(super) any_hour_limit: Duration,
 }
 
@@ -24,11 +24,11 @@ impl DailyRest {
         self.waits[0].peak.min(self.waits[1].peak)
     }
 
-    /// The time until which a record that was written at `written` may stay unread; `None` if the record is late before
-    /// the rest begins.
+    /// The time by which a record that was produced at the time `written` must be consumed, allowing for the job's
+    /// daily downtime; `None` if the record is already late when the downtime begins.
     ///
-    /// An hourly job rests from 22:00 to 06:00, and its usual limit is 90 min. A record written at 20:30 or later may
-    /// wait until 07:30. A record written at noon gets no extra time, even if it is still unread at night.
+    /// An hourly job is off from 22:00 to 06:00, and its usual limit is 90 min. A record produced at 20:30 or later may
+    /// wait until 07:30. A record produced at noon gets no extra time, even if it is still unread at night.
     pub(crate) fn deadline_for_record(self, written: Wall) -> Option<Wall> {
         let [first, second] = self.waits.map(|wait| {
             let opens = wait.began.minus(self.any_hour_limit);

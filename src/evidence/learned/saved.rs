@@ -15,7 +15,7 @@ use crate::model::{Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{LEARNED_WAIT_RETENTION, MIN_RARE_COMMIT_INTERVAL};
 
-/// The most members whose speed is saved. A few members are enough to show whether all have slowed down.
+/// The maximum number of members whose consume rate is saved. A few are enough to show whether all have slowed down.
 const MAX_SAVED_MEMBER_SPEEDS: usize = 8;
 /// How long a saved group with an open incident is kept. Time alone closes no incident: this limit only keeps the file
 /// from growing for ever.
@@ -32,24 +32,24 @@ pub(crate) struct SavedGroup {
     /// The group's usual pause between commits, and when a commit last confirmed that pause.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     rhythm: Option<(Seconds, Wall)>,
-    /// How long the group has run on time since its last pauses.
+    /// How long the group has run within its time lag limit since its last long pauses in committing.
     #[serde(default)]
     on_time: Seconds,
-    /// How long the group has run since its last absences, if that differs from `on_time`.
+    /// How long the group has run since its last periods without members; `None` if that equals `on_time`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     present: Option<Seconds>,
-    /// Whether the group's runs start when records arrive. Without this flag, the coordinator log would make the runs
-    /// look like a schedule after a restart.
+    /// Whether the group's consumers start when records arrive. Without this flag, its past rebalances would look like
+    /// a fixed schedule after lagtop restarts.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     runs_on_input: bool,
     /// The kind, the highest record age and the end time of each wait that the group has recovered from.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     waits: Vec<(WaitKind, Seconds, Wall)>,
-    /// The start and end times of the waits that do not fit the group's schedule. Any other wait is taken to have ended
-    /// at its highest record age.
+    /// The start and end times of the past downtimes that are longer than the job's schedule explains, such as nights.
+    /// Other waits need no start time, because it is taken to be their end minus their peak time lag.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     rests: Vec<(Wall, Wall)>,
-    /// The highest input rate that each member has kept up with, in records per second. Only this baseline reveals a
+    /// The highest produce rate that each member has kept up with, in records per second. Only this baseline reveals a
     /// slowdown over days.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     kept_up_with: Vec<(MemberHash, f32)>,
@@ -66,7 +66,7 @@ pub(crate) struct SavedGroup {
     /// The topics whose last subscribed member left outside a deployment.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_listeners: Vec<Name>,
-    /// Whether the group vanished at `seen`, while it was critical.
+    /// Whether the group disappeared from the cluster while its health was critical. `seen` is then the time of that.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub vanished: bool,
 }
@@ -104,7 +104,7 @@ pub(crate) struct SavedIncident {
     pub or_earlier: bool,
     pub worst: Severity,
     pub latest: (Severity, Verdict),
-    /// Since when the incident has had the verdict in `latest`.
+    /// When the incident got its current verdict, which is stored in `latest`.
     pub since: Wall,
     /// Whether the backlog began to drain during the incident, and then stopped draining.
     pub relapsed: bool,
@@ -113,7 +113,7 @@ pub(crate) struct SavedIncident {
     pub drain: Option<(Wall, u64)>,
 }
 
-/// A partition whose records wait, or that is in trouble.
+/// The stored state of a partition that has unread records or an unhealthy verdict.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct SavedPartition {
     pub topic: Name,
@@ -146,7 +146,8 @@ impl From<&Name> for MemberHash {
 }
 
 impl SavedGroup {
-    /// The stored form of what was learned until `seen`, with the wait that was open then.
+    /// Builds the stored form of a group's learned behavior. `seen` is when lagtop last read the group, and `open_wait`
+    /// is the period of high lag that was in progress then, if any.
     pub(crate) fn new(learned: &Learned, open_wait: Option<Wait>, seen: Wall) -> Self {
         // A short rhythm excuses nothing, and the next two commits show it again.
         let rhythm = learned
@@ -175,7 +176,7 @@ impl SavedGroup {
         }
     }
 
-    /// Adds the highest input rate that each member has kept up with, in records per second.
+    /// Adds the highest produce rate that each member has kept up with, in records per second.
     pub(crate) fn with_speeds<'a>(self, members: impl Iterator<Item = (&'a Name, f64)>) -> Self {
         // JSON has no infinity.
         let speeds = members.map(|(id, rate)| (id.into(), rate as f32)).filter(|(_, rate)| rate.is_finite());
@@ -234,7 +235,7 @@ impl SavedGroup {
     }
 
     /// Drops one detail to make the saved group smaller, and returns false if nothing can be dropped. The worst
-    /// partition always stays, because it keeps the page open.
+    /// partition always stays, because it keeps the alert open after a restart.
     pub(crate) fn drop_least_important(&mut self) -> bool {
         if self.kept_up_with.pop().is_some() {
             return true;
@@ -259,7 +260,7 @@ impl SavedGroup {
         now.since(self.seen) > if self.incident.is_some() { OPEN_INCIDENT_RETENTION } else { LEARNED_WAIT_RETENTION }
     }
 
-    /// The wait that was in progress when lagtop last read the group.
+    /// The period of high time lag that was in progress when lagtop last read the group.
     pub(crate) fn open_wait(&self) -> Option<Wait> {
         let SavedWait { kind, began, peak, silence, watched } = self.open_wait?;
         Some(Wait { kind, began, peak: peak.into(), silence: silence.into(), watched: watched.into() })

@@ -9,35 +9,37 @@ use super::rest::DailyRest;
 use crate::model::Wall;
 use crate::tuning::{LEARNED_WAIT_RETENTION, USUAL_WAIT_TOLERANCE_FACTOR};
 
-/// The most past waits of one kind that are kept. Only the two highest set the limit; the others take over when those
-/// two expire.
+/// The maximum number of past waits (periods of high time lag) that are kept for each cause. The two longest set the
+/// group's time lag limit; the others take over when those two expire.
 const MAX_WAITS_PER_KIND: usize = 5;
-/// How many of the newest absences are always kept. They show a job's schedule, even if two of them were outages.
+/// How many of a group's latest periods without members are always kept. They reveal the schedule of a periodic job,
+/// even if two of them were outages.
 const RECENT_ABSENCES_KEPT: usize = 5;
-/// The absences of a scheduled job may vary by their median length divided by this number.
+/// The gaps between a scheduled job's runs may vary by their median length divided by this number.
 const SCHEDULE_JITTER_DIVISOR: u32 = 20;
-/// The variation of a scheduled job's absences that is always tolerated, however short the absences are.
+/// The variation in the gaps between a scheduled job's runs that is always tolerated, however short the gaps are.
 const MIN_SCHEDULE_JITTER: Duration = Duration::from_secs(60);
-/// Two waits recur daily if the times of day at which they end differ by at most their length divided by this number.
+/// Two downtimes count as a daily pattern if they end at the same time of day, give or take their length divided by
+/// this number.
 const DAILY_DRIFT_DIVISOR: u32 = 4;
-/// After a service's longest stop, its uptime is capped at this multiple of the stop's length. That many further stops
-/// of the same length still count as outages, not as a schedule.
+/// After a group's longest downtime, its recorded uptime is capped at this multiple of that downtime. So a service that
+/// becomes a periodic job is recognized after this many further downtimes of the same length.
 const MAX_UPTIME_IN_STOP_LENGTHS: u32 = 2;
-/// A group that reads its input promptly this many times in a row is a service. Input may arrive just before a job
-/// starts, but not that often.
+/// A group that consumes new records on time this many times in a row counts as a service, not a scheduled job. Records
+/// may arrive just before a job starts by chance, but not that often.
 const MIN_PROMPT_RUNS_FOR_SERVICE: u32 = 5;
-/// After this many prompt reads in a row, a group counts as started by its input and not by a clock. This is also the
-/// number of runs that show a period.
+/// A group that consumes new records on time this many times in a row counts as started by arriving records, not by a
+/// clock. The same number of runs is needed to infer a job's period.
 const MIN_PROMPT_RUNS_FOR_INPUT_DRIVEN: u32 = 3;
 pub(super) const DAY: Duration = Duration::from_secs(24 * 3600);
 
-/// Why records wait. A wait of several kinds counts as the kind that is listed last here.
+/// The cause of a period in which records wait too long. If several causes apply, the variant listed last counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum WaitKind {
     /// The consumers commit but are behind, as at a daily peak.
     Backlog,
-    /// The consumers commit nothing, like a sink between two files.
+    /// The consumers commit nothing, like a sink connector that commits only when it closes an output file.
     Pause,
     /// The group has no consumers, like a job between two runs.
     Absence,
@@ -54,14 +56,15 @@ pub(crate) struct Wait {
     pub began: Wall,
     /// The highest age that the oldest unread record has reached during the wait.
     pub peak: Duration,
-    /// The longest time that an owner went without a commit.
+    /// The longest time during the wait that the partition's assigned member went without a commit.
     pub silence: Duration,
     /// How much of the wait lagtop has observed.
     pub watched: Duration,
 }
 
 impl Wait {
-    /// The length of this wait when it is counted as a wait of `kind`; `None` if it does not count as one.
+    /// How long this wait lasted for the cause `kind`; `None` if that cause played no part. A wait for an empty group
+    /// also counts as a commit pause, for as long as a member had the partition without committing.
     fn length_as_kind(self, kind: WaitKind) -> Option<Duration> {
         match (self.kind, kind) {
             // A job may also take long to its first commit. That is a pause, and only a pause excuses the next one.
@@ -82,7 +85,7 @@ impl Wait {
     }
 }
 
-/// A wait that the group has recovered from.
+/// A past period of high time lag, after which the group caught up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct PastWait {
     pub kind: WaitKind,
@@ -101,28 +104,28 @@ impl PastWait {
     }
 }
 
-/// The waits that a group has recovered from, and how long the group has run between its stops.
+/// A group's past periods of high time lag, and how long the group has run between its downtimes.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct WaitHistory {
-    /// The past waits, oldest first. A wait is dropped once two later waits of its kind are as long, unless it is a
-    /// recent absence.
+    /// The past periods of high time lag, oldest first. One is dropped once two later ones with the same cause are as
+    /// long, except for the latest periods without members.
     pub(super) waits: Vec<PastWait>,
-    /// How long the group has run since its pauses. Pauses and absences are counted apart, so that one kind of stop
-    /// cannot make an outage of the other kind look like a schedule.
+    /// How long the group has run since its long pauses in committing. Periods without members are counted separately,
+    /// so that one kind of downtime cannot make an outage of the other kind look scheduled.
     pub(super) uptime_since_pause: Uptime,
     pub(super) uptime_since_absence: Uptime,
-    /// When the group was last seen running; `None` during a stop.
+    /// When the group was last seen running; `None` while it has no members or has stopped committing.
     last_running_at: Option<Wall>,
     /// The longest time between two commits that is still on time for the group.
     max_on_time_commit_interval: Duration,
     prompt_runs: Option<PromptRuns>,
-    /// Whether the group's latest runs began when records arrived, and not by a clock. The next absence that ends
-    /// clears this flag.
+    /// Whether the group's latest runs were triggered by arriving records instead of a clock. This is cleared when the
+    /// group next catches up after being late without members.
     pub(super) runs_on_input: bool,
 }
 
-/// The batches of input that a group has read on time since its last stop. A service that scales to zero, or assigns
-/// partitions itself, has no members between batches, so only these reads show that it is on time.
+/// The streak of record batches that a group has consumed on time since its last downtime. A service that scales to
+/// zero, or assigns partitions itself, has no members between batches, so only this streak shows that it is on time.
 #[derive(Debug, Clone, Copy)]
 struct PromptRuns {
     first_commit: Wall,
@@ -130,17 +133,18 @@ struct PromptRuns {
     count: u32,
 }
 
-/// How long a group has run since its stops of one kind. A job is stopped for most of its time, and a service is not.
+/// How long a group has run since its downtimes of one kind. This tells a periodic job, which is mostly down, from a
+/// service, which is mostly up.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Uptime {
     pub time: Duration,
-    /// The length so far of the stop that is in progress.
+    /// How long the current downtime has lasted; `None` while the group runs.
     current_stop_length: Option<Duration>,
 }
 
 impl Uptime {
-    /// Updates the uptime with the length of the current stop, if any. `longest` is the longest remembered stop of this
-    /// kind.
+    /// Updates the uptime after a poll. `stop` is the length of the current downtime, if any, and `longest` is the
+    /// longest remembered downtime of this kind.
     fn observe_stop(&mut self, stop: Option<Duration>, longest: Option<Duration>) {
         if stop.is_some() {
             self.current_stop_length = self.current_stop_length.max(stop);
@@ -157,8 +161,9 @@ impl Uptime {
 }
 
 impl WaitHistory {
-    /// Records a poll. `open` is the wait in progress. `is_running` says that a commit moved, or that members had no
-    /// late records. Commits up to `on_time` apart are no stop.
+    /// Updates the group's uptime after a poll. `open` is the current period of high time lag, if any. `is_running`
+    /// says that a commit advanced, or that members had no late records. `on_time` is the longest normal time between
+    /// commits.
     pub(crate) fn observe(&mut self, open: Option<Wait>, is_running: bool, on_time: Duration, now: Wall) {
         self.max_on_time_commit_interval = on_time;
         let absence = open.and_then(|wait| wait.length_as_kind(WaitKind::Absence));
@@ -179,7 +184,7 @@ impl WaitHistory {
         }
     }
 
-    /// Records a poll in which a commit moved while no record was late.
+    /// Records a poll in which a committed offset advanced and every partition was within its time lag limit.
     pub(crate) fn observe_prompt_read(&mut self, now: Wall) {
         let runs = self.prompt_runs.get_or_insert(PromptRuns { first_commit: now, last_commit: now, count: 1 });
         runs.count += u32::from(now.since(runs.last_commit) > self.max_on_time_commit_interval);
@@ -196,8 +201,8 @@ impl WaitHistory {
         self.waits.retain(|wait| now.since(wait.ended) <= LEARNED_WAIT_RETENTION);
     }
 
-    /// Whether a wait of this kind and length may be intended. A stop may be intended only if the group has run for
-    /// less time than the stop lasts: a service that is down each night still runs most of the time.
+    /// Whether it may be intended that records wait this long for this cause. A downtime may be intended only if it is
+    /// longer than the group's uptime: a service that is down each night still runs most of the time.
     pub(crate) fn may_be_by_design(&self, kind: WaitKind, length: Duration) -> bool {
         match kind {
             WaitKind::Backlog => true,
@@ -207,7 +212,8 @@ impl WaitHistory {
         }
     }
 
-    /// Learns from a wait that has ended. `limit` is the age at which the wait's records became late.
+    /// Remembers a period of high time lag after the group has caught up. `limit` is the time lag limit that was
+    /// exceeded.
     pub(crate) fn came_back(&mut self, wait: Wait, limit: Duration, now: Wall) {
         self.runs_on_input &= wait.kind != WaitKind::Absence;
         // Nobody knows what the group did while lagtop was not watching, so that time teaches nothing.
@@ -256,8 +262,8 @@ impl WaitHistory {
         self.waits.iter().filter(move |wait| wait.kind == kind).map(|wait| wait.peak)
     }
 
-    /// The median length of the newest absences, if most of them are about that long; `None` for a job that runs on
-    /// demand.
+    /// The median length of the group's latest periods without members, if most of them are about that long; `None` for
+    /// a job that runs on demand.
     fn scheduled_absence(&self) -> Option<Duration> {
         let mut recent: Vec<Duration> = self.peak_ages(WaitKind::Absence).rev().take(RECENT_ABSENCES_KEPT).collect();
         recent.sort_unstable();
@@ -270,7 +276,8 @@ impl WaitHistory {
         (alike > RECENT_ABSENCES_KEPT / 2 && !varies).then_some(median)
     }
 
-    /// The longest wait of a kind that fits the job's schedule; `Duration::MAX` if the group has no schedule.
+    /// The longest time that the job's schedule can make records wait for this cause; `Duration::MAX` without a
+    /// schedule.
     fn longest_wait_on_schedule(&self, kind: WaitKind) -> Duration {
         let scheduled_absence = if kind == WaitKind::Backlog { None } else { self.scheduled_absence() };
         scheduled_absence
@@ -283,14 +290,15 @@ impl WaitHistory {
         waits().enumerate().flat_map(move |(index, first)| waits().skip(index + 1).map(move |later| [first, later]))
     }
 
-    /// The longest wait of a kind that the group has had twice, and that is usual at any hour.
+    /// The highest time lag with this cause that the group has twice recovered from, leaving out waits that are too
+    /// long for its schedule.
     pub(super) fn usual(&self, kind: WaitKind) -> Option<Duration> {
         let longest = self.longest_wait_on_schedule(kind);
         self.pairs_of_waits(kind).map(|[first, later]| first.peak.min(later.peak)).filter(|peak| *peak <= longest).max()
     }
 
-    /// The stops that are far longer than a job's schedule, and recur at one time of day. Other stops of that length
-    /// were outages.
+    /// The downtimes that recur at one time of day and are far longer than the usual gap between the job's runs, such
+    /// as nights. Other downtimes of that length were outages.
     pub(crate) fn daily_rests(&self) -> Vec<DailyRest> {
         let of_kind = |kind| {
             let any_hour_limit = self.longest_wait_on_schedule(kind);
@@ -300,7 +308,7 @@ impl WaitHistory {
         [WaitKind::Pause, WaitKind::Absence].into_iter().flat_map(of_kind).collect()
     }
 
-    /// The past waits that are too long for the job's schedule. Only these waits can form a daily rest.
+    /// The past waits that are too long for the job's schedule. Each was an outage or part of a daily downtime.
     pub(super) fn off_schedule_waits(&self) -> impl Iterator<Item = &PastWait> {
         self.waits.iter().filter(|wait| wait.peak > self.longest_wait_on_schedule(wait.kind))
     }

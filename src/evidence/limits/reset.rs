@@ -14,7 +14,7 @@ pub enum Reset {
 }
 
 impl Reset {
-    /// What a plan assumes, in words.
+    /// A sentence that says where a reassignment plan assumes that partitions without a commit start.
     pub fn words(self) -> &'static str {
         match self {
             Self::Latest => "partitions without a commit start at latest (lag 0)",

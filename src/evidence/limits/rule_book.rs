@@ -31,13 +31,13 @@ impl Ownership {
             .filter_map(|(key, value)| Some((key, value.as_ref()?)))
     }
 
-    /// The end of a line about the group: `; owner pay; runbook https://…`.
+    /// The owner and the runbook as text to append to a message about the group: `; owner pay; runbook https://…`.
     pub(crate) fn suffix(&self) -> String {
         self.fields().flat_map(|(key, value)| ["; ".to_owned(), format!("{key} {value}")]).collect()
     }
 }
 
-/// A [`Rule`] with all keys of the configuration file.
+/// The settings for the groups that match one glob. It extends [`Rule`] by the other keys of the configuration file.
 #[derive(Debug, Clone)]
 pub(crate) struct GroupRule {
     /// The glob for the group ids that the rule applies to. The profiles of one configuration file share the glob.
@@ -58,8 +58,8 @@ impl GroupRule {
         Self { groups: Arc::new(groups.into()), lag, time_lag, abandoned_after, max_silence, reset, stack, ownership }
     }
 
-    /// Whether the rule shows that the user cares about these particular groups. Naming an owner does not show that a
-    /// group is in use.
+    /// Whether the rule marks its groups as important to the user: its glob is narrower than `*`, and it either sets a
+    /// limit or only selects the groups.
     fn singles_out_groups(&self) -> bool {
         let sets_something_else =
             self.reset.is_some() || self.stack.is_some() || self.ownership != Ownership::default();
@@ -92,7 +92,8 @@ pub(crate) struct GroupSettings {
     pub is_named: bool,
     /// Whether a rule sets `time_lag` for this group. Nothing that lagtop learns raises such a limit.
     pub has_own_limit: bool,
-    /// Whether the user has set `abandoned_after` for the group. Only then can an abandoned topic end a page.
+    /// Whether the user has set `abandoned_after` for the group. Only then can an alert end because its topic has been
+    /// abandoned for that long.
     pub has_abandoned_after: bool,
     pub ownership: Option<Arc<Ownership>>,
 }
@@ -146,7 +147,7 @@ impl RuleBook {
         Self { default, has_default_abandoned_after, rules, owner_patterns, ..Self::default() }
     }
 
-    /// A copy of this rule book with other default thresholds, and with the rules `below` added at a lower priority.
+    /// A copy of these rules with new default thresholds. `below` holds extra rules that get the lowest priority.
     pub(crate) fn over(&self, default: Thresholds, below: Vec<GroupRule>) -> Self {
         Self {
             has_default_reset: self.has_default_reset,
@@ -155,7 +156,7 @@ impl RuleBook {
         }
     }
 
-    /// The rules that can change a verdict.
+    /// The rules that can change a group's health verdict: those that set a limit or select particular groups.
     pub(crate) fn rules_that_affect_verdicts(&self) -> impl Iterator<Item = &GroupRule> {
         self.rules.iter().filter(|rule| rule.has_limit() || rule.singles_out_groups())
     }

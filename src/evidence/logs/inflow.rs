@@ -4,32 +4,33 @@ use std::time::Duration;
 
 use crate::model::{At, Name};
 
-/// The shortest time without input that counts as a stop. Producers that write in batches pause for less.
+/// The shortest time without new records after which a topic's producers count as stopped. Producers that write in
+/// batches pause for less.
 const MIN_INPUT_STOP_TIME: Duration = Duration::from_secs(60);
-/// A time without input is a stop only if it is this many times as long as the longest pause of the last day. So a
-/// topic that is written every ten minutes never counts as stopped.
+/// Producers count as stopped only after this multiple of their longest pause of the last day. So a topic that is
+/// written every ten minutes never counts as stopped.
 const MIN_STOP_TO_PAUSE_RATIO: u32 = 2;
 /// How long the longest pause of a topic's producers is remembered.
 const LONGEST_PAUSE_LIFETIME: Duration = Duration::from_secs(24 * 3600);
-/// The fewest records that must be missing, at the earlier input rate, for a stop. With fewer, the silence may be
-/// chance.
+/// Producers count as stopped only if their earlier rate would have yielded at least this many records in the meantime.
+/// A shorter pause may be chance.
 const MIN_MISSING_RECORDS: f64 = 20.0;
-/// The input rate before a stop is averaged over at least this time, and about twice this time at most.
+/// The produce rate before producers stop is averaged over at least this time, and about twice this time at most.
 const RATE_WINDOW: Duration = Duration::from_secs(300);
 
 /// The sum of a topic's log end offsets at a time.
 type LogEndSum = (At, i128);
 
-/// The input of one topic over time: when its log ends last grew, and how long its producers usually pause.
+/// The producer activity of one topic: when its log end offsets last grew, and how long its producers usually pause.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Inflow {
     first_read: At,
     last_read: At,
     /// The sample at which the log ends were last seen to grow.
     last_growth: LogEndSum,
-    /// Two earlier samples from which the input rate is computed.
+    /// Two earlier samples of the summed log end offsets, from which the produce rate is computed.
     rate_samples: [LogEndSum; 2],
-    /// The length of the longest recent pause in the input, and when that pause ended.
+    /// The length of the producers' longest recent pause, and when that pause ended.
     longest_pause: (Duration, At),
 }
 
@@ -39,7 +40,7 @@ pub(crate) struct InputStop {
     pub topic: Name,
     pub since: At,
     pub lasting: Duration,
-    /// The topic's input rate before the stop, in records per second.
+    /// The topic's produce rate before its producers stopped, in records per second.
     pub before: f64,
 }
 
@@ -57,7 +58,8 @@ impl Inflow {
         self.last_read
     }
 
-    /// Whether lagtop has seen a record arrive in the topic. If not, the silence may have begun before lagtop started.
+    /// Whether lagtop has seen a record arrive in the topic. If not, its producers may have stopped before lagtop
+    /// started.
     pub(crate) fn has_grown(&self) -> bool {
         self.last_growth.0 > self.first_read
     }
@@ -101,7 +103,7 @@ impl Inflow {
         self.last_read.since(self.last_growth.0)
     }
 
-    /// The current stop of the topic's input; `None` if records arrive, or the pause is usual for the topic.
+    /// The ongoing stop of the topic's producers; `None` if records arrive, or the pause is usual for the topic.
     pub(crate) fn stop(&self, topic: &Name) -> Option<InputStop> {
         let (lasting, (since, records), (from, earlier)) = (self.silence(), self.last_growth, self.rate_samples[0]);
         if lasting < MIN_INPUT_STOP_TIME.max(MIN_STOP_TO_PAUSE_RATIO * self.longest_pause.0)

@@ -31,8 +31,8 @@ struct TopicLogs {
 }
 
 impl TopicLogs {
-    /// Records the sum of the topic's log ends. The sum is dated by the oldest read, because silence is only proven up
-    /// to that time.
+    /// Records the sum of the topic's log end offsets. The sum gets the time of the oldest of these reads, because only
+    /// up to then is it known for all partitions whether records arrived.
     fn observe_inflow(&mut self, mut ends: impl Iterator<Item = Option<(i64, At)>>) {
         let sum = ends.try_fold((At(i64::MAX), 0), |(oldest, sum): (At, i128), read| {
             read.map(|(end, at)| (oldest.min(at), sum + i128::from(end)))
@@ -44,7 +44,8 @@ impl TopicLogs {
         }
     }
 
-    /// Rebuilds the topic's inflow with samples at these past times, if they precede the first known sample.
+    /// Extends the topic's producer activity into the past, with the log end offsets at these times. Times after its
+    /// first known sample are ignored.
     fn backfill_inflow(&mut self, times: BTreeSet<At>) {
         let Some(known) = self.inflow.filter(|known| times.first().is_some_and(|at| *at < known.first_read())) else {
             return;
@@ -66,7 +67,8 @@ impl Logs {
         self.topics.extend(other.topics.into_iter().filter(|(name, _)| topics.contains(name)));
     }
 
-    /// Records the newest log offsets of these topics. Samples of log starts expire after `keep`.
+    /// Records the newest log start, log end and last stable offsets of these topics. `keep` is how long samples of the
+    /// log start are retained.
     pub(crate) fn take<'a>(&mut self, facts: &Snapshot, topics: impl IntoIterator<Item = &'a Name>, keep: Duration) {
         for name in topics {
             let Some(topic) = facts.topics.get(name) else { continue };
@@ -109,8 +111,8 @@ impl Logs {
         }
     }
 
-    /// Records when the record at an offset was written, if the record is older than the history of its log. Unless
-    /// `is_exact`, `written` is only the latest possible time.
+    /// Records the write time of the record at an offset, if the record is older than the history of its log. If
+    /// `is_exact` is false, the given time is only the latest possible one.
     pub(crate) fn set_record_write_time(
         &mut self,
         (topic, partition, offset): (&Name, i32, i64),

@@ -6,14 +6,15 @@
 use super::series::CommitSample;
 use crate::tuning::{DEFAULT_MAX_POLL_RECORDS, MAX_CAUGHT_UP_LATENCY_SECONDS};
 
-/// The seconds by which the time between two commits may be wrong, besides what polls add.
+/// The assumed error, in seconds, of the measured time between two commits. The error from polling is added to it.
 const COMMIT_TIMING_ERROR_SECONDS: f64 = 0.5;
-/// The fewest commits that give speed bounds. Two commits cannot distinguish a slow member from one that paused once.
+/// The fewest commits needed to bound a member's consume rate. Two commits cannot distinguish a slow member from one
+/// that paused once.
 const MIN_COMMITS_FOR_BOUNDS: usize = 3;
-/// The largest relative error at which speed bounds still count as a measured capacity.
+/// The largest relative error at which an estimated consume rate still counts as the member's measured capacity.
 const MAX_RELATIVE_CAPACITY_ERROR: f64 = 0.2;
 
-/// The lowest and the highest speed that fit a member's commits, in records per second.
+/// The lowest and the highest consume rate that are consistent with a member's commits, in records per second.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct SpeedBounds {
     pub min_speed: f64,

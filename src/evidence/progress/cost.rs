@@ -1,13 +1,16 @@
 //! Whether the records of one partition cost a consumer more than its others. A consumer with a backlog is always busy,
 //! so the time between two commits is the cost of what it read. Least squares splits that time, if the mix varies.
 
-/// The factor by which each new step reduces the weight of the older steps. Costs change when a fault begins.
+/// The factor by which each new commit reduces the weight of older commits in the estimate of processing time per
+/// record. Old commits must fade, because that time changes when a fault begins.
 const STEP_WEIGHT_DECAY: f64 = 0.97;
-/// A partition's records are costly if they take more than this multiple of the time of the consumer's other records.
+/// A partition counts as slow to process if its records take more than this multiple of the time of the consumer's
+/// other records.
 const MIN_COST_RATIO: f64 = 2.0;
-/// The number of standard errors by which two costs must differ for the difference to count.
+/// The number of standard errors by which two processing times per record must differ to be significant.
 const MIN_STANDARD_ERRORS: f64 = 3.0;
-/// The fewest steps from commit to commit that can give two costs and their error.
+/// The fewest commit intervals needed to compare the processing time per record of one partition with that of the
+/// others.
 const MIN_STEPS_FOR_FIT: f64 = 4.0;
 
 /// A weighted least-squares fit of the time that a consumer spends on a record of one partition, and on its other

@@ -27,15 +27,16 @@ use series::CommitSeries;
 pub(crate) use series::{CommitTime, Offsets};
 use window::RateWindow;
 
-/// The measured progress of one consumer. A partition is identified by its index in the slice of offsets that is passed
-/// in.
+/// The consume rate, capacity and lag trend of one consumer, measured from its commits. Methods identify a partition by
+/// its index in the slice of offsets that was passed with each commit.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ConsumerProgress {
     series: CommitSeries,
     window: Option<RateWindow>,
     /// The usual time from commit to commit.
     commit_interval: Option<Duration>,
-    /// The bounds on the consumer's speed, if the rate window is based on bounds and not on exact commits.
+    /// The lower and upper bound of the consume rate; set only if commits may include unprocessed records, so that the
+    /// exact rate is unknown.
     bounds: Option<SpeedBounds>,
     /// The consumer's capacity in records per second, and when the capacity was measured.
     capacity: Option<(f64, At)>,
@@ -50,7 +51,8 @@ pub(crate) struct ConsumerProgress {
     pub has_unknown_offsets: bool,
 }
 
-/// One partition's input rate, throughput and trend over its consumer's rate window.
+/// One partition's produce rate, consume rate and lag trend, over the window in which its consumer's rates are
+/// measured.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct PartitionRateEstimate {
     pub written: Rate,
@@ -61,7 +63,7 @@ pub(crate) struct PartitionRateEstimate {
 }
 
 impl PartitionRateEstimate {
-    /// Returns this estimate with a newer input rate, and with the trend that follows from that rate.
+    /// Returns this estimate with a newer produce rate, and with the lag trend that follows from that rate.
     pub(crate) fn with_input(self, written: Rate) -> Self {
         let error = RELATIVE_RATE_NOISE * self.consumed.per_second;
         Self { written, direction: Direction::of_change(written.per_second - self.consumed.per_second, error), ..self }
@@ -74,8 +76,9 @@ impl ConsumerProgress {
         Self { commit_interval, ..Self::default() }
     }
 
-    /// Starts a new series, because the old offsets cannot be compared with these. Capacity and cycle stay. `at_commit`
-    /// says whether the offsets were committed at `at`, not at some time before.
+    /// Discards the samples and starts again from these offsets, because the old ones are not comparable with them. The
+    /// capacity and the commit interval are kept. `at_commit` is true if the offsets were committed exactly at the time
+    /// `at`.
     pub(crate) fn restart(&mut self, at: At, at_commit: bool, offsets: &[Offsets]) {
         self.series.restart(at, at_commit, offsets);
         (self.window, self.bounds) = (None, None);
@@ -111,8 +114,8 @@ impl ConsumerProgress {
         }
     }
 
-    /// The bounds on the speed of a member that works at its limit. A sink that keeps up gets `None`, because its
-    /// bounds would only measure its input.
+    /// The bounds on the consume rate of a member that works as fast as it can. A member that keeps up gets `None`,
+    /// because its commits only reflect the produce rate.
     fn speed_bounds_if_busy(&self) -> Option<SpeedBounds> {
         let samples = self.series.samples();
         SpeedBounds::of(samples).filter(|bounds| {
@@ -121,7 +124,7 @@ impl ConsumerProgress {
         })
     }
 
-    /// Whether the consumer's input exceeds even the highest speed that its commits allow.
+    /// Whether the produce rate exceeds even the highest consume rate that is consistent with the consumer's commits.
     pub(crate) fn is_slower_than_input(&self) -> bool {
         self.bounds.is_some() && self.direction() == Some(Direction::Rising)
     }
@@ -170,9 +173,9 @@ impl ConsumerProgress {
         })
     }
 
-    /// How long the consumer may need for the batch that it fetched after its last commit. `waiting` has the number of
-    /// records that waited in each partition then. The earlier commits of a consumer that kept up do not show how large
-    /// its batches can get.
+    /// How long the consumer may need to process the batch that it fetched after its last commit. `batch` says whether
+    /// the client commits per poll or per fetch. `waiting` yields each partition's unread records at the time of that
+    /// fetch, because past commits do not show how large a batch can get.
     pub(crate) fn expected_batch_time(&self, batch: CommitBatch, waiting: impl Iterator<Item = f64>) -> Duration {
         let (records, longest) = match batch {
             CommitBatch::Poll if self.is_saturated() => (self.largest_recent_batch(), PATIENCE),
@@ -184,8 +187,8 @@ impl ConsumerProgress {
         Duration::from_secs_f64(seconds.clamp(0.0, longest.as_secs_f64()))
     }
 
-    /// The corrected trend, if the rate window shows a rise only because of a single burst that is over. `input`
-    /// returns the input rate over most of the last commit interval.
+    /// The corrected lag trend, if the lag seems to rise only because of one burst of records that is over. The
+    /// function `input` returns the produce rate over most of the last commit interval.
     pub(crate) fn trend_after_burst(&self, input: impl FnOnce() -> Option<f64>) -> Option<Direction> {
         let window = self.window.filter(|window| window.direction() == Direction::Rising && !window.has_bursts)?;
         let input = input().filter(|input| *input < window.input / 2.0)?;
@@ -204,7 +207,7 @@ impl ConsumerProgress {
         samples.unwrap_or_default().windows(2).map(|pair| pair[1].at.since(pair[0].at)).max().unwrap_or_default()
     }
 
-    /// The time since the last commit, or since the series began.
+    /// The time since the consumer's last commit, or since sampling began if it has not committed yet.
     pub(crate) fn time_since_commit(&self, now: At) -> Duration {
         self.series.newest().map_or(Duration::ZERO, |sample| now.since(sample.at))
     }
@@ -219,7 +222,8 @@ impl ConsumerProgress {
         self.window.is_some_and(|window| window.is_saturated_throughout)
     }
 
-    /// The input rate, in records per second, that the consumer surely keeps up with; `None` unless its lag is level.
+    /// The produce rate, in records per second, that the consumer is proven to keep up with; `None` unless its lag is
+    /// flat.
     pub(crate) fn sustained_input_rate(&self) -> Option<f64> {
         let window = self.window.filter(|window| window.direction() == Direction::Flat)?;
         // Under a backlog or over a few commits, "level" may only mean that the rates are too rough to tell apart. The
@@ -239,7 +243,8 @@ impl ConsumerProgress {
         self.capacity.filter(|(_, at)| now.since(*at) <= CAPACITY_LIFETIME).map(|(capacity, _)| capacity)
     }
 
-    /// The upper bound of a capacity that is only roughly known.
+    /// The upper bound of the consumer's capacity in records per second; `None` unless the capacity is a rough
+    /// estimate.
     pub(crate) fn capacity_upper_bound(&self) -> Option<f64> {
         self.capacity.and(self.capacity_upper_bound)
     }

@@ -52,7 +52,7 @@ pub(super) struct CommitSample {
     seconds_with_lag: f64,
     /// Whether the commit left more lag than a consumer that keeps up would leave.
     pub has_backlog: bool,
-    /// Whether the consumer was busy with a backlog since the previous sample, so that its throughput was its capacity.
+    /// Whether the consumer had a backlog ever since the previous sample, so that it consumed as fast as it could.
     pub is_saturated_throughout: bool,
     /// Whether the consumer paused its commits between the previous sample and this sample.
     pub follows_pause: bool,
@@ -89,7 +89,7 @@ impl CommitSeries {
         };
     }
 
-    /// The samples that were taken at commits.
+    /// The samples, oldest first, without an initial sample that was taken between two commits.
     pub(super) fn samples(&self) -> &[CommitSample] {
         &self.samples[usize::from(self.starts_mid_cycle)..]
     }
@@ -107,7 +107,8 @@ impl CommitSeries {
         self.offsets.get(sample * self.partition_count..(sample + 1) * self.partition_count).unwrap_or_default()
     }
 
-    /// Adds a commit. A commit that came more than `late_after` after the previous commit may mark a pause.
+    /// Adds a sample for a commit. `late_after` is the longest normal time between commits; after a longer gap, the
+    /// sample may be marked as following a pause.
     pub(super) fn push(&mut self, time: CommitTime, offsets: &[Offsets], late_after: Option<Duration>) {
         let last = match self.newest() {
             Some(last) if offsets.len() == self.partition_count => *last,
@@ -209,8 +210,8 @@ impl CommitSeries {
         self.samples.windows(2).rev().take(2).map(time_per_commit).max().unwrap_or_default()
     }
 
-    /// The consumer's usual commit interval: the median, or the time of its longest recent batch under a backlog if
-    /// that is longer. Time without lag does not count, because a quiet topic would otherwise hide a hang.
+    /// The consumer's usual time between commits: the median, or its longest recent interval under a backlog if that is
+    /// longer. Only time with unread records counts, because a quiet topic would otherwise hide a hung consumer.
     pub(super) fn commit_interval(&self) -> Option<Duration> {
         let mut cycles = [Duration::ZERO; COMMIT_INTERVAL_SAMPLES];
         let (mut count, mut longest_batch) = (0, Duration::ZERO);

@@ -53,8 +53,8 @@ impl SampleRange {
         samples[self.last].commits.wrapping_sub(samples[self.first].commits)
     }
 
-    /// Whether the range covers so many records that a commit which is `lead` records ahead hardly changes the
-    /// throughput.
+    /// Whether so many records were consumed in the range that committed but unprocessed records hardly distort the
+    /// consume rate. `lead` is the highest possible number of such records.
     pub(super) fn is_large_relative_to_lead(self, lead: f64, samples: &[CommitSample]) -> bool {
         samples[self.last].consumed - samples[self.first].consumed >= MIN_BATCHES_FOR_CAPACITY * lead
     }
@@ -64,8 +64,8 @@ impl SampleRange {
             || (self.length >= SHORTEST && self.commits(samples) >= MIN_COMMITS_IN_SHORT_WINDOW)
     }
 
-    /// Whether this range has the same rates as `other`, within the relative `tolerance` and what timing, chance and
-    /// `jitter` explain.
+    /// Whether this range and `other` have the same consume rate, within noise and the relative `tolerance`. `jitter`
+    /// is how many records a commit may be off by. If `with_input` is true, the produce rates must match too.
     fn has_similar_rates(
         self,
         other: Self,
@@ -82,7 +82,8 @@ impl SampleRange {
             && (!with_input || (self.input_rate(samples) - input).abs() <= slack * input + chance)
     }
 
-    /// The root mean square of how far a figure strays from a straight line through the span.
+    /// The root mean square deviation of a value from the straight line between the range's first and last sample. The
+    /// function `figure` extracts that value from a sample.
     fn deviation_from_line(self, samples: &[CommitSample], figure: impl Fn(&CommitSample) -> f64) -> f64 {
         let (first, within) = (&samples[self.first], &samples[self.first..=self.last]);
         let slope = (figure(&samples[self.last]) - figure(first)) / self.seconds();
@@ -91,19 +92,20 @@ impl SampleRange {
     }
 }
 
-/// A consumer's input rate and throughput in records per second, and the samples that they were measured over.
+/// A consumer's produce rate and consume rate in records per second, and the samples that they were measured over.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct RateWindow {
     pub output_span: SampleRange,
-    /// The samples that the input rate is measured over. They differ from `output_span` only if bursts of input recur.
+    /// The samples that the produce rate is measured over. They differ from the samples for the consume rate only if
+    /// records arrive in recurring bursts.
     pub input_span: SampleRange,
     pub has_bursts: bool,
     pub commits: u32,
     pub input: f64,
     pub throughput: f64,
-    /// The ratio of `throughput` to the plain rate between the window's first and last commit.
+    /// The estimated consume rate divided by the simple average rate between the window's first and last commit.
     pub throughput_correction: f64,
-    /// The uncertainty of `input − throughput`, in records per second.
+    /// The uncertainty of the produce rate minus the consume rate, in records per second.
     pub error: f64,
     /// Whether the consumer worked on a backlog for the whole window.
     pub is_saturated_throughout: bool,
@@ -114,8 +116,8 @@ pub(super) struct RateWindow {
 }
 
 impl RateWindow {
-    /// The window that ends at the newest sample; `None` if there are too few commits. Each commit may be up to
-    /// `max_records_committed_ahead` records ahead of the work.
+    /// The window that ends at the newest sample; `None` if there are too few commits. `max_records_committed_ahead` is
+    /// how many records a commit may include that are still unprocessed.
     pub(super) fn ending_at_newest_sample(samples: &[CommitSample], max_records_committed_ahead: f64) -> Option<Self> {
         let newest = samples.last()?;
         let backlog_from = samples.iter().rposition(|sample| !sample.has_backlog).unwrap_or(0);
@@ -226,8 +228,8 @@ fn range_of_steady_rates(
     span.is_long_enough(samples).then_some(span)
 }
 
-/// By how many records commits have lately run ahead and fallen back. The KIP-848 Java client commits in the
-/// background, so a batch may land in one commit or the next. A lasting change of pace does not count.
+/// By how many records the size of recent commits has fluctuated. The KIP-848 Java client commits in the background, so
+/// a batch may land in one commit or the next. A lasting change of the consume rate does not count.
 fn commit_jitter(samples: &[CommitSample]) -> f64 {
     let recent = samples.windows(4).rev().take(COMMIT_JITTER_SAMPLES);
     let steady = recent
@@ -239,7 +241,8 @@ fn commit_jitter(samples: &[CommitSample]) -> f64 {
     swings.fold(0.0, f64::max)
 }
 
-/// The indices of the samples, from `from` on, after which the input jumped from well below its mean to well above.
+/// The indices of the samples after which the produce rate jumped from well below its mean to well above. The search
+/// starts at the index `from`.
 fn burst_starts(samples: &[CommitSample], from: usize) -> Vec<usize> {
     let last = samples.len() - 1;
     let mean = SampleRange::new(samples, from, last).input_rate(samples);
@@ -252,8 +255,8 @@ fn burst_starts(samples: &[CommitSample], from: usize) -> Vec<usize> {
     starts.collect()
 }
 
-/// The range from the first to the last of some recurring events; `None` if there are fewer than `least` events, or the
-/// next event is overdue.
+/// The range of samples from the first to the last of some recurring bursts or pauses, whose sample indices are in
+/// `events`. `None` if their number is below the minimum `least`, or the next one is overdue.
 fn range_of_whole_periods(samples: &[CommitSample], events: &[usize], least: usize) -> Option<SampleRange> {
     let span = SampleRange::new(samples, *events.first()?, *events.last()?);
     let period = events.windows(2).map(|pair| SampleRange::new(samples, pair[0], pair[1]).length).max()?;

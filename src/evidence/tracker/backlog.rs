@@ -22,7 +22,7 @@ pub(super) struct BacklogState {
     fetch_turn: FetchTurn,
     /// When the partition's owner was last seen working on older records of other partitions.
     last_waited_in_turn_at: Option<At>,
-    /// The last lag trend that the commits of an owner showed.
+    /// The latest lag trend that was measured from the commits of a member that owned this partition.
     trend: Direction,
     /// When the commits of an owner last showed a falling lag.
     last_falling_at: Option<At>,
@@ -33,21 +33,22 @@ pub(super) struct BacklogState {
     recent_owners: [Option<(u64, f32)>; 2],
 }
 
-/// Whether a stalled partition still waits for its turn, judging by its owner's commits in other partitions.
+/// Whether the owner of a stalled partition is only busy with its other partitions or is starving this one, judging by
+/// the records that it commits elsewhere.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum FetchTurn {
     /// The owner's commits suggest that it will still get to this partition.
     Waits,
-    /// The owner reads much newer records, but the partition may have moved just before lagtop began to watch.
+    /// The owner reads much newer records in other partitions. That is inconclusive, because this partition's commit
+    /// may have moved just before lagtop started.
     Doubtful,
-    /// By this time, the owner had read records that arrived after the partition stopped. It may still come later in
-    /// the same fetch.
+    /// By this time, the owner had read records in other partitions that arrived after this partition stalled. It may
+    /// still reach this partition later in the same fetch.
     Passed(At),
-    /// The owner has read records from a later fetch, so it has left this partition out. Unless `is_proven`, this rests
-    /// on an assumed write time, and a known write time can undo it.
+    /// The owner has read records from a later fetch, so it has skipped this partition. If `is_proven` is false, the
+    /// write time of those records was only assumed, and the finding can be revised.
     Overtaken { is_proven: bool },
-    /// The partition has been overtaken for so long that its commit is overdue. This state lasts until the commit
-    /// moves.
+    /// The owner has skipped this partition for so long that its commit is overdue. This lasts until the commit moves.
     Stuck,
 }
 
@@ -69,18 +70,18 @@ impl BacklogState {
         self.fetch_turn == FetchTurn::Stuck
     }
 
-    /// The state that remains when the backlog is gone: only the partition's fetch turn.
+    /// The state to keep once the backlog is gone: only whether the owner has been skipping this partition.
     pub(super) fn without_backlog(self) -> Self {
         Self { fetch_turn: self.fetch_turn, last_waited_in_turn_at: self.last_waited_in_turn_at, ..Self::NONE }
     }
 
-    /// Whether the owner has read nothing that arrived after the partition stopped.
+    /// Whether the owner may still be working through records that arrived before this partition's commit stalled.
     pub(super) fn is_next_to_be_read(&self) -> bool {
         matches!(self.fetch_turn, FetchTurn::Waits | FetchTurn::Doubtful)
     }
 
-    /// Forgets what an outage makes doubtful: that the backlog was falling and, if the brokers were down, that the
-    /// partition was passed over.
+    /// After a gap in the polls, forgets that the lag was falling. If the brokers were down, also forgets that the
+    /// owner skipped this partition.
     pub(super) fn reset_after_outage(&mut self, had_recent_broker_outage: bool) {
         if self.last_falling_at.take().is_some() {
             self.trend = Self::NONE.trend;
@@ -109,7 +110,8 @@ impl BacklogState {
         self.trend != Direction::Unknown
     }
 
-    /// The part of a stall in which no owner was seen working on older records of other partitions.
+    /// The part of a commit stall that remains unexplained: the time since the owner was last seen working on older
+    /// records of other partitions, and at most `stalled_for`.
     fn stalled_out_of_turn(&self, stalled_for: Duration, now: At) -> Duration {
         match self.last_waited_in_turn_at {
             Some(at) if !self.is_overtaken() => stalled_for.min(now.since(at)),
@@ -117,8 +119,8 @@ impl BacklogState {
         }
     }
 
-    /// Lets the partition wait for its turn again after a rebalance, which discards fetched records. Endless rebalances
-    /// do not excuse a stall for ever.
+    /// After a rebalance, which discards fetched records, withdraws the suspicion that the owner skips this partition.
+    /// A long stall keeps the suspicion, so that endless rebalances cannot hide it.
     fn reset_turn_after_rebalance(&mut self, rebalanced_at: Option<At>, stalled_out_of_turn: Duration) {
         if matches!(self.fetch_turn, FetchTurn::Passed(at) if Some(at) <= rebalanced_at)
             && stalled_out_of_turn <= MAX_ASSUMED_COMMIT_INTERVAL
@@ -127,8 +129,9 @@ impl BacklogState {
         }
     }
 
-    /// Records that the owner committed other partitions, but not this partition, whose oldest unread record is `age`
-    /// old.
+    /// Records that the owner committed other partitions but not this one, and updates whether it is skipping this one.
+    /// `read_frontier` is the write time of the newest record that it committed, and `age` is this partition's time
+    /// lag.
     fn observe_commit_elsewhere(
         &mut self,
         read_frontier: ReadFrontier,
@@ -202,7 +205,7 @@ fn commit_overdue_after(
     context.limits.commit_overdue_after(usual.max(batch).max(owner.late_after.unwrap_or_default()), reading, context)
 }
 
-/// Notes whether the owner's last commit passed the partition over.
+/// Updates whether the owner is skipping this partition, from the records that it has just committed in its others.
 fn update_fetch_turn(
     reading: &mut PartitionReading<'_>,
     owner: &ConsumerState<'_>,
@@ -243,7 +246,7 @@ fn update_fetch_turn(
 #[derive(Clone, Copy)]
 pub(super) struct CommitStall {
     pub standstill: StalledCommit,
-    /// The part of the stall in which the current owner could have committed.
+    /// How long the current owner has had the chance to commit this partition without doing so.
     pub silent: Duration,
     /// How long the commit may stand still before it is overdue.
     pub patience: Duration,
@@ -297,18 +300,20 @@ impl CommitStall {
         Self { standstill, silent, patience, owner_moves, is_overtaken }
     }
 
-    /// Whether an event that happened `ago` is more recent than the time after which a commit is overdue.
+    /// Whether an event is more recent than the time after which a commit is overdue. `ago` is the time since the
+    /// event, or `None` if it never happened.
     pub(super) fn is_within_patience(self, ago: Option<Duration>) -> bool {
         ago.is_some_and(|ago| ago <= self.patience)
     }
 
-    /// Whether no consumer works on the partition, so that only new input changes its lag.
+    /// Whether the partition's consumer has stalled or keeps skipping it, so that only producers change its lag.
     pub(super) fn is_unattended(self, owner: &ConsumerState<'_>) -> bool {
         (self.is_overtaken && self.silent > self.patience) || owner.is_stalled
     }
 }
 
-/// The owner's lag trend as it applies to this partition; `Unknown` if the owner may have passed the partition over.
+/// The trend of the owner's total lag, for use as this partition's trend; `Unknown` if the owner may be skipping this
+/// partition.
 pub(super) fn trend_shared_with_owner(
     reading: &PartitionReading<'_>,
     trend: Direction,

@@ -8,13 +8,14 @@ use crate::evidence::learned::saved::SavedGroup;
 use crate::model::{At, Name};
 
 impl Tracker {
-    /// A tracker for a replay of the past. Without what was learned, the replay would take a job's pause for an outage.
+    /// A fresh tracker for replaying the group's history, which keeps the group's learned behavior. Without that, the
+    /// replay would mistake the gap between a job's runs for an outage.
     pub(crate) fn for_replay(&self) -> Self {
         Self { learned: self.learned.clone(), ..Self::default() }
     }
 
-    /// Copies from the tracker that this one replaces what a replay of the past cannot know: capacities, waits, skips,
-    /// and a recent broker outage in which no consumer could commit.
+    /// After a replay of history, copies from the previous tracker what the replay cannot reconstruct: member
+    /// capacities, ongoing waits, skipped records and a recent broker outage.
     pub(crate) fn inherit(&mut self, earlier: &Self, now: At) {
         self.has_committed |= earlier.has_committed;
         self.learned.has_reached_end = earlier.learned.has_reached_end;
@@ -77,13 +78,13 @@ impl Tracker {
         })
     }
 
-    /// The open waits of all the group's partitions, combined into one wait.
+    /// The ongoing periods of high time lag in all the group's partitions, merged into one.
     pub(crate) fn open_wait(&self) -> Option<Wait> {
         let tracks = self.topics.iter().flat_map(|(_, tracks)| tracks);
         tracks.filter_map(|track| track.trouble.wait).reduce(Wait::join)
     }
 
-    /// The highest input rate that each member has kept up with, in records per second.
+    /// The highest produce rate that each member has kept up with, in records per second.
     pub(crate) fn kept_up_with(&self) -> impl Iterator<Item = (&Name, f64)> {
         self.members.iter().filter_map(|(id, consumer)| Some((id, consumer.kept_up_with?)))
     }

@@ -5,8 +5,9 @@ use std::time::Duration;
 use super::{AgeTrend, Dormancy, PartitionEvidence, PartitionPoll};
 use crate::evidence::{Direction, TimeLag};
 
-/// Extends a steady record age from most partitions of a topic to the other partitions of similar age. A consumer that
-/// waits on purpose does so for a whole topic, but a partition with few records is slow to show that.
+/// If at least half of a topic's partitions have a steady time lag, marks its other partitions with a similar time lag
+/// as steady too. A consumer that delays records on purpose does so for a whole topic, but a partition with few records
+/// is slow to show that.
 pub(super) fn share_steady_age_within_topics(
     evidence: &mut [PartitionEvidence],
     partitions: &[PartitionPoll<'_>],
@@ -39,7 +40,8 @@ pub(super) fn share_steady_age_within_topics(
     }
 }
 
-/// Keeps the crash loop only on the partitions that lost the most owners, and marks all partitions of a dormant group.
+/// Attributes a consumer crash loop only to the partitions that lost the most owners. If the group is no longer in use,
+/// marks all its partitions as dormant.
 pub(super) fn compare_partitions(evidence: &mut [PartitionEvidence], dormancy: Option<Dormancy>) {
     // An owner that dies at one record also stops its other partitions, but those get other owners, too.
     let most_owners = evidence.iter().filter_map(|partition| partition.signs.crash_loop).max();

@@ -22,7 +22,7 @@ struct LagTrends {
     of_age: Option<AgeTrend>,
 }
 
-/// The evidence about the owner's partition with this index.
+/// Computes the lag, rates and commit behavior of one partition. `index` is its position among its owner's partitions.
 pub(super) fn partition_evidence(
     reading: &mut PartitionReading<'_>,
     index: usize,
@@ -97,8 +97,8 @@ fn decide_in_flight(
     }
 }
 
-/// Updates a partition that has a backlog, and returns its trends. Also writes the lowest throughput of its last two
-/// owners into `rates`.
+/// Updates the state of a partition that has a backlog, and returns its lag trends. Also stores the lowest consume
+/// rates of its current and previous owner in `rates`.
 fn observe_backlog(
     reading: &mut PartitionReading<'_>,
     (rates, direction): (&mut PartitionRates, Direction),
@@ -199,8 +199,9 @@ fn observe_retention(
     if is_safe { None } else { time_to_loss(reading, pace) }
 }
 
-/// How long until retention reaches a commit that moves by `pace` records a second: by the speed of the log start, or
-/// by the age of the oldest record once that has used up half of `retention.ms`.
+/// How long until retention deletes the record at the committed offset. `pace` is the consume rate in records per
+/// second. The estimate uses the speed of the log start, and also the record's age once that exceeds half of
+/// `retention.ms`.
 fn time_to_loss(reading: &PartitionReading<'_>, pace: f64) -> Option<Duration> {
     let offset = reading.offset.filter(|offset| reading.poll.facts.start <= Some(*offset))?;
     let near = reading.poll.retention.zip(reading.time_lag.at_least()).filter(|(retention, age)| *age > *retention / 2);
@@ -211,7 +212,8 @@ fn time_to_loss(reading: &PartitionReading<'_>, pace: f64) -> Option<Duration> {
     reading.log.time_to_loss(offset, pace).into_iter().chain(by_age).min()
 }
 
-/// How many owners in a row stopped at the commit, if that is a crash loop.
+/// How many members in a row got this partition and then left or restarted at the same committed offset; `None` unless
+/// that amounts to a crash loop.
 fn crash_loop(
     reading: &PartitionReading<'_>,
     owner: &ConsumerState<'_>,

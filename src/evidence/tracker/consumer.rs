@@ -39,7 +39,7 @@ pub(super) struct Consumer {
     lost_partitions_at: Option<At>,
     /// The consumer's highest throughput so far, in records per second.
     peak_throughput: f64,
-    /// The highest input rate, in records per second, at which the consumer's lag stayed level.
+    /// The highest produce rate, in records per second, at which the consumer's lag stayed flat.
     pub kept_up_with: Option<f64>,
 }
 
@@ -69,9 +69,9 @@ pub(super) enum ReadFrontier {
 pub(super) struct ConsumerState<'a> {
     progress: &'a ConsumerProgress,
     pub consumer_kind: ConsumerKind,
-    /// How long none of the consumer's partitions has advanced, under this owner or an earlier owner.
+    /// The time since a committed offset last advanced in any of the consumer's partitions, under any owner.
     pub time_without_advance: Duration,
-    /// How long none of the consumer's partitions had advanced before this poll.
+    /// How long all of the consumer's committed offsets had been unchanged before this poll.
     pub pause_before_poll: Duration,
     pub lost_partitions_at: Option<At>,
     /// Whether the consumer is a member that has more partitions than in the previous poll.
@@ -88,7 +88,7 @@ pub(super) struct ConsumerState<'a> {
     pub trend: Option<Direction>,
     /// Whether records wait, and the consumer has not committed for longer than it usually takes.
     pub is_stalled: bool,
-    /// The shorter window over which input rates are measured, if the normal window includes a burst that is over.
+    /// A shorter window for measuring produce rates, set if the normal window includes a burst of records that is over.
     input_window_after_burst: Option<Duration>,
     /// Whether the consumer's total lag is no more than it usually has between two commits.
     keeps_up: bool,
@@ -251,8 +251,8 @@ impl Consumer {
         }
     }
 
-    /// Adds the records and the time since the consumer's last commit to each partition's cost fit. Without a commit or
-    /// a backlog, the fits start over.
+    /// Updates each partition's estimate of processing time per record, from the records and the time since the
+    /// consumer's last commit. The estimates start over if there is no usable commit or no backlog.
     fn fit_costs(&mut self, readings: &[PartitionReading<'_>], commit: Option<CommitTime>) {
         let has_backlog_in_several = self.progress.is_behind() && readings.len() > 1;
         let commit = match commit {
@@ -279,8 +279,8 @@ impl Consumer {
             .filter_map(|(sampled, fit)| Some((&sampled.topic, sampled.partition, fit.costly_speed()?)))
     }
 
-    /// Passes the offsets of this poll to the model of progress, which starts over if they do not continue the previous
-    /// offsets.
+    /// Adds the offsets of this poll to the consumer's rate measurement. The measurement starts over if they are not
+    /// comparable with the previous offsets, as after a rewind or a new assignment.
     fn sample_offsets(&mut self, readings: &[PartitionReading<'_>], consumer_kind: ConsumerKind, seen: At) {
         let continues = |(reading, sampled): (&PartitionReading<'_>, &SampledPartition)| {
             (reading.advance.is_some() || reading.offset == Some(sampled.offsets.commit))
@@ -337,7 +337,7 @@ impl Consumer {
     }
 }
 
-/// A log's recent input rate, for use when there are no commits to measure between.
+/// A partition's recent produce rate, from its log end offsets alone. It is used when there are too few commits.
 pub(crate) fn input_rate(log: &LogHistory, now: At) -> Option<Rate> {
     /// The fewest records, written at once into a new log, that count as an initial load and not as ordinary traffic.
     const MIN_INITIAL_LOAD_RECORDS: i64 = 100;
@@ -351,8 +351,8 @@ pub(crate) fn input_rate(log: &LogHistory, now: At) -> Option<Rate> {
 }
 
 impl PartitionReading<'_> {
-    /// The partition's input rate when there are no commits to measure between. lagtop does not search the past of a
-    /// log without lag at startup, but a log that still ends at its owner's unchanged commit has received nothing.
+    /// The partition's produce rate from its log end offsets alone, for when there are too few commits. If the log has
+    /// too little history but still ends at its owner's unchanged commit, the rate is zero.
     fn input_rate_without_commits(&self, context: &PollContext<'_>) -> Option<Rate> {
         input_rate(self.log, context.poll.now).or_else(|| {
             let ((end, _), window) = (self.poll.facts.end?, self.track.unmoved_for(context.commits_read_at));
@@ -401,7 +401,8 @@ impl ConsumerState<'_> {
         if self.progress.is_saturated() { self.progress.throughput() } else { None }
     }
 
-    /// Whether the consumer's backlog surely grows, even if commits that are ahead of the work hide the growth.
+    /// Whether the consumer's backlog certainly grows, even after allowing for records that are committed but
+    /// unprocessed.
     pub(super) fn is_slower_than_input(&self) -> bool {
         self.progress.is_slower_than_input() && self.trend == Some(Direction::Rising)
     }
@@ -415,8 +416,8 @@ impl ConsumerState<'_> {
         self.progress.max_records_committed_ahead() as u64
     }
 
-    /// The rates of the consumer's partition with this index, and the trend of that partition's own lag. `in_flight` is
-    /// only a first guess from the sizes of the commits.
+    /// The produce rate, consume rate and lag trend of the consumer's partition at position `index`. The result's
+    /// `in_flight` flag (the lag only awaits the next commit) is a first guess from the sizes of the commits.
     pub(super) fn rates(
         &self,
         reading: &PartitionReading<'_>,

@@ -11,13 +11,13 @@ use crate::tuning::{
     NOISE_STANDARD_DEVIATIONS,
 };
 
-/// Whether a late backlog grows or drains. The variants are ordered from worst to best.
+/// Whether a backlog that exceeds the time lag limit grows or drains. The variants are ordered from worst to best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum BacklogCourse {
-    /// The backlog rose above its low mark while its records got older. Only a clear fall ends this state.
+    /// The backlog rose above its recent minimum while its records got older. Only a clear fall ends this state.
     Growing,
     Undecided,
-    /// The backlog fell a tenth below its high mark.
+    /// The backlog fell at least 10 % below its recent peak.
     Draining,
 }
 
@@ -25,12 +25,12 @@ pub(crate) enum BacklogCourse {
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct BacklogSample {
     pub records: u64,
-    /// By how many records a commit may be ahead of the work.
+    /// How many records a commit may include that the consumer has not processed yet.
     pub max_records_ahead: u64,
     /// The lowest and the highest likely age of the oldest unread record; `None` while that record is not late.
     pub age: Option<(Duration, Duration)>,
-    /// The number of records that arrive during one time lag limit. This caps the rise that counts as growth, because a
-    /// share of a day's backlog would take hours to arrive.
+    /// The number of records that are produced in a period as long as the time lag limit. A rise by this many records
+    /// is enough to count as growth, even if it is a tiny fraction of a huge backlog.
     pub records_within_limit: Option<u64>,
     /// Whether records arrive more slowly now than the records in the backlog did.
     pub is_input_low: bool,
@@ -44,7 +44,8 @@ pub(crate) struct BacklogMarks {
     pub course: BacklogCourse,
     high_mark: u64,
     low_mark: u64,
-    /// The lowest age of the oldest unread record since the low mark; `None` before the first late commit.
+    /// The lowest time lag since the backlog's recent minimum; `None` until a commit leaves it above the time lag
+    /// limit.
     lowest_age: Option<Duration>,
 }
 
@@ -53,7 +54,7 @@ impl BacklogMarks {
         Self { course: BacklogCourse::Undecided, high_mark: records, low_mark: records, lowest_age: None }
     }
 
-    /// The marks of two partitions together.
+    /// Combines two partitions by adding their highest and their lowest backlogs, and taking the worse direction.
     pub(crate) fn join(self, other: Self) -> Self {
         Self {
             course: self.course.min(other.course),
@@ -63,8 +64,9 @@ impl BacklogMarks {
         }
     }
 
-    /// Updates the marks of one partition, which has a backlog of `records`. `whole` has the new marks of its consumer,
-    /// whose backlog is `total`.
+    /// Updates one partition's highest and lowest backlog whenever its consumer's total reaches a new extreme.
+    /// `records` is the partition's backlog, `total` is the consumer's backlog, and `whole` holds the consumer's
+    /// extremes.
     pub(crate) fn for_partition(self, records: u64, whole: Self, total: u64) -> Self {
         let mark = |own, of_whole| if of_whole == total { records } else { own };
         Self {
@@ -78,18 +80,18 @@ impl BacklogMarks {
         self.lowest_age.is_some()
     }
 
-    /// Whether a backlog of `records` is at least a tenth below the high mark.
+    /// Whether a backlog of this many records is at least 10 % below the recent peak.
     pub(crate) fn has_fallen_to(self, records: u64) -> bool {
         records < self.high_mark && self.high_mark - records >= self.high_mark / BACKLOG_REVERSAL_DIVISOR
     }
 
-    /// The marks after the consumer has stalled. The backlog must fall from its current size to count as draining
-    /// again.
+    /// Resets the peak to the current backlog after the consumer has stalled. The backlog must fall from this size to
+    /// count as draining again.
     pub(crate) fn after_standstill(self, records: u64) -> Self {
         Self { course: self.course.min(BacklogCourse::Undecided), high_mark: records, ..self }
     }
 
-    /// The marks and the direction after a commit that left this backlog.
+    /// Updates the highest and lowest backlog, and whether it grows or drains, with the backlog that a commit left.
     pub(crate) fn at_commit(self, sample: BacklogSample) -> Self {
         let BacklogSample { records, max_records_ahead, age, records_within_limit, is_input_low, is_resumed } = sample;
         let high_mark = self.high_mark.max(records);
@@ -127,7 +129,7 @@ impl BacklogMarks {
     }
 }
 
-/// By how many records random arrivals can move a backlog of this size. Below 900 records, that is more than a tenth.
+/// The random fluctuation, in records, to expect in a backlog of this size. Below 900 records, it exceeds 10 %.
 fn random_variation(records: u64) -> u64 {
     (NOISE_STANDARD_DEVIATIONS * (records as f64).sqrt()) as u64
 }

@@ -16,9 +16,11 @@ use crate::tuning::{MAX_ASSUMED_COMMIT_INTERVAL, RELATIVE_RATE_NOISE, SAFE_THROU
 pub(crate) enum Recovery {
     #[default]
     None,
-    /// A tenth of the owner's total backlog is gone. This partition may still wait for its turn, or be stuck.
+    /// The owner's total backlog has fallen by 10 %, but this partition may still be waiting for the owner, or be
+    /// stuck.
     OfOwner,
-    /// A tenth of the partition's own backlog is gone too, and at the owner's rates the rest drains in this time.
+    /// Both the owner's and this partition's backlog have fallen by 10 %, and the rest is forecast to drain in this
+    /// time.
     Within(Duration),
 }
 
@@ -32,8 +34,8 @@ pub(crate) enum OnTimeSoon {
     Surely,
 }
 
-/// The age of the partition's oldest unread record. If only a lower bound is known, the lag divided by the input rate
-/// counts too. That estimate shows a trend, but no rule pages for it.
+/// The age of the partition's oldest unread record. If only a lower bound is known, the lag divided by the produce rate
+/// is used when that is higher. Such an estimate is used for trends, but never raises an alert by itself.
 fn estimated_age(reading: &PartitionReading<'_>, evidence: &PartitionEvidence) -> Duration {
     reading
         .time_lag
@@ -125,7 +127,8 @@ fn exceeds_lag_limit(reading: &PartitionReading<'_>, context: &PollContext<'_>) 
     context.poll.thresholds.lag.is_some_and(|most| reading.records() > most)
 }
 
-/// Updates the high and low marks of a consumer's backlog, if the consumer has just committed or is stalled.
+/// Updates the recent highest and lowest size of a consumer's backlog, if the consumer has just committed or is
+/// stalled.
 fn update_backlog_marks(
     assigned: &mut [PartitionReading<'_>],
     evidence: &[PartitionEvidence],
@@ -187,8 +190,8 @@ fn update_backlog_marks(
     }
 }
 
-/// The extra input to expect from coming bursts, in records per second: the mean input over a whole cycle of bursts,
-/// minus the current input.
+/// The extra produce rate to expect from coming bursts, in records per second: the mean rate over a whole cycle of
+/// bursts, minus the current rate.
 fn extra_input_from_bursts(assigned: &[PartitionReading<'_>], evidence: &[PartitionEvidence], now: At) -> f64 {
     let excess = |reading: &PartitionReading<'_>| {
         let written = evidence[reading.index].rates.written?.per_second;
@@ -246,7 +249,8 @@ impl PartitionReading<'_> {
         self.track.had_caught_up(context.usual_commit_pause, context.poll.thresholds.time_lag)
     }
 
-    /// Whether the partition seems late only by interpolation between two distant samples of its log.
+    /// Whether the time lag exceeds the limit only by an unreliable estimate, interpolated between two samples of the
+    /// log end that are far apart.
     pub(super) fn is_late_by_interpolation(&self, context: &PollContext<'_>) -> bool {
         let (group, limit) = (context.poll, context.poll.thresholds.time_lag);
         let written = if group.is_past { self.offset.and_then(|offset| self.log.written(offset)) } else { None };

@@ -27,7 +27,7 @@ impl Default for Limit {
     }
 }
 
-/// The configured limit of a group, and the learned waits that may raise it, as of one poll.
+/// A group's configured time lag limit, and the group's usual delays that may raise that limit, as of one poll.
 pub(super) struct GroupLimits {
     configured: Limit,
     /// The length of the group's usual wait of each kind, indexed by [`WaitKind`].
@@ -39,22 +39,22 @@ pub(super) struct GroupLimits {
 #[derive(Clone, Copy)]
 pub(super) struct StalledCommit {
     pub stalled_for: Duration,
-    /// The part of the stall in which no owner worked on older records of other partitions.
+    /// The part of the stall that is unexplained by the owner working on older records of its other partitions.
     pub stalled_out_of_turn: Duration,
     pub in_turn: bool,
-    /// The usual pause after which the partition's commits catch up.
+    /// The partition's usual time between commits, counting only commits that cleared its lag.
     pub usual_commit_pause: Duration,
 }
 
-/// The time lag limit that applies to one partition, and what its commit rhythm excuses.
+/// The time lag limit that applies to one partition, and whether its lag is explained by infrequent commits.
 pub(super) struct AppliedLimit {
     pub limit: Limit,
     /// Whether the partition's consumer commits rarely, and its next commit is not late yet.
     pub awaits_commit: bool,
-    /// Whether the next commit is not late and the last commit caught up, so that the lag is only in flight.
+    /// Whether the last commit cleared the lag and the next one is not yet due, so that the current lag is harmless.
     pub is_commit_on_schedule: bool,
-    /// The usual wait for the next run, if the group is a job. This is set even if the user gave the group its own
-    /// limit.
+    /// The usual time between runs, if the group is a periodic job. This is set even if the user gave the group a fixed
+    /// time lag limit.
     pub run_period: Option<Duration>,
 }
 
@@ -72,7 +72,8 @@ impl GroupLimits {
         Some(RaisedLimit::Usual(kind, self.usual_waits[kind as usize]?)).filter(|limit| self.is_raised_by(*limit))
     }
 
-    /// The raised limit for a partition whose wait falls into a daily rest of this kind; `None` once that rest is over.
+    /// The higher time lag limit that applies during a job's daily downtime with this cause; `None` outside that
+    /// downtime.
     fn limit_for_daily_rest(
         &self,
         kind: WaitKind,
@@ -144,8 +145,8 @@ impl GroupLimits {
         }
     }
 
-    /// The highest raised limit that a usual wait or a daily rest gives the partition. A usual wait excuses only waits
-    /// of its own kind.
+    /// The highest time lag limit that the group's recurring delays or daily downtimes justify for this partition. Only
+    /// past delays with the same cause as the current one count.
     fn limit_from_usual_waits(
         &self,
         reading: &PartitionReading<'_>,
@@ -174,7 +175,7 @@ impl GroupLimits {
     }
 }
 
-/// A learned wait that is normal for the group, and that the current backlog has not exceeded.
+/// A peak time lag that the group has repeatedly recovered from, and that the current backlog has not clearly exceeded.
 #[derive(Clone, Copy)]
 pub(super) struct UsualWait {
     kind: WaitKind,
@@ -193,13 +194,13 @@ impl Limit {
         matches!(self, Self::Own(_))
     }
 
-    /// Whether `wait` is still normal for a job whose absences usually last `usual`.
+    /// Whether a wait of the length `wait` is still normal for a periodic job. `usual` is its usual time between runs.
     pub(crate) fn is_within_usual_absence(usual: Duration, wait: Duration) -> bool {
         wait <= RaisedLimit::Usual(WaitKind::Absence, usual).time()
     }
 
-    /// The learned wait that excuses a partition's oldest record, if any. The record is at least `age` old, and
-    /// probably `likely_age`.
+    /// The group's recurring delay that explains a partition's time lag, if any. `age` is the lower bound of the time
+    /// lag, and `likely_age` is its best estimate.
     pub(super) fn usual_wait(self, age: Duration, likely_age: Duration) -> Option<UsualWait> {
         let Self::Raised(raised) = self else { return None };
         let (kind, peak) = raised.usual_wait()?;
@@ -210,8 +211,8 @@ impl Limit {
 }
 
 impl UsualWait {
-    /// The age trend of a backlog that is within this usual wait. `by_rates` is the direction that the owner's rates
-    /// show.
+    /// Classifies a time lag `age` that is within what the group usually recovers from. `has_grown` says that the
+    /// backlog was seen to grow, and `by_rates` is the lag trend according to the owner's produce and consume rates.
     pub(super) fn age_trend(self, has_grown: bool, by_rates: Option<Direction>, age: Duration) -> AgeTrend {
         if has_grown {
             // A usual wait only delays the page for a backlog that grows. Until then it is a warning.

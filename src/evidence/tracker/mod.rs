@@ -62,7 +62,7 @@ pub(crate) use usage::Usage;
 /// The history of one group's commits and consumers, from which the evidence of each poll is derived.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Tracker {
-    /// The tracks of each topic, indexed by partition number. The list is sorted by topic.
+    /// The remembered state of each topic's partitions, indexed by partition number. The list is sorted by topic.
     topics: Vec<(Name, Vec<PartitionTrack>)>,
     /// The progress of each member, sorted by member id.
     members: Vec<(Name, Consumer)>,
@@ -70,8 +70,8 @@ pub(crate) struct Tracker {
     unassigned: Option<Box<Consumer>>,
     /// The commit interval that was last measured for any member.
     commit_interval: Option<Duration>,
-    /// The input rate, in records per second, that the group's only member kept up with before it slowed down. A member
-    /// that replaces it is compared with this rate.
+    /// The produce rate, in records per second, that the group's only member kept up with before it slowed down. A
+    /// member that replaces it is compared with this rate.
     rate_before_slowdown: Option<f64>,
     /// The highest throughput of any member so far, in records per second. A new member may be as fast.
     peak_throughput: f64,
@@ -84,7 +84,8 @@ pub(crate) struct Tracker {
     commit_reads: Looks,
     /// When the commits were last known to be current.
     last_read_at: Option<At>,
-    /// The time since the last full poll in which polls only confirmed that an idle group's commits were unchanged.
+    /// The time since the group was last fully evaluated, during which polls only confirmed that its commits were
+    /// unchanged.
     idle_polls_time: Duration,
     /// The start and the end of the latest period in which lagtop polled, but the brokers did not answer.
     broker_outage: Option<(At, At)>,
@@ -105,8 +106,8 @@ struct PollContext<'a> {
     commits_read_at: At,
     /// When the commits were last known to be current, as of the previous poll.
     previous_read_at: Option<At>,
-    /// The time before `previous_read_at` in which polls only confirmed unchanged commits, through
-    /// [`Tracker::confirm`].
+    /// How long, up to the previous poll, the group was idle and [`Tracker::confirm`] only noted that its commits were
+    /// unchanged.
     idle_polls_time: Duration,
     /// The length of the outage just before this poll, in which lagtop could not read the commits.
     outage_before_poll: Option<Duration>,
@@ -115,7 +116,8 @@ struct PollContext<'a> {
     newest_commit: Option<Wall>,
     usual_commit_pause: Duration,
     limits: GroupLimits,
-    /// The wait that was open when the previous lagtop process last read the group, and the time of that read.
+    /// The period of high time lag that was in progress when the previous lagtop process last read the group, and the
+    /// time of that read.
     resumed_wait: Option<(Wait, At)>,
     has_reached_end: bool,
     has_committed: bool,
@@ -262,8 +264,8 @@ impl Tracker {
         speeds.into_iter().map(Option::unwrap_or_default).collect()
     }
 
-    /// Whether the group may be a job or a sink whose records wait for `time` by design. That is possible if the group
-    /// has run on time for less than `time`.
+    /// Whether a time lag of this length may be intended, as for a periodic job or a sink that commits rarely. That is
+    /// possible if the group's uptime is shorter than the time lag.
     pub(crate) fn may_wait_by_design_for(&self, time: Duration) -> bool {
         [WaitKind::Pause, WaitKind::Absence].into_iter().any(|kind| self.learned.waits.may_be_by_design(kind, time))
     }
@@ -287,8 +289,8 @@ impl Tracker {
         tracks.any(|track| track.anomalies.handover.is_some_and(|handover| handover.was_stuck))
     }
 
-    /// Records that the commits were still unchanged at `seen`. Returns false, and records nothing, if polls are
-    /// missing.
+    /// Records that a read at the time `seen` found the group's commits unchanged. Returns false, and records nothing,
+    /// if that read is stale or follows a gap in the polls. `fresh` is the age at which a read becomes stale.
     pub(crate) fn confirm(&mut self, seen: At, now: At, fresh: Duration) -> bool {
         let mut commit_reads = self.commit_reads;
         let is_unbroken =
@@ -318,7 +320,7 @@ impl Tracker {
         self.commit_reads.stale_since(now, fresh).is_some()
     }
 
-    /// The longest time between two polls of this group that is no outage.
+    /// The longest normal time between two polls of this group. A longer gap counts as an outage.
     pub(crate) fn longest_gap(&self, fresh: Duration) -> Duration {
         self.commit_reads.longest_normal_gap(fresh)
     }
@@ -358,8 +360,8 @@ fn get_or_insert_by_name<'a, T>(
     &mut list[index].1
 }
 
-/// Adds the poll to the track of each partition that exists, and returns their readings. For any other partition,
-/// writes the lag state straight into `evidence`.
+/// Updates the remembered state of each existing partition with this poll, and returns what the poll shows about each.
+/// For a partition that is not known to exist, writes the lag state straight into `evidence`.
 fn observe_partitions<'a>(
     topics: &'a mut Vec<(Name, Vec<PartitionTrack>)>,
     partitions: &'a [PartitionPoll<'a>],

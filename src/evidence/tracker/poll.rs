@@ -21,13 +21,13 @@ pub(crate) struct GroupPoll<'a> {
     pub now: At,
     /// When the commits were last known to be current.
     pub seen: Option<At>,
-    /// How long a fact stays fresh if every poll reads it.
+    /// The age at which a value that is read in every poll becomes stale.
     pub fresh: Duration,
-    /// lagtop's wall clock time when the stream of frames began, at `At(0)`.
+    /// The wall clock time at which this monitoring session began, which corresponds to the relative time `At(0)`.
     pub started: Option<Wall>,
     /// The group's rebalances so far, newest first.
     pub rebalances: &'a [Arc<Rebalance>],
-    /// The current time by the clock that dates the rebalances.
+    /// The current time on the same clock as the timestamps of the group's rebalances, so that the two can be compared.
     pub now_by_rebalance_clock: Option<Wall>,
     /// When the group was created, if the coordinator log shows that.
     pub created: Option<At>,
@@ -40,7 +40,7 @@ pub(crate) struct GroupPoll<'a> {
     pub limit: Limit,
     /// Whether the user has selected the group by a pattern other than `*`.
     pub is_named: bool,
-    /// Whether the group has an incident that has been open for long enough to have paged.
+    /// Whether the group has an incident that has been open for long enough to have triggered an alert.
     pub has_lasting_incident: bool,
     /// Returns whether a topic may count as abandoned just because enough time has passed.
     pub may_count_as_abandoned: &'a dyn Fn(&Name) -> bool,
@@ -88,8 +88,8 @@ pub(crate) struct PartitionPoll<'a> {
 #[allow(clippy::struct_excessive_bools)] // independent facts
 pub(crate) struct PartitionEvidence {
     pub lag: PartitionLag,
-    /// If a request was slow: the time at which the lag was valid, and whether the lag counts from an older commit than
-    /// the newest.
+    /// Set if a slow request delayed the measurement: the time at which the lag was valid, and whether it was computed
+    /// from an older commit than the newest.
     pub measured: Option<(At, bool)>,
     /// How many offsets of the lag may have no record, because of compaction or transaction markers.
     pub doubtful: u64,
@@ -111,7 +111,8 @@ pub(crate) struct PartitionEvidence {
     pub recovery: Recovery,
     pub on_time_soon: OnTimeSoon,
     pub limit: Limit,
-    /// Whether the partition seems late at a past moment only by interpolation between two distant samples of its log.
+    /// Whether, in a replay of history, the time lag exceeds the limit only by an unreliable interpolation between two
+    /// samples of the log end that are far apart.
     pub is_late_only_by_interpolation: bool,
 }
 
@@ -120,7 +121,7 @@ pub(crate) struct PartitionEvidence {
 pub(crate) struct Speed {
     pub capacity: Option<f64>,
     pub throughput: Option<f64>,
-    /// The highest input rate that the consumer has kept up with.
+    /// The highest produce rate that the consumer has kept up with, in records per second.
     pub kept_up_with: Option<f64>,
     /// The relative error of the rate at which the consumer drains its backlog; `None` unless it works on a backlog
     /// now.

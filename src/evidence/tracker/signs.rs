@@ -46,29 +46,31 @@ pub struct CommitSigns {
     pub silent: Duration,
     /// How long a commit may take before it is overdue.
     pub patience: Duration,
-    /// Whether the commit moved within `patience`.
+    /// Whether the committed offset changed recently, meaning within the time after which a commit is overdue.
     pub moves: bool,
     /// Whether lagtop has ever seen the commit move.
     pub has_moved: bool,
-    /// Whether the same offset was committed again within `patience`. Only `__consumer_offsets` shows this.
+    /// Whether the same offset was committed again within the time after which a commit is overdue. Only
+    /// `__consumer_offsets` shows this.
     pub repeats: bool,
-    /// Whether the owner moved the commit of any of its partitions within `patience`.
+    /// Whether the partition's owner advanced the commit of any of its partitions within the time after which a commit
+    /// is overdue.
     pub owner_moves: bool,
-    /// Whether the commit moved within `patience` while the partition was unassigned, which shows a consumer that
+    /// Whether the committed offset changed recently while the partition was unassigned, which reveals a consumer that
     /// assigns partitions itself.
     pub unheld: bool,
     /// Whether a consumer that is not a member has moved the commit at any time since the partition became unassigned.
     pub alone: bool,
-    /// Whether this partition waits for its turn: its owner advances other partitions, and has not passed this one
-    /// over.
+    /// Whether this partition is only queued behind its owner's other partitions: the owner commits those, and shows no
+    /// sign of skipping this one.
     pub in_turn: bool,
     /// The trend of the partition's backlog, which is usually the trend of its owner's total lag; `None` without a
     /// backlog.
     pub owner_trend: Option<Direction>,
     /// How the age of the partition's oldest unread record develops; `None` without a backlog.
     pub age_trend: Option<AgeTrend>,
-    /// How long the commit has stood still while records waited, under any owner. Time in which the partition waited
-    /// for its turn does not count.
+    /// How long the committed offset has been unchanged despite unread records, under any owner. Time in which the
+    /// owner worked on older records of other partitions is excluded.
     pub stalled_for: Duration,
     /// How many new owners the partition has had since its commit last moved.
     pub new_owners: u8,
@@ -80,8 +82,9 @@ pub struct CommitSigns {
     pub dormancy: Option<Dormancy>,
     /// Whether the group was ever seen with a commit, in any partition.
     pub group_committed: bool,
-    /// Whether lagtop fetched at the committed offset and found a real record. This is false for the last record of a
-    /// log, once the group has shown that its commits are not one too low.
+    /// Whether lagtop fetched at the committed offset and found a real record, as opposed to a transaction marker. For
+    /// a lag of one record this is false if the group has ever committed a log end offset, which rules out an
+    /// off-by-one bug.
     pub record_found: bool,
     /// The last gap in lagtop's reads of the commit, if that gap falls within the partition's time lag.
     pub away: Option<Away>,
@@ -108,7 +111,7 @@ pub enum AgeTrend {
     Growing,
     /// For a while, records have been committed at about this age.
     Steady(Duration),
-    /// The age is not far above this peak age, which the group has recovered from twice.
+    /// The time lag is at most slightly above this peak, which the group has recovered from twice before.
     Usual(Duration),
     /// The age shows no clear trend yet.
     Unsettled,

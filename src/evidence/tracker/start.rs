@@ -31,7 +31,8 @@ impl Start {
         }
     }
 
-    /// Combines two findings. Having read old records outweighs not having read them yet.
+    /// Combines two inferences about where the group starts reading. Evidence that it read from the oldest offset wins;
+    /// otherwise `other` wins if it is known.
     pub(super) fn combined_with(self, other: Self) -> Self {
         if self == Self::Oldest || other == Self::Unknown { self } else { other }
     }
@@ -58,9 +59,9 @@ impl Start {
         if keeps_up && owned.iter().any(has_old_records) { Self::Newest } else { Self::Unknown }
     }
 
-    /// The start position that results from `auto.offset.reset=by_duration` (KIP-1106). A consumer counts back from the
-    /// moment when it gets the partition, which was at `assigned` or earlier. So record ages can prove that the
-    /// consumer will read all records, but not that it has skipped any.
+    /// The start position that results from `auto.offset.reset=by_duration` (KIP-1106), with this `duration`.
+    /// `assigned` is the latest time at which the consumer can have got its partitions. The result is "earliest" if the
+    /// duration covers every record of the partitions without a commit.
     pub(crate) fn by_duration(self, duration: Duration, partitions: &[PartitionPoll<'_>], assigned: At) -> Self {
         let is_covered = |partition: &PartitionPoll<'_>| {
             let oldest = partition.log.zip(partition.facts.start).and_then(|(log, start)| log.written(start));

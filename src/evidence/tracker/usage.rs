@@ -83,17 +83,17 @@ impl Tracker {
         (self.usage.is_superseded || is_throwaway(poll.id)).then_some(Dormancy::Throwaway)
     }
 
-    /// The age of the newest commit by an earlier poll, unless a commit has moved since. A restarted collector knows no
-    /// commit times until it has read the coordinator log. Without this age, a dormant group would seem to have just
-    /// stopped, and would open an incident.
+    /// The age of the group's newest commit as remembered from an earlier poll; `None` if a commit has moved since.
+    /// After the collector restarts, commit times are unknown until it has read `__consumer_offsets`, and a long-unused
+    /// group would otherwise seem to have just stopped.
     fn remembered_commit_age(&self, poll: &GroupPoll<'_>) -> Option<Duration> {
         let (committed, known_at) = self.usage.newest_commit?;
         let has_moved = self.topics.iter().flat_map(|(_, tracks)| tracks).any(|track| track.moved_at > Some(known_at));
         (!has_moved).then(|| poll.wall_time_at(poll.now).since(committed))
     }
 
-    /// Whether a group that appeared at the time `other` may have replaced this group. A group that ran beside this
-    /// group for long has not.
+    /// Whether another group may be this group's successor, as when each run generates a new group id. `other` is when
+    /// that group appeared. Two groups that ran at the same time for long are unrelated.
     pub(crate) fn may_be_replaced_by(&self, other: Wall) -> bool {
         // Of the time before this process, it is not known which groups ran side by side.
         let alive = self.learned.alive.filter(|alive| self.usage.appeared.is_some_and(|appeared| *alive >= appeared));
@@ -101,7 +101,8 @@ impl Tracker {
             .is_none_or(|alive| Some(other) > self.usage.appeared && other >= alive.minus(MAX_CHANGE_TO_INCIDENT_DELAY))
     }
 
-    /// Drops the tracks of the topics whose commits are gone, and remembers which of their offsets were unread.
+    /// Drops the state of the topics whose committed offsets are gone, and remembers which of their offsets were
+    /// unread.
     pub(super) fn expire_topics(&mut self, is_gone: impl Fn(&Name) -> bool) {
         for (topic, tracks) in self.topics.extract_if(.., |(topic, _)| is_gone(topic)) {
             (0..)

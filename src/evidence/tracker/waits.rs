@@ -8,7 +8,7 @@ use super::track::PartitionReading;
 use super::{PartitionEvidence, PollContext};
 use crate::evidence::learned::{Learned, RaisedLimit, Wait, WaitKind};
 
-/// The partition's open wait, which may have begun under the previous lagtop process.
+/// The partition's ongoing period of high time lag, which may have begun before lagtop restarted.
 pub(super) fn open_wait(reading: &PartitionReading<'_>, context: &PollContext<'_>) -> Option<Wait> {
     reading.track.trouble.wait.or_else(|| {
         let (wait, last_read) = context.resumed_wait?;
@@ -17,12 +17,13 @@ pub(super) fn open_wait(reading: &PartitionReading<'_>, context: &PollContext<'_
     })
 }
 
-/// Whether the partition's wait began under the previous lagtop process.
+/// Whether the partition's ongoing period of high time lag began before lagtop restarted.
 pub(super) fn is_resumed(reading: &PartitionReading<'_>, context: &PollContext<'_>) -> bool {
     context.resumed_wait.zip(open_wait(reading, context)).is_some_and(|((saved, _), wait)| saved.began == wait.began)
 }
 
-/// Updates the waits of a consumer's partitions, and learns from the waits that have ended.
+/// Starts, extends or ends the period of high time lag in each of a consumer's partitions. Periods that end are
+/// remembered, to learn which delays are usual for the group.
 pub(super) fn update_waits(
     assigned: &mut [PartitionReading<'_>],
     evidence: &[PartitionEvidence],
@@ -76,8 +77,8 @@ pub(super) fn update_uptime(readings: &[PartitionReading<'_>], learned: &mut Lea
     }
 }
 
-/// Extends a wait by one poll, in which the oldest unread record has this `age`. `None` while the kind of the wait is
-/// not known.
+/// Extends a period of high time lag by one poll. `so_far` is the period up to the previous poll, and `age` is the
+/// current time lag. `None` while the cause of the lag is unknown.
 fn extend_wait(
     so_far: Option<Wait>,
     reading: &PartitionReading<'_>,

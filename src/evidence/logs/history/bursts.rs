@@ -4,8 +4,8 @@ use crate::evidence::Rate;
 use crate::model::At;
 use crate::tuning::{MAX_LULL_INPUT_FACTOR, MIN_BURST_INPUT_FACTOR, NOISE_STANDARD_DEVIATIONS};
 
-/// The records per second between the starts of the last two bursts. `ends` are log end offsets, oldest first. `None`
-/// after a single burst, and once the next burst is a whole cycle overdue.
+/// The mean produce rate, in records per second, between the starts of the last two bursts. `ends` holds log end
+/// offsets, oldest first. `None` after a single burst, and once the next burst is a whole cycle overdue.
 pub(super) fn mean_input_of_last_cycle(ends: &[(At, i64)]) -> Option<f64> {
     let rate = |(from, before): (At, i64), (until, after): (At, i64)| {
         Rate::of(after.saturating_sub(before), until.since(from)).per_second

@@ -13,10 +13,10 @@ use crate::tuning::SHORTEST;
 
 const MAX_END_SAMPLES: usize = 128;
 const MAX_START_SAMPLES: usize = 24;
-/// A time lag divided by this number is the longest normal gap between the two samples around its record. A gap that
-/// also exceeds the usual poll interval is an outage.
+/// A time lag counts as exact if it is at least this many times the gap between the two log end samples around its
+/// record. Otherwise it is only a lower bound, unless the gap is a normal poll interval.
 const MAX_SAMPLE_GAP_DIVISOR: u32 = 4;
-/// How far back lagtop searches for recurring bursts of input. Two bursts that are half an hour apart always fit.
+/// How far back lagtop searches for recurring bursts of produced records. Two bursts half an hour apart always fit.
 const BURST_LOOKBACK: Duration = Duration::from_secs(3900);
 
 /// The start, end and last stable offsets of one partition's log over time.
@@ -24,7 +24,8 @@ const BURST_LOOKBACK: Duration = Duration::from_secs(3900);
 pub struct LogHistory {
     ends: Samples,
     starts: Samples,
-    /// The last stable offset, with the time it was read, and whether it stood still behind the end in two polls.
+    /// When the last stable offset was read, its value, and whether it stayed unchanged below the log end for two
+    /// polls.
     stable: Option<(At, i64, bool)>,
     /// How often the log was replaced by a new log of the same name. A lower end offset or a new topic id shows a
     /// replacement.
@@ -32,7 +33,7 @@ pub struct LogHistory {
 }
 
 impl LogHistory {
-    /// A history without samples that keeps this log's generation.
+    /// An empty history with the same generation, which is the count of how often the log was recreated.
     #[must_use]
     pub fn blank(&self) -> Self {
         Self { generation: self.generation, ..Self::default() }
@@ -83,7 +84,7 @@ impl LogHistory {
         self.ends.forget_before(at);
     }
 
-    /// Adds the log start offset that was read at `at`.
+    /// Adds the log start offset that was read at the time `at`. `keep` is how long samples are retained.
     pub fn start(&mut self, at: At, start: i64, keep: Duration) {
         if self.starts.newest().is_none_or(|(last, _)| at > last) {
             self.starts.push(at, start, keep, MAX_START_SAMPLES);
@@ -101,8 +102,8 @@ impl LogHistory {
         }
     }
 
-    /// The number of records that an open transaction holds back, as of the newest end. It is 0 if the last stable
-    /// offset is older than `fresh`.
+    /// The number of records between the last stable offset and the newest log end, which an open transaction holds
+    /// back. It is 0 if the last stable offset is stale, meaning older than the duration `fresh`.
     pub fn open_transaction(&self, fresh: Duration) -> u64 {
         let (Some((at, stable, true)), Some((read, end))) = (self.stable, self.ends.newest()) else { return 0 };
         if read.since(at) > fresh { 0 } else { u64::try_from(end.saturating_sub(stable)).unwrap_or(0) }
@@ -121,12 +122,12 @@ impl LogHistory {
         self.generation += 1;
     }
 
-    /// The generation of the log, which grows by one with each call of [`Self::renewed`].
+    /// How often the log was replaced by a new log of the same name; each call of [`Self::renewed`] adds one.
     pub fn life(&self) -> u32 {
         self.generation
     }
 
-    /// Whether the end moved within the last `window`.
+    /// Whether the log end offset grew in the period of length `window` that ends at `now`.
     pub fn grew_within(&self, window: Duration, now: At) -> bool {
         // Ends ascend, so the first sample with the newest end shows when it last moved.
         let mut samples = self.ends.iter().rev();
@@ -152,9 +153,9 @@ impl LogHistory {
         Some(Rate::of(end - before, now.since(if has_resumed { from } else { then })))
     }
 
-    /// How long ago the end first exceeded `commit`, interpolated linearly between two samples. This is a lower bound
-    /// if the commit is below the oldest sample, or if the end passed it during an outage. Gaps up to `interval` are
-    /// normal.
+    /// The time lag of the offset `commit`: how long ago the log end passed it, interpolated between two samples. This
+    /// is a lower bound if the offset is below the oldest sample, or was written during an outage. `interval` is the
+    /// longest normal gap between samples.
     pub fn time_lag(&self, commit: i64, now: At, interval: Duration) -> TimeLag {
         match self.ends.newest() {
             Some((_, end)) if end <= commit => TimeLag::None,
@@ -175,8 +176,8 @@ impl LogHistory {
         Some(Written { earliest: Some(first), estimate, latest })
     }
 
-    /// Whether the log end moved in the `window` before `now`. Unlike in [`Self::grew_within`], `now` may be in the
-    /// past.
+    /// Whether the log end offset grew in the period of length `window` that ends at `now`. Unlike in
+    /// [`Self::grew_within`], that period may end in the past.
     pub(crate) fn grew_before(&self, window: Duration, now: At) -> bool {
         if self.ends.newest().is_none_or(|(newest, _)| newest <= now) {
             return self.grew_within(window, now);
@@ -184,7 +185,8 @@ impl LogHistory {
         self.end_at(now) > self.end_at(now.minus(window)).or(self.ends.oldest().map(|(_, end)| end))
     }
 
-    /// The input rate over the `window` before `now`. Unlike in [`Self::produced`], `now` may be in the past.
+    /// The produce rate in the period of length `window` that ends at `now`. Unlike in [`Self::produced`], that period
+    /// may end in the past.
     pub(crate) fn input_rate_before(&self, window: Duration, now: At) -> Option<Rate> {
         if self.ends.newest()?.0 <= now {
             return self.produced(window);
@@ -192,15 +194,15 @@ impl LogHistory {
         Some(Rate::of(self.end_at(now)? - self.end_at(now.minus(window))?, window))
     }
 
-    /// The mean records per second between the last two bursts of input, if the input comes in bursts that still recur.
+    /// The mean produce rate, in records per second, between the last two bursts; `None` unless bursts still recur.
     pub(crate) fn input_rate_per_burst_cycle(&self, now: At) -> Option<f64> {
         let recent = self.ends.iter().filter(|(at, _)| *at <= now && now.since(*at) <= BURST_LOOKBACK);
         bursts::mean_input_of_last_cycle(&recent.collect::<Vec<_>>())
     }
 
-    /// How long until retention reaches the offset `commit`. This assumes that the log start keeps its speed, and that
-    /// the group moves on by `pace` records per second. `None` if the log start did not move twice, does not come
-    /// closer, or has passed the offset.
+    /// How long until retention deletes the record at the group's committed offset, if the log start keeps its speed.
+    /// `pace` is the group's consume rate in records per second. `None` if the log start has moved less than twice, is
+    /// slower than the group, or has already passed the offset.
     pub fn time_to_loss(&self, commit: i64, pace: f64) -> Option<Duration> {
         let ((first, from), (last, to)) = (self.starts.oldest()?, self.starts.newest()?);
         // Retention deletes whole segments, so a single step gives no speed.
@@ -230,7 +232,8 @@ impl Written {
         self.earliest.map_or(Duration::ZERO, |earliest| self.latest.since(earliest))
     }
 
-    /// The record's age. It is a lower bound if it was written during an outage. Gaps up to `interval` are normal.
+    /// The record's age; only a lower bound if it was written while lagtop could not read the log. `interval` is the
+    /// longest normal gap between two samples of the log end.
     pub(crate) fn time_lag(self, now: At, interval: Duration) -> TimeLag {
         let (time, error) = (now.since(self.estimate), self.gap());
         if self.earliest.is_none() || error > interval.max(time / MAX_SAMPLE_GAP_DIVISOR) {

@@ -17,36 +17,39 @@ pub(in crate::evidence::tracker) struct RecordAge {
 }
 
 impl RecordAge {
-    /// An age that is known to within the time `gap` between two samples of the log.
+    /// Creates an age of the length `time`. `gap` is the time between the two log end samples around the record, and
+    /// sets the margin of error.
     pub(in crate::evidence::tracker) fn new(time: Duration, gap: Duration) -> Self {
         Self { time, margin: AGE_MARGIN.max(gap / 2) }
     }
 
-    /// The lowest and the highest likely age. The range leaves out the margin that all ages have.
+    /// The lowest and the highest likely age of the record, given the gap between the samples of the log end. The fixed
+    /// minimum margin of error is left out.
     pub(in crate::evidence::tracker) fn range(self) -> (Duration, Duration) {
         let error = self.margin.saturating_sub(AGE_MARGIN).min(self.time.mul_f64(RELATIVE_RATE_NOISE));
         (self.time.saturating_sub(error), self.time + error)
     }
 }
 
-/// The level of the ages at which a partition's records are committed, and whether that level is steady.
+/// Tracks how old a partition's records are when they are committed, to detect a time lag that stays at a steady level.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(in crate::evidence::tracker) struct AgeLevel {
     level: RecordAge,
-    /// When the current level was set.
+    /// When the time lag reached its current level.
     level_since: At,
-    /// When a committed record was last as old as the current level.
+    /// When a commit last confirmed the current level of the time lag, by covering a record that was about that old.
     level_confirmed_at: At,
-    /// The last age level that lasted long enough to be steady; `None` if the ages have fallen below that level since.
+    /// The last level of the time lag that lasted long enough to count as steady; `None` if the time lag has fallen
+    /// below it.
     steady_age: Option<Duration>,
-    /// Whether the latest changes of the level were rises, and when the first change in that direction was.
+    /// Whether the time lag's level has been rising (true) or falling, and since when it has moved in that direction.
     level_trend: (bool, At),
-    /// Whether the partition's backlog was seen to grow, and no age level has lasted long since.
+    /// Whether the partition's backlog was seen to grow, and its time lag has yet to stay level for long.
     pub has_grown: bool,
 }
 
 impl AgeLevel {
-    /// Starts at this age level, without assuming a trend.
+    /// Starts tracking with this record age as the level of the time lag, without assuming a trend.
     pub(in crate::evidence::tracker) fn starting_at(age: RecordAge, now: At) -> Self {
         Self {
             steady_age: None,
@@ -58,7 +61,8 @@ impl AgeLevel {
         }
     }
 
-    /// Records the age of the oldest record that a commit passed. Commits are usually `pause` apart.
+    /// Updates the level of the time lag after a commit. `wait` is the age of the oldest record that the commit
+    /// covered, and `pause` is the time between commits.
     pub(in crate::evidence::tracker) fn record_age(&mut self, wait: RecordAge, pause: Duration, now: At) {
         let level = self.level.time;
         let (is_higher, is_lower) = (wait.time > level + wait.margin, wait.time + wait.margin < level);
@@ -85,8 +89,8 @@ impl AgeLevel {
         self.steady_age = self.steady_age.filter(|steady_age| self.level.time + wait.margin >= *steady_age);
     }
 
-    /// The steady age level, if that level is above `time_lag`, and `age` exceeds it by at most one commit `pause` and
-    /// some slack.
+    /// The level at which the time lag has settled, if that is above the limit `time_lag` and still holds. It holds
+    /// while the current time lag `age` exceeds it by at most the commit interval `pause` plus some slack.
     pub(in crate::evidence::tracker) fn steady_level(
         &self,
         age: RecordAge,

@@ -25,7 +25,7 @@ use trouble::{BoxedUnlessEmpty, CommitAnomalies, Handover, PastEnd, TroubleState
 /// What the tracker remembers about one partition of a group from poll to poll.
 #[derive(Debug, Clone, Default)]
 pub(super) struct PartitionTrack {
-    /// The generation of the log that this track describes. See [`LogHistory::life`].
+    /// How often the partition's log had been recreated when this state was started. See [`LogHistory::life`].
     log_generation: u32,
     /// When lagtop began to watch the partition.
     pub watched_since: Option<At>,
@@ -41,11 +41,11 @@ pub(super) struct PartitionTrack {
     last_lag: Option<(u64, At)>,
     /// The id of the last member that the partition was assigned to.
     owner: Option<Name>,
-    /// The last two pauses after which a commit caught up, in seconds, the newest first.
+    /// The last two intervals between commits, in seconds, newest first. Only commits that cleared the lag count.
     recent_pauses: Option<[f32; 2]>,
-    /// The last two pauses in seconds, each capped so that a single long pause does not become the commit rhythm.
+    /// The last two intervals between commits in seconds, each capped so that one long pause does not count as usual.
     counted_pauses: [f32; 2],
-    /// The age of the oldest record that the last commit left, in seconds.
+    /// The time lag right after the last commit, in seconds.
     age_left_by_commit: Option<f32>,
     pub purge: PurgeEvidence,
     pub trouble: BoxedUnlessEmpty<TroubleState>,
@@ -60,11 +60,12 @@ pub(super) struct PartitionReading<'a> {
     pub log: &'a LogHistory,
     pub track: &'a mut PartitionTrack,
     pub lag: PartitionLag,
-    /// If a request was slow: the time at which the lag was valid, and whether the lag counts from an older commit.
+    /// Set if a slow request delayed the measurement: the time at which the lag was valid, and whether it was computed
+    /// from an older commit than the newest.
     pub measured: Option<(At, bool)>,
     /// Whether the lag is a single offset that may be a transaction marker.
     pub control_record: bool,
-    /// The group's position, if its lag is known.
+    /// The group's committed offset in this partition; `None` unless the lag is known.
     pub offset: Option<i64>,
     pub time_lag: TimeLag,
     /// The number of records that are known to wait in a partition without a commit.
@@ -73,7 +74,8 @@ pub(super) struct PartitionReading<'a> {
     pub age: Option<RecordAge>,
     /// How the commit advanced since the last poll; `None` if it did not.
     pub advance: Option<CommitAdvance>,
-    /// Whether the position cannot be compared with the previous position, as after a rewind, an outage or a leap.
+    /// Whether the committed offset is not comparable with the previous one, as after a rewind, an outage or skipped
+    /// records.
     pub is_discontinuous: bool,
     /// How long the commit had stood still before this poll changed anything.
     pub unmoved_before_poll: Duration,
@@ -94,19 +96,21 @@ pub(super) struct CommitAdvance {
     from: i64,
     /// How long records waited for this commit.
     pause: Duration,
-    /// Whether `pause` is the whole time that records waited, and not only the part since lagtop started.
+    /// Whether lagtop knows the whole time that records waited for this commit, as opposed to only the part since it
+    /// started.
     is_pause_fully_observed: bool,
     /// Whether lagtop had seen the commit move before.
     has_moved_before: bool,
     is_new_owner: bool,
     /// Whether this is the partition's first commit.
     is_first: bool,
-    /// How long the partition has had an owner again, if it was unassigned for a part of the pause.
+    /// The time since the partition was assigned again, if it was unassigned for a while since its previous commit.
     owned_since_absence_for: Option<Duration>,
 }
 
 impl PartitionTrack {
-    /// Adds `records` to the last known lag, because the log grew until `read_at` while the commit stayed the same.
+    /// Adds newly produced records to the last known lag of a partition whose commit is unchanged. `read_at` is when
+    /// the new log end offset was read.
     pub(super) fn add_to_lag(&mut self, records: u64, read_at: At) {
         self.last_lag = self.last_lag.map(|(lag, _)| (lag.saturating_add(records), read_at));
         let lag = self.last_lag.map(|(lag, _)| lag);
@@ -313,8 +317,8 @@ impl PartitionTrack {
         context.has_committed.then_some(from)
     }
 
-    /// Excludes an outage of length `away` that ended at `now` from the partition's timers. An outage counts neither as
-    /// time without commits, nor as time with lag or without an owner.
+    /// Shifts the partition's timers so that a period in which lagtop could not read the commits is left out of the
+    /// time without commits, with lag or without an owner. `away` is the length of that period, which ended at `now`.
     pub(super) fn discount_outage(&mut self, away: Duration, now: At) {
         let (trouble, anomalies) = (self.trouble.to_mut(), self.anomalies.to_mut());
         let counted_pauses = [
@@ -353,8 +357,8 @@ impl PartitionTrack {
         self.owner.is_some()
     }
 
-    /// Copies the last skip from an earlier track of the same partition. Also copies the open wait if the commit has
-    /// not moved.
+    /// Copies the last record-skipping commit from the previous state of the same partition. Also copies the ongoing
+    /// period of high time lag, if the committed offset is unchanged.
     pub(super) fn inherit(&mut self, earlier: Option<&Self>) {
         let Some(earlier) = earlier else { return };
         if let Some(skip) = earlier.anomalies.skip {
@@ -368,7 +372,8 @@ impl PartitionTrack {
         }
     }
 
-    /// How much of the last outage falls into the `window` before `now`, and how long ago the outage ended.
+    /// How much of the last gap in lagtop's reads falls into the period of length `window` that ends at `now`, and how
+    /// long ago the gap ended.
     pub(super) fn outage_within(&self, window: Duration, now: At) -> Option<Away> {
         let (ended, away) = self.anomalies.last_outage?;
         let since = now.since(ended);
@@ -395,7 +400,7 @@ impl PartitionTrack {
         self.trouble.unassigned.map_or(0, |(_, advances)| advances)
     }
 
-    /// The usual pause after which this partition's commits catch up; `None` while no rhythm is known.
+    /// The partition's usual time between commits, counting only commits that cleared its lag; `None` while unknown.
     pub(super) fn usual_commit_pause(&self) -> Option<Duration> {
         self.recent_pauses.map(|_| Duration::from_secs_f32(self.counted_pauses[0].max(self.counted_pauses[1])))
     }
@@ -404,8 +409,8 @@ impl PartitionTrack {
         (self.recent_pauses, self.counted_pauses, self.age_left_by_commit) = Default::default();
     }
 
-    /// Whether the last commit caught up: it left only records younger than half of `time_lag`, or than the checkpoint
-    /// of a consumer with this `pause`.
+    /// Whether the last commit left only recent records unread. Recent means younger than half of the limit `time_lag`,
+    /// or than a fraction of the commit interval `pause`, which allows for the time that a checkpoint takes.
     pub(super) fn had_caught_up(&self, pause: Duration, time_lag: Duration) -> bool {
         self.age_left_by_commit.is_some_and(|age_left_by_commit| {
             age_left_by_commit <= (time_lag / 2).max(pause / CHECKPOINT_TIME_DIVISOR).as_secs_f32()
@@ -418,7 +423,7 @@ impl PartitionReading<'_> {
         self.lag.records().unwrap_or(0)
     }
 
-    /// A lower bound on how long the oldest record that the commit has just passed had waited.
+    /// A lower bound on the age, at commit time, of the oldest record that this poll's commit covered; zero if unknown.
     pub(super) fn age_of_first_committed_record(&self) -> Duration {
         let advance = self.advance.filter(|advance| advance.time.commits <= 1);
         advance
@@ -426,7 +431,7 @@ impl PartitionReading<'_> {
             .unwrap_or_default()
     }
 
-    /// How many records of the lag arrived within `span` after the commit last moved.
+    /// How many of the unread records were produced in the period of length `span` that began with the last commit.
     pub(super) fn written_after_commit(&self, span: Duration, now: At) -> Option<u64> {
         let moved_at = self.track.moved_at?;
         let until = if now.since(moved_at) > span { self.log.end_at(moved_at.plus(span)) } else { None };

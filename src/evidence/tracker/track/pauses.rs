@@ -28,8 +28,8 @@ impl PartitionReading<'_> {
         first_in_batch.is_some_and(|written| group.now.since(written.estimate) > group.thresholds.time_lag)
     }
 
-    /// Learns from a commit how long records wait and how long the consumer pauses. If the commit caught up, returns
-    /// the part of the pause that counts towards the whole group's commit rhythm.
+    /// Updates the partition's usual time lag and commit interval from a new commit. If the commit cleared the lag,
+    /// returns the interval before it, capped against outliers, for the group's usual commit interval.
     pub(in crate::evidence::tracker) fn learn_from_commit(
         &mut self,
         owner: &ConsumerState<'_>,

@@ -14,8 +14,9 @@ pub(crate) fn is_repartition_topic(topic: &Name, group: &Name) -> bool {
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct PurgeEvidence {
     last_log_start: Option<i64>,
-    /// Gains one for each step of the log start that ends just behind the commit, and loses four for any other step.
-    /// The penalty is high because retention that closes in on a commit also ends with a few such steps.
+    /// A score that is positive if the application seems to delete the records it has consumed. It gains one when the
+    /// log start moves to just behind the commit, and loses four for any other move, because retention can look alike
+    /// briefly.
     purge_score: i8,
     /// Whether the topic is named like a repartition topic of the group, which Kafka Streams purges.
     pub is_repartition_by_name: bool,

@@ -65,8 +65,9 @@ impl PartitionReading<'_> {
         }
     }
 
-    /// Detects whether the first commit after the group's offsets expired skipped the records that were `unread` then.
-    /// Short logs are ignored, because a consumer can read them to the end before its first commit.
+    /// Detects whether the first commit after the group's offsets expired skipped records. `unread` is the range of
+    /// offsets that were unread at the expiry. Short logs are ignored, because a consumer can read them before its
+    /// first commit.
     pub(in crate::evidence::tracker) fn detect_skip_after_expiry(
         &mut self,
         unread: &Range<i64>,
@@ -86,7 +87,7 @@ impl PartitionReading<'_> {
         anomalies.skip = Some(Skip { records, cause, at: context.commits_read_at });
     }
 
-    /// Whether a tool moved the commit: the group's members have left, and none was back in between.
+    /// Whether the commit looks like an offset reset by an admin tool, because it moved while the group had no members.
     fn is_offset_reset(&self, advance: CommitAdvance, context: &PollContext<'_>) -> bool {
         let (group, track) = (context.poll, &self.track);
         let unseen = context.commits_read_at.since(context.previous_read_at.unwrap_or(context.commits_read_at));

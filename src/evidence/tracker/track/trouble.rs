@@ -23,7 +23,8 @@ pub(in crate::evidence::tracker) struct TroubleState {
     pub ages: Option<AgeLevel>,
     pub backlog: BacklogState,
     pub marks: Option<BacklogMarks>,
-    /// The partition's open wait, from when its records become late until its consumer has caught up.
+    /// The partition's ongoing period of high time lag, from when it exceeds the limit until its consumer has caught
+    /// up.
     pub wait: Option<Wait>,
 }
 
@@ -85,7 +86,8 @@ pub(in crate::evidence::tracker) struct PastEnd {
     pub commit: i64,
     /// When lagtop first read a log end offset that was below the commit.
     pub end_read: At,
-    /// Whether the commit was also past an end that was read later. That rules out a race between the two reads.
+    /// Whether the commit also exceeded a log end offset that was read later. That rules out a race between the two
+    /// reads.
     pub confirmed: bool,
 }
 
