@@ -16,7 +16,8 @@ use crate::view::{GroupView, MemberView};
 
 const MAX_CHANGES_PER_GROUP: usize = 16;
 
-/// The past incidents, rebalances and rates of one group, from which its changes are reconstructed.
+/// The past incidents, rebalances and rates of one group, from which lagtop reconstructs its scale-outs, deployments
+/// and assignor changes.
 pub(crate) struct GroupHistory<'a> {
     pub incidents: &'a [Incident],
     pub rebalances: &'a Summary,
@@ -26,13 +27,14 @@ pub(crate) struct GroupHistory<'a> {
     /// The records per second that the group's current members read. `None` until each busy member has committed.
     pub throughput: Option<f64>,
     pub time_lag: Duration,
-    /// The wall-clock time at which the stream of frames began.
+    /// The wall-clock time at which monitoring began.
     pub started: Wall,
     pub now: At,
 }
 
 impl GroupHistory<'_> {
-    /// Returns the group's changes since shortly before its first incident, oldest first.
+    /// Returns the group's scale-outs, deployments and assignor changes since shortly before its first incident, oldest
+    /// first.
     pub(crate) fn changes(&self) -> Vec<Change> {
         let Some(first) = self.incidents.first() else { return Vec::new() };
         let mut changes =

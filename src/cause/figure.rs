@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use crate::model::{Name, millis};
 
-/// A number or a name that supports advice in JSON. Durations are milliseconds, and their keys end in `_ms`.
+/// A number or a name that the JSON output gives as evidence for a piece of advice. Durations are in milliseconds, and
+/// their keys end in `_ms`.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Figure {
     Count(u128),

@@ -47,11 +47,13 @@ pub struct LazyAdvice {
     what_changed: Option<Arc<WhatChanged>>,
     pub(crate) ownership: Option<Arc<Ownership>>,
     cached_advice: OnceLock<Vec<Advice>>,
-    /// The options for clearing the lag, simulated from the rates alone, before the cause is taken into account.
+    /// The changes that could clear the lag, such as more members, simulated from the rates alone without regard to the
+    /// cause.
     simulated_options: OnceLock<Box<Options>>,
-    /// The options that remain useful, given the cause of the group's trouble.
+    /// The changes that could clear the lag, such as more members, limited to those that suit the cause of the trouble.
     options: OnceLock<Box<Options>>,
-    /// A copy of the group's view that shows the recommended plan, if that differs from the view's own plan.
+    /// A copy of the group's view with the recommended assignment plan, if that differs from the plan that the view
+    /// shows.
     recommended_view: OnceLock<Option<Arc<GroupView>>>,
 }
 
@@ -167,8 +169,8 @@ impl GroupView {
         !self.lazy_advice.is_hidden && !self.has_outside_cause() && !self.advice().iter().any(Advice::rules_out_scaling)
     }
 
-    /// Whether one member is measurably overloaded while others have spare capacity, and the cause does not contradict
-    /// that. An unknown cause, a restart and a lost coordinator all leave such a skew valid.
+    /// Whether one member is measurably overloaded while others have spare capacity, and the diagnosed cause leaves
+    /// that measurement valid. An unknown cause and a lost coordinator do, for example.
     fn has_measured_skew(&self) -> bool {
         let is_beside_skew = self.cause().is_some_and(|cause| {
             let has_lost_coordinator = self.what_changed().is_some_and(WhatChanged::has_lost_coordinator);
@@ -188,9 +190,9 @@ impl GroupView {
         self.shared_cause().is_some_and(|cause| cause.rules_out_consumer_fault())
     }
 
-    /// Whether the plan is worth its partition moves, because the lag of the group or of some partitions drains clearly
-    /// sooner. Without drain times, the plan must clearly cut the largest lag of a member. Always false if a consumer
-    /// hangs or is stuck, or if the advice rules out a plan.
+    /// Whether the planned assignment is worth its partition moves, because the lag of the group or of some partitions
+    /// drains clearly sooner. Without drain times, it must clearly cut the largest lag of a member. Always false if a
+    /// consumer hangs or is stuck, or if the advice rules out a reassignment.
     pub fn would_gain(&self) -> bool {
         let drain = self.drain_at_present_rates();
         let is_blocked = matches!(self.judgement.rank(), (Severity::Critical, Verdict::Stopped | Verdict::Stalled));
@@ -206,15 +208,16 @@ impl GroupView {
         }) && !self.is_plan_ruled_out()
     }
 
-    /// Whether no assignment would cure the group's trouble, whatever the forecasts say. In a rebalance storm, no
-    /// assignment would last.
+    /// Whether reassigning partitions is pointless whatever the forecasts say, because the trouble has another cause or
+    /// the group keeps rebalancing.
     pub(crate) fn is_plan_ruled_out(&self) -> bool {
         let is_in_storm = self.rebalances.frequency.storm.is_some() && self.advised_reassignment().is_none();
         let is_ruled_out_by_cause = self.advice().iter().any(Advice::rules_out_plans) && !self.has_measured_skew();
         is_in_storm || self.has_outside_cause() || is_ruled_out_by_cause
     }
 
-    /// The what-if question whose plan shows the effect of `option`.
+    /// The parameters for a what-if simulation, such as the assignor and the added members, that shows the effect of
+    /// `option`.
     pub(crate) fn what_if_question_for(&self, option: &PlanOption) -> Option<Question> {
         match option.change {
             PlannedChange::Members(_) => Some(Question {
@@ -225,7 +228,8 @@ impl GroupView {
         }
     }
 
-    /// The option that the `Do` line describes: the option that the user asked for, or else the advised one.
+    /// The way to clear the lag that the screen presents as the next step: the one that the user asked to simulate, or
+    /// else the advised one.
     pub(crate) fn highlighted_option(&self) -> Option<&PlanOption> {
         if self.is_plan_requested() {
             let is_asked =
@@ -235,8 +239,8 @@ impl GroupView {
         self.options().row(self.advised_change()?)
     }
 
-    /// The group's options for clearing its lag, with the advised one marked as recommended. The list is empty if the
-    /// cause of the trouble invalidates the forecasts.
+    /// The changes that could clear the group's lag, such as more members, with the advised one marked as recommended.
+    /// The list is empty if the cause of the trouble invalidates the forecasts.
     pub(crate) fn options(&self) -> &Options {
         self.lazy_advice.options.get_or_init(|| {
             let (Some(basis), Some(terms)) = (&self.basis, self.option_terms()) else { return Box::default() };
@@ -291,13 +295,14 @@ impl GroupView {
         })
     }
 
-    /// The change that the `Do` line recommends. It may be missing from the list of options, because an assignor for
-    /// idle members is advised even without a backlog.
+    /// The change of members or assignor that the advice recommends as the next step. It may be missing from the
+    /// simulated ways to clear the lag, because an assignor that uses idle members is advised even without a backlog.
     pub(crate) fn advised_change(&self) -> Option<&PlannedChange> {
         self.advice().first()?.row()
     }
 
-    /// The advised change as a what-if question, if it is another assignor or a plan. The change may also add members.
+    /// The parameters for a what-if simulation of the advised change, if that change reassigns partitions with another
+    /// assignor or with lagtop's own plan. It may also add members.
     pub(crate) fn advised_reassignment(&self) -> Option<Question> {
         self.advised_change()?.reassignment()
     }
@@ -392,15 +397,15 @@ impl Planner for GroupView {
 }
 
 impl GroupView {
-    /// Whether the `Do` line of the advice refers to the plan: the user asked for the plan, or the advice recommends
-    /// it.
+    /// Whether the next step shown to the user is an assignment plan, because the user asked for one or the advice
+    /// recommends it.
     pub(crate) fn is_plan_next_step(&self) -> bool {
         self.is_plan_requested()
             || self.advised_reassignment().is_some_and(|advised| advised.assignor == Assignor::LagBalanced)
     }
 
-    /// Whether to offer the plan for copying: the `Do` line refers to the plan, or the plan would help and the advice
-    /// names no other change.
+    /// Whether to offer the assignment plan for copying. That is so if the plan is the next step, or if it would help
+    /// and the advice names no other change.
     pub(crate) fn offers_plan(&self) -> bool {
         self.is_plan_next_step() || (self.would_gain() && self.advised_change().is_none())
     }

@@ -71,10 +71,11 @@ pub struct Remedy {
     pub source: &'static str,
     /// The kind of data that the remedy needs.
     requires: RequiredData,
-    /// The health rules that the remedy addresses. If another rule decides the verdict, the advice is secondary.
+    /// The health rules whose trouble this remedy can cure. If another rule decides the group's verdict, the advice is
+    /// listed last.
     addresses: AddressedRules,
-    /// The remedy's section of the manual, in Markdown: when it applies, how to follow it, and its figures and
-    /// settings.
+    /// The remedy's section of the manual, in Markdown: when it applies, how to follow it, and which numbers and
+    /// settings it reports.
     #[cfg(test)]
     docs: &'static str,
 }
@@ -97,8 +98,8 @@ const MANAGING_GROUPS: &str = "Kafka documentation, Managing Consumer Groups";
 enum AddressedRules {
     Any,
     Only(&'static [&'static Rule]),
-    /// Every rule about consumers that are too slow, plus the listed rules. The former form one set because a backlog
-    /// moves from one of them to the next as it ages, while its cause stays the same.
+    /// Every health rule about consumers that are too slow, plus the listed rules. The slowness rules belong together
+    /// because an ageing backlog triggers one after another, while its cause stays the same.
     Slowness(&'static [&'static Rule]),
 }
 
@@ -114,18 +115,18 @@ impl AddressedRules {
     }
 }
 
-/// One piece of advice for one group: a remedy, and what the remedy found there.
+/// One piece of advice for one group: the kind of advice, and its text and evidence for this group.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Advice {
     /// The name of the remedy that gave this advice; see [`Remedy::name`].
     pub remedy: &'static str,
     /// The KIP or documentation page that the advice is based on; see [`Remedy::source`].
     pub source: &'static str,
-    /// The sentences, figures and settings of the advice.
+    /// The text of the advice, its supporting numbers, and the settings that it recommends.
     pub found: Found,
 }
 
-/// The result of a remedy that applies: a sentence or two, and the figures and settings that they mention.
+/// The content of one piece of advice: a sentence or two, and the numbers and settings that they mention.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Found {
     /// The full text of the advice, as the details page shows it.
@@ -141,15 +142,16 @@ pub struct Found {
     command: Option<String>,
     check_command: Option<String>,
     configuration: Option<String>,
-    /// The entry in the group's list of options that the action recommends.
+    /// The change that the advice recommends, such as more members or another assignor.
     advised_option: Option<PlannedChange>,
-    /// The kind of fact that the `Why` line shows if `why` is `None`.
+    /// The kind of supporting fact that the group's summary shows if the advice has no sentence about the cause.
     subject: Subject,
     /// How lagtop knows that this is the cause of the group's trouble. `None` for advice that names no cause.
     provenance: Option<Provenance>,
-    /// The observed event, such as a burst of input, that led to the cause.
+    /// The observed event, such as a burst of produced records, that led to the cause.
     triggering_event: Option<Observation>,
-    /// If the advice is only to wait after a rebalance: the cause that existed before the rebalance and still holds.
+    /// The diagnosis from before the last rebalance, if it still holds. It is set only when the advice is to wait after
+    /// that rebalance.
     cause_before_rebalance: Option<Box<Advice>>,
     /// The advice does not explain the group's current trouble, so it is listed last.
     is_secondary: bool,
@@ -161,7 +163,7 @@ pub(crate) enum Subject {
     /// How the group's lag rose.
     #[default]
     Backlog,
-    /// How the group's input is spread over its members.
+    /// How the produce rate is spread over the group's members.
     Load,
     Rebalances,
     IdleMembers,
@@ -199,7 +201,7 @@ impl Advice {
         self.found.figures.iter().find(|(other, _)| *other == name).map(|(_, figure)| figure)
     }
 
-    /// The entry in the group's list of options that this advice recommends.
+    /// The change that this advice recommends, such as more members or another assignor.
     pub(crate) fn row(&self) -> Option<&PlannedChange> {
         self.found.advised_option.as_ref()
     }
@@ -208,7 +210,7 @@ impl Advice {
         self.found.subject
     }
 
-    /// Whether the advice names a cause that neither more members nor another assignor is known to cure.
+    /// Whether the advice names a cause other than those that more members or another assignor may cure.
     pub(crate) fn rules_out_scaling(&self) -> bool {
         let compatible_with_scaling = [
             waiting::DRAINING,
@@ -233,12 +235,13 @@ impl Advice {
         &self.found.text
     }
 
-    /// The text of the advice, with each topic or member name replaced by the result of `short`.
+    /// The text of the advice, with each topic or member name abbreviated by the function `short`.
     pub fn shortened(&self, short: impl Fn(&Name) -> String) -> String {
         self.found.shorten(&self.found.text, &short)
     }
 
-    /// The `Why` line, if the advice names a cause, and the `Do` line. `short` shortens the names in both.
+    /// The two lines of the group's summary: the cause, if the advice names one, and the next step. The function
+    /// `short` abbreviates the topic and member names in both.
     pub(crate) fn brief(&self, short: impl Fn(&Name) -> String) -> (Option<String>, String) {
         let shorten = |text: &String| self.found.shorten(text, &short);
         (self.found.why.as_ref().map(shorten), shorten(&self.found.action))
@@ -255,7 +258,7 @@ impl Found {
         self.names.iter().fold(text.to_owned(), |text, name| text.replace(&*name.safe(), &short(name)))
     }
 
-    /// Sets the `Why` and `Do` lines of the summary, without changing the full text.
+    /// Sets the cause and the next step that the group's summary shows, without changing the full text.
     fn with_summary(self, why: String, action: String) -> Self {
         Self { why: Some(why), action, ..self }
     }
@@ -277,19 +280,20 @@ impl Found {
         Self::new(format!("{why}. {action}.")).with_summary(why, action)
     }
 
-    /// Records another remedy whose cause also fits the offsets, as the figure `alternative`. The first one recorded
-    /// stays.
+    /// Records a second possible cause that fits the offsets equally well, under the JSON key `alternative`. An
+    /// alternative that is already recorded is kept.
     fn with_alternative(self, other: &Remedy) -> Self {
         let has_alternative = self.figures.iter().any(|(name, _)| *name == "alternative");
         if has_alternative { self } else { self.with_figure("alternative", &Name::new(other.name)) }
     }
 
-    /// Records two possible causes as the figures `cause` and `alternative`. `cause` is the likelier one.
+    /// Records two possible causes under the JSON keys `cause` and `alternative`. The parameter `cause` is the likelier
+    /// one.
     fn with_cause_and_alternative(self, cause: &Remedy, other: &Remedy) -> Self {
         self.with_figure("cause", &Name::new(cause.name)).with_alternative(other)
     }
 
-    /// Adds each figure that has a value, and skips those that are `None`.
+    /// Adds named values to the evidence in the advice's JSON, and skips those that are `None`.
     fn with_known_figures<T: Into<Figure>>(self, figures: impl IntoIterator<Item = (&'static str, Option<T>)>) -> Self {
         figures.into_iter().fold(self, |found, (name, value)| {
             value.into_iter().fold(found, |found, value| found.with_figure(name, value))

@@ -23,7 +23,8 @@ pub(crate) enum Provenance {
 /// A remedy, and a function that returns its advice if the remedy applies to a group.
 type Candidate = (&'static Remedy, fn(&Case<'_>) -> Option<Found>);
 
-/// Remedies for records that are lost or unreadable. They come before the group's own cause, whatever else is wrong.
+/// Remedies for records that are lost or unreadable. Their advice is listed before the cause of the group's other
+/// trouble.
 const DATA_LOSS_REMEDIES: &[Candidate] = &[
     (&partitions::NO_LEADER, partitions::no_leader),
     (&partitions::RETENTION, partitions::raise_retention),
@@ -87,8 +88,9 @@ const SLOWNESS_CAUSES: &[Candidate] = &[
     (&capacity::MORE_MEMBERS, capacity::more_members),
 ];
 
-/// The remedies that replace the inferred causes until the group has [settled](settling) after a disturbance. None of
-/// them relies on the speed of a single member, which is unreliable until then.
+/// The remedies that lagtop tries after a disturbance such as a rebalance, until the group has [settled](settling),
+/// which means that its members have committed again. They avoid the speeds of single members, which are unreliable
+/// until then.
 const REMEDIES_WHILE_UNSETTLED: &[Candidate] = &[
     (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
     (&waiting::DRAINING, waiting::wait_for_drain),
@@ -188,8 +190,8 @@ impl Case<'_> {
         Some(cause)
     }
 
-    /// Returns the advice of each candidate that applies. If the group is behind or in trouble, advice that does not
-    /// address the rule behind the verdict is marked as secondary.
+    /// Returns the advice of each listed remedy that applies to the group. If the group is behind or in trouble, advice
+    /// that is unrelated to the reason for its verdict is marked as secondary.
     fn applicable_advice(&self, candidates: &[Candidate]) -> impl Iterator<Item = Advice> {
         let needs_answer = self.judgement.severity <= Severity::Warn || self.judgement.verdict == Verdict::CatchingUp;
         let reason = if needs_answer { self.deciding_rule() } else { None };

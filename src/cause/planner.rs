@@ -11,6 +11,6 @@ pub trait Planner {
     /// `None` if no built-in assignor improves on the current assignment.
     fn nearest(&self) -> Option<(&'static str, &'static str, Assignor, u128)>;
 
-    /// How many members the group needs to clear its lag in the time `within`.
+    /// How many members the group needs to clear its lag. `within` is the time allowed for that.
     fn needed(&self, within: Duration) -> Option<Needed>;
 }

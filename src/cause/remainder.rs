@@ -4,8 +4,8 @@ use super::{Case, Found};
 use crate::plan::{Fate, Limit, PlanOption};
 use crate::rank::Severity;
 
-/// Links the advice `step` to `option`. If the option cures only some late partitions, this adds what happens
-/// to the others. The text of `step` must already say which partitions are cured.
+/// Records that the advice `step` recommends `option`. If that change lets only some lagging partitions catch up, this
+/// adds what happens to the others. The advice's text must already say which partitions catch up.
 pub(super) fn with_uncured_partitions(case: &Case<'_>, step: Found, option: &PlanOption) -> Found {
     let step = step.with_option(option.change.clone());
     let Some(partial) = &option.cure.partial else { return step };

@@ -11,8 +11,8 @@ use crate::verdict::rules;
 use crate::view::GroupView;
 
 pub(in crate::cause) const HOUR: Duration = Duration::from_secs(3600);
-/// A member that rejoins within this time counts as having returned. The rebalance history may know of later returns,
-/// too.
+/// A member that rejoins its group within this time counts as having returned. A later return counts only if the
+/// rebalance history has already matched it with the departure.
 pub(in crate::cause) const MAX_ABSENCE_BEFORE_RETURN: Duration = Duration::from_secs(300);
 /// The lowest session timeout that brokers accept by default. A member that leaves sooner cannot have timed out.
 const MIN_SESSION_TIMEOUT: Duration = Duration::from_secs(6);
@@ -126,8 +126,8 @@ fn match_departures_with_returns<'a>(group: &'a GroupView, now: Wall) -> (Vec<Ab
     (returned.collect(), still_away.map(|(absence, _)| *absence).collect())
 }
 
-/// Returns when members left and when members joined in a rebalance. Without `__consumer_offsets`, these are the start
-/// and the end of the rebalance.
+/// Returns when members left and when members joined in a rebalance. If lagtop has no record of the rebalance from
+/// `__consumer_offsets`, it returns the start and the end of the rebalance.
 fn leave_and_join_times(rebalance: &Rebalance) -> (Wall, Wall) {
     let recorded = |is_kind: fn(&CauseKind) -> bool| {
         rebalance.log.and(rebalance.causes.iter().find(|cause| is_kind(&cause.kind))).map(|cause| cause.wall)
@@ -139,8 +139,9 @@ fn leave_and_join_times(rebalance: &Rebalance) -> (Wall, Wall) {
 }
 
 impl Absence<'_> {
-    /// How many similar absences lagtop must see before it blames slow polls. `None` if a slow poll does not fit this
-    /// absence.
+    /// How many absences that look like slow polls lagtop must see before it blames `max.poll.interval.ms` for this
+    /// one. `None` if a slow poll cannot explain it. `stands_still` means that the group consumes no partition, and
+    /// `members` is the group's size.
     fn repeats_to_blame_slow_poll(&self, client: Client, stands_still: bool, members: usize) -> Option<usize> {
         let why = &self.gone.why;
         // librdkafka commits in the background, up to an auto-commit interval after the last poll.
@@ -174,8 +175,8 @@ impl Absence<'_> {
         }
     }
 
-    /// Why the member left. Polling does not reveal a classic member's timeouts. But a Java consumer commits only while
-    /// it polls, so one that left right after a commit cannot have timed out.
+    /// Why the member left the group. If the cause is unknown, a Java consumer that left right after a commit counts as
+    /// a clean shutdown: it commits only while it polls, so it cannot have timed out.
     pub(in crate::cause) fn cause(&self, client: Client) -> DepartureCause {
         let why = &self.gone.why;
         let just_committed =
@@ -193,9 +194,9 @@ impl Absence<'_> {
         self.time_in_group.is_some_and(|time_in_group| time_in_group < CRASH_LOOP_MAX_UPTIME)
     }
 
-    /// Whether this member left well after the member of `earlier`, and before that member was replaced. That points to
-    /// an autoscaler, which removes members every 15 s. A rolling restart waits for the replacement, or stops several
-    /// members at once.
+    /// Whether this departure looks like an autoscaler's next step: it came at least 10 s after the departure
+    /// `earlier`, while that member was still away. A rolling restart instead waits for each replacement, or stops
+    /// several members at once.
     pub(in crate::cause) fn is_next_scale_in_step(&self, earlier: &Self) -> bool {
         (MIN_SCALE_IN_INTERVAL..earlier.back_after).contains(&self.left.since(earlier.left))
     }

@@ -12,9 +12,9 @@ use crate::view::GroupView;
 
 #[derive(Debug)]
 pub(in crate::cause) struct Framework {
-    /// A regular expression that recognizes the framework. It is matched against `group ID`, `client ID`, `assignor
-    /// NAME`, `topic NAME` (the topic that decides the verdict) and `standalone` (commits without members). If the
-    /// runtime is known, it is also matched against `connect` or `spring TOPIC`.
+    /// A regular expression that recognizes the framework. It is matched against short strings that describe the group:
+    /// `group ID`, `client ID`, `assignor NAME`, `topic NAME` (the topic in the worst state), `standalone` (the group
+    /// commits without members), and `connect` or `spring TOPIC` if the runtime is known.
     detection_pattern: &'static str,
     /// The framework's setting that controls the number of members, such as `tasks.max`.
     pub member_count_setting: Option<&'static str>,

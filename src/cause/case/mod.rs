@@ -33,16 +33,17 @@ use speeds::Speeds;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Surroundings {
     pub now: Wall,
-    /// The current time on the stream's monotonic clock. `now` is the same moment as wall-clock time.
+    /// The current time on lagtop's monotonic clock. The field `now` holds the same moment as wall-clock time.
     pub at: At,
     pub drain_within: Duration,
-    /// The group may be a batch job or a sink that pauses by design: it has no threshold of its own, and lagtop has not
-    /// seen it commit on time.
+    /// The group may be a batch job or a sink that pauses by design: the user has set no `time-lag` threshold for it,
+    /// and lagtop has not seen it commit on time.
     pub may_pause_by_design: bool,
-    /// The time and the kind of the group's last disturbance that its view no longer shows, such as a shared cause.
+    /// When the group was last blocked by an open transaction or by a fault shared with other groups, and which of the
+    /// two it was. The group's view keeps no trace of these once they end.
     pub disturbed: Option<(Wall, Disturbance)>,
-    /// The partitions whose records take their owner longer than its other records, as (topic, partition, records per
-    /// second).
+    /// The partitions whose records take longer to process than those of their owner's other partitions, as (topic,
+    /// partition, records consumed per second).
     pub costly_partitions: Box<[(Name, i32, f64)]>,
     /// The members whose capacity is only roughly known, as (member id, upper bound in records per second).
     pub rough_capacities: Box<[(Name, f64)]>,
@@ -57,17 +58,17 @@ pub(crate) struct Surroundings {
     pub retention: Box<[(Name, Retention)]>,
 }
 
-/// The forecasts for a group's lag, under the current assignment and under each option.
+/// The forecasts for a group's lag, under the current assignment and under each possible change, such as more members.
 #[derive(Clone, Copy)]
 pub(crate) struct LagForecast<'a> {
     /// How long the lag takes to drain under the current assignment.
     pub drain: Drain,
-    /// The options for clearing the lag, simulated from the rates alone.
+    /// The changes that could clear the lag, such as more members or another assignor, simulated from the rates alone.
     pub options: &'a Options,
     pub slow_member: Option<SlowMember>,
 }
 
-/// Everything that a remedy may inspect about one group. It dereferences to the group's view.
+/// Everything that lagtop may inspect about one group to choose its advice. It dereferences to the group's view.
 pub(crate) struct Case<'a> {
     group: &'a GroupView,
     pub(super) context: &'a Surroundings,
@@ -81,8 +82,8 @@ pub(crate) struct Case<'a> {
     pub(super) speeds: Speeds,
     /// lagtop has watched every partition with a known lag for long enough to trust its lag and rates.
     pub(super) is_watched_long_enough: bool,
-    /// Caches the last disturbance that the group has not settled from, and its age. Many remedies ask for it, and
-    /// finding it takes two passes over all partitions.
+    /// Caches the latest event, such as a rebalance, that still makes the group's rates unreliable, and how long ago it
+    /// was. Finding it takes two passes over all partitions.
     pub(super) pending_disturbance: OnceCell<Option<(Duration, Disturbance)>>,
 }
 
@@ -124,13 +125,14 @@ impl<'a> Case<'a> {
         Self { speeds: Speeds::of(&case), ..case }
     }
 
-    /// The recommended option, if it switches to another assignor or to a plan.
+    /// The recommended way to clear the lag, if it reassigns partitions with another assignor or with lagtop's own
+    /// plan.
     pub(super) fn recommended_switch(&self) -> Option<&'a PlanOption> {
         self.forecast.options.recommended().filter(|option| option.is_by_rate && option.change.reassignment().is_some())
     }
 
-    /// The health rule behind the group's verdict. For `unresolved`, this returns the rule of the underlying trouble if
-    /// there is one.
+    /// The health rule that decided the group's verdict. The catch-all rule `unresolved` is returned only if no rule
+    /// for the underlying trouble is known.
     pub(super) fn deciding_rule(&self) -> Option<&'static Rule> {
         let verdict = self.judgement.verdict;
         let decides = |finding: &&Finding| finding.verdict == verdict && !matches!(finding.reason, Reason::Remark(_));
@@ -144,7 +146,8 @@ impl<'a> Case<'a> {
         lead.into_iter().chain(same).chain(usual).find(|rule| **rule != rules::UNRESOLVED).or(lead)
     }
 
-    /// The group's finding for `rule`, and the partition that is worst affected.
+    /// What the health rule `rule` found in this group, and the partition that is worst affected. `None` if the rule
+    /// found nothing in any partition.
     pub(super) fn finding(&self, rule: &Rule) -> Option<(&Finding, &PartitionView)> {
         let finding = self.judgement.reasons.iter().find(|finding| finding.reason.declaration() == rule)?;
         Some((finding, self.partitions.get(finding.partition?)?))
@@ -193,7 +196,8 @@ impl<'a> Case<'a> {
         })
     }
 
-    /// Whether the moment `ago` before now may lie within the group's open incident. Also true if no incident is open.
+    /// Whether the group's open incident may already have begun at an earlier moment. `ago` is how far that moment lies
+    /// in the past. Also true if no incident is open.
     pub(super) fn is_during_incident(&self, ago: Duration) -> bool {
         self.incident().is_none_or(|incident| incident.or_earlier || ago <= self.context.at.since(incident.began))
     }
@@ -211,13 +215,14 @@ impl<'a> Case<'a> {
         row.may_wait && !self.kept_up_before_lag_rose()
     }
 
-    /// Whether the partition has a backlog that is older than half of `--time-lag`, and is not a steady, intended
-    /// delay.
+    /// Whether the partition has a backlog that is older than half of the `--time-lag` threshold. A steady delay that
+    /// the consumer may intend does not count.
     pub(super) fn has_unusual_backlog(&self, row: &PartitionView) -> bool {
         row.has_backlog() && !self.may_delay_on_purpose(row) && row.oldest_record_age() > self.thresholds.time_lag / 2
     }
 
-    /// The newest observed event that matches `is_kind` and could explain the group's trouble.
+    /// The newest event in the incident's timeline that could explain the group's trouble, among those that the
+    /// predicate `is_kind` accepts.
     pub(super) fn latest_explaining_event(&self, is_kind: fn(&Observed) -> bool) -> Option<&Observation> {
         self.what_changed()?.list.iter().rfind(|observation| observation.fits && is_kind(&observation.what))
     }
@@ -231,8 +236,8 @@ impl<'a> Case<'a> {
         self.latest_explaining_event(|what| matches!(what, Observed::Members { .. }))
     }
 
-    /// Whether the group's shared cause is only inferred. lagtop then still reports the group's own finding, but
-    /// advises no restart or reset.
+    /// Whether the group seems to share a fault with other groups, but only because they failed together. lagtop then
+    /// still reports the group's own symptoms, but advises no restart or offset reset.
     pub(super) fn has_inferred_shared_cause(&self) -> bool {
         self.shared_cause().is_some_and(|cause| cause.is_inferred())
     }
@@ -341,7 +346,8 @@ impl<'a> Case<'a> {
         })
     }
 
-    /// Adds lines for lagtop's configuration file that raise the group's `time-lag` threshold above `age`.
+    /// Adds suggested lines for lagtop's configuration file to the advice. They raise the group's `time-lag` threshold
+    /// above `age`, the record age that should be accepted.
     pub(super) fn with_time_lag_threshold(&self, found: Found, age: Duration) -> Found {
         let limit = humantime::format_duration(timeout_with_margin(age)).to_string();
         let pattern = inert_toml_string(&globset::escape(&self.id.safe().replace('\\', "\\\\")));
@@ -369,13 +375,14 @@ impl<'a> Case<'a> {
         self.kafka_tool_command("kafka-configs.sh", &["--describe", "--entity-type", "clients"])
     }
 
-    /// A phrase that says where to check on the consumers: the framework's status page if it has one, or else `usual`.
+    /// A phrase that tells the user where to check on the consumers: the framework's status page if it has one, or else
+    /// the fallback phrase `usual`.
     pub(super) fn status_location_or(&self, usual: &str) -> String {
         self.framework.status_location(&self.id).unwrap_or_else(|| usual.to_owned())
     }
 
-    /// A command line for one of Apache's tools, quoted for a POSIX shell. `None` without a broker's address, and if a
-    /// name has characters that cannot be printed as they are.
+    /// A command line for a Kafka tool such as `kafka-configs.sh`, quoted for a POSIX shell. `None` if no broker
+    /// address is known, or if an argument has unprintable characters.
     pub(super) fn kafka_tool_command(&self, tool: &str, arguments: &[&str]) -> Option<String> {
         command_line(&[&[tool, "--bootstrap-server", self.context.bootstrap.as_ref()?.raw()], arguments].concat())
     }
@@ -422,8 +429,8 @@ impl PartitionView {
     }
 }
 
-/// A TOML string that runs nothing if it is pasted into a shell by mistake. Only five characters act within a shell's
-/// double quotes, and TOML has escapes for them that a shell leaves alone.
+/// Quotes the text as a TOML string that is harmless if it is pasted into a shell by mistake. The five characters that
+/// a shell interprets within double quotes become Unicode escapes.
 fn inert_toml_string(text: &str) -> String {
     let escaped = text.chars().map(|character| match character {
         '$' | '`' | '!' | '"' | '\\' => format!("\\u{:04X}", u32::from(character)),
@@ -437,7 +444,8 @@ fn command_line(words: &[&str]) -> Option<String> {
     shlex::try_join(words.iter().copied()).ok().filter(|line| crate::model::name::safe(line) == *line)
 }
 
-/// The command that prints a group's lag-balanced plan as consumer settings.
+/// The `lagtop plan` command that prints, as consumer settings, an assignment that balances the group's lag.
+/// `more_members` is how many members the plan adds.
 pub(crate) fn plan_command(bootstrap: Option<&Name>, group: &Name, more_members: usize) -> Option<String> {
     let (group, more) = (group.raw(), format!("+{more_members}"));
     let mut words = vec!["lagtop", "plan"];

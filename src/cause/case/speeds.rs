@@ -27,7 +27,8 @@ pub(in crate::cause) enum Slowdown {
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(in crate::cause) enum SlownessEvidence {
     Peers(SlowMember),
-    /// The highest input that the member has kept up with before, in records per second.
+    /// The member is slower than it used to be. This is the highest produce rate that it has kept up with, in records
+    /// per second.
     Past(f64),
     /// The group's throughput fell, and only this member has fallen behind.
     Output(RateChange),
@@ -42,7 +43,7 @@ pub(in crate::cause) struct OwnerRates {
     pub output: f64,
     /// The records per second that the member reads while it has a backlog.
     pub speed: Option<f64>,
-    /// The highest input that the member has kept up with, in records per second.
+    /// The highest produce rate that the member has kept up with, in records per second.
     pub highest_input_handled: Option<f64>,
     has_one_topic: bool,
 }
@@ -116,10 +117,12 @@ fn has_traffic_moved(case: &Case<'_>, owners: &[OwnerRates]) -> bool {
 pub(in crate::cause) struct Speeds {
     pub is_too_slow: bool,
     pub owners: Vec<OwnerRates>,
-    /// The group's input and throughput have both risen since its lag began to rise, so the group has not slowed down.
+    /// The produce rate and the consume rate have both risen since the lag began to rise, so the group has not slowed
+    /// down.
     pub throughput_rose_with_input: bool,
     pub has_more_input: bool,
-    /// The fall of the group's throughput, unless more input or fewer members explain the lag.
+    /// The drop in the group's consume rate. `None` if it did not drop, or if a higher produce rate or fewer members
+    /// explain the lag.
     pub throughput_fall: Option<RateChange>,
     pub slowdown: Option<Slowdown>,
 }
@@ -175,9 +178,9 @@ impl Speeds {
         if self.owners_behind().count() == 1 { self.owners_behind().next() } else { None }
     }
 
-    /// The total earlier and current speed of the lagging members that read less than they once kept up with. If there
-    /// are any, load alone is not the cause. A small difference may be noise, so it counts only if the input has not
-    /// risen and all lagging members show it.
+    /// The summed earlier and current consume rates of the lagging members that have slowed down. `None` if none has. A
+    /// small slowdown may be noise, so it counts only if all comparable lagging members show it, and the group's
+    /// traffic and consume rate have not both risen.
     pub(in crate::cause) fn lost_speed(&self) -> Option<RateChange> {
         let shift = |owner: &OwnerRates| Some(RateChange { before: owner.highest_input_handled?, now: owner.speed? });
         let mut compared = self.owners_behind().filter_map(shift);
@@ -226,8 +229,8 @@ impl Speeds {
         Some(of_suspect.unwrap_or(Slowdown::All(self.throughput_fall.unwrap_or(of_slowed))))
     }
 
-    /// Whether a member with this speed is merely the last to recover from a slowdown of the whole group. When a shared
-    /// database recovers, some member always shows it last, and that is no new cause.
+    /// Whether a member that reads `speed` records per second is merely the last to recover from `fall`, a drop in the
+    /// whole group's consume rate. When a shared database recovers, some member always shows it last.
     fn is_last_to_recover(&self, speed: f64, fall: RateChange) -> bool {
         let average = fall.now / self.owners.len() as f64;
         // A much lower average comes from a stop, which says nothing about speeds.
@@ -257,8 +260,8 @@ impl Speeds {
     }
 }
 
-/// Whether the group has handled its current input before, with no more members than it has now. If so, a scale-in is
-/// not the cause.
+/// Whether the group has kept up with the current produce rate before, with at most as many members as it has now. If
+/// so, the lag is not caused by a scale-in.
 pub(in crate::cause) fn had_enough_members(case: &Case<'_>) -> bool {
     let input: f64 = case
         .partitions

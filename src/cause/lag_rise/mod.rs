@@ -15,29 +15,31 @@ pub(crate) use of_group::{explain, record};
 
 /// The most samples that lagtop keeps for one group. Each takes 32 bytes.
 const MAX_SAMPLES: usize = 128;
-/// The least history before a rise from which lagtop computes the usual rates.
+/// The least history that lagtop needs before a rise of the lag to compute the usual produce and consume rates.
 const MIN_BASELINE_SPAN: Duration = Duration::from_secs(15);
-/// How much history before a rise lagtop uses for the usual rates, if it has that much.
+/// How much history before a rise of the lag is averaged to get the usual produce and consume rates, if there is that
+/// much.
 const FULL_BASELINE_SPAN: Duration = Duration::from_secs(300);
 /// A rise of the lag by fewer records than this needs no explanation.
 const MIN_RISE_RECORDS: f64 = 20.0;
-/// The fraction of the lag that a rise must account for to be reported, and the fraction of the rise that a change of
-/// the input or the throughput must account for to count as a cause.
+/// The threshold for two tests. A rise of the lag is reported only if it makes up this fraction of the current lag. A
+/// change of the produce or consume rate counts as a cause only if it explains this fraction of the rise.
 const MIN_SIGNIFICANT_FRACTION: f64 = 0.25;
-/// The input at the peak of a burst is more than this many times the input before and after the burst.
+/// The produce rate at the peak of a burst is more than this many times the rate before and after the burst.
 const MIN_BURST_INPUT_RATIO: f64 = 4.0;
-/// A burst is over once the input has been low for this long.
+/// A burst of records is over once the produce rate has been low for this long.
 const CALM_TIME_TO_END_BURST: Duration = Duration::from_secs(5);
-/// An event this close to the start of a rise, before or after it, counts as simultaneous with the rise.
+/// An event such as a rebalance counts as simultaneous with a rise of the lag if it is within this time of the rise's
+/// start.
 const MAX_EVENT_DISTANCE: Duration = Duration::from_secs(15);
-/// How long after a fall of the throughput a rebalance may still explain it. A crash only shows a session timeout
-/// later.
+/// How long after the consume rate drops a rebalance may still explain the drop. The coordinator notices a crashed
+/// member only a session timeout later.
 const MAX_CRASH_DETECTION_DELAY: Duration = Duration::from_secs(60);
 
 /// A function that returns a member's display name.
 type MemberNamer<'a> = &'a dyn Fn(&MemberIdentity) -> Name;
 
-/// The rise that led to a group's current lag.
+/// The increase that led to a group's current lag: when it began, how large it was, and why it happened.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LagRise {
     pub(crate) cause: RiseCause,
@@ -45,7 +47,7 @@ pub struct LagRise {
     pub(crate) lasted: Duration,
     /// By how many records the lag rose.
     pub(crate) records: u64,
-    /// The usual input and throughput before the rise. `None` if the history does not reach back that far.
+    /// The usual produce and consume rates before the lag rose. `None` if the history does not reach back that far.
     pub(crate) before: Option<Flow>,
     pub(crate) during: Flow,
     /// The time and the description of the rebalance or metadata change that is nearest to the start of the rise.
@@ -54,20 +56,20 @@ pub struct LagRise {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RiseCause {
-    /// Input was much higher for a while, and is back to normal.
+    /// The produce rate was much higher for a while, and is back to normal.
     Burst,
     InputUp,
     OutputDown,
     Both,
-    /// Output stopped while the cluster was unreachable, and the rise ended soon after.
+    /// Consumption stopped while the cluster was unreachable, and the lag stopped rising soon after.
     Outage(Outage),
     /// The group's committed offsets moved back, as after an offset reset.
     Rewind,
-    /// The input exceeds the throughput, but lagtop saw no change in either.
+    /// The produce rate exceeds the consume rate, but lagtop saw no change in either.
     Deficit,
 }
 
-/// A group's input and throughput, in records per second.
+/// The produce rate of a group's partitions and the group's consume rate, in records per second.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Flow {
     pub input: f64,
@@ -98,8 +100,8 @@ impl Sample {
     }
 }
 
-/// Samples of a group's input and lag over time. When the history is full, the least informative sample is dropped, so
-/// that even an old burst keeps its exact time.
+/// Samples of a group's log end offsets and lag over time. When the history is full, the least informative sample is
+/// dropped, so that even an old burst of records keeps its exact time.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct FlowHistory {
     samples: Vec<Sample>,
@@ -117,8 +119,9 @@ impl FlowHistory {
         std::mem::replace(&mut self.committed_offset_sum, sum) != sum
     }
 
-    /// Adds a sample from the (log end offset, lag) of each partition. Drops the samples from `at` on, and those older
-    /// than `keep`.
+    /// Adds a sample for the time `at`, from the (log end offset, lag) of each partition. `skipped` is the total number
+    /// of records that commits have jumped over. Drops the samples that are at least as new, and those older than the
+    /// retention time `keep`.
     pub(crate) fn record(
         &mut self,
         at: At,
@@ -160,8 +163,8 @@ impl FlowHistory {
         self.samples.push(sample);
     }
 
-    /// Drops the samples between `from` and `until`, but never the newest sample. After an outage, producers send their
-    /// buffered records within seconds. Averaged over the whole outage, that is the usual input and not a burst.
+    /// Drops the samples in the given time range, but never the newest sample. This averages the rates over an outage,
+    /// so that the records which producers buffered and then sent at once do not look like a burst.
     pub(crate) fn drop_samples_between(&mut self, from: At, until: At) {
         let first = self.samples.partition_point(|sample| sample.at <= from);
         let newest = self.samples.len().saturating_sub(1);
@@ -171,8 +174,8 @@ impl FlowHistory {
         }
     }
 
-    /// Returns the mean input and throughput over successive spans of at least a minute, which evens out the commits.
-    /// Each span gives two points: one at its start and one at its end.
+    /// Returns the mean produce and consume rates over successive spans of at least a minute, which smooths the jumps
+    /// at commits. Each span gives two points: one at its start and one at its end.
     pub(crate) fn flows(&self) -> Vec<(At, Flow)> {
         let mut ends = self.samples.clone();
         ends.dedup_by(|next, kept| next.at.since(kept.at) < Duration::from_secs(60));
@@ -208,7 +211,8 @@ impl FlowHistory {
         }
     }
 
-    /// Explains the rise that led to the current lag. `started` is the wall-clock time at which the stream began.
+    /// Explains the increase that led to the current lag. `started` is the wall-clock time at which monitoring began,
+    /// `history` has the group's rebalances, and `name` returns a member's display name.
     pub(crate) fn explain(
         &self,
         started: Wall,
@@ -246,7 +250,7 @@ impl FlowHistory {
         Some(LagRise { cause, began, lasted, records, before, during, event })
     }
 
-    /// The usual input and throughput before the sample with the index `start`.
+    /// The usual produce and consume rates before the sample with the index `start`.
     fn usual_flow_before(&self, start: usize) -> Option<Flow> {
         let (earlier, first) = (&self.samples[..start], self.samples[start]);
         let oldest = *earlier.iter().rfind(|old| first.at.since(old.at) >= FULL_BASELINE_SPAN).or(earlier.first())?;
@@ -281,7 +285,8 @@ impl FlowHistory {
         Some((start, end))
     }
 
-    /// The first and last sample index of a finished burst of input that caused at least half of the given rise.
+    /// The first and last sample index of a finished burst of produced records, if it caused at least half of the lag's
+    /// rise between the two given sample indexes.
     fn find_burst(&self, (start, end): (usize, usize)) -> Option<(usize, usize)> {
         let samples = &self.samples;
         let input = |index: usize| samples[index].flow_to(samples[index + 1]).input;

@@ -9,8 +9,9 @@ use crate::model::Wall;
 use crate::rank::{Severity, Verdict};
 use crate::view::{GroupView, PartitionView};
 
-/// Adds one poll's offsets to the history. A consumer that commits rarely is sampled only when it commits, because its
-/// throughput would seem to be 0 in between.
+/// Adds one poll's offsets to the history. `skipped` is the total number of records that commits have jumped over, and
+/// `keep` is how long samples are kept. A consumer that commits rarely is sampled only when it commits, because its
+/// consume rate would seem to be 0 in between.
 pub(crate) fn record(history: &mut FlowHistory, partitions: &[PartitionView], skipped: u64, keep: Duration) {
     let rewinds = partitions.iter().filter_map(|partition| Some(partition.signs.rewound?.at));
     history.rewound_at = rewinds.chain(history.rewound_at).max();

@@ -18,8 +18,8 @@ use crate::tuning::FREQUENT_REBALANCES_PER_HOUR;
 use crate::verdict::rules;
 use crate::view::MemberView;
 
-/// Adds the setting that selects the assignor `to`, and any cautions about the switch. An unknown client gets no value,
-/// because each library rejects the spelling of the others.
+/// Adds to the advice the client setting that selects the new assignor (`to`), and any cautions about the switch. For
+/// an unknown client library, only the setting's name is given, because each library spells the value differently.
 fn with_assignor_setting(case: &Case<'_>, found: Found, to: Assignor) -> Found {
     let client = case.client;
     let found = found.with_figure("assignor", &Name::new(to.kafka_name()));
@@ -191,8 +191,8 @@ pub(in crate::cause) fn added_members_stay_idle(case: &Case<'_>) -> Option<Found
     if is_in_vain { idle_despite_overload(case) } else { None }
 }
 
-/// Advises an assignor that uses the idle members. The advice is secondary if the group is behind without an overload:
-/// nothing shows that more readers would help, and the switch would pause the working members.
+/// Advises an assignor that gives partitions to the idle members. If the group is behind, the advice is listed last:
+/// without an overload, more readers may not help, and the switch would pause the working members.
 pub(in crate::cause) fn idle_members(case: &Case<'_>) -> Option<Found> {
     Some(Found { is_secondary: case.speeds.is_too_slow, ..assignor_for_idle_members(case)? })
 }

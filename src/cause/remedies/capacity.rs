@@ -77,8 +77,8 @@ pub(in crate::cause) fn more_members(case: &Case<'_>) -> Option<Found> {
     })
 }
 
-/// Advises bringing back members that left when the lag began. Asking for more members is useless if those already
-/// asked for have failed. The remaining members get unequal shares, so some only seem slow.
+/// Advises bringing back the members that left when the lag began. This comes before advice to scale out or to check a
+/// slow member, because the remaining members get unequal shares, so some only seem slow.
 pub(in crate::cause) fn lost_members(case: &Case<'_>) -> Option<Found> {
     if !case.speeds.is_too_slow || case.judgement.severity > Severity::Warn {
         return None;
@@ -110,16 +110,16 @@ fn first_scale_out_size(members: usize, partitions: usize) -> Option<usize> {
     (1..partitions).contains(&members).then(|| partitions.div_ceil(partitions.div_ceil(2 * members)))
 }
 
-/// The part of a group that the advice scales: the pools (members with one subscription) that are behind, or else all
-/// members.
+/// The members that a scale-out applies to: the lagging pools, or else the whole group. A pool is a set of members with
+/// the same subscription.
 struct ScalingScope<'a> {
     /// The option that adds members and changes nothing else, if that option helps.
     option: Option<&'a PlanOption>,
     pools: Vec<PoolGrowth>,
     members: usize,
-    /// The number of members in the pools that are not scaled.
+    /// The number of members that the scale-out leaves alone, because they subscribe to other topics.
     other_pool_members: usize,
-    /// The number of partitions that the scaled pools read. `None` if the whole group is scaled.
+    /// The number of partitions that the members being scaled subscribe to. `None` if the whole group is scaled.
     partitions: Option<usize>,
 }
 
@@ -137,7 +137,8 @@ impl<'a> ScalingScope<'a> {
         Self { option, pools, members, other_pool_members: case.members.len().saturating_sub(members), partitions }
     }
 
-    /// A phrase that names the scaled pools, such as ` for rebates`. Empty if the whole group is scaled.
+    /// A phrase that says which subscriptions get more members, such as ` for rebates`. Empty if the whole group is
+    /// scaled.
     fn pools_phrase(&self) -> String {
         match &self.pools[..] {
             [] => String::new(),
@@ -160,7 +161,8 @@ impl<'a> ScalingScope<'a> {
     }
 }
 
-/// Appends `end` to the action of the advice, and makes the finished sentence its full text, too.
+/// Completes the advice's next-step sentence with the suffix `end`, and also uses that sentence as the advice's full
+/// text.
 fn finish_sentence(step: Found, end: &str) -> Found {
     let sentence = format!("{}{end}", step.action);
     Found { text: sentence.clone(), action: sentence, ..step }

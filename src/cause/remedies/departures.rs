@@ -13,8 +13,8 @@ use crate::rebalances::{DepartedMember, DepartureCause};
 use crate::verdict::rules;
 use crate::view::PartitionView;
 
-/// The longest absence that lagtop advises covering with the session timeout. A longer timeout is harmful, because
-/// nobody reads a dead member's partitions until its session ends.
+/// The longest time that a member may be away for lagtop to advise a session timeout that outlasts it. A longer timeout
+/// is harmful, because a dead member's partitions stay unread until its session ends.
 const MAX_ABSENCE_TO_COVER: Duration = MAX_ABSENCE_BEFORE_RETURN;
 /// The default of the broker's `group.consumer.max.session.timeout.ms`, and of its equivalents for share and streams
 /// groups.
@@ -186,8 +186,8 @@ fn count_distinct_clients(absences: &[&Absence<'_>]) -> usize {
     absences.iter().map(|absence| client_id_and_host(absence.gone)).collect::<std::collections::BTreeSet<_>>().len()
 }
 
-/// Returns the absences with the cause `reason` that a longer session timeout could cover, each with how long the
-/// member sent no heartbeat.
+/// Returns the absences of members that left for the given reason, and that a longer session timeout could have
+/// bridged. Each comes with how long the member sent no heartbeat.
 fn absences_a_session_could_cover<'a>(case: &'a Case<'_>, reason: DepartureCause) -> Vec<(&'a Absence<'a>, Duration)> {
     let explained = |absence: &Absence<'_>| {
         let was_done = absence.rebalance.ends_a_run(Some(absence.back_after));
@@ -267,8 +267,8 @@ pub(in crate::cause) fn session_timeout(case: &Case<'_>) -> Option<Found> {
     Some(found)
 }
 
-/// A storm counts the rebalances of the last minutes, so it outlasts its cure. Until it has passed, the departures under
-/// the old timeout still explain it. The first departure under the new timeout ends that explanation.
+/// Advises waiting if the user has raised the timeout that caused a rebalance storm, and no member has left since. The
+/// storm is still reported for a while, because it counts the rebalances of the last minutes.
 pub(in crate::cause) fn await_end_of_cured_storm(case: &Case<'_>) -> Option<Found> {
     let is_storm = case.rebalances.frequency.storm.is_some() && case.judgement.verdict == Verdict::Rebalancing;
     if !is_storm || case.rebalances.ongoing.is_some() {

@@ -15,7 +15,7 @@ use crate::view::MemberView;
 /// How often commits must move back within [`REWIND_COUNT_WINDOW`] before lagtop suspects that two applications commit
 /// them.
 const MIN_REWINDS_FOR_TWO_WRITERS: usize = 3;
-/// How far back lagtop counts the commits that moved back.
+/// The time window in which lagtop counts how often a group's committed offsets moved backwards.
 const REWIND_COUNT_WINDOW: Duration = Duration::from_secs(600);
 
 pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
@@ -86,7 +86,8 @@ fn reads_only_retry_topics(member: &MemberView) -> bool {
     member.subscription.as_ref().is_some_and(|topics| topics.iter().all(is_retry))
 }
 
-/// The group's rebalances within the storm window, newest first, without the second rounds of cooperative rebalances.
+/// The group's rebalances that are recent enough to count towards a rebalance storm, newest first. The second rounds of
+/// cooperative rebalances are left out.
 fn rebalances_in_storm_window<'a>(case: &'a Case<'_>) -> impl Iterator<Item = &'a Rebalance> + Clone {
     let all =
         case.rebalances.list.iter().map(AsRef::as_ref).filter(|rebalance: &&Rebalance| !rebalance.is_second_round());

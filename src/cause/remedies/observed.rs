@@ -10,8 +10,8 @@ use crate::model::figures::{capital, duration};
 use crate::rank::{Severity, Verdict};
 use crate::verdict::rules;
 
-/// The health rules that broker trouble or a blocked rebalance can explain. The rules for a proven stop are left out,
-/// because a member may hang or meet a bad record while a broker happens to be down.
+/// The health rules that broker trouble or a blocked rebalance can explain. The rules for stopped consumption are left
+/// out, because a member may hang or meet a bad record while a broker happens to be down.
 const SLOWNESS_AND_REBALANCE_RULES: AddressedRules =
     AddressedRules::Slowness(&[&rules::REBALANCING, &rules::UNRESOLVED]);
 

@@ -45,8 +45,8 @@ fn still_stuck_partition<'a>(case: &'a Case<'_>) -> Option<&'a PartitionView> {
     })
 }
 
-/// Reports a stuck record even though the group has just been disturbed. That is safe if successive owners stop at one
-/// offset, or if the commit was already stuck before the disturbance.
+/// Reports a record that blocks a partition, even right after a rebalance or a similar disturbance. That is safe if
+/// successive owners stop at one offset, or if the commit was already stuck before the disturbance.
 pub(in crate::cause) fn stuck_despite_disturbance(case: &Case<'_>) -> Option<Found> {
     let was_proven =
         settling::pending_disturbance(case).zip(still_stuck_partition(case)).is_some_and(|((ago, by), row)| {
@@ -131,8 +131,9 @@ pub(in crate::cause) fn stuck_record(case: &Case<'_>) -> Option<Found> {
     Some(found.with_command(reset_command(case, partition, &["--to-offset", &next])))
 }
 
-/// Returns the `Why` and `Do` lines if something other than a bad record may have stopped this partition: a standalone
-/// consumer that is gone, or a sink that is buffering. No offset reset is safe then.
+/// Returns a sentence about the cause and one about the next step, if something other than a bad record may have
+/// stopped this partition: a standalone consumer that is gone, or a sink that is buffering. An offset reset is unsafe
+/// then.
 fn cause_other_than_bad_record(case: &Case<'_>, stopped: &PartitionView) -> Option<(String, String)> {
     let name = stopped.name();
     // A process that repeats its commit is running.

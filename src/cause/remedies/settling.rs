@@ -27,8 +27,8 @@ pub(crate) enum Disturbance {
 }
 
 impl Disturbance {
-    /// Returns the shared cause or open transaction that blocks the group now. The caller must remember it, because the
-    /// group's view keeps no trace of it once it ends.
+    /// Returns what blocks the group now, if that is an open transaction or a fault shared with other groups. The
+    /// caller must remember it, because the group's view keeps no trace of it once it ends.
     pub(crate) fn of(group: &GroupView) -> Option<Self> {
         if group.shared_cause().is_some_and(|cause| cause.rules_out_consumer_fault()) {
             return Some(Self::SharedCause);
@@ -38,12 +38,14 @@ impl Disturbance {
     }
 }
 
-/// Returns how long ago the group's last disturbance was, and its kind. `None` if the group has settled since.
+/// Returns the age and the kind of the latest event, such as a rebalance, that still makes the group's rates
+/// unreliable. `None` if the rates are reliable again.
 pub(in crate::cause) fn pending_disturbance(case: &Case<'_>) -> Option<(Duration, Disturbance)> {
     *case.pending_disturbance.get_or_init(|| unsettled_disturbances(case).min())
 }
 
-/// Returns each disturbance that the group has not settled from yet, with how long ago it was.
+/// Returns each event, such as a rebalance or an outage, that still makes the group's rates unreliable, with how long
+/// ago it was.
 fn unsettled_disturbances(case: &Case<'_>) -> impl Iterator<Item = (Duration, Disturbance)> {
     let history = &case.rebalances;
     let restart = history.side.iter().find(|event| matches!(event.what, GroupEventKind::StaticRestarted(_)));
@@ -125,13 +127,13 @@ fn time_since_rebalance(case: &Case<'_>, rebalance: &Rebalance) -> Duration {
     case.now.since(rebalance.ended.minus(case.rebalances.clock_ahead.unwrap_or_default()))
 }
 
-/// Whether the group's open incident began more than `ago` before now.
+/// Whether the group has an open incident that is older than the duration `ago`.
 fn was_already_in_trouble(case: &Case<'_>, ago: Duration) -> bool {
     case.incident().is_some_and(|incident| ago < case.context.at.since(incident.began))
 }
 
-/// Creates the advice to wait after `event`. If the group was behind before the event, the event is not the cause, so
-/// it appears in the `Do` line and not in the `Why` line.
+/// Creates the advice to wait after an event, which `event` describes and whose age is `ago`. If the group was already
+/// behind before it, the summary mentions the event with the next step and not as the cause.
 fn advice_to_wait_after(case: &Case<'_>, event: String, ago: Duration, action: &str) -> Found {
     let step = format!("{action} ({})", lowercase_first_letter(&event));
     let found = Found::because(event, action).with_figure("ago_ms", ago);

@@ -20,7 +20,8 @@ pub(crate) const SHARED_CAUSE: Remedy = Remedy {
            reset. Figures: `shared_cause`, `subject`, `groups`.",
 };
 
-/// Drops or qualifies a group's own advice if a shared cause shows that its consumers are probably not at fault.
+/// Drops or qualifies advice about a group's consumers if a fault that the group shares with others, such as a lost
+/// broker, is the likelier cause.
 pub(in crate::cause) fn adjust_for_shared_cause(case: &Case<'_>, remedy: &Remedy, found: Found) -> Option<Found> {
     let Some(shared) = case.shared_cause().filter(|shared| shared.rules_out_consumer_fault()) else {
         return Some(found);

@@ -234,8 +234,8 @@ fn describe_comparison(reference: SlownessEvidence) -> String {
     }
 }
 
-/// Reports a slow member whose cause is ambiguous. Without a faster peer, a slow database would look the same. Without
-/// a second busy partition, costly records would look the same.
+/// Reports a slow member when the evidence also fits another cause. A slow database looks the same if there is no
+/// faster member to compare with, and slow records look the same if the member has only one busy partition.
 pub(in crate::cause) fn ambiguous_slow_member(case: &Case<'_>) -> Option<Found> {
     let Slowdown::One { member, speed, reference } = case.speeds.slowdown? else { return None };
     let alternative = match reference {

@@ -78,8 +78,8 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
            owner. Figures: `cause`, `members`, `member`, `host`. Settings: `time-lag`, if it may be a sink.",
 };
 
-/// Reports members that commit nothing during a rebalance storm. Such a group never settles, but commits that stand
-/// still through so many rebalances are evidence enough.
+/// Reports members that commit nothing during a rebalance storm. lagtop usually waits for commits after a rebalance,
+/// but offsets that stand still through so many rebalances are evidence enough.
 pub(in crate::cause) fn silent_despite_rebalances(case: &Case<'_>) -> Option<Found> {
     let (_, worst) = case.storm_count().and(case.finding(&rules::SILENT))?;
     let (silent, where_to_check) = (
@@ -230,8 +230,8 @@ fn unsubscribed_topic_advice(case: &Case<'_>, partition: &PartitionView) -> Foun
     ))
 }
 
-/// A phrase that says how to force a rebalance: `restart`, unless all members are static. A static member that returns
-/// within its session gets its old assignment without a rebalance.
+/// A phrase that tells the user how to force a rebalance. It is the given phrase `restart`, unless all members are
+/// static: a static member that returns within its session gets its old assignment without a rebalance.
 fn how_to_rebalance(case: &Case<'_>, restart: &'static str) -> &'static str {
     let are_static = case.kind == GroupKind::Classic && case.members.iter().all(|member| member.instance_id.is_some());
     if are_static { "add a member, or stop a static one until its session ends" } else { restart }

@@ -122,8 +122,8 @@ pub(in crate::cause) fn lone_silent_member(case: &Case<'_>) -> Option<Found> {
     Some(found.with_known_figures([("member", case.members.get(member).map(|who| &who.id))]))
 }
 
-/// Reports members that lack capacity but may also have slowed down. More members or other keys would cure only the
-/// overload, so the advice is to check the time per record first.
+/// Reports members that are overloaded but may also have slowed down. Scaling out or spreading record keys would cure
+/// only the overload, so the advice is to check the time per record first.
 pub(in crate::cause) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
     if !is_overloaded(case) || case.judgement.severity > Severity::Warn {
         return None;
@@ -146,8 +146,8 @@ pub(in crate::cause) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
     Some(found.with_sentence("If not, it needs more members or another assignment."))
 }
 
-/// Asks for the group's `auto.offset.reset` if only some members are behind. The cure then depends on partitions
-/// without a commit, whose records the group may never read.
+/// Asks the user for the group's `auto.offset.reset` if only some members are behind. The right advice then depends on
+/// whether the group will read the existing records of partitions without a commit.
 pub(in crate::cause) fn unknown_start_offset(case: &Case<'_>) -> Option<Found> {
     let is_uneven = case.speeds.owners.iter().any(|owner| !owner.is_behind);
     if is_uneven && case.judgement.severity <= Severity::Warn { ask_for_offset_reset(case) } else { None }

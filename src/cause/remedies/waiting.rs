@@ -150,7 +150,7 @@ pub(in crate::cause) fn is_draining(case: &Case<'_>) -> bool {
     drains && !may_be_lull && case.speeds.is_too_slow && case.finding(&rules::STEADILY_BEHIND).is_none()
 }
 
-/// Creates advice whose `Why` line says what caused the backlog. `None` if that is unknown.
+/// Creates advice that says what caused the backlog, with `action` as the next step. `None` if the cause is unknown.
 fn explain_backlog_origin(case: &Case<'_>, action: &str) -> Option<Found> {
     let rise = case.lag_rise.as_ref()?;
     let (ago, lasted) = (duration(case.now.since(rise.began)), duration(rise.lasted));

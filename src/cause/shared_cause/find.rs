@@ -9,19 +9,21 @@ use crate::model::{At, Name};
 
 /// The trouble of two groups always counts as simultaneous if it began within this time, which is one session timeout.
 const MIN_ONSET_TOLERANCE: Duration = Duration::from_secs(45);
-/// The largest gap between two onsets that still counts as simultaneous. Older onsets are known less exactly, so the
-/// tolerance grows with their age up to this limit.
+/// The largest gap between the starts of two groups' trouble that can still count as simultaneous. Older start times
+/// are known less exactly, so the tolerance grows with their age up to this limit.
 const MAX_ONSET_TOLERANCE: Duration = Duration::from_secs(180);
 /// The fraction of all affected partitions, groups or members that one broker or host must have to be blamed.
 const MIN_TROUBLE_CONCENTRATION: f64 = 0.8;
 /// A broker or host is blamed only if chance alone would concentrate the trouble there with at most this probability.
 const MAX_COINCIDENCE_PROBABILITY: f64 = 0.05;
-/// The fewest groups that must stop together to count as a general standstill. Fewer are probably one application.
+/// The fewest groups that must stop together for lagtop to suspect a cluster-wide problem. Fewer are probably one
+/// application.
 const MIN_STANDSTILL_GROUPS: usize = 3;
 /// If groups on this many different topics stop within [`SUDDEN_STOP_WINDOW`], that is no coincidence, however many
 /// other groups keep running.
 const MIN_SUDDEN_STOP_TOPICS: usize = 5;
-/// Stops this close together count as simultaneous: clients commit every 5 s by default.
+/// Groups that stop committing within this time of each other count as stopping at once. Clients commit every 5 s by
+/// default.
 const SUDDEN_STOP_WINDOW: Duration = Duration::from_secs(10);
 /// How long after a fault began a group may stop and still be attributed to the fault. A group on a quiet topic only
 /// shows the fault when its next record arrives.
@@ -78,7 +80,7 @@ pub(crate) struct Symptoms {
     pub commits: CommitProgress,
     /// The group has members, or lost them only after its commits had stopped.
     pub has_members: bool,
-    /// The group's lag rose because its input rose.
+    /// The group's lag rose because the produce rate of its topics rose.
     pub has_more_input: bool,
     pub coordinator: Option<i32>,
     pub partitions: Vec<AffectedPartition>,
@@ -90,20 +92,21 @@ pub(crate) struct Symptoms {
     pub healthy_hosts: Vec<Name>,
 }
 
-/// The healthy, consuming groups that the rules compare the troubled groups with. They are counted only if a rule asks.
+/// The healthy, consuming groups, with which the search for shared causes compares the troubled groups. They are
+/// counted only on demand.
 pub(crate) trait HealthyPeers {
     fn group_count(&self) -> usize;
 
     /// For each broker or host, counts the healthy partitions that it leads, groups that it coordinates, or members
-    /// that it runs, depending on `axis`.
+    /// that it runs. `factor` selects which of the three.
     fn counts_by_location(&self, factor: CommonFactor) -> &BTreeMap<Location, usize>;
 }
 
 /// A group's index in the list of groups with symptoms, and its symptoms.
 type TroubledGroup<'a> = (usize, &'a Symptoms);
 
-/// Finds the shared causes, each with the indexes into `symptoms` of the groups that it affects. A group has at most
-/// one cause.
+/// Finds the faults that several groups share. Each comes with the groups that it affects, as indexes into `symptoms`.
+/// A group gets at most one cause.
 pub(crate) fn find(
     replicas: ReplicaFault,
     symptoms: &[&Symptoms],
@@ -153,8 +156,8 @@ impl<'a> CauseSearch<'a> {
         wave.iter().copied().filter(|(index, group)| self.unexplained.contains_key(index) && predicate(group)).collect()
     }
 
-    /// The groups without a cause that satisfy the predicate, and whose trouble began with `wave` or up to
-    /// [`MAX_ONSET_DELAY`] later.
+    /// The groups that have no cause yet, satisfy the predicate, and got into trouble at most [`MAX_ONSET_DELAY`] after
+    /// the first group in `wave`. A wave is a set of groups whose trouble began together.
     fn unexplained_since_wave(
         &self,
         wave: &[TroubledGroup<'a>],
@@ -172,8 +175,9 @@ impl<'a> CauseSearch<'a> {
         self.found.push((SharedCause { fault, groups: indexes.len(), began }, indexes));
     }
 
-    /// Attributes groups to missing replicas. If `min.insync.replicas` is unknown, a lost replica is blamed for failing
-    /// commits only if most groups have stopped.
+    /// Blames missing replicas for the trouble of the groups that they affect. If `min.insync.replicas` is unknown,
+    /// they are blamed for failing commits only if most groups have stopped. `moving` counts the groups that still
+    /// commit.
     fn blame_replicas(&mut self, mut fault: ReplicaFault, moving: impl Fn() -> usize) {
         let is_known = fault.refuses_commits();
         let is_blocked = |group: &Symptoms| {
@@ -249,8 +253,8 @@ impl<'a> CauseSearch<'a> {
         }
     }
 
-    /// Blames a single record if several groups stop at its offset. Groups that stopped while caught up agree in all
-    /// their commits, so a group counts only if exactly one of its offsets matches.
+    /// Blames a single record if several groups stop at its offset. A group counts only if it shares exactly one
+    /// stalled offset with others, because groups that stopped at the log end share all their offsets.
     fn blame_bad_record(&mut self) {
         let mut readers: BTreeMap<_, Vec<TroubledGroup<'a>>> = BTreeMap::new();
         for troubled in self.unexplained_groups().filter(|(_, group)| group.has_members) {
@@ -282,7 +286,8 @@ fn are_commits_likely_refused(fault: &ReplicaFault, blocked: &[&Symptoms], movin
     witnesses > 1 && witnesses > moving() && blocked.iter().any(|group| group.has_provably_stopped)
 }
 
-/// Whether groups on many different topics stopped within seconds. `stopped` is sorted by onset.
+/// Whether groups on many different topics stopped within seconds of each other. `stopped` must be sorted by when each
+/// group's trouble began.
 fn is_sudden_mass_stop(stopped: &[TroubledGroup<'_>]) -> bool {
     let mut topics = BTreeSet::new();
     let of_own_topic =
@@ -363,8 +368,8 @@ impl Symptoms {
             .filter_map(|affected| Some((&affected.topic, affected.partition, affected.stopped_at_offset?)))
     }
 
-    /// The brokers or hosts that could be causing this group's trouble. No broker stops a group without members, and a
-    /// faulty coordinator stops all commits of a group.
+    /// The brokers or hosts that could be causing this group's trouble in the role `factor`. Brokers are suspected only
+    /// if the group has members, and its coordinator only if all its commits have stopped.
     fn suspect_locations(&self, factor: CommonFactor) -> Vec<Location> {
         match factor {
             CommonFactor::Host => self.hosts.iter().cloned().map(Location::Host).collect(),

@@ -80,8 +80,8 @@ pub(crate) struct ReplicaFault {
 }
 
 impl ReplicaFault {
-    /// Whether these replica problems are worth reporting even if no group is affected. A replica that is only out of
-    /// sync is not.
+    /// Whether these replica problems deserve a report of their own: a broker is down, a topic is under
+    /// `min.insync.replicas`, or groups cannot commit.
     pub(crate) fn is_worth_reporting(&self) -> bool {
         !self.down.is_empty() || !self.under_min_isr.is_empty() || self.blocked > 0
     }
@@ -142,7 +142,7 @@ fn describe_brokers(ids: &[i32]) -> String {
 }
 
 impl SharedCause {
-    /// Wraps a fault of the cluster that affects no group so far.
+    /// Creates a cause for a cluster fault that has not affected any group so far.
     pub(crate) fn of_cluster(fault: Fault) -> Self {
         Self { fault, groups: 0, began: None }
     }

@@ -18,7 +18,7 @@ use crate::rebalances::{GroupEvent, GroupEventKind};
 use crate::tuning::EVENT_DEBOUNCE_TIME;
 use crate::view::{self, GroupView, View};
 
-/// Trouble that begins within this time before or after a group's own trouble counts as "in the same minute".
+/// Two groups count as getting into trouble "in the same minute" if their trouble began at most this far apart.
 const MAX_ONSET_DISTANCE: Duration = Duration::from_secs(30);
 
 /// The state of the search for shared causes, which is kept from poll to poll.
@@ -42,7 +42,8 @@ struct TrackedCause {
     peak: Arc<SharedCause>,
     /// The time of the first search that no longer found the cause.
     missing_since: Option<At>,
-    /// The name under which the cause was last reported in an event. `None` if it has not been reported yet.
+    /// The kind of cause, such as `broker_down`, that the last event about this cause reported. `None` before the first
+    /// event.
     reported_name: Option<&'static str>,
 }
 
@@ -137,8 +138,8 @@ impl SharedCauses {
         ReplicaFault { down_since: first_loss.map(|wall| started.when(wall)), ..fault }
     }
 
-    /// Returns an event for each cause that has lasted for [`EVENT_DEBOUNCE_TIME`], has changed its name, or has been gone for
-    /// that long.
+    /// Returns an event for each shared cause that has lasted for [`EVENT_DEBOUNCE_TIME`], has changed its kind, or has
+    /// been gone for that long.
     fn report_cause_changes(&mut self, view: &View) -> Vec<GroupEvent> {
         let mut events = Vec::new();
         let mut report = |at: At, cause: &SharedCause, has_ended| {

@@ -12,8 +12,8 @@ use crate::tuning::MIN_OVERTAKING_LEAD;
 use crate::verdict::rules;
 use crate::view::{GroupView, PartitionView, host};
 
-/// Returns the group's symptoms, or `None` if the group is healthy. `started` is the wall-clock time at which the
-/// stream began.
+/// Returns the group's symptoms, or `None` if the group is healthy. `started` is the wall-clock time at which
+/// monitoring began.
 pub(crate) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Symptoms> {
     if group.assessment().ground == Ground::Starved {
         return Some(Symptoms { is_starved: true, ..Symptoms::default() });
@@ -65,16 +65,16 @@ pub(crate) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
     })
 }
 
-/// Whether this group, which comes from a quick preview, could show symptoms to a monitor that has watched for longer.
-/// A preview does not know the age of the records since its last sample. Those records are young, so an unknown age
-/// does not count, but an unknown lag does.
+/// Whether a group that lagtop has only sampled briefly might show symptoms if it were watched for longer: it has old
+/// unread records, a partly unknown lag, or a topic under `min.insync.replicas`.
 pub(crate) fn may_have_symptoms(group: &GroupView) -> bool {
     group.time_lag.at_least() >= Some(MIN_OVERTAKING_LEAD)
         || group.totals.at_least()
         || group.assessment().ground == Ground::Starved
 }
 
-/// Whether records are being consumed. The first poll has no rates yet, so a young lag also counts as evidence.
+/// Whether records are being consumed: the consume rate is positive, or the oldest unread record is recent. The second
+/// test is needed because the first poll has no rates yet.
 pub(crate) fn is_read(consumed: Option<Rate>, age: TimeLag) -> bool {
     consumed.is_some_and(|rate| rate.per_second > 0.0)
         || matches!(age, TimeLag::Known { time, .. } if time < MIN_OVERTAKING_LEAD)

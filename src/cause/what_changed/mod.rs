@@ -82,7 +82,7 @@ pub(crate) enum Observed {
         before: f64,
         now: f64,
     },
-    /// The group's topics stopped receiving records. `before` is the earlier input in records per second.
+    /// The group's topics stopped receiving records. `before` is the earlier produce rate in records per second.
     InputStopped {
         before: f64,
     },
@@ -117,9 +117,10 @@ pub(crate) struct IncidentFacts<'a> {
     pub lag_rise: Option<&'a LagRise>,
     pub cluster: &'a ClusterTroubles,
     pub coordinators: Coordinators,
-    /// Whether a broker leads one of the group's partitions. That takes a search, and only a broker in trouble needs it.
+    /// A function that tells whether the broker with a given id leads one of the group's partitions. It is called only
+    /// for lost or slow brokers, because it searches all partitions.
     pub is_leader: &'a dyn Fn(i32) -> bool,
-    /// When the group's input stopped, and the input before that in records per second.
+    /// When the group's topics stopped receiving records, and their produce rate before that in records per second.
     pub input_stop: Option<(Wall, f64)>,
     /// How many other groups got into trouble in the same minute, and when the first of them did.
     pub other_groups: Option<(usize, Wall)>,
@@ -288,15 +289,15 @@ impl IncidentFacts<'_> {
         }
     }
 
-    /// Whether the outage affected the group: its lag rose without more input, or it rebalanced. This needs evidence,
-    /// because only lagtop's own connection may have failed.
+    /// Whether the outage affected the group: its lag rose because consumption stopped, or it rebalanced. This needs
+    /// evidence, because only lagtop's own connection may have failed.
     fn has_suffered_from(&self, outage: &Outage) -> bool {
         self.lag_rise.is_some_and(|rise| rise.cause == RiseCause::Outage(*outage))
             || self.has_rebalanced_after_failure(outage.began, outage.until)
     }
 
-    /// Whether a recent broker failure that lasted from `from` to `until` was followed by a rebalance. Such a failure
-    /// is a new cause even for a group that was already in trouble.
+    /// Whether the group rebalanced during or shortly after a recent broker failure with the given start and end. Such
+    /// a failure is a new cause even for a group that was already in trouble.
     fn has_rebalanced_after_failure(&self, from: Wall, until: Wall) -> bool {
         let ongoing = self.rebalances.ongoing.as_ref().map(|ongoing| self.now.minus(ongoing.lasting));
         let mut starts = self.rebalances.list.iter().map(|rebalance| rebalance.began).chain(ongoing);

@@ -9,7 +9,7 @@ use crate::verdict::{Position, Reason};
 use crate::view::GroupView;
 
 /// Builds the timeline of the group's open incident, or returns `None` if no incident is open. `started` is the
-/// wall-clock time at which the stream began.
+/// wall-clock time at which monitoring began.
 pub(crate) fn of_group(
     group: &GroupView,
     coordinators: Coordinators,
