@@ -12,13 +12,14 @@ use crate::verdict::{Judgement, Reason};
 use crate::view::metadata::news::TOPIC_DELETED_TEXT;
 use crate::view::{GroupView, MetadataLine};
 
-/// A verdict with its severity. All severities below a warning count as equal, so a change among them is no event.
+/// A group's verdict with its severity. All severities below a warning are stored as the same value, so that a change
+/// among them produces no event.
 type SeverityAndVerdict = (Severity, Verdict);
 
 /// Derives the events of one group, and remembers what was reported, so that no event is repeated.
 #[derive(Debug, Clone, Default)]
 pub(super) struct EventReporter {
-    /// The last verdict that lasted long enough to count; `None` before the first one.
+    /// The group's last verdict that lasted for the debounce time; `None` until a verdict has lasted that long.
     last_verdict: Option<SeverityAndVerdict>,
     /// A new verdict that has not lasted long enough to be reported, and the time at which the verdict began.
     pending_verdict: Option<(SeverityAndVerdict, At)>,
@@ -33,8 +34,8 @@ pub(super) struct EventReporter {
 }
 
 impl EventReporter {
-    /// Returns the group's events since the last call. `started` is the wall-clock time at which the frame stream
-    /// started.
+    /// Returns the group's events since the last call. `subscribed` holds the topics that its members subscribe to, and
+    /// `started` is the wall-clock time at which monitoring started.
     pub(super) fn new_events(
         &mut self,
         group: &GroupView,
@@ -85,9 +86,9 @@ impl EventReporter {
         }
     }
 
-    /// Whether a topic that has just left the subscription was deleted. A client with a pattern drops a deleted topic
-    /// before lagtop reads the metadata again. Lost commits reveal the deletion, because Kafka keeps the commits of a
-    /// subscribed topic for as long as the topic exists.
+    /// Whether a topic that has just left the group's subscription was deleted, judging by the loss of its committed
+    /// offsets. Kafka keeps the commits of a subscribed topic for as long as the topic exists. This check is needed
+    /// because a client with a regex subscription drops a deleted topic before lagtop reads the metadata again.
     fn was_topic_deleted(&self, group: &GroupView, topic: &Name) -> bool {
         self.committed_topics.contains(topic)
             && group.problems.is_empty()
@@ -97,8 +98,8 @@ impl EventReporter {
             && !group.saw_deletion_of(topic)
     }
 
-    /// If the verdict has changed in a way that deserves an event, returns the previous verdict and when the new one
-    /// began.
+    /// If the group has a new verdict that should be reported and has lasted for the debounce time, returns the
+    /// previous verdict and the time at which the new one began.
     fn verdict_change(&mut self, judgement: &Judgement, now: At) -> Option<(Verdict, At)> {
         let rank @ (severity, verdict) = (judgement.severity.min(Severity::Note), judgement.verdict);
         // A rebalance has a line of its own. An unknown state is no event, unless it changes the severity.
@@ -177,8 +178,8 @@ impl EventReporter {
     }
 }
 
-/// Events for the metadata changes after the number `last_reported`: one for each group whose assignment may be
-/// affected.
+/// Creates an event for each new metadata change and each group whose assignment the change may affect. `feed` lists
+/// the changes, newest first, and `last_reported` is the sequence number of the last change already reported.
 pub(super) fn metadata_events(feed: &[Arc<MetadataLine>], last_reported: u64) -> impl Iterator<Item = GroupEvent> + '_ {
     let new = feed.iter().take_while(move |line| line.change.number > last_reported);
     new.flat_map(|line| {

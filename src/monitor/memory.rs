@@ -24,7 +24,7 @@ pub(super) struct GroupMemory {
     pub lag_curve: LagCurve,
     /// The time of the newest group description that was checked for rebalances.
     pub rebalances_checked_at: Option<At>,
-    /// The time of the first poll of the group that was not part of a backfill.
+    /// When lagtop first polled the group live. Replays of the group's past commits do not count.
     pub first_live_poll: Option<At>,
     pub flow_history: FlowHistory,
     pub coordinators: Coordinators,
@@ -33,21 +33,22 @@ pub(super) struct GroupMemory {
     pub incidents: Incidents,
     pub last_disturbance: Option<(Wall, Disturbance)>,
     pub last_input: Option<LastInput>,
-    /// The topics whose last consumer left outside a deployment. They are stored here because the rebalance that shows
-    /// the departure may drop out of the history.
+    /// The topics whose last consumer has left, other than for a redeployment. They are stored here because the
+    /// rebalance that shows the departure may drop out of the history.
     pub topics_without_consumer: Vec<Name>,
-    /// The start of the group's backfilled history; `None` without a backfill.
+    /// The start of the lag history that lagtop reconstructed from past commits; `None` if it reconstructed none.
     pub backfilled_since: Option<At>,
-    /// Whether the group was first read before the last change of the selection. The collector sends the history again
-    /// after each change, and such a group needs no second backfill.
+    /// Whether lagtop had already read the group before the user last changed which groups are watched. The collector
+    /// resends past commits after each such change, and this group's commits need no second replay.
     pub predates_selection: bool,
     pub verdict_since: VerdictSince,
-    /// The group's severity and verdict at the last time that its lags were not stale.
+    /// The group's severity and verdict at the last time that its lag data was up to date.
     pub rank_before_stale: Option<(Severity, Verdict)>,
     pub event_reporter: EventReporter,
     pub plan_figures: Option<StablePlanInputs>,
     pub experience: ConsumerObservations,
-    /// Set while the group is inactive, so that polls can update its view without computing a new verdict.
+    /// The group's last offsets, stored while it has no members and no new commits. With them, a poll can update the
+    /// group's lags without computing a new verdict.
     pub rest: Option<Box<RestingGroup>>,
 }
 
@@ -61,14 +62,16 @@ impl GroupMemory {
         }
     }
 
-    /// The time at which the previous process last read the group, and the incident that was open at that time.
+    /// From the state that an earlier run of lagtop saved: when that run last read the group, and the incident that was
+    /// open then. `started` is the wall-clock time at which this run started.
     pub(super) fn resumed_incidents(&self, started: Option<Wall>) -> Option<(At, Incidents)> {
         let (saved, started) = self.tracker.learned.resumed.as_deref().zip(started)?;
         Some((started.when(saved.seen), Incidents::resume(saved, started)?))
     }
 
-    /// Whether an incident has been open for long enough to have paged someone. Backfilled time does not count, because
-    /// a dormant group seems to have a problem until the coordinator log shows when the group was last used.
+    /// Whether the group has an incident that has been open for long enough to have paged someone. Reconstructed
+    /// history does not count, because an unused group seems to have a problem until `__consumer_offsets` shows its
+    /// last use.
     pub(super) fn has_lasting_incident(&self, now: At) -> bool {
         let Some(open) = self.incidents.open() else { return false };
         let is_resumed = self.tracker.learned.resumed.as_ref().is_some_and(|saved| saved.incident.is_some());

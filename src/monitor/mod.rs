@@ -67,7 +67,7 @@ pub use crate::tuning::DRAIN_WITHIN;
 pub use preferences::{KEEP, Preferences};
 pub(crate) use resume::SavedState;
 
-/// Turns a stream of frames into the [`View`] that screens and reports show.
+/// Turns the collector's stream of frames (snapshots and events) into the [`View`] that screens and reports show.
 #[derive(Debug, Clone, Default)]
 pub struct Monitor {
     /// The user's settings, without the rules for single groups, which are in `rules`.
@@ -76,13 +76,14 @@ pub struct Monitor {
     /// The newest data of the cluster: brokers, topics, offsets and problems. The groups are in `groups`.
     cluster_state: Snapshot,
     groups: GroupsById,
-    /// The groups whose subscription and hash the metadata watch must check when they are next rebuilt.
+    /// The groups whose subscription and metadata hash (KIP-1101) must be checked for changes at their next rebuild.
     needs_metadata_check: BTreeSet<Name>,
     group_memories: HashMap<Name, Box<GroupMemory>>,
     expired_groups: succession::ExpiredGroups,
     unlisted_groups: resume::UnlistedGroups,
     selection: selection::Selection,
-    /// A saved state that replaces what the monitor has learned, and when to apply the state. See [`Self::adopt_at`].
+    /// A saved state that will replace what the monitor has learned about its groups, and the time at which that
+    /// happens. See [`Self::adopt_at`].
     scheduled_state: Option<(At, Arc<SavedState>)>,
     shared_causes: SharedCauses,
     logs: logs::Logs,
@@ -97,7 +98,8 @@ pub struct Monitor {
     log_reach: Reach,
     /// The number of finished polls, and the times of the last two polls.
     polls: PollTimes,
-    /// The brokers and topics that all packed groups share; `None` if this monitor does not pack groups.
+    /// The broker and topic metadata that is shared by all groups stored in compact (packed) form; `None` if this
+    /// monitor does not use that form.
     packing_metadata: Option<Arc<Snapshot>>,
     /// The sorted ids of the groups that a screen shows.
     groups_on_screen: Vec<Name>,
@@ -123,7 +125,8 @@ impl Monitor {
         Self { packing_metadata: Some(Arc::new(brokers_and_topics_of(&self.cluster_state))), ..self }
     }
 
-    /// Sets the sorted ids of the groups that a screen shows. These groups never get the cheap updates of [`rest`].
+    /// Sets the sorted ids of the groups that are on screen. These groups are always rebuilt in full, even if they are
+    /// inactive (see [`rest`]).
     pub(crate) fn set_on_screen(&mut self, groups: &[Name]) {
         groups.clone_into(&mut self.groups_on_screen);
     }
@@ -153,7 +156,7 @@ impl Monitor {
         self.group_memories.get(group).into_iter().flat_map(|memory| memory.lag_curve.samples.iter())
     }
 
-    /// The input and output rates of a group over time, oldest first.
+    /// The produce and consume rates of a group over time, oldest first.
     pub(crate) fn flows(&self, group: &Name) -> Vec<(At, Flow)> {
         self.group_memories.get(group).map(|memory| memory.flow_history.flows()).unwrap_or_default()
     }
@@ -284,7 +287,8 @@ impl Monitor {
         self.selection.is_interrupted = true;
     }
 
-    /// Records that the source has ended: with a permanent `failure`, or else at the end of a recording.
+    /// Records that the data source has ended. `failure` is the cause of a permanent error; `None` means that a
+    /// recording has reached its end.
     pub fn ended(&mut self, failure: Option<Name>) {
         self.refresh(self.view.now, &BTreeSet::new(), Some(&BTreeSet::new()), &mut |_| {});
         match failure {
@@ -294,8 +298,8 @@ impl Monitor {
         }
     }
 
-    /// Whether unselected groups could change the view of the selected groups, by replacing one or by sharing a cause
-    /// with one. A shared cause needs at least two groups with symptoms.
+    /// Whether the view of the groups that `is_selected` accepts may depend on other groups. That is so if a newer
+    /// group may have replaced one of them, or if one of them and another group have problems that may share a cause.
     pub(crate) fn may_depend_on_other_groups(&self, is_selected: &dyn Fn(&Name) -> bool) -> bool {
         let with_symptoms = || self.view.groups.iter().filter(|group| symptoms::may_have_symptoms(group));
         (with_symptoms().any(|group| is_selected(&group.id)) && with_symptoms().count() > 1)
@@ -425,8 +429,8 @@ impl Monitor {
         self.rules.own_group().map(|own| own.id.clone())
     }
 
-    /// A snapshot of the brokers, and of the replicas and offsets of all topics. A view has only the topics that groups
-    /// read.
+    /// A snapshot of the brokers, and of the replicas and offsets of all known topics, including those that no group
+    /// reads.
     pub(crate) fn logs(&self) -> Snapshot {
         Snapshot { offsets: self.cluster_state.offsets.clone(), ..brokers_and_topics_of(&self.cluster_state) }
     }

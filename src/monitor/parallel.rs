@@ -7,7 +7,7 @@ use std::thread;
 use crate::rank::Severity;
 use crate::view::View;
 
-/// Above this number of groups, work is spread over threads and backfills take fewer steps.
+/// Above this number of groups, work is spread over threads, and past commits are replayed in fewer steps.
 pub(super) const MANY_GROUPS_THRESHOLD: usize = 200;
 /// The most threads to use. The number is low because lagtop may share its machine with brokers or consumers.
 const MAX_THREADS: usize = 4;
@@ -29,8 +29,8 @@ pub(super) fn map_chunks_in_parallel<G: Send, R: Send>(
 }
 
 impl View {
-    /// Computes in advance the plans and the advice of all groups with a warning or worse, for an output that shows
-    /// them all.
+    /// Precomputes the proposed assignment and the advice of every group with a warning or worse, for reports that
+    /// print them all.
     pub(crate) fn prepare(&self) {
         let mut troubled: Vec<_> =
             self.groups.iter().filter(|group| group.judgement.severity <= Severity::Warn).collect();

@@ -27,13 +27,14 @@ use crate::rebalances::{GroupEvent, Rebalance};
 use crate::verdict::incident::Incidents;
 use crate::view::{PartitionView, RebalanceView};
 
-/// The shortest history of a partition that is worth a backfill. A shorter history is not one that lagtop requested.
+/// lagtop reconstructs a group's past lag only if the known history of a lagging partition covers at least this time.
 const MIN_BACKFILL_SPAN: Duration = Duration::from_secs(30);
-/// The longest pause between commits that can count as a group's usual rhythm. A group that commits less often gets a
-/// replay step for each commit.
+/// The longest interval between commits that counts as regular committing. When past commits are replayed, a group that
+/// commits less often gets one replay step for each commit.
 const MAX_REGULAR_COMMIT_PAUSE: Duration = Duration::from_secs(60);
 
-/// The topics of these partitions whose history could not be reconstructed, each with the reason from `all`.
+/// The topics of `partitions` whose offset history could not be reconstructed, each with the reason. `all` lists every
+/// such topic in the cluster.
 pub(super) fn topics_without_history(
     all: &BTreeMap<Name, NoPast>,
     partitions: &[PartitionView],
@@ -91,7 +92,8 @@ impl Monitor {
         readers
     }
 
-    /// Replays the historical commits of groups to backfill their lags and verdicts.
+    /// Replays the past commits of groups to reconstruct their earlier lags and verdicts. `coordinators` is the time on
+    /// the group coordinators' clock at which monitoring started.
     fn backfill(&mut self, groups: &BTreeMap<Name, GroupPast>, coordinators: Wall, now: At) {
         let Self { cluster_state, logs, preferences, rules, view, group_memories, history, log_reach, .. } = self;
         let max_data_age = freshness_limit_after(cluster_state.progress.unwrap_or_default());
@@ -131,7 +133,7 @@ impl Monitor {
 struct Backfill<'a> {
     id: &'a Name,
     past: &'a GroupPast,
-    /// The time on the group coordinators' clock at which the frame stream started.
+    /// The time at which monitoring started, according to the clock of the group coordinators.
     coordinator_start_time: Wall,
     /// The group's current members and commits.
     group: &'a GroupFacts,
@@ -277,7 +279,8 @@ impl Backfill<'_> {
         self.past.commits.iter().flat_map(of_topic)
     }
 
-    /// The group's committed offsets at `now`, and each partition's commit count and longest pause since `before`.
+    /// The group's committed offsets at the replayed time `now`. Also returns each partition's number of commits, and
+    /// its longest pause between commits, since the previous replay step at time `before`.
     fn commits_at(&self, before: At, now: At) -> (Commits, CommitsSinceLastStep) {
         let (mut commits, mut since) = (Commits::default(), CommitsSinceLastStep::new());
         for (topic, partition, commit_history) in self.commit_histories() {
@@ -345,8 +348,8 @@ impl Backfill<'_> {
     }
 }
 
-/// Removes most of the replay times after `stopped`. The remaining times are densest right after the stop, where the
-/// verdict changes, and near `now`.
+/// Removes most of the replay steps that follow `stopped`, the time of the group's last activity. The remaining steps
+/// are densest right after that time, where the verdict changes, and close to the present.
 fn thin_out_times_after_stop(times: &mut Vec<At>, stopped: At, now: At) {
     let (newest, mut kept) = (times.last().copied(), stopped);
     times.retain(|at| {
@@ -357,8 +360,8 @@ fn thin_out_times_after_stop(times: &mut Vec<At>, stopped: At, now: At) {
     });
 }
 
-/// Whether the group kept consuming between two stored commits: more commits lay between the two, or `next` came within
-/// twice the usual pause.
+/// Whether the group kept consuming between two consecutive entries of its sampled commit history: either more commits
+/// lay between the two, or the second came within twice the usual commit interval.
 fn kept_consuming(commit: &PastCommit, next: &PastCommit) -> bool {
     let usual = Duration::from_millis(commit.pause_ms.into()).min(MAX_REGULAR_COMMIT_PAUSE);
     next.offset >= commit.offset && (next.count > 1 || next.at.since(commit.at) <= 2 * usual)

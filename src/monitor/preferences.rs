@@ -12,11 +12,11 @@ use crate::tuning::DRAIN_WITHIN;
 pub struct Preferences {
     /// Where a consumer is assumed to start in a partition without a committed offset, as with `auto.offset.reset`.
     pub reset: Reset,
-    /// The assignor whose plan is shown next to the current assignment.
+    /// The assignor that computes the proposed assignment, which is shown next to the current one.
     pub assignor: Assignor,
     /// How many rebalances, within what time, count as a rebalance storm.
     pub storm: Storm,
-    /// The thresholds above which a group lags.
+    /// The lag thresholds above which a group is reported as lagging.
     pub thresholds: Rules,
     /// How far back the history of lags and commits reaches.
     pub keep: Duration,

@@ -41,7 +41,8 @@ pub(super) struct RefreshPass<'a> {
     pub topics_without_history: &'a BTreeMap<Name, NoPast>,
     pub polls: PollTimes,
     pub log_reach: Reach,
-    /// The brokers and topics that all packed groups share; `None` if the monitor does not pack groups.
+    /// The broker and topic metadata that is shared by all groups stored in compact (packed) form; `None` if the
+    /// monitor does not use that form.
     pub packing_metadata: Option<&'a Arc<Snapshot>>,
     pub groups_on_screen: &'a [Name],
     pub topic_cache: TopicCache,
@@ -52,7 +53,7 @@ pub(super) struct RefreshPass<'a> {
     pub selection: &'a Selection,
     pub shared_causes: &'a mut SharedCauses,
     pub history: &'a mut History,
-    /// The events that the verdicts of this pass have caused.
+    /// The events, such as verdict changes, that rebuilding the groups has produced so far.
     pub events: Vec<GroupEvent>,
 }
 
@@ -259,8 +260,8 @@ impl RefreshPass<'_> {
     }
 }
 
-/// Moves the groups whose ids sort before `id` from `groups` to `passed`. Then takes and returns the group `id`, if
-/// present.
+/// Advances the sorted iterator `groups` to the group with this id, and returns that group if it is present. The
+/// skipped groups are appended to `passed`.
 fn advance_to_group(
     id: &Name,
     groups: &mut vec::IntoIter<Arc<GroupView>>,

@@ -18,11 +18,12 @@ use crate::rank::{Severity, Verdict};
 use crate::view::packed::update::{PolledTopic, RowUpdate, aged_time_lag};
 use crate::view::{GroupView, PartitionView};
 
-/// The longest time for which an inactive group gets only cheap updates, without a new verdict. The group's verdict and
-/// commits must also have been unchanged for this long before the cheap updates start.
+/// How often an inactive group (no members, no new commits) is rebuilt with a new verdict. In between, polls only
+/// adjust its lags. The verdict and the commits must also be unchanged for this long before a group counts as inactive.
 const MAX_REST_DURATION: Duration = Duration::from_secs(30);
 
-/// The offsets of an inactive group, against which each poll is compared to decide whether a cheap update is enough.
+/// The last offsets of a group that has no members and no new commits. Each poll is compared with them to decide
+/// whether adjusting the lags is enough, or the group needs a new verdict.
 #[derive(Debug, Clone)]
 pub(super) struct RestingGroup {
     began: At,
@@ -39,8 +40,8 @@ struct RestingPartition {
     can_grow_without_rebuild: bool,
 }
 
-/// The offsets and write rates of the topics that this poll has needed so far; `None` for a topic that was not read in
-/// full.
+/// A cache of each topic's offsets and produce rates in the current poll. An entry is `None` if the poll lacks a
+/// current end offset for some partition of the topic.
 pub(super) type TopicCache = BTreeMap<Name, Option<Arc<PolledTopic>>>;
 
 impl PolledTopic {

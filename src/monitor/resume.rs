@@ -21,13 +21,13 @@ use crate::rank::Severity;
 use crate::tuning::{COMPLETE, LEARNED_WAIT_RETENTION, PAGES_AFTER, VANISHED_GROUP_RETENTION};
 use crate::verdict::incident::Incidents;
 
-/// The most partitions that are saved for one group, unless more of its topics have problems. The worst partitions
-/// decide the verdict, and the next process finds the others again.
+/// The most partitions of one group that are saved for the next run of lagtop, worst first. The limit is exceeded if
+/// that is needed to save one partition of each topic that has a problem.
 const MAX_SAVED_PARTITIONS: usize = 8;
-/// The most groups that the monitor remembers after they vanished while critical.
+/// The most groups that the monitor remembers after they disappeared from the cluster with a critical severity.
 const MAX_VANISHED_GROUPS: usize = 1000;
-/// How far the clocks of two processes may differ. A replay ignores state that was saved more than this after the
-/// replayed time.
+/// How far the clocks of two runs of lagtop may differ. The replay of a recording ignores saved state that is newer
+/// than the replayed time by more than this.
 const MAX_CLOCK_SKEW: Duration = Duration::from_secs(300);
 
 /// What lagtop has learned about the groups of one cluster. Recordings store this type, so its field names must not
@@ -43,23 +43,27 @@ pub(crate) struct SavedState {
 pub(super) struct UnlistedGroups {
     /// The saved states of all clusters, kept until the cluster's id shows which state applies.
     states_of_all_clusters: Option<Arc<Vec<SavedState>>>,
-    /// The saved states of the groups outside the first selection, kept until the selection changes.
+    /// The saved states of the groups that the user did not select at startup, kept in case the user selects them
+    /// later.
     unselected_states: Option<Arc<Vec<SavedState>>>,
-    /// Whether the source is a live cluster. Then a saved entry with a future time only shows that a clock is wrong.
+    /// Whether the data comes from a live cluster, as opposed to a recording. With a live cluster, saved state that is
+    /// dated in the future is still used, because it only means that a clock is wrong.
     is_live: bool,
     /// The groups whose saved entries are newer than the replayed recording. The replay must not overwrite those
     /// entries.
     saved_after_recording: BTreeSet<Name>,
     /// The saved groups that the cluster has not listed yet. Clones of a monitor share this state.
     not_yet_listed: Option<Arc<SavedState>>,
-    /// The resumed groups whose saved record timestamps are not yet copied into the history of the partition logs.
+    /// The groups restored from saved state whose saved record timestamps must still be copied into the offset history
+    /// of their partitions.
     awaiting_record_times: Vec<Name>,
-    /// The groups that vanished while they were critical.
+    /// The groups that disappeared from the cluster while their severity was critical.
     vanished: BTreeMap<Name, SavedGroup>,
 }
 
 impl UnlistedGroups {
-    /// Remembers a group that the cluster no longer lists as vanished, if the group was critical to the end.
+    /// Called for a group that the cluster no longer lists. Remembers the group if its severity was critical until it
+    /// disappeared. `started` is the wall-clock time at which monitoring started.
     pub(super) fn remember_if_critical(&mut self, id: &Name, memory: &GroupMemory, started: Wall, now: At) {
         if memory.incidents.was_critical_until_it_vanished(now) {
             self.add_vanished(id, SavedGroup::new(&memory.tracker.learned, None, started.at(now)), started.at(now));
@@ -89,8 +93,9 @@ impl UnlistedGroups {
 }
 
 impl Monitor {
-    /// Makes the monitor continue from the one of `states` that belongs to its cluster. All groups in that state must
-    /// be selected, because a critical group that is not listed counts as vanished.
+    /// Makes the monitor continue from the saved state of its cluster; `states` has one entry for each cluster.
+    /// `is_live` is false for a recording. The state must hold only selected groups, because a saved critical group
+    /// that does not appear is reported as vanished.
     pub(crate) fn resuming_from_saved_states(mut self, states: Vec<SavedState>, is_live: bool) -> Self {
         (self.unlisted_groups.states_of_all_clusters, self.unlisted_groups.is_live) = (Some(Arc::new(states)), is_live);
         self
@@ -102,8 +107,9 @@ impl Monitor {
         self
     }
 
-    /// Prepares a monitor that has skipped polls to receive every poll. The groups in `state` restart from their saved
-    /// state. Other groups keep their ages and incidents, but forget their pace. The next snapshot must be full.
+    /// Prepares a monitor that has fast-forwarded through a recording to process every poll again. The groups in
+    /// `state` restart from their saved state. Other groups keep their incidents and record ages, but forget their
+    /// rates and commit intervals. The next snapshot must be a full one.
     pub(crate) fn restart_groups(&mut self, state: SavedState) {
         self.group_memories.retain(|id, _| !state.groups.contains_key(id));
         self.group_memories.values_mut().for_each(|memory| memory.tracker.forget_rates_and_commit_intervals());
@@ -201,8 +207,8 @@ impl Monitor {
         }
     }
 
-    /// Copies the saved write times of records that are still unread into the history of the partition logs. This waits
-    /// for the collector's own timestamp search, whose results are checked against the observed offsets.
+    /// Copies the saved timestamps of unconsumed records into the offset history of their partitions. Does nothing
+    /// until every group has been polled, so that the collector's own lookup of offsets by timestamp is applied first.
     pub(super) fn restore_record_times(&mut self) {
         if !self.has_seen_all() {
             return;
@@ -223,7 +229,7 @@ impl Monitor {
         }
     }
 
-    /// The state from which the next process can continue; `None` until the cluster has answered.
+    /// The state to save so that the next run of lagtop can continue from it; `None` until the cluster has answered.
     pub(crate) fn saved_state(&self) -> Option<SavedState> {
         let cluster_id = self.view.cluster.id.clone();
         let started = self.view.started?;
@@ -285,7 +291,8 @@ impl Monitor {
     }
 }
 
-/// Whether a saved group that is not listed counts as vanished.
+/// Whether a saved group that the cluster no longer lists should be reported as vanished. That is so if the group was
+/// recently seen with a lasting critical incident, or was recently marked as vanished.
 fn has_vanished(saved: &SavedGroup, now: Wall) -> bool {
     if saved.vanished {
         return now.since(saved.seen) <= VANISHED_GROUP_RETENTION;

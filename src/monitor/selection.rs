@@ -10,21 +10,22 @@ use crate::frame::Extent;
 use crate::model::{At, Name, Snapshot, Wall};
 use crate::rebalances::{GroupEvent, GroupEventKind, Reach};
 
-/// The most groups that get an event when they leave the selection together. Thousands of events would push all others
-/// out of the feed.
+/// When the user stops watching many groups at once, at most this many get an event. Thousands of events would push all
+/// others out of the list of recent events.
 const MAX_DESELECTION_EVENTS: usize = 100;
 
 /// Tracks changes to the set of groups that the user watches.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Selection {
-    /// The groups that have left the selection, each with the time at which it left.
+    /// The groups that the user has stopped watching, each with the time at which that happened.
     deselected: BTreeMap<Name, Wall>,
-    /// The groups that are selected again, each with the time at which it had left. An entry stays until lagtop knows
-    /// how far back it has read the coordinator log.
+    /// The groups that the user watches again, each with the time at which watching had stopped. An entry stays until
+    /// lagtop knows how far back it has read `__consumer_offsets`.
     reselected: BTreeMap<Name, Wall>,
-    /// The time of the last change of the selection that a frame announced.
+    /// When the set of watched groups last changed, as announced by the collector.
     announced_at: Option<At>,
-    /// A change of the selection that waits for the next full snapshot, which shows the groups that are left out.
+    /// A change to the set of watched groups that is not applied yet. The next full snapshot shows which groups are no
+    /// longer watched.
     pending_change: Option<SelectionChange>,
     /// Whether the source was interrupted, and no poll has ended since.
     pub is_interrupted: bool,
@@ -32,12 +33,12 @@ pub(super) struct Selection {
     all_groups_read_at: Option<At>,
 }
 
-/// How certain it is that the selection has changed, the least certain first.
+/// How certain it is that the set of watched groups has changed. The variants go from least to most certain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum SelectionChange {
-    /// Another process continues the recording, and may have a different selection that no frame announces.
+    /// A new lagtop process has continued the recording, and may watch other groups without announcing it.
     Possible,
-    /// A frame has announced the change.
+    /// The collector has announced that the set of watched groups changed.
     Announced,
 }
 
@@ -66,13 +67,13 @@ impl Selection {
 }
 
 impl Monitor {
-    /// Whether a group is missing from the view only because it has left the selection.
+    /// Whether a group is missing from the view only because the user has stopped watching it.
     pub(crate) fn is_deselected(&self, id: &Name) -> bool {
         self.selection.is_deselected(id)
     }
 
-    /// Detects a change of the selection in a snapshot that is not applied yet. A change is announced as a problem,
-    /// which this function removes from the snapshot.
+    /// Checks a new snapshot for a change to the set of watched groups. The collector announces such a change with a
+    /// special entry in the snapshot's `problems`, which this function removes.
     pub(super) fn detect_selection_change(&mut self, snapshot: &mut Snapshot, extent: Extent, at: At) {
         let selection = &mut self.selection;
         if let Some(problems) = &mut snapshot.problems
@@ -105,8 +106,8 @@ impl Monitor {
         }
     }
 
-    /// Applies a pending change of the selection: the groups that the full snapshot lacks count as deselected, not as
-    /// deleted.
+    /// Applies a pending change to the set of watched groups. Groups that are missing from the snapshot `full` then
+    /// count as unwatched rather than deleted.
     fn apply_pending_selection(&mut self, full: &Snapshot, at: At) {
         let change = self.selection.pending_change.take();
         let missing =

@@ -12,7 +12,8 @@ use crate::model::{At, GroupState, Name};
 /// The most expired groups that the monitor remembers.
 const MAX_EXPIRED_GROUPS: usize = 1000;
 
-/// The groups that most recently vanished with unread records, each with the time and with how the group was used.
+/// The groups that most recently disappeared from the cluster with unconsumed records, each with the time and with its
+/// usage history, which is restored if the group returns.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ExpiredGroups(BTreeMap<Name, (At, Usage)>);
 
@@ -37,8 +38,8 @@ pub(super) fn may_have_successor(id: &Name, group: &GroupFacts) -> bool {
 }
 
 impl Monitor {
-    /// Marks each empty group in `touched` as superseded if a newer group reads the same topics, and the two ids differ
-    /// only in their UUID.
+    /// Marks an empty group as superseded if a newer group reads the same topics, and the two ids differ only in their
+    /// UUID. Checks only the groups in `touched`, which have new data.
     pub(super) fn mark_superseded_groups(&mut self, touched: &BTreeSet<Name>) {
         let tracker = |id: &Name| self.group_memories.get(id).map(|memory| &memory.tracker);
         let usage = |id: &Name| tracker(id).map(|tracker| &tracker.usage);

@@ -19,13 +19,14 @@ pub enum Breakdown {
     Brokers,
 }
 
-/// The variants of [`Breakdown`], and one more for owners. `Breakdown` is released, so it cannot get that variant.
+/// The key by which totals are split into rows: topic, host, broker or owning team. This type exists because adding a
+/// variant for teams to the public [`Breakdown`] would break the API.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Dimension {
     Topics,
     Hosts,
     Brokers,
-    /// One row for each owner of groups. Groups without an owner share a row with an empty name.
+    /// One row for each team that owns groups. Groups without an owning team share a row with an empty name.
     Owners,
 }
 
@@ -67,14 +68,14 @@ pub struct Slice {
     pub rates: Rates,
 }
 
-/// Accumulates the totals of one [`Slice`].
+/// Accumulates one [`Slice`]: the totals of all groups for one topic, host, broker or owning team.
 #[derive(Default)]
 struct SliceBuilder {
     slice: Slice,
     time_lags: Vec<TimeLag>,
     /// For each topic, the partition numbers in ascending order, each with the partition's write rate.
     write_rates: BTreeMap<Name, Vec<(i32, Option<Rate>)>>,
-    /// The partitions that may have traffic, and whose write rate is unknown to at least one group.
+    /// The partitions that may have traffic, but for which at least one group has no measured produce rate.
     without_write_rate: Vec<(Name, i32)>,
     lacks_consume_rate: bool,
 }

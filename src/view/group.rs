@@ -62,7 +62,8 @@ pub struct GroupView {
     pub members: Vec<MemberView>,
     /// The partitions that the group commits to, owns or subscribes to, sorted by topic and number.
     pub partitions: Vec<PartitionView>,
-    /// A compact form that replaces `members`, `partitions` and `basis`. Only the dashboard and the exporter use it.
+    /// The group's partitions in a memory-saving form. While this is set, `members`, `partitions` and `basis` are
+    /// empty. Only the dashboard and the exporter use this form.
     pub packed: Option<Box<PackedRows>>,
     pub totals: LagTotals,
     /// The number of members without partitions.
@@ -88,7 +89,7 @@ pub struct GroupView {
     pub trend_gaps: u64,
     /// The time from the first sample of `trend` to the last.
     pub trend_span: Duration,
-    /// Whether the lag is rising or falling, for the consumer that is doing worst.
+    /// Whether the lag of the group's worst-performing consumer is rising or falling.
     pub direction: Direction,
     /// The age of the oldest unread record in the group's partitions.
     pub time_lag: TimeLag,
@@ -120,8 +121,8 @@ pub struct GroupView {
 }
 
 impl GroupView {
-    /// The reasoning behind the group's severity. It is stored in `lazy_advice`, because `GroupView` is released and
-    /// cannot get a new field.
+    /// The reasoning behind the group's severity. It is stored in `lazy_advice`, because a new field in `GroupView`
+    /// would break the public API.
     pub(crate) fn assessment(&self) -> &Assessment {
         &self.lazy_advice.assessment
     }
@@ -139,7 +140,8 @@ impl GroupView {
         self.totals.behind().or_else(|| self.totals.was_behind())
     }
 
-    /// Whether the group is OK but will not stay so: its lag grows, and it receives more than its capacity.
+    /// Whether the group's verdict is still OK, although its lag grows and records are produced faster than it can
+    /// consume them.
     pub fn is_falling_behind(&self) -> bool {
         self.judgement.verdict == Verdict::Ok && self.is_overloaded()
     }
@@ -173,8 +175,9 @@ impl GroupView {
         NameParts::of(who).name_among(self.members.iter().map(MemberView::name_parts))
     }
 
-    /// The number of rebalances to show for a rebalance storm; `None` without a storm. With a window of five minutes,
-    /// the number includes second rounds and deployments, which do not count towards the storm's threshold.
+    /// The number of recent rebalances to display while the group rebalances too often (a storm); `None` otherwise. If
+    /// the storm window is five minutes, the number also includes follow-up rebalances and those of deployments, which
+    /// do not count towards the storm threshold.
     pub(crate) fn storm_count(&self) -> Option<usize> {
         let frequency = &self.rebalances.frequency;
         frequency

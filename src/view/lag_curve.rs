@@ -12,7 +12,7 @@ const CHART_POINTS: u32 = 60;
 const CHART_SPAN: Duration = Duration::from_secs(600);
 /// The most lag samples that are kept for one group. A sample takes 16 bytes.
 const MAX_SAMPLES: usize = 256;
-/// The most gaps that are kept for one group.
+/// The most periods without lag data that are remembered for one group.
 const MAX_GAPS: usize = 32;
 
 #[derive(Debug, Clone, Default)]
@@ -35,8 +35,9 @@ pub(crate) struct LagChart {
 }
 
 impl LagCurve {
-    /// Adds the total `lag` of these partitions as a sample, unless more partitions have an unknown lag than in the
-    /// last sample. Samples that are more than `max_interval` apart have a gap between them.
+    /// Adds `lag`, the total lag of `partitions`, as a sample. Skips the sample if more partitions have an unknown lag
+    /// than last time. An interval longer than `max_interval` is recorded as a gap, and `keep` is how long samples are
+    /// kept.
     pub(crate) fn record(
         &mut self,
         lag: Option<u128>,
@@ -68,7 +69,8 @@ impl LagCurve {
         self.samples.push(at, lag, keep, MAX_SAMPLES);
     }
 
-    /// Adds a sample of the total lag that covers the same partitions as the last sample. Never records a gap.
+    /// Adds a sample of the total lag without checking for missing data. The total must cover the same partitions as
+    /// the last sample. `keep` is how long samples are kept.
     pub(crate) fn extend(&mut self, at: At, lag: Option<u128>, keep: Duration) {
         if let Some(lag) = lag.and_then(|lag| i64::try_from(lag).ok()) {
             self.samples.push(at, lag, keep, MAX_SAMPLES);

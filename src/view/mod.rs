@@ -64,7 +64,7 @@ pub struct View {
     /// The wall-clock time at which the frame stream started; `None` before the first frame.
     pub started: Option<Wall>,
     pub cluster: ClusterView,
-    /// The last switch to another cluster. All other fields describe the new cluster.
+    /// Set if the cluster id changed while lagtop was running. All other fields then describe the new cluster.
     pub switched: Option<Switched>,
     pub feed: Feed,
     pub listing: Option<Listing>,
@@ -74,7 +74,7 @@ pub struct View {
     /// The selected groups, sorted by group id.
     pub groups: Vec<Arc<GroupView>>,
     pub problems: Arc<Vec<Problem>>,
-    /// The assignor whose plans are shown next to the current assignments.
+    /// The assignor that computes the proposed assignments, which are shown next to the current ones.
     pub assignor: Assignor,
     /// Events of all groups, newest first, at most 1000.
     pub events: Arc<Vec<Arc<GroupEvent>>>,
@@ -145,8 +145,9 @@ pub enum Feed {
     },
 }
 
-/// The last time at which data from `reported_at` was known to be current. The coordinator log reports only changes, so
-/// the data of a group that `follows_log` is current up to the last read of the log.
+/// The last time at which a group's data was known to be current. `reported_at` is when the data arrived. If the group
+/// is read from `__consumer_offsets` (`follows_log`), every change would show there, so the data is current up to the
+/// last read of that log.
 pub(crate) fn last_confirmed_at(reported_at: Option<At>, follows_log: bool, log: Option<&LogProgress>) -> Option<At> {
     let reported_at = reported_at?;
     match log {
@@ -156,7 +157,7 @@ pub(crate) fn last_confirmed_at(reported_at: Option<At>, follows_log: bool, log:
 }
 
 impl View {
-    /// The problem that names the patterns of `--group` which match no group.
+    /// The reported problem, if any, that lists the `--group` patterns that match no group.
     pub(crate) fn unmatched_patterns(&self) -> Option<&Problem> {
         self.problems.iter().find(|problem| problem.is_unmatched_pattern())
     }

@@ -40,7 +40,8 @@ pub struct MemberView {
     pub totals: LagTotals,
     /// Why the member has no partitions; `None` unless the member is idle.
     pub idle: Option<IdleReason>,
-    /// Whether the reason in `idle` assumes that every member subscribes to all of the group's assigned topics.
+    /// Whether the explanation of why the member is idle rests on an assumption, because subscriptions are unknown:
+    /// that every member subscribes to all of the group's assigned topics.
     pub idle_assumed: bool,
     /// Whether the member's current assignment differs from its target assignment (KIP-848).
     pub reconciling: bool,
@@ -143,7 +144,7 @@ pub struct PartitionView {
     /// Whether the consumer may delay records on purpose: the partition's time lag is steady, and no partition of the
     /// topic is read without delay.
     pub may_wait: bool,
-    /// The evidence of how the partition's committed offset moves.
+    /// Observations about the partition's committed offset, such as how long it has stalled and whether it moved back.
     pub signs: CommitSigns,
     #[serde(skip)]
     pub judgement: Judgement,
@@ -170,7 +171,7 @@ pub struct Rates {
 }
 
 impl PartitionView {
-    /// The lag without the records that count as lag only because the consumer commits rarely.
+    /// The partition's lag minus the records that count as lag only because the consumer's next commit is not due yet.
     pub(crate) fn lag_at_commit(&self) -> Option<u64> {
         Some(self.lag.records()?.saturating_sub(self.rates.since_commit))
     }

@@ -9,7 +9,7 @@ use crate::rank::{Severity, Verdict};
 
 use super::{GroupView, Rates};
 
-/// If a verdict returns after another one that lasted at most this long, the first verdict keeps its start time. Right
+/// If a group's verdict changes and changes back within this time, the original verdict keeps its start time. Right
 /// after an outage, for example, lagtop needs the next commit to distinguish a stalled consumer from a stopped one.
 const MAX_INTERRUPTION: Duration = Duration::from_secs(10);
 
@@ -34,7 +34,7 @@ struct VerdictStart {
 }
 
 impl VerdictSince {
-    /// Returns the state after a poll at `now` that gave this verdict.
+    /// Returns the updated verdict start times, given that the poll at time `now` produced `verdict`.
     #[must_use]
     pub fn then(self, verdict: Verdict, now: At) -> Self {
         let begun = |may_have_begun_earlier| Some(VerdictStart { verdict, at: now, may_have_begun_earlier });
@@ -55,7 +55,7 @@ impl VerdictSince {
         Self { current: begun(first), interruption: None, previous: self.current.map(|current| (current, now)) }
     }
 
-    /// Returns a state that keeps the current verdict only if that verdict began before `at`.
+    /// Forgets all verdict start times, except that of the current verdict if it began before the time `at`.
     #[must_use]
     pub fn held_at(self, at: At) -> Self {
         Self { current: self.current.filter(|since| since.at < at), ..Self::default() }
@@ -82,7 +82,7 @@ pub struct Tally {
     pub dormant: usize,
 }
 
-/// What one group adds to a [`Tally`].
+/// One group's contribution (verdict, lag and rates) to the summary of all groups, which is a [`Tally`].
 #[derive(Debug, Clone, Default, PartialEq)]
 #[allow(clippy::struct_excessive_bools)] // they are independent
 pub struct TallyPart {
@@ -111,7 +111,7 @@ pub(crate) struct Counts {
     pub storms: usize,
 }
 
-/// [`Counts`] in which a group with stale data has the severity from before its data became stale.
+/// The number of groups with each severity, where a group with stale data counts with its last known severity.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct CountsBeforeStale(pub Counts);
 

@@ -53,8 +53,8 @@ impl Monitor {
         }
     }
 
-    /// Ends the cheap updates of an inactive group (see [`crate::monitor::rest`]), so that its next update computes a
-    /// new verdict.
+    /// Makes the next poll rebuild this group in full, with a new verdict. Otherwise, polls only adjust the lags of an
+    /// inactive group (see [`crate::monitor::rest`]).
     pub(in crate::monitor) fn end_rest(&mut self, id: &Name) {
         self.group_memories.get_mut(id).into_iter().for_each(|memory| memory.rest = None);
     }
@@ -77,8 +77,8 @@ impl Monitor {
             .for_each(|metadata| *metadata = Arc::new(brokers_and_topics_of(&self.cluster_state)));
     }
 
-    /// The groups that a partial snapshot names, and those that read a topic in the snapshot. New problems affect all
-    /// groups.
+    /// The groups that occur in the partial snapshot `delta`, or that read a topic in it. If the snapshot has a new
+    /// list of problems, such as failed requests, all groups are returned.
     pub(in crate::monitor) fn groups_affected_by(&self, delta: &Snapshot) -> BTreeSet<Name> {
         let topics: BTreeSet<&Name> = delta.topics.keys().chain(delta.offsets.keys()).collect();
         let named = delta.groups.keys().chain(&delta.gone_groups);
@@ -88,8 +88,8 @@ impl Monitor {
         named.chain(self.groups_reading(&topics)).cloned().collect()
     }
 
-    /// The groups outside `touched` whose commits are stale at `now`. Such groups need a rebuild although no snapshot
-    /// names them, as happens while no broker answers.
+    /// The groups whose committed offsets were last read too long ago, as happens while no broker answers. These groups
+    /// need a rebuild even without new data. The groups in `touched` are rebuilt anyway, and are left out.
     pub(in crate::monitor) fn groups_with_stale_commits(&self, now: At, touched: &BTreeSet<Name>) -> Vec<Name> {
         let max_data_age = freshness_limit_after(self.cluster_state.progress.unwrap_or_default());
         let overdue = self.groups.iter().filter(|(id, group)| {

@@ -17,7 +17,7 @@ use crate::view::packed::layout::GroupLayout;
 /// The newest data of each selected group, by group id.
 pub(super) type GroupsById = BTreeMap<Name, Box<GroupFacts>>;
 
-/// The newest data that frames have reported about a group. The public fields correspond to those of [`Group`].
+/// The newest data that the collector has reported about a group. The public fields correspond to those of [`Group`].
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupFacts {
     pub kind: GroupKind,
@@ -94,7 +94,7 @@ impl GroupFacts {
         }
     }
 
-    /// Converts the data back to the [`Group`] that frames carry.
+    /// Converts the data back to a [`Group`], the form in which snapshots carry it.
     pub(super) fn to_model(&self) -> Group {
         Group {
             kind: self.kind.clone(),
@@ -135,8 +135,8 @@ impl GroupFacts {
         }
     }
 
-    /// The group's partitions with their owners and leaders. The result is cached, so call [`Self::invalidate_layout`]
-    /// whenever the topics of `facts` change.
+    /// The group's partitions, each with its assigned member and its leader. `facts` supplies the topic metadata. The
+    /// result is cached, so call [`Self::invalidate_layout`] whenever that metadata changes.
     pub(super) fn layout(&self, facts: &Snapshot) -> &Arc<GroupLayout> {
         self.layout.get_or_init(|| Arc::new(GroupLayout::of(self, &facts.topics)))
     }

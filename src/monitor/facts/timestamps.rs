@@ -9,27 +9,29 @@ use std::time::Duration;
 use crate::evidence::logs::Logs;
 use crate::model::{At, GroupPast, Name, NoPast, Past};
 
-/// The shortest period without writes that the collector's timestamp search can detect.
+/// The shortest period without produced records that lagtop can detect by looking up a topic's offsets by timestamp.
 const MIN_DETECTABLE_SILENCE: Duration = Duration::from_secs(55);
-/// A period without writes of this length covers the whole hour that the timestamp search examines.
+/// lagtop looks up offsets by timestamp for the last hour. A topic without records for this long counts as idle for
+/// that whole hour.
 const WHOLE_SEARCH_SILENCE: Duration = Duration::from_secs(3500);
-/// The longest time after the first poll in which a write disproves that a topic was silent. For a short silence, the
-/// time is a tenth of the silence.
+/// If record timestamps say that a topic is idle, but its log grows soon after the first poll, lagtop distrusts the
+/// timestamps. "Soon" is a tenth of the apparent idle time, and at most this long.
 const MAX_DISPROOF_WINDOW: Duration = Duration::from_secs(60);
-/// How long a topic without recent timestamps must receive no writes before lagtop backfills a running group that reads
-/// it.
+/// If a topic has no record timestamp in the last hour, lagtop watches it for this long to confirm that it is idle.
+/// Only then does lagtop reconstruct the lag history of a running group that reads the topic.
 const SILENCE_CONFIRMATION_TIME: Duration = Duration::from_secs(5);
 /// A group counts as running if its committed offset advanced within this time.
 const MAX_RUNNING_COMMIT_AGE: Duration = Duration::from_secs(660);
 /// How far the clocks of producers and coordinators may differ.
 const MAX_CLOCK_SKEW: Duration = Duration::from_secs(30);
 
-/// Checks whether the history that record timestamps give is believable, and holds back history that is not confirmed
-/// yet.
+/// Checks past log end offsets, which lagtop derives from record timestamps, against observed offsets and commits.
+/// Delays the use of a group's history until the check is done.
 #[derive(Debug, Clone, Default)]
 pub(in crate::monitor) struct TimestampCheck {
     silences: BTreeMap<Name, ApparentSilence>,
-    /// The commit histories of groups whose backfill waits for [`SILENCE_CONFIRMATION_TIME`].
+    /// The commit histories of groups that read an apparently idle topic. They are used only after the topic was
+    /// watched for [`SILENCE_CONFIRMATION_TIME`].
     deferred_history: Past,
 }
 
@@ -40,14 +42,14 @@ struct ApparentSilence {
     disproof_window: Duration,
     /// Whether the topic has no record with a timestamp in the last hour.
     covers_whole_search: bool,
-    /// Each partition's number and its log end offset during the silence.
+    /// Each partition's number, and the log end offset at which the partition seems to have stopped growing.
     ends: Vec<(i32, i64)>,
 }
 
 impl TimestampCheck {
-    /// Removes from `past` the history that is disproved or not confirmed yet, and adds history that has waited long
-    /// enough. Call this before `past` is applied to `logs`. Returns the disproved topics, each with the time from
-    /// which lagtop has observed its log end offsets.
+    /// Removes from `past` the offset history that observations contradict, and delays or releases the commit histories
+    /// that wait for this check. Call this before `past` is applied to `logs`. Returns the topics whose timestamps
+    /// proved too old, each with the time from which lagtop has observed its log end offsets.
     pub(in crate::monitor) fn remove_unreliable_history(
         &mut self,
         past: &mut Past,

@@ -12,7 +12,7 @@ use crate::rebalances::membership::has_lost_last_subscriber_for_good;
 use crate::rebalances::{Asked, Committed, GroupEventKind, History, Pace, Poll, Reach};
 use crate::view::{GroupView, PartitionView, RebalanceView, last_confirmed_at};
 
-/// The times of the last two polls. They bound the time of a change: the old state still held at the earlier poll.
+/// The times of the last two polls. A change that the latest poll finds must have happened between the two.
 #[derive(Debug, Clone, Copy, Default)]
 pub(in crate::monitor) struct PollTimes {
     count: u64,
@@ -38,15 +38,15 @@ impl PollTimes {
         }
     }
 
-    /// The last time at which the old state was known to hold, for a change that is reported at `at`.
+    /// For a change of a group's state that is reported at time `at`, the time of the last poll before the change.
     fn unchanged_until(self, at: At) -> Option<At> {
         // If polls ask for states, the newest poll is the one that is reported now.
         if self.asked.is_some() || self.newest == Some(at) { self.before } else { self.newest }
     }
 }
 
-/// Converts the group's newest description into the input of the rebalance history; `None` without a new description.
-/// `rows` is `None` for an inactive group that is not rebuilt.
+/// Converts the group's newest description into the input for detecting rebalances; `None` if that description was
+/// already processed. `rows` holds the offsets of the group's partitions, and is `None` for an inactive group.
 pub(crate) fn rebalance_poll<'a>(
     (id, group): (&'a Name, &'a GroupFacts),
     rows: Option<&[PartitionPoll<'a>]>,
@@ -105,7 +105,8 @@ pub(crate) fn stable_throughput(group: &GroupView, at: At) -> Option<Pace> {
     Some(Pace { at, consumed: group.rates.consumed?.per_second, written, lag })
 }
 
-/// The summary of the group's rebalances so far. The summary shares its unchanged lists with `before`.
+/// Summarizes the group's rebalances so far. `before` is the previous summary, whose unchanged lists are reused.
+/// `reach` says how far back lagtop has read `__consumer_offsets`.
 pub(crate) fn rebalance_summary(
     history: &History,
     (id, group): (&Name, &GroupFacts),
@@ -126,11 +127,12 @@ pub(crate) fn rebalance_summary(
     history.summary(id, asked, before)
 }
 
-/// After this many records, the read of the coordinator log may have hit its size limit, and may not reach as far back
-/// as requested.
+/// If lagtop has read at least this many records of `__consumer_offsets`, the read may have hit its size limit, and may
+/// cover less history than requested.
 const TRUNCATED_LOG_RECORDS: u64 = 1_900_000;
 
-/// How far back in time lagtop has read the coordinator log.
+/// How far back in time lagtop has read the coordinator log (`__consumer_offsets`). `started` is the wall-clock time at
+/// which monitoring started.
 pub(in crate::monitor) fn log_reach(log: &LogProgress, started: Option<Wall>) -> Reach {
     if log.partitions == 0 || log.caught_up < log.partitions {
         return Reach::Unknown;
@@ -145,7 +147,8 @@ pub(in crate::monitor) fn log_reach(log: &LogProgress, started: Option<Wall>) ->
     Reach::Since(started.at(log.observed_at).minus(Duration::from_millis(back)))
 }
 
-/// Adds one poll to the group's tracker, and returns the evidence from this poll and all earlier polls.
+/// Records one poll's offsets in the group's `memory`, and returns what all polls so far show about the group's
+/// progress. The group's verdict is based on that evidence.
 pub(crate) fn gather_evidence(
     memory: &mut GroupMemory,
     (id, group): (&Name, &GroupFacts),
@@ -204,8 +207,8 @@ pub(crate) fn gather_evidence(
     memory.tracker.observe(&poll, partitions)
 }
 
-/// Adds to `lost` the topics whose last consumer has left for good, and removes the topics that have a subscriber
-/// again.
+/// Updates `lost`, the list of the group's topics without a consumer: adds the topics whose last subscriber has left
+/// permanently, and removes those that have a subscriber again.
 fn update_topics_without_consumer(
     lost: &mut Vec<Name>,
     partitions: &[PartitionPoll<'_>],

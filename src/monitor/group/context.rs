@@ -10,7 +10,8 @@ use crate::evidence::logs::Logs;
 use crate::model::{At, Name, Snapshot, Wall};
 use crate::monitor::preferences::Preferences;
 
-/// For one step of a backfill: the commit count and the longest pause since the previous step, by topic and partition.
+/// By topic and partition: the number of commits, and the longest pause between commits, since the previous step of a
+/// backfill. A backfill replays a group's past commits in steps.
 pub(crate) type CommitsSinceLastStep = BTreeMap<Name, BTreeMap<i32, Between>>;
 
 /// The input for building a group's view that is the same for all groups.
@@ -20,13 +21,13 @@ pub(in crate::monitor) struct BuildContext<'a> {
     pub cluster_state: &'a Snapshot,
     pub logs: &'a Logs,
     pub now: At,
-    /// The wall-clock time at which the frame stream started.
+    /// The wall-clock time at which monitoring started. Values of type `At` count from this time.
     pub started: Option<Wall>,
-    /// The age above which data that every poll reads counts as stale.
+    /// Polled data, such as offsets, counts as stale once it is older than this.
     pub max_data_age: Duration,
     pub preferences: &'a Preferences,
     pub rules: &'a RuleBook,
-    /// The commits since the previous step of a backfill; `None` for a live poll.
+    /// While a group's past commits are replayed, the commits since the previous replay step; `None` for a live poll.
     pub past: Option<&'a CommitsSinceLastStep>,
 }
 

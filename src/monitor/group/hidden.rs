@@ -6,7 +6,8 @@ use crate::monitor::facts::GroupFacts;
 use crate::verdict::Hidden;
 use crate::view::GroupView;
 
-/// What missing ACLs may hide about the group, if anything. `view` must already have the group's problems.
+/// Which of the group's data lagtop may be unable to see because it lacks ACLs, if any. `view.problems` must already be
+/// filled in.
 pub(crate) fn hidden_by_acls(view: &GroupView, group: &GroupFacts, cluster_state: &Snapshot) -> Option<Hidden> {
     let layout = group.layout(cluster_state);
     if layout.denied_topic_count > 0 {

@@ -7,8 +7,8 @@ use crate::model::GroupState;
 use crate::view::packed::layout::GroupLayout;
 use crate::view::{GroupView, PartitionView};
 
-/// If the group is stable, has no backlog and has no member with a measured capacity, sets its idle count, metrics and
-/// drain time, and returns true.
+/// A shortcut for a stable group without a backlog: sets its idle member count, balance metrics and drain time, and
+/// returns true. Returns false for any other group, and if a member's maximum consume rate was measured.
 pub(super) fn summarize_if_keeping_up(group: &mut GroupView, layout: &GroupLayout, speeds: &[Speed]) -> bool {
     let membership = layout.membership;
     let is_settled = group.kind.is_consumer() && group.state == GroupState::Stable && membership.count > 0;
@@ -35,8 +35,8 @@ pub(super) fn summarize_if_keeping_up(group: &mut GroupView, layout: &GroupLayou
     true
 }
 
-/// The partition's lag, if all of the lag is records in flight; `None` if the partition has a backlog, no leader or an
-/// unknown lag.
+/// The partition's lag, if it consists only of recent records that the consumer is about to commit; `None` if the
+/// partition has a backlog, no leader or an unknown lag.
 fn lag_in_flight(partition: &PartitionView) -> Option<u64> {
     match partition.lag {
         _ if partition.leader.is_none() => None,

@@ -36,9 +36,10 @@ use partitions::PolledPartitions;
 /// How much of a group's view to build.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum DetailLevel {
-    /// Build everything, including the members and the plan input.
+    /// Build everything, including the member rows and the input for planning a better assignment.
     Complete,
-    /// Leave out the members and the plan input if the group keeps up, because its totals and verdict do not need them.
+    /// For a group without a backlog, skip the member rows and the input for assignment planning. The group's totals
+    /// and verdict do not need them.
     Summary,
 }
 
@@ -50,7 +51,7 @@ pub(super) struct BuiltGroup {
     pub judged_at: JudgementContext,
 }
 
-/// Adds one poll to the group's `memory`, and returns the group's view with its verdict.
+/// Builds a group's view, including its verdict, from the newest poll, and records that poll in `memory`.
 pub(super) fn build(
     (id, group): (&Name, &GroupFacts),
     polled: PolledPartitions<'_>,
@@ -156,8 +157,9 @@ pub(super) fn build(
     BuiltGroup { view, speeds, judged_at }
 }
 
-/// Completes a view that has only its totals and verdict: adds the members, the plan input, and the verdict of each
-/// row. Only the brokers and topics of `metadata` are read.
+/// Completes a group view that has only its totals and verdict: adds the members, the input for assignment planning,
+/// and the verdict of each partition and member. `speeds` holds the throughput of each member, and `metadata` the
+/// brokers and topics.
 pub(crate) fn add_members_and_row_verdicts(
     view: &mut GroupView,
     described: &FlatGroup,
@@ -204,8 +206,9 @@ fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], me
     view.members = members;
 }
 
-/// Evaluates the current assignment, explains why members are idle, and stores the plan input. If a member's assignment
-/// cannot be decoded, ownership is unknown, so the view gets no metrics, forecast or plan input.
+/// Computes the balance metrics and drain forecasts of the current assignment, explains why members are idle, and
+/// stores `basis`, the input for assignment planning. If a member's assignment cannot be decoded, only the idle members
+/// are explained.
 fn evaluate_assignment(view: &mut GroupView, basis: Basis, members: &mut [MemberView]) {
     let are_assignments_decoded = members.iter().all(|member| member.undecodable.is_none());
     let Answered { metrics, drains, members: forecasts } = basis.now();

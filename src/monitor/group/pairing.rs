@@ -52,8 +52,9 @@ struct CommitSample {
 pub(in crate::monitor) struct LatePartitions {
     /// The recent committed offsets of each partition, oldest first.
     recent_commits: BTreeMap<(Name, i32), Vec<CommitSample>>,
-    /// For each partition, the largest recent [`lag_overestimate`], and when the lag was last overestimated. The value
-    /// is kept because a displayed lag may come from an earlier poll.
+    /// For each partition, the most records by which its lag may recently have been too high (see
+    /// [`lag_overestimate`]), and when that last happened. The value is kept because a displayed lag may come from an
+    /// earlier poll.
     lag_overestimates: BTreeMap<(Name, i32), (u64, At)>,
 }
 
@@ -67,8 +68,8 @@ impl LatePartitions {
         });
     }
 
-    /// Whether all log end offsets of a topic were read right after the commits, as in every poll of a healthy cluster.
-    /// Then the topic's partitions need no pairing.
+    /// Whether a topic's log end offsets (`ends`) were all read right after the group's commits, so that they can be
+    /// subtracted directly. `confirmed` holds the times of the request for the commits and of its response.
     pub(in crate::monitor) fn ends_follow_commits(
         &self,
         confirmed: Option<(At, At)>,
@@ -108,8 +109,8 @@ impl LatePartitions {
         }
     }
 
-    /// How many records of the lag may be due only to a slow answer. `newest` is when lagtop last requested the group's
-    /// commits.
+    /// Stores and returns the most records by which a slow broker response may recently have inflated the partition's
+    /// lag. `newest` is when lagtop last requested the group's commits.
     pub(super) fn doubtful_records(
         &mut self,
         partition: (&Name, i32),
@@ -131,8 +132,9 @@ impl LatePartitions {
     }
 }
 
-/// By how many records the lag may be too high, because the commit and the log end offset were not read together. A
-/// broker may have read either offset at any time during its request.
+/// By how many records the lag may be too high, because the commit and the log end offset were read at different times.
+/// A broker may have read either offset at any time during its request. `newest` is when lagtop last requested the
+/// group's commits.
 fn lag_overestimate(facts: &PartitionFacts, newest: At, partition: (&Name, i32), context: &BuildContext<'_>) -> u64 {
     let Some(((asked, _), (end, read_at))) = facts.confirmed.zip(facts.end) else { return 0 };
     // Newer commits show exactly what the group consumed while the end was on its way.

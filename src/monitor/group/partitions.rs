@@ -16,11 +16,11 @@ pub(in crate::monitor) struct PolledPartitions<'a> {
     display_fields: Vec<DisplayFields>,
 }
 
-/// The fields of a partition's row that the tracker does not need.
+/// The values of a partition that are copied straight into its displayed row, without being tracked across polls.
 struct DisplayFields {
     leader: Option<i32>,
     stable: Option<i64>,
-    /// How many records of the lag may be due only to a slow answer from a broker.
+    /// The number of records by which a slow broker response may have inflated the partition's lag.
     doubtful: u64,
 }
 
@@ -113,7 +113,8 @@ impl<'a> PolledPartitions<'a> {
         Self { polls, display_fields }
     }
 
-    /// Combines the offsets with the tracker's `evidence` into partition rows, which have no verdicts yet.
+    /// Builds the displayed row of each partition from its offsets and from `evidence`, which holds the rates and
+    /// trends measured across polls. The rows have no verdicts yet.
     pub(super) fn into_rows(self, evidence: &[PartitionEvidence]) -> Vec<PartitionView> {
         // An atomic increment between two rows would wait until the first one is written to memory.
         let topics: Vec<Name> = self.polls.iter().map(|poll| poll.topic.clone()).collect();
@@ -150,8 +151,9 @@ impl<'a> PolledPartitions<'a> {
     }
 }
 
-/// The number of offsets without a committed record, counted from the committed offset or from the log start offset,
-/// whichever is higher. `None` if lagtop's read of the log began at another offset.
+/// The number of offsets at the start of the lag that hold no consumable record, such as transaction markers. `known`
+/// is the range that lagtop found empty. Returns `None` unless that range starts at the committed offset, or at the log
+/// start offset if that is higher.
 fn count_offsets_without_records(known: &NoRecords, facts: &PartitionFacts) -> Option<u64> {
     let from = facts.commit.map(|commit| facts.start.map_or(commit, |start| start.max(commit)));
     if Some(known.from) != from {

@@ -8,7 +8,8 @@ use crate::view::packed::UnpackInputs;
 use crate::view::{GroupView, View};
 
 impl GroupView {
-    /// Rebuilds the members, partitions and plan input of a packed group. Does nothing if the group is not packed.
+    /// Restores the members, partitions and assignment planning input of a group that is stored in compact (packed)
+    /// form. Does nothing for any other group.
     pub(crate) fn unpack(&mut self) {
         let Some(packed) = self.packed.take() else { return };
         self.partitions = packed.partitions();
@@ -18,7 +19,8 @@ impl GroupView {
         self.lazy_plan.forget();
     }
 
-    /// The complete view of the group, with members and partitions. A packed group builds that view once and caches it.
+    /// The complete view of the group, with members and partitions. A group that is stored in compact (packed) form
+    /// builds that view once and caches it.
     pub(crate) fn unpacked(self: &Arc<Self>) -> &Arc<Self> {
         self.packed.as_ref().map_or(self, |packed| packed.unpacked.get_or_init(|| self.to_unpacked()))
     }

@@ -10,17 +10,19 @@ use crate::metadata::{Brokers, group_hash, topic_hash};
 use crate::model::Name;
 use crate::view::Explanation;
 
-/// The most combinations of broker states that the search tries.
+/// The most combinations of broker racks and registration states that lagtop tries in order to reproduce a group's
+/// stored metadata hash.
 const MAX_BROKER_COMBINATIONS: usize = 256;
 
-/// The reason why a group's stored hash differs from the computed hash.
+/// Why the metadata hash (KIP-1101) that the coordinator stored for a group differs from the one that lagtop computed.
 pub(super) enum MismatchCause {
     /// These broker states give the stored hash: some brokers are unregistered, or have racks that lagtop never saw.
     Brokers(Brokers),
     Reason(Explanation),
 }
 
-/// Searches for the broker states, or the outdated or missing topic, that give the group's `stored` hash.
+/// Finds out why the coordinator's metadata hash (`stored`) differs from lagtop's. Recomputes the hash with other
+/// broker states, and with one topic outdated or missing, until the hashes match.
 pub(super) fn search_explanation(memory: &GroupHashTracker, topics: &KnownTopics, stored: i64) -> MismatchCause {
     if let Some(brokers) = matching_broker_states(memory, topics, stored) {
         return MismatchCause::Brokers(brokers);
@@ -45,7 +47,8 @@ pub(super) fn search_explanation(memory: &GroupHashTracker, topics: &KnownTopics
     MismatchCause::Reason(Explanation::None)
 }
 
-/// The broker states that give the stored hash; `None` unless exactly one combination of states gives that hash.
+/// Guesses the racks and registration states of offline brokers so that the group's metadata hash equals `stored`, the
+/// coordinator's hash. Returns `None` unless exactly one guess matches.
 fn matching_broker_states(memory: &GroupHashTracker, topics: &KnownTopics, stored: i64) -> Option<Brokers> {
     let states = memory.topics().iter().filter_map(|topic| Some((topic, topics.state(topic)?)));
     let states: Vec<_> = states.collect();

@@ -12,11 +12,12 @@ use crate::view::{
     Consequence, Explanation, FarMember, GroupMetadata, HashState, MetadataChange, Noticed, Outcome, TopicMetadata,
 };
 
-/// How long lagtop's metadata may trail a new group epoch. Within this time, a stored hash that differs is not reported
-/// as different, because lagtop first reads the topics and racks again.
+/// How long lagtop's copy of the topic metadata may lag behind the coordinator's. A mismatch of their metadata hashes
+/// is reported only after this time, so that lagtop can first read the topics and racks again.
 const MAX_METADATA_DELAY: Duration = Duration::from_secs(10);
 
-/// Tracks one group's subscription, its computed and stored hashes, and the consequences of metadata changes.
+/// Tracks one group's subscription, its metadata hash (KIP-1101) as lagtop computes it and as the coordinator stored
+/// it, and whether each metadata change bumped the group's epoch.
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupHashTracker {
     kind: GroupKind,
@@ -33,7 +34,7 @@ pub(super) struct GroupHashTracker {
     last_bump: Option<EpochBump>,
     outcomes: VecDeque<Outcome>,
     pub mismatch_reason: Explanation,
-    /// The computed and the stored hash for whose difference lagtop last searched an explanation.
+    /// The last pair of differing metadata hashes (lagtop's, then the coordinator's) whose cause lagtop searched for.
     pub last_searched_mismatch: Option<(i64, i64)>,
     pub view: Arc<GroupMetadata>,
 }
@@ -85,7 +86,7 @@ impl GroupHashTracker {
         }
     }
 
-    /// The computed and the stored hash, if they differ.
+    /// The metadata hash that lagtop computed and the one that the coordinator stored, if they differ.
     pub(super) fn hash_mismatch(&self) -> Option<(i64, i64)> {
         let (computed, stored) = (self.computed_hash?, self.stored?.hash);
         (computed != stored && stored != 0 && self.is_covered_by_log).then_some((computed, stored))
@@ -105,13 +106,14 @@ impl GroupHashTracker {
         pending.map(|outcome| outcome.change.at).min()
     }
 
-    /// Whether the group's hash state can change without new data, because a timeout is running.
+    /// Whether the coordinator has just stored a different metadata hash, and lagtop is waiting for its own metadata to
+    /// catch up. The wait ends after a timeout, even without new data.
     pub(super) fn depends_on_time(&self) -> bool {
         matches!(self.view.state, HashState::Behind { .. })
     }
 
-    /// Applies the group's newest description. Returns the change of its subscription, if any, and the result of
-    /// [`Self::record_stored_hash`].
+    /// Applies the group's newest description. `is_log_whole` says whether lagtop has read `__consumer_offsets` from
+    /// its start. Returns the change of the subscription, if any, and the result of [`Self::record_stored_hash`].
     pub(super) fn update(
         &mut self,
         group: &GroupFacts,
@@ -155,9 +157,9 @@ impl GroupHashTracker {
         (resubscribed, transient_epochs)
     }
 
-    /// Attributes a new epoch to the changes that lagtop saw while it knew no stored hash, because the coordinator log
-    /// was unavailable. The coordinator computes the hash at every bump, so the first bump after a change includes the
-    /// change.
+    /// Records the group's epoch. If the epoch rose, marks the metadata changes that were only predicted to bump it as
+    /// confirmed: the first bump after a change always includes the change. `changed_kind` says that the group switched
+    /// protocols, so that its epochs cannot be compared.
     fn record_epoch(&mut self, epoch: Option<i32>, changed_kind: bool, at: At) {
         let Some(to) = epoch else { return };
         let from = self.epoch.replace(to);
@@ -211,7 +213,7 @@ impl GroupHashTracker {
         (self.stored, self.unexplained_epochs) = (None, None);
     }
 
-    /// Records a metadata change, and returns the change's consequence for the group.
+    /// Records a metadata change, and returns its effect on this group, such as an epoch bump or a rebalance.
     pub(super) fn record_change(&mut self, change: &Arc<MetadataChange>) -> Consequence {
         let consequence = match (&self.kind, change.effect) {
             (_, Effect::KeepsHash | Effect::ByTopic) => Consequence::None,
@@ -252,8 +254,8 @@ impl GroupHashTracker {
         }
     }
 
-    /// Computes the group's hash from its subscribed topics, and resolves the pending changes if the stored hash
-    /// matches.
+    /// Computes the group's metadata hash from its subscribed topics. If the result equals the coordinator's hash,
+    /// marks the changes that awaited an epoch bump as confirmed or as undone.
     pub(super) fn compute_hash(&mut self, topics: &KnownTopics) {
         let SubscribedTopics::Known(subscribed) = &self.subscribed else {
             self.computed_hash = None;
@@ -275,8 +277,8 @@ impl GroupHashTracker {
         }
     }
 
-    /// Marks the pending changes as confirmed by a bump between two epochs. `at` is the time of the bump; `None` if
-    /// lagtop saw the bump before the changes.
+    /// Marks the metadata changes that awaited an epoch bump as confirmed by the bump from epoch `from` to epoch `to`.
+    /// `at` is the time of the bump; `None` if lagtop saw the bump before the changes.
     fn mark_changes_bumped(&mut self, from: i32, to: i32, at: Option<At>) {
         self.unexplained_epochs = None;
         self.resolve_pending_changes(|change| {

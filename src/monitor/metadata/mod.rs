@@ -31,7 +31,7 @@ pub use crate::released::monitor::metadata::view;
 pub use topics::describe;
 pub use what_if::{around, examples, readers, what_if};
 
-/// The most metadata changes that the feed keeps.
+/// The most entries in the list of recent metadata changes.
 const MAX_FEED_LINES: usize = 1000;
 
 /// Detects metadata changes between snapshots, and tracks their effect on each group's hash and epoch.
@@ -39,7 +39,8 @@ const MAX_FEED_LINES: usize = 1000;
 pub struct MetadataWatch {
     topics: KnownTopics,
     groups: BTreeMap<Name, GroupHashTracker>,
-    /// The groups whose hash state can change without new data, because a timeout is running.
+    /// The groups for which lagtop waits for its metadata to catch up with the coordinator's hash. Every update checks
+    /// them again, because the wait can time out.
     time_dependent_groups: BTreeSet<Name>,
     feed: BTreeMap<u64, Arc<MetadataLine>>,
     /// The sequence number of the newest change.
@@ -47,11 +48,12 @@ pub struct MetadataWatch {
     published_feed: Arc<Vec<Arc<MetadataLine>>>,
     published_topics: Arc<BTreeMap<Name, Arc<TopicMetadata>>>,
     observed: Arc<Observation>,
-    /// Whether `feed` has changed since `published_feed` was built.
+    /// Whether the list of metadata changes was modified since its shared copy for views was built.
     is_published_feed_stale: bool,
 }
 
-/// The time of an update of the metadata watch, and the topics and groups that may have changed since the last update.
+/// The parameters of one check for metadata changes: its time, and the topics and groups that may have changed since
+/// the previous check.
 #[derive(Debug, Clone, Copy)]
 pub struct Look<'a> {
     pub at: At,
@@ -100,8 +102,8 @@ impl MetadataWatch {
         self.update(facts, &groups.collect(), look)
     }
 
-    /// Works like [`Self::look`], but takes the groups from `groups`. `look.groups` must include the groups that are
-    /// gone.
+    /// Compares the topics and brokers in `facts`, and the `groups`, with the last known metadata. Returns the groups
+    /// whose metadata view changed. `look.groups` names the groups to check, and must include deleted groups.
     pub(super) fn update(&mut self, facts: &Snapshot, groups: &GroupsById, look: Look<'_>) -> BTreeSet<Name> {
         let mut resubscribed = Vec::new();
         for name in look.groups {
@@ -213,8 +215,8 @@ impl MetadataWatch {
         }
     }
 
-    /// Searches for the reason why a group's stored hash differs from the computed hash. If other broker states explain
-    /// the difference, adopts those states and returns true.
+    /// Searches for the reason why the coordinator's metadata hash for a group differs from lagtop's. If other racks or
+    /// registration states of offline brokers explain the difference, adopts those states and returns true.
     fn explain_mismatch(&mut self, name: &Name) -> bool {
         let Some(memory) = self.groups.get_mut(name) else { return false };
         let Some(mismatch) = memory.hash_mismatch() else { return false };
@@ -244,7 +246,8 @@ impl MetadataWatch {
         self.publish_change(&change, vec![name]);
     }
 
-    /// Adds changes of topics and brokers to the feed and to the groups that read them.
+    /// Adds changes of topics and brokers to the list of recent changes, and records them for each group that reads an
+    /// affected topic.
     fn report_changes(&mut self, changes: Vec<topics::DetectedChange>, look: Look<'_>) {
         if changes.is_empty() {
             return;
@@ -311,7 +314,8 @@ impl MetadataWatch {
         }
     }
 
-    /// Updates the feed with the newest consequences of a group's changes.
+    /// Copies the latest known effect of each metadata change on this group, such as an epoch bump, into the
+    /// cluster-wide list of changes.
     fn update_feed_consequences(&mut self, name: &Name) {
         let Some(memory) = self.groups.get(name) else { return };
         for outcome in &memory.view.changes {

@@ -109,8 +109,8 @@ impl KnownTopics {
         self.detect_changes(before, topics)
     }
 
-    /// Returns the changes that follow from a correction of lagtop's broker states. `before` holds the states before
-    /// the correction.
+    /// Returns the metadata changes that result after lagtop has corrected its guess about the racks or registration of
+    /// offline brokers. `before` holds the brokers as they were before the correction.
     pub(super) fn changes_after_correction(&mut self, before: Brokers) -> Vec<DetectedChange> {
         self.detect_changes(before, Vec::new())
     }

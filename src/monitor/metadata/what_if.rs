@@ -8,7 +8,8 @@ use crate::metadata::what_if::{EditError, Foresight, Impact, Reader, foresee};
 use crate::model::{GroupKind, Name};
 use crate::view::{GroupView, HashState, View};
 
-/// What these changes would do to the groups of the view.
+/// Predicts how hypothetical changes of topics or brokers (`edits`) would affect the groups in the view, for example by
+/// bumping their epochs.
 ///
 /// # Errors
 /// If a change makes no sense for its topics and brokers.
@@ -22,7 +23,8 @@ pub fn readers(view: &View) -> impl Iterator<Item = Reader> {
     groups.map(|group| reader_of(group))
 }
 
-/// The input for a prediction about one group: the brokers with the group's topics, and the group's subscription.
+/// Collects what is needed to predict how a metadata change affects one group: the state of the brokers and of the
+/// group's topics, and the group's subscription.
 pub fn around(view: &View, group: &GroupView) -> (Observation, Reader) {
     let reader = reader_of(group);
     let topics = view.observed.topics.iter().filter(|(name, _)| reader.topics.contains(*name));

@@ -200,14 +200,14 @@ impl std::fmt::Display for Noticed {
     }
 }
 
-/// A metadata change, and its consequence for one group.
+/// A metadata change, and its effect on one group, such as an epoch bump or a rebalance.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Outcome {
     pub change: Arc<MetadataChange>,
     pub consequence: Consequence,
 }
 
-/// The consequence of a metadata change for a group.
+/// The effect of a metadata change on a group, such as an epoch bump or a rebalance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Consequence {
     /// The change has no effect: the group's hash stays the same or, in a classic group, no client rejoins.
@@ -216,14 +216,14 @@ pub enum Consequence {
     WouldBump,
     /// The group should get a new epoch, but the coordinator log has not shown that epoch yet.
     Pending,
-    /// The group's epoch rose `from` one value `to` another, with the new hash. `after` is the time from when lagtop
-    /// noticed the change to the new epoch; `None` if lagtop saw the epoch first.
+    /// The coordinator bumped the group's epoch and stored the new hash. `from` and `to` are the old and the new epoch.
+    /// `after` is the delay between lagtop noticing the change and the bump; `None` if lagtop saw the bump first.
     Bumped { from: i32, to: i32, after: Option<Duration> },
     /// The hash changed back before the group got a new epoch.
     Undone,
     /// A classic group rebalances when one of its clients sees the new partition count.
     Rejoins,
-    /// The consequence depends on the rack of a broker that lagtop has never seen.
+    /// The effect on the group is unknown, because it depends on the rack of a broker that lagtop has never seen.
     Unconfirmed,
 }
 
@@ -234,7 +234,7 @@ impl Consequence {
     }
 }
 
-/// An entry in the list of all metadata changes: one change, and its consequences for groups.
+/// An entry in the list of all metadata changes: one change, and its effect on each group, such as an epoch bump.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MetadataLine {
     pub change: Arc<MetadataChange>,
@@ -245,6 +245,6 @@ pub struct MetadataLine {
 }
 
 impl MetadataLine {
-    /// The most groups that one entry lists by name.
+    /// The most affected groups that are listed by name for one metadata change.
     pub const NAMED: usize = 20;
 }

@@ -5,12 +5,12 @@ use crate::model::{Name, Wall};
 use crate::rebalances::{Cause, CauseKind, GroupEventKind, Rebalance};
 use crate::view::{GroupView, Noticed};
 
-/// The text of the metadata event for a deleted topic. The released event type has no field for the kind of change.
+/// The text that marks a metadata event as a topic deletion. The public event type has no field for the kind of change.
 pub(crate) const TOPIC_DELETED_TEXT: &str = "deleted";
 
 impl GroupView {
-    /// The group's rebalances that a metadata change caused, newest first. Empty if lagtop has itself observed a
-    /// metadata change that affects the group.
+    /// The group's rebalances that a metadata change caused, each with that cause, newest first. This is a fallback,
+    /// and is empty if lagtop saw a change for this group directly in the cluster's metadata.
     pub(crate) fn inferred_metadata_changes(&self) -> impl Iterator<Item = (&Rebalance, &Cause)> {
         let rebalances = if self.metadata.newest().is_none() { &self.rebalances.list[..] } else { &[] };
         rebalances.iter().filter_map(|rebalance| {
@@ -43,8 +43,8 @@ impl GroupView {
         })
     }
 
-    /// The sequence number of the newest metadata change that affects the group. A change that only a rebalance of the
-    /// last hour reveals has the number 0.
+    /// The sequence number of the newest metadata change that affects the group. Returns 0 if lagtop saw no such change
+    /// directly, but a rebalance in the last hour had one as its cause.
     pub(crate) fn metadata_news(&self) -> Option<u64> {
         self.metadata.newest().or_else(|| {
             let (rebalance, _) = self.inferred_metadata_changes().next()?;

@@ -24,14 +24,16 @@ use layout::GroupLayout;
 use row::PackedRow;
 use update::RowUpdate;
 
-/// The most partitions that a packed group may have. Unpacking a larger group would delay the response to a key press.
+/// The most partitions that a group may have to be stored in compact (packed) form. Unpacking a larger group would
+/// delay the response to a key press.
 pub(crate) const MAX_PACKED_PARTITIONS: usize = 500;
 
 /// A group's partitions in compact form, with the summaries that the list of groups needs.
 #[derive(Debug, Clone, PartialEq)]
 pub struct PackedRows {
     rows: Arc<[PackedRow]>,
-    /// The changes since `rows` was built. Set only for a group that the monitor updates without rebuilding it.
+    /// The newer offsets and rates to apply to `rows` when they are unpacked. Set only for an inactive group, which the
+    /// monitor updates without rebuilding it.
     update: Option<RowUpdate>,
     topics: Box<[TopicSummary]>,
     end_offsets_read_at: Option<At>,
@@ -85,7 +87,8 @@ impl PackedRows {
 }
 
 impl GroupView {
-    /// Replaces the group's members, partitions and plan input by their compact form. The group must have its verdict.
+    /// Saves memory by replacing the group's members, partitions and assignment planning input with a compact form. The
+    /// group's verdict must already be computed.
     pub(crate) fn pack(&mut self, unpack_inputs: UnpackInputs) {
         self.packed = Some(Box::new(PackedRows {
             rows: self.partitions.iter().map(PackedRow::of).collect(),
@@ -107,7 +110,7 @@ impl GroupView {
         packed.drop_cached_unpacked_view();
     }
 
-    /// The group's partition rows. If the group is packed, the rows lack their judgements.
+    /// The group's partition rows. If the group is stored in compact (packed) form, the rows lack their verdicts.
     pub(crate) fn partition_rows_without_verdicts(&self) -> Cow<'_, [PartitionView]> {
         self.packed.as_ref().map_or(Cow::Borrowed(&self.partitions), |packed| packed.partitions().into())
     }

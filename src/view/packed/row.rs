@@ -96,8 +96,9 @@ impl PackedRow {
         Self::try_pack(row).unwrap_or_else(whole)
     }
 
-    /// Packs a row; `None` if the compact form would lose a value. The pattern names every field that neither the two
-    /// lists above nor the layout store. The matched types are released, so they get no new fields.
+    /// Converts a partition row to the compact form; `None` if that would lose a value. The pattern in the body checks
+    /// that every field without compact storage has its usual value. The matched types are public API, so they get no
+    /// new fields.
     fn try_pack(row: &PartitionView) -> Option<Self> {
         let PartitionView {
             lag: PartitionLag::Known(lag),

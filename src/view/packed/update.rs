@@ -45,7 +45,7 @@ impl RowUpdate {
     }
 }
 
-/// Returns the time lag `age` after the time `by` has passed without any consumption.
+/// Increases a time lag (`age`) by an elapsed time (`by`) in which nothing was consumed.
 pub(crate) fn aged_time_lag(age: TimeLag, by: Duration) -> TimeLag {
     match age {
         TimeLag::Known { time, error } => TimeLag::Known { time: time + by, error },
