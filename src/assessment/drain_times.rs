@@ -11,12 +11,15 @@ use crate::view::{GroupView, MemberView, PartitionView, Rates};
 
 /// The smallest relative error that lagtop assumes for a drain time, however steady the measured rates were.
 const MIN_RELATIVE_DRAIN_ERROR: f64 = 0.05;
-/// The largest relative error at which a drain time is still shown. The range is then 0.67 to 2 times the figure.
+/// The largest relative error at which a drain time is still shown. The real time is then 0.67 to 2 times the one
+/// shown.
 const MAX_RELATIVE_DRAIN_ERROR: f64 = 0.5;
-/// The relative error of a drain time that is based on another member's capacity, or on an earlier measurement.
+/// The relative error of a drain time that is assumed if the member's capacity is not being measured, but is taken from
+/// another member or from an earlier measurement.
 const UNMEASURED_RELATIVE_DRAIN_ERROR: f64 = 0.4;
 
-/// The fraction by which the write rate is expected to vary while a backlog drains, even if the rate was steady so far.
+/// The fraction by which the produce rate is expected to vary while a backlog drains, even if the rate was steady so
+/// far.
 const EXPECTED_INPUT_VARIATION: f64 = 0.1;
 
 /// Sets the lag trend and the drain time range of a group and its members, and removes drain times that lack evidence.
@@ -142,8 +145,8 @@ fn relative_drain_error(member: &MemberView) -> f64 {
     member.drain_error.unwrap_or(UNMEASURED_RELATIVE_DRAIN_ERROR).max(MIN_RELATIVE_DRAIN_ERROR)
 }
 
-/// The shortest and the longest likely drain time, or `None` if the range is too wide to help. The range widens as the
-/// spare capacity shrinks: a consumer that reads 125/s of 100/s loses 40 % of its margin if the input rises by 10 %.
+/// The shortest and the longest likely drain time around the forecast `drain`, whose relative error is `error`. The
+/// range widens as the consume rate in `rates` nears the produce rate. `None` if the range is too wide to help.
 fn likely_drain_range(drain: Drain, error: f64, rates: Rates) -> Option<(Duration, Duration)> {
     let Drain::In(time) = drain else { return None };
     let (input, output) = (rates.written?.per_second, rates.consumed?.per_second);

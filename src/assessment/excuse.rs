@@ -83,11 +83,12 @@ impl Excuse {
     }
 }
 
-/// An excuse that the evidence supports, with the time at which the excuse expires.
+/// A reason to accept a partition's late records without a warning, with the time at which that reason expires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct ExcuseClaim {
     pub excuse: Excuse,
-    /// `None` only for partitions that no consumer is meant to read. Their excuse ends when a consumer returns.
+    /// When the excuse expires. `None` for an abandoned topic or a dormant group, whose excuse lasts until a consumer
+    /// returns.
     pub deadline: Option<At>,
 }
 
@@ -101,16 +102,16 @@ impl ExcuseClaim {
     }
 }
 
-/// The inputs for excuses that all partitions of a group share in one poll.
+/// The values that all partitions of a group share when lagtop decides whether their late records are acceptable.
 #[derive(Clone, Copy)]
 pub(super) struct ExcuseContext {
     pub now: At,
     pub drain_within: Duration,
-    /// The excuse of a draining backlog, with the deadline that the group already has or would get now.
+    /// The excuse (a reason not to warn) for partitions whose backlog is draining, with the group's deadline to finish.
     pub drain: ExcuseClaim,
 }
 
-/// The excuses that a late partition has evidence for, in the order in which they are tried.
+/// The possible reasons not to warn about a partition's late records, in the order in which they are tried.
 fn candidate_excuses(
     group: &GroupView,
     row: &PartitionView,
@@ -162,12 +163,13 @@ fn candidate_excuses(
     candidate_excuses
 }
 
-/// An excuse that is in force, summed over all partitions of a group that have this kind of excuse.
+/// One kind of excuse (a reason not to warn about late records) that is in force, with totals for the partitions that
+/// it covers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct GrantedExcuse {
-    /// The excuse with the earliest deadline among these partitions.
+    /// Among the partitions that have this kind of excuse, the excuse that expires first.
     pub claim: ExcuseClaim,
-    /// The index of the partition with the earliest deadline.
+    /// The index of the partition whose excuse expires first.
     pub partition: usize,
     /// The unread records of all partitions that have this kind of excuse.
     pub waiting: Waiting,
@@ -185,7 +187,8 @@ impl fmt::Display for GrantedExcuse {
     }
 }
 
-/// The excuses that a group's late partitions were granted, and the worst late partition without an excuse.
+/// The accepted reasons not to warn about a group's late partitions, and the worst late partition that has no such
+/// reason.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Excuses {
     pub granted: Box<[GrantedExcuse]>,
@@ -228,7 +231,8 @@ impl Excuses {
     }
 }
 
-/// The excuse of a partition that no consumer is meant to read: its topic is abandoned, or its group is dormant.
+/// The reason not to warn about a partition that no consumer is meant to read: its topic is abandoned, or its group is
+/// dormant.
 pub(super) fn excuse_if_unused(group: &GroupView, row: &PartitionView) -> Option<Excuse> {
     if is_in_abandoned_topic(group, row) {
         return Some(Excuse::Abandoned(group.thresholds.abandoned_after));

@@ -20,8 +20,8 @@ use crate::verdict::{
 };
 use crate::view::{GroupView, MemberView, PartitionView};
 
-/// Runs the verdict rules on each partition of a group, and returns the circumstances under which they ran. The
-/// partitions must already have their evidence.
+/// Runs the verdict rules on each partition of a group, and stores the results. Returns the context that the rules
+/// used, such as the rebalance state. The partitions must already have their lags and rates.
 pub(crate) fn begin(
     group: &mut GroupView,
     membership: Membership,
@@ -64,7 +64,8 @@ pub(super) fn carry_over_unresolved_problems(
     }
 }
 
-/// Whether, at a backfilled moment, every partition that seems late has only an interpolated age as evidence.
+/// Whether all partitions that seem late do so only by an interpolated record age. This applies to moments before
+/// lagtop started, which are reconstructed from historical commits.
 pub(crate) fn is_only_interpolated(group: &GroupView, evidence: &[PartitionEvidence]) -> bool {
     let is_troubled =
         |judgement: &Judgement| judgement.severity <= Severity::Warn || judgement.verdict == Verdict::CatchingUp;
@@ -79,7 +80,8 @@ fn is_stable_without_backlog(group: &GroupView, now: Wall) -> bool {
         && group.partitions.iter().all(|row| row.signs.owner_trend.is_none())
 }
 
-/// Recomputes the judgements of the partitions and members of an already assessed group, such as one that was unpacked.
+/// Recomputes the judgements of the partitions and members of an already assessed group, such as one that was restored
+/// from its compact storage form.
 pub(crate) fn rejudge_partitions_and_members(group: &mut GroupView, at: JudgementContext) {
     judge_partitions(group, at);
     mark_late_rows(group, &group.assessment().beyond_own_limit.clone());

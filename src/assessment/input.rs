@@ -24,14 +24,14 @@ fn topics(group: &GroupView) -> impl Iterator<Item = &Name> {
     group.partitions.chunk_by(|a, b| a.topic == b.topic).map(|rows| &rows[0].topic)
 }
 
-/// Among the group's topics that stopped receiving records, the stop of the topic that had the highest write rate.
+/// Finds the group's topics that have stopped receiving records, and describes the one that was busiest before.
 pub(super) fn busiest_stopped_topic(group: &GroupView, conditions: &AssessmentContext<'_>) -> Option<InputStop> {
     let stops = topics(group).filter_map(|topic| conditions.logs.inflow(topic)?.stop(topic));
     stops.max_by(|a, b| a.before.total_cmp(&b.before))
 }
 
-/// Updates the time of the last record for a group with a `max-silence` setting, and returns the silence since then.
-/// The time is saved across restarts of lagtop, unlike the history of the log end offsets.
+/// Updates the time of the last record for a group with a `max-silence` setting, and returns how long no record has
+/// been produced since. The time is saved across restarts of lagtop, unlike the history of the log end offsets.
 pub(super) fn track_input_silence(
     group: &GroupView,
     memory: &mut AssessmentMemory<'_>,

@@ -30,14 +30,14 @@ impl Waiting {
 /// Whether a partition's unread records exceed the limit on their age or number. Ordered from best to worst.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Lateness {
-    /// No unread record is known.
+    /// The partition has no unread records, as far as lagtop knows.
     NothingWaits,
     OnTime,
     /// The age of the oldest unread record is unknown, or only a lower bound is known that is within the limit.
     #[default]
     Unknown,
-    /// The age is not known to exceed the limit, but its estimate (lag ÷ write rate) does. Without an excuse this is a
-    /// warning. It is never critical.
+    /// The age is not known to exceed the limit, but its estimate (lag ÷ produce rate) does. Without an excuse this is
+    /// a warning. It is never critical.
     Estimated,
     Late(Trend),
 }
@@ -58,7 +58,8 @@ impl Lateness {
         matches!(self, Self::Late(_))
     }
 
-    /// Compares a partition's unread records with the age `limit`, and with `max_records`, which is `--lag`.
+    /// Classifies a partition as late if its oldest unread record is older than `limit`, or if it has more than
+    /// `max_records` unread records (the `--lag` setting).
     pub(super) fn of(
         row: &PartitionView,
         evidence: &PartitionEvidence,

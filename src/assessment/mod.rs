@@ -48,11 +48,11 @@ use input::InputSilence;
 pub(crate) use lateness::{Lateness, Trend, Waiting};
 use own_limit::{OwnLimitStatus, mark_late_rows};
 
-/// The moment of an assessment, and the settings and logs that all groups share.
+/// The time at which groups are assessed, and the settings and partition log histories that all groups share.
 #[derive(Clone, Copy)]
 pub(crate) struct AssessmentContext<'a> {
     pub now: At,
-    /// The wall-clock time at which the stream of frames began, which is time 0 of [`At`].
+    /// The wall-clock time at which monitoring began, which is time 0 of [`At`].
     pub started: Option<Wall>,
     /// The assessed moment lies before lagtop started, and was reconstructed from historical commits.
     pub is_past: bool,
@@ -103,7 +103,7 @@ pub(crate) enum Ground {
     OwnLimit,
     /// The group cannot be judged now, so it keeps the severity of an incident that has been open for this long.
     OpenIncident(Duration),
-    /// The group's topics have, or may have, received no record for longer than its `max-silence`.
+    /// The group's topics have (or may have) received no record for longer than its `max-silence`.
     Silence(InputSilence),
     /// The group is late, and there are too few samples to show whether its backlog drains.
     NoTrend,
@@ -111,8 +111,8 @@ pub(crate) enum Ground {
     SlowDrain(Duration),
     /// The partition with this index is late and has no excuse, although no rule raised a warning.
     Unexcused(usize),
-    /// The group is back within its limit, but too narrowly and too briefly to close the incident, which has been open
-    /// for this long.
+    /// The group is back within its lag limit, but not yet clearly or long enough to close its incident. The value is
+    /// the age of the incident.
     Unrecovered(Duration),
     /// The group has no members, and a partition has records but no commit. The records may or may not be meant for the
     /// group.
@@ -136,19 +136,18 @@ impl Assessment {
 }
 
 impl GroupView {
-    /// The excuses for the group's late records. Empty if the group is a warning or critical anyway, where an excuse
-    /// would only confuse.
+    /// The reasons why the group's late records raise no warning. Empty if the group is a warning or critical anyway.
     pub(crate) fn excuses(&self) -> &[GrantedExcuse] {
         if self.judgement.severity > Severity::Warn { &self.assessment().excuses.granted } else { &[] }
     }
 
-    /// The excuse that covers the group's oldest unread record.
+    /// The reason why the group's oldest unread record raises no warning, although it is late.
     pub(crate) fn main_excuse(&self) -> Option<&GrantedExcuse> {
         self.excuses().iter().max_by_key(|granted| granted.waiting.age.at_least())
     }
 
-    /// The main excuse, if a summary should show it instead of the first finding, because that finding would call the
-    /// group fine without mentioning its late records.
+    /// The reason why the group's late records are accepted, if a summary should show it. That is the case when the
+    /// first finding would call the group fine without mentioning those records.
     pub(crate) fn excuse_replacing_first_finding(&self) -> Option<&GrantedExcuse> {
         let hides_wait = match self.judgement.lead()?.reason {
             Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. } | Distance::Within { .. })
@@ -236,7 +235,8 @@ pub(crate) fn assess(
     };
 }
 
-/// The worst timeliness among the partitions that a consumer is meant to read. It decides when an incident closes.
+/// Rates each partition that is still in use as caught up, on time, unknown or late, and returns the worst rating. That
+/// rating decides when an incident closes.
 fn timeliness(group: &GroupView, evidence: &[PartitionEvidence]) -> Timeliness {
     let of_partition = |(row, evidence): (&PartitionView, &PartitionEvidence)| {
         let (limit, most) = (evidence.limit.time(), group.thresholds.lag);
@@ -288,7 +288,7 @@ struct SeverityInputs<'a> {
 }
 
 impl SeverityInputs<'_> {
-    /// Returns the severity, the verdict and the first ground that applies. The most severe grounds are tried first.
+    /// Returns the group's severity, its verdict and the reason for them. The most severe reasons are checked first.
     fn decide(&self, group: &GroupView, conditions: &AssessmentContext<'_>) -> (Severity, Verdict, Ground) {
         let (found, verdict) = self.findings.rank();
         if self.misses_own_limit {
@@ -358,8 +358,8 @@ fn has_records_without_commit(row: &PartitionView) -> bool {
 }
 
 impl Ground {
-    /// Builds the public [`Judgement`] for a decision: the findings of the rules, adjusted so that they state this
-    /// ground.
+    /// Builds the group's final [`Judgement`] with the given severity and verdict. The rules' `findings` are adjusted
+    /// so that they state this reason for the severity.
     fn to_judgement(self, severity: Severity, verdict: Verdict, findings: Judgement, group: &GroupView) -> Judgement {
         let gravest = findings.rank();
         let Judgement { mut reasons, completeness, .. } = findings;

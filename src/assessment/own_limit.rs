@@ -9,7 +9,7 @@ use crate::rank::{Severity, Verdict};
 use crate::verdict::{Distance, Finding, Judgement, Reason};
 use crate::view::GroupView;
 
-/// Whether a group meets the limit that the user set for it.
+/// Whether a group meets the time-lag limit that the user set for it.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum OwnLimitStatus {
     /// The group is within its limit, or the user set none.

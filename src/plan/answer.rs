@@ -28,14 +28,14 @@ pub struct Answer {
     /// The load of each member under the plan, in the order of [`PlanView::members`].
     pub(super) loads: Vec<Option<MemberLoad>>,
     pub(crate) drawbacks: Drawbacks,
-    /// Set if the plan lets only some of the late partitions catch up.
+    /// Which late partitions catch up under the plan. `None` unless some catch up while others stay behind.
     pub(crate) partial: Option<PartialRecovery>,
-    /// The partitions that catch up justify the rebalance, even if the group as a whole drains no sooner.
+    /// Whether the partitions that catch up under the plan justify a rebalance, even if others stay behind.
     pub(super) is_partial_gain_worthwhile: bool,
 }
 
 impl Answer {
-    /// How many partitions a topic of the basis has, including those that the question adds.
+    /// The partition count of the topic with index `topic`, including partitions that the what-if question adds.
     pub fn partitions(&self, topic: usize) -> usize {
         self.owners.get(topic).map_or(0, Vec::len)
     }
@@ -45,7 +45,7 @@ impl Answer {
     }
 
     /// The owner of a partition under the plan, as an index into [`PlanView::members`]. `topic` is an index into the
-    /// basis.
+    /// topics of the [`Basis`].
     pub fn owner(&self, topic: usize, partition: i32) -> Option<usize> {
         let owner = *self.owners.get(topic)?.get(usize::try_from(partition).ok()?)?;
         owner.map(|owner| owner as usize)
@@ -57,7 +57,7 @@ impl Answer {
 pub struct Answered {
     pub metrics: Metrics,
     pub drains: DrainView,
-    /// The forecast for each member of the basis.
+    /// The drain time forecast for each member, in the order of the group's members.
     pub members: Vec<MemberForecast>,
 }
 
@@ -87,7 +87,8 @@ impl Basis {
         self.answer_with_cached_review(question, None, self.client())
     }
 
-    /// Like [`Self::answer`], for a known client library. Reuses the plan in `held` if that has one for the question.
+    /// Computes the plan for a what-if question, as the client library `client` would assign it. If the cached search
+    /// result `held` already has an assignment for the question, no assignor is run.
     pub(crate) fn answer_with_cached_review(
         &self,
         question: &Question,
@@ -164,7 +165,7 @@ impl Basis {
         Ok(Answer { plan, owners, loads, drawbacks, partial: cure.partial, is_partial_gain_worthwhile })
     }
 
-    /// Whether the group could use an assignor.
+    /// Whether the group can select `assignor` by configuration, needs a custom class for it, or cannot use it at all.
     pub fn fit(&self, assignor: Assignor) -> Fit {
         self.fit_for_client(assignor, self.client())
     }

@@ -19,7 +19,7 @@ pub(crate) enum Measure {
     Lag,
 }
 
-/// Which of the two assignments is drawn.
+/// Whether a bar shows the current assignment or the planned one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Side {
     Current,
@@ -38,7 +38,8 @@ pub(crate) struct Segment<'a> {
     pub moves: bool,
 }
 
-/// The bar chart of a group. The current and the planned assignment share one measure and one scale.
+/// A chart with one bar per group member, whose length is the member's load or lag. The bars of the current and the
+/// planned assignment share one scale.
 #[derive(Clone, Copy)]
 pub(crate) struct Bars<'a> {
     pub group: &'a GroupView,
@@ -85,8 +86,8 @@ impl<'a> Bars<'a> {
         highest.map(|(_, load)| load.ratio).fold(0.0, f64::max)
     }
 
-    /// Chooses load if any member is overloaded, because such a member never catches up, whatever its lag. Otherwise
-    /// chooses lag, which then decides who finishes last.
+    /// Chooses what the bar lengths show: load (produce rate ÷ capacity) if any member is overloaded, and otherwise
+    /// lag. An overloaded member never catches up, whatever its lag.
     pub(crate) fn measure(self) -> Measure {
         if self.highest_load() > 1.0 { Measure::Load } else { Measure::Lag }
     }
@@ -100,7 +101,8 @@ impl<'a> Bars<'a> {
         self.group.metrics.iter().chain(planned).map(|metrics| metrics.largest_lag).fold(1, u128::max) as f64
     }
 
-    /// The load or the lag of a member, whichever [`Self::measure`] chooses.
+    /// The value that the bar of the member with index `member` shows: its load or its lag, as [`Self::measure`]
+    /// chooses.
     pub(crate) fn value(self, member: usize, side: Side) -> f64 {
         let group = self.group;
         let value = match (self.measure(), side) {

@@ -24,7 +24,7 @@ pub struct LazyPlan {
     origin: PlanOrigin,
     /// The rates and backlogs that plans are made from. They are kept across polls so that the plan stays stable.
     figures: Option<StablePlanInputs>,
-    /// The review of the group's options, computed from `figures` on first use.
+    /// The changes that could reduce the group's lag, each with its forecast. Computed on first use.
     review: OnceLock<Option<Arc<RatedReview>>>,
     computed: OnceLock<Option<Box<MappedPlan>>>,
     way: OnceLock<Option<Box<Way>>>,
@@ -74,7 +74,7 @@ impl MappedPlan {
     }
 }
 
-/// Compares only the questions, because the rest of a plan follows from the group's other fields.
+/// Two plans are equal if they answer the same what-if question. All else follows from the group's other fields.
 impl PartialEq for LazyPlan {
     fn eq(&self, other: &Self) -> bool {
         self.question == other.question
@@ -87,20 +87,21 @@ impl LazyPlan {
         Self { question, ..Self::default() }
     }
 
-    /// Returns a copy of this plan that has `answer`, and the question that it answers, in place of its own.
+    /// Returns a copy that holds the already computed plan in `answer`. `partitions` are the group's partitions, and
+    /// `origin` says who asked for the plan.
     pub(super) fn with_answer(&self, answer: Answer, partitions: &[PartitionView], origin: PlanOrigin) -> Self {
         let (question, computed) = (answer.plan.question.clone(), Some(MappedPlan::new(answer, partitions)).into());
         let (start, figures, review) = (self.start, self.figures.clone(), self.review.clone());
         Self { question, start, origin, figures, review, computed, ..Self::default() }
     }
 
-    /// Sets the figures that plans are made from, and discards everything that was computed from the previous ones.
+    /// Sets the rates and backlogs that plans are made from, and discards all results computed from the previous ones.
     pub(super) fn set_figures(&mut self, figures: StablePlanInputs) {
         self.forget();
         self.figures = Some(figures);
     }
 
-    /// Discards the cached plan. Call this after the group's basis has changed.
+    /// Discards the cached plan. Call this after the group's members, lags or rates have changed.
     pub(crate) fn forget(&mut self) {
         (self.review, self.computed, self.way, self.loads, self.topic_letters) = Default::default();
     }
@@ -130,7 +131,7 @@ impl LazyPlan {
     }
 }
 
-/// Wraps a finished plan, for tests and benchmarks. The result knows no owners of partitions.
+/// Wraps a finished plan, for tests and benchmarks. The result has no partition-to-member mapping.
 impl From<PlanView> for LazyPlan {
     fn from(plan: PlanView) -> Self {
         let question = plan.question.clone();
@@ -152,7 +153,8 @@ impl From<PlanView> for LazyPlan {
 }
 
 impl GroupView {
-    /// The group's basis. A packed group stores none, so a copy of the group is unpacked to get it.
+    /// The input for the group's plans. A group that is stored in compact ("packed") form has none, so a copy of that
+    /// group is unpacked first.
     pub(crate) fn basis_even_if_packed(&self) -> Option<Arc<Basis>> {
         if self.packed.is_none() {
             return self.basis.clone();
@@ -162,8 +164,8 @@ impl GroupView {
         whole.basis
     }
 
-    /// The drain time of the current assignment, which a plan must beat. Unlike the displayed drain time, it is also
-    /// available while the lag trend is too short or too flat to confirm it.
+    /// The time that the current assignment needs to clear the lag at the present rates. Unlike the displayed drain
+    /// time, it is returned even if the observed lag trend does not confirm it yet.
     pub(crate) fn drain_at_present_rates(&self) -> Drain {
         match self.drains.unwrap_or_default().group.drain {
             shown @ Drain::None(NoDrain::Uncertain) => {
@@ -177,8 +179,8 @@ impl GroupView {
         self.lazy_plan.computed.get_or_init(|| self.lazy_plan.compute(self)).as_deref()
     }
 
-    /// Returns the question with members removed that have a backlog but read nothing while others read. A crashed
-    /// member stays in the group until its session times out, and a lag-balanced plan must not give it partitions.
+    /// Returns a copy of `question` that excludes stalled members from a lag-balanced plan. A member is stalled if it
+    /// has a backlog but reads nothing while others read, as after a crash until its session times out.
     pub(super) fn question_without_stalled_members(&self, question: &Question) -> Question {
         let is_silent = |member: &&MemberView| {
             let mut rows = member.partitions.iter().flatten().filter_map(|index| self.partitions.get(*index));
@@ -199,7 +201,7 @@ impl GroupView {
         self.mapped_plan().map(|mapped_plan| &mapped_plan.plan)
     }
 
-    /// The load (write rate ÷ capacity) of each member under the current assignment.
+    /// The load (produce rate ÷ capacity) of each member under the current assignment.
     pub(crate) fn loads(&self) -> &Loads {
         self.lazy_plan
             .loads
@@ -233,12 +235,13 @@ impl GroupView {
         self.members.iter().find(|member| member.id == *id).map_or_else(|| id.clone(), MemberView::name)
     }
 
-    /// The cached plans and recommendation. Only a group with a backlog and known rates has them.
+    /// The cached result of the search for changes that reduce the lag: candidate assignments and the recommended
+    /// change. `None` unless the group has a backlog and known rates.
     pub(crate) fn held(&self) -> Option<&Held> {
         self.lazy_plan.held(self.basis.as_ref()?)
     }
 
-    /// The options of the review in [`Self::held`], each with its forecast.
+    /// The changes that could reduce the group's lag, each with its forecast, from the cached search.
     pub(crate) fn reviewed_options(&self) -> Option<Options> {
         Some(self.lazy_plan.review(self.basis.as_ref()?)?.options.clone())
     }
@@ -267,7 +270,7 @@ impl GroupView {
         by_member.get(member).map_or(&[], Vec::as_slice)
     }
 
-    /// Computes and caches the plan, the loads and the topic letters, so that drawing the bars computes nothing.
+    /// Computes and caches all data for the assignment bar chart in advance, so that drawing the chart is fast.
     pub(crate) fn prepare_bars(&self) {
         self.loads();
         self.topic_letters();
@@ -284,8 +287,8 @@ impl GroupView {
         self.planned_loads()?.drain_range(self.plan()?)
     }
 
-    /// The built-in assignor that gives the plan or comes closest to it. `None` if no built-in assignor beats the
-    /// current assignment.
+    /// The built-in assignor that produces the planned assignment or comes closest to it. `None` if no built-in
+    /// assignor beats the current assignment.
     pub fn way(&self) -> Option<&Way> {
         self.lazy_plan.way.get_or_init(|| self.basis.as_ref()?.way(self.plan()?).map(Box::new)).as_deref()
     }

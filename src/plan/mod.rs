@@ -76,13 +76,13 @@ pub struct Basis {
     pub assignor: Option<Name>,
     /// The members, topics and lags, in the form that assignors take.
     pub input: GroupInput,
-    /// The write rates, backlogs and member capacities that forecasts use.
+    /// The produce rates, backlogs and member capacities that forecasts use.
     pub pace: Pace,
     /// Partitions without a commit, and how many records each of them holds.
     pub uncommitted: Vec<(TopicPartition, u64)>,
     /// The assumed `auto.offset.reset`, which decides whether the records in `uncommitted` count as lag.
     pub reset: Reset,
-    /// Further assumptions of the plan, as sentences for the user.
+    /// What the plan assumes about missing data, such as unknown lags, as sentences for the user.
     pub assumptions: Vec<String>,
 }
 
@@ -129,8 +129,8 @@ impl Basis {
         self
     }
 
-    /// Like [`Self::with_reset`], and also re-enables the forecast of a group that had none only because its
-    /// `auto.offset.reset` was unknown.
+    /// Applies a known `auto.offset.reset` to the partitions without a commit. Also re-enables a forecast that was
+    /// withheld only because that setting was unknown.
     pub(crate) fn starting_at(self, reset: Reset) -> Self {
         let mut basis = self.with_reset(reset);
         // Nothing shows how many records have arrived since a consumer began at the end of such a partition.
@@ -161,7 +161,8 @@ impl Basis {
         self.stack().client
     }
 
-    /// The client library whose assignors forecasts imitate. `assumed` is the library that the group seems to use.
+    /// Chooses the client library whose assignor implementations lagtop simulates for this group. `assumed` is the
+    /// library that the group seems to use, which is checked against the current assignment.
     pub(crate) fn model(&self, assumed: Client) -> ClientModel {
         match self.own_assignor() {
             Some(own) if own.is_built_in() && self.protocol == Some(Protocol::Classic) => {
@@ -171,7 +172,8 @@ impl Basis {
         }
     }
 
-    /// Returns `stack`. If its client library is unknown, substitutes the library that the current assignment reveals.
+    /// Fills in an unknown client library in `stack` with the library that the current assignment points to. A known
+    /// library is left as it is.
     pub(crate) fn with_revealed_client(&self, stack: Stack) -> Stack {
         if stack.client != Client::Unknown {
             return stack;
@@ -197,8 +199,8 @@ impl Basis {
         (!name.is_empty() && Assignor::of_group(protocol, name.raw()).is_none()).then_some(name)
     }
 
-    /// The number of tasks that the assignment shows. Partitions with the same number on the same member are one task
-    /// (a-0 and b-0).
+    /// The number of Kafka Streams tasks in the current assignment. Partitions with the same number on the same member
+    /// are one task (a-0 and b-0).
     pub fn tasks(&self) -> usize {
         let tasks_of = |member: &MemberInput| {
             let mut numbers: Vec<u32> = member.owned.iter().map(|tp| tp.partition).collect();
@@ -211,7 +213,7 @@ impl Basis {
 }
 
 impl Question {
-    /// A question that changes only the assignor.
+    /// Creates a what-if question that changes only the assignor.
     pub fn of(assignor: Assignor) -> Self {
         Self { assignor, ..Self::default() }
     }

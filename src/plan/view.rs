@@ -15,16 +15,16 @@ pub struct PlanView {
     pub question: Question,
     /// The group's members in their order, including those that leave, followed by new ones.
     pub members: Vec<PlannedMember>,
-    /// Figures for the members that stay or are new, in the order of [`Self::members`].
+    /// The lags and partition counts of the members that stay or are new, in the order of [`Self::members`].
     pub metrics: Metrics,
     pub drains: DrainView,
     /// How many partitions move to another member.
     pub moves: usize,
     /// How many of the moves are unavoidable, because the owner left or does not subscribe to the topic.
     pub forced: usize,
-    /// For each number of moves, the lowest lag that the most loaded member can have, up to the point where more moves
-    /// stop helping. Forced moves are included. Only `lag-balanced` has a frontier. A plan that is made from rates has
-    /// just two points: no moves, and the plan.
+    /// The trade-off between moved partitions and balance: for each number of moves, unavoidable ones included, the
+    /// smallest achievable lag of the member with the most lag. Only `lag-balanced` fills this in. A plan that is made
+    /// from rates has just two points: no moves, and the plan.
     pub frontier: Vec<FrontierPoint>,
     /// Whether the group could switch to the plan's assignor.
     pub fit: Fit,
@@ -61,7 +61,7 @@ pub struct PlannedMember {
     pub drain: MemberForecast,
 }
 
-/// Whether a member stays, joins or leaves under a question.
+/// Whether a member stays in, joins or leaves the group in a what-if scenario.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum MemberChange {
     #[default]
@@ -70,7 +70,7 @@ pub enum MemberChange {
     Leaves,
 }
 
-/// Whether a group could use an assignor.
+/// Whether a group can select an assignor by configuration, needs a custom class for it, or cannot use it at all.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Fit {
     /// The group can switch to the assignor by configuration alone.
@@ -89,7 +89,7 @@ pub struct Way {
     pub property: &'static str,
     pub value: &'static str,
     pub assignor: Assignor,
-    /// The built-in assignor is the one that the plan was made with.
+    /// Whether the plan was computed with this very assignor, so that selecting it reproduces the plan.
     pub exact: bool,
     /// The built-in assignor does as well as the plan: no more lag for the most loaded member, the same partition
     /// counts, and no more moves. Members may get other partitions.
@@ -101,16 +101,16 @@ pub struct Way {
 }
 
 impl PlannedMember {
-    /// Whether the plan hardly concerns this member: it stays, gains and loses no backlog, and is caught up both under
-    /// the plan and in its current forecast `now`.
+    /// Whether the plan leaves this member unaffected: it stays, no partition with a backlog moves to or from it, and
+    /// it is caught up before and after. `now` is the member's forecast under the current assignment.
     pub(crate) fn is_bystander(&self, now: MemberForecast) -> bool {
         self.presence == MemberChange::Stays && !self.moves_backlog && [now.drain, self.drain.drain] == [Drain::Done; 2]
     }
 }
 
 impl PlanView {
-    /// How many members a table collapses into one row: all the unaffected members (`bystanders`) if there are at least
-    /// 6 and some member is affected, and otherwise 0.
+    /// How many members the plan table collapses into one summary row. `bystanders` is the number of members that the
+    /// plan does not affect. They are collapsed if there are at least 6 and some other member is affected.
     pub(crate) fn folded(&self, bystanders: usize) -> usize {
         if (6..self.members.len()).contains(&bystanders) { bystanders } else { 0 }
     }

@@ -13,7 +13,8 @@ pub fn what_if(group: &GroupView, question: &Question) -> Result<GroupView, Ques
     with_plan(group, question, PlanOrigin::Asked)
 }
 
-/// Like [`what_if`], but marks the plan as recommended by the advice instead of requested by the user.
+/// Returns the group's view with the plan for `question`, marked as lagtop's recommendation and not as a user's
+/// request. `None` if the question makes no sense for this group.
 pub(crate) fn recommending(group: &GroupView, question: &Question) -> Option<GroupView> {
     with_plan(group, question, PlanOrigin::Recommended).ok()
 }

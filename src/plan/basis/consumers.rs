@@ -14,8 +14,8 @@ use crate::plan::forecast::promise::ForecastTracker;
 use crate::plan::{MissedForecast, StablePlanInputs};
 use crate::view::GroupView;
 
-/// How often lagtop tries to identify a group's client library from its assignment. Each try runs the assignors of the
-/// known libraries, and after a rebalance the rates for a forecast take this long anyway.
+/// How often lagtop tries to identify a group's client library from its assignment. Each try is costly, because it runs
+/// the assignors of all known libraries.
 const CLIENT_DETECTION_INTERVAL: Duration = Duration::from_secs(15);
 
 /// What lagtop knows about a group's consumers in one poll: their client library, speed limits and missed forecasts.
@@ -24,9 +24,9 @@ pub(crate) struct Consumers {
     /// The client library that the user named: with `--assume-client`, in a group's rule, or in the application's
     /// configuration file.
     pub named: Option<Stack>,
-    /// The client library that the group's assignment has revealed.
+    /// The client library, as inferred from the way the group's partitions are assigned.
     inferred_client: Option<Client>,
-    /// The partitions that no member can read faster than a certain rate.
+    /// The partitions whose consume rate is capped whichever member owns them, each with its cap.
     pub limits: Option<Arc<[PartitionLimit]>>,
     missed_forecast: Option<Arc<MissedForecast>>,
 }
@@ -34,13 +34,13 @@ pub(crate) struct Consumers {
 /// What the monitor has learned about a group's consumers, kept from one poll to the next.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ConsumerObservations {
-    /// The client library that an assignment has revealed. It is remembered because a later assignment, such as one
-    /// partition for each member, may fit every library.
+    /// The client library, as inferred from the way the group's partitions were assigned. It is remembered because a
+    /// later assignment, such as one partition for each member, may fit every library.
     inferred_client: Option<Client>,
     backlog: Option<Box<BacklogHistory>>,
 }
 
-/// The history that is kept only while a group has a backlog.
+/// The partition consume rates and past forecasts that lagtop tracks only while a group has a backlog.
 #[derive(Debug, Clone, Default)]
 struct BacklogHistory {
     client_checked_at: Option<At>,
@@ -68,8 +68,9 @@ impl ConsumerObservations {
         group.lazy_advice.consumers.limits = Some(backlog.speeds.observe(group, group.client()));
     }
 
-    /// Compares the effect of the group's last change with the forecast for that change, and stores a miss in the view.
-    /// `group.changes` must be filled in already. `figures` are the figures that plans are currently made from.
+    /// Checks whether the group's last scale-out or assignor switch worked as forecast, and stores a failed forecast in
+    /// `group`. `group.changes` must be filled in already. `figures` are the rates and backlogs that plans are made
+    /// from.
     pub(crate) fn check_last_change_against_forecast(
         &mut self,
         group: &mut GroupView,

@@ -10,14 +10,14 @@ use crate::plan::forecast::Pace;
 
 /// The factor by which a member's speed may differ from the median before lagtop tries a separate cost for each topic.
 const MAX_SPEED_RATIO_WITH_EQUAL_COSTS: f64 = 1.5;
-/// Costs by topic are accepted only if they predict every member's speed within this factor.
+/// Estimated processing costs per topic are accepted only if they predict every member's speed within this factor.
 const MAX_SPEED_RATIO_WITH_TOPIC_COSTS: f64 = 1.25;
-/// The highest utilization that is assumed for a member without a backlog. The values are tried in order, and the first
-/// that explains all members' speeds is used.
+/// Candidates for the largest fraction of its time that a caught-up member is busy. The estimate of each topic's
+/// processing cost tries them in order, and uses the first that explains all members' consume rates.
 const UTILIZATIONS_WITHOUT_BACKLOG: [f64; 2] = [0.5, 1.0];
 const COST_FIT_ITERATIONS: usize = 100;
-/// The largest cost of a record, as a multiple of the cheapest topic's. Beyond that, the cheap records are as good as
-/// free.
+/// The cap on the estimated processing cost of a record, as a multiple of the cheapest topic's. Beyond that, the cheap
+/// records are as good as free.
 const MAX_TOPIC_COST_RATIO: f64 = 1000.0;
 
 /// The records per second that a member reads, by topic.
@@ -33,8 +33,8 @@ impl MemberThroughput {
         self.rates.iter().map(|(topic, rate)| rate * costs[*topic]).sum()
     }
 
-    /// The logarithm of the factor by which this member is faster than `costs` predict. A member without a backlog is
-    /// expected to be busy for at most the fraction `busy` of its time.
+    /// The natural logarithm of the member's measured speed divided by the speed that `costs` predict. `costs` has the
+    /// seconds per record of each topic. `busy` is the largest fraction of its time that a caught-up member works.
     fn log_speed_error(&self, costs: &[f64], busy: f64) -> f64 {
         if self.is_saturated {
             self.weighted_rate(costs).ln()
@@ -45,7 +45,8 @@ impl MemberThroughput {
 }
 
 impl Basis {
-    /// The cost of a record of each topic, as a multiple of the cheapest. `None` if nothing shows that they differ.
+    /// The processing cost of a record of each topic, as a multiple of the cheapest. `None` if nothing shows that they
+    /// differ.
     pub(crate) fn topic_costs(&self) -> Option<Vec<f64>> {
         let typical = self.pace.typical().filter(|typical| *typical > 0.0 && self.input.topics.len() > 1)?;
         let members: Vec<MemberThroughput> =
@@ -64,7 +65,8 @@ impl Basis {
         Some(costs.into_iter().map(|cost| (cost / cheapest).min(MAX_TOPIC_COST_RATIO)).collect())
     }
 
-    /// The group's rates, backlogs and capacities, converted by `costs` into records of the cheapest topic.
+    /// The group's rates, backlogs and capacities, with each record weighted by its topic's processing cost. `costs`
+    /// has one factor per topic, which is 1 for the cheapest topic.
     pub(in crate::plan) fn cost_weighted_pace(&self, costs: &[f64]) -> Pace {
         let mut pace = self.pace.clone();
         for ((written, backlog), cost) in pace.written.iter_mut().zip(&mut pace.backlog).zip(costs) {
@@ -108,7 +110,8 @@ impl Basis {
     }
 }
 
-/// Fits a cost to each topic. Each iteration corrects a cost by the speed errors of the members that read the topic.
+/// Estimates the seconds that a record of each topic takes to process, by iterating from the initial guess `costs`.
+/// `busy` is the largest fraction of its time that a caught-up member works.
 fn fit_topic_costs(members: &[MemberThroughput], mut costs: Vec<f64>, busy: f64) -> Vec<f64> {
     for _ in 0..COST_FIT_ITERATIONS {
         let mut corrections = vec![(0.0, 0.0); costs.len()];

@@ -14,35 +14,37 @@ use crate::plan::options::review::RatedReview;
 use crate::plan::{Basis, Held, Terms};
 use crate::view::GroupView;
 
-/// The shortest time for which the figures behind a plan are kept before newer ones may replace them.
+/// The shortest time for which the rates and backlogs behind a plan are kept before newer ones may replace them.
 const MIN_PLAN_REFRESH_INTERVAL: Duration = Duration::from_secs(15);
-/// The longest time for which the figures behind a plan are kept, even if the rates have not changed.
+/// The longest time for which the rates and backlogs behind a plan are kept, even if the rates have not changed.
 const MAX_PLAN_INPUT_AGE: Duration = Duration::from_secs(300);
-/// A plan's figures are outdated once a capacity, a required rate or a partition limit changes by this fraction.
+/// A plan is recomputed once a member capacity, a required consume rate or a partition's speed limit has changed by
+/// more than this fraction.
 const MAX_RELATIVE_RATE_DRIFT: f64 = 0.15;
-/// The recommendation switches to another change once that change was the best fix in this many consecutive samples,
-/// which span a minute.
+/// In how many consecutive rate samples another option must be the best before it replaces the recommended option.
+/// These samples span a minute.
 const SAMPLES_TO_CHANGE_ADVICE: usize = 3;
 /// How often the rates are sampled to check whether another change should be recommended.
 const RATE_SAMPLE_INTERVAL: Duration = Duration::from_secs(30);
-/// The fraction of capacity that a change must leave spare, beyond the usual headroom, to replace the recommendation. A
-/// change that almost works has an occasional lucky minute. Closer cases wait until the figures are renewed.
+/// The extra fraction of member capacity that an option must leave unused before it may replace the recommended option.
+/// This keeps a briefly favourable rate from changing the advice.
 const SPARE_CAPACITY_TO_CHANGE_ADVICE: f64 = 0.03;
 
-/// From this many partitions on, a group's options are forecast only when its figures are renewed, because each option
-/// takes milliseconds. The options of a smaller group are forecast in every poll.
+/// Groups with at least this many partitions cache the forecasts of their options across polls, because each forecast
+/// takes milliseconds. Smaller groups recompute them in every poll.
 const LARGE_GROUP_PARTITIONS: usize = 200;
 
-/// The rates of one poll after the baseline figures were taken.
+/// A snapshot of a group's rates and backlogs, used to check whether the recommended option is still the best.
 #[derive(Debug)]
 struct RateSample {
     pace: Pace,
     at: At,
-    /// The best option of the baseline review at these rates, if that option fixes the lag in time.
+    /// The best assignor switch or scale-out at this sample's rates, if it clears the lag within `--drain-within`.
     best_timely_choice: OnceLock<Option<Choice>>,
 }
 
-/// The basis and the partition limits of one poll, with a review of the options that is computed on first use.
+/// A group's members, lags, rates and partition speed limits in one poll, with the lazily computed search for changes
+/// that reduce its lag.
 #[derive(Debug)]
 struct PlanInputs {
     basis: Arc<Basis>,
@@ -54,21 +56,21 @@ struct PlanInputs {
 /// The rates and backlogs that a group's plans are made from. They are kept across polls so that plans stay stable.
 #[derive(Debug, Clone)]
 pub(crate) struct StablePlanInputs {
-    /// The figures that the recommendation normally comes from. They are kept for up to five minutes.
+    /// The rates and backlogs that the recommendation normally comes from. They are kept for up to five minutes.
     baseline: Arc<PlanInputs>,
-    /// Newer figures, used when the latest poll contradicts the recommendation that follows from `baseline`.
+    /// Newer rates and backlogs, used when the latest poll contradicts the recommendation that follows from `baseline`.
     recent: Arc<PlanInputs>,
-    /// Rate samples, oldest first. They are kept until the baseline is renewed, so that a replaced recommendation does
-    /// not come back.
+    /// Periodic samples of the group's rates since `baseline` was taken, oldest first. All are kept, so that a replaced
+    /// recommendation does not come back.
     samples: Vec<Arc<RateSample>>,
     pub(in crate::plan) terms: Terms,
-    /// The cached options of a large group. Successive views share them until any of the figures change.
+    /// The options of a group with many partitions, with their forecasts. Cached until the plan inputs change.
     cached_options: Option<Arc<OnceLock<Arc<RatedReview>>>>,
 }
 
 impl StablePlanInputs {
-    /// Returns the figures to keep after a poll, and stores them in the group's view too. `held` has the figures of the
-    /// previous poll, which are renewed only if they are outdated.
+    /// Returns the plan inputs to use after a poll, and stores them in `group` too. The previous inputs `held` are kept
+    /// unless they are outdated. `within` is the time in which the lag should be gone.
     pub(crate) fn after(held: Option<Self>, group: &mut GroupView, now: At, within: Duration) -> Option<Self> {
         let has_metrics = group.metrics.is_some();
         let is_planned = |basis: &&Arc<Basis>| basis.is_planned_by_rate() && !basis.assigns_tasks() && has_metrics;
@@ -122,7 +124,7 @@ impl StablePlanInputs {
         Some(held)
     }
 
-    /// The review of the group's options, with a forecast for each option. `newest` is the basis of the latest poll.
+    /// The changes that could reduce the group's lag, each with its forecast. `newest` is the group in the latest poll.
     pub(in crate::plan) fn review(&self, newest: &Basis) -> Arc<RatedReview> {
         match &self.cached_options {
             Some(cached_options) => {
@@ -132,7 +134,8 @@ impl StablePlanInputs {
         }
     }
 
-    /// The first kept review whose recommendation still works with the figures in `newest`, or else a fresh review.
+    /// Reuses a cached search for options if its recommendation still works for `newest`, the group in the latest poll.
+    /// Otherwise searches again.
     fn first_valid_review(&self, newest: &Basis) -> RatedReview {
         let review_of = |figures: &PlanInputs| {
             let review = || figures.basis.review_with_limits(self.terms, &figures.limits).into();
@@ -148,8 +151,8 @@ impl StablePlanInputs {
         RatedReview { held, options: options.with_approximate_flags(newest, self.terms.client) }
     }
 
-    /// The baseline review with a new recommendation, if another change has worked in several consecutive samples. That
-    /// change must be cheaper, or drain in time where the old recommendation does not.
+    /// Returns a copy of the search result `baseline` that recommends another option, if that option cleared the lag in
+    /// time in several consecutive rate samples. It must be cheaper than the old one, unless the old one is too slow.
     fn with_better_recommendation(&self, baseline: &Held) -> Option<Held> {
         let recommended = baseline.choices.first()?;
         let cure_at = |sample: &Arc<RateSample>| {
@@ -172,7 +175,7 @@ impl StablePlanInputs {
     }
 }
 
-/// Whether two lists limit the same partitions to about the same rates, on the same kind of evidence.
+/// Whether two lists have about the same speed limits for the same partitions, and agree on which were observed.
 fn are_limits_similar(before: &[PartitionLimit], now: &[PartitionLimit]) -> bool {
     before.len() == now.len()
         && before.iter().zip(now).all(|(before, now)| {
@@ -182,8 +185,8 @@ fn are_limits_similar(before: &[PartitionLimit], now: &[PartitionLimit]) -> bool
 }
 
 impl Basis {
-    /// This basis with each write rate averaged over this poll and the samples. One poll that happens to favour an
-    /// assignor must not decide the recommendation for the next five minutes.
+    /// Returns a copy in which each partition's produce rate is averaged with its rates in `samples`, so that one
+    /// unusual poll does not decide the recommendation.
     fn with_mean_write_rates(&self, samples: &[Arc<RateSample>]) -> Self {
         let mut mean = self.clone();
         for (polls, sample) in (2..).zip(samples) {
@@ -196,7 +199,7 @@ impl Basis {
         mean
     }
 
-    /// Whether both bases have the same assignor, topics, members, subscriptions and assignment.
+    /// Whether both snapshots of the group have the same assignor, topics, members, subscriptions and assignment.
     fn has_same_assignment_as(&self, other: &Self) -> bool {
         let (ours, theirs) = (&self.input, &other.input);
         let [topics, other_topics] =
@@ -208,8 +211,8 @@ impl Basis {
             && members.eq(other_members)
     }
 
-    /// Whether both bases have about the same median capacity and required rates, in total and for each partition. The
-    /// bases must have the same partitions.
+    /// Whether two snapshots of a group with the same partitions have about the same median member capacity, and need
+    /// about the same consume rates to clear the lag in the time `within`.
     fn has_similar_rates_to(&self, other: &Self, within: Duration) -> bool {
         let [capacity, other_capacity] = [self, other].map(|basis| basis.pace.typical().unwrap_or(0.0));
         let is_close = |before: f64, now: f64, scale: f64| (now - before).abs() <= MAX_RELATIVE_RATE_DRIFT * scale;
@@ -222,7 +225,7 @@ impl Basis {
                 .all(|(before, now)| is_close(before, now, capacity.max(before)))
     }
 
-    /// For each partition, the records per second that must be read to drain its backlog within `within`.
+    /// For each partition, the records per second that must be read to clear its backlog in the time `within`.
     fn required_rates(&self, within: Duration) -> impl Iterator<Item = f64> {
         let partitions = self.pace.written.iter().flatten().zip(self.pace.backlog.iter().flatten());
         partitions.map(move |(input, backlog)| required_rate(*input, *backlog, within))

@@ -42,7 +42,7 @@ impl Basis {
         Self::of_flat(&FlatGroup::new(facts.kind.clone(), facts.description.clone()), facts)
     }
 
-    /// Like [`Self::of`], but takes the members' assignments from `group`, so `facts.description` may omit them.
+    /// Builds the input of a plan. The members' assignments come from `group`, and everything else from `facts`.
     pub(crate) fn of_flat(group: &FlatGroup, facts: &Facts<'_>) -> Self {
         let mut basis = Self {
             protocol: match facts.kind {
@@ -64,7 +64,7 @@ impl Basis {
         basis.with_reset(facts.reset)
     }
 
-    /// Adds the group's topics with their lags and write rates. Returns the index of each topic by name.
+    /// Adds the group's topics with their lags and produce rates. Returns the index of each topic by name.
     fn add_topics<'a>(&mut self, facts: &Facts<'a>) -> BTreeMap<&'a Name, u32> {
         let mut topic_indexes: BTreeMap<&Name, u32> = BTreeMap::new();
         let with_racks = facts.description.members.iter().any(|member| member.rack.is_some());
@@ -191,7 +191,8 @@ fn assumptions(facts: &Facts<'_>) -> Vec<String> {
     assumptions
 }
 
-/// Converts a topic to the form that assignors take. `cluster` is given only if members have racks.
+/// Converts a topic to the form that assignors take. `cluster` supplies the brokers' racks, and is given only if
+/// members have racks. The rack names are registered in `input`.
 fn topic_input(name: &Name, topic: Option<&Topic>, cluster: Option<&Cluster>, input: &mut GroupInput) -> TopicInput {
     let partitions = topic.map(|topic| topic.partitions.len() as u32).filter(|count| *count > 0);
     let racks = cluster.zip(topic).map(|(cluster, topic)| {

@@ -22,11 +22,11 @@ use crate::model::{Name, Wall};
 use crate::tuning::RELATIVE_RATE_NOISE;
 use crate::view::{GroupView, PartitionView};
 
-/// The shortest rate window, and the lowest record age, that count as evidence of a speed limit. A shorter window shows
-/// the steps of single commits, and younger records may be in flight.
+/// How long a partition's consume rate must be measured, and how old its unread records must be, before that rate
+/// counts as evidence of a speed limit. Shorter measurements are distorted by single commits.
 const MIN_SPEED_MEASUREMENT_TIME: Duration = Duration::from_secs(20);
-/// How much throughput a partition's owner must have shed, as a fraction of the partition's own speed, before an
-/// unchanged speed proves a limit. With less, a slightly slower new owner would look like a limit.
+/// A partition counts as speed-limited if it gets no faster although its owner has less other work. This is the
+/// smallest drop in that other work that counts, as a fraction of the partition's consume rate.
 const MIN_FREED_THROUGHPUT_SHARE: f64 = 0.5;
 
 /// The highest rate at which any member can read one partition, such as with one handler thread for each partition.
@@ -42,11 +42,10 @@ pub(crate) struct PartitionLimit {
 /// How fast each partition of a group has been read during its current backlog.
 #[derive(Debug, Clone, Default)]
 pub(super) struct SpeedHistory {
-    /// Each topic with the history of each partition, in the order of the view's partitions and of the basis.
+    /// The consume rate history of each partition, grouped by topic, in the order of the group's partitions.
     topics: Vec<(Name, Vec<Option<PartitionSpeeds>>)>,
-    /// A partition got faster when its owner had less other work, so a member's handlers share a lock, a pool or a
-    /// core. A quiet partition that is also behind does not prove this: sarama fetches no more until the busy partition
-    /// has taken the last response.
+    /// Whether a member's partitions compete for one resource, such as a lock or a core. Set once a partition was read
+    /// faster after its owner had less other work.
     has_shared_limit: bool,
 }
 
@@ -54,10 +53,12 @@ pub(super) struct SpeedHistory {
 #[derive(Debug, Clone, Copy)]
 struct PartitionSpeeds {
     latest: SpeedSample,
-    /// The sample from the earlier assignment in which the owner read the most from its other partitions.
+    /// Among the samples from earlier assignments, the one in which the partition's owner was busiest with its other
+    /// partitions.
     most_crowded: Option<SpeedSample>,
     fastest: f64,
-    /// The speed in records per second at which the partition stayed after its owner had less other work.
+    /// The partition's observed speed limit in records per second: the consume rate that did not rise when its owner
+    /// had less other work.
     limit: Option<f64>,
 }
 
@@ -129,9 +130,8 @@ impl SpeedHistory {
 }
 
 impl PartitionSpeeds {
-    /// Adds a sample, and updates the partition's limit. `is_main_work` says that the partition is its owner's only
-    /// backlog, or most of what the owner reads. Among several busy partitions, each one's share varies so much that
-    /// two speeds could be equal by chance.
+    /// Records a consume rate sample, and updates the partition's speed limit. A limit is inferred only if
+    /// `is_main_work` is true: the partition is its owner's only backlog, or most of what the owner reads.
     fn record(&mut self, sample: SpeedSample, is_main_work: bool) {
         let before = std::mem::replace(&mut self.latest, sample);
         if before.assigned_at != sample.assigned_at
@@ -148,8 +148,8 @@ impl PartitionSpeeds {
         self.limit.take_if(|limit| sample.speed > (1.0 + RELATIVE_RATE_NOISE) * *limit);
     }
 
-    /// The partition's speed in its most crowded earlier assignment, if its owner now has so much less other work that
-    /// the partition should have sped up.
+    /// The partition's consume rate at the time when its owner was busiest with other partitions. `None` unless the
+    /// owner now has so much less other work that the partition should have sped up.
     fn speed_when_crowded(&self) -> Option<f64> {
         let most_crowded = self.most_crowded?;
         (most_crowded.other_partitions_rate - self.latest.other_partitions_rate
@@ -174,8 +174,8 @@ pub(super) fn may_have_backlog(row: &PartitionView) -> bool {
     row.signs.owner_trend.is_some() || matches!(row.lag, PartitionLag::Unknown | PartitionLag::Stale { .. })
 }
 
-/// The records per second at which a partition is read, if it had a backlog throughout the measurement. Without a
-/// backlog, the rate shows only how fast records are written.
+/// The records per second at which a partition is read, if its unread records are at least `min_age` old. Without such
+/// a backlog, the consume rate only mirrors the produce rate.
 fn saturated_speed(row: &PartitionView, min_age: Duration) -> Option<f64> {
     let rate = row.rates.consumed?;
     let is_saturated = row.signs.owner_trend.is_some() && !row.may_wait && row.time_lag.at_least() >= Some(min_age);

@@ -5,11 +5,11 @@
 use crate::assign::{Assignment, Assignor, GroupInput, MemberInput};
 use crate::model::Name;
 
-/// How many more join orders a member count must work in. A count that fails in one order of three passes all four by
-/// luck only one time in five.
+/// Under a sticky assignor, the assignment depends on the order in which new members join. A scale-out must also work
+/// in this many additional simulated orders, so that it does not pass by luck.
 const EXTRA_JOIN_ORDERS_TRIED: u64 = 4;
-/// Limits the simulation of one join order, in rebalances times members. Beyond about 50 members, new members therefore
-/// join in batches.
+/// The work budget for simulating new members that join one by one: the number of rebalances times the group size.
+/// Beyond about 50 members, new members join in batches to stay within it.
 const MAX_SIMULATED_MEMBER_REBALANCES: usize = 2500;
 
 /// The assignments that result from different join orders. The first `present` members of `grown` are already in the
@@ -24,7 +24,8 @@ pub(in crate::plan) fn assignments_by_join_order(
     (0..orders).filter_map(move |seed| assignment_after_joins(grown, present, assignor, seed))
 }
 
-/// Simulates one join order, and returns the final assignment. `seed` decides the ids of the new members.
+/// Simulates new members joining a group, and returns the final assignment. The first `present` members of `grown` are
+/// already in the group. `seed` decides the ids of the others.
 fn assignment_after_joins(grown: &GroupInput, present: usize, assignor: Assignor, seed: u64) -> Option<Assignment> {
     let with_other_id = |member: &MemberInput| {
         let id = xxhash_rust::xxh3::xxh3_64_with_seed(member.id.raw().as_bytes(), seed);

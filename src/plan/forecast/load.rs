@@ -20,7 +20,7 @@ pub(crate) type DrainRange = (Duration, Duration);
 /// How busy a member is under an assignment.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct MemberLoad {
-    /// The write rate of the member's partitions divided by its capacity. Above 1, the member's lag grows.
+    /// The produce rate of the member's partitions divided by its capacity. Above 1, the member's lag grows.
     pub ratio: f64,
     /// The member's capacity was not measured, but assumed from other members.
     pub is_assumed: bool,
@@ -76,7 +76,7 @@ impl Basis {
         self.member_loads(&self.pace, &self.input, &self.current()).into_iter().map(Some).collect()
     }
 
-    /// The load of each member under `assignment`. Empty unless all write rates and some capacity are known, and the
+    /// The load of each member under `assignment`. Empty unless all produce rates and some capacity are known, and the
     /// consumers make progress.
     pub(in crate::plan) fn member_loads(
         &self,

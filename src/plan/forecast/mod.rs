@@ -37,7 +37,7 @@ pub struct Pace {
     pub capacity: BTreeMap<Name, f64>,
     /// The median time that a rebalance takes.
     pub rebalance: Option<Duration>,
-    /// Why the group has no forecast, if it has none.
+    /// The reason why no drain time can be forecast, such as stopped consumers. `None` if a forecast is possible.
     pub none: Option<NoDrain>,
 }
 
@@ -57,7 +57,7 @@ pub struct Forecast {
 }
 
 impl Pace {
-    /// Records written per second to a partition. A partition that does not exist yet gets none.
+    /// Records written per second to a partition. It is 0 for a partition that does not exist yet.
     pub(crate) fn written(&self, tp: TopicPartition) -> Option<f64> {
         let topic = self.written.get(tp.topic as usize);
         topic.and_then(|topic| topic.get(tp.partition as usize)).copied().unwrap_or(Some(0.0))
@@ -78,7 +78,8 @@ impl Pace {
         self.capacities_assuming(group, median)
     }
 
-    /// Like [`Self::capacities`], but assumes that unmeasured members are slower than the median, as half of them are.
+    /// The capacity of each member in records per second, with a pessimistic guess, below the median, for unmeasured
+    /// ones.
     pub(crate) fn cautious_capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
         self.capacities_assuming(group, |measured| {
             let slowest = measured.iter().copied().fold(f64::INFINITY, f64::min);
@@ -88,8 +89,8 @@ impl Pace {
         })
     }
 
-    /// The capacity of each member, where `assume` derives an unmeasured member's capacity from measured ones. Members
-    /// of the same pool are used if possible, because members with another subscription run other code.
+    /// The capacity of each member in records per second. For an unmeasured member, `assume` estimates it from the
+    /// measured capacities, preferably those of members with the same subscription.
     fn capacities_assuming<'a>(
         &'a self,
         group: &'a GroupInput,
@@ -106,7 +107,8 @@ impl Pace {
         })
     }
 
-    /// The capacity to assume for an unmeasured member of each pool, by subscription. Empty if the group is one pool.
+    /// For each subscription, the capacity that `assume` estimates from the measured members with that subscription.
+    /// Empty if all members have the same subscription.
     fn assumed_capacity_by_pool(
         &self,
         group: &GroupInput,
@@ -162,7 +164,7 @@ impl Pace {
         forecast
     }
 
-    /// A lower bound on the capacity of the member that owns these partitions: their total write rate, or 0 if any of
+    /// A lower bound on the capacity of the member that owns these partitions: their total produce rate, or 0 if any of
     /// them has a backlog.
     pub(crate) fn keeps_up_with(&self, owned: &[TopicPartition]) -> Option<f64> {
         if owned.iter().any(|tp| self.backlog(*tp) > 0) {
@@ -171,8 +173,8 @@ impl Pace {
         owned.iter().map(|tp| self.written(*tp)).sum()
     }
 
-    /// The time that a member needs to drain its partitions, counted from the end of a pause in which records keep
-    /// arriving.
+    /// The time that a member needs to clear the lag of the `assigned` partitions at `capacity` records per second. It
+    /// is counted from the end of a rebalance of length `pause`, during which the lag grows.
     fn drain(&self, assigned: &[TopicPartition], capacity: Option<f64>, pause: Duration) -> Drain {
         let backlog = assigned.iter().map(|tp| u128::from(self.backlog(*tp))).sum::<u128>();
         let rates = capacity

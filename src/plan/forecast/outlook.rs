@@ -35,7 +35,8 @@ impl Pace {
         }
     }
 
-    /// The backlog and rates of each member, all zero for a member that keeps up, and whether any capacity is assumed.
+    /// Returns each member's backlog and rates under `plan`, and a flag that is true if any capacity is an estimate. A
+    /// member that keeps up gets zeros.
     fn loads(&self, group: &GroupInput, plan: &Assignment) -> Option<(Vec<MemberRates>, bool)> {
         let typical = self.typical();
         let (mut loads, mut assumed) = (Vec::with_capacity(plan.members.len()), false);
@@ -63,7 +64,8 @@ impl Pace {
 }
 
 impl Outlook {
-    /// Projects the lags to the time `ahead`. Nothing is read during the first `pause` of that time.
+    /// Projects the members' lags into the future by the duration `ahead`. Consumption first stops for a rebalance of
+    /// length `pause`. `assumed` says that some member's capacity is an estimate.
     fn of(loads: &[MemberRates], assumed: bool, ahead: Duration, pause: Duration) -> Self {
         let (time, reading) = (ahead.as_secs_f64(), ahead.saturating_sub(pause).as_secs_f64());
         let lags = || loads.iter().map(|load| (load.backlog + load.written * time - load.capacity * reading).max(0.0));

@@ -38,7 +38,8 @@ impl Solver<'_> {
         Some(self.limits[index].per_second)
     }
 
-    /// A partition's speed limit, weighted by its topic's cost so that it has the same unit as [`Self::pace`].
+    /// A partition's speed limit, multiplied by the relative processing cost of its topic, like all rates of the
+    /// solver.
     pub(super) fn cost_weighted_speed_limit(&self, partition: TopicPartition) -> Option<f64> {
         let cost = self.costs.as_ref().and_then(|costs| costs.get(partition.topic as usize));
         Some(self.own_limit(partition)? * cost.unwrap_or(&1.0))

@@ -16,8 +16,8 @@ pub struct Pauses {
 }
 
 impl Basis {
-    /// The pauses for a plan with this many moves. `None` if nothing moves, or if lagtop does not know how the group's
-    /// assignor works.
+    /// How many partitions stop being consumed during a switch to `assignor` that moves `moves` partitions. `None` if
+    /// nothing moves, or if lagtop does not know how the group's assignor works.
     pub(in crate::plan) fn pauses(&self, assignor: Assignor, moves: usize) -> Option<Pauses> {
         let of: usize = self.input.members.iter().map(|member| member.owned.len()).sum();
         if moves == 0 || of == 0 {

@@ -16,8 +16,8 @@ use crate::rebalances::Change;
 use crate::tuning::{COMPLETE, MAX_GAP_WITHIN_ROLLOUT, RATE_RISE_FACTOR};
 use crate::view::{GroupView, PartitionView};
 
-/// A forecast counts as missed if the drain takes more than this many times as long. At a load of 90 %, a capacity that
-/// is only 5 % lower already doubles the time.
+/// A forecast counts as missed if clearing the lag takes more than this multiple of the forecast time. At a load of
+/// 90 %, a capacity that is only 5 % lower already doubles the time.
 const MAX_DRAIN_OVERRUN_FACTOR: u32 = 2;
 
 /// Remembers the state of a group with a backlog, so that a later change can be compared with its forecast.
@@ -25,14 +25,14 @@ const MAX_DRAIN_OVERRUN_FACTOR: u32 = 2;
 pub(in crate::plan) struct ForecastTracker {
     /// The group in the latest poll of its current assignment.
     latest: Option<GroupBeforeChange>,
-    /// The group in the last poll before its most recent rollout.
+    /// The group in the last poll before its most recent rollout (a series of rebalances, as in a deployment).
     before_rollout: Option<GroupBeforeChange>,
-    /// The end time of the most recent rollout, and the forecast for that rollout if there was one.
+    /// When the most recent rollout (a series of rebalances) ended, and the forecast of its effect, if there was one.
     promise: Option<(Wall, Option<ChangeForecast>)>,
     broken: Option<Arc<MissedForecast>>,
 }
 
-/// The figures from which lagtop made its forecasts for a group in one poll.
+/// A snapshot of a group's members, lags and rates, from which the effect of a later change can be forecast.
 #[derive(Debug, Clone)]
 struct GroupBeforeChange {
     basis: Arc<Basis>,
@@ -47,9 +47,9 @@ struct ChangeForecast {
     assignor: Assignor,
     /// The late partitions that were forecast to catch up, the busiest first.
     cured: Vec<RecoveringPartition>,
-    /// The time that the last of the partitions in `cured` was forecast to take.
+    /// The forecast time until all the recovering partitions have caught up.
     time: Duration,
-    /// The total write rate at the time of the forecast, in records per second.
+    /// The total produce rate at the time of the forecast, in records per second.
     input: f64,
 }
 
@@ -93,8 +93,8 @@ enum MissReason {
 }
 
 impl ForecastTracker {
-    /// Records one poll, and returns the forecast that the group's last change has missed, if any. `group.changes` must
-    /// be filled in already.
+    /// Records one poll. Returns the forecast for the group's last scale-out or assignor switch if it did not come
+    /// true. `figures` are the rates and backlogs that plans are made from. `group.changes` must be filled in already.
     pub(in crate::plan) fn observe(
         &mut self,
         group: &GroupView,
@@ -119,7 +119,8 @@ impl ForecastTracker {
         self.broken.clone()
     }
 
-    /// Updates `broken` by comparing the current drain times with the forecast for the group's last change.
+    /// Compares the current drain times with the forecast for the group's last change, and records whether it was
+    /// missed.
     fn check(&mut self, group: &GroupView, now: Wall) {
         let (Some(before), Some(basis), [earlier @ .., change]) =
             (&self.before_rollout, &group.basis, &group.changes[..])
@@ -174,8 +175,8 @@ impl ForecastTracker {
 }
 
 impl GroupBeforeChange {
-    /// The forecast for the change that led to `after`. `None` if the change is not one of lagtop's options, or was not
-    /// expected to let any partition catch up.
+    /// Forecasts the scale-out or assignor switch that turned this snapshot into the group `after`. `None` if the
+    /// change is not one of lagtop's options, or was not expected to let any partition catch up.
     fn forecast_for_change(&self, after: &Basis) -> Option<ChangeForecast> {
         let (basis, assignor) = (&*self.basis, after.own_assignor()?);
         let added = after.input.members.len().checked_sub(basis.input.members.len())?;
@@ -209,8 +210,8 @@ impl GroupBeforeChange {
 }
 
 impl ChangeForecast {
-    /// Why the partitions in `late`, each given with its owner's index, do not catch up as forecast. `None` if `late`
-    /// is empty.
+    /// Explains why partitions do not catch up as forecast. `late` lists them with their owners' indexes, `change` is
+    /// the change that was made, and `after` is the group since then. `None` if `late` is empty.
     fn miss(&self, late: &[(&RecoveringPartition, usize)], change: &Change, after: &Basis) -> Option<MissReason> {
         let (busiest, owner) = *late.first()?;
         let was_to_leave =

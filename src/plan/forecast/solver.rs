@@ -25,17 +25,18 @@ use crate::tuning::DRAIN_WITHIN;
 #[derive(Clone)]
 pub(in crate::plan) struct Solver<'a> {
     pub basis: &'a Basis,
-    /// The rates and backlogs of the basis, weighted by `costs` if topics differ in cost.
+    /// The group's rates and backlogs, weighted by each topic's processing cost per record if those costs differ.
     pub pace: Cow<'a, Pace>,
     /// The processing cost of a record of each topic, as a multiple of the cheapest; `None` if all cost the same.
     pub costs: Option<Vec<f64>>,
     /// The time in which the lag should be gone.
     pub within: Duration,
-    /// A cached review. Its assignments are reused instead of running an assignor again.
+    /// The cached result of an earlier search for options. Its assignments are reused instead of running an assignor
+    /// again.
     held: Option<&'a Held>,
     /// The group has a backlog and known rates, so plans balance rates and not only lags.
     pub is_by_rate: bool,
-    /// The partitions with a speed limit of their own, from the cached review, sorted.
+    /// The partitions whose consume rate is capped whichever member owns them, sorted by partition.
     pub limits: &'a [PartitionLimit],
     /// The group's client library. If `None`, it is inferred from the member ids.
     pub client: Option<Client>,
@@ -46,7 +47,7 @@ pub(in crate::plan) struct Solver<'a> {
 
 /// The assignment that an assignor produced for a group, with its moves and its forecast.
 pub(in crate::plan) struct Solution<'a> {
-    /// The group with the members and partitions that the question asks for.
+    /// The group after the what-if question's changes to its members and partitions.
     pub asked: Cow<'a, GroupInput>,
     pub assignment: Assignment,
     pub frontier: Vec<FrontierPoint>,
@@ -54,7 +55,7 @@ pub(in crate::plan) struct Solution<'a> {
     pub forecast: Forecast,
     /// The assignment is a lag-balanced plan that was made from rates, not only from lags.
     pub is_by_rate: bool,
-    /// The pools that get the new members. Empty if all members have one subscription.
+    /// How many new members each subscription gets. Empty if all members have one subscription.
     pub pools: Vec<PoolGrowth>,
     /// The indexes of the members that are behind only because of partition speed limits, sorted.
     pub members_at_partition_limit: Vec<usize>,
@@ -71,7 +72,7 @@ impl Solution<'_> {
 }
 
 impl Basis {
-    /// Whether plans can be made from rates: the group has a backlog, makes progress, and has known write rates and a
+    /// Whether plans can be made from rates: the group has a backlog, makes progress, and has known produce rates and a
     /// measured capacity.
     pub(crate) fn is_planned_by_rate(&self) -> bool {
         self.pace.none.is_none()
@@ -84,7 +85,7 @@ impl Basis {
         self.pace.backlog.iter().flatten().any(|backlog| *backlog > 0)
     }
 
-    /// Whether the write rate of every partition that a member could get is known.
+    /// Whether the produce rate of every partition that a member could get is known.
     pub(in crate::plan) fn knows_all_write_rates(&self) -> bool {
         let is_read = |topic: u32| self.input.members.iter().any(|member| member.topics.contains(&topic));
         (0..).zip(&self.pace.written).all(|(topic, rates)| rates.iter().all(Option::is_some) || !is_read(topic))
@@ -95,7 +96,8 @@ impl Basis {
         self.input.members.iter().all(|member| member.owned.iter().all(|tp| member.topics.contains(&tp.topic)))
     }
 
-    /// The group with the changes that the question asks for.
+    /// Applies a what-if question to the group's members and partitions. `pools` says which subscriptions new members
+    /// get.
     fn group_for_question(
         &self,
         question: &Question,
@@ -182,7 +184,7 @@ impl<'a> Solver<'a> {
         self.solve_with_pools(question, pools)
     }
 
-    /// Runs an assignor on the group with the new members that `pools` lists.
+    /// Runs an assignor on the group after a scale-out. `pools` says how many new members each subscription gets.
     pub(in crate::plan) fn solve_with_new_members(
         &self,
         assignor: Assignor,
@@ -238,8 +240,8 @@ impl<'a> Solver<'a> {
         solved
     }
 
-    /// The rates to forecast `solved` with. The current assignment uses the unweighted rates, because each member was
-    /// measured on exactly these partitions.
+    /// The rates for forecasting the assignment `solved`. They are weighted by each topic's processing cost, except for
+    /// the current assignment, on which the members' capacities were measured.
     pub(in crate::plan) fn pace_for(&self, solved: &Solution<'_>) -> &Pace {
         if solved.is_unchanged() { &self.basis.pace } else { &self.pace }
     }
@@ -271,7 +273,7 @@ impl<'a> Solver<'a> {
         solved
     }
 
-    /// Makes a lag-balanced plan from the write rates, backlogs and capacities.
+    /// Makes a lag-balanced plan from the produce rates, backlogs and capacities.
     fn plan_by_rate(&self, asked: Cow<'a, GroupInput>, max_moves: Option<u32>) -> Solution<'a> {
         let pause = self.pace.rebalance.unwrap_or_default().as_secs_f64();
         let demand = |tp| {
@@ -313,8 +315,7 @@ impl<'a> Solver<'a> {
     }
 }
 
-/// The frontier (largest lag by number of moves) of a plan that was not searched by lag. It has at most two points: the
-/// current assignment, and the plan.
+/// The largest member lag for at most two move counts: no moves, and all the moves of the plan `solved`.
 fn frontier(solved: &Solution<'_>) -> Vec<FrontierPoint> {
     let point = |assignment: &Assignment, moves: usize| {
         let Metrics { largest_lag, loads, .. } = Metrics::of(&solved.asked, assignment);

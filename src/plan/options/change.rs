@@ -50,7 +50,7 @@ pub(crate) enum Obstacle {
     FailsInClient(Client),
     /// The group uses a custom assignor, on which the application probably depends.
     CustomAssignor,
-    /// A slow member causes the lag, and would get its share under any assignor and with any number of members.
+    /// A slow member causes the lag, and would still own partitions under any assignor and with any number of members.
     SlowMember,
     /// The last scale-out did not raise the throughput, although the forecast said that it would.
     ScaleOutDidNotHelp,
@@ -88,7 +88,8 @@ impl Basis {
         (own != Some(Assignor::LagBalanced)).then(|| own.unwrap_or_default())
     }
 
-    /// Describes a choice as a change: a plain scale-out if the assignor stays, and otherwise a switch of the assignor.
+    /// Converts an assignor and a number of added members to the change that the user sees: a plain scale-out if the
+    /// assignor stays, and otherwise a switch of the assignor.
     pub(in crate::plan) fn change(&self, Choice { assignor, more_members }: Choice) -> PlannedChange {
         if more_members > 0 && self.assignor_for_scale_out() == Some(assignor) {
             PlannedChange::Members(self.input.members.len() + more_members)
@@ -110,7 +111,7 @@ impl Basis {
         }
     }
 
-    /// Why the group cannot switch to an assignor.
+    /// The reason why a group that uses the library `client` cannot switch to `assignor`. `None` if it can switch.
     pub(in crate::plan) fn obstacle(&self, assignor: Assignor, client: Client) -> Option<Obstacle> {
         if !assignor.is_built_in() && self.protocol != Some(Protocol::Classic) {
             Some(Obstacle::BrokerAssigns)

@@ -18,14 +18,15 @@ use crate::plan::forecast::Pace;
 use crate::plan::forecast::solver::{Solution, Solver};
 use crate::tuning::HOT_PARTITION_INPUT_FACTOR;
 
-/// A partition that does catch up counts as hot only if it takes at least this many times as long as the next slowest.
+/// A partition that drains too slowly counts as hot (in need of a member of its own) only if its drain time is at least
+/// this multiple of the next slowest partition's.
 const MIN_HOT_DRAIN_TIME_RATIO: f64 = 2.0;
 
-/// How far an assignment removes a group's backlog.
+/// The forecast of which late partitions catch up under an assignment, and how soon.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Cure {
-    /// The time until all partitions except the hot ones have caught up. Without a hot partition, this is the group's
-    /// drain time.
+    /// The time until all partitions have caught up, except hot ones, which no member can drain in time. Without a hot
+    /// partition, this is the group's drain time.
     pub curable: Drain,
     /// Set if only some late partitions catch up. `None` if all of them catch up together, or none does.
     pub partial: Option<PartialRecovery>,
@@ -38,7 +39,7 @@ pub(crate) struct PartialRecovery {
     pub late: usize,
     /// The number of late partitions that catch up.
     pub cured: usize,
-    /// The time until the last of the cured partitions has caught up.
+    /// The time until the last of the recovering partitions has caught up.
     pub time: MemberForecast,
     pub remainder: RemainingPartitions,
 }
@@ -152,8 +153,8 @@ impl Solver<'_> {
         partitions.iter().copied().filter(is_active)
     }
 
-    /// The partitions of a member that are late if the member is. If only partition limits slow the member down, its
-    /// partitions without a backlog keep up.
+    /// The partitions that fall behind when this member does: all its active ones, or only those with a backlog if
+    /// per-partition speed limits are all that slows the member.
     fn partitions_late_with_member<'s>(
         &'s self,
         solved: &'s Solution<'_>,
@@ -204,8 +205,8 @@ impl Solver<'_> {
         }
     }
 
-    /// For each member, whether its input leaves 5 % of its capacity spare. Also true if the capacity is unknown, or if
-    /// no assignment could help the member.
+    /// For each member, whether the produce rate of its partitions leaves 5 % of its capacity spare. Also true if the
+    /// capacity is unknown, or if no assignment could help the member.
     pub(super) fn headroom_by_member<'s>(&'s self, solved: &'s Solution<'_>) -> impl Iterator<Item = bool> + 's {
         let pace = self.pace_for(solved);
         let members = solved.assignment.members.iter().zip(pace.capacities(&solved.asked));
@@ -286,8 +287,8 @@ impl Solver<'_> {
         Some(PartialRecovery { late: cured + remaining.filter(is_late).count(), cured, time, remainder })
     }
 
-    /// The records per second that the given members receive beyond their capacities, in records of the topic of
-    /// `busiest`.
+    /// By how many records per second the produce rate of `members` exceeds their capacity. If topics differ in
+    /// processing cost, the result is in records of the topic of the partition `busiest`.
     fn excess_write_rate(&self, solved: &Solution<'_>, members: &[usize], busiest: TopicPartition) -> f64 {
         let pace = self.pace_for(solved);
         let capacities: Vec<Option<f64>> = pace.capacities(&solved.asked).collect();
@@ -327,14 +328,15 @@ pub(in crate::plan) fn longest_drain(drains: impl Iterator<Item = Drain>) -> Dra
     drains.max_by_key(order).unwrap_or(Drain::Done)
 }
 
-/// Whether a backlog is gone, or will be gone within `within`.
+/// Whether a backlog is gone, or will be gone in no more than the time `within`.
 pub(super) fn drains_within(drain: Drain, within: Duration) -> bool {
     drain == Drain::Done || matches!(drain, Drain::In(time) if time <= within)
 }
 
 impl Cure {
     /// Whether the partitions that catch up justify a rebalance, even if the group as a whole drains no sooner. `now`
-    /// is the forecast for the current assignment, under which `growing_now` partitions never catch up.
+    /// is the forecast for the current assignment, and `currently_growing_partitions` counts the partitions that never
+    /// catch up under it. `within` is the time in which the lag should be gone.
     pub(in crate::plan) fn is_partial_gain_worthwhile(
         &self,
         now: &Self,

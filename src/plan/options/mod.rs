@@ -60,13 +60,13 @@ pub(crate) struct PlanOption {
     pub out_of_rack: usize,
     /// The group's client library may assign differently than lagtop predicts.
     pub approximate: bool,
-    /// The outcome is based on measured rates, not only on lags. Lags alone cannot distinguish skewed input from a slow
-    /// member.
+    /// The outcome is based on measured rates, not only on lags. Lags alone cannot distinguish skewed traffic from a
+    /// slow member.
     pub is_by_rate: bool,
     pub outcome: Outcome,
     pub obstacle: Option<Obstacle>,
     pub more_members: usize,
-    /// The pools (members with the same subscription) that get the added members. Empty if the group has one pool.
+    /// How many of the added members each subscription gets. Empty if all members have the same subscription.
     pub pools: Vec<PoolGrowth>,
 }
 
@@ -75,7 +75,7 @@ pub(crate) struct PlanOption {
 pub(crate) struct Options {
     /// The options, cheapest first. The first option is to leave the group as it is.
     rows: Vec<PlanOption>,
-    /// A change that ranks first as long as it helps.
+    /// The change to recommend ahead of all others, provided that it is forecast to reduce the lag.
     preferred: Option<PlannedChange>,
     /// The `--drain-within` setting against which the options were rated.
     within: Duration,
@@ -91,8 +91,8 @@ pub(crate) fn is_worthwhile(before: (Drain, u128), after: (Drain, u128)) -> bool
     }
 }
 
-/// The options that help, best first. `rows` must come cheapest first. Of two options with the same outcome the cheaper
-/// wins, unless it misses `within` and takes more than twice as long as the quickest: 11 hours do not beat 31 minutes.
+/// The options that reduce the lag, best first. `rows` must be sorted cheapest first. Of two equally rated options the
+/// cheaper wins, unless it exceeds the target time `within` and takes over twice as long as the quickest.
 fn rank_helpful_options<'a>(rows: impl Iterator<Item = &'a PlanOption>, within: Duration) -> Vec<&'a PlanOption> {
     let mut rows: Vec<&PlanOption> = rows.filter(|row| row.helps()).collect();
     let times: Vec<(Outcome, Duration)> =
@@ -145,8 +145,8 @@ impl Options {
         if is_left_alone { Some(leave) } else { self.helpful().next() }
     }
 
-    /// Returns the list with the change that the advice names ranked first. That may be to leave a group without
-    /// headroom alone: headroom guards against forecast errors, and this backlog is already seen to drain.
+    /// Returns the options with `change` ranked first, so that the list agrees with the advice that the user sees. That
+    /// change may be to leave the group as it is.
     pub(crate) fn preferring(self, change: PlannedChange) -> Self {
         Self { preferred: Some(change), ..self }
     }
@@ -186,8 +186,8 @@ impl Options {
         self
     }
 
-    /// Adds the option to scale to a total of `members`. Without rates lagtop cannot search for the right number, so
-    /// the advice supplies one.
+    /// Adds the option to scale the group to a total of `members`, rated under the settings `terms`. The caller
+    /// supplies the number when lagtop lacks the rates to search for it.
     pub(crate) fn with_members(mut self, basis: &Basis, members: usize, terms: Terms) -> Self {
         let more_members = members.saturating_sub(basis.input.members.len());
         let Some(assignor) = basis.assignor_for_scale_out() else { return self };
@@ -213,12 +213,14 @@ impl Options {
 }
 
 impl Basis {
-    /// The group's options, forecast with the rates of this basis. The plans and member counts are taken from `held`.
+    /// Forecasts the changes that could reduce the group's lag, at its current rates. The candidate assignments and
+    /// member counts come from the cached search result `held`. `terms` has the client library and the target drain
+    /// time.
     pub(crate) fn options(&self, held: &Held, terms: Terms) -> Options {
         self.forecast_options(held, terms).with_approximate_flags(self, terms.client)
     }
 
-    /// Forecasts each option of the review `held`: first the other assignors, then the scale-outs.
+    /// Forecasts each option in the cached search result `held`: first the other assignors, then the scale-outs.
     pub(super) fn forecast_options(&self, held: &Held, terms: Terms) -> Options {
         let Some(comparison) = OptionRater::of(self, held, terms) else { return Options::default() };
         let choices = self.other_assignors().into_iter().map(Choice::switch_to).chain(held.scale_outs());
@@ -349,7 +351,8 @@ impl PlanOption {
         self.outcome <= Outcome::InTimeExceptHotPartitions && self.is_advisable()
     }
 
-    /// The option's name for the user. Members are counted by pool if there are several: `12 members for rebates`.
+    /// The option's name for the user. Members are counted by subscription if there are several:
+    /// `12 members for rebates`.
     pub(crate) fn label(&self) -> String {
         match (&self.change, PoolGrowth::counted(&self.pools, PoolGrowth::target)) {
             (PlannedChange::Members(_), Some(pools)) => pools,
@@ -358,7 +361,7 @@ impl PlanOption {
         }
     }
 
-    /// The pools that get new members, if they are too many for [`Self::label`] to name. Otherwise empty.
+    /// The subscriptions that get new members, if they are too many for [`Self::label`] to name. Otherwise empty.
     pub(crate) fn pools_omitted_from_label(&self) -> &[PoolGrowth] {
         if PoolGrowth::are_few(&self.pools) { &[] } else { &self.pools }
     }

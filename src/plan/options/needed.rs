@@ -30,14 +30,16 @@ pub struct Needed {
 /// so one more member can make things worse.
 const SIZES_TRIED_ONE_BY_ONE: usize = 16;
 
-/// What a pool's size must achieve: drain all but the hot partitions within a time, with or without headroom.
+/// The goal of a search for a member count: clear the lag within a time, optionally with spare capacity. Hot
+/// partitions, which no member can drain in time, are exempt.
 #[derive(Clone, Copy)]
 struct SizingGoal {
     within: Duration,
     needs_headroom: bool,
 }
 
-/// The drain time and headroom of one pool's members, without its hot partitions.
+/// The drain time of the members with one subscription, and whether they have spare capacity. Hot partitions, which no
+/// member can drain in time, are ignored.
 #[derive(Clone, Copy)]
 struct PoolForecast {
     drain: Drain,
@@ -47,20 +49,20 @@ struct PoolForecast {
 /// The result of the search for how many members a group needs under one assignor.
 pub(super) struct GroupSizing {
     pub needed: Needed,
-    /// The pools that get new members. If no size works, each has its largest useful size, so that the option shows
-    /// that scaling is not enough.
+    /// How many new members each subscription gets. If no number is enough, each is scaled to its largest useful size,
+    /// so that the user sees that scaling does not help.
     pub growth: Vec<PoolGrowth>,
-    /// With the new members, everything but the hot partitions drains in time.
+    /// Whether the scale-out clears the lag in time, except in partitions that no member could drain in time.
     pub drains_in_time: bool,
 }
 
-/// The search for the smallest pool size that reaches a goal. It tries [`SIZES_TRIED_ONE_BY_ONE`] consecutive sizes,
-/// then doubles its step until a size is enough, and then bisects.
+/// The search for the fewest members that one subscription needs to reach a goal. It tries [`SIZES_TRIED_ONE_BY_ONE`]
+/// consecutive sizes, then doubles its step until a size is enough, and then bisects.
 struct PoolSizeSearch {
     goal: SizingGoal,
-    /// The largest pool size that is known to be too small.
+    /// The largest member count that is known to be too small.
     largest_failed_size: usize,
-    /// The smallest pool size that is known to reach the goal.
+    /// The smallest member count that is known to reach the goal.
     smallest_sufficient_size: Option<usize>,
     last_consecutive_size: usize,
     step: usize,
@@ -68,7 +70,7 @@ struct PoolSizeSearch {
 }
 
 impl PoolSizeSearch {
-    /// The pool size to try next, or `None` once the search has ended.
+    /// The member count to try next, or `None` once the search has ended.
     fn next_size(&self) -> Option<usize> {
         match self.smallest_sufficient_size {
             Some(smallest_sufficient_size) => (smallest_sufficient_size > self.largest_failed_size + 1)
@@ -90,7 +92,7 @@ impl PoolSizeSearch {
         }
     }
 
-    /// Ends the search with `size` as its result, for a pool whose size is already known.
+    /// Ends the search with `size` as its result, for a subscription whose member count is already known.
     fn finished_at(self, size: usize) -> Self {
         Self { largest_failed_size: size, smallest_sufficient_size: Some(size), ..self }
     }
@@ -103,10 +105,10 @@ impl SizingGoal {
 }
 
 impl Basis {
-    /// How many members the group needs under its current assignor to drain its lag within `within`. `None` if the
-    /// write rates or the members' capacities are not known.
+    /// How many members the group needs under its current assignor to clear its lag in the time `within`. `None` if the
+    /// produce rates or the members' capacities are not known.
     ///
-    /// The numbers leave headroom, unless the partitions allow no number that does.
+    /// The member counts include spare capacity whenever the number of partitions allows it.
     pub fn needed(&self, within: Duration) -> Option<Needed> {
         if self.assigns_tasks() {
             // Like range, a task keeps partitions with the same number together.
@@ -126,8 +128,8 @@ impl Basis {
 }
 
 impl GroupView {
-    /// The largest number of members that can each get a partition. Works for packed groups and for groups scaled to
-    /// zero. `None` if members share partitions, or get Kafka Streams tasks.
+    /// The largest number of members that can each get a partition. `None` for share groups and Kafka Streams, and for
+    /// a group with several topics whose assignor is unknown.
     pub(crate) fn max_members(&self) -> Option<usize> {
         let name = self.assignor.as_ref().map(Name::raw);
         let protocol = match self.kind {
@@ -155,7 +157,8 @@ impl GroupView {
 }
 
 impl Solver<'_> {
-    /// Searches for the number of members that each pool needs under `assignor`. `None` if the rates are not known.
+    /// Searches for the number of members that each lagging subscription needs under `assignor`. `None` if the rates
+    /// are not known.
     pub(super) fn sizing(&self, assignor: Assignor) -> Option<GroupSizing> {
         let pools = self.pools_behind();
         let are_rates_known = self.pace.none.is_none() && self.basis.knows_all_write_rates();
@@ -217,8 +220,8 @@ impl Solver<'_> {
         (1..=most_added).contains(&added_members(&growth)).then_some(growth)
     }
 
-    /// For each pool that no size drains in time, the fewest members that do about as well as one member per partition.
-    /// One large backlog can make every size late, and one busy partition can leave every size without headroom.
+    /// For each subscription in `pools`, the fewest members that drain about as fast as one member per partition. This
+    /// is the fallback for subscriptions whose entry in `sizes` is `None`, because no member count is fast enough.
     fn smallest_sizes_near_best_drain(
         &self,
         assignor: Assignor,
@@ -256,7 +259,8 @@ impl Solver<'_> {
         found.into_iter().enumerate().map(or_largest).collect()
     }
 
-    /// For each pool, the fewest members with which its lag falls at all. `sizes` are known to be enough.
+    /// For each subscription in `pools`, the fewest members with which its lag falls at all. `sizes` are member counts
+    /// that are known to be enough, and bound the search.
     fn smallest_sizes_for_falling_lag(&self, assignor: Assignor, pools: &[Pool], sizes: &[usize]) -> Vec<usize> {
         let falls = SizingGoal { within: Duration::MAX, needs_headroom: true };
         let search = |(pool, size): (&Pool, &usize)| PoolSizeSearch {
@@ -289,8 +293,8 @@ impl Solver<'_> {
         }
     }
 
-    /// A lower bound on the pool size that reaches the goal under any assignment. Starting there saves most assignor
-    /// runs.
+    /// A lower bound on the members that one subscription needs to reach `goal`. Starting the search there saves most
+    /// assignor runs.
     fn pool_size_lower_bound(&self, pool: &Pool, goal: SizingGoal) -> usize {
         let fastest = pool.fastest.unwrap_or(f64::INFINITY);
         let least_for = |rate: &dyn Fn(TopicPartition) -> f64, limit: f64| {
@@ -307,8 +311,8 @@ impl Solver<'_> {
         in_time.max(with_headroom).saturating_add(usize::from(pool.has_hot_partition))
     }
 
-    /// The smallest size of each pool that reaches its goal. One run of the assignor tries a size for every pool, so
-    /// the number of runs does not grow with the number of pools.
+    /// Runs the `searches`, one for each subscription in `pools`, and returns the fewest members that reach each goal.
+    /// One assignor run tries a member count for every subscription at once.
     fn smallest_pool_sizes(
         &self,
         assignor: Assignor,
@@ -337,7 +341,8 @@ impl Solver<'_> {
         self.solve_with_new_members(assignor, growing_pools(pools, sizes.iter().copied())).ok()
     }
 
-    /// For each pool, whether its size reaches its goal, in whichever order the new members join.
+    /// For each subscription in `pools`, whether its member count in `sizes` reaches its goal, in whichever order the
+    /// new members join.
     fn which_pools_reach_goals(
         &self,
         assignor: Assignor,
@@ -381,7 +386,8 @@ impl Solver<'_> {
     }
 }
 
-/// The pools that get new members if each pool has the size given in `sizes`.
+/// The scale-outs that bring each subscription in `pools` to its member count in `sizes`. Those that add no member are
+/// left out.
 fn growing_pools(pools: &[Pool], sizes: impl Iterator<Item = usize>) -> Vec<PoolGrowth> {
     pools.iter().zip(sizes).map(|(pool, size)| pool.grown_to(size)).filter(|pool| pool.more_members > 0).collect()
 }
@@ -390,8 +396,9 @@ pub(in crate::plan) fn added_members(pools: &[PoolGrowth]) -> usize {
     pools.iter().map(|pool| pool.more_members).sum()
 }
 
-/// A lower bound on the input of the busiest member under any assignment. By the pigeonhole principle, some member has
-/// k + 1 of the k × `members` + 1 busiest partitions. `inputs` must be sorted in descending order.
+/// A lower bound on the total rate of the busiest member, however partitions are assigned to `members` members.
+/// `inputs` has each partition's rate, in descending order. By the pigeonhole principle, some member has k + 1 of the k
+/// × `members` + 1 busiest partitions.
 fn peak_input_lower_bound(inputs: &[f64], members: usize) -> f64 {
     let lasts = (0..inputs.len()).step_by(members.max(1));
     lasts.enumerate().map(|(k, last)| inputs[last - k..=last].iter().sum()).fold(0.0, f64::max)

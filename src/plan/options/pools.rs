@@ -15,10 +15,10 @@ use crate::plan::Basis;
 use crate::plan::forecast::solver::Solver;
 use crate::tuning::HOT_PARTITION_INPUT_FACTOR;
 
-/// An option's label names at most this many pools. With more pools, the label gives only their number.
+/// The label of a scale-out option names at most this many subscriptions. With more, it gives only their number.
 const MAX_NAMED_POOLS: usize = 2;
 
-/// A pool (the members with one subscription) that is behind, and how many members to add to it. Stored in saved plans.
+/// How many members to add to one lagging subscription (the members that read the same topics). Stored in saved plans.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct PoolGrowth {
     pub topics: Vec<Name>,
@@ -30,26 +30,26 @@ pub(crate) struct PoolGrowth {
 
 /// The members that share one subscription, and their partitions, before any member is added.
 pub(super) struct Pool {
-    /// The indexes of the pool's members within the group.
+    /// The indexes of these members within the group.
     pub members: Vec<usize>,
-    /// The partitions that the pool's members own now, except the hot ones.
+    /// The partitions that these members own now, except hot ones, which no member can drain in time.
     pub curable: Vec<TopicPartition>,
     pub has_hot_partition: bool,
     /// Some partition is much busier than the others, so it matters which partitions share a member.
     pub is_uneven: bool,
-    /// The capacity of the pool's fastest member in records per second, or `None` if unknown. No new member is assumed
-    /// to be faster.
+    /// The capacity of the fastest of these members in records per second, or `None` if unknown. No new member is
+    /// assumed to be faster.
     pub fastest: Option<f64>,
     growth: PoolGrowth,
 }
 
 impl PoolGrowth {
-    /// The number of members in the pool after the new ones have joined.
+    /// The number of members with this subscription after the new ones have joined.
     pub(crate) fn target(&self) -> usize {
         self.members + self.more_members
     }
 
-    /// Names the pool by its topics, such as `orders and 2 more`.
+    /// Names the subscription by its topics, such as `orders and 2 more`.
     pub(crate) fn label(&self) -> String {
         self.topics.first().map(|first| format!("{first}{}", and_more(self.topics.len() - 1))).unwrap_or_default()
     }
@@ -59,13 +59,13 @@ impl PoolGrowth {
         format!("from {} to {} members for {}", self.members, self.target(), self.label())
     }
 
-    /// Whether the pools are few enough for a label to name each of them.
+    /// Whether the subscriptions in `pools` are few enough for a label to name each of them.
     pub(crate) fn are_few(pools: &[Self]) -> bool {
         pools.len() <= MAX_NAMED_POOLS
     }
 
-    /// Describes the sizes of pools, such as `3 members for orders, 12 for refunds` or `24 members in each of 5 pools`.
-    /// `count` returns the number to show for a pool.
+    /// Describes the member count of each subscription, such as `3 members for orders, 12 for refunds` or
+    /// `24 members in each of 5 pools`. `count` returns the number to show for a subscription.
     pub(crate) fn counted(pools: &[Self], count: fn(&Self) -> usize) -> Option<String> {
         let (first, others) = pools.split_first()?;
         let members = plural(count(first), "member");
@@ -79,7 +79,7 @@ impl PoolGrowth {
         })
     }
 
-    /// Whether the pool's member count and topic indexes are valid for `group`. A pool from a saved plan is untrusted.
+    /// Whether the member count and topic indexes are valid for `group`. Values from a saved plan file need this check.
     pub(in crate::plan) fn fits(&self, group: &GroupInput) -> bool {
         self.members <= group.members.len()
             && self.subscription.iter().all(|topic| (*topic as usize) < group.topics.len())
@@ -91,7 +91,7 @@ impl Pool {
         PoolGrowth { more_members: members.saturating_sub(self.members.len()), ..self.growth.clone() }
     }
 
-    /// The pool size beyond which a new member would get no partition.
+    /// The member count beyond which a new member with this subscription would get no partition.
     pub(super) fn max_useful_members(&self, group: &GroupInput, assignor: Assignor) -> usize {
         // Range assigns each topic separately, so the largest topic sets the limit.
         if !assignor.is_range() {
@@ -101,7 +101,8 @@ impl Pool {
     }
 }
 
-/// The records per second at which a partition must be read to drain its backlog within `within`.
+/// The records per second at which a partition must be read to clear its backlog in the time `within`. `input` is the
+/// partition's produce rate.
 pub(in crate::plan) fn required_rate(input: Option<f64>, backlog: u64, within: Duration) -> f64 {
     input.unwrap_or(0.0) + backlog as f64 / within.as_secs_f64().max(1.0)
 }
@@ -119,7 +120,8 @@ impl Basis {
         demand(busiest) * f64::from(partitions) > HOT_PARTITION_INPUT_FACTOR * total
     }
 
-    /// The pools that are behind, each with 0 members to add. Empty if all members have the same subscription.
+    /// The subscriptions whose members are behind, each with 0 members to add. Empty if all members have the same
+    /// subscription.
     pub(crate) fn pools_behind(&self, within: Duration) -> Vec<PoolGrowth> {
         if !self.input.has_several_pools() {
             return Vec::new();
@@ -129,8 +131,8 @@ impl Basis {
 }
 
 impl Solver<'_> {
-    /// The pools to which to add members: those that are late and could be helped, or else all late pools, or else
-    /// those with a backlog. A group with one subscription is one pool.
+    /// Groups the members by subscription, and returns the subscriptions that are candidates for a scale-out. These are
+    /// the late ones that more members could help, or else all late ones, or else those with a backlog.
     pub(super) fn pools_behind(&self) -> Vec<Pool> {
         let group = &self.basis.input;
         let capacities: Vec<Option<f64>> = self.pace.capacities(group).collect();
@@ -170,7 +172,8 @@ impl Solver<'_> {
         pools.into_iter().map(pool).collect()
     }
 
-    /// For each member, whether it is behind by the first criterion of [`Self::pools_behind`] that any member meets.
+    /// For each member, whether it is late in a way that a reassignment could fix. If no member is, this marks all late
+    /// members, and if none is late, those with a backlog.
     fn members_behind(&self) -> Vec<bool> {
         let now = self.current_solution();
         let is_late = |drain: Drain| matches!(drain, Drain::In(_) | Drain::Never) && !drains_within(drain, self.within);
@@ -185,8 +188,8 @@ impl Solver<'_> {
         now.assignment.members.iter().map(|owned| owned.iter().any(|tp| self.pace.backlog(*tp) > 0)).collect()
     }
 
-    /// Distributes the new members of a what-if question over the pools that are behind, each to the pool that is then
-    /// the most loaded. Empty if the whole group is one pool.
+    /// Distributes the new members of a what-if question over the lagging subscriptions, each to the one that is then
+    /// the most loaded. Empty if all members have the same subscription.
     pub(in crate::plan) fn distribute_new_members(&self, more_members: usize) -> Vec<PoolGrowth> {
         if more_members == 0 || !self.basis.input.has_several_pools() {
             return Vec::new();
@@ -210,8 +213,8 @@ impl Solver<'_> {
     }
 }
 
-/// Returns `group` with `count` members appended, pool by pool. Members beyond those in `pools` get the most common
-/// subscription.
+/// Returns `group` with `count` new members. `pools` says how many get each subscription, and any others get the most
+/// common subscription.
 pub(in crate::plan) fn with_more_members(group: &GroupInput, count: usize, pools: &[PoolGrowth]) -> GroupInput {
     let mut grown = what_if::with_more_members(group, count);
     let subscriptions = pools.iter().flat_map(|pool| std::iter::repeat_n(&pool.subscription, pool.more_members));

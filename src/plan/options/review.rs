@@ -38,7 +38,7 @@ pub(crate) struct Held {
     /// ones, in `choices`.
     #[serde(default)]
     scale_outs: Vec<Choice>,
-    /// For each change that adds members, the pools that get them. Empty if the group has one pool.
+    /// For each change that adds members, how many each subscription gets. Empty if the group has one subscription.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pools: Vec<(Choice, Vec<PoolGrowth>)>,
     /// How many members the group needs under its current assignor.
@@ -46,11 +46,11 @@ pub(crate) struct Held {
     /// The partitions that have a speed limit of their own, sorted by partition.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub limits: Vec<PartitionLimit>,
-    /// The change that would drain the lag in time if the partition limits do not exist. Set only if all limits are
-    /// presumed and none was observed.
+    /// The change that would clear the lag in time if lagtop is wrong about the per-partition speed limits. Set only if
+    /// all those limits are presumed from the client library.
     #[serde(skip)]
     fix_if_partitions_are_unlimited: Option<Choice>,
-    /// The `--drain-within` setting of the review, which what-if questions reuse. Not stored in saved plans.
+    /// The `--drain-within` setting that the search used, which what-if questions reuse. Not stored in saved plans.
     #[serde(skip)]
     pub(in crate::plan) within: Option<Duration>,
 }
@@ -89,8 +89,8 @@ impl Held {
         all
     }
 
-    /// Whether the plans, pools and limits are valid for the members and partitions of `basis`. A review from a saved
-    /// plan is untrusted.
+    /// Whether this search result is consistent with the members and partitions of the group `basis`. A result from a
+    /// saved plan file needs this check.
     pub(crate) fn fits(&self, basis: &Basis) -> bool {
         let partitions: usize = basis.input.topics.iter().map(|topic| topic.count() as usize).sum();
         self.choices.iter().chain(&self.scale_outs).all(|choice| choice.more_members <= partitions)
@@ -110,7 +110,7 @@ impl Held {
         Some(basis.change(self.fix_if_partitions_are_unlimited?))
     }
 
-    /// A copy of this review that recommends `cure`, which must drain the lag in time.
+    /// A copy of this search result that recommends the change `cure`, which must drain the lag in time.
     pub(in crate::plan) fn recommending(&self, cure: Choice) -> Self {
         let others = self.choices.iter().copied().filter(|choice| *choice != cure);
         Self { choices: std::iter::once(cure).chain(others).collect(), is_in_time: true, ..self.clone() }
@@ -135,12 +135,14 @@ impl Held {
 }
 
 impl Basis {
-    /// Searches for the group's options, and chooses the recommendation. This runs assignors many times.
+    /// Searches for assignor switches and scale-outs that reduce the lag, and chooses the recommendation. This runs
+    /// assignors many times.
     pub(crate) fn review(&self, terms: Terms) -> Held {
         self.review_with_limits(terms, &[])
     }
 
-    /// Like [`Self::review`], for a group in which some partitions have speed limits of their own.
+    /// Searches for assignor switches and scale-outs that reduce the lag, and chooses the recommendation. `limits` caps
+    /// the consume rates of single partitions. `terms` has the client library and the target drain time.
     pub(in crate::plan) fn review_with_limits(&self, terms: Terms, limits: &[PartitionLimit]) -> Held {
         let blank = Held { within: Some(terms.within), limits: limits.to_vec(), ..Held::default() };
         let mut held = blank.clone();
@@ -174,15 +176,15 @@ impl Basis {
         held
     }
 
-    /// The best change in `held` at the rates of this basis, if that change drains all but the hot partitions in time.
+    /// The best change in the cached search result `held` at the group's current rates. `None` unless it clears the lag
+    /// in time, apart from partitions that no member could drain in time.
     pub(in crate::plan) fn best_choice_if_in_time(&self, held: &Held, terms: Terms) -> Option<Choice> {
         let options = self.forecast_options(held, terms).without_preference();
         self.choice(&options.helpful().next().filter(|row| row.drains_in_time())?.change)
     }
 }
 
-/// A cached review with its options forecast from newer rates. These forecasts decide whether the review is still
-/// valid, and are then displayed, so that each option is forecast only once.
+/// The cached result of a search for changes that reduce the lag, with a forecast for each change from newer rates.
 #[derive(Debug)]
 pub(in crate::plan) struct RatedReview {
     pub held: Arc<Held>,
@@ -190,8 +192,8 @@ pub(in crate::plan) struct RatedReview {
 }
 
 impl RatedReview {
-    /// Whether the recommended change still does what it was chosen for. The change may have used up its headroom,
-    /// which exists to absorb noise in the rates. `basis` is the basis from which the options were forecast.
+    /// Whether the recommended change still helps and, if it was chosen for that, still clears the lag in the time
+    /// `within`. `basis` is the snapshot of the group from which the options were forecast.
     pub(in crate::plan) fn is_recommendation_valid(&self, basis: &Basis, within: Duration) -> bool {
         let Some(recommended) = self.held.choices.first() else { return self.options.helpful().next().is_none() };
         let row = self.options.row(&basis.change(*recommended));
@@ -199,8 +201,8 @@ impl RatedReview {
     }
 }
 
-/// Finds another assignor that needs fewer added members than the group's own. Range keeps adjacent partitions
-/// together, so it may need a member for each of 200 partitions to separate two busy ones.
+/// Finds another assignor that needs fewer added members than the current one, whose need is given in `own`. Range
+/// keeps adjacent partitions together, so it may need a member for each of 200 partitions to separate two busy ones.
 fn switch_with_members(solver: &Solver<'_>, own: &GroupSizing, terms: Terms) -> Option<(Assignor, Vec<PoolGrowth>)> {
     let basis = solver.basis;
     let own_assignor = basis.own_assignor()?;

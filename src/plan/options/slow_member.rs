@@ -20,19 +20,18 @@ pub(crate) struct SlowMember {
     pub is_peer_rate_measured: bool,
     /// How many other members are slow, too.
     pub other_slow_members: usize,
-    /// Whether all peers that are not slow can keep up with their input.
+    /// Whether all peers that are not slow can keep up with their produce rate.
     pub peers_keep_up: bool,
 }
 
-/// A member is slow below this fraction of the throughput of peers without a backlog. The fraction is higher than
-/// [`SLOW_MEMBER_SPEED_RATIO`], because such peers could read faster than they do.
+/// A member counts as slow if its consume rate is below this fraction of the rate of peers that are caught up. The
+/// fraction is higher than [`SLOW_MEMBER_SPEED_RATIO`], because such peers could read faster than they do.
 const MAX_SLOW_SHARE_OF_UNMEASURED_PEER: f64 = 0.8;
 /// A slow member must stay below this fraction of its peers' speed even if both measurement errors are in its favour.
 const MAX_SLOW_SHARE_AFTER_ERRORS: f64 = 0.9;
 
-/// The possible error of each member's speed in records per second, by member id. Commits come in steps, so a few
-/// commits can make any member look slow. A member that keeps up is taken to read at its write rate, but may not have
-/// read a burst yet.
+/// The measurement error of each member's consume rate in records per second, by member id. Offsets advance only at
+/// commits, so a short measurement can make any member look slow.
 pub(crate) type CapacityErrors = BTreeMap<Name, f64>;
 
 impl GroupView {
@@ -53,12 +52,14 @@ impl GroupView {
     }
 }
 
-/// One member's known speed, with its error and its input, in records per second.
+/// One member's consume rate, the error margin of that rate, and the produce rate of its partitions, in records per
+/// second.
 struct MemberSpeed {
     member: usize,
     rate: f64,
     error: f64,
-    /// `rate` was measured under a backlog. Otherwise `rate` is only the write rate that the member keeps up with.
+    /// Whether the consume rate was measured under a backlog, and so is the member's capacity. Otherwise it is only the
+    /// produce rate that the member keeps up with.
     measured: bool,
     has_backlog: bool,
     input: f64,
