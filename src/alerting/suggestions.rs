@@ -45,7 +45,7 @@ struct Subject {
 }
 
 pub(super) fn causes(group: &GroupView) -> Causes {
-    (group.judgement.lead().map(|lead| lead.reason.rule()), group.shared_cause().map(|cause| cause.name()))
+    (group.judgement.lead().map(|lead| lead.reason.rule()), group.shared_cause().map(|cause| cause.kind_name()))
 }
 
 impl Subject {
@@ -88,7 +88,7 @@ impl Suggestions {
         for &(_, subject, group) in &due {
             let group = group.unpacked();
             let remedy = subject.is_critical.then(|| Some(group.advice().first()?.remedy)).flatten();
-            let cause = subject.is_critical.then(|| PagedCause::of(group.cause()?)).flatten();
+            let cause = subject.is_critical.then(|| PagedCause::of(group.root_cause_advice()?)).flatten();
             let gain = subject.is_behind.then(|| group.gain()).flatten();
             let members_needed = subject.is_behind.then(|| group.members_needed()).flatten();
             self.by_group

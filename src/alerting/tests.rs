@@ -6,7 +6,7 @@ use super::counters::Counters;
 use super::events::EventCursor;
 use super::metrics::{Extras, Scrape};
 use super::reading::Reading;
-use crate::assessment::Waiting;
+use crate::assessment::UnreadRecords;
 use crate::evidence::{PartitionLag, TimeLag};
 use crate::model::{At, GroupState, Listing, Progress, Wall};
 use crate::rank::{Severity, Verdict};
@@ -65,10 +65,11 @@ fn status_and_metrics(reading: Reading) -> (Status, String) {
 
 #[test]
 fn the_limits_of_check_count_records_without_a_commit() {
-    let waiting = Waiting { records: 90, age: TimeLag::MoreThan(std::time::Duration::from_secs(700)) };
+    let waiting =
+        UnreadRecords { records: 90, oldest_record_age: TimeLag::MoreThan(std::time::Duration::from_secs(700)) };
     let reading = Reading::from(view(|group| {
         group.partitions.iter_mut().for_each(|partition| partition.time_lag = TimeLag::None);
-        group.lazy_advice.assessment.uncommitted = Some(waiting);
+        group.lazy_advice.assessment.records_without_commit = Some(waiting);
     }));
     let status = |(measure, critical)| {
         let limits = vec![Limit { measure, warning: None, critical: Some(critical) }];

@@ -47,7 +47,7 @@ impl Watcher {
 
     /// From now on, groups are packed.
     pub(super) fn pack(&mut self) {
-        self.monitor = std::mem::take(&mut self.monitor).packing();
+        self.monitor = std::mem::take(&mut self.monitor).with_packed_groups();
     }
 
     /// Waits for the next view. Returns whether the cluster went or came back with it. This is cancel safe.
@@ -78,7 +78,7 @@ impl Watcher {
         Reading {
             view: self.monitor.view(),
             now,
-            vanished: self.monitor.vanished(),
+            vanished: self.monitor.vanished_critical_groups(),
             was_state_lost: self.state_file.was_lost(),
             logs: Snapshot::default(),
         }

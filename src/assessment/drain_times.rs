@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::evidence::{
-    Direction, Drain, DrainView, LagTotals, MemberForecast, NoDrain, PartitionLag, Reset, Speed, Start,
+    Direction, Drain, DrainView, LagTotals, MemberForecast, NoDrain, PartitionLag, Reset, Speed, StartPosition,
 };
 use crate::rank::{Severity, Verdict};
 use crate::view::{GroupView, MemberView, PartitionView, Rates};
@@ -13,24 +13,24 @@ use crate::view::{GroupView, MemberView, PartitionView, Rates};
 const MIN_RELATIVE_DRAIN_ERROR: f64 = 0.05;
 /// The largest relative error at which a drain time is still shown. The real time is then 0.67 to 2 times the one
 /// shown.
-const MAX_RELATIVE_DRAIN_ERROR: f64 = 0.5;
+const MAX_RELATIVE_ERROR_TO_SHOW_DRAIN: f64 = 0.5;
 /// The relative error of a drain time that is assumed if the member's capacity is not being measured, but is taken from
 /// another member or from an earlier measurement.
-const UNMEASURED_RELATIVE_DRAIN_ERROR: f64 = 0.4;
+const DEFAULT_RELATIVE_DRAIN_ERROR: f64 = 0.4;
 
 /// The fraction by which the produce rate is expected to vary while a backlog drains, even if the rate was steady so
 /// far.
-const EXPECTED_INPUT_VARIATION: f64 = 0.1;
+const EXPECTED_PRODUCE_RATE_VARIATION: f64 = 0.1;
 
 /// Sets the lag trend and the drain time range of a group and its members, and removes drain times that lack evidence.
-pub(crate) fn finish(group: &mut GroupView, verdict: Verdict) {
+pub(crate) fn set_trends_and_drain_ranges(group: &mut GroupView, verdict: Verdict) {
     let partitions = &group.partitions;
-    group.direction = trend(partitions.iter());
-    let start = group.lazy_plan.start;
+    group.direction = lag_trend_of_worst_partition(partitions.iter());
+    let start = group.lazy_plan.start_without_commit;
     let (mut uncertain, mut lacks_start) = (false, false);
     for member in &mut group.members {
         let assigned = member.partitions.iter().flatten().filter_map(|index| partitions.get(*index));
-        member.direction = trend(assigned.clone());
+        member.direction = lag_trend_of_worst_partition(assigned.clone());
         let needs_start = depends_on_start_offset(start, member.drain.drain, assigned.clone());
         lacks_start |= needs_start;
         member.drain = member.drain.withheld(reason_for_no_drain_time(
@@ -39,8 +39,8 @@ pub(crate) fn finish(group: &mut GroupView, verdict: Verdict) {
             assigned,
             needs_start,
         ));
-        let too_wide =
-            matches!(member.drain.drain, Drain::In(_)) && relative_drain_error(member) > MAX_RELATIVE_DRAIN_ERROR;
+        let too_wide = matches!(member.drain.drain, Drain::In(_))
+            && relative_drain_error(member) > MAX_RELATIVE_ERROR_TO_SHOW_DRAIN;
         member.drain = withhold_if_unreliable(member.drain, member.direction, too_wide);
         member.drain_range = likely_drain_range(member.drain.drain, relative_drain_error(member), member.rates);
         uncertain |= member.drain.drain == Drain::None(NoDrain::Uncertain);
@@ -63,7 +63,7 @@ pub(crate) fn finish(group: &mut GroupView, verdict: Verdict) {
         && let Some(basis) = &mut group.basis
     {
         Arc::make_mut(basis).pace.none = why;
-        group.lazy_plan.forget();
+        group.lazy_plan.clear_cached_results();
     }
 }
 
@@ -79,15 +79,19 @@ impl GroupView {
 
     /// The (partitions, records) without a committed offset that forecasts count as backlog, because the group is taken
     /// to start at the earliest offset. The measured lag does not include these records.
-    pub(crate) fn assumed_backlog(&self) -> Option<(usize, u128)> {
-        if self.lazy_plan.start.reset() == Reset::Earliest { self.uncommitted_partitions_and_records() } else { None }
+    pub(crate) fn backlog_assumed_without_commit(&self) -> Option<(usize, u128)> {
+        if self.lazy_plan.start_without_commit.auto_offset_reset() == Reset::Earliest {
+            self.uncommitted_partitions_and_records()
+        } else {
+            None
+        }
     }
 
     /// The (partitions, records) without a committed offset that prevent a forecast, because the group's
     /// `auto.offset.reset` is unknown.
-    pub(crate) fn possible_backlog(&self) -> Option<(usize, u128)> {
+    pub(crate) fn backlog_if_reset_is_earliest(&self) -> Option<(usize, u128)> {
         let is_withheld = self.basis.as_ref()?.pace.none == Some(NoDrain::NotKnown) && !self.totals.at_least();
-        if is_withheld && self.lazy_plan.start == Start::Unknown {
+        if is_withheld && self.lazy_plan.start_without_commit == StartPosition::Unknown {
             self.uncommitted_partitions_and_records()
         } else {
             None
@@ -102,19 +106,20 @@ pub(crate) fn set_standalone_drain_time(group: &mut GroupView, speed: Speed) {
         return;
     }
     let Some((capacity, written)) = speed.capacity.zip(group.rates.written) else { return };
-    let Some(error) = speed.drain_error.map(|error| error.max(MIN_RELATIVE_DRAIN_ERROR)) else { return };
+    let Some(error) = speed.drain_rate_relative_error.map(|error| error.max(MIN_RELATIVE_DRAIN_ERROR)) else { return };
     let backlog = |row: &PartitionView| row.lag.records().unwrap_or(0).saturating_sub(row.rates.uncommitted) as f64;
-    let drain = match Drain::of(group.partitions.iter().map(backlog).sum(), capacity, written.per_second) {
-        Drain::In(_) if error > MAX_RELATIVE_DRAIN_ERROR => Drain::None(NoDrain::Uncertain),
-        drain => drain,
-    };
+    let drain =
+        match Drain::from_backlog_and_rates(group.partitions.iter().map(backlog).sum(), capacity, written.per_second) {
+            Drain::In(_) if error > MAX_RELATIVE_ERROR_TO_SHOW_DRAIN => Drain::None(NoDrain::Uncertain),
+            drain => drain,
+        };
     group.drains = Some(DrainView { group: MemberForecast { drain, assumed: false }, ..DrainView::default() });
     group.drain_range = likely_drain_range(drain, error, group.rates);
 }
 
 /// The lag trend of the partition with the worst verdict. A consumer that catches up does not make up for another that
 /// falls behind.
-pub(crate) fn trend<'a>(partitions: impl Iterator<Item = &'a PartitionView>) -> Direction {
+pub(crate) fn lag_trend_of_worst_partition<'a>(partitions: impl Iterator<Item = &'a PartitionView>) -> Direction {
     let ranked = partitions.filter(|partition| partition.lag.records().is_some()).map(|partition| {
         let (judgement, backlog) = (&partition.judgement, partition.signs.owner_trend);
         let direction = backlog.unwrap_or(partition.direction);
@@ -142,7 +147,7 @@ fn withhold_if_unreliable(forecast: MemberForecast, trend: Direction, too_wide: 
 
 /// The relative error of a member's drain time: 0.1 means ±10 %.
 fn relative_drain_error(member: &MemberView) -> f64 {
-    member.drain_error.unwrap_or(UNMEASURED_RELATIVE_DRAIN_ERROR).max(MIN_RELATIVE_DRAIN_ERROR)
+    member.drain_error.unwrap_or(DEFAULT_RELATIVE_DRAIN_ERROR).max(MIN_RELATIVE_DRAIN_ERROR)
 }
 
 /// The shortest and the longest likely drain time around the forecast `drain`, whose relative error is `error`. The
@@ -150,13 +155,13 @@ fn relative_drain_error(member: &MemberView) -> f64 {
 fn likely_drain_range(drain: Drain, error: f64, rates: Rates) -> Option<(Duration, Duration)> {
     let Drain::In(time) = drain else { return None };
     let (input, output) = (rates.written?.per_second, rates.consumed?.per_second);
-    let error = error + EXPECTED_INPUT_VARIATION * input / (output - input).max(f64::EPSILON);
-    (error <= MAX_RELATIVE_DRAIN_ERROR).then(|| (time.div_f64(1.0 + error), time.div_f64(1.0 - error)))
+    let error = error + EXPECTED_PRODUCE_RATE_VARIATION * input / (output - input).max(f64::EPSILON);
+    (error <= MAX_RELATIVE_ERROR_TO_SHOW_DRAIN).then(|| (time.div_f64(1.0 + error), time.div_f64(1.0 - error)))
 }
 
 /// Whether a consumer's drain time depends on its unknown start offset in partitions that have no commit yet.
 fn depends_on_start_offset<'a>(
-    start: Start,
+    start: StartPosition,
     drain: Drain,
     partitions: impl Iterator<Item = &'a PartitionView> + Clone,
 ) -> bool {
@@ -166,7 +171,7 @@ fn depends_on_start_offset<'a>(
     let (mut lag, mut uncommitted) = (0.0, 0.0);
     for row in partitions {
         match row.lag {
-            PartitionLag::NoCommit { held: Some(_) } if start.reset() == Reset::Earliest => {}
+            PartitionLag::NoCommit { held: Some(_) } if start.auto_offset_reset() == Reset::Earliest => {}
             // Records arrive there, and nothing shows how many have since the consumer took its position.
             PartitionLag::NoCommit { held: None | Some(1..) } if row.signs.in_turn => return true,
             PartitionLag::NoCommit { held } => uncommitted += held.unwrap_or(0) as f64,
@@ -174,7 +179,7 @@ fn depends_on_start_offset<'a>(
         }
     }
     // A consumer that receives more than it can read never catches up, wherever it begins.
-    start == Start::Unknown && drain != Drain::Never && uncommitted > MIN_RELATIVE_DRAIN_ERROR * lag
+    start == StartPosition::Unknown && drain != Drain::Never && uncommitted > MIN_RELATIVE_DRAIN_ERROR * lag
 }
 
 /// The reason to show no drain time, if there is one. A drain time needs a known lag and a consumer that makes

@@ -1,17 +1,17 @@
 //! Excuses: the reasons why a partition with late records may be rated below a warning. This file grants every excuse,
 //! from the partition's evidence. No rule can grant one, so a rule that overlooks late records cannot make a group OK.
 //!
-//! Each excuse has a deadline, which [`ExcuseClaim::holds_at`] enforces. Late records are at least a warning, and an
+//! Each excuse has a deadline, which [`ExcuseWithDeadline::is_valid_at`] enforces. Late records are at least a warning, and an
 //! excuse only removes that minimum. It never lowers the severity of a finding.
 
 use std::fmt;
 use std::mem::discriminant;
 use std::time::Duration;
 
-use super::lateness::{Lateness, Waiting};
+use super::lateness::{Lateness, UnreadRecords};
 use crate::evidence::learned::RaisedLimit;
 use crate::evidence::{
-    AgeTrend, Dormancy, Limit, PartitionEvidence, PartitionLag, Recovery, is_blocked_by_transaction,
+    AgeTrend, Dormancy, PartitionEvidence, PartitionLag, Recovery, TimeLagLimit, is_blocked_by_transaction,
 };
 use crate::model::At;
 use crate::model::figures::{count, duration};
@@ -21,7 +21,7 @@ use crate::view::{GroupView, PartitionView};
 
 /// A reason why records that are older than the time-lag limit do not raise a warning.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Excuse {
+pub(crate) enum LatenessExcuse {
     /// No member has subscribed to the topic or read it for this long.
     Abandoned(Duration),
     /// The group has had no members and no commits for a day, and lagtop never saw it running.
@@ -47,9 +47,9 @@ pub(crate) enum Excuse {
     FirstCommit,
 }
 
-impl Excuse {
+impl LatenessExcuse {
     /// The excuse's name in JSON, and its short label in the group table.
-    pub(crate) fn names(self) -> (&'static str, &'static str) {
+    pub(crate) fn json_name_and_label(self) -> (&'static str, &'static str) {
         match self {
             Self::Abandoned(_) => ("abandoned", "abandoned"),
             Self::Dormant => ("dormant", "dormant"),
@@ -66,7 +66,7 @@ impl Excuse {
     }
 
     /// The evidence for the excuse, as a clause that follows "accepted because".
-    pub(crate) fn evidence(self) -> String {
+    pub(crate) fn describe_evidence(self) -> String {
         match self {
             Self::Abandoned(time) => format!("no member has subscribed to the topic or read it for {}", duration(time)),
             Self::Dormant => "the group has had no members or commits for a day, and was never seen alive".to_owned(),
@@ -85,19 +85,19 @@ impl Excuse {
 
 /// A reason to accept a partition's late records without a warning, with the time at which that reason expires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct ExcuseClaim {
-    pub excuse: Excuse,
+pub(crate) struct ExcuseWithDeadline {
+    pub excuse: LatenessExcuse,
     /// When the excuse expires. `None` for an abandoned topic or a dormant group, whose excuse lasts until a consumer
     /// returns.
     pub deadline: Option<At>,
 }
 
-impl ExcuseClaim {
-    pub(super) fn until(excuse: Excuse, deadline: At) -> Self {
+impl ExcuseWithDeadline {
+    pub(super) fn until(excuse: LatenessExcuse, deadline: At) -> Self {
         Self { excuse, deadline: Some(deadline) }
     }
 
-    pub(super) fn holds_at(self, now: At) -> bool {
+    pub(super) fn is_valid_at(self, now: At) -> bool {
         self.deadline.is_none_or(|deadline| now <= deadline)
     }
 }
@@ -108,7 +108,7 @@ pub(super) struct ExcuseContext {
     pub now: At,
     pub drain_within: Duration,
     /// The excuse (a reason not to warn) for partitions whose backlog is draining, with the group's deadline to finish.
-    pub drain: ExcuseClaim,
+    pub draining_excuse: ExcuseWithDeadline,
 }
 
 /// The possible reasons not to warn about a partition's late records, in the order in which they are tried.
@@ -117,12 +117,12 @@ fn candidate_excuses(
     row: &PartitionView,
     evidence: &PartitionEvidence,
     terms: ExcuseContext,
-) -> Vec<ExcuseClaim> {
-    if let Some(excuse) = excuse_if_unused(group, row) {
-        return vec![ExcuseClaim { excuse, deadline: None }];
+) -> Vec<ExcuseWithDeadline> {
+    if let Some(excuse) = excuse_if_abandoned_or_dormant(group, row) {
+        return vec![ExcuseWithDeadline { excuse, deadline: None }];
     }
     let drains = matches!(evidence.recovery, Recovery::Within(time) if time <= terms.drain_within);
-    let drain = drains.then_some(terms.drain);
+    let drain = drains.then_some(terms.draining_excuse);
     // A backlog that is draining is excused only if it will be gone in time, whatever caused it.
     if row.judgement.verdict == Verdict::CatchingUp {
         return drain.into_iter().collect();
@@ -130,35 +130,43 @@ fn candidate_excuses(
     let (signs, given) = (&evidence.signs, group.thresholds.time_lag);
     let age = evidence.time_lag.at_least().unwrap_or_default();
     // An excuse for something that has lasted `so_far`, and may last `at_most`.
-    let lasting = |excuse, so_far, at_most| ExcuseClaim::until(excuse, terms.now.minus(so_far).plus(at_most));
+    let lasting = |excuse, so_far, at_most| ExcuseWithDeadline::until(excuse, terms.now.minus(so_far).plus(at_most));
     let mut candidate_excuses = Vec::new();
-    if is_behind_transaction(row) {
+    if is_blocked_by_open_transaction(row) {
         let open_for = row.open_for.at_least().unwrap_or_default();
-        candidate_excuses.push(lasting(Excuse::Transaction, open_for, LONG_TRANSACTION.max(given)));
+        candidate_excuses.push(lasting(LatenessExcuse::Transaction, open_for, LONG_TRANSACTION.max(given)));
     }
     if signs.record_found && row.lag.records() == Some(1) && row.owner.is_some() {
         let silent = if signs.in_turn { signs.silent.min(signs.stalled_for) } else { signs.silent };
-        candidate_excuses.push(lasting(Excuse::LastRecord, silent, signs.patience));
+        candidate_excuses.push(lasting(LatenessExcuse::LastRecord, silent, signs.patience));
     }
     if matches!(row.lag, PartitionLag::NoCommit { .. }) && (signs.in_turn || row.owner.is_none()) {
         // A consumer that has not found a partition goes on committing its others. A job or a sink that has not
         // committed since the records became late gets its usual time.
         let has_committed_elsewhere = signs.group_committed && group.last_commit_age + given < age;
-        let at_most = if has_committed_elsewhere { given } else { evidence.limit.time().max(given + signs.patience) };
-        candidate_excuses.push(lasting(Excuse::NoCommit, age, at_most));
+        let at_most = if has_committed_elsewhere {
+            given
+        } else {
+            evidence.time_lag_limit.max_time_lag().max(given + signs.patience)
+        };
+        candidate_excuses.push(lasting(LatenessExcuse::NoCommit, age, at_most));
     }
     if evidence.rates.in_flight {
-        candidate_excuses.push(lasting(Excuse::Rhythm, signs.stalled_for, evidence.limit.time()));
+        candidate_excuses.push(lasting(
+            LatenessExcuse::Rhythm,
+            signs.stalled_for,
+            evidence.time_lag_limit.max_time_lag(),
+        ));
     }
-    if let (Limit::Raised(raised), Some(AgeTrend::Usual(_))) = (evidence.limit, signs.age_trend) {
-        candidate_excuses.push(lasting(Excuse::UsualWait(raised), age, raised.time()));
+    if let (TimeLagLimit::Raised(raised), Some(AgeTrend::Usual(_))) = (evidence.time_lag_limit, signs.age_trend) {
+        candidate_excuses.push(lasting(LatenessExcuse::UsualWait(raised), age, raised.max_time_lag()));
     }
     candidate_excuses.extend(drain);
     if let Some(away) = signs.away {
-        candidate_excuses.push(lasting(Excuse::Outage, age, away.time + given));
+        candidate_excuses.push(lasting(LatenessExcuse::Outage, age, away.time + given));
     }
     if group.simple && !signs.unheld && signs.arrives {
-        candidate_excuses.push(lasting(Excuse::FirstCommit, signs.watched, signs.patience));
+        candidate_excuses.push(lasting(LatenessExcuse::FirstCommit, signs.watched, signs.patience));
     }
     candidate_excuses
 }
@@ -168,22 +176,23 @@ fn candidate_excuses(
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct GrantedExcuse {
     /// Among the partitions that have this kind of excuse, the excuse that expires first.
-    pub claim: ExcuseClaim,
+    pub earliest_expiring_excuse: ExcuseWithDeadline,
     /// The index of the partition whose excuse expires first.
-    pub partition: usize,
+    pub earliest_expiring_partition: usize,
     /// The unread records of all partitions that have this kind of excuse.
-    pub waiting: Waiting,
+    pub unread_records: UnreadRecords,
 }
 
 /// Formats as `12k records have waited for 40m; accepted because it has twice come back after about 55m`.
 impl fmt::Display for GrantedExcuse {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.waiting.records {
+        match self.unread_records.records {
             1 => f.write_str("1 record has waited")?,
             records => write!(f, "{} records have waited", count(records))?,
         }
-        let lasting = self.waiting.age.lasting().unwrap_or_else(|| "for an unknown time".to_owned());
-        write!(f, " {lasting}; accepted because {}", self.claim.excuse.evidence())
+        let lasting =
+            self.unread_records.oldest_record_age.lasting().unwrap_or_else(|| "for an unknown time".to_owned());
+        write!(f, " {lasting}; accepted because {}", self.earliest_expiring_excuse.excuse.describe_evidence())
     }
 }
 
@@ -193,7 +202,7 @@ impl fmt::Display for GrantedExcuse {
 pub(crate) struct Excuses {
     pub granted: Box<[GrantedExcuse]>,
     /// Among the late partitions without an excuse, the index of the one with the oldest unread record.
-    pub refused: Option<usize>,
+    pub worst_unexcused_partition: Option<usize>,
 }
 
 impl Excuses {
@@ -206,38 +215,45 @@ impl Excuses {
             if lateness < Lateness::Estimated && !is_unseen {
                 continue;
             }
-            let waiting = Waiting::of(evidence);
+            let waiting = UnreadRecords::of(evidence);
             let Some(claim) =
-                candidate_excuses(group, row, evidence, terms).into_iter().find(|claim| claim.holds_at(terms.now))
+                candidate_excuses(group, row, evidence, terms).into_iter().find(|claim| claim.is_valid_at(terms.now))
             else {
-                refused = refused.max(Some((waiting.age.at_least(), partition)));
+                refused = refused.max(Some((waiting.oldest_record_age.at_least(), partition)));
                 continue;
             };
-            match granted.iter_mut().find(|known| discriminant(&known.claim.excuse) == discriminant(&claim.excuse)) {
+            match granted
+                .iter_mut()
+                .find(|known| discriminant(&known.earliest_expiring_excuse.excuse) == discriminant(&claim.excuse))
+            {
                 Some(known) => {
-                    known.waiting = known.waiting.combine(waiting);
-                    if claim.deadline < known.claim.deadline {
-                        (known.claim, known.partition) = (claim, partition);
+                    known.unread_records = known.unread_records.combine(waiting);
+                    if claim.deadline < known.earliest_expiring_excuse.deadline {
+                        (known.earliest_expiring_excuse, known.earliest_expiring_partition) = (claim, partition);
                     }
                 }
-                None => granted.push(GrantedExcuse { claim, partition, waiting }),
+                None => granted.push(GrantedExcuse {
+                    earliest_expiring_excuse: claim,
+                    earliest_expiring_partition: partition,
+                    unread_records: waiting,
+                }),
             }
         }
-        Self { granted: granted.into(), refused: refused.map(|(_, partition)| partition) }
+        Self { granted: granted.into(), worst_unexcused_partition: refused.map(|(_, partition)| partition) }
     }
 
     pub(super) fn has_drain_excuse(&self) -> bool {
-        self.granted.iter().any(|granted| granted.claim.excuse == Excuse::Drain)
+        self.granted.iter().any(|granted| granted.earliest_expiring_excuse.excuse == LatenessExcuse::Drain)
     }
 }
 
 /// The reason not to warn about a partition that no consumer is meant to read: its topic is abandoned, or its group is
 /// dormant.
-pub(super) fn excuse_if_unused(group: &GroupView, row: &PartitionView) -> Option<Excuse> {
+pub(super) fn excuse_if_abandoned_or_dormant(group: &GroupView, row: &PartitionView) -> Option<LatenessExcuse> {
     if is_in_abandoned_topic(group, row) {
-        return Some(Excuse::Abandoned(group.thresholds.abandoned_after));
+        return Some(LatenessExcuse::Abandoned(group.thresholds.abandoned_after));
     }
-    Some(if row.signs.dormancy? == Dormancy::Throwaway { Excuse::GeneratedId } else { Excuse::Dormant })
+    Some(if row.signs.dormancy? == Dormancy::Throwaway { LatenessExcuse::GeneratedId } else { LatenessExcuse::Dormant })
 }
 
 /// Whether a partition's topic is abandoned. Only partitions with a commit are marked as abandoned, so a partition
@@ -252,7 +268,7 @@ fn is_in_abandoned_topic(group: &GroupView, row: &PartitionView) -> bool {
 }
 
 /// Whether an open transaction keeps the consumer from reading the rest of a partition.
-pub(super) fn is_behind_transaction(row: &PartitionView) -> bool {
+pub(super) fn is_blocked_by_open_transaction(row: &PartitionView) -> bool {
     let to_end = row.raw().and_then(|raw| u64::try_from(raw).ok());
     to_end.is_some_and(|to_end| is_blocked_by_transaction(to_end, row.open_transaction, row.without_records))
 }

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::own_limit::mark_late_rows;
+use super::own_limit::mark_partitions_critical;
 use super::{AssessmentContext, drain_times};
 use crate::assign::client::is_cooperative;
 use crate::evidence::PartitionEvidence;
@@ -12,7 +12,7 @@ use crate::model::{At, GroupKind, GroupState, Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::membership::departed_last_subscriber;
 use crate::tuning::{COMPLETE, MAX_COOPERATIVE_REJOIN_DELAY};
-use crate::verdict::incident::{Incidents, Judged};
+use crate::verdict::incident::{Incidents, JudgedPartition};
 use crate::verdict::{
     GroupSigns, Grouped, Hidden, Judgement, JudgementContext, Membership, Owner, PartitionSigns, Reason,
     RebalanceDuration, Rebalancing, Remark, Unread, is_quiet, judge, judge_after_last_subscriber_left, judge_group,
@@ -22,20 +22,28 @@ use crate::view::{GroupView, MemberView, PartitionView};
 
 /// Runs the verdict rules on each partition of a group, and stores the results. Returns the context that the rules
 /// used, such as the rebalance state. The partitions must already have their lags and rates.
-pub(crate) fn begin(
+pub(crate) fn prepare_and_judge_partitions(
     group: &mut GroupView,
     membership: Membership,
     conditions: &AssessmentContext<'_>,
 ) -> JudgementContext {
     let now = conditions.now;
-    let wall = conditions.started.map(|zero| zero.at(now).plus(group.rebalances.clock_ahead.unwrap_or_default()));
+    let wall = conditions
+        .monitoring_started_at
+        .map(|zero| zero.at(now).plus(group.rebalances.clock_ahead.unwrap_or_default()));
     if group.runs_on_schedule() {
         group.rebalances.frequency.storm = None;
     }
     let between_rounds = wall.and_then(|wall| time_between_cooperative_rounds(group, wall));
     let is_calm =
         group.rebalances.frequency.storm.is_some() && wall.is_some_and(|wall| is_stable_without_backlog(group, wall));
-    let at = JudgementContext { now, rebalancing: time_rebalancing(group), between_rounds, is_calm, membership };
+    let at = JudgementContext {
+        now,
+        rebalancing: ongoing_rebalance_duration(group),
+        wait_for_second_cooperative_round: between_rounds,
+        has_rebalance_storm_subsided: is_calm,
+        membership,
+    };
     judge_partitions(group, at);
     at
 }
@@ -51,22 +59,22 @@ pub(super) fn carry_over_unresolved_problems(
     if !group.progress_read {
         return;
     }
-    let judged = group.partitions.iter().zip(evidence).map(|(row, evidence)| Judged {
+    let judged = group.partitions.iter().zip(evidence).map(|(row, evidence)| JudgedPartition {
         topic: &row.topic,
         partition: row.partition,
         commit: row.commit,
         evidence,
         judgement: &row.judgement,
     });
-    for (index, unresolved) in incidents.review_partitions(judged, now) {
+    for (index, unresolved) in incidents.update_troubled_partitions(judged, now) {
         group.partitions[index].unresolved = Some(unresolved);
-        group.partitions[index].judgement.carry(unresolved);
+        group.partitions[index].judgement.override_with_unresolved_verdict(unresolved);
     }
 }
 
 /// Whether all partitions that seem late do so only by an interpolated record age. This applies to moments before
 /// lagtop started, which are reconstructed from historical commits.
-pub(crate) fn is_only_interpolated(group: &GroupView, evidence: &[PartitionEvidence]) -> bool {
+pub(crate) fn is_late_only_by_interpolated_age(group: &GroupView, evidence: &[PartitionEvidence]) -> bool {
     let is_troubled =
         |judgement: &Judgement| judgement.severity <= Severity::Warn || judgement.verdict == Verdict::CatchingUp;
     let mut troubled = group.partitions.iter().zip(evidence).filter(|(row, _)| is_troubled(&row.judgement)).peekable();
@@ -84,18 +92,18 @@ fn is_stable_without_backlog(group: &GroupView, now: Wall) -> bool {
 /// from its compact storage form.
 pub(crate) fn rejudge_partitions_and_members(group: &mut GroupView, at: JudgementContext) {
     judge_partitions(group, at);
-    mark_late_rows(group, &group.assessment().beyond_own_limit.clone());
+    mark_partitions_critical(group, &group.severity_assessment().partitions_over_user_set_limit.clone());
     for row in &mut group.partitions {
-        row.unresolved.into_iter().for_each(|unresolved| row.judgement.carry(unresolved));
+        row.unresolved.into_iter().for_each(|unresolved| row.judgement.override_with_unresolved_verdict(unresolved));
     }
     judge_members(group, at);
-    drain_times::finish(group, group.judgement.verdict);
+    drain_times::set_trends_and_drain_ranges(group, group.judgement.verdict);
 }
 
 fn judge_partitions(group: &mut GroupView, at: JudgementContext) {
     for index in 0..group.partitions.len() {
         let row = &group.partitions[index];
-        let signs = partition_signs(group, row, at);
+        let signs = partition_facts_for_rules(group, row, at);
         let has_lost_listener = signs.owner == (Owner::Nobody { subscribed: false })
             && row.lag.records() > Some(0)
             && departed_last_subscriber(&row.topic, row.partition, &group.rebalances).is_some();
@@ -106,7 +114,7 @@ fn judge_partitions(group: &mut GroupView, at: JudgementContext) {
 
 /// Judges the members, and returns the findings about the whole group.
 pub(super) fn judge_members(group: &mut GroupView, at: JudgementContext) -> Judgement {
-    if at.between_rounds.is_some() {
+    if at.wait_for_second_cooperative_round.is_some() {
         group.idle = 0;
         group.members.iter_mut().for_each(|member| member.idle = None);
     }
@@ -115,16 +123,16 @@ pub(super) fn judge_members(group: &mut GroupView, at: JudgementContext) -> Judg
     for (member, judgement) in group.members.iter_mut().zip(judged) {
         member.judgement = judgement;
     }
-    let quiet = members_without_input(group, at.membership.count);
+    let quiet = members_with_idle_partitions(group, at.membership.member_count);
     for first in &quiet {
         if let Some(member) = group.members.get_mut(*first) {
             member.judgement.note(Remark::NothingArrives { members: 1, first: *first });
         }
     }
-    let mut signs = group_signs(group, &quiet, at);
-    let past_storm = if at.is_calm { signs.storm.take() } else { None };
+    let mut signs = group_facts_for_rules(group, &quiet, at);
+    let past_storm = if at.has_rebalance_storm_subsided { signs.storm.take() } else { None };
     let mut judgement =
-        judge_group(&signs, (0..group.partitions.len()).filter_map(|index| judged_partition(group, index)));
+        judge_group(&signs, (0..group.partitions.len()).filter_map(|index| partition_lag_and_judgement(group, index)));
     if let Some((count, window)) = past_storm {
         judgement.add_note(Rebalancing::Storm { count, window }.into());
     }
@@ -139,12 +147,12 @@ pub(super) fn judge_members(group: &mut GroupView, at: JudgementContext) -> Judg
 }
 
 /// Collects the facts about one partition that the verdict rules read.
-fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgementContext) -> PartitionSigns {
+fn partition_facts_for_rules(group: &GroupView, partition: &PartitionView, at: JudgementContext) -> PartitionSigns {
     let (now, rebalancing) = (at.now, at.rebalancing());
     PartitionSigns {
         now,
         lag: partition.lag,
-        owner: owner(group, partition, at),
+        owner: partition_ownership(group, partition, at),
         control_record: partition.control_record,
         doubtful: partition.doubtful,
         without_records: partition.without_records,
@@ -166,7 +174,7 @@ fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgementCo
 }
 
 /// The index, lag and judgement of a partition, in the form that the rules for members and groups take.
-fn judged_partition(group: &GroupView, index: usize) -> Option<Grouped<'_>> {
+fn partition_lag_and_judgement(group: &GroupView, index: usize) -> Option<Grouped<'_>> {
     group.partitions.get(index).map(|partition| (index, &partition.lag, &partition.judgement))
 }
 
@@ -182,7 +190,7 @@ fn member_judgement(group: &GroupView, member: &MemberView, rebalancing: Rebalan
             let denied = assigned.iter().filter_map(|index| group.partitions.get(*index)).filter(|row| row.denied);
             let topics: BTreeSet<&Name> = denied.map(|partition| &partition.topic).collect();
             let hidden = (!topics.is_empty()).then_some(Hidden::Topics(topics.len()));
-            judge_member(assigned.iter().filter_map(|index| judged_partition(group, *index)), hidden)
+            judge_member(assigned.iter().filter_map(|index| partition_lag_and_judgement(group, *index)), hidden)
         }
         // The member's assignment is unknown, was not selected, or names its topics only by id.
         _ => {
@@ -193,8 +201,18 @@ fn member_judgement(group: &GroupView, member: &MemberView, rebalancing: Rebalan
 }
 
 /// The facts that decide the verdict on a group. `quiet` has the indexes of members whose partitions receive nothing.
-fn group_signs(group: &GroupView, quiet: &[usize], at: JudgementContext) -> GroupSigns {
-    let (Membership { count, most, largest, owned, undecodable, .. }, rebalancing) = (at.membership, at.rebalancing());
+fn group_facts_for_rules(group: &GroupView, quiet: &[usize], at: JudgementContext) -> GroupSigns {
+    let (
+        Membership {
+            member_count: count,
+            max_partitions_per_member: most,
+            member_index_with_most_partitions: largest,
+            assigned_partition_count: owned,
+            undecodable_assignment_count: undecodable,
+            ..
+        },
+        rebalancing,
+    ) = (at.membership, at.rebalancing());
     GroupSigns {
         described: is_read_enough_to_judge(group),
         reads_partitions: group.kind.reads_partitions(),
@@ -206,7 +224,7 @@ fn group_signs(group: &GroupView, quiet: &[usize], at: JudgementContext) -> Grou
         largest,
         owned,
         rebalancing,
-        storm: group.storm_count().map(|count| (count, group.storm.window)),
+        storm: group.rebalance_count_in_storm().map(|count| (count, group.storm.window)),
         undecodable,
         problems: group.problems.len(),
         hidden: group.hidden,
@@ -221,7 +239,7 @@ fn is_read_enough_to_judge(group: &GroupView) -> bool {
 }
 
 /// How long the group has been rebalancing; `None` if it is not.
-fn time_rebalancing(group: &GroupView) -> RebalanceDuration {
+fn ongoing_rebalance_duration(group: &GroupView) -> RebalanceDuration {
     let moving = group.state.is_assigning() || group.state == GroupState::Reconciling;
     let ongoing = group.rebalances.ongoing.as_ref();
     moving.then(|| ongoing.map_or((Duration::ZERO, true), |ongoing| (ongoing.lasting, ongoing.at_least)))
@@ -238,21 +256,21 @@ fn time_between_cooperative_rounds(group: &GroupView, now: Wall) -> RebalanceDur
 }
 
 /// Whether a partition is assigned to a member and, if not, why.
-fn owner(group: &GroupView, partition: &PartitionView, at: JudgementContext) -> Owner {
+fn partition_ownership(group: &GroupView, partition: &PartitionView, at: JudgementContext) -> Owner {
     match group.state {
         _ if partition.owner.is_some() => Owner::Member,
         _ if group.described_at.is_none() || at.rebalancing().is_some() => Owner::Unsettled,
         GroupState::Empty | GroupState::Dead => Owner::NoMembers { ever: !group.simple },
-        _ if at.membership.count == 0 => Owner::NoMembers { ever: !group.simple },
+        _ if at.membership.member_count == 0 => Owner::NoMembers { ever: !group.simple },
         // lagtop does not know the full assignment of every member.
-        _ if !at.membership.knows_assignments || at.membership.has_unnamed_topics => Owner::Unsettled,
+        _ if !at.membership.knows_all_assignments || at.membership.has_topics_known_only_by_id => Owner::Unsettled,
         GroupState::Stable => Owner::Nobody { subscribed: partition.subscribed.unwrap_or(true) },
         _ => Owner::Unsettled,
     }
 }
 
 /// The indexes of members whose partitions all receive nothing, while other partitions do receive records.
-fn members_without_input(group: &GroupView, members: usize) -> Vec<usize> {
+fn members_with_idle_partitions(group: &GroupView, members: usize) -> Vec<usize> {
     let arrives = |partition: &PartitionView| partition.rates.written.is_some_and(|rate| rate.per_second > 0.0);
     if group.kind == GroupKind::Share || group.partitions.iter().all(arrives) || !group.partitions.iter().any(arrives) {
         return Vec::new();

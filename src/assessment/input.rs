@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use super::{AssessmentContext, AssessmentMemory};
-use crate::evidence::learned::saved::LastInput;
-use crate::evidence::logs::inflow::{Inflow, InputStop};
+use crate::evidence::learned::saved::LastProducedRecord;
+use crate::evidence::logs::inflow::{ProducerActivity, ProducerStop};
 use crate::model::Name;
 use crate::rank::{Severity, Verdict};
 use crate::view::GroupView;
@@ -12,10 +12,10 @@ use crate::view::GroupView;
 /// A period in which none of a group's topics received a record. One silent topic does not count, because a retry topic
 /// can be silent for weeks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct InputSilence {
-    pub lasting: Duration,
+pub(crate) struct ProducerSilence {
+    pub duration: Duration,
     /// lagtop never saw a record arrive, so the silence may have lasted longer than `lasting`.
-    pub at_least: bool,
+    pub is_lower_bound: bool,
     /// The group's `max-silence` setting. A longer silence is critical.
     pub max_silence: Duration,
 }
@@ -25,40 +25,47 @@ fn topics(group: &GroupView) -> impl Iterator<Item = &Name> {
 }
 
 /// Finds the group's topics that have stopped receiving records, and describes the one that was busiest before.
-pub(super) fn busiest_stopped_topic(group: &GroupView, conditions: &AssessmentContext<'_>) -> Option<InputStop> {
-    let stops = topics(group).filter_map(|topic| conditions.logs.inflow(topic)?.stop(topic));
-    stops.max_by(|a, b| a.before.total_cmp(&b.before))
+pub(super) fn busiest_topic_with_producer_stop(
+    group: &GroupView,
+    conditions: &AssessmentContext<'_>,
+) -> Option<ProducerStop> {
+    let stops = topics(group)
+        .filter_map(|topic| conditions.partition_logs.producer_activity(topic)?.current_producer_stop(topic));
+    stops.max_by(|a, b| a.produce_rate_before_stop.total_cmp(&b.produce_rate_before_stop))
 }
 
 /// Updates the time of the last record for a group with a `max-silence` setting, and returns how long no record has
 /// been produced since. The time is saved across restarts of lagtop, unlike the history of the log end offsets.
-pub(super) fn track_input_silence(
+pub(super) fn track_producer_silence(
     group: &GroupView,
     memory: &mut AssessmentMemory<'_>,
     conditions: &AssessmentContext<'_>,
-) -> Option<InputSilence> {
-    let max_silence = conditions.rules.of(&group.id).max_silence?;
-    let started = conditions.started.unwrap_or_default();
-    let inflows = || topics(group).filter_map(|topic| conditions.logs.inflow(topic));
+) -> Option<ProducerSilence> {
+    let max_silence = conditions.rules.settings_for_group(&group.id).max_time_without_new_records?;
+    let started = conditions.monitoring_started_at.unwrap_or_default();
+    let inflows = || topics(group).filter_map(|topic| conditions.partition_logs.producer_activity(topic));
     // A time in which the log ends could not be read is no silence.
-    let read = started.at(inflows().map(Inflow::last_read).min()?);
-    let watched = LastInput {
-        at: started.at(inflows().map(|inflow| inflow.last_read().minus(inflow.silence())).max()?),
-        or_earlier: !inflows().any(Inflow::has_grown),
-        log_ends: inflows().map(Inflow::records).sum::<i128>() as u64,
+    let read = started.at(inflows().map(ProducerActivity::last_read_at).min()?);
+    let watched = LastProducedRecord {
+        at: started.at(inflows().map(|inflow| inflow.last_read_at().minus(inflow.time_without_new_records())).max()?),
+        or_earlier: !inflows().any(ProducerActivity::has_seen_new_records),
+        log_ends: inflows().map(ProducerActivity::log_end_offset_sum).sum::<i128>() as u64,
     };
     let lacks_topics = watched.or_earlier && inflows().count() < topics(group).count();
-    let page = memory.resumed_incident.filter(|incident| incident.latest == (Severity::Critical, Verdict::Empty));
-    let last = match (*memory.last_input, page) {
-        (Some(known), _) if known.log_ends == watched.log_ends => {
-            LastInput { at: known.at.min(watched.at), or_earlier: known.or_earlier && watched.or_earlier, ..known }
-        }
+    let page =
+        memory.incident_from_state_file.filter(|incident| incident.latest == (Severity::Critical, Verdict::Empty));
+    let last = match (*memory.last_produced_record, page) {
+        (Some(known), _) if known.log_ends == watched.log_ends => LastProducedRecord {
+            at: known.at.min(watched.at),
+            or_earlier: known.or_earlier && watched.or_earlier,
+            ..known
+        },
         // The first polls of a process may not have read all topics.
         (Some(known), _) if known.log_ends > watched.log_ends && lacks_topics => known,
         // A state file of 0.5.0 has only the incident, which opened one `max-silence` after the last record.
-        (None, Some(page)) if watched.or_earlier => LastInput { at: page.since.minus(max_silence), ..watched },
+        (None, Some(page)) if watched.or_earlier => LastProducedRecord { at: page.since.minus(max_silence), ..watched },
         _ => watched,
     };
-    *memory.last_input = Some(last);
-    Some(InputSilence { lasting: read.since(last.at), at_least: last.or_earlier, max_silence })
+    *memory.last_produced_record = Some(last);
+    Some(ProducerSilence { duration: read.since(last.at), is_lower_bound: last.or_earlier, max_silence })
 }

@@ -9,21 +9,27 @@ use crate::view::PartitionView;
 
 /// The records that a group has not read in some partitions, and the age of the oldest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Waiting {
+pub(crate) struct UnreadRecords {
     pub records: u128,
-    pub age: TimeLag,
+    pub oldest_record_age: TimeLag,
 }
 
-impl Waiting {
+impl UnreadRecords {
     /// The unread records of one partition. Unlike the lag, they include the records of an abandoned topic, and those
     /// that arrived in a partition without a commit.
     pub(super) fn of(evidence: &PartitionEvidence) -> Self {
-        Self { records: evidence.lag.behind().unwrap_or(evidence.uncommitted).into(), age: evidence.time_lag }
+        Self {
+            records: evidence.lag.behind().unwrap_or(evidence.unread_records_without_commit).into(),
+            oldest_record_age: evidence.time_lag,
+        }
     }
 
     /// Adds the record counts, and keeps the greater age.
     pub(super) fn combine(self, other: Self) -> Self {
-        Self { records: self.records + other.records, age: TimeLag::longest([self.age, other.age]) }
+        Self {
+            records: self.records + other.records,
+            oldest_record_age: TimeLag::longest([self.oldest_record_age, other.oldest_record_age]),
+        }
     }
 }
 
@@ -39,12 +45,12 @@ pub(crate) enum Lateness {
     /// The age is not known to exceed the limit, but its estimate (lag ÷ produce rate) does. Without an excuse this is
     /// a warning. It is never critical.
     Estimated,
-    Late(Trend),
+    Late(BacklogTrend),
 }
 
 /// How the backlog of a late partition develops. Ordered from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Trend {
+pub(crate) enum BacklogTrend {
     Draining,
     Steady,
     Undecided,
@@ -75,14 +81,16 @@ impl Lateness {
             PartitionLag::NoCommit { .. } => row.time_lag == TimeLag::Unknown && row.signs.group_committed,
             lag => lag.behind().is_some_and(|records| records <= row.without_records),
         };
-        let Waiting { records, age } = Waiting::of(evidence);
+        let UnreadRecords { records, oldest_record_age: age } = UnreadRecords::of(evidence);
         if has_no_record || row.control_record {
             Self::NothingWaits
         } else if age.at_least() > Some(limit) || max_records.is_some_and(|max| records > max.into()) {
-            Self::Late(Trend::of(row))
+            Self::Late(BacklogTrend::of(row))
         } else if row.rates.in_flight || age.is_at_most(limit) {
             Self::OnTime
-        } else if row.lag.behind().and_then(|lag| age.estimate(lag.into(), row.rates.written)) > Some(limit) {
+        } else if row.lag.behind().and_then(|lag| age.estimate_from_produce_rate(lag.into(), row.rates.written))
+            > Some(limit)
+        {
             Self::Estimated
         } else {
             Self::Unknown
@@ -90,7 +98,7 @@ impl Lateness {
     }
 }
 
-impl Trend {
+impl BacklogTrend {
     fn of(row: &PartitionView) -> Self {
         match (row.judgement.verdict, row.signs.age_trend, row.signs.owner_trend) {
             (Verdict::Stopped | Verdict::Stalled, ..) => Self::Stopped,

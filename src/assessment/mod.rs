@@ -4,7 +4,7 @@
 //!
 //! | entry | what it decides |
 //! | --- | --- |
-//! | this file | the group's severity, and the [`Ground`] for it |
+//! | this file | the group's severity, and the [`SeverityReason`] for it |
 //! | [`findings`] | what the verdict rules find in each partition and member |
 //! | [`lateness`] | whether unread records exceed a limit |
 //! | [`excuse`] | whether late records are acceptable, and until when |
@@ -16,9 +16,9 @@
 //!
 //! The oldest unread record of orders-3 is 5 minutes old. The default limit is 1 minute, so the partition is late.
 //! Its consumer is catching up, and the rules rate that below a warning. If the backlog will be gone in 10 minutes,
-//! which is within the default `--drain-within` of 30 minutes, the partition gets [`Excuse::Drain`] with a deadline
+//! which is within the default `--drain-within` of 30 minutes, the partition gets [`LatenessExcuse::Drain`] with a deadline
 //! 30 minutes from now. If the backlog needs 45 minutes, or outlasts the deadline, the partition has no excuse, and the
-//! group is a warning on the ground [`Ground::SlowDrain`].
+//! group is a warning on the ground [`SeverityReason::SlowDrain`].
 
 pub(crate) mod drain_times;
 mod excuse;
@@ -32,70 +32,70 @@ mod tests;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::evidence::learned::saved::{LastInput, SavedIncident};
+use crate::evidence::learned::saved::{LastProducedRecord, SavedIncident};
 use crate::evidence::limits::rule_book::RuleBook;
-use crate::evidence::logs::Logs;
-use crate::evidence::logs::inflow::InputStop;
-use crate::evidence::{Limit, PartitionEvidence, PartitionLag};
+use crate::evidence::logs::LogHistories;
+use crate::evidence::logs::inflow::ProducerStop;
+use crate::evidence::{PartitionEvidence, PartitionLag, TimeLagLimit};
 use crate::model::{At, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::verdict::incident::{Incidents, Timeliness};
 use crate::verdict::{Distance, Finding, Judgement, JudgementContext, Readers, Reason, Remark, Unresolved};
 use crate::view::{GroupView, PartitionView};
-pub(crate) use excuse::{Excuse, GrantedExcuse};
-use excuse::{ExcuseClaim, ExcuseContext, Excuses, excuse_if_unused};
-use input::InputSilence;
-pub(crate) use lateness::{Lateness, Trend, Waiting};
-use own_limit::{OwnLimitStatus, mark_late_rows};
+use excuse::{ExcuseContext, ExcuseWithDeadline, Excuses, excuse_if_abandoned_or_dormant};
+pub(crate) use excuse::{GrantedExcuse, LatenessExcuse};
+use input::ProducerSilence;
+pub(crate) use lateness::{BacklogTrend, Lateness, UnreadRecords};
+use own_limit::{UserSetLimitStatus, mark_partitions_critical};
 
 /// The time at which groups are assessed, and the settings and partition log histories that all groups share.
 #[derive(Clone, Copy)]
 pub(crate) struct AssessmentContext<'a> {
     pub now: At,
     /// The wall-clock time at which monitoring began, which is time 0 of [`At`].
-    pub started: Option<Wall>,
+    pub monitoring_started_at: Option<Wall>,
     /// The assessed moment lies before lagtop started, and was reconstructed from historical commits.
-    pub is_past: bool,
+    pub is_backfilled_moment: bool,
     /// The `--drain-within` setting: how soon a backlog must be gone to be excused.
     pub drain_within: Duration,
     pub rules: &'a RuleBook,
-    pub logs: &'a Logs,
+    pub partition_logs: &'a LogHistories,
 }
 
 /// The state of one group that an assessment reads and updates, and that the monitor keeps between polls.
 pub(crate) struct AssessmentMemory<'a> {
     pub incidents: &'a mut Incidents,
-    pub last_input: &'a mut Option<LastInput>,
+    pub last_produced_record: &'a mut Option<LastProducedRecord>,
     /// The group's severity and verdict in the last poll whose lags were not stale.
-    pub last_rank_with_fresh_lags: &'a mut Option<(Severity, Verdict)>,
+    pub last_fresh_severity_and_verdict: &'a mut Option<(Severity, Verdict)>,
     /// The incident that was open when the previous lagtop process ended, from the state file.
-    pub resumed_incident: Option<SavedIncident>,
+    pub incident_from_state_file: Option<SavedIncident>,
 }
 
 /// The reasoning behind a group's severity in one poll.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Assessment {
     /// The index of the partition that is most late. `limit` and `lateness` describe this partition.
-    pub partition: Option<usize>,
-    pub limit: Limit,
+    pub most_late_partition: Option<usize>,
+    pub time_lag_limit: TimeLagLimit,
     pub lateness: Lateness,
     pub excuses: Excuses,
     /// The deadline by which the backlog should have drained, if that deadline has passed.
-    pub overdue_drain: Option<At>,
+    pub missed_drain_deadline: Option<At>,
     /// The indexes of the partitions that exceed the limit which the user set for this group.
-    pub beyond_own_limit: Box<[usize]>,
+    pub partitions_over_user_set_limit: Box<[usize]>,
     /// The unread records in partitions without a commit. No lag includes them, but `lagtop check` counts them.
-    pub uncommitted: Option<Waiting>,
-    pub ground: Ground,
+    pub records_without_commit: Option<UnreadRecords>,
+    pub severity_reason: SeverityReason,
     /// Set if one of the group's topics stopped receiving records, even if that did not decide the severity.
-    pub input_stop: Option<Arc<InputStop>>,
+    pub producer_stop: Option<Arc<ProducerStop>>,
     /// The group's severity and verdict in the last poll whose lags were not stale.
-    pub last_rank_with_fresh_lags: Option<(Severity, Verdict)>,
+    pub last_fresh_severity_and_verdict: Option<(Severity, Verdict)>,
 }
 
 /// The reason that decided a group's severity.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Ground {
+pub(crate) enum SeverityReason {
     /// The most severe finding of the rules about the group or its partitions.
     #[default]
     Finding,
@@ -104,7 +104,7 @@ pub(crate) enum Ground {
     /// The group cannot be judged now, so it keeps the severity of an incident that has been open for this long.
     OpenIncident(Duration),
     /// The group's topics have (or may have) received no record for longer than its `max-silence`.
-    Silence(InputSilence),
+    Silence(ProducerSilence),
     /// The group is late, and there are too few samples to show whether its backlog drains.
     NoTrend,
     /// The group is catching up, but is not known to finish within this time.
@@ -127,9 +127,10 @@ pub(crate) enum Ground {
 
 impl Assessment {
     /// How long the group's topics have received no record, if that silence decided the severity.
-    pub(crate) fn silence(&self) -> Option<Duration> {
-        match self.ground {
-            Ground::Silence(InputSilence { lasting, .. }) | Ground::InputStopped(lasting) => Some(lasting),
+    pub(crate) fn reported_time_without_new_records(&self) -> Option<Duration> {
+        match self.severity_reason {
+            SeverityReason::Silence(ProducerSilence { duration: lasting, .. })
+            | SeverityReason::InputStopped(lasting) => Some(lasting),
             _ => None,
         }
     }
@@ -137,18 +138,18 @@ impl Assessment {
 
 impl GroupView {
     /// The reasons why the group's late records raise no warning. Empty if the group is a warning or critical anyway.
-    pub(crate) fn excuses(&self) -> &[GrantedExcuse] {
-        if self.judgement.severity > Severity::Warn { &self.assessment().excuses.granted } else { &[] }
+    pub(crate) fn lateness_excuses(&self) -> &[GrantedExcuse] {
+        if self.judgement.severity > Severity::Warn { &self.severity_assessment().excuses.granted } else { &[] }
     }
 
     /// The reason why the group's oldest unread record raises no warning, although it is late.
-    pub(crate) fn main_excuse(&self) -> Option<&GrantedExcuse> {
-        self.excuses().iter().max_by_key(|granted| granted.waiting.age.at_least())
+    pub(crate) fn excuse_for_oldest_unread_record(&self) -> Option<&GrantedExcuse> {
+        self.lateness_excuses().iter().max_by_key(|granted| granted.unread_records.oldest_record_age.at_least())
     }
 
     /// The reason why the group's late records are accepted, if a summary should show it. That is the case when the
     /// first finding would call the group fine without mentioning those records.
-    pub(crate) fn excuse_replacing_first_finding(&self) -> Option<&GrantedExcuse> {
+    pub(crate) fn excuse_to_show_in_summary(&self) -> Option<&GrantedExcuse> {
         let hides_wait = match self.judgement.lead()?.reason {
             Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. } | Distance::Within { .. })
             | Reason::Uncommitted(_)
@@ -158,11 +159,11 @@ impl GroupView {
             Reason::Readers(Readers::NoMembers { lag, .. }) => lag.count == 0,
             _ => false,
         };
-        if hides_wait { self.main_excuse() } else { None }
+        if hides_wait { self.excuse_for_oldest_unread_record() } else { None }
     }
 }
 
-/// Decides a group's severity and verdict, and stores them in the view. [`findings::begin`] must have run first.
+/// Decides a group's severity and verdict, and stores them in the view. [`findings::prepare_and_judge_partitions`] must have run first.
 pub(crate) fn assess(
     group: &mut GroupView,
     evidence: &[PartitionEvidence],
@@ -173,45 +174,57 @@ pub(crate) fn assess(
     // Steps 1 and 2 of health-rules.md: the limit, and whether records are late. Each partition has its own limit.
     let (now, drain_within) = (conditions.now, conditions.drain_within);
     let lateness_of = |index: usize| {
-        Lateness::of(&group.partitions[index], &evidence[index], evidence[index].limit.time(), group.thresholds.lag)
+        Lateness::of(
+            &group.partitions[index],
+            &evidence[index],
+            evidence[index].time_lag_limit.max_time_lag(),
+            group.thresholds.lag,
+        )
     };
     let partition = (0..evidence.len()).max_by_key(|index| (lateness_of(*index), evidence[*index].time_lag.at_least()));
-    let limit = partition.map_or_else(|| conditions.rules.of(&group.id).limit(), |index| evidence[index].limit);
+    let limit = partition.map_or_else(
+        || conditions.rules.settings_for_group(&group.id).time_lag_limit(),
+        |index| evidence[index].time_lag_limit,
+    );
     let lateness = partition.map(lateness_of).unwrap_or_default();
-    memory.incidents.spell.follow(timeliness(group, evidence), now);
+    memory.incidents.late_period.record_timeliness(worst_partition_timeliness(group, evidence), now);
     let backlog = total_backlog_if_complete(group);
-    let drain = ExcuseClaim::until(Excuse::Drain, memory.incidents.spell.drain_deadline(backlog, drain_within, now));
-    let excuses = Excuses::of(group, evidence, ExcuseContext { now, drain_within, drain });
+    let drain = ExcuseWithDeadline::until(
+        LatenessExcuse::Drain,
+        memory.incidents.late_period.drain_deadline(backlog, drain_within, now),
+    );
+    let excuses = Excuses::of(group, evidence, ExcuseContext { now, drain_within, draining_excuse: drain });
 
     // Step 3: the severity. A limit that the user set comes first, and makes each late partition critical.
-    let own_limit = OwnLimitStatus::of(group, evidence, drain, now);
-    let drains_to_own_limit = own_limit == OwnLimitStatus::DrainsInTime;
-    let beyond_own_limit = if let OwnLimitStatus::Missed(late) = own_limit { late } else { Box::default() };
-    mark_late_rows(group, &beyond_own_limit);
+    let own_limit = UserSetLimitStatus::of(group, evidence, drain, now);
+    let drains_to_own_limit = own_limit == UserSetLimitStatus::DrainsInTime;
+    let beyond_own_limit = if let UserSetLimitStatus::Missed(late) = own_limit { late } else { Box::default() };
+    mark_partitions_critical(group, &beyond_own_limit);
     // A partition's earlier trouble stays until something shows a recovery.
     findings::carry_over_unresolved_problems(group, evidence, memory.incidents, conditions.now);
     let findings = findings::judge_members(group, at);
-    drain_times::finish(group, findings.verdict);
+    drain_times::set_trends_and_drain_ranges(group, findings.verdict);
     // The state of logs and replicas is known only for the present.
-    let is_present = !conditions.is_past;
-    let input_stop = if is_present { input::busiest_stopped_topic(group, conditions).map(Arc::new) } else { None };
-    let has_readers = at.membership.count > 0 || (group.simple && findings.verdict == Verdict::Ok);
+    let is_present = !conditions.is_backfilled_moment;
+    let input_stop =
+        if is_present { input::busiest_topic_with_producer_stop(group, conditions).map(Arc::new) } else { None };
+    let has_readers = at.membership.member_count > 0 || (group.simple && findings.verdict == Verdict::Ok);
     let signs = SeverityInputs {
         findings: &findings,
         excuses: &excuses,
-        misses_own_limit: !beyond_own_limit.is_empty(),
-        silence: if is_present { input::track_input_silence(group, memory, conditions) } else { None },
-        input_stop: if has_readers { input_stop.as_deref() } else { None },
+        exceeds_user_set_limit: !beyond_own_limit.is_empty(),
+        producer_silence: if is_present { input::track_producer_silence(group, memory, conditions) } else { None },
+        producer_stop: if has_readers { input_stop.as_deref() } else { None },
         has_topic_under_min_isr: is_present
             && has_readers
             && group.problems.iter().any(|problem| problem.starved_topic().is_some()),
         incidents: memory.incidents,
     };
-    let (severity, verdict, ground) = signs.decide(group, conditions);
+    let (severity, verdict, ground) = signs.decide_severity(group, conditions);
     // The drain deadline starts only when it lowers the severity. Otherwise it could run out while the group pages.
     let is_promised = (drains_to_own_limit && severity > Severity::Critical)
         || (excuses.has_drain_excuse() && severity > Severity::Warn);
-    memory.incidents.spell.update_drain_deadline(backlog, if is_promised { drain.deadline } else { None });
+    memory.incidents.late_period.update_drain_deadline(backlog, if is_promised { drain.deadline } else { None });
 
     group.judgement = ground.to_judgement(severity, verdict, findings, group);
     if severity > Severity::Warn && !excuses.granted.is_empty() {
@@ -219,30 +232,30 @@ pub(crate) fn assess(
         group.judgement.reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
     }
     if group.totals.stale == 0 || group.totals.has_known() {
-        *memory.last_rank_with_fresh_lags = Some((severity, verdict));
+        *memory.last_fresh_severity_and_verdict = Some((severity, verdict));
     }
     group.lazy_advice.assessment = Assessment {
-        partition,
-        limit,
+        most_late_partition: partition,
+        time_lag_limit: limit,
         lateness,
         excuses,
-        overdue_drain: if drain.holds_at(now) { None } else { drain.deadline },
-        beyond_own_limit,
-        uncommitted: records_without_commit(group, evidence),
-        ground,
-        input_stop,
-        last_rank_with_fresh_lags: *memory.last_rank_with_fresh_lags,
+        missed_drain_deadline: if drain.is_valid_at(now) { None } else { drain.deadline },
+        partitions_over_user_set_limit: beyond_own_limit,
+        records_without_commit: records_without_commit(group, evidence),
+        severity_reason: ground,
+        producer_stop: input_stop,
+        last_fresh_severity_and_verdict: *memory.last_fresh_severity_and_verdict,
     };
 }
 
 /// Rates each partition that is still in use as caught up, on time, unknown or late, and returns the worst rating. That
 /// rating decides when an incident closes.
-fn timeliness(group: &GroupView, evidence: &[PartitionEvidence]) -> Timeliness {
+fn worst_partition_timeliness(group: &GroupView, evidence: &[PartitionEvidence]) -> Timeliness {
     let of_partition = |(row, evidence): (&PartitionView, &PartitionEvidence)| {
-        let (limit, most) = (evidence.limit.time(), group.thresholds.lag);
+        let (limit, most) = (evidence.time_lag_limit.max_time_lag(), group.thresholds.lag);
         match Lateness::of(row, evidence, limit / 2, most.map(|most| most / 2)) {
             Lateness::NothingWaits | Lateness::OnTime => Timeliness::CaughtUp,
-            _ if excuse_if_unused(group, row).is_some() => Timeliness::CaughtUp,
+            _ if excuse_if_abandoned_or_dormant(group, row).is_some() => Timeliness::CaughtUp,
             _ => match Lateness::of(row, evidence, limit, most) {
                 Lateness::Late(_) => Timeliness::Late,
                 // After a restart, records that are hours old may only be known to be seconds old.
@@ -269,86 +282,92 @@ fn total_backlog_if_complete(group: &GroupView) -> Option<u64> {
 }
 
 /// The unread records in partitions without a commit, except in abandoned topics and dormant groups.
-fn records_without_commit(group: &GroupView, evidence: &[PartitionEvidence]) -> Option<Waiting> {
+fn records_without_commit(group: &GroupView, evidence: &[PartitionEvidence]) -> Option<UnreadRecords> {
     let rows = group.partitions.iter().zip(evidence);
-    let counted = rows.filter(|(row, evidence)| evidence.uncommitted > 0 && excuse_if_unused(group, row).is_none());
-    counted.map(|(_, evidence)| Waiting::of(evidence)).reduce(Waiting::combine)
+    let counted = rows.filter(|(row, evidence)| {
+        evidence.unread_records_without_commit > 0 && excuse_if_abandoned_or_dormant(group, row).is_none()
+    });
+    counted.map(|(_, evidence)| UnreadRecords::of(evidence)).reduce(UnreadRecords::combine)
 }
 
-/// The facts from which [`Self::decide`] derives a group's severity.
+/// The facts from which [`Self::decide_severity`] derives a group's severity.
 struct SeverityInputs<'a> {
     /// The findings of the rules, with the severity and verdict of the most severe finding.
     findings: &'a Judgement,
     excuses: &'a Excuses,
-    misses_own_limit: bool,
-    silence: Option<InputSilence>,
-    input_stop: Option<&'a InputStop>,
+    exceeds_user_set_limit: bool,
+    producer_silence: Option<ProducerSilence>,
+    producer_stop: Option<&'a ProducerStop>,
     has_topic_under_min_isr: bool,
     incidents: &'a Incidents,
 }
 
 impl SeverityInputs<'_> {
     /// Returns the group's severity, its verdict and the reason for them. The most severe reasons are checked first.
-    fn decide(&self, group: &GroupView, conditions: &AssessmentContext<'_>) -> (Severity, Verdict, Ground) {
+    fn decide_severity(
+        &self,
+        group: &GroupView,
+        conditions: &AssessmentContext<'_>,
+    ) -> (Severity, Verdict, SeverityReason) {
         let (found, verdict) = self.findings.rank();
-        if self.misses_own_limit {
-            return (Severity::Critical, verdict, Ground::OwnLimit);
+        if self.exceeds_user_set_limit {
+            return (Severity::Critical, verdict, SeverityReason::OwnLimit);
         }
         if found == Severity::Critical {
-            return (found, verdict, Ground::Finding);
+            return (found, verdict, SeverityReason::Finding);
         }
-        if let Some(silence) = self.silence.filter(|silence| silence.lasting > silence.max_silence) {
-            return (Severity::Critical, Verdict::Empty, Ground::Silence(silence));
+        if let Some(silence) = self.producer_silence.filter(|silence| silence.duration > silence.max_silence) {
+            return (Severity::Critical, Verdict::Empty, SeverityReason::Silence(silence));
         }
         // A restart of the coordinator or of lagtop must not close an incident.
-        let is_unread = self.findings.is_unread() && !group.totals.has_known();
+        let is_unread = self.findings.lacks_current_offsets() && !group.totals.has_known();
         if verdict == Verdict::Unknown
-            && let Some(open) = self.incidents.open()
-            && let Some(severity) = self.incidents.unresolved_severity(is_unread)
+            && let Some(open) = self.incidents.open_incident()
+            && let Some(severity) = self.incidents.worst_unrecovered_severity(is_unread)
             && severity < found
         {
-            return (severity, verdict, Ground::OpenIncident(conditions.now.since(open.began)));
+            return (severity, verdict, SeverityReason::OpenIncident(conditions.now.since(open.began)));
         }
         // A late group counts as lagging until its trend shows that the backlog drains.
-        if verdict == Verdict::Unknown && self.findings.awaits_trend() {
-            return (Severity::Warn, Verdict::Lagging, Ground::NoTrend);
+        if verdict == Verdict::Unknown && self.findings.is_late_without_known_lag_trend() {
+            return (Severity::Warn, Verdict::Lagging, SeverityReason::NoTrend);
         }
         if found == Severity::Warn {
-            return (found, verdict, Ground::Finding);
+            return (found, verdict, SeverityReason::Finding);
         }
-        if let Some(partition) = self.excuses.refused {
+        if let Some(partition) = self.excuses.worst_unexcused_partition {
             return match verdict {
-                Verdict::CatchingUp => (Severity::Warn, verdict, Ground::SlowDrain(conditions.drain_within)),
-                _ => (Severity::Warn, verdict.min(Verdict::Lagging), Ground::Unexcused(partition)),
+                Verdict::CatchingUp => (Severity::Warn, verdict, SeverityReason::SlowDrain(conditions.drain_within)),
+                _ => (Severity::Warn, verdict.min(Verdict::Lagging), SeverityReason::Unexcused(partition)),
             };
         }
         // Kafka does not advance the high watermark of such a topic, so consumers get nothing and seem caught up.
         if self.has_topic_under_min_isr {
-            return (Severity::Warn, Verdict::Unknown, Ground::Starved);
+            return (Severity::Warn, Verdict::Unknown, SeverityReason::Starved);
         }
         if verdict == Verdict::Empty && group.partitions.iter().any(has_records_without_commit) {
-            return (Severity::Unknown, Verdict::Unknown, Ground::Uncommitted);
+            return (Severity::Unknown, Verdict::Unknown, SeverityReason::Uncommitted);
         }
         if verdict != Verdict::Ok {
-            return (found, verdict, Ground::Finding);
+            return (found, verdict, SeverityReason::Finding);
         }
-        if let Some(open) = self.incidents.awaiting_recovery() {
-            return (Severity::Warn, Verdict::Lagging, Ground::Unrecovered(conditions.now.since(open.began)));
+        if let Some(open) = self.incidents.incident_awaiting_recovery() {
+            return (Severity::Warn, Verdict::Lagging, SeverityReason::Unrecovered(conditions.now.since(open.began)));
         }
         // A healthy group's unread records are recent. Without any, `max-silence` may have passed before lagtop
         // started.
-        if let Some(silence) = self.silence.filter(|silence| silence.at_least && group.totals.lag == 0) {
-            return (Severity::Unknown, Verdict::Unknown, Ground::Silence(silence));
+        if let Some(silence) = self.producer_silence.filter(|silence| silence.is_lower_bound && group.totals.lag == 0) {
+            return (Severity::Unknown, Verdict::Unknown, SeverityReason::Silence(silence));
         }
         // lagtop cannot know whether the producers are meant to pause.
-        if let Some(stop) = self.input_stop {
-            return (Severity::Note, verdict, Ground::InputStopped(stop.lasting));
+        if let Some(stop) = self.producer_stop {
+            return (Severity::Note, verdict, SeverityReason::InputStopped(stop.duration));
         }
         // Nothing is late yet, but it will be. That must not look like a group that keeps up.
         if group.is_overloaded() {
-            return (Severity::Note, verdict, Ground::FallingBehind);
+            return (Severity::Note, verdict, SeverityReason::FallingBehind);
         }
-        (found, verdict, Ground::Finding)
+        (found, verdict, SeverityReason::Finding)
     }
 }
 
@@ -357,7 +376,7 @@ fn has_records_without_commit(row: &PartitionView) -> bool {
     matches!(row.lag, PartitionLag::NoCommit { held: Some(1..) }) && row.signs.dormancy.is_none()
 }
 
-impl Ground {
+impl SeverityReason {
     /// Builds the group's final [`Judgement`] with the given severity and verdict. The rules' `findings` are adjusted
     /// so that they state this reason for the severity.
     fn to_judgement(self, severity: Severity, verdict: Verdict, findings: Judgement, group: &GroupView) -> Judgement {
@@ -372,7 +391,7 @@ impl Ground {
             Self::OpenIncident(lasting) | Self::Unrecovered(lasting) => {
                 lead_with(Unresolved { verdict, severity, lasting, time: group.time_lag }.into());
             }
-            Self::Silence(silence) => lead_with(Remark::no_input(silence.lasting).into()),
+            Self::Silence(silence) => lead_with(Remark::no_input(silence.duration).into()),
             Self::Unexcused(index) => {
                 let (time, threshold) = (group.partitions[index].time_lag, group.thresholds.time_lag);
                 lead_with(Distance::Behind { time, estimate: None, threshold, growing: false }.into());

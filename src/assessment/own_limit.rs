@@ -1,9 +1,9 @@
 //! The time-lag limit that the user set for one group. Records beyond that limit are critical, whatever the rules and
 //! the learned limits say. This file has all the exceptions.
 
-use super::excuse::{ExcuseClaim, excuse_if_unused, is_behind_transaction};
+use super::excuse::{ExcuseWithDeadline, excuse_if_abandoned_or_dormant, is_blocked_by_open_transaction};
 use super::lateness::Lateness;
-use crate::evidence::{OnTimeSoon, PartitionEvidence};
+use crate::evidence::{CatchUpForecast, PartitionEvidence};
 use crate::model::At;
 use crate::rank::{Severity, Verdict};
 use crate::verdict::{Distance, Finding, Judgement, Reason};
@@ -11,7 +11,7 @@ use crate::view::GroupView;
 
 /// Whether a group meets the time-lag limit that the user set for it.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum OwnLimitStatus {
+pub(super) enum UserSetLimitStatus {
     /// The group is within its limit, or the user set none.
     Met,
     /// Records are late, but the group is catching up and will be on time by its drain deadline.
@@ -20,27 +20,27 @@ pub(super) enum OwnLimitStatus {
     Missed(Box<[usize]>),
 }
 
-impl OwnLimitStatus {
-    pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], drain: ExcuseClaim, now: At) -> Self {
+impl UserSetLimitStatus {
+    pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], drain: ExcuseWithDeadline, now: At) -> Self {
         let is_late = |index: &usize| {
             let (row, evidence) = (&group.partitions[*index], &evidence[*index]);
             // Records that a transaction has just released were not readable before.
-            let is_readable = !is_behind_transaction(row) && !evidence.awaits_transaction;
-            evidence.limit.is_own()
-                && Lateness::of(row, evidence, evidence.limit.time(), group.thresholds.lag).is_late()
+            let is_readable = !is_blocked_by_open_transaction(row) && !evidence.awaits_transaction;
+            evidence.time_lag_limit.is_group_specific()
+                && Lateness::of(row, evidence, evidence.time_lag_limit.max_time_lag(), group.thresholds.lag).is_late()
                 && is_readable
-                && excuse_if_unused(group, row).is_none()
+                && excuse_if_abandoned_or_dormant(group, row).is_none()
         };
         // A partition that its owner is not reading does not share the owner's forecast.
         let drains = |index: &usize| {
             let findings = &group.partitions[*index].judgement.reasons;
             findings.iter().any(|finding| finding.verdict == Verdict::CatchingUp)
-                && evidence[*index].on_time_soon != OnTimeSoon::No
+                && evidence[*index].catch_up_forecast != CatchUpForecast::No
         };
         let late: Box<[usize]> = (0..evidence.len()).filter(is_late).collect();
         if late.is_empty() {
             Self::Met
-        } else if drain.holds_at(now) && late.iter().all(drains) {
+        } else if drain.is_valid_at(now) && late.iter().all(drains) {
             Self::DrainsInTime
         } else {
             Self::Missed(late)
@@ -49,7 +49,7 @@ impl OwnLimitStatus {
 }
 
 /// Makes the partitions with the indexes in `late` critical. Their members and the incident inherit that severity.
-pub(super) fn mark_late_rows(group: &mut GroupView, late: &[usize]) {
+pub(super) fn mark_partitions_critical(group: &mut GroupView, late: &[usize]) {
     let threshold = group.thresholds.time_lag;
     for index in late {
         let Some(row) = group.partitions.get_mut(*index) else { continue };
@@ -69,6 +69,6 @@ pub(super) fn mark_late_rows(group: &mut GroupView, late: &[usize]) {
             let behind = Distance::Behind { time: row.time_lag, estimate: None, threshold, growing: false };
             reasons.push(Finding::new(Severity::Critical, Verdict::Lagging, behind));
         }
-        row.judgement = Judgement::of(reasons, completeness);
+        row.judgement = Judgement::from_findings(reasons, completeness);
     }
 }

@@ -3,11 +3,11 @@
 
 use std::time::Duration;
 
-use super::lag_rise::FlowHistory;
+use super::lag_rise::LagAndRateHistory;
 use super::what_changed::ClusterTroubles;
 use crate::model::{At, Wall};
 use crate::rank::Severity;
-use crate::rebalances::{CauseKind, Change, Summary, Turnover};
+use crate::rebalances::{CauseKind, Change, MemberReplacementCause, Summary};
 use crate::tuning::{
     COMPLETE, MAX_CHANGE_TO_INCIDENT_DELAY, MAX_DEPLOYMENTS, MAX_GAP_WITHIN_ROLLOUT, MAX_WINDOW_BEFORE_CHANGE,
 };
@@ -21,26 +21,30 @@ const MAX_CHANGES_PER_GROUP: usize = 16;
 pub(crate) struct GroupHistory<'a> {
     pub incidents: &'a [Incident],
     pub rebalances: &'a Summary,
-    pub cluster: &'a ClusterTroubles,
-    pub flow: &'a FlowHistory,
-    pub members: usize,
+    pub cluster_troubles: &'a ClusterTroubles,
+    pub rate_history: &'a LagAndRateHistory,
+    pub member_count: usize,
     /// The records per second that the group's current members read. `None` until each busy member has committed.
-    pub throughput: Option<f64>,
-    pub time_lag: Duration,
+    pub consume_rate: Option<f64>,
+    pub time_lag_threshold: Duration,
     /// The wall-clock time at which monitoring began.
-    pub started: Wall,
+    pub monitoring_started_at: Wall,
     pub now: At,
 }
 
 impl GroupHistory<'_> {
     /// Returns the group's scale-outs, deployments and assignor changes since shortly before its first incident, oldest
     /// first.
-    pub(crate) fn changes(&self) -> Vec<Change> {
+    pub(crate) fn membership_changes(&self) -> Vec<Change> {
         let Some(first) = self.incidents.first() else { return Vec::new() };
-        let mut changes =
-            self.changes_without_throughput(self.started.at(first.began).minus(MAX_CHANGE_TO_INCIDENT_DELAY));
-        let spans: Vec<(At, At)> =
-            changes.iter().map(|change| (self.started.when(change.began), self.started.when(change.ended))).collect();
+        let mut changes = self
+            .unmeasured_changes_since(self.monitoring_started_at.at(first.began).minus(MAX_CHANGE_TO_INCIDENT_DELAY));
+        let spans: Vec<(At, At)> = changes
+            .iter()
+            .map(|change| {
+                (self.monitoring_started_at.when(change.began), self.monitoring_started_at.when(change.ended))
+            })
+            .collect();
         let open = self.incidents.last().filter(|incident| incident.ended.is_none());
         let opened = open.map(|incident| incident.began);
         let relapse = self.incidents.iter().rev().nth(1).zip(opened);
@@ -57,7 +61,7 @@ impl GroupHistory<'_> {
             // Only with a backlog is the throughput a limit. It had one before the incident opened.
             let busy_since = incident
                 .filter(|incident| incident.began <= *began)
-                .map(|incident| incident.began.minus(self.time_lag));
+                .map(|incident| incident.began.minus(self.time_lag_threshold));
             change.is_in_open_incident = busy_since.is_some() && first_opened.is_some_and(|at| at <= *began);
             change.precedes_open_incident =
                 onsets.into_iter().flatten().any(|at| at > *began && at.since(*ended) <= MAX_CHANGE_TO_INCIDENT_DELAY);
@@ -65,25 +69,25 @@ impl GroupHistory<'_> {
             let from = busy_since
                 .max(earlier)
                 .map_or(began.minus(MAX_WINDOW_BEFORE_CHANGE), |from| from.max(began.minus(MAX_WINDOW_BEFORE_CHANGE)));
-            change.before = self.flow.mean_throughput(from, *began);
+            change.before = self.rate_history.mean_consume_rate(from, *began);
             let until = [spans.get(index + 1).map(|next| next.0), incident.and_then(|incident| incident.ended)];
             change.after = match until.into_iter().flatten().min() {
-                Some(until) => self.flow.mean_throughput(*ended, until),
-                None if self.now.since(*ended) >= COMPLETE => self.throughput,
+                Some(until) => self.rate_history.mean_consume_rate(*ended, until),
+                None if self.now.since(*ended) >= COMPLETE => self.consume_rate,
                 None => None,
             };
         }
         changes
     }
 
-    fn changes_without_throughput(&self, since: Wall) -> Vec<Change> {
+    fn unmeasured_changes_since(&self, since: Wall) -> Vec<Change> {
         let ongoing = self
             .rebalances
             .ongoing
             .as_ref()
             .map(|rebalance| (rebalance.joined.count, rebalance.gone.count))
             .unwrap_or_default();
-        let mut members = (self.members + ongoing.1).saturating_sub(ongoing.0);
+        let mut members = (self.member_count + ongoing.1).saturating_sub(ongoing.0);
         let mut changes = Vec::new();
         for chain in
             self.rebalances.list.chunk_by(|newer, older| newer.began.since(older.ended) <= MAX_GAP_WITHIN_ROLLOUT)
@@ -111,13 +115,13 @@ impl GroupHistory<'_> {
             }
             let replaced = replaced.min(counts.0);
             let turnover = match (replaced, &assignor) {
-                (0, _) | (_, Some(_)) => Turnover::Deliberate,
-                _ => {
-                    Turnover::of(chain, replaced, |departure, time| self.cluster.may_explain_departure(departure, time))
-                }
+                (0, _) | (_, Some(_)) => MemberReplacementCause::Deliberate,
+                _ => MemberReplacementCause::infer_from_rebalances(chain, replaced, |departure, time| {
+                    self.cluster_troubles.may_explain_departure(departure, time)
+                }),
             };
             // The processes that rejoin are the same as before, so nothing was tried.
-            let replaced = if turnover == Turnover::Rejoin { 0 } else { replaced };
+            let replaced = if turnover == MemberReplacementCause::Rejoin { 0 } else { replaced };
             if counts.0 != counts.1 || replaced > 0 || assignor.is_some() {
                 changes.push(Change {
                     began,
@@ -125,7 +129,7 @@ impl GroupHistory<'_> {
                     members: counts,
                     replaced,
                     assignor,
-                    turnover,
+                    member_replacement_cause: turnover,
                     ..Change::default()
                 });
             }
@@ -136,8 +140,8 @@ impl GroupHistory<'_> {
 }
 
 /// Returns the scale-outs, deployments and assignor changes around the group's incidents, oldest first.
-pub(crate) fn of_group(
-    flow: &FlowHistory,
+pub(crate) fn membership_changes_of_group(
+    flow: &LagAndRateHistory,
     group: &GroupView,
     members: usize,
     cluster: &ClusterTroubles,
@@ -157,13 +161,13 @@ pub(crate) fn of_group(
     let history = GroupHistory {
         incidents: group.incidents(),
         rebalances: &group.rebalances,
-        cluster,
-        flow,
-        members,
-        throughput,
-        time_lag: group.thresholds.time_lag,
-        started,
+        cluster_troubles: cluster,
+        rate_history: flow,
+        member_count: members,
+        consume_rate: throughput,
+        time_lag_threshold: group.thresholds.time_lag,
+        monitoring_started_at: started,
         now,
     };
-    history.changes()
+    history.membership_changes()
 }

@@ -46,13 +46,13 @@ use crate::model::Name;
 use crate::plan::PlannedChange;
 use crate::verdict::rules::{self, Rule};
 use remedies::{assignment, capacity, partitions, settling, slowness, waiting};
-use what_changed::Observation;
+use what_changed::TimelineEvent;
 
-pub(crate) use case::{Case, LagForecast, Surroundings, plan_command};
+pub(crate) use case::{AdviceContext, Case, LagForecast, lagtop_plan_command};
 pub use figure::Figure;
 pub use lazy::LazyAdvice;
 pub(crate) use lazy::{AdviceSettings, has_just_switched_cluster};
-pub(crate) use order::Provenance;
+pub(crate) use order::CauseProvenance;
 pub use planner::Planner;
 pub(crate) use remedies::assignment::SKEWED_LAG;
 pub use remedies::partitions::{Limit, Retention};
@@ -70,14 +70,14 @@ pub struct Remedy {
     /// The KIP or the page of Kafka's documentation that the remedy is based on.
     pub source: &'static str,
     /// The kind of data that the remedy needs.
-    requires: RequiredData,
+    required_data: RequiredData,
     /// The health rules whose trouble this remedy can cure. If another rule decides the group's verdict, the advice is
     /// listed last.
-    addresses: AddressedRules,
+    addressed_rules: AddressedRules,
     /// The remedy's section of the manual, in Markdown: when it applies, how to follow it, and which numbers and
     /// settings it reports.
     #[cfg(test)]
-    docs: &'static str,
+    manual_section: &'static str,
 }
 
 /// The kind of data that a remedy needs. This decides how long lagtop must have watched the group first.
@@ -89,9 +89,9 @@ enum RequiredData {
     Rates,
 }
 
-const CONSUMER_CONFIGS: &str = "Kafka documentation, Consumer Configs";
-const CONSUMER_GROUPS: &str = "Kafka documentation, Consumer Groups";
-const MANAGING_GROUPS: &str = "Kafka documentation, Managing Consumer Groups";
+const CONSUMER_CONFIGS_DOC_TITLE: &str = "Kafka documentation, Consumer Configs";
+const CONSUMER_GROUPS_DOC_TITLE: &str = "Kafka documentation, Consumer Groups";
+const MANAGING_GROUPS_DOC_TITLE: &str = "Kafka documentation, Managing Consumer Groups";
 
 /// The set of health rules that a remedy addresses.
 #[derive(Debug, Clone, Copy)]
@@ -130,26 +130,26 @@ pub struct Advice {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Found {
     /// The full text of the advice, as the details page shows it.
-    text: String,
+    full_text: String,
     /// The cause, for the `Why` line of the group's summary.
-    why: Option<String>,
+    cause_summary: Option<String>,
     /// The next step in one sentence, for the `Do` line of the group's summary.
-    action: String,
+    next_step: String,
     /// The topic and member names that occur in the text, so that a screen can shorten them.
-    names: Vec<Name>,
+    names_to_shorten: Vec<Name>,
     pub figures: Vec<(&'static str, Figure)>,
     pub settings: Vec<Setting>,
     command: Option<String>,
     check_command: Option<String>,
-    configuration: Option<String>,
+    suggested_config_lines: Option<String>,
     /// The change that the advice recommends, such as more members or another assignor.
     advised_option: Option<PlannedChange>,
     /// The kind of supporting fact that the group's summary shows if the advice has no sentence about the cause.
-    subject: Subject,
+    supporting_fact_kind: SupportingFactKind,
     /// How lagtop knows that this is the cause of the group's trouble. `None` for advice that names no cause.
-    provenance: Option<Provenance>,
+    cause_provenance: Option<CauseProvenance>,
     /// The observed event, such as a burst of produced records, that led to the cause.
-    triggering_event: Option<Observation>,
+    triggering_event: Option<TimelineEvent>,
     /// The diagnosis from before the last rebalance, if it still holds. It is set only when the advice is to wait after
     /// that rebalance.
     cause_before_rebalance: Option<Box<Advice>>,
@@ -159,7 +159,7 @@ pub struct Found {
 
 /// The kind of fact that a group's summary shows to support the advice.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Subject {
+pub(crate) enum SupportingFactKind {
     /// How the group's lag rose.
     #[default]
     Backlog,
@@ -184,17 +184,17 @@ impl Advice {
     }
 
     /// The lines that the advice suggests adding to lagtop's configuration file.
-    pub(crate) fn configuration(&self) -> Option<&str> {
-        self.found.configuration.as_deref()
+    pub(crate) fn suggested_config_lines(&self) -> Option<&str> {
+        self.found.suggested_config_lines.as_deref()
     }
 
-    pub(crate) fn is(&self, remedy: &Remedy) -> bool {
+    pub(crate) fn is_from_remedy(&self, remedy: &Remedy) -> bool {
         self.remedy == remedy.name
     }
 
     /// How lagtop knows that this advice names the cause of the trouble. `None` if the advice names no cause.
-    pub(crate) fn provenance(&self) -> Option<Provenance> {
-        self.found.provenance
+    pub(crate) fn cause_provenance(&self) -> Option<CauseProvenance> {
+        self.found.cause_provenance
     }
 
     pub(crate) fn figure(&self, name: &str) -> Option<&Figure> {
@@ -202,49 +202,51 @@ impl Advice {
     }
 
     /// The change that this advice recommends, such as more members or another assignor.
-    pub(crate) fn row(&self) -> Option<&PlannedChange> {
+    pub(crate) fn advised_option(&self) -> Option<&PlannedChange> {
         self.found.advised_option.as_ref()
     }
 
-    pub(crate) fn subject(&self) -> Subject {
-        self.found.subject
+    pub(crate) fn supporting_fact_kind(&self) -> SupportingFactKind {
+        self.found.supporting_fact_kind
     }
 
     /// Whether the advice names a cause other than those that more members or another assignor may cure.
     pub(crate) fn rules_out_scaling(&self) -> bool {
         let compatible_with_scaling = [
-            waiting::DRAINING,
+            waiting::BACKLOG_DRAINING,
             slowness::SLOW_MEMBER,
             SKEWED_LAG,
-            assignment::SMALL_TOPICS,
+            assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE,
             capacity::MORE_MEMBERS,
             partitions::HOT_PARTITION,
         ];
-        let is_own_cause = self.provenance().is_some_and(|provenance| provenance != Provenance::Shared);
-        is_own_cause && !compatible_with_scaling.iter().any(|remedy| self.is(remedy))
+        let is_own_cause = self.cause_provenance().is_some_and(|provenance| provenance != CauseProvenance::Shared);
+        is_own_cause && !compatible_with_scaling.iter().any(|remedy| self.is_from_remedy(remedy))
     }
 
     /// Whether the advice names a cause that would remain under any other assignment. Advice to wait and an unknown
     /// cause do not rule out a plan.
-    fn rules_out_plans(&self) -> bool {
-        self.rules_out_scaling() && !self.is(&settling::AWAIT_EFFECT) && self.provenance() != Some(Provenance::Unknown)
+    fn rules_out_reassignment(&self) -> bool {
+        self.rules_out_scaling()
+            && !self.is_from_remedy(&settling::AWAIT_EFFECT)
+            && self.cause_provenance() != Some(CauseProvenance::Unknown)
     }
 
     /// The advice in a sentence or two.
     pub fn text(&self) -> &str {
-        &self.found.text
+        &self.found.full_text
     }
 
     /// The text of the advice, with each topic or member name abbreviated by the function `short`.
     pub fn shortened(&self, short: impl Fn(&Name) -> String) -> String {
-        self.found.shorten(&self.found.text, &short)
+        self.found.shorten_names_in(&self.found.full_text, &short)
     }
 
     /// The two lines of the group's summary: the cause, if the advice names one, and the next step. The function
     /// `short` abbreviates the topic and member names in both.
-    pub(crate) fn brief(&self, short: impl Fn(&Name) -> String) -> (Option<String>, String) {
-        let shorten = |text: &String| self.found.shorten(text, &short);
-        (self.found.why.as_ref().map(shorten), shorten(&self.found.action))
+    pub(crate) fn cause_and_action_summary(&self, short: impl Fn(&Name) -> String) -> (Option<String>, String) {
+        let shorten = |text: &String| self.found.shorten_names_in(text, &short);
+        (self.found.cause_summary.as_ref().map(shorten), shorten(&self.found.next_step))
     }
 
     /// Whether the advice is about something other than the group's current trouble.
@@ -254,35 +256,35 @@ impl Advice {
 }
 
 impl Found {
-    fn shorten(&self, text: &str, short: &impl Fn(&Name) -> String) -> String {
-        self.names.iter().fold(text.to_owned(), |text, name| text.replace(&*name.safe(), &short(name)))
+    fn shorten_names_in(&self, text: &str, short: &impl Fn(&Name) -> String) -> String {
+        self.names_to_shorten.iter().fold(text.to_owned(), |text, name| text.replace(&*name.safe(), &short(name)))
     }
 
     /// Sets the cause and the next step that the group's summary shows, without changing the full text.
-    fn with_summary(self, why: String, action: String) -> Self {
-        Self { why: Some(why), action, ..self }
+    fn with_cause_and_action_summary(self, why: String, action: String) -> Self {
+        Self { cause_summary: Some(why), next_step: action, ..self }
     }
 
     /// Creates advice whose text consists only of the action.
     fn new(action: impl Into<String>) -> Self {
         let action = action.into();
-        Self { text: action.clone(), action, ..Self::default() }
+        Self { full_text: action.clone(), next_step: action, ..Self::default() }
     }
 
     /// Appends a sentence to the full text, which only the details page shows.
-    fn with_sentence(self, sentence: &str) -> Self {
-        Self { text: format!("{} {sentence}", self.text), ..self }
+    fn with_appended_sentence(self, sentence: &str) -> Self {
+        Self { full_text: format!("{} {sentence}", self.full_text), ..self }
     }
 
     /// Creates advice whose text is the cause followed by the action.
-    fn because(why: String, action: impl Into<String>) -> Self {
+    fn from_cause_and_action(why: String, action: impl Into<String>) -> Self {
         let action = action.into();
-        Self::new(format!("{why}. {action}.")).with_summary(why, action)
+        Self::new(format!("{why}. {action}.")).with_cause_and_action_summary(why, action)
     }
 
     /// Records a second possible cause that fits the offsets equally well, under the JSON key `alternative`. An
     /// alternative that is already recorded is kept.
-    fn with_alternative(self, other: &Remedy) -> Self {
+    fn with_alternative_cause(self, other: &Remedy) -> Self {
         let has_alternative = self.figures.iter().any(|(name, _)| *name == "alternative");
         if has_alternative { self } else { self.with_figure("alternative", &Name::new(other.name)) }
     }
@@ -290,7 +292,7 @@ impl Found {
     /// Records two possible causes under the JSON keys `cause` and `alternative`. The parameter `cause` is the likelier
     /// one.
     fn with_cause_and_alternative(self, cause: &Remedy, other: &Remedy) -> Self {
-        self.with_figure("cause", &Name::new(cause.name)).with_alternative(other)
+        self.with_figure("cause", &Name::new(cause.name)).with_alternative_cause(other)
     }
 
     /// Adds named values to the evidence in the advice's JSON, and skips those that are `None`.
@@ -300,15 +302,15 @@ impl Found {
         })
     }
 
-    fn with_option(self, change: PlannedChange) -> Self {
+    fn with_advised_option(self, change: PlannedChange) -> Self {
         Self { advised_option: Some(change), ..self }
     }
 
-    fn with_subject(self, subject: Subject) -> Self {
-        Self { subject, ..self }
+    fn with_supporting_fact_kind(self, subject: SupportingFactKind) -> Self {
+        Self { supporting_fact_kind: subject, ..self }
     }
 
-    fn with_triggering_event(self, observation: Option<&Observation>) -> Self {
+    fn with_triggering_event(self, observation: Option<&TimelineEvent>) -> Self {
         Self { triggering_event: observation.cloned(), ..self }
     }
 
@@ -321,8 +323,8 @@ impl Found {
     }
 
     /// Registers topic or member names that occur in the text, so that a screen can shorten them.
-    fn with_names<'a>(mut self, names: impl IntoIterator<Item = &'a Name>) -> Self {
-        self.names.extend(names.into_iter().cloned());
+    fn with_names_to_shorten<'a>(mut self, names: impl IntoIterator<Item = &'a Name>) -> Self {
+        self.names_to_shorten.extend(names.into_iter().cloned());
         self
     }
 

@@ -25,17 +25,17 @@ impl Setting {
         Self { name, value: None, at_least: false, now: None }
     }
 
-    pub(super) fn exactly(name: &'static str, value: &impl ToString) -> Self {
+    pub(super) fn with_exact_value(name: &'static str, value: &impl ToString) -> Self {
         Self { value: Some(value.to_string()), ..Self::without_value(name) }
     }
 
-    pub(super) fn at_least(name: &'static str, value: &impl ToString) -> Self {
-        Self { at_least: true, ..Self::exactly(name, value) }
+    pub(super) fn with_minimum_value(name: &'static str, value: &impl ToString) -> Self {
+        Self { at_least: true, ..Self::with_exact_value(name, value) }
     }
 
     /// Recommends a timeout of at least `value`, written in milliseconds as Kafka's settings expect.
-    pub(super) fn at_least_duration(name: &'static str, value: Duration) -> Self {
-        Self::at_least(name, &millis(value))
+    pub(super) fn with_minimum_duration(name: &'static str, value: Duration) -> Self {
+        Self::with_minimum_value(name, &millis(value))
     }
 
     pub(super) fn with_current_value(self, now: Option<impl ToString>) -> Self {

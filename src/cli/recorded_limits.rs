@@ -41,8 +41,11 @@ impl Settings {
         general.abandoned_after = abandoned_after.unwrap_or(general.abandoned_after);
 
         let rules = recorded.groups.iter().filter_map(|(pattern, limits)| self.recorded_rule(pattern, limits));
-        let mut rules = self.rules.over(*general, rules.flat_map(|rule| for_pseudonyms(rule, pseudonyms)).collect());
-        rules.has_default_abandoned_after |= abandoned_after.is_some();
+        let mut rules = self.rules.with_defaults_and_fallback_rules(
+            *general,
+            rules.flat_map(|rule| for_pseudonyms(rule, pseudonyms)).collect(),
+        );
+        rules.is_abandoned_after_set_globally |= abandoned_after.is_some();
         Self { preferences, rules: Arc::new(rules), ..self.clone() }
     }
 
@@ -51,11 +54,11 @@ impl Settings {
     fn recorded_rule(&self, pattern: &str, limits: &Limits) -> Option<GroupRule> {
         let is_flag = |key| self.provenance.origin_of(key).is_some_and(|origin| origin.starts_with("--"));
         Some(GroupRule {
-            lag: limits.lag.filter(|_| !is_flag(LAG)),
-            time_lag: time(limits.time_lag.as_deref()).filter(|_| !is_flag(TIME_LAG)),
+            max_lag_records: limits.lag.filter(|_| !is_flag(LAG)),
+            max_time_lag: time(limits.time_lag.as_deref()).filter(|_| !is_flag(TIME_LAG)),
             abandoned_after: time(limits.abandoned_after.as_deref()),
-            max_silence: time(limits.max_silence.as_deref()),
-            ..GroupRule::naming(glob(pattern).ok()?)
+            max_time_without_new_records: time(limits.max_silence.as_deref()),
+            ..GroupRule::without_settings(glob(pattern).ok()?)
         })
     }
 }
@@ -66,8 +69,8 @@ fn time(text: Option<&str>) -> Option<Duration> {
 
 /// No glob matches the pseudonyms of its groups, so each of them gets a rule of its own.
 fn for_pseudonyms(rule: GroupRule, pseudonyms: Option<&Pseudonyms>) -> Vec<GroupRule> {
-    let Some(pseudonyms) = pseudonyms.filter(|_| rule.groups.text() != "*") else { return vec![rule] };
-    let codes = pseudonyms.groups(|group| rule.groups.is_match(group.raw()));
+    let Some(pseudonyms) = pseudonyms.filter(|_| rule.group_id_glob.text() != "*") else { return vec![rule] };
+    let codes = pseudonyms.groups(|group| rule.group_id_glob.is_match(group.raw()));
     let globs = codes.iter().filter_map(|code| glob(&globset::escape(code.raw())).ok());
-    globs.map(|glob| GroupRule { groups: Arc::new(glob.into()), ..rule.clone() }).collect()
+    globs.map(|glob| GroupRule { group_id_glob: Arc::new(glob.into()), ..rule.clone() }).collect()
 }

@@ -188,7 +188,7 @@ pub(super) fn readings_at(
                 problems.push(unmatched);
             }
         }
-        let vanished = monitor.vanished().into_iter().filter(|group| now == last && is_selected(group));
+        let vanished = monitor.vanished_critical_groups().into_iter().filter(|group| now == last && is_selected(group));
         Reading {
             view,
             now,

@@ -82,11 +82,11 @@ impl Settings {
         rules.extend(std::mem::take(&mut preferences.thresholds.rules).iter().map(GroupRule::from).chain(other_rules));
         // The last rule wins, as a flag does over the file.
         if stack.is_some() {
-            rules.push(GroupRule { stack, ..GroupRule::naming(glob("*")?) });
+            rules.push(GroupRule { client_framework: stack, ..GroupRule::without_settings(glob("*")?) });
         }
         let mut rules = RuleBook::new(preferences.thresholds.default, rules, owners);
-        rules.has_default_reset = provenance.has_reset;
-        rules.has_default_abandoned_after |= provenance.origin_of("thresholds.abandoned-after").is_some();
+        rules.has_default_auto_offset_reset = provenance.has_reset;
+        rules.is_abandoned_after_set_globally |= provenance.origin_of("thresholds.abandoned-after").is_some();
         let rules = Arc::new(rules);
         let screen = flags.screen.cloned().unwrap_or(Screen { utc: flags.utc, ..Screen::default() });
         Ok(Self {
@@ -122,7 +122,7 @@ impl Settings {
             path,
             monitor,
             scope,
-            |group| selection.group(group.raw()) && self.rules.selects(group),
+            |group| selection.group(group.raw()) && self.rules.group_passes_owner_filter(group),
             warn,
         ))
     }
@@ -157,7 +157,9 @@ fn rules_of_named(lists: &[String], time_lag: Option<Duration>) -> impl Iterator
     let patterns =
         lists.iter().flat_map(|list| split(list).into_iter().map(str::to_owned).chain([globset::escape(list)]));
     let patterns = patterns.collect::<BTreeSet<_>>().into_iter();
-    patterns.filter_map(move |pattern| Some(GroupRule { time_lag, ..GroupRule::naming(glob(&pattern).ok()?) }))
+    patterns.filter_map(move |pattern| {
+        Some(GroupRule { max_time_lag: time_lag, ..GroupRule::without_settings(glob(&pattern).ok()?) })
+    })
 }
 
 /// The teams of the simulated cluster. The user's own rules come later, and win.
@@ -169,7 +171,7 @@ fn demo_owners() -> impl Iterator<Item = GroupRule> {
     ];
     teams.into_iter().filter_map(|(groups, team)| {
         let ownership = Ownership { owner: Some(Name::new(team)), runbook: None };
-        Some(GroupRule { ownership, ..GroupRule::naming(glob(groups).ok()?) })
+        Some(GroupRule { ownership, ..GroupRule::without_settings(glob(groups).ok()?) })
     })
 }
 
@@ -180,7 +182,7 @@ fn hide_owners(selected: &[String], rules: &mut Vec<GroupRule>) -> Result<(), Us
     }
     rules.retain_mut(|rule| {
         rule.ownership = Ownership::default();
-        rule.max_silence.is_some() || rule.stack.is_some()
+        rule.max_time_without_new_records.is_some() || rule.client_framework.is_some()
     });
     Ok(())
 }

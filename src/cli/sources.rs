@@ -90,14 +90,14 @@ pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Poll
     let mut properties = connection.expose_properties();
     if let Some(mut own) = connection.consumer.as_ref().map(|consumer| consumer.group.clone()) {
         let flags = settings.provenance.consumer_flags;
-        own.reset.take_if(|_| flags.reset);
-        own.reset_by_duration.take_if(|_| flags.reset);
+        own.auto_offset_reset.take_if(|_| flags.reset);
+        own.auto_offset_reset_duration.take_if(|_| flags.reset);
         own.reads_committed.take_if(|_| flags.isolation);
         // The collector then reads last stable offsets in every poll. `isolation` below would apply to all groups.
         if own.reads_committed == Some(true) {
             properties.insert("isolation.level".to_owned(), "read_committed".to_owned());
         }
-        rules.set_own_group(own);
+        rules.set_properties_file_group(own);
     }
     let settings = order::Settings {
         properties,

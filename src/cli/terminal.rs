@@ -88,7 +88,7 @@ pub(super) fn finish(
     let replay = options.replay;
     super::signals::handles_shutdown();
     for cluster in &mut watched {
-        cluster.monitor = std::mem::take(&mut cluster.monitor).packing();
+        cluster.monitor = std::mem::take(&mut cluster.monitor).with_packed_groups();
     }
     let exit = runtime.block_on(tui::run_all(watched, overview, options));
     runtime.shutdown_timeout(Duration::from_secs(1));

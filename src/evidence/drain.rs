@@ -40,7 +40,7 @@ pub enum Drain {
 impl Drain {
     /// The time to drain `backlog` records. `capacity` is the highest consume rate and `written` is the produce rate,
     /// both in records per second.
-    pub(crate) fn of(backlog: f64, capacity: f64, written: f64) -> Self {
+    pub(crate) fn from_backlog_and_rates(backlog: f64, capacity: f64, written: f64) -> Self {
         // Rates are rounded, so a smaller surplus means nothing.
         if capacity <= written * 1.002 {
             return Self::Never;
@@ -62,7 +62,7 @@ impl Drain {
 
 impl NoDrain {
     /// Parses a name that [`Self::name`] returned. An unknown name, from a later version, gives `Uncertain`.
-    pub(crate) fn named(name: &str) -> Self {
+    pub(crate) fn from_json_name(name: &str) -> Self {
         let reasons = [Self::Stopped, Self::Stalled, Self::Rewound, Self::NotKnown, Self::UpperBound];
         reasons.into_iter().find(|reason| reason.name() == name).unwrap_or(Self::Uncertain)
     }

@@ -27,7 +27,7 @@ pub(crate) fn freshness_limit_after(poll: Progress) -> Duration {
 pub struct Looks {
     last_read_at: Option<At>,
     /// The usual time between two reads.
-    usual_interval: Duration,
+    usual_read_interval: Duration,
 }
 
 impl Looks {
@@ -35,9 +35,9 @@ impl Looks {
     /// an outage, returns its length. `fresh` is the age at which polled values become stale; see [`fresh`].
     pub fn look(&mut self, at: Option<At>, fresh: Duration) -> Option<Duration> {
         let gap = at.zip(self.last_read_at).filter(|(at, before)| at > before).map(|(at, before)| at.since(before));
-        let longest_normal_gap = self.longest_normal_gap(fresh);
+        let longest_normal_gap = self.longest_normal_read_gap(fresh);
         // One long gap is an outage. If gaps stay long, the group is read less often than assumed.
-        self.usual_interval = gap.map_or(self.usual_interval, |gap| gap.min(longest_normal_gap));
+        self.usual_read_interval = gap.map_or(self.usual_read_interval, |gap| gap.min(longest_normal_gap));
         self.last_read_at = self.last_read_at.max(at);
         gap.filter(|gap| *gap > longest_normal_gap)
     }
@@ -45,12 +45,12 @@ impl Looks {
     /// The time of the last read of the group's commits, if that read is now stale; otherwise `None`. The commits may
     /// have changed since, because log end offsets move on even while the group's coordinator does not answer.
     pub fn stale_since(&self, now: At, fresh: Duration) -> Option<At> {
-        self.last_read_at.filter(|last_read_at| now.since(*last_read_at) > self.longest_normal_gap(fresh))
+        self.last_read_at.filter(|last_read_at| now.since(*last_read_at) > self.longest_normal_read_gap(fresh))
     }
 
     /// The longest normal gap between two reads of the group's commits. A longer gap counts as an outage.
-    pub(crate) fn longest_normal_gap(&self, fresh: Duration) -> Duration {
-        fresh.max(self.usual_interval.saturating_mul(MAX_MISSED_POLLS))
+    pub(crate) fn longest_normal_read_gap(&self, fresh: Duration) -> Duration {
+        fresh.max(self.usual_read_interval.saturating_mul(MAX_MISSED_POLLS))
     }
 }
 

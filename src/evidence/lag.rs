@@ -58,15 +58,15 @@ pub struct PartitionFacts {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct MeasuredLag {
     records: u64,
-    pub at: At,
+    pub log_end_read_at: At,
     /// The offset that the lag counts from; `None` if the lag is carried over from an earlier poll.
-    pub position: Option<i64>,
+    pub consumer_offset: Option<i64>,
 }
 
 impl PartitionFacts {
     /// The group's committed offset. For a share group, this is its start offset plus the number of completed records
     /// above that offset.
-    pub(crate) fn position(&self) -> Option<i64> {
+    pub(crate) fn consumer_offset(&self) -> Option<i64> {
         match self.share {
             Some(share) => Some(share.start?.saturating_add(share.done?.into())),
             None => self.commit,
@@ -83,13 +83,13 @@ impl PartitionFacts {
 
     /// The group's committed offset (or a share group's progress) at the time `read_at`, when lagtop requested the log
     /// end offset; `None` if unknown.
-    fn position_at(&self, read_at: At) -> Option<i64> {
-        if self.told.is_some_and(|told| told > read_at) { self.earlier } else { self.position() }
+    fn consumer_offset_at(&self, read_at: At) -> Option<i64> {
+        if self.told.is_some_and(|told| told > read_at) { self.earlier } else { self.consumer_offset() }
     }
 
     /// The commit that the group had when the log end offset was requested, so that the two can be compared.
-    pub(crate) fn commit_at_end(&self) -> Option<i64> {
-        self.commit.and(self.position_at(self.end?.1))
+    pub(crate) fn commit_when_log_end_was_read(&self) -> Option<i64> {
+        self.commit.and(self.consumer_offset_at(self.end?.1))
     }
 
     /// The newest lag for which the committed offset and the log end offset were read at about the same time.
@@ -97,18 +97,19 @@ impl PartitionFacts {
     /// A commit that is newer than the log end understates the lag, and a much older commit overstates it. So a log end
     /// is paired only with the commit that was read last before it, and only if it is the first log end since then and
     /// follows within the time `fresh`. Otherwise the lag of an earlier poll is returned.
-    pub(crate) fn measure(&self, now: At, fresh: Duration) -> Option<MeasuredLag> {
+    pub(crate) fn measure_lag(&self, now: At, fresh: Duration) -> Option<MeasuredLag> {
         let (end, at) = self.readable_end(now, fresh)?;
         let is_close = self.confirmed.is_none_or(|(asked, answered)| {
             at.since(asked) <= fresh && self.before.is_none_or(|(_, since)| since < answered || since == at)
         });
-        let position = if is_close { self.position_at(at) } else { None };
+        let position = if is_close { self.consumer_offset_at(at) } else { None };
         let paired = position.map(|position| MeasuredLag {
             records: records_between(position, end),
-            at,
-            position: Some(position),
+            log_end_read_at: at,
+            consumer_offset: Some(position),
         });
-        let before = self.before.map(|(records, at)| MeasuredLag { records, at, position: None });
+        let before =
+            self.before.map(|(records, at)| MeasuredLag { records, log_end_read_at: at, consumer_offset: None });
         // An end that is stale when it arrives may have been read at any time since it was asked for.
         if now.since(at) <= fresh { paired.or(before) } else { before.or(paired) }
     }
@@ -182,7 +183,7 @@ impl PartitionLag {
             return Self::Unknown;
         };
         let is_current = |at: At| !facts.unanswered && now.since(at) <= fresh;
-        if facts.position().is_none() {
+        if facts.consumer_offset().is_none() {
             let held = if is_current(read_at) { facts.start.map(|start| records_between(start, end)) } else { None };
             return match facts.share {
                 _ if facts.unread => Self::Unknown,
@@ -191,7 +192,11 @@ impl PartitionLag {
                 None => Self::NoCommit { held },
             };
         }
-        let Some(MeasuredLag { records, at, position }) = facts.measure(now, fresh) else { return Self::Unknown };
+        let Some(MeasuredLag { records, log_end_read_at: at, consumer_offset: position }) =
+            facts.measure_lag(now, fresh)
+        else {
+            return Self::Unknown;
+        };
         if let Some(until) = facts.share.and_then(|share| share.until) {
             return Self::Stale { last: records, since: until.min(at) };
         }
@@ -290,7 +295,7 @@ pub struct LagTotals {
 
 /// Whether the count `records` is only an upper bound, because more than 1 % of it may be offsets without a record.
 /// `doubtful` is the number of such offsets.
-pub(crate) fn is_at_most(doubtful: u128, records: u128) -> bool {
+pub(crate) fn is_only_upper_bound(doubtful: u128, records: u128) -> bool {
     doubtful > records / 100
 }
 
@@ -329,7 +334,7 @@ impl LagTotals {
 
     /// Whether the sum is only an upper bound, because more than 1 % of it may not exist.
     pub fn at_most(&self) -> bool {
-        is_at_most(self.doubtful, self.lag)
+        is_only_upper_bound(self.doubtful, self.lag)
     }
 
     /// Whether the sum is only a lower bound, because the lag of some partitions is not known now.

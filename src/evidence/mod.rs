@@ -49,7 +49,7 @@ pub use tracker::{
     AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause,
 };
 pub(crate) use tracker::{
-    GroupEvidence, GroupPoll, Limit, OnTimeSoon, PartitionEvidence, PartitionPoll, Recovery, Speed, Start, Tracker,
-    Usage, input_rate, is_blocked_by_transaction,
+    CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, PartitionEvidence, PartitionPoll, Recovery, Speed,
+    StartPosition, TimeLagLimit, Tracker, is_blocked_by_transaction, recent_produce_rate,
 };
 pub use trend::Direction;

@@ -12,7 +12,7 @@ pub struct Rate {
 }
 
 impl Rate {
-    pub(crate) fn of(records: i64, window: Duration) -> Self {
+    pub(crate) fn from_records_in_window(records: i64, window: Duration) -> Self {
         let seconds = window.as_secs_f64();
         Self { per_second: if seconds > 0.0 { records as f64 / seconds } else { 0.0 }, window }
     }

@@ -31,7 +31,7 @@ impl Samples {
             self.ring.pop_back();
         }
         if self.ring.len() >= most.max(3) {
-            self.drop_densest_sample(at);
+            self.drop_most_redundant_sample(at);
         }
         self.ring.push_back((at, value));
         self.drop_expired(at, keep);
@@ -54,7 +54,7 @@ impl Samples {
 
     /// Drops the sample with the smallest gap between its neighbours, relative to its age. This runs for every
     /// partition in every poll, so the ratios are compared without a division.
-    fn drop_densest_sample(&mut self, now: At) {
+    fn drop_most_redundant_sample(&mut self, now: At) {
         let ring = self.ring.make_contiguous();
         let (mut least, mut least_gap, mut least_age) = (1, 1.0, 0.0);
         for (index, three) in ring.windows(3).enumerate() {
@@ -69,7 +69,7 @@ impl Samples {
     }
 
     /// The samples from the last one whose value is at most `value` up to the newest. The values must ascend.
-    pub(super) fn samples_from_value(&self, value: i64) -> impl Iterator<Item = (At, i64)> + '_ {
+    pub(super) fn samples_since_last_at_or_below(&self, value: i64) -> impl Iterator<Item = (At, i64)> + '_ {
         // Most commits are near the end, where the samples are in the processor's cache.
         let near_end = self.ring.iter().rev().take(LINEAR_SEARCH_SAMPLES).position(|(_, sampled)| *sampled <= value);
         let above = match near_end {
@@ -83,7 +83,7 @@ impl Samples {
 
     /// Drops the samples before `at`.
     pub(crate) fn forget_before(&mut self, at: At) {
-        let value = self.backwards(at, Duration::ZERO).next().flatten();
+        let value = self.interpolate_backwards(at, Duration::ZERO).next().flatten();
         self.ring.retain(|(sampled, _)| *sampled > at);
         if let Some(value) = value {
             self.ring.push_front((at, value as i64));
@@ -109,7 +109,7 @@ impl Samples {
 
     /// An endless series of interpolated values that starts at the time `from` and goes back in time by `step` for each
     /// item. Times after the newest sample give its value, and times before the oldest give `None`.
-    pub(crate) fn backwards(&self, from: At, step: Duration) -> impl Iterator<Item = Option<f64>> + '_ {
+    pub(crate) fn interpolate_backwards(&self, from: At, step: Duration) -> impl Iterator<Item = Option<f64>> + '_ {
         // Most times are recent, where the samples are in the processor's cache.
         let is_recent = self.ring.iter().rev().nth(LINEAR_SEARCH_SAMPLES).is_none_or(|(at, _)| *at <= from);
         let mut next = if is_recent { self.ring.len() } else { self.ring.partition_point(|(at, _)| *at <= from) };
@@ -144,7 +144,7 @@ mod tests {
     }
 
     fn value(ring: &Samples, at: i64) -> Option<f64> {
-        ring.backwards(At(at), Duration::ZERO).next().flatten()
+        ring.interpolate_backwards(At(at), Duration::ZERO).next().flatten()
     }
 
     #[test]
@@ -156,7 +156,7 @@ mod tests {
         );
         assert_eq!((value(&ring, 2500), value(&ring, 3500), value(&ring, 9000)), (Some(5.0), Some(7.0), Some(9.0)));
         assert_eq!(value(&filled([(10, 1)], 10), 9), None);
-        let back: Vec<_> = ring.backwards(At(5000), Duration::from_millis(1500)).take(5).collect();
+        let back: Vec<_> = ring.interpolate_backwards(At(5000), Duration::from_millis(1500)).take(5).collect();
         assert_eq!(back, [Some(9.0), Some(7.0), Some(5.0), Some(5.0), None]);
     }
 

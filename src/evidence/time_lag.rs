@@ -40,13 +40,13 @@ impl TimeLag {
 
     /// Estimates the time lag as the lag in records divided by the produce rate `written`; `None` if the time lag is
     /// already known exactly, or nothing is produced.
-    pub(crate) fn estimate(self, lag: u128, written: Option<super::Rate>) -> Option<Duration> {
+    pub(crate) fn estimate_from_produce_rate(self, lag: u128, written: Option<super::Rate>) -> Option<Duration> {
         let written = written.filter(|rate| rate.per_second > 0.0 && !matches!(self, Self::Known { .. }))?;
         Some(Duration::try_from_secs_f64(lag as f64 / written.per_second).unwrap_or(Duration::MAX))
     }
 
     /// The state's name, the time lag in milliseconds and its error in milliseconds, as they appear in JSON.
-    pub(crate) fn parts(self) -> (&'static str, Option<u64>, Option<u64>) {
+    pub(crate) fn state_millis_and_error(self) -> (&'static str, Option<u64>, Option<u64>) {
         match self {
             Self::None => ("none", Some(0), None),
             Self::Known { time, error } => ("known", Some(millis(time)), Some(millis(error))),
@@ -56,8 +56,8 @@ impl TimeLag {
     }
 
     /// The time lag as a JSON object.
-    pub(crate) fn figures(self) -> serde_json::Value {
-        let (state, ms, error_ms) = self.parts();
+    pub(crate) fn to_json(self) -> serde_json::Value {
+        let (state, ms, error_ms) = self.state_millis_and_error();
         serde_json::json!({ "state": state, "ms": ms, "error_ms": error_ms })
     }
 

@@ -50,7 +50,7 @@ pub fn spark(lag: &Samples, window: Duration, cells: u32) -> Vec<u64> {
     }
     let step = length / (cells - 1);
     let mut values = Vec::with_capacity(cells as usize);
-    values.extend(lag.backwards(newest, step).take(cells as usize).flatten().map(whole));
+    values.extend(lag.interpolate_backwards(newest, step).take(cells as usize).flatten().map(whole));
     values.reverse();
     values
 }

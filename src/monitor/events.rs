@@ -30,7 +30,7 @@ pub(super) struct EventReporter {
     /// When lagtop saw the newest reported commit that moved backwards.
     last_rewind_at: Option<At>,
     /// When lagtop saw the newest reported commit that skipped records, and the group's total of skipped records then.
-    last_skip: Option<(At, u64)>,
+    last_skip_time_and_total: Option<(At, u64)>,
 }
 
 impl EventReporter {
@@ -47,7 +47,7 @@ impl EventReporter {
         let mut line = |at: At, what| {
             lines.push(GroupEvent { group: group.id.clone(), wall: started.at(at), log: None, what });
         };
-        if let Some((from, since)) = self.verdict_change(&group.judgement, now)
+        if let Some((from, since)) = self.debounced_verdict_change(&group.judgement, now)
             && let Some(first) = group.judgement.lead()
         {
             let Judgement { verdict: to, severity, .. } = group.judgement;
@@ -56,14 +56,14 @@ impl EventReporter {
             line(since, GroupEventKind::Verdict { from, to, severity, reason: first.reason, partition });
         }
         if group.evidence != Evidence::Log
-            && let Some((seen, what)) = self.rewind_event(group)
+            && let Some((seen, what)) = self.offset_rewind_event(group)
         {
             line(seen, what);
         }
-        if let Some((seen, what)) = self.skip_event(group) {
+        if let Some((seen, what)) = self.skipped_records_event(group) {
             line(seen, what);
         }
-        for topic in self.unsubscribed_topics(group, subscribed) {
+        for topic in self.newly_unsubscribed_topics(group, subscribed) {
             if self.was_topic_deleted(group, &topic) {
                 line(now, GroupEventKind::Metadata { subject: topic.clone(), text: TOPIC_DELETED_TEXT.to_owned() });
             }
@@ -100,12 +100,12 @@ impl EventReporter {
 
     /// If the group has a new verdict that should be reported and has lasted for the debounce time, returns the
     /// previous verdict and the time at which the new one began.
-    fn verdict_change(&mut self, judgement: &Judgement, now: At) -> Option<(Verdict, At)> {
+    fn debounced_verdict_change(&mut self, judgement: &Judgement, now: At) -> Option<(Verdict, At)> {
         let rank @ (severity, verdict) = (judgement.severity.min(Severity::Note), judgement.verdict);
         // A rebalance has a line of its own. An unknown state is no event, unless it changes the severity.
         let deserves_event = match verdict {
             Verdict::Rebalancing if self.last_verdict.is_none() => true,
-            _ if self.last_verdict.is_none() && judgement.awaits_trend() => false,
+            _ if self.last_verdict.is_none() && judgement.is_late_without_known_lag_trend() => false,
             Verdict::Unknown if judgement.lead().is_some_and(|lead| matches!(lead.reason, Reason::Unresolved(_))) => {
                 false
             }
@@ -134,25 +134,25 @@ impl EventReporter {
     }
 
     /// One event for all commits that skipped records since the last call, with its time.
-    fn skip_event(&mut self, group: &GroupView) -> Option<(At, GroupEventKind)> {
-        let (reported, before) = self.last_skip.unzip();
+    fn skipped_records_event(&mut self, group: &GroupView) -> Option<(At, GroupEventKind)> {
+        let (reported, before) = self.last_skip_time_and_total.unzip();
         let before = before.filter(|before| *before <= group.skipped).unwrap_or(0);
         let records = Some(group.skipped - before).filter(|records| *records > 0)?;
         let mut leapt = group.partitions.iter().filter_map(|partition| Some((partition, partition.signs.skipped?)));
         let first = leapt.find(|(_, skip)| Some(skip.at) > reported);
         let Some((first, Skip { cause, at, .. })) = first else {
             // A replay of the past has counted the same leaps again.
-            self.last_skip = reported.map(|at| (at, group.skipped));
+            self.last_skip_time_and_total = reported.map(|at| (at, group.skipped));
             return None;
         };
-        self.last_skip = Some((at, group.skipped));
+        self.last_skip_time_and_total = Some((at, group.skipped));
         let partitions = 1 + leapt.filter(|(_, skip)| Some(skip.at) > reported).count();
         let (topic, partition) = (first.topic.clone(), first.partition);
         Some((at, GroupEventKind::Skipped { cause, partitions, records, topic, partition }))
     }
 
     /// The topics that have lost their last subscriber since the last call.
-    fn unsubscribed_topics(&mut self, group: &GroupView, subscribed: Option<&TopicSet>) -> Vec<Name> {
+    fn newly_unsubscribed_topics(&mut self, group: &GroupView, subscribed: Option<&TopicSet>) -> Vec<Name> {
         // During a rebalance members are away for a moment.
         let settled = group.state == GroupState::Stable;
         let Some(topics) = subscribed.filter(|topics| settled && self.subscribed_topics.as_ref() != Some(topics))
@@ -164,7 +164,7 @@ impl EventReporter {
     }
 
     /// One event for all commits that moved backwards since the last call, with its time.
-    fn rewind_event(&mut self, group: &GroupView) -> Option<(At, GroupEventKind)> {
+    fn offset_rewind_event(&mut self, group: &GroupView) -> Option<(At, GroupEventKind)> {
         let rewound = group.partitions.iter().filter_map(|row| Some((row, row.signs.rewound?)));
         let new: Vec<_> = rewound.filter(|(_, rewound)| Some(rewound.at) > self.last_rewind_at).collect();
         let &(first, Rewound { from, to, .. }) = new.first()?;

@@ -46,8 +46,8 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use crate::cause::lag_rise::Flow;
-use crate::cause::shared_cause::search::SharedCauses;
+use crate::cause::lag_rise::ProduceConsumeRates;
+use crate::cause::shared_cause::search::SharedCauseTracker;
 use crate::cause::shared_cause::symptoms;
 use crate::evidence::freshness::freshness_limit_after;
 use crate::evidence::limits::rule_book::RuleBook;
@@ -58,7 +58,7 @@ use crate::rebalances::{History, Reach, ReadAt};
 use crate::view::{Caption, ClusterView, Feed, Switched, View};
 use facts::{GroupsById, timestamps};
 use group::adapters::{self, PollTimes};
-use group::context::BuildContext;
+use group::context::GroupBuildContext;
 use memory::GroupMemory;
 use refresh::{RebuiltGroupCallback, RefreshPass};
 
@@ -77,30 +77,30 @@ pub struct Monitor {
     cluster_state: Snapshot,
     groups: GroupsById,
     /// The groups whose subscription and metadata hash (KIP-1101) must be checked for changes at their next rebuild.
-    needs_metadata_check: BTreeSet<Name>,
+    groups_needing_metadata_check: BTreeSet<Name>,
     group_memories: HashMap<Name, Box<GroupMemory>>,
     expired_groups: succession::ExpiredGroups,
     unlisted_groups: resume::UnlistedGroups,
-    selection: selection::Selection,
+    selection: selection::GroupSelectionTracker,
     /// A saved state that will replace what the monitor has learned about its groups, and the time at which that
-    /// happens. See [`Self::adopt_at`].
-    scheduled_state: Option<(At, Arc<SavedState>)>,
-    shared_causes: SharedCauses,
-    logs: logs::Logs,
+    /// happens. See [`Self::schedule_saved_state`].
+    saved_state_to_apply_later: Option<(At, Arc<SavedState>)>,
+    shared_causes: SharedCauseTracker,
+    logs: logs::LogHistories,
     /// Historical offsets and commits that have arrived, and that the monitor applies with the next snapshot.
-    pending_past: Past,
+    unapplied_historical_offsets: Past,
     /// The topics whose history could not be reconstructed, each with the reason.
     topics_without_history: BTreeMap<Name, NoPast>,
-    timestamp_check: timestamps::TimestampCheck,
-    history: History,
+    record_timestamp_validator: timestamps::RecordTimestampValidator,
+    rebalance_and_event_history: History,
     metadata_watch: metadata::MetadataWatch,
     /// How far back the coordinator log was read by the time lagtop had caught up with it.
-    log_reach: Reach,
+    coordinator_log_coverage: Reach,
     /// The number of finished polls, and the times of the last two polls.
-    polls: PollTimes,
+    poll_times: PollTimes,
     /// The broker and topic metadata that is shared by all groups stored in compact (packed) form; `None` if this
     /// monitor does not use that form.
-    packing_metadata: Option<Arc<Snapshot>>,
+    metadata_for_packed_groups: Option<Arc<Snapshot>>,
     /// The sorted ids of the groups that a screen shows.
     groups_on_screen: Vec<Name>,
     view: View,
@@ -121,13 +121,13 @@ impl Monitor {
     }
 
     /// Makes the monitor store its groups in [packed](crate::view::packed) form, which saves memory and time.
-    pub(crate) fn packing(self) -> Self {
-        Self { packing_metadata: Some(Arc::new(brokers_and_topics_of(&self.cluster_state))), ..self }
+    pub(crate) fn with_packed_groups(self) -> Self {
+        Self { metadata_for_packed_groups: Some(Arc::new(brokers_and_topics_of(&self.cluster_state))), ..self }
     }
 
     /// Sets the sorted ids of the groups that are on screen. These groups are always rebuilt in full, even if they are
     /// inactive (see [`rest`]).
-    pub(crate) fn set_on_screen(&mut self, groups: &[Name]) {
+    pub(crate) fn set_groups_on_screen(&mut self, groups: &[Name]) {
         groups.clone_into(&mut self.groups_on_screen);
     }
 
@@ -136,7 +136,7 @@ impl Monitor {
         self.view.clone()
     }
 
-    pub(crate) fn shared_causes(&self) -> &SharedCauses {
+    pub(crate) fn shared_causes(&self) -> &SharedCauseTracker {
         &self.shared_causes
     }
 
@@ -157,24 +157,27 @@ impl Monitor {
     }
 
     /// The produce and consume rates of a group over time, oldest first.
-    pub(crate) fn flows(&self, group: &Name) -> Vec<(At, Flow)> {
-        self.group_memories.get(group).map(|memory| memory.flow_history.flows()).unwrap_or_default()
+    pub(crate) fn produce_and_consume_rate_history(&self, group: &Name) -> Vec<(At, ProduceConsumeRates)> {
+        self.group_memories
+            .get(group)
+            .map(|memory| memory.produce_and_consume_history.mean_rates_over_time())
+            .unwrap_or_default()
     }
 
     /// Applies one frame, and updates the view.
     pub fn fold(&mut self, frame: Frame) {
-        self.fold_streaming(frame, &mut |_| {});
+        self.apply_frame_with_callback(frame, &mut |_| {});
     }
 
     /// Applies one frame, and passes each group to `on_group` as soon as the group is rebuilt. A caller that keeps a
     /// view can then drop the old groups one by one, so that two complete views never exist at once.
-    pub(crate) fn fold_streaming(&mut self, mut frame: Frame, on_group: RebuiltGroupCallback<'_>) {
+    pub(crate) fn apply_frame_with_callback(&mut self, mut frame: Frame, on_group: RebuiltGroupCallback<'_>) {
         // The collector selects by globs, and does not know which rule applies to a group.
         if self.rules.has_owner_filter() {
-            frame.retain_groups(|id| self.rules.selects(id));
+            frame.retain_groups(|id| self.rules.group_passes_owner_filter(id));
         }
         match frame {
-            Frame::Event(event) if !self.rules.selects(&event.body.group) => {}
+            Frame::Event(event) if !self.rules.group_passes_owner_filter(&event.body.group) => {}
             Frame::Hello(hello) => {
                 if self.view.started.is_none() {
                     self.view.started = Some(hello.started);
@@ -192,13 +195,17 @@ impl Monitor {
                 self.cluster_state = body;
                 self.invalidate_metadata();
                 let all: BTreeSet<Name> = self.groups.keys().chain(self.group_memories.keys()).cloned().collect();
-                self.needs_metadata_check.clone_from(&all);
-                self.logs.take(&self.cluster_state, self.cluster_state.topics.keys(), self.preferences.keep);
+                self.groups_needing_metadata_check.clone_from(&all);
+                self.logs.record_log_offsets(
+                    &self.cluster_state,
+                    self.cluster_state.topics.keys(),
+                    self.preferences.keep,
+                );
                 // The logs of deselected groups show how old their records are.
                 if self.cluster_state.progress.is_none_or(|progress| progress.all_seen)
                     && !self.selection.has_deselected_groups()
                 {
-                    self.logs.tidy(&self.cluster_state);
+                    self.logs.forget_unpolled_topics(&self.cluster_state);
                 }
                 self.apply_history(at);
                 self.refresh(at, &all, None, on_group);
@@ -212,9 +219,9 @@ impl Monitor {
                 // A one-off read has no interval. With librdkafka it takes many polls, and reads each group once.
                 let ends_timed_poll = body.progress.is_some_and(|progress| progress.interval_ms > 0);
                 self.apply_partial_snapshot(body);
-                self.logs.take(&self.cluster_state, &read, self.preferences.keep);
+                self.logs.record_log_offsets(&self.cluster_state, &read, self.preferences.keep);
                 for id in self.apply_history(at) {
-                    self.end_rest(&id);
+                    self.require_full_rebuild(&id);
                     touched.insert(id);
                 }
                 if ends_timed_poll {
@@ -225,29 +232,30 @@ impl Monitor {
             // Events are shown with the next snapshot, because thousands arrive each second while a history is read.
             Frame::Event(Stamped { at, body }) => {
                 let wall = self.view.wall(at);
-                if self.history.is_news(&body) {
+                if self.rebalance_and_event_history.is_news(&body) {
                     self.metadata_watch.event(&body, at, wall);
                     if body.what == What::GroupGone {
                         self.selection.forget_deleted(&body.group);
                     }
-                    self.needs_metadata_check.extend(self.groups.contains_key(&body.group).then(|| body.group.clone()));
+                    self.groups_needing_metadata_check
+                        .extend(self.groups.contains_key(&body.group).then(|| body.group.clone()));
                 }
-                self.history.event(&body, ReadAt { at, wall });
+                self.rebalance_and_event_history.event(&body, ReadAt { at, wall });
             }
-            Frame::Past(Stamped { body, .. }) => self.pending_past.add(body),
+            Frame::Past(Stamped { body, .. }) => self.unapplied_historical_offsets.add(body),
             Frame::Note(Stamped { body: Note { text, shows: Some(screen), .. }, .. }) => {
                 self.view.caption = Some(Caption { text, screen });
             }
             Frame::Note(Stamped { body, .. }) => {
                 match body.gap {
-                    Some(Gap::Dropped { groups, newest }) => self.history.dropped(&groups, newest),
-                    Some(Gap::Cut { partition, offset }) => self.history.cut(partition, offset),
-                    Some(Gap::Before { until }) => self.log_reach = Reach::Since(until),
+                    Some(Gap::Dropped { groups, newest }) => self.rebalance_and_event_history.dropped(&groups, newest),
+                    Some(Gap::Cut { partition, offset }) => self.rebalance_and_event_history.cut(partition, offset),
+                    Some(Gap::Before { until }) => self.coordinator_log_coverage = Reach::Since(until),
                     Some(Gap::Skipped { partition, until }) => {
-                        self.history.skipped(partition, until);
+                        self.rebalance_and_event_history.skipped(partition, until);
                         // How far back the log reaches must be found out again after the gap.
-                        (self.log_reach, self.cluster_state.log) = (Reach::Unknown, None);
-                        self.request_metadata_check_of_all();
+                        (self.coordinator_log_coverage, self.cluster_state.log) = (Reach::Unknown, None);
+                        self.queue_all_groups_for_metadata_check();
                     }
                     None => {}
                 }
@@ -257,7 +265,7 @@ impl Monitor {
                     Level::Info => tracing::info!("{}", body.text),
                 }
             }
-            Frame::Interrupted(Stamped { at, body }) => self.mark_interrupted(at, body),
+            Frame::Interrupted(Stamped { at, body }) => self.mark_source_interrupted(at, body),
         }
     }
 
@@ -270,21 +278,24 @@ impl Monitor {
         };
         let View { started, feed, cluster, .. } = std::mem::take(&mut self.view);
         let blank = Self::with_rules(std::mem::take(&mut self.preferences), Arc::clone(&self.rules));
-        *self = Self { packing_metadata: self.packing_metadata.as_ref().map(|_| Arc::default()), ..blank };
+        *self = Self {
+            metadata_for_packed_groups: self.metadata_for_packed_groups.as_ref().map(|_| Arc::default()),
+            ..blank
+        };
         self.view.now = at;
         self.view.started = started;
         self.view.feed = feed;
         self.view.cluster = ClusterView { controller: None, nodes: Arc::default(), ..cluster };
         self.view.switched = Some(Switched { from: from.clone(), to: to.clone(), at });
-        self.history.other_cluster(self.view.wall(at).unwrap_or_default(), from, to);
+        self.rebalance_and_event_history.other_cluster(self.view.wall(at).unwrap_or_default(), from, to);
     }
 
     /// Marks the view as stale, because the source is interrupted.
-    fn mark_interrupted(&mut self, at: At, cause: Name) {
+    fn mark_source_interrupted(&mut self, at: At, cause: Name) {
         let since = if let Feed::Stale { since, .. } = self.view.feed { since } else { at };
         self.view.now = self.view.now.max(at);
         self.view.feed = Feed::Stale { since, cause };
-        self.selection.is_interrupted = true;
+        self.selection.is_source_interrupted = true;
     }
 
     /// Records that the data source has ended. `failure` is the cause of a permanent error; `None` means that a
@@ -303,12 +314,15 @@ impl Monitor {
     pub(crate) fn may_depend_on_other_groups(&self, is_selected: &dyn Fn(&Name) -> bool) -> bool {
         let with_symptoms = || self.view.groups.iter().filter(|group| symptoms::may_have_symptoms(group));
         (with_symptoms().any(|group| is_selected(&group.id)) && with_symptoms().count() > 1)
-            || self.groups.iter().any(|(id, group)| succession::may_have_successor(id, group) && is_selected(id))
+            || self
+                .groups
+                .iter()
+                .any(|(id, group)| succession::may_be_replaced_by_newer_group(id, group) && is_selected(id))
     }
 
     /// Whether a committed offset is past its log end offset, and another poll is needed to confirm that.
     pub fn unconfirmed_past_end(&self) -> bool {
-        self.group_memories.values().any(|memory| memory.tracker.has_unconfirmed_past_end)
+        self.group_memories.values().any(|memory| memory.evidence_tracker.may_have_commit_past_log_end)
     }
 
     /// Rebuilds the view as of `at`. `touched` names the groups with new data, and `topics` the topics whose metadata
@@ -324,7 +338,7 @@ impl Monitor {
         let polls_before = self.view.progress.polls;
         self.copy_cluster_to_view();
         let ends_poll = topics.is_none() || self.view.progress.polls != polls_before;
-        let new_metadata = self.watch_metadata(touched, topics);
+        let new_metadata = self.detect_metadata_changes(touched, topics);
         self.mark_superseded_groups(touched);
         let previous = std::mem::take(&mut self.view.groups);
         let Self {
@@ -335,39 +349,50 @@ impl Monitor {
             view,
             metadata_watch,
             topics_without_history,
-            history,
+            rebalance_and_event_history: history,
             group_memories,
             ..
         } = self;
         let (started, max_data_age) = (view.started, freshness_limit_after(view.progress));
-        let context =
-            BuildContext { cluster_state, logs, now: at, started, max_data_age, preferences, rules, past: None };
+        let context = GroupBuildContext {
+            cluster_state,
+            partition_offset_histories: logs,
+            now: at,
+            stream_started_at: started,
+            max_data_age,
+            preferences,
+            rules,
+            backfill_step_commits: None,
+        };
         let refresh = RefreshPass {
             context,
             groups: &self.groups,
             view,
             metadata_watch,
             topics_without_history,
-            polls: self.polls,
-            log_reach: self.log_reach,
-            packing_metadata: self.packing_metadata.as_ref(),
+            poll_times: self.poll_times,
+            coordinator_log_coverage: self.coordinator_log_coverage,
+            metadata_for_packed_groups: self.metadata_for_packed_groups.as_ref(),
             groups_on_screen: &self.groups_on_screen,
             topic_cache: BTreeMap::new(),
-            ends_poll,
+            snapshot_completes_poll: ends_poll,
             expired_groups: &mut self.expired_groups,
             unlisted_groups: &mut self.unlisted_groups,
             selection: &self.selection,
             shared_causes: &mut self.shared_causes,
-            history,
+            rebalance_and_event_history: history,
             events: Vec::new(),
         };
         view.groups = refresh.run(previous, group_memories, (touched, &new_metadata), on_group);
         // A one-off read has no interval, and may end with any snapshot.
         if ends_poll || view.progress.interval_ms == 0 {
-            self.shared_causes.search(view).into_iter().for_each(|event| self.history.add_cluster_event(event));
+            self.shared_causes
+                .find_and_assign_causes(view)
+                .into_iter()
+                .for_each(|event| self.rebalance_and_event_history.add_cluster_event(event));
         }
         if ends_poll {
-            self.history.tidy(|name| self.groups.contains_key(name));
+            self.rebalance_and_event_history.tidy(|name| self.groups.contains_key(name));
         }
         self.copy_events_to_view();
     }
@@ -384,7 +409,7 @@ impl Monitor {
             if *view.cluster.fetch_quotas != *cluster.fetch_quotas {
                 view.cluster.fetch_quotas = cluster.fetch_quotas.as_slice().into();
             }
-            self.history.set_defaults(cluster.group_defaults);
+            self.rebalance_and_event_history.set_defaults(cluster.group_defaults);
         }
         view.listing = cluster_state.listing;
         view.progress = cluster_state.progress.unwrap_or_default();
@@ -398,35 +423,36 @@ impl Monitor {
             view.feed = Feed::Live;
         }
         let asked = cluster_state.log.as_ref().and_then(|log| log.states);
-        self.polls.record_poll(view.progress.polls, view.now, asked);
-        if let (Reach::Unknown, Some(log)) = (self.log_reach, &cluster_state.log) {
-            self.log_reach = adapters::log_reach(log, view.started);
+        self.poll_times.record_poll(view.progress.polls, view.now, asked);
+        if let (Reach::Unknown, Some(log)) = (self.coordinator_log_coverage, &cluster_state.log) {
+            self.coordinator_log_coverage = adapters::coordinator_log_coverage(log, view.started);
             self.mark_history_gaps_of_reselected();
         }
     }
 
     /// Detects metadata changes, and adds their events. Returns the groups whose metadata view changed.
-    fn watch_metadata(&mut self, touched: &BTreeSet<Name>, topics: Option<&BTreeSet<Name>>) -> BTreeSet<Name> {
+    fn detect_metadata_changes(&mut self, touched: &BTreeSet<Name>, topics: Option<&BTreeSet<Name>>) -> BTreeSet<Name> {
         let at = self.view.now;
-        let groups: BTreeSet<Name> = self.needs_metadata_check.intersection(touched).cloned().collect();
-        self.needs_metadata_check.retain(|id| !groups.contains(id));
+        let groups: BTreeSet<Name> = self.groups_needing_metadata_check.intersection(touched).cloned().collect();
+        self.groups_needing_metadata_check.retain(|id| !groups.contains(id));
         let look = metadata::Look { at, wall: self.view.wall(at), topics, groups: &groups };
         let explained = self.metadata_watch.update(&self.cluster_state, &self.groups, look);
         // One group's hash can reveal a rack.
         if !Arc::ptr_eq(&self.view.topics, self.metadata_watch.topics()) {
-            self.request_metadata_check_of_all();
+            self.queue_all_groups_for_metadata_check();
         }
         let last_reported = self.view.metadata_feed.first().map_or(0, |line| line.change.number);
         self.view.metadata_feed = self.metadata_watch.feed();
-        events::metadata_events(&self.view.metadata_feed, last_reported).for_each(|line| self.history.add(line));
+        events::metadata_events(&self.view.metadata_feed, last_reported)
+            .for_each(|line| self.rebalance_and_event_history.add(line));
         self.view.topics = Arc::clone(self.metadata_watch.topics());
         self.view.observed = Arc::clone(self.metadata_watch.observed());
         explained
     }
 
     /// The id of the group that the user's client properties file or `replay --open` names.
-    pub(crate) fn own_group(&self) -> Option<Name> {
-        self.rules.own_group().map(|own| own.id.clone())
+    pub(crate) fn group_to_open_at_start(&self) -> Option<Name> {
+        self.rules.properties_file_group().map(|own| own.id.clone())
     }
 
     /// A snapshot of the brokers, and of the replicas and offsets of all known topics, including those that no group
@@ -436,8 +462,8 @@ impl Monitor {
     }
 
     fn copy_events_to_view(&mut self) {
-        self.view.events = self.history.feed();
-        self.view.events_forgotten = self.history.forgotten();
+        self.view.events = self.rebalance_and_event_history.feed();
+        self.view.events_forgotten = self.rebalance_and_event_history.forgotten();
     }
 }
 

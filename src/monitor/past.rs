@@ -10,8 +10,8 @@ use std::time::Duration;
 use super::Monitor;
 use super::events::EventReporter;
 use super::facts::GroupFacts;
-use super::group::context::{BuildContext, CommitsSinceLastStep};
-use super::group::pairing::LatePartitions;
+use super::group::context::{CommitsSinceLastBackfillStep, GroupBuildContext};
+use super::group::pairing::CommitAndEndOffsetPairing;
 use super::group::partitions::PolledPartitions;
 use super::group::{self, DetailLevel, adapters};
 use super::memory::GroupMemory;
@@ -52,17 +52,17 @@ impl Monitor {
     pub(super) fn apply_history(&mut self, now: At) -> BTreeSet<Name> {
         self.restore_saved_groups(now);
         self.apply_scheduled_state(now);
-        let mut past = std::mem::take(&mut self.pending_past);
+        let mut past = std::mem::take(&mut self.unapplied_historical_offsets);
         past.ends.retain(|topic, _| self.topics_without_history.get(topic) != Some(&NoPast::Older));
-        let disproved = self.timestamp_check.remove_unreliable_history(&mut past, &self.logs, now);
+        let disproved = self.record_timestamp_validator.remove_unreliable_history(&mut past, &self.logs, now);
         let mut touched = self.discard_timestamp_history(&disproved);
         let Past { ends, unknown, groups, coordinators } = past;
         touched.extend(self.groups_reading(&ends.keys().collect()).cloned());
-        self.logs.apply_history(&ends);
+        self.logs.backfill_log_end_offsets(&ends);
         self.topics_without_history.retain(|topic, _| !ends.contains_key(topic));
         self.topics_without_history.extend(unknown);
         self.backfill(&groups, coordinators, now);
-        self.restore_record_times();
+        self.restore_saved_record_timestamps();
         touched.extend(groups.into_keys());
         touched
     }
@@ -78,12 +78,14 @@ impl Monitor {
         for reader in &readers {
             if let Some(memory) = self.group_memories.get_mut(reader).filter(|memory| memory.backfilled_since.is_some())
             {
-                let tracker = memory.tracker.for_replay();
-                let incidents =
-                    memory.resumed_incidents(self.view.started).map(|(_, resumed)| resumed).unwrap_or_default();
+                let tracker = memory.evidence_tracker.for_replay();
+                let incidents = memory
+                    .incidents_from_previous_process(self.view.started)
+                    .map(|(_, resumed)| resumed)
+                    .unwrap_or_default();
                 **memory = GroupMemory {
                     rebalances_checked_at: memory.rebalances_checked_at,
-                    tracker,
+                    evidence_tracker: tracker,
                     incidents,
                     ..GroupMemory::default()
                 };
@@ -95,27 +97,37 @@ impl Monitor {
     /// Replays the past commits of groups to reconstruct their earlier lags and verdicts. `coordinators` is the time on
     /// the group coordinators' clock at which monitoring started.
     fn backfill(&mut self, groups: &BTreeMap<Name, GroupPast>, coordinators: Wall, now: At) {
-        let Self { cluster_state, logs, preferences, rules, view, group_memories, history, log_reach, .. } = self;
-        let max_data_age = freshness_limit_after(cluster_state.progress.unwrap_or_default());
-        let context = BuildContext {
+        let Self {
             cluster_state,
             logs,
+            preferences,
+            rules,
+            view,
+            group_memories,
+            rebalance_and_event_history: history,
+            coordinator_log_coverage: log_reach,
+            ..
+        } = self;
+        let max_data_age = freshness_limit_after(cluster_state.progress.unwrap_or_default());
+        let context = GroupBuildContext {
+            cluster_state,
+            partition_offset_histories: logs,
             now,
-            started: view.started,
+            stream_started_at: view.started,
             max_data_age,
             preferences,
             rules,
-            past: None,
+            backfill_step_commits: None,
         };
         let with_memory = groups.iter().filter_map(|(id, past)| {
             let (group, none) = (&**self.groups.get(id)?, RebalanceView::default());
             let rebalances = adapters::rebalance_summary(history, (id, group), &none, *log_reach, &context).list;
             let backfill = Backfill {
                 id,
-                past,
-                coordinator_start_time: coordinators,
+                group_history: past,
+                stream_start_on_coordinator_clock: coordinators,
                 group,
-                group_count: self.groups.len(),
+                selected_group_count: self.groups.len(),
                 rebalances,
                 context,
             };
@@ -132,16 +144,16 @@ impl Monitor {
 /// The input for replaying the historical commits of one group.
 struct Backfill<'a> {
     id: &'a Name,
-    past: &'a GroupPast,
+    group_history: &'a GroupPast,
     /// The time at which monitoring started, according to the clock of the group coordinators.
-    coordinator_start_time: Wall,
+    stream_start_on_coordinator_clock: Wall,
     /// The group's current members and commits.
     group: &'a GroupFacts,
     /// The number of selected groups. With many groups, the replay takes fewer steps.
-    group_count: usize,
+    selected_group_count: usize,
     /// The group's known rebalances, newest first.
     rebalances: Arc<Vec<Arc<Rebalance>>>,
-    context: BuildContext<'a>,
+    context: GroupBuildContext<'a>,
 }
 
 /// Replays the history of these groups, on several threads if there are many. Returns the events in the order of the
@@ -158,35 +170,36 @@ impl Backfill<'_> {
     /// before an outage are kept. Does nothing if the known history is too short, or if the monitor has observed all of
     /// it.
     fn run(&self, memory: &mut GroupMemory) -> Vec<GroupEvent> {
-        let BuildContext { cluster_state: present, now: end, max_data_age, .. } = self.context;
-        let missed = memory.tracker.missed(end, max_data_age);
+        let GroupBuildContext { cluster_state: present, now: end, max_data_age, .. } = self.context;
+        let missed = memory.evidence_tracker.last_poll_gap_or_first_poll_at(end, max_data_age);
         let Some(begin) = self.earliest_known_time().filter(|begin| missed.is_none_or(|missed| *begin < missed)) else {
             return Vec::new();
         };
-        let outage = if missed.is_some() && memory.tracker.has_had_outage(end, max_data_age) { missed } else { None };
+        let outage =
+            if missed.is_some() && memory.evidence_tracker.has_had_outage(end, max_data_age) { missed } else { None };
         // A second replay would only move the times of its incidents, and repeat its events.
-        if memory.predates_selection && outage.is_none() {
+        if memory.was_read_before_selection_changed && outage.is_none() {
             return Vec::new();
         }
-        let replaying = memory.tracker.for_replay();
-        let watched = std::mem::replace(&mut memory.tracker, replaying);
+        let replaying = memory.evidence_tracker.for_replay();
+        let watched = std::mem::replace(&mut memory.evidence_tracker, replaying);
         let seen = outage.map(|outage| {
             // Nobody could commit while the brokers were away, so that time gets no verdicts.
             let judged_until = if watched.had_recent_broker_outage(end) { end.plus(max_data_age) } else { outage };
             let mut incidents = std::mem::take(&mut memory.incidents);
-            incidents.rewind(judged_until);
+            incidents.forget_verdicts_since(judged_until);
             (judged_until, incidents, memory.verdict_since)
         });
         (memory.incidents, memory.verdict_since) = (Incidents::default(), memory.verdict_since.held_at(begin));
         // The verdicts that the previous process saw are kept, too.
-        let resumed = memory.resumed_incidents(self.context.started);
+        let resumed = memory.incidents_from_previous_process(self.context.stream_started_at);
         let mut seen = seen.or(resumed.map(|(last_read, incidents)| (last_read, incidents, memory.verdict_since)));
         memory.backfilled_since = Some(begin);
         if outage.is_none() {
             memory.event_reporter = EventReporter::default();
         }
         let known = |topic: &Name| Some((topic.clone(), present.topics.get(topic)?.clone()));
-        let topics = self.past.commits.keys().filter_map(known).collect();
+        let topics = self.group_history.commits.keys().filter_map(known).collect();
         let mut cluster_state = Snapshot { topics, progress: present.progress, ..Snapshot::default() };
         let (mut before, mut events, mut group) = (begin, Vec::new(), GroupFacts::default());
         for now in self.replay_times(begin) {
@@ -196,8 +209,9 @@ impl Backfill<'_> {
             let (commits, since) = self.commits_at(before, now);
             cluster_state.offsets =
                 commits.topics.iter().map(|(topic, of)| (topic.clone(), self.end_offsets_at(topic, of, now))).collect();
-            let later =
-                self.rebalances.partition_point(|rebalance| rebalance.ended > self.coordinator_start_time.at(now));
+            let later = self
+                .rebalances
+                .partition_point(|rebalance| rebalance.ended > self.stream_start_on_coordinator_clock.at(now));
             let rebalances = &self.rebalances[later..];
             group.apply(Group {
                 kind: self.group.kind.clone(),
@@ -207,14 +221,21 @@ impl Backfill<'_> {
                 commits_at: Some(now),
                 ..Group::default()
             });
-            let started = Some(self.coordinator_start_time);
-            let context =
-                BuildContext { cluster_state: &cluster_state, now, started, past: Some(&since), ..self.context };
+            let started = Some(self.stream_start_on_coordinator_clock);
+            let context = GroupBuildContext {
+                cluster_state: &cluster_state,
+                now,
+                stream_started_at: started,
+                backfill_step_commits: Some(&since),
+                ..self.context
+            };
             let summary = RebalanceView { list: Arc::new(rebalances.to_vec()), ..RebalanceView::default() };
-            let rows = PolledPartitions::of((self.id, &group), &mut LatePartitions::default(), &context);
-            let view = group::build((self.id, &group), rows, summary, memory, (&context, DetailLevel::Summary)).view;
+            let rows = PolledPartitions::of((self.id, &group), &mut CommitAndEndOffsetPairing::default(), &context);
+            let view =
+                group::build_group_view((self.id, &group), rows, summary, memory, (&context, DetailLevel::Summary))
+                    .view;
             if seen.is_none()
-                && let Some(started) = self.context.started
+                && let Some(started) = self.context.stream_started_at
             {
                 events.extend(memory.event_reporter.new_events(&view, None, now, started));
             }
@@ -223,14 +244,14 @@ impl Backfill<'_> {
         if let Some((_, incidents, standing)) = seen {
             (memory.incidents, memory.verdict_since) = (incidents, standing);
         }
-        memory.tracker.inherit(&watched, end);
+        memory.evidence_tracker.carry_over_state_from(&watched, end);
         events
     }
 
     /// The earliest time from which both the commits and the log end offsets of a lagging partition are known.
     fn earliest_known_time(&self) -> Option<At> {
         let known = |(topic, partition, commit_history): (&Name, i32, &[PastCommit])| {
-            let log = self.context.logs.log(topic, partition)?;
+            let log = self.context.partition_offset_histories.partition_history(topic, partition)?;
             let lags = log.end_at(self.context.now)? > commit_history.last()?.offset;
             let since = log.known_since()?.max(commit_history.first()?.at);
             (lags && self.context.now.since(since) >= MIN_BACKFILL_SPAN).then_some(since)
@@ -246,12 +267,12 @@ impl Backfill<'_> {
             let last = commit_history
                 .iter()
                 .zip(next)
-                .filter(|(commit, next)| !next.is_some_and(|next| kept_consuming(commit, next)));
+                .filter(|(commit, next)| !next.is_some_and(|next| kept_consuming_between_commits(commit, next)));
             last.map(|(commit, _)| commit.at).collect::<Vec<_>>()
         };
         let stops = self.commit_histories().flat_map(|(.., commit_history)| last(commit_history));
-        let assigned_at = self.past.held.values().flat_map(BTreeMap::values).copied();
-        let happened: BTreeSet<At> = stops.chain(assigned_at).chain(self.past.empty).collect();
+        let assigned_at = self.group_history.held.values().flat_map(BTreeMap::values).copied();
+        let happened: BTreeSet<At> = stops.chain(assigned_at).chain(self.group_history.empty).collect();
         let mut times = Vec::new();
         let mut until = self.context.now.minus(spacing(Duration::ZERO));
         while until > begin {
@@ -264,7 +285,7 @@ impl Backfill<'_> {
         times.push(begin);
         times.reverse();
         // With many groups, the time in which one has done nothing is replayed in a few long steps.
-        if self.group_count > MANY_GROUPS_THRESHOLD {
+        if self.selected_group_count > MANY_GROUPS_THRESHOLD {
             let commits = self.commit_histories().filter_map(|(.., commit_history)| Some(commit_history.last()?.at));
             thin_out_times_after_stop(&mut times, commits.chain(happened).fold(begin, At::max), self.context.now);
         }
@@ -276,16 +297,16 @@ impl Backfill<'_> {
             let partitions: &BTreeMap<i32, Vec<PastCommit>> = partitions;
             partitions.iter().map(move |(number, commit_history)| (topic, *number, commit_history.as_slice()))
         };
-        self.past.commits.iter().flat_map(of_topic)
+        self.group_history.commits.iter().flat_map(of_topic)
     }
 
     /// The group's committed offsets at the replayed time `now`. Also returns each partition's number of commits, and
     /// its longest pause between commits, since the previous replay step at time `before`.
-    fn commits_at(&self, before: At, now: At) -> (Commits, CommitsSinceLastStep) {
-        let (mut commits, mut since) = (Commits::default(), CommitsSinceLastStep::new());
+    fn commits_at(&self, before: At, now: At) -> (Commits, CommitsSinceLastBackfillStep) {
+        let (mut commits, mut since) = (Commits::default(), CommitsSinceLastBackfillStep::new());
         for (topic, partition, commit_history) in self.commit_histories() {
             let Some((newest, count)) = commit_at(commit_history, now) else { continue };
-            let committed_at = Some(self.coordinator_start_time.at(newest.at));
+            let committed_at = Some(self.stream_start_on_coordinator_clock.at(newest.at));
             let commit = Commit { offset: newest.offset, committed_at, ..Commit::default() };
             commits.topics.entry(topic.clone()).or_default().insert(partition, commit);
             let count = count.saturating_sub(commit_at(commit_history, before).map_or(0, |(_, count)| count));
@@ -300,8 +321,11 @@ impl Backfill<'_> {
     /// The log end offsets of a topic's partitions at the past time `now`.
     fn end_offsets_at(&self, topic: &Name, commits: &BTreeMap<i32, Commit>, now: At) -> TopicOffsets {
         let end = |partition: i32| {
-            let (log, commit) = (self.context.logs.log(topic, partition)?, commits.get(&partition)?.offset);
-            let newest = self.past.commits.get(topic)?.get(&partition)?.last()?.offset;
+            let (log, commit) = (
+                self.context.partition_offset_histories.partition_history(topic, partition)?,
+                commits.get(&partition)?.offset,
+            );
+            let newest = self.group_history.commits.get(topic)?.get(&partition)?.last()?.offset;
             // lagtop requests no history for a log that the group has read to its end, so assume no earlier lag.
             let kept_up = log.end_at(self.context.now).is_some_and(|end| end <= newest);
             log.end_at(now).map(|end| end.max(commit)).or(kept_up.then_some(commit))
@@ -317,11 +341,11 @@ impl Backfill<'_> {
     /// The group's members at the past time `now`. One placeholder member owns the partitions of all former members,
     /// whose identities are unknown.
     fn description_at(&self, now: At, is_empty: bool) -> Description {
-        let mut description = self.group.described.to_model();
+        let mut description = self.group.members_and_assignments.to_model();
         let mut others = TopicPartitions::new();
         if is_empty {
             description.members.clear();
-        } else if self.past.empty.is_some_and(|empty| now < empty) {
+        } else if self.group_history.empty.is_some_and(|empty| now < empty) {
             description.members.clear();
             for (topic, partition, _) in self.commit_histories() {
                 others.entry(topic.clone()).or_default().push(partition);
@@ -330,7 +354,7 @@ impl Backfill<'_> {
         for member in &mut description.members {
             member.target = None;
             for (topic, partitions) in member.assignment.iter_mut().flatten() {
-                let since = self.past.held.get(topic);
+                let since = self.group_history.held.get(topic);
                 let was_assigned =
                     |partition: &i32| since.and_then(|since| since.get(partition)).is_none_or(|since| *since <= now);
                 let (kept, later): (Vec<i32>, Vec<i32>) = partitions.iter().copied().partition(was_assigned);
@@ -362,7 +386,7 @@ fn thin_out_times_after_stop(times: &mut Vec<At>, stopped: At, now: At) {
 
 /// Whether the group kept consuming between two consecutive entries of its sampled commit history: either more commits
 /// lay between the two, or the second came within twice the usual commit interval.
-fn kept_consuming(commit: &PastCommit, next: &PastCommit) -> bool {
+fn kept_consuming_between_commits(commit: &PastCommit, next: &PastCommit) -> bool {
     let usual = Duration::from_millis(commit.pause_ms.into()).min(MAX_REGULAR_COMMIT_PAUSE);
     next.offset >= commit.offset && (next.count > 1 || next.at.since(commit.at) <= 2 * usual)
 }
@@ -373,7 +397,9 @@ fn commit_at(commit_history: &[PastCommit], at: At) -> Option<(PastCommit, u32)>
     let count = commit_history.partition_point(|commit| commit.at <= at);
     let newest = *commit_history.get(count.checked_sub(1)?)?;
     let sum = commit_history.iter().take(count).map(|commit| commit.count).fold(0, u32::saturating_add);
-    let Some(next) = commit_history.get(count).filter(|next| newest.at < at && kept_consuming(&newest, next)) else {
+    let Some(next) =
+        commit_history.get(count).filter(|next| newest.at < at && kept_consuming_between_commits(&newest, next))
+    else {
         return Some((newest, sum));
     };
     let part = at.since(newest.at).as_secs_f64() / next.at.since(newest.at).as_secs_f64();

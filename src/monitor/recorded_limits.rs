@@ -33,19 +33,22 @@ pub(crate) struct Limits {
 
 impl Monitor {
     /// The monitor's thresholds, in the form that a recording stores.
-    pub(crate) fn limits(&self) -> RecordedLimits {
+    pub(crate) fn thresholds_for_recording(&self) -> RecordedLimits {
         let text = |time: Duration| humantime::format_duration(time).to_string();
         let groups = self.rules.rules_that_affect_verdicts().map(|rule| {
             let [time_lag, abandoned_after, max_silence] =
-                [rule.time_lag, rule.abandoned_after, rule.max_silence].map(|time| time.map(text));
-            (rule.groups.text().to_owned(), Limits { lag: rule.lag, time_lag, abandoned_after, max_silence })
+                [rule.max_time_lag, rule.abandoned_after, rule.max_time_without_new_records].map(|time| time.map(text));
+            (
+                rule.group_id_glob.text().to_owned(),
+                Limits { lag: rule.max_lag_records, time_lag, abandoned_after, max_silence },
+            )
         });
         let general = self.preferences.thresholds.default;
         RecordedLimits {
             general: Limits {
                 lag: general.lag,
                 time_lag: Some(text(general.time_lag)),
-                abandoned_after: self.rules.has_default_abandoned_after.then(|| text(general.abandoned_after)),
+                abandoned_after: self.rules.is_abandoned_after_set_globally.then(|| text(general.abandoned_after)),
                 max_silence: None,
             },
             drain_within: Some(text(self.preferences.drain_within)),

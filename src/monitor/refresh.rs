@@ -9,17 +9,17 @@ use foldhash::HashMap;
 
 use super::facts::{GroupFacts, GroupsById};
 use super::group::adapters::{self, PollTimes};
-use super::group::context::BuildContext;
+use super::group::context::GroupBuildContext;
 use super::group::partitions::PolledPartitions;
 use super::group::{self, BuiltGroup, DetailLevel};
 use super::memory::GroupMemory;
 use super::metadata::MetadataWatch;
 use super::past;
-use super::rest::{self, RestingGroup, TopicCache};
+use super::rest::{self, InactiveGroupOffsets, PolledTopicCache};
 use super::resume::UnlistedGroups;
-use super::selection::Selection;
+use super::selection::GroupSelectionTracker;
 use super::succession::ExpiredGroups;
-use crate::cause::shared_cause::search::SharedCauses;
+use crate::cause::shared_cause::search::SharedCauseTracker;
 use crate::cause::{self, AdviceSettings, Disturbance, changes, lag_rise, what_changed};
 use crate::model::{Name, NoPast, Snapshot};
 use crate::plan::StablePlanInputs;
@@ -33,26 +33,26 @@ pub(crate) type RebuiltGroupCallback<'a> = &'a mut dyn FnMut(&Arc<GroupView>);
 
 /// The inputs and the state of one pass over the groups after a snapshot.
 pub(super) struct RefreshPass<'a> {
-    pub context: BuildContext<'a>,
+    pub context: GroupBuildContext<'a>,
     pub groups: &'a GroupsById,
     /// The new view, without its groups.
     pub view: &'a View,
     pub metadata_watch: &'a MetadataWatch,
     pub topics_without_history: &'a BTreeMap<Name, NoPast>,
-    pub polls: PollTimes,
-    pub log_reach: Reach,
+    pub poll_times: PollTimes,
+    pub coordinator_log_coverage: Reach,
     /// The broker and topic metadata that is shared by all groups stored in compact (packed) form; `None` if the
     /// monitor does not use that form.
-    pub packing_metadata: Option<&'a Arc<Snapshot>>,
+    pub metadata_for_packed_groups: Option<&'a Arc<Snapshot>>,
     pub groups_on_screen: &'a [Name],
-    pub topic_cache: TopicCache,
+    pub topic_cache: PolledTopicCache,
     /// Whether the snapshot completes a poll. Other snapshots bring only changes from the coordinator log.
-    pub ends_poll: bool,
+    pub snapshot_completes_poll: bool,
     pub expired_groups: &'a mut ExpiredGroups,
     pub unlisted_groups: &'a mut UnlistedGroups,
-    pub selection: &'a Selection,
-    pub shared_causes: &'a mut SharedCauses,
-    pub history: &'a mut History,
+    pub selection: &'a GroupSelectionTracker,
+    pub shared_causes: &'a mut SharedCauseTracker,
+    pub rebalance_and_event_history: &'a mut History,
     /// The events, such as verdict changes, that rebuilding the groups has produced so far.
     pub events: Vec<GroupEvent>,
 }
@@ -67,10 +67,11 @@ impl RefreshPass<'_> {
         (touched, new_metadata): (&BTreeSet<Name>, &BTreeSet<Name>),
         on_group: RebuiltGroupCallback<'_>,
     ) -> Vec<Arc<GroupView>> {
-        let new_history = self.history.take_changed();
+        let new_history = self.rebalance_and_event_history.take_changed();
         // The time since a rebalance changes a verdict, too.
-        let is_ageing =
-            |view: &&Arc<GroupView>| self.ends_poll && !touched.contains(&view.id) && view.rebalances.moves_on();
+        let is_ageing = |view: &&Arc<GroupView>| {
+            self.snapshot_completes_poll && !touched.contains(&view.id) && view.rebalances.moves_on()
+        };
         let ageing: Vec<Name> = previous.iter().filter(is_ageing).map(|view| view.id.clone()).collect();
         let named: BTreeSet<&Name> = touched.iter().chain(new_metadata).chain(&new_history).chain(&ageing).collect();
         let mut groups = Vec::with_capacity(previous.len());
@@ -87,10 +88,10 @@ impl RefreshPass<'_> {
                 if (new_history.contains(id) || ageing.binary_search(id).is_ok())
                     && let Some((group, memory)) = self.groups.get(id).zip(memories.get_mut(id))
                     && adapters::rebalance_summary(
-                        self.history,
+                        self.rebalance_and_event_history,
                         (id, group),
                         &view.rebalances,
-                        self.log_reach,
+                        self.coordinator_log_coverage,
                         &self.context,
                     ) != view.rebalances
                 {
@@ -105,14 +106,14 @@ impl RefreshPass<'_> {
                 if before.is_none()
                     && let Some(usage) = self.expired_groups.take(id)
                 {
-                    memory.tracker.usage = usage;
+                    memory.evidence_tracker.usage = usage;
                 }
-                if memory.rest.is_some()
+                if memory.inactive_group_offsets.is_some()
                     && (new_history.contains(id) || new_metadata.contains(id) || self.is_on_screen(id))
                 {
-                    memory.rest = None;
+                    memory.inactive_group_offsets = None;
                 }
-                let updated = before.take_if(|view| self.update_if_resting(id, group, view, memory));
+                let updated = before.take_if(|view| self.try_update_inactive_group(id, group, view, memory));
                 let view = updated.unwrap_or_else(|| self.rebuild_group(id, group, before, memory));
                 on_group(&view);
                 groups.push(view);
@@ -133,19 +134,19 @@ impl RefreshPass<'_> {
                     self.view.started.unwrap_or_default(),
                     self.view.now,
                 );
-                if let Some(usage) = memory.tracker.into_usage_if_unread() {
+                if let Some(usage) = memory.evidence_tracker.into_usage_if_records_unread() {
                     self.expired_groups.insert(id, usage, self.view.now);
                 }
             }
             if before.is_some() {
-                self.history.gone(id, self.view.wall(self.view.now));
-                self.history.set_session_timeout(id, None);
+                self.rebalance_and_event_history.gone(id, self.view.wall(self.view.now));
+                self.rebalance_and_event_history.set_session_timeout(id, None);
             }
         }
         groups.extend(previous);
         // The views already have what the polls added to the history. They get the new events in the next pass.
-        self.history.take_changed();
-        self.events.into_iter().for_each(|event| self.history.add(event));
+        self.rebalance_and_event_history.take_changed();
+        self.events.into_iter().for_each(|event| self.rebalance_and_event_history.add(event));
         groups
     }
 
@@ -155,7 +156,7 @@ impl RefreshPass<'_> {
 
     /// Updates the view of an inactive group without computing a new verdict. Returns false if the group must be
     /// rebuilt instead.
-    fn update_if_resting(
+    fn try_update_inactive_group(
         &mut self,
         id: &Name,
         group: &GroupFacts,
@@ -163,14 +164,19 @@ impl RefreshPass<'_> {
         memory: &mut GroupMemory,
     ) -> bool {
         let context = self.context;
-        if !rest::update_resting_group(view, group, memory, &mut self.topic_cache, &context) {
+        if !rest::try_update_inactive_group(view, group, memory, &mut self.topic_cache, &context) {
             return false;
         }
-        if let Some(poll) = adapters::rebalance_poll((id, group), None, memory, self.polls, &context) {
-            self.history.poll_with_assignments(&poll, &group.described);
+        if let Some(poll) = adapters::poll_for_rebalance_history((id, group), None, memory, self.poll_times, &context) {
+            self.rebalance_and_event_history.apply_poll_with_assignments(&poll, &group.members_and_assignments);
         }
-        let summary =
-            adapters::rebalance_summary(self.history, (id, group), &view.rebalances, self.log_reach, &context);
+        let summary = adapters::rebalance_summary(
+            self.rebalance_and_event_history,
+            (id, group),
+            &view.rebalances,
+            self.coordinator_log_coverage,
+            &context,
+        );
         Arc::make_mut(view).rebalances = summary;
         true
     }
@@ -183,78 +189,112 @@ impl RefreshPass<'_> {
         memory: &mut GroupMemory,
     ) -> Arc<GroupView> {
         let context = self.context;
-        let BuildContext { cluster_state, now, started, preferences, rules, .. } = context;
-        let settings = rules.of(id);
-        self.history.set_session_timeout(id, group.session_timeout_ms);
-        let rows = PolledPartitions::of((id, group), &mut memory.late_partitions, &context);
-        if let Some(poll) = adapters::rebalance_poll((id, group), Some(&rows.polls), memory, self.polls, &context) {
-            self.history.poll_with_assignments(&poll, &group.described);
+        let GroupBuildContext { cluster_state, now, stream_started_at: started, preferences, rules, .. } = context;
+        let settings = rules.settings_for_group(id);
+        self.rebalance_and_event_history.set_session_timeout(id, group.session_timeout_ms);
+        let rows = PolledPartitions::of((id, group), &mut memory.commit_and_end_offset_pairing, &context);
+        if let Some(poll) = adapters::poll_for_rebalance_history(
+            (id, group),
+            Some(&rows.partition_polls),
+            memory,
+            self.poll_times,
+            &context,
+        ) {
+            self.rebalance_and_event_history.apply_poll_with_assignments(&poll, &group.members_and_assignments);
         }
         let summary = adapters::rebalance_summary(
-            self.history,
+            self.rebalance_and_event_history,
             (id, group),
             &before.unwrap_or_default().rebalances,
-            self.log_reach,
+            self.coordinator_log_coverage,
             &context,
         );
-        let has_packable_size = (1..=packed::MAX_PACKED_PARTITIONS).contains(&rows.polls.len());
-        let packing = if has_packable_size { self.packing_metadata } else { None };
+        let has_packable_size = (1..=packed::MAX_PACKED_PARTITIONS).contains(&rows.partition_polls.len());
+        let packing = if has_packable_size { self.metadata_for_packed_groups } else { None };
         let detail = if packing.is_some() { DetailLevel::Summary } else { DetailLevel::Complete };
-        let BuiltGroup { mut view, speeds, judged_at } =
-            group::build((id, group), rows, summary, memory, (&context, detail));
+        let BuiltGroup { mut view, member_throughputs: speeds, judgement_context: judged_at } =
+            group::build_group_view((id, group), rows, summary, memory, (&context, detail));
         view.no_past = past::topics_without_history(self.topics_without_history, &view.partitions);
         view.metadata = self.metadata_watch.of(id).cloned().unwrap_or_default();
-        if let Some(pace) = adapters::stable_throughput(&view, now) {
-            self.history.pace(id, pace);
+        if let Some(pace) = adapters::rates_and_lag_if_stable(&view, now) {
+            self.rebalance_and_event_history.pace(id, pace);
         }
-        memory.experience.observe(&mut view, now);
-        memory.plan_figures =
-            StablePlanInputs::after(memory.plan_figures.take(), &mut view, now, preferences.drain_within);
+        memory.consumer_observations.observe(&mut view, now);
+        memory.stable_plan_inputs = StablePlanInputs::keep_or_renew_after_poll(
+            memory.stable_plan_inputs.take(),
+            &mut view,
+            now,
+            preferences.drain_within,
+        );
         view.set_ownership(settings.ownership.clone());
         if let Some(started) = started {
-            let cluster = &self.shared_causes.brokers.troubles;
-            view.lag_rise = lag_rise::explain(&mut memory.flow_history, &view, &cluster.outages, started);
-            view.changes =
-                changes::of_group(&memory.flow_history, &view, judged_at.membership.count, cluster, started, now);
-            memory.experience.check_last_change_against_forecast(
+            let cluster = &self.shared_causes.broker_history.troubles;
+            view.lag_rise = lag_rise::explain_group_lag_rise(
+                &mut memory.produce_and_consume_history,
+                &view,
+                &cluster.outages,
+                started,
+            );
+            view.changes = changes::membership_changes_of_group(
+                &memory.produce_and_consume_history,
+                &view,
+                judged_at.membership.member_count,
+                cluster,
+                started,
+                now,
+            );
+            memory.consumer_observations.check_last_change_against_forecast(
                 &mut view,
-                memory.plan_figures.as_ref(),
+                memory.stable_plan_inputs.as_ref(),
                 started.at(now),
             );
             self.events.extend(memory.event_reporter.new_events(
                 &view,
-                group.layout(cluster_state).subscribed.as_ref(),
+                group.layout(cluster_state).subscribed_topics.as_ref(),
                 now,
                 started,
             ));
         }
-        self.shared_causes.observe(&mut view, now, started);
-        memory.last_disturbance = self.view.wall(now).zip(Disturbance::of(&view)).or(memory.last_disturbance);
+        self.shared_causes.record_group_symptoms(&mut view, now, started);
+        memory.last_disturbance =
+            self.view.wall(now).zip(Disturbance::currently_blocking(&view)).or(memory.last_disturbance);
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
         if !cause::has_just_switched_cluster(self.view) && !is_healthy_job {
-            let brokers = &self.shared_causes.brokers;
+            let brokers = &self.shared_causes.broker_history;
             let wishes = AdviceSettings {
-                drain_within: preferences.drain_within,
+                target_drain_time: preferences.drain_within,
                 shows_advice: preferences.advice,
-                has_own_limit: settings.has_own_limit,
+                has_group_time_lag_threshold: settings.has_group_specific_time_lag_limit,
             };
             view.enable_advice(
-                (&memory.tracker, memory.last_disturbance),
+                (&memory.evidence_tracker, memory.last_disturbance),
                 &cluster_state.topics,
                 (self.view, brokers),
                 wishes,
             );
         }
         if let Some(started) = started {
-            memory.coordinators.observe(view.coordinator, started.at(now));
-            let changed =
-                what_changed::of_group(&view, memory.coordinators, (self.shared_causes, cluster_state), started, now);
-            view.set_what_changed(changed);
+            memory.coordinator_history.observe(view.coordinator, started.at(now));
+            let changed = what_changed::incident_timeline_of_group(
+                &view,
+                memory.coordinator_history,
+                (self.shared_causes, cluster_state),
+                started,
+                now,
+            );
+            view.set_incident_timeline(changed);
         }
-        memory.rest = if packing.is_some() { RestingGroup::of(&view, &context) } else { None };
+        memory.inactive_group_offsets =
+            if packing.is_some() { InactiveGroupOffsets::capture_if_inactive(&view, &context) } else { None };
         if let Some(metadata) = packing.cloned() {
-            let (layout, group) = (Arc::clone(group.layout(cluster_state)), Arc::clone(&group.described));
-            view.pack(UnpackInputs { group, layout, metadata, speeds, judged_at });
+            let (layout, group) = (Arc::clone(group.layout(cluster_state)), Arc::clone(&group.members_and_assignments));
+            view.pack(UnpackInputs {
+                group_description: group,
+                layout,
+                metadata,
+                member_throughputs: speeds,
+                judgement_context: judged_at,
+            });
         }
         Arc::new(view)
     }

@@ -23,9 +23,9 @@ use crate::verdict::incident::Incidents;
 
 /// The most partitions of one group that are saved for the next run of lagtop, worst first. The limit is exceeded if
 /// that is needed to save one partition of each topic that has a problem.
-const MAX_SAVED_PARTITIONS: usize = 8;
+const MAX_SAVED_PARTITIONS_PER_GROUP: usize = 8;
 /// The most groups that the monitor remembers after they disappeared from the cluster with a critical severity.
-const MAX_VANISHED_GROUPS: usize = 1000;
+const MAX_VANISHED_GROUPS_KEPT: usize = 1000;
 /// How far the clocks of two runs of lagtop may differ. The replay of a recording ignores saved state that is newer
 /// than the replayed time by more than this.
 const MAX_CLOCK_SKEW: Duration = Duration::from_secs(300);
@@ -42,23 +42,23 @@ pub(crate) struct SavedState {
 #[derive(Debug, Clone, Default)]
 pub(super) struct UnlistedGroups {
     /// The saved states of all clusters, kept until the cluster's id shows which state applies.
-    states_of_all_clusters: Option<Arc<Vec<SavedState>>>,
+    saved_states_of_all_clusters: Option<Arc<Vec<SavedState>>>,
     /// The saved states of the groups that the user did not select at startup, kept in case the user selects them
     /// later.
-    unselected_states: Option<Arc<Vec<SavedState>>>,
+    saved_states_of_unselected_groups: Option<Arc<Vec<SavedState>>>,
     /// Whether the data comes from a live cluster, as opposed to a recording. With a live cluster, saved state that is
     /// dated in the future is still used, because it only means that a clock is wrong.
-    is_live: bool,
+    is_source_live_cluster: bool,
     /// The groups whose saved entries are newer than the replayed recording. The replay must not overwrite those
     /// entries.
-    saved_after_recording: BTreeSet<Name>,
+    groups_saved_later_than_replay: BTreeSet<Name>,
     /// The saved groups that the cluster has not listed yet. Clones of a monitor share this state.
-    not_yet_listed: Option<Arc<SavedState>>,
+    saved_groups_not_yet_listed: Option<Arc<SavedState>>,
     /// The groups restored from saved state whose saved record timestamps must still be copied into the offset history
     /// of their partitions.
-    awaiting_record_times: Vec<Name>,
+    groups_with_timestamps_to_restore: Vec<Name>,
     /// The groups that disappeared from the cluster while their severity was critical.
-    vanished: BTreeMap<Name, SavedGroup>,
+    vanished_critical_groups: BTreeMap<Name, SavedGroup>,
 }
 
 impl UnlistedGroups {
@@ -66,16 +66,21 @@ impl UnlistedGroups {
     /// disappeared. `started` is the wall-clock time at which monitoring started.
     pub(super) fn remember_if_critical(&mut self, id: &Name, memory: &GroupMemory, started: Wall, now: At) {
         if memory.incidents.was_critical_until_it_vanished(now) {
-            self.add_vanished(id, SavedGroup::new(&memory.tracker.learned, None, started.at(now)), started.at(now));
+            self.add_vanished(
+                id,
+                SavedGroup::new(&memory.evidence_tracker.learned, None, started.at(now)),
+                started.at(now),
+            );
         }
     }
 
     fn take_not_yet_listed(&mut self, cluster_id: Option<&Name>, is_reselected: bool) -> Option<Arc<SavedState>> {
         let is_own = |state: &SavedState| state.cluster_id.as_ref() == cluster_id;
         let own = |all: Arc<Vec<SavedState>>| Arc::unwrap_or_clone(all).into_iter().find(is_own);
-        let of_file = self.states_of_all_clusters.take().and_then(own);
-        let not_yet_listed = self.not_yet_listed.take().filter(|state| is_own(state)).or(of_file.map(Arc::new));
-        if is_reselected && let Some(mut all) = self.unselected_states.take().and_then(own) {
+        let of_file = self.saved_states_of_all_clusters.take().and_then(own);
+        let not_yet_listed =
+            self.saved_groups_not_yet_listed.take().filter(|state| is_own(state)).or(of_file.map(Arc::new));
+        if is_reselected && let Some(mut all) = self.saved_states_of_unselected_groups.take().and_then(own) {
             all.groups.extend(not_yet_listed.into_iter().flat_map(|state| Arc::unwrap_or_clone(state).groups));
             return Some(Arc::new(all));
         }
@@ -86,8 +91,8 @@ impl UnlistedGroups {
         if !saved.vanished {
             (saved.vanished, saved.seen, saved.incident, saved.partitions) = (true, now, None, Vec::new());
         }
-        if self.vanished.len() < MAX_VANISHED_GROUPS {
-            self.vanished.insert(id.clone(), saved);
+        if self.vanished_critical_groups.len() < MAX_VANISHED_GROUPS_KEPT {
+            self.vanished_critical_groups.insert(id.clone(), saved);
         }
     }
 }
@@ -97,60 +102,61 @@ impl Monitor {
     /// `is_live` is false for a recording. The state must hold only selected groups, because a saved critical group
     /// that does not appear is reported as vanished.
     pub(crate) fn resuming_from_saved_states(mut self, states: Vec<SavedState>, is_live: bool) -> Self {
-        (self.unlisted_groups.states_of_all_clusters, self.unlisted_groups.is_live) = (Some(Arc::new(states)), is_live);
+        (self.unlisted_groups.saved_states_of_all_clusters, self.unlisted_groups.is_source_live_cluster) =
+            (Some(Arc::new(states)), is_live);
         self
     }
 
     /// Gives the monitor the saved states of unselected groups, for use if a later selection adds those groups.
     pub(crate) fn with_saved_unselected_groups(mut self, states: Vec<SavedState>) -> Self {
-        self.unlisted_groups.unselected_states = Some(Arc::new(states));
+        self.unlisted_groups.saved_states_of_unselected_groups = Some(Arc::new(states));
         self
     }
 
     /// Prepares a monitor that has fast-forwarded through a recording to process every poll again. The groups in
     /// `state` restart from their saved state. Other groups keep their incidents and record ages, but forget their
     /// rates and commit intervals. The next snapshot must be a full one.
-    pub(crate) fn restart_groups(&mut self, state: SavedState) {
+    pub(crate) fn restart_groups_from_saved_state(&mut self, state: SavedState) {
         self.group_memories.retain(|id, _| !state.groups.contains_key(id));
-        self.group_memories.values_mut().for_each(|memory| memory.tracker.forget_rates_and_commit_intervals());
-        self.unlisted_groups.not_yet_listed = Some(Arc::new(state));
+        self.group_memories.values_mut().for_each(|memory| memory.evidence_tracker.forget_rates_and_commit_intervals());
+        self.unlisted_groups.saved_groups_not_yet_listed = Some(Arc::new(state));
     }
 
     /// Takes over the group memories of `other`, a monitor that has processed every poll of those groups up to now. The
     /// next snapshot must be full.
     pub(crate) fn take_over_groups(&mut self, mut other: Self) {
         for (id, mut memory) in other.group_memories {
-            if let Some(not_yet_listed) = &mut self.unlisted_groups.not_yet_listed {
+            if let Some(not_yet_listed) = &mut self.unlisted_groups.saved_groups_not_yet_listed {
                 Arc::make_mut(not_yet_listed).groups.remove(&id);
             }
-            self.history.take_over(&id, &mut other.history);
-            memory.rest = None;
+            self.rebalance_and_event_history.move_group_history_from(&id, &mut other.rebalance_and_event_history);
+            memory.inactive_group_offsets = None;
             self.group_memories.insert(id, memory);
         }
-        self.logs.take_over(other.logs, &other.cluster_state.offsets.into_keys().collect());
-        self.shared_causes.brokers = other.shared_causes.brokers;
+        self.logs.replace_topics_from(other.logs, &other.cluster_state.offsets.into_keys().collect());
+        self.shared_causes.broker_history = other.shared_causes.broker_history;
     }
 
     /// Schedules `state` to replace what the monitor has learned, at the time `at`. `state` comes from a monitor that
     /// processed every poll up to that time.
-    pub(crate) fn adopt_at(&mut self, at: At, state: SavedState) {
-        self.scheduled_state = Some((at, Arc::new(state)));
+    pub(crate) fn schedule_saved_state(&mut self, at: At, state: SavedState) {
+        self.saved_state_to_apply_later = Some((at, Arc::new(state)));
     }
 
     pub(super) fn apply_scheduled_state(&mut self, now: At) {
-        let Some((_, state)) = self.scheduled_state.take_if(|(at, _)| *at <= now) else { return };
+        let Some((_, state)) = self.saved_state_to_apply_later.take_if(|(at, _)| *at <= now) else { return };
         for (id, saved) in &state.groups {
             if let Some(memory) = self.group_memories.get_mut(id) {
-                memory.tracker.adopt(saved);
-                memory.rest = None;
+                memory.evidence_tracker.adopt_learned_behavior(saved);
+                memory.inactive_group_offsets = None;
             }
         }
     }
 
     /// The ids of the groups that vanished within the last day while they were critical, because their offsets expired
     /// or were deleted.
-    pub(crate) fn vanished(&self) -> Vec<Name> {
-        self.unlisted_groups.vanished.keys().cloned().collect()
+    pub(crate) fn vanished_critical_groups(&self) -> Vec<Name> {
+        self.unlisted_groups.vanished_critical_groups.keys().cloned().collect()
     }
 
     pub(super) fn wall_now(&self) -> Wall {
@@ -158,7 +164,7 @@ impl Monitor {
     }
 
     /// Whether the collector has requested the data of every listed group at least once.
-    pub(crate) fn has_seen_all(&self) -> bool {
+    pub(crate) fn has_polled_every_group(&self) -> bool {
         self.cluster_state.progress.is_some_and(|progress| progress.all_seen)
     }
 
@@ -166,17 +172,23 @@ impl Monitor {
     pub(super) fn restore_saved_groups(&mut self, at: At) {
         let started = self.view.started.unwrap_or_default();
         let now = started.at(at);
-        self.unlisted_groups.vanished.retain(|_, saved| now.since(saved.seen) <= VANISHED_GROUP_RETENTION);
+        self.unlisted_groups
+            .vanished_critical_groups
+            .retain(|_, saved| now.since(saved.seen) <= VANISHED_GROUP_RETENTION);
         let mut appeared: Vec<(Name, SavedGroup)> =
-            remove_groups_if(&mut self.unlisted_groups.vanished, |id| self.groups.contains_key(id));
+            remove_groups_if(&mut self.unlisted_groups.vanished_critical_groups, |id| self.groups.contains_key(id));
         if let Some(cluster) = &self.cluster_state.cluster
             // The first snapshots may have the brokers, but no id yet.
-            && (cluster.id.is_some() || self.has_seen_all())
+            && (cluster.id.is_some() || self.has_polled_every_group())
             && let Some(not_yet_listed) =
                 self.unlisted_groups.take_not_yet_listed(cluster.id.as_ref(), self.selection.has_changed())
         {
             let mut not_yet_listed = Arc::unwrap_or_clone(not_yet_listed);
-            let UnlistedGroups { is_live, saved_after_recording, .. } = &mut self.unlisted_groups;
+            let UnlistedGroups {
+                is_source_live_cluster: is_live,
+                groups_saved_later_than_replay: saved_after_recording,
+                ..
+            } = &mut self.unlisted_groups;
             not_yet_listed.groups.retain(|id, saved| {
                 let is_later = !*is_live && saved.seen > now.plus(MAX_CLOCK_SKEW);
                 saved_after_recording.extend(is_later.then(|| id.clone()));
@@ -184,7 +196,7 @@ impl Monitor {
             });
             appeared.extend(remove_groups_if(&mut not_yet_listed.groups, |id| self.groups.contains_key(id)));
             // Once the selection has changed, a group that is not listed may just be outside it.
-            if self.has_seen_all()
+            if self.has_polled_every_group()
                 && self.cluster_state.listing.is_some_and(|listing| listing.complete)
                 && !self.selection.has_changed()
             {
@@ -192,29 +204,32 @@ impl Monitor {
                     self.unlisted_groups.add_vanished(&id, saved, now);
                 }
             } else {
-                self.unlisted_groups.not_yet_listed = Some(Arc::new(not_yet_listed));
+                self.unlisted_groups.saved_groups_not_yet_listed = Some(Arc::new(not_yet_listed));
             }
         }
         for (id, saved) in appeared {
             let memory = self.group_memories.entry(id.clone()).or_default();
-            if let Some(incidents) = Incidents::resume(&saved, started) {
+            if let Some(incidents) = Incidents::restore_from_saved(&saved, started) {
                 memory.incidents = incidents;
             }
-            memory.last_input = saved.last_input;
+            memory.last_produce_activity = saved.last_input;
             memory.topics_without_consumer.clone_from(&saved.lost_listeners);
-            memory.tracker.learned = saved.into();
-            self.unlisted_groups.awaiting_record_times.push(id);
+            memory.evidence_tracker.learned = saved.into();
+            self.unlisted_groups.groups_with_timestamps_to_restore.push(id);
         }
     }
 
     /// Copies the saved timestamps of unconsumed records into the offset history of their partitions. Does nothing
     /// until every group has been polled, so that the collector's own lookup of offsets by timestamp is applied first.
-    pub(super) fn restore_record_times(&mut self) {
-        if !self.has_seen_all() {
+    pub(super) fn restore_saved_record_timestamps(&mut self) {
+        if !self.has_polled_every_group() {
             return;
         }
-        for id in std::mem::take(&mut self.unlisted_groups.awaiting_record_times) {
-            let saved = self.group_memories.get(&id).and_then(|memory| memory.tracker.learned.resumed.as_deref());
+        for id in std::mem::take(&mut self.unlisted_groups.groups_with_timestamps_to_restore) {
+            let saved = self
+                .group_memories
+                .get(&id)
+                .and_then(|memory| memory.evidence_tracker.learned.state_before_restart.as_deref());
             let Some((saved, started)) = saved.zip(self.view.started) else { continue };
             for SavedPartition { topic, partition, commit, written, .. } in &saved.partitions {
                 let current =
@@ -234,35 +249,43 @@ impl Monitor {
         let cluster_id = self.view.cluster.id.clone();
         let started = self.view.started?;
         let has_cluster_answered =
-            cluster_id.is_some() || (self.has_seen_all() && self.cluster_state.cluster.is_some());
+            cluster_id.is_some() || (self.has_polled_every_group() && self.cluster_state.cluster.is_some());
         if !has_cluster_answered {
             return None;
         }
         // No process will see a generated id again.
         let lasting = self.group_memories.iter().filter(|(id, _)| !is_throwaway(id));
         let watched = lasting.filter_map(|(id, memory)| Some((id.clone(), self.save_group(memory, started)?)));
-        Some(SavedState { cluster_id, groups: watched.chain(self.unlisted_groups.vanished.clone()).collect() })
+        Some(SavedState {
+            cluster_id,
+            groups: watched.chain(self.unlisted_groups.vanished_critical_groups.clone()).collect(),
+        })
     }
 
     /// [`Self::saved_state`] without the groups for which the state file has newer entries.
-    pub(crate) fn state_for_file(&self) -> Option<SavedState> {
+    pub(crate) fn state_to_write_to_file(&self) -> Option<SavedState> {
         let mut state = self.saved_state()?;
-        state.groups.retain(|id, _| !self.unlisted_groups.saved_after_recording.contains(id));
+        state.groups.retain(|id, _| !self.unlisted_groups.groups_saved_later_than_replay.contains(id));
         Some(state)
     }
 
     fn save_group(&self, memory: &GroupMemory, started: Wall) -> Option<SavedGroup> {
-        let GroupMemory { tracker, incidents, .. } = memory;
-        let Some(seen) = tracker.last_read() else { return tracker.learned.resumed.as_deref().cloned() };
-        let partitions = tracker.commits().filter_map(|(topic, partition, commit)| {
-            let age =
-                self.logs.log(topic, partition).zip(commit).map(|(log, commit)| log.time_lag(commit, seen, COMPLETE));
+        let GroupMemory { evidence_tracker: tracker, incidents, .. } = memory;
+        let Some(seen) = tracker.commits_last_read_at() else {
+            return tracker.learned.state_before_restart.as_deref().cloned();
+        };
+        let partitions = tracker.committed_offsets().filter_map(|(topic, partition, commit)| {
+            let age = self
+                .logs
+                .partition_history(topic, partition)
+                .zip(commit)
+                .map(|(log, commit)| log.time_lag(commit, seen, COMPLETE));
             // Younger records will have been read by the time of the next start, or be no older than that shows.
             let written = age.and_then(|age| {
                 let waited = age.at_least().filter(|waited| *waited >= COMPLETE)?;
                 Some((started.at(seen.minus(waited)), matches!(age, TimeLag::Known { .. })))
             });
-            let trouble = incidents.unresolved_trouble_of(topic, partition);
+            let trouble = incidents.unrecovered_verdict_of(topic, partition);
             (written.is_some() || trouble.is_some()).then(|| SavedPartition {
                 topic: topic.clone(),
                 partition,
@@ -281,12 +304,13 @@ impl Monitor {
             .into_iter()
             .partition(|partition| partition.trouble.is_some() && topics.insert(partition.topic.clone()));
         partitions.extend(others);
-        partitions.truncate(MAX_SAVED_PARTITIONS.max(topics.len()));
+        partitions.truncate(MAX_SAVED_PARTITIONS_PER_GROUP.max(topics.len()));
         let saved = SavedGroup::new(&tracker.learned, tracker.open_wait(), started.at(seen));
-        let mut saved = saved.with_speeds(tracker.kept_up_with());
-        saved.last_input = memory.last_input;
-        saved.lost_listeners = memory.topics_without_consumer.iter().take(MAX_SAVED_PARTITIONS).cloned().collect();
-        (saved.incident, saved.partitions) = (incidents.save(started), partitions);
+        let mut saved = saved.with_member_sustained_rates(tracker.max_sustained_rate_by_member());
+        saved.last_input = memory.last_produce_activity;
+        saved.lost_listeners =
+            memory.topics_without_consumer.iter().take(MAX_SAVED_PARTITIONS_PER_GROUP).cloned().collect();
+        (saved.incident, saved.partitions) = (incidents.open_incident_to_save(started), partitions);
         Some(saved)
     }
 }

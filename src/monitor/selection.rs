@@ -16,35 +16,35 @@ const MAX_DESELECTION_EVENTS: usize = 100;
 
 /// Tracks changes to the set of groups that the user watches.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Selection {
+pub(super) struct GroupSelectionTracker {
     /// The groups that the user has stopped watching, each with the time at which that happened.
     deselected: BTreeMap<Name, Wall>,
     /// The groups that the user watches again, each with the time at which watching had stopped. An entry stays until
     /// lagtop knows how far back it has read `__consumer_offsets`.
     reselected: BTreeMap<Name, Wall>,
     /// When the set of watched groups last changed, as announced by the collector.
-    announced_at: Option<At>,
+    last_change_announced_at: Option<At>,
     /// A change to the set of watched groups that is not applied yet. The next full snapshot shows which groups are no
     /// longer watched.
-    pending_change: Option<SelectionChange>,
+    pending_change: Option<SelectionChangeCertainty>,
     /// Whether the source was interrupted, and no poll has ended since.
-    pub is_interrupted: bool,
+    pub is_source_interrupted: bool,
     /// The last time at which the collector reported that it had read all selected groups.
     all_groups_read_at: Option<At>,
 }
 
 /// How certain it is that the set of watched groups has changed. The variants go from least to most certain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum SelectionChange {
+enum SelectionChangeCertainty {
     /// A new lagtop process has continued the recording, and may watch other groups without announcing it.
     Possible,
     /// The collector has announced that the set of watched groups changed.
     Announced,
 }
 
-impl Selection {
+impl GroupSelectionTracker {
     pub(super) fn has_changed(&self) -> bool {
-        self.announced_at.is_some()
+        self.last_change_announced_at.is_some()
     }
 
     pub(super) fn has_deselected_groups(&self) -> bool {
@@ -57,7 +57,7 @@ impl Selection {
 
     /// Whether the collector has finished its first read of this group, including the group's history.
     fn is_first_read_complete(&self, memory: &GroupMemory) -> bool {
-        memory.first_live_poll.is_some() && memory.first_live_poll <= self.all_groups_read_at
+        memory.first_live_poll_at.is_some() && memory.first_live_poll_at <= self.all_groups_read_at
     }
 
     /// Stops treating a group as deselected, because the coordinator log has shown the group's deletion.
@@ -78,27 +78,27 @@ impl Monitor {
         let selection = &mut self.selection;
         if let Some(problems) = &mut snapshot.problems
             && let Some(announcement) = problems.extract_if(.., |problem| problem.is_reselection()).next()
-            && selection.announced_at.replace(announcement.since) != Some(announcement.since)
+            && selection.last_change_announced_at.replace(announcement.since) != Some(announcement.since)
         {
-            selection.pending_change = Some(SelectionChange::Announced);
+            selection.pending_change = Some(SelectionChangeCertainty::Announced);
             // The history drops events at offsets of the coordinator log that it has passed, but the older events of a
             // newly selected group lie at such offsets. `reselect` makes the history accept them. The call in
             // `apply_pending_selection` would be too late: a live source announces the change at once, in a partial
             // snapshot, and the events may arrive before the first full snapshot.
-            self.history.reselect();
+            self.rebalance_and_event_history.mark_group_selection_changed();
         }
         if let Some(progress) = snapshot.progress {
             // A collector that replaces a lost one also counts its polls from 1, but it has the same selection.
-            let was_interrupted = std::mem::take(&mut selection.is_interrupted);
+            let was_interrupted = std::mem::take(&mut selection.is_source_interrupted);
             if progress.polls < self.view.progress.polls && !was_interrupted {
-                selection.pending_change = selection.pending_change.max(Some(SelectionChange::Possible));
+                selection.pending_change = selection.pending_change.max(Some(SelectionChangeCertainty::Possible));
             }
         }
         if extent == Extent::Full {
             self.apply_pending_selection(snapshot, at);
         }
         if self.selection.has_deselected_groups() {
-            let Selection { deselected, reselected, .. } = &mut self.selection;
+            let GroupSelectionTracker { deselected, reselected, .. } = &mut self.selection;
             reselected.extend(snapshot.groups.keys().filter_map(|id| deselected.remove_entry(id)));
         }
         if snapshot.progress.is_some_and(|progress| progress.all_seen) {
@@ -116,11 +116,13 @@ impl Monitor {
         let has_every_group = total.is_some_and(|total| total <= full.groups.len());
         let has_changed = match change {
             None => false,
-            Some(SelectionChange::Announced) => true,
+            Some(SelectionChangeCertainty::Announced) => true,
             // Had they been deleted between the two processes, the cluster would have that many fewer groups.
-            Some(SelectionChange::Possible) => total.zip(self.cluster_state.listing).is_some_and(|(total, before)| {
-                !has_every_group && before.total.saturating_sub(total) < missing().count()
-            }),
+            Some(SelectionChangeCertainty::Possible) => {
+                total.zip(self.cluster_state.listing).is_some_and(|(total, before)| {
+                    !has_every_group && before.total.saturating_sub(total) < missing().count()
+                })
+            }
         };
         if has_every_group {
             self.selection.deselected.retain(|id, _| full.groups.contains_key(id));
@@ -128,14 +130,14 @@ impl Monitor {
             self.deselect(&missing().cloned().collect(), at);
         }
         if has_changed {
-            // This call is for `SelectionChange::Possible`: no frame announces that change, so the call in
+            // This call is for `SelectionChangeCertainty::Possible`: no frame announces that change, so the call in
             // `detect_selection_change` did not run, and only this full snapshot reveals the change. Without the call,
             // the history would drop the older events of newly selected groups as repeats. After an announced change,
             // the call has no effect, because `reselect` sets a flag that is never cleared.
-            self.history.reselect();
-            self.log_reach = Reach::Unknown;
+            self.rebalance_and_event_history.mark_group_selection_changed();
+            self.coordinator_log_coverage = Reach::Unknown;
             for memory in self.group_memories.values_mut() {
-                memory.predates_selection = self.selection.is_first_read_complete(memory);
+                memory.was_read_before_selection_changed = self.selection.is_first_read_complete(memory);
             }
         }
     }
@@ -145,20 +147,21 @@ impl Monitor {
         self.selection.deselected.extend(groups.iter().map(|id| (id.clone(), wall)));
         self.shared_causes.forget_causes_of(groups);
         let mut by_urgency: Vec<&Name> = groups.iter().collect();
-        by_urgency
-            .sort_by_key(|id| self.group_memories.get(*id).is_none_or(|memory| memory.incidents.open().is_none()));
+        by_urgency.sort_by_key(|id| {
+            self.group_memories.get(*id).is_none_or(|memory| memory.incidents.open_incident().is_none())
+        });
         for id in by_urgency.into_iter().take(MAX_DESELECTION_EVENTS) {
             let what = GroupEventKind::unwatched();
-            self.history.add_cluster_event(GroupEvent { group: id.clone(), wall, log: None, what });
+            self.rebalance_and_event_history.add_cluster_event(GroupEvent { group: id.clone(), wall, log: None, what });
         }
         for id in groups {
             // A retired group seems to have stopped until the coordinator log is read. If it leaves before that, the
             // incident from that short read must not age into a lasting one.
             if let Some(memory) = self.group_memories.get_mut(id)
                 && !self.selection.is_first_read_complete(memory)
-                && memory.tracker.learned.alive.is_none()
-                && memory.tracker.learned.resumed.is_none()
-                && !memory.has_lasting_incident(at)
+                && memory.evidence_tracker.learned.last_had_consumers_at.is_none()
+                && memory.evidence_tracker.learned.state_before_restart.is_none()
+                && !memory.has_incident_old_enough_to_page(at)
             {
                 **memory = GroupMemory::default();
             }
@@ -168,14 +171,14 @@ impl Monitor {
     /// Marks the rebalance history of each reselected group as incomplete, if lagtop has not read the coordinator log
     /// back to the time at which the group left the selection.
     pub(super) fn mark_history_gaps_of_reselected(&mut self) {
-        if self.log_reach == Reach::Unknown {
+        if self.coordinator_log_coverage == Reach::Unknown {
             return;
         }
         for (id, left) in std::mem::take(&mut self.selection.reselected) {
-            if let Reach::Since(read_from) = self.log_reach
+            if let Reach::Since(read_from) = self.coordinator_log_coverage
                 && read_from > left
             {
-                self.history.skipped_while_deselected(&id, read_from);
+                self.rebalance_and_event_history.record_gap_while_unwatched(&id, read_from);
             }
         }
     }

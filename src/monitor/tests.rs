@@ -331,9 +331,9 @@ fn only_a_group_with_new_data_is_rebuilt_and_handed_out() {
     (0..3).for_each(|number| monitor.fold(poll(number, "b")));
     let (before, mut rebuilt) = (monitor.view(), Vec::new());
     let nothing = Frame::Partial(Stamped { at: before.now, body: Snapshot::default() });
-    monitor.fold_streaming(nothing, &mut |group| rebuilt.push(Arc::clone(group)));
+    monitor.apply_frame_with_callback(nothing, &mut |group| rebuilt.push(Arc::clone(group)));
     assert!(rebuilt.is_empty() && Arc::ptr_eq(&before.groups[0], &monitor.view().groups[0]));
-    monitor.fold_streaming(poll(3, "b"), &mut |group| rebuilt.push(Arc::clone(group)));
+    monitor.apply_frame_with_callback(poll(3, "b"), &mut |group| rebuilt.push(Arc::clone(group)));
     assert!(rebuilt == monitor.view().groups && rebuilt != before.groups);
 }
 
@@ -450,7 +450,7 @@ fn a_group_that_is_gone_leaves_nothing_behind() {
         assert_eq!((monitor.view.groups.len(), monitor.group_memories.len()), (groups, groups));
     }
     assert_eq!(
-        (monitor.cluster_state, monitor.groups.len(), monitor.needs_metadata_check.len()),
+        (monitor.cluster_state, monitor.groups.len(), monitor.groups_needing_metadata_check.len()),
         (Snapshot::default(), 0, 0)
     );
 }
@@ -464,7 +464,7 @@ fn a_push_from_the_log_rebuilds_only_the_groups_that_it_names() {
     monitor.fold(Frame::Full(snapshot(300, Evidence::Log, GroupState::PreparingRebalance, &["a"])));
     let mut rebuilt = |frame| {
         let mut ids = Vec::new();
-        monitor.fold_streaming(frame, &mut |group| ids.push(group.id.to_string()));
+        monitor.apply_frame_with_callback(frame, &mut |group| ids.push(group.id.to_string()));
         ids
     };
     let other = snapshot(800, Evidence::Log, GroupState::Stable, &["a"]).body.groups.into_values();

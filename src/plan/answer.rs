@@ -7,8 +7,8 @@ use super::forecast::load::DrainRange;
 use super::forecast::pauses::Pauses;
 use super::forecast::solver::{Solution, Solver};
 use super::{
-    Basis, Drawbacks, Fit, Held, Loads, MemberChange, MemberLoad, PartialRecovery, PlanView, PlannedMember, PoolGrowth,
-    Question, QuestionError, notes,
+    Basis, Drawbacks, Fit, MemberChange, MemberLoad, MemberLoads, OptionSearchResult, PartialRecovery, PlanView,
+    PlannedMember, Question, QuestionError, SubscriptionScaleOut, notes,
 };
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
@@ -24,30 +24,30 @@ pub struct Answer {
     pub plan: PlanView,
     /// The planned owner of each partition, by topic index and partition number, as an index into
     /// [`PlanView::members`].
-    owners: Vec<Vec<Option<u32>>>,
+    planned_owners: Vec<Vec<Option<u32>>>,
     /// The load of each member under the plan, in the order of [`PlanView::members`].
-    pub(super) loads: Vec<Option<MemberLoad>>,
+    pub(super) member_loads: Vec<Option<MemberLoad>>,
     pub(crate) drawbacks: Drawbacks,
     /// Which late partitions catch up under the plan. `None` unless some catch up while others stay behind.
-    pub(crate) partial: Option<PartialRecovery>,
+    pub(crate) partial_recovery: Option<PartialRecovery>,
     /// Whether the partitions that catch up under the plan justify a rebalance, even if others stay behind.
-    pub(super) is_partial_gain_worthwhile: bool,
+    pub(super) is_partial_recovery_worthwhile: bool,
 }
 
 impl Answer {
     /// The partition count of the topic with index `topic`, including partitions that the what-if question adds.
     pub fn partitions(&self, topic: usize) -> usize {
-        self.owners.get(topic).map_or(0, Vec::len)
+        self.planned_owners.get(topic).map_or(0, Vec::len)
     }
 
     pub(crate) fn drain_range(&self) -> Option<DrainRange> {
-        self.loads.iter().copied().collect::<Loads>().drain_range(&self.plan)
+        self.member_loads.iter().copied().collect::<MemberLoads>().drain_range(&self.plan)
     }
 
     /// The owner of a partition under the plan, as an index into [`PlanView::members`]. `topic` is an index into the
     /// topics of the [`Basis`].
     pub fn owner(&self, topic: usize, partition: i32) -> Option<usize> {
-        let owner = *self.owners.get(topic)?.get(usize::try_from(partition).ok()?)?;
+        let owner = *self.planned_owners.get(topic)?.get(usize::try_from(partition).ok()?)?;
         owner.map(|owner| owner as usize)
     }
 }
@@ -74,7 +74,7 @@ impl Basis {
         let ahead = self.pace.outlook(&self.input, &current, 0);
         Answered {
             metrics: Metrics::of(&self.input, &current),
-            drains: DrainView::of(&forecast, None, ahead),
+            drains: DrainView::from_forecast(&forecast, None, ahead),
             members: forecast.members,
         }
     }
@@ -84,32 +84,42 @@ impl Basis {
     /// # Errors
     /// If the question makes no sense for this group.
     pub fn answer(&self, question: &Question) -> Result<Answer, QuestionError> {
-        self.answer_with_cached_review(question, None, self.client())
+        self.answer_reusing_cached_plans(question, None, self.client_library())
     }
 
     /// Computes the plan for a what-if question, as the client library `client` would assign it. If the cached search
     /// result `held` already has an assignment for the question, no assignor is run.
-    pub(crate) fn answer_with_cached_review(
+    pub(crate) fn answer_reusing_cached_plans(
         &self,
         question: &Question,
-        held: Option<&Held>,
+        held: Option<&OptionSearchResult>,
         client: Client,
     ) -> Result<Answer, QuestionError> {
-        let solver = Solver::new(self, held).for_client(client);
+        let solver = Solver::new(self, held).with_client_library(client);
         let result = solver.solve(question)?;
-        let (rate_plan_notes, cost_assumption) = (solver.rate_plan_notes(&result), solver.cost_assumption(&result));
-        let asked_loads = self.member_loads(solver.pace_for(&result), &result.asked, &result.assignment);
+        let (rate_plan_notes, cost_assumption) =
+            (solver.notes_on_rate_based_plan(&result), solver.topic_cost_assumption_sentence(&result));
+        let asked_loads =
+            self.member_loads(solver.rates_for_solution(&result), &result.what_if_group, &result.assignment);
         let drawbacks = Drawbacks::of(&solver, &result);
-        let cure = solver.cure(&result);
-        let is_partial_gain_worthwhile = cure.partial.is_some()
-            && cure.is_partial_gain_worthwhile(
-                &solver.cure(&solver.current_solution()),
-                solver.currently_growing_partitions().len(),
-                solver.within,
+        let cure = solver.recovery_forecast(&result);
+        let is_partial_gain_worthwhile = cure.partial_recovery.is_some()
+            && cure.is_partial_recovery_worthwhile(
+                &solver.recovery_forecast(&solver.current_solution()),
+                solver.partitions_with_growing_lag_now().len(),
+                solver.drain_within,
             );
-        let Solution { asked, assignment, frontier, moves, forecast, pools, .. } = result;
+        let Solution {
+            what_if_group: asked,
+            assignment,
+            largest_lag_by_move_count: frontier,
+            moves,
+            forecast,
+            scale_outs_by_subscription: pools,
+            ..
+        } = result;
         let metrics = Metrics::of(&asked, &assignment);
-        let members = self.members(&asked, &metrics, &forecast, &moves);
+        let members = self.planned_members(&asked, &metrics, &forecast, &moves);
         let indexes_by_id: HashMap<&Name, usize> =
             members.iter().enumerate().map(|(index, member)| (&member.id, index)).collect();
         let index_of = |member: usize| indexes_by_id.get(&asked.members[member].id).copied();
@@ -129,16 +139,20 @@ impl Basis {
         }
         let rebalance = if moves.count() > 0 { self.pace.rebalance } else { None };
         // The outlook counts records as if all cost the same.
-        let ahead =
-            if solver.costs.is_some() { [None; 2] } else { self.pace.outlook(&asked, &assignment, moves.count()) };
-        let mut drains = DrainView::of(&forecast, rebalance, ahead);
+        let ahead = if solver.record_cost_by_topic.is_some() {
+            [None; 2]
+        } else {
+            self.pace.outlook(&asked, &assignment, moves.count())
+        };
+        let mut drains = DrainView::from_forecast(&forecast, rebalance, ahead);
         drains.last = drains.last.and_then(index_of);
-        let pauses = self.pauses(question.assignor, moves.count());
-        let approximation_note =
-            self.why_approximate(question.assignor, solver.model()).map(|why| format!("approximate: {why}"));
+        let pauses = self.partition_pauses_for_switch(question.assignor, moves.count());
+        let approximation_note = self
+            .why_plan_is_approximate(question.assignor, solver.simulated_client_library())
+            .map(|why| format!("approximate: {why}"));
         let mut notes: Vec<String> = approximation_note.iter().cloned().chain(rate_plan_notes).collect();
         notes.extend(notes::assignor_caveats(question.assignor, &asked, &metrics, self.protocol));
-        notes.extend(pauses.map(Pauses::words));
+        notes.extend(pauses.map(Pauses::to_sentence));
         notes.extend(self.unknown_assignor().map(|own| {
             format!(
                 "the group's assignor {own} is unknown to lagtop; this is the plan if it used {}",
@@ -152,25 +166,36 @@ impl Basis {
             if_used: self.unknown_assignor().is_some(),
             notes,
             pauses,
-            fit: self.fit_for_client(question.assignor, client),
+            fit: self.assignor_support_in_library(question.assignor, client),
             hash_order: question.assignor.depends_on_hash_order(),
             moves: moves.count(),
             forced: moves.forced.len(),
-            assumptions: self.assumptions_of(question, &drains, &pools).into_iter().chain(cost_assumption).collect(),
+            assumptions: self
+                .plan_assumption_sentences(question, &drains, &pools)
+                .into_iter()
+                .chain(cost_assumption)
+                .collect(),
             members,
             metrics,
             drains,
             frontier,
         };
-        Ok(Answer { plan, owners, loads, drawbacks, partial: cure.partial, is_partial_gain_worthwhile })
+        Ok(Answer {
+            plan,
+            planned_owners: owners,
+            member_loads: loads,
+            drawbacks,
+            partial_recovery: cure.partial_recovery,
+            is_partial_recovery_worthwhile: is_partial_gain_worthwhile,
+        })
     }
 
     /// Whether the group can select `assignor` by configuration, needs a custom class for it, or cannot use it at all.
     pub fn fit(&self, assignor: Assignor) -> Fit {
-        self.fit_for_client(assignor, self.client())
+        self.assignor_support_in_library(assignor, self.client_library())
     }
 
-    fn fit_for_client(&self, assignor: Assignor, client: Client) -> Fit {
+    fn assignor_support_in_library(&self, assignor: Assignor, client: Client) -> Fit {
         match self.protocol {
             Some(protocol) if !assignor.protocols().contains(&protocol) => Fit::NotThisProtocol,
             None => Fit::NotThisProtocol,
@@ -181,7 +206,13 @@ impl Basis {
     }
 
     /// One row for each current member, followed by one for each member that the question adds.
-    fn members(&self, asked: &GroupInput, metrics: &Metrics, forecast: &Forecast, moves: &Moves) -> Vec<PlannedMember> {
+    fn planned_members(
+        &self,
+        asked: &GroupInput,
+        metrics: &Metrics,
+        forecast: &Forecast,
+        moves: &Moves,
+    ) -> Vec<PlannedMember> {
         let all = asked.members.iter().zip(&metrics.loads).zip(&forecast.members);
         let planned = all.map(|((member, load), drain)| PlannedMember {
             id: member.id.clone(),
@@ -229,7 +260,12 @@ impl Basis {
     }
 
     /// The assumptions behind a plan, as sentences for the user.
-    fn assumptions_of(&self, question: &Question, drains: &DrainView, pools: &[PoolGrowth]) -> Vec<String> {
+    fn plan_assumption_sentences(
+        &self,
+        question: &Question,
+        drains: &DrainView,
+        pools: &[SubscriptionScaleOut],
+    ) -> Vec<String> {
         let reset = if self.uncommitted.is_empty() { None } else { Some(self.reset.words().to_owned()) };
         let mut assumptions: Vec<String> = reset.into_iter().chain(self.assumptions.iter().cloned()).collect();
         if drains.group.assumed {
@@ -237,7 +273,8 @@ impl Basis {
             assumptions.push(format!("unmeasured members count as the median ({measured} of {of} measured)"));
         }
         if question.members > 0 {
-            let topics = pools.iter().map(PoolGrowth::label).reduce(|all, next| format!("{all}, or to {next}"));
+            let topics =
+                pools.iter().map(SubscriptionScaleOut::topics_label).reduce(|all, next| format!("{all}, or to {next}"));
             let topics = topics.as_deref().unwrap_or("the same topics as most members");
             assumptions.push(format!("new members subscribe to {topics}"));
         }
@@ -250,20 +287,22 @@ impl Basis {
 
 impl Solver<'_> {
     /// Notes for the user on results of a rate-based plan that may surprise, such as uneven partition counts.
-    fn rate_plan_notes(&self, solved: &Solution<'_>) -> Vec<String> {
+    fn notes_on_rate_based_plan(&self, solved: &Solution<'_>) -> Vec<String> {
         let mut rate_plan_notes = Vec::new();
-        if !self.limits.is_empty() {
-            let partitions = plural(self.limits.len(), "partition");
+        if !self.partition_speed_limits.is_empty() {
+            let partitions = plural(self.partition_speed_limits.len(), "partition");
             rate_plan_notes
                 .push(format!("no member would read {partitions} faster than now: each has a limit of its own"));
         }
-        if !solved.is_by_rate {
+        if !solved.is_planned_by_rates {
             return rate_plan_notes;
         }
-        if self.cure(solved).curable == Drain::Never || (solved.drain() == Drain::Never && solved.moves.count() == 0) {
+        if self.recovery_forecast(solved).drain_except_hot_partitions == Drain::Never
+            || (solved.group_drain_time() == Drain::Never && solved.moves.count() == 0)
+        {
             rate_plan_notes
                 .push("no assignment found that drains the lag; it grows most slowly under this one".to_owned());
-        } else if !self.has_headroom(solved) {
+        } else if !self.do_all_members_have_headroom(solved) {
             rate_plan_notes.push("a member has less than 5 % of its capacity to spare".to_owned());
         }
         let counts = || solved.assignment.members.iter().map(Vec::len);
@@ -275,15 +314,15 @@ impl Solver<'_> {
     }
 
     /// A sentence on what a plan for several topics assumes about the processing cost of each topic's records.
-    fn cost_assumption(&self, solved: &Solution<'_>) -> Option<String> {
+    fn topic_cost_assumption_sentence(&self, solved: &Solution<'_>) -> Option<String> {
         let topics = &self.basis.input.topics;
-        let read =
-            (0..topics.len()).filter(|topic| self.pace.written.get(*topic).is_some_and(|rates| !rates.is_empty()));
-        if read.clone().count() < 2 || solved.moves.count() == 0 || !self.basis.is_planned_by_rate() {
+        let read = (0..topics.len())
+            .filter(|topic| self.cost_weighted_rates.written.get(*topic).is_some_and(|rates| !rates.is_empty()));
+        if read.clone().count() < 2 || solved.moves.count() == 0 || !self.basis.can_plan_by_rates() {
             return None;
         }
-        let Some(costs) = &self.costs else {
-            let spread = if solved.is_by_rate { ", but each topic stays spread" } else { "" };
+        let Some(costs) = &self.record_cost_by_topic else {
+            let spread = if solved.is_planned_by_rates { ", but each topic stays spread" } else { "" };
             return Some(format!("records of all topics cost the same{spread}"));
         };
         let by_cost = |a: &usize, b: &usize| costs[*a].total_cmp(&costs[*b]);

@@ -4,47 +4,47 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use super::{Loads, basis};
+use super::{MemberLoads, basis};
 use crate::evidence::{PartitionLag, Reset};
 use crate::model::Name;
 use crate::view::{GroupView, PartitionView};
 
 /// The load at which a bar is cut off (3.0 is 300 %), so that a load of 100 % still fills a third of the width.
-const MAX_DRAWN_LOAD: f64 = 3.0;
+const MAX_DRAWN_LOAD_RATIO: f64 = 3.0;
 
 /// The quantity that the length of a member's bar shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Measure {
+pub(crate) enum BarQuantity {
     Load,
     Lag,
 }
 
 /// Whether a bar shows the current assignment or the planned one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Side {
+pub(crate) enum AssignmentSide {
     Current,
     Planned,
 }
 
 /// The part of a member's bar that stands for one partition.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct Segment<'a> {
+pub(crate) struct PartitionSegment<'a> {
     /// The letter that abbreviates the partition's topic. Empty if the group has one topic.
     pub topic_letter: &'a str,
     pub partition: i32,
     /// The partition's fraction of the bar's length, from 0 to 1.
-    pub share: f64,
+    pub fraction_of_bar: f64,
     /// The plan gives the partition to another member.
-    pub moves: bool,
+    pub is_moved_by_plan: bool,
 }
 
 /// A chart with one bar per group member, whose length is the member's load or lag. The bars of the current and the
 /// planned assignment share one scale.
 #[derive(Clone, Copy)]
-pub(crate) struct Bars<'a> {
+pub(crate) struct AssignmentBarChart<'a> {
     pub group: &'a GroupView,
     /// Whether the plan is drawn beside the current assignment.
-    pub has_plan: bool,
+    pub shows_plan: bool,
 }
 
 /// The letter that abbreviates a topic in partition labels, such as the `p` of payments in `p3`.
@@ -52,10 +52,10 @@ pub(crate) struct Bars<'a> {
 pub(crate) struct TopicLetter {
     pub topic: Name,
     pub letter: String,
-    backlog: u128,
+    backlog_records: u128,
 }
 
-impl Measure {
+impl BarQuantity {
     pub(crate) fn title(self) -> &'static str {
         match self {
             Self::Load => "Load",
@@ -64,53 +64,58 @@ impl Measure {
     }
 }
 
-impl Segment<'_> {
+impl PartitionSegment<'_> {
     /// The text on the segment, such as `3`, or `p3*` for partition 3 of payments if the plan moves it.
     pub(crate) fn label(&self) -> String {
-        format!("{}{}{}", self.topic_letter, self.partition, if self.moves { "*" } else { "" })
+        format!("{}{}{}", self.topic_letter, self.partition, if self.is_moved_by_plan { "*" } else { "" })
     }
 }
 
-impl<'a> Bars<'a> {
-    pub(crate) fn loads(self, side: Side) -> Option<&'a Loads> {
+impl<'a> AssignmentBarChart<'a> {
+    pub(crate) fn member_loads(self, side: AssignmentSide) -> Option<&'a MemberLoads> {
         match side {
-            Side::Current => Some(self.group.loads()),
-            Side::Planned if self.has_plan => self.group.planned_loads(),
-            Side::Planned => None,
+            AssignmentSide::Current => Some(self.group.current_member_loads()),
+            AssignmentSide::Planned if self.shows_plan => self.group.planned_loads(),
+            AssignmentSide::Planned => None,
         }
     }
 
     /// The highest load of any member under the current or the planned assignment. It is 0 if no load is known.
     pub(crate) fn highest_load(self) -> f64 {
-        let highest = [Side::Current, Side::Planned].into_iter().filter_map(|side| self.loads(side)?.highest());
-        highest.map(|(_, load)| load.ratio).fold(0.0, f64::max)
+        let highest = [AssignmentSide::Current, AssignmentSide::Planned]
+            .into_iter()
+            .filter_map(|side| self.member_loads(side)?.most_loaded_member());
+        highest.map(|(_, load)| load.produce_rate_over_capacity).fold(0.0, f64::max)
     }
 
     /// Chooses what the bar lengths show: load (produce rate ÷ capacity) if any member is overloaded, and otherwise
     /// lag. An overloaded member never catches up, whatever its lag.
-    pub(crate) fn measure(self) -> Measure {
-        if self.highest_load() > 1.0 { Measure::Load } else { Measure::Lag }
+    pub(crate) fn bar_quantity(self) -> BarQuantity {
+        if self.highest_load() > 1.0 { BarQuantity::Load } else { BarQuantity::Lag }
     }
 
     /// The load or lag at which a bar fills the whole width.
-    pub(crate) fn scale(self) -> f64 {
-        if self.measure() == Measure::Load {
-            return self.highest_load().min(MAX_DRAWN_LOAD);
+    pub(crate) fn value_at_full_width(self) -> f64 {
+        if self.bar_quantity() == BarQuantity::Load {
+            return self.highest_load().min(MAX_DRAWN_LOAD_RATIO);
         }
-        let planned = if self.has_plan { self.group.plan().map(|plan| &plan.metrics) } else { None };
+        let planned = if self.shows_plan { self.group.plan().map(|plan| &plan.metrics) } else { None };
         self.group.metrics.iter().chain(planned).map(|metrics| metrics.largest_lag).fold(1, u128::max) as f64
     }
 
-    /// The value that the bar of the member with index `member` shows: its load or its lag, as [`Self::measure`]
+    /// The value that the bar of the member with index `member` shows: its load or its lag, as [`Self::bar_quantity`]
     /// chooses.
-    pub(crate) fn value(self, member: usize, side: Side) -> f64 {
+    pub(crate) fn member_load_or_lag(self, member: usize, side: AssignmentSide) -> f64 {
         let group = self.group;
-        let value = match (self.measure(), side) {
-            (Measure::Load, _) => self.loads(side).and_then(|loads| loads.of(member)).map(|load| load.ratio),
-            (Measure::Lag, Side::Current) => {
+        let value = match (self.bar_quantity(), side) {
+            (BarQuantity::Load, _) => self
+                .member_loads(side)
+                .and_then(|loads| loads.load_of_member(member))
+                .map(|load| load.produce_rate_over_capacity),
+            (BarQuantity::Lag, AssignmentSide::Current) => {
                 group.metrics.as_ref().and_then(|metrics| metrics.loads.get(member)).map(|load| load.lag as f64)
             }
-            (Measure::Lag, Side::Planned) => {
+            (BarQuantity::Lag, AssignmentSide::Planned) => {
                 group.plan().and_then(|plan| plan.members.get(member)).map(|planned| planned.lag as f64)
             }
         };
@@ -118,37 +123,37 @@ impl<'a> Bars<'a> {
     }
 
     /// One segment for each of a member's partitions, sorted by topic and partition number.
-    pub(crate) fn segments(self, member: usize, side: Side) -> Vec<Segment<'a>> {
+    pub(crate) fn segments(self, member: usize, side: AssignmentSide) -> Vec<PartitionSegment<'a>> {
         let group = self.group;
         let indexes = match side {
-            Side::Current => {
+            AssignmentSide::Current => {
                 group.members.get(member).and_then(|member| member.partitions.as_deref()).unwrap_or_default()
             }
-            Side::Planned => group.planned_partitions(member),
+            AssignmentSide::Planned => group.planned_partitions(member),
         };
-        let measure = self.measure();
+        let measure = self.bar_quantity();
         let weight = |partition: &PartitionView| match measure {
-            Measure::Load => partition.rates.written.map_or(0.0, |rate| rate.per_second.max(0.0)),
-            Measure::Lag => assumed_lag(group, partition) as f64,
+            BarQuantity::Load => partition.rates.written.map_or(0.0, |rate| rate.per_second.max(0.0)),
+            BarQuantity::Lag => assumed_lag(group, partition) as f64,
         };
         let partitions = indexes.iter().filter_map(|index| Some((*index, group.partitions.get(*index)?)));
         let total: f64 = partitions.clone().map(|(_, partition)| weight(partition)).sum();
         let letters = group.topic_letters();
-        let segment = |(index, partition): (usize, &PartitionView)| Segment {
+        let segment = |(index, partition): (usize, &PartitionView)| PartitionSegment {
             topic_letter: letters
                 .binary_search_by(|letter| letter.topic.cmp(&partition.topic))
                 .map_or("", |topic| &letters[topic].letter),
             partition: partition.partition,
-            share: if total > 0.0 { weight(partition) / total } else { 0.0 },
-            moves: self.has_plan && group.planned_owner(index) != partition.owner,
+            fraction_of_bar: if total > 0.0 { weight(partition) / total } else { 0.0 },
+            is_moved_by_plan: self.shows_plan && group.planned_owner(index) != partition.owner,
         };
         partitions.map(segment).collect()
     }
 
     /// The topics with their letters, largest backlog first, because a narrow legend has room for only some topics.
-    pub(crate) fn legend(self) -> Vec<&'a TopicLetter> {
+    pub(crate) fn topics_for_legend(self) -> Vec<&'a TopicLetter> {
         let mut topics: Vec<&TopicLetter> = self.group.topic_letters().iter().collect();
-        topics.sort_by_key(|topic| Reverse(topic.backlog));
+        topics.sort_by_key(|topic| Reverse(topic.backlog_records));
         topics
     }
 }
@@ -156,7 +161,11 @@ impl<'a> Bars<'a> {
 /// The lag that plans count for a partition, in records. Without a commit, it depends on `auto.offset.reset`.
 fn assumed_lag(group: &GroupView, partition: &PartitionView) -> u64 {
     match partition.lag {
-        PartitionLag::NoCommit { held } if group.lazy_plan.start.reset() == Reset::Earliest => held.unwrap_or(0),
+        PartitionLag::NoCommit { held }
+            if group.lazy_plan.start_without_commit.auto_offset_reset() == Reset::Earliest =>
+        {
+            held.unwrap_or(0)
+        }
         lag => basis::lag_for_planning(&lag),
     }
 }
@@ -173,7 +182,7 @@ pub(super) fn topic_letters(partitions: &[PartitionView]) -> Box<[TopicLetter]> 
             Some(initial) if initials.len() == topics.len() => initial.to_string(),
             _ => letters_for_index(index),
         },
-        backlog: rows
+        backlog_records: rows
             .iter()
             .filter(|row| !row.rates.in_flight)
             .filter_map(|row| row.lag.records())

@@ -6,12 +6,13 @@ use std::sync::{Arc, OnceLock};
 
 use super::bars::{self, TopicLetter};
 use super::forecast::load::DrainRange;
-use super::options::review::RatedReview;
+use super::options::review::SearchResultWithForecasts;
 use super::{
-    Answer, Basis, Drawbacks, Held, Loads, Options, PartialRecovery, PlanView, Question, StablePlanInputs, Way,
+    Answer, Basis, Drawbacks, MemberLoads, OptionSearchResult, Options, PartialRecovery, PlanView, Question,
+    StablePlanInputs, Way,
 };
 use crate::assign::Assignor;
-use crate::evidence::{Drain, NoDrain, Start};
+use crate::evidence::{Drain, NoDrain, StartPosition};
 use crate::model::Name;
 use crate::view::{GroupView, MemberView, PartitionView};
 
@@ -20,16 +21,16 @@ use crate::view::{GroupView, MemberView, PartitionView};
 pub struct LazyPlan {
     pub(crate) question: Question,
     /// The offset at which the group is assumed to start in partitions without a commit.
-    pub(crate) start: Start,
+    pub(crate) start_without_commit: StartPosition,
     origin: PlanOrigin,
     /// The rates and backlogs that plans are made from. They are kept across polls so that the plan stays stable.
-    figures: Option<StablePlanInputs>,
+    plan_inputs: Option<StablePlanInputs>,
     /// The changes that could reduce the group's lag, each with its forecast. Computed on first use.
-    review: OnceLock<Option<Arc<RatedReview>>>,
-    computed: OnceLock<Option<Box<MappedPlan>>>,
-    way: OnceLock<Option<Box<Way>>>,
+    options_with_forecasts: OnceLock<Option<Arc<SearchResultWithForecasts>>>,
+    cached_plan: OnceLock<Option<Box<PlanWithPartitionOwners>>>,
+    closest_built_in_assignor: OnceLock<Option<Box<Way>>>,
     /// The load of each member under the current assignment.
-    loads: OnceLock<Box<Loads>>,
+    current_member_loads: OnceLock<Box<MemberLoads>>,
     topic_letters: OnceLock<Box<[TopicLetter]>>,
 }
 
@@ -44,19 +45,19 @@ pub(super) enum PlanOrigin {
 
 /// A plan, with its owners mapped to the partition rows of a [`GroupView`].
 #[derive(Debug, Clone)]
-struct MappedPlan {
+struct PlanWithPartitionOwners {
     plan: PlanView,
     /// The planned owner of each partition, in the order of [`GroupView::partitions`].
-    owners: Vec<Option<usize>>,
+    owner_by_partition: Vec<Option<usize>>,
     /// The partition indexes of each member. Computed only when the plan is drawn.
-    partitions: OnceLock<Vec<Vec<usize>>>,
-    loads: Loads,
+    partition_indexes_by_member: OnceLock<Vec<Vec<usize>>>,
+    member_loads: MemberLoads,
     drawbacks: Drawbacks,
-    partial: Option<PartialRecovery>,
-    is_partial_gain_worthwhile: bool,
+    partial_recovery: Option<PartialRecovery>,
+    is_partial_recovery_worthwhile: bool,
 }
 
-impl MappedPlan {
+impl PlanWithPartitionOwners {
     fn new(answer: Answer, partitions: &[PartitionView]) -> Box<Self> {
         // The basis has the topics in the same order as the partitions.
         let topics = partitions.chunk_by(|a, b| a.topic == b.topic).enumerate();
@@ -64,12 +65,12 @@ impl MappedPlan {
         let owners = owners.map(|(topic, partition)| answer.owner(topic, partition)).collect();
         Box::new(Self {
             plan: answer.plan,
-            owners,
-            partitions: OnceLock::new(),
-            loads: answer.loads.into_iter().collect(),
+            owner_by_partition: owners,
+            partition_indexes_by_member: OnceLock::new(),
+            member_loads: answer.member_loads.into_iter().collect(),
             drawbacks: answer.drawbacks,
-            partial: answer.partial,
-            is_partial_gain_worthwhile: answer.is_partial_gain_worthwhile,
+            partial_recovery: answer.partial_recovery,
+            is_partial_recovery_worthwhile: answer.is_partial_recovery_worthwhile,
         })
     }
 }
@@ -90,44 +91,62 @@ impl LazyPlan {
     /// Returns a copy that holds the already computed plan in `answer`. `partitions` are the group's partitions, and
     /// `origin` says who asked for the plan.
     pub(super) fn with_answer(&self, answer: Answer, partitions: &[PartitionView], origin: PlanOrigin) -> Self {
-        let (question, computed) = (answer.plan.question.clone(), Some(MappedPlan::new(answer, partitions)).into());
-        let (start, figures, review) = (self.start, self.figures.clone(), self.review.clone());
-        Self { question, start, origin, figures, review, computed, ..Self::default() }
+        let (question, computed) =
+            (answer.plan.question.clone(), Some(PlanWithPartitionOwners::new(answer, partitions)).into());
+        let (start, figures, review) =
+            (self.start_without_commit, self.plan_inputs.clone(), self.options_with_forecasts.clone());
+        Self {
+            question,
+            start_without_commit: start,
+            origin,
+            plan_inputs: figures,
+            options_with_forecasts: review,
+            cached_plan: computed,
+            ..Self::default()
+        }
     }
 
     /// Sets the rates and backlogs that plans are made from, and discards all results computed from the previous ones.
-    pub(super) fn set_figures(&mut self, figures: StablePlanInputs) {
-        self.forget();
-        self.figures = Some(figures);
+    pub(super) fn set_plan_inputs(&mut self, figures: StablePlanInputs) {
+        self.clear_cached_results();
+        self.plan_inputs = Some(figures);
     }
 
     /// Discards the cached plan. Call this after the group's members, lags or rates have changed.
-    pub(crate) fn forget(&mut self) {
-        (self.review, self.computed, self.way, self.loads, self.topic_letters) = Default::default();
+    pub(crate) fn clear_cached_results(&mut self) {
+        (
+            self.options_with_forecasts,
+            self.cached_plan,
+            self.closest_built_in_assignor,
+            self.current_member_loads,
+            self.topic_letters,
+        ) = Default::default();
     }
 
-    fn held(&self, basis: &Basis) -> Option<&Held> {
-        Some(&self.review(basis)?.held)
+    fn option_search(&self, basis: &Basis) -> Option<&OptionSearchResult> {
+        Some(&self.options_with_forecasts(basis)?.search_result)
     }
 
-    fn review(&self, basis: &Basis) -> Option<&RatedReview> {
-        self.review.get_or_init(|| Some(self.figures.as_ref()?.review(basis))).as_deref()
+    fn options_with_forecasts(&self, basis: &Basis) -> Option<&SearchResultWithForecasts> {
+        self.options_with_forecasts
+            .get_or_init(|| Some(self.plan_inputs.as_ref()?.options_with_forecasts(basis)))
+            .as_deref()
     }
 
-    fn compute(&self, group: &GroupView) -> Option<Box<MappedPlan>> {
+    fn compute(&self, group: &GroupView) -> Option<Box<PlanWithPartitionOwners>> {
         let mut whole = Cow::Borrowed(group);
         if group.packed.is_some() {
             whole.to_mut().unpack();
         }
         let basis = whole.basis.as_ref().filter(|basis| !basis.current().is_empty())?;
         let answer = basis
-            .answer_with_cached_review(
+            .answer_reusing_cached_plans(
                 &whole.question_without_stalled_members(&self.question),
-                self.held(basis),
-                whole.client(),
+                self.option_search(basis),
+                whole.client_library(),
             )
             .ok()?;
-        Some(MappedPlan::new(answer, &group.partitions))
+        Some(PlanWithPartitionOwners::new(answer, &group.partitions))
     }
 }
 
@@ -137,14 +156,14 @@ impl From<PlanView> for LazyPlan {
         let question = plan.question.clone();
         Self {
             question,
-            computed: Some(Box::new(MappedPlan {
+            cached_plan: Some(Box::new(PlanWithPartitionOwners {
                 plan,
-                owners: Vec::new(),
-                partitions: OnceLock::new(),
-                loads: Loads::default(),
+                owner_by_partition: Vec::new(),
+                partition_indexes_by_member: OnceLock::new(),
+                member_loads: MemberLoads::default(),
                 drawbacks: Drawbacks::default(),
-                partial: None,
-                is_partial_gain_worthwhile: false,
+                partial_recovery: None,
+                is_partial_recovery_worthwhile: false,
             }))
             .into(),
             ..Self::default()
@@ -155,7 +174,7 @@ impl From<PlanView> for LazyPlan {
 impl GroupView {
     /// The input for the group's plans. A group that is stored in compact ("packed") form has none, so a copy of that
     /// group is unpacked first.
-    pub(crate) fn basis_even_if_packed(&self) -> Option<Arc<Basis>> {
+    pub(crate) fn plan_basis_unpacking_if_needed(&self) -> Option<Arc<Basis>> {
         if self.packed.is_none() {
             return self.basis.clone();
         }
@@ -169,14 +188,14 @@ impl GroupView {
     pub(crate) fn drain_at_present_rates(&self) -> Drain {
         match self.drains.unwrap_or_default().group.drain {
             shown @ Drain::None(NoDrain::Uncertain) => {
-                self.basis_even_if_packed().map_or(shown, |basis| basis.now().drains.group.drain)
+                self.plan_basis_unpacking_if_needed().map_or(shown, |basis| basis.now().drains.group.drain)
             }
             shown => shown,
         }
     }
 
-    fn mapped_plan(&self) -> Option<&MappedPlan> {
-        self.lazy_plan.computed.get_or_init(|| self.lazy_plan.compute(self)).as_deref()
+    fn plan_with_partition_owners(&self) -> Option<&PlanWithPartitionOwners> {
+        self.lazy_plan.cached_plan.get_or_init(|| self.lazy_plan.compute(self)).as_deref()
     }
 
     /// Returns a copy of `question` that excludes stalled members from a lag-balanced plan. A member is stalled if it
@@ -198,52 +217,54 @@ impl GroupView {
     /// The planned assignment, for comparison with the current one. `None` while nothing is assigned (during a
     /// rebalance, or without topics), for groups that assign no partitions, and if the owners are unknown.
     pub fn plan(&self) -> Option<&PlanView> {
-        self.mapped_plan().map(|mapped_plan| &mapped_plan.plan)
+        self.plan_with_partition_owners().map(|mapped_plan| &mapped_plan.plan)
     }
 
     /// The load (produce rate ÷ capacity) of each member under the current assignment.
-    pub(crate) fn loads(&self) -> &Loads {
-        self.lazy_plan
-            .loads
-            .get_or_init(|| Box::new(self.basis_even_if_packed().map(|basis| basis.loads()).unwrap_or_default()))
+    pub(crate) fn current_member_loads(&self) -> &MemberLoads {
+        self.lazy_plan.current_member_loads.get_or_init(|| {
+            Box::new(
+                self.plan_basis_unpacking_if_needed().map(|basis| basis.current_member_loads()).unwrap_or_default(),
+            )
+        })
     }
 
     /// The load of each member under the plan, in the order of [`PlanView::members`].
-    pub(crate) fn planned_loads(&self) -> Option<&Loads> {
-        self.mapped_plan().map(|mapped_plan| &mapped_plan.loads)
+    pub(crate) fn planned_loads(&self) -> Option<&MemberLoads> {
+        self.plan_with_partition_owners().map(|mapped_plan| &mapped_plan.member_loads)
     }
 
     /// Which late partitions catch up under the plan, if only some of them do.
     pub(crate) fn planned_partial_recovery(&self) -> Option<&PartialRecovery> {
-        self.mapped_plan()?.partial.as_ref()
+        self.plan_with_partition_owners()?.partial_recovery.as_ref()
     }
 
     /// Whether the plan is worth a rebalance for the partitions that catch up, although others stay behind.
-    pub(crate) fn is_partial_gain_worthwhile(&self) -> bool {
-        self.mapped_plan().is_some_and(|mapped_plan| mapped_plan.is_partial_gain_worthwhile)
+    pub(crate) fn is_partial_recovery_worthwhile(&self) -> bool {
+        self.plan_with_partition_owners().is_some_and(|mapped_plan| mapped_plan.is_partial_recovery_worthwhile)
     }
 
     /// Sentences on the plan's lasting disadvantages, such as reads across racks.
     pub(crate) fn plan_drawbacks(&self) -> Vec<String> {
-        self.mapped_plan()
-            .map(|mapped_plan| mapped_plan.drawbacks.sentences(&|id| self.name_by_id(id)))
+        self.plan_with_partition_owners()
+            .map(|mapped_plan| mapped_plan.drawbacks.sentences(&|id| self.member_name_by_id(id)))
             .unwrap_or_default()
     }
 
     /// The display name of the member with this id, or the id itself if the group has no such member.
-    pub(crate) fn name_by_id(&self, id: &Name) -> Name {
+    pub(crate) fn member_name_by_id(&self, id: &Name) -> Name {
         self.members.iter().find(|member| member.id == *id).map_or_else(|| id.clone(), MemberView::name)
     }
 
     /// The cached result of the search for changes that reduce the lag: candidate assignments and the recommended
     /// change. `None` unless the group has a backlog and known rates.
-    pub(crate) fn held(&self) -> Option<&Held> {
-        self.lazy_plan.held(self.basis.as_ref()?)
+    pub(crate) fn cached_option_search(&self) -> Option<&OptionSearchResult> {
+        self.lazy_plan.option_search(self.basis.as_ref()?)
     }
 
     /// The changes that could reduce the group's lag, each with its forecast, from the cached search.
-    pub(crate) fn reviewed_options(&self) -> Option<Options> {
-        Some(self.lazy_plan.review(self.basis.as_ref()?)?.options.clone())
+    pub(crate) fn options_with_forecasts(&self) -> Option<Options> {
+        Some(self.lazy_plan.options_with_forecasts(self.basis.as_ref()?)?.options.clone())
     }
 
     /// Whether the user asked for the plan, with a what-if question or `--plan-assignor`.
@@ -257,10 +278,10 @@ impl GroupView {
 
     /// The partitions that the plan gives a member, as indexes into [`Self::partitions`].
     pub(crate) fn planned_partitions(&self, member: usize) -> &[usize] {
-        let Some(mapped_plan) = self.mapped_plan() else { return &[] };
-        let by_member = mapped_plan.partitions.get_or_init(|| {
+        let Some(mapped_plan) = self.plan_with_partition_owners() else { return &[] };
+        let by_member = mapped_plan.partition_indexes_by_member.get_or_init(|| {
             let mut by_member = vec![Vec::new(); mapped_plan.plan.members.len()];
-            for (index, owner) in mapped_plan.owners.iter().enumerate() {
+            for (index, owner) in mapped_plan.owner_by_partition.iter().enumerate() {
                 if let Some(partitions) = owner.and_then(|owner| by_member.get_mut(owner)) {
                     partitions.push(index);
                 }
@@ -271,8 +292,8 @@ impl GroupView {
     }
 
     /// Computes and caches all data for the assignment bar chart in advance, so that drawing the chart is fast.
-    pub(crate) fn prepare_bars(&self) {
-        self.loads();
+    pub(crate) fn precompute_bar_chart(&self) {
+        self.current_member_loads();
         self.topic_letters();
         self.planned_partitions(0);
     }
@@ -290,13 +311,16 @@ impl GroupView {
     /// The built-in assignor that produces the planned assignment or comes closest to it. `None` if no built-in
     /// assignor beats the current assignment.
     pub fn way(&self) -> Option<&Way> {
-        self.lazy_plan.way.get_or_init(|| self.basis.as_ref()?.way(self.plan()?).map(Box::new)).as_deref()
+        self.lazy_plan
+            .closest_built_in_assignor
+            .get_or_init(|| self.basis.as_ref()?.way(self.plan()?).map(Box::new))
+            .as_deref()
     }
 
     /// The owner under the plan of the partition at `index` in [`Self::partitions`], as an index into
     /// [`PlanView::members`].
     pub fn planned_owner(&self, index: usize) -> Option<usize> {
-        *self.mapped_plan()?.owners.get(index)?
+        *self.plan_with_partition_owners()?.owner_by_partition.get(index)?
     }
 }
 

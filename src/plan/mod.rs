@@ -46,25 +46,25 @@ use crate::model::Name;
 use forecast::{Forecast, Pace};
 
 pub use answer::{Answer, Answered};
-pub(crate) use bars::{Bars, Measure, Segment, Side};
+pub(crate) use bars::{AssignmentBarChart, AssignmentSide, BarQuantity, PartitionSegment};
 pub(crate) use basis::holding::StablePlanInputs;
 pub use basis::{Facts, rounded};
 pub(crate) use forecast::drawbacks::Drawbacks;
-pub(crate) use forecast::load::{Loads, MemberLoad};
+pub(crate) use forecast::load::{MemberLoad, MemberLoads};
 pub(crate) use forecast::outlook::AHEAD;
 pub(crate) use forecast::promise::MissedForecast;
 pub use lazy::LazyPlan;
 #[cfg(test)]
-pub(crate) use options::change::Obstacle;
+pub(crate) use options::change::ChangeObstacle;
 pub(crate) use options::change::PlannedChange;
-pub(crate) use options::cure::{Fate, Limit, PartialRecovery};
+pub(crate) use options::cure::{LagGrowthCause, PartialRecovery, RemainingLagForecast};
 pub use options::needed::Needed;
-pub(crate) use options::pools::PoolGrowth;
-pub(crate) use options::review::{Held, Terms};
-pub(crate) use options::slow_member::{CapacityErrors, SlowMember};
-pub(crate) use options::{Options, Outcome, PlanOption, is_worthwhile};
+pub(crate) use options::pools::SubscriptionScaleOut;
+pub(crate) use options::review::{OptionRatingSettings, OptionSearchResult};
+pub(crate) use options::slow_member::{CapacityErrorMargins, SlowMember};
+pub(crate) use options::{Options, Outcome, PlanOption, is_gain_worth_a_rebalance};
 pub(crate) use view::{Fit, MemberChange, PlanView, PlannedMember, Way};
-pub(crate) use what_if::recommending;
+pub(crate) use what_if::view_with_recommended_plan;
 pub use what_if::what_if;
 
 /// The input of a plan: a group's members, subscriptions, assignment, lags and rates at one moment.
@@ -131,7 +131,7 @@ impl Basis {
 
     /// Applies a known `auto.offset.reset` to the partitions without a commit. Also re-enables a forecast that was
     /// withheld only because that setting was unknown.
-    pub(crate) fn starting_at(self, reset: Reset) -> Self {
+    pub(crate) fn with_known_offset_reset(self, reset: Reset) -> Self {
         let mut basis = self.with_reset(reset);
         // Nothing shows how many records have arrived since a consumer began at the end of such a partition.
         let has_unknown_lag = |(partition, _): &(TopicPartition, u64)| basis.pace.written(*partition) > Some(0.0);
@@ -148,23 +148,23 @@ impl Basis {
     }
 
     /// The group's assignor, if lagtop knows it.
-    pub(crate) fn own_assignor(&self) -> Option<Assignor> {
+    pub(crate) fn current_assignor(&self) -> Option<Assignor> {
         Assignor::of_group(self.protocol?, self.assignor.as_ref()?.raw())
     }
 
     /// The client library and framework of the group's consumers, as far as the member ids reveal them.
-    pub(crate) fn stack(&self) -> Stack {
+    pub(crate) fn library_and_framework(&self) -> Stack {
         Stack::of_group(self.input.members.iter().map(|member| &member.id), self.assignor.as_ref())
     }
 
-    pub(crate) fn client(&self) -> Client {
-        self.stack().client
+    pub(crate) fn client_library(&self) -> Client {
+        self.library_and_framework().client
     }
 
     /// Chooses the client library whose assignor implementations lagtop simulates for this group. `assumed` is the
     /// library that the group seems to use, which is checked against the current assignment.
-    pub(crate) fn model(&self, assumed: Client) -> ClientModel {
-        match self.own_assignor() {
+    pub(crate) fn client_library_to_simulate(&self, assumed: Client) -> ClientModel {
+        match self.current_assignor() {
             Some(own) if own.is_built_in() && self.protocol == Some(Protocol::Classic) => {
                 ClientModel::of(assumed, own, &self.input)
             }
@@ -174,18 +174,24 @@ impl Basis {
 
     /// Fills in an unknown client library in `stack` with the library that the current assignment points to. A known
     /// library is left as it is.
-    pub(crate) fn with_revealed_client(&self, stack: Stack) -> Stack {
+    pub(crate) fn infer_library_if_unknown(&self, stack: Stack) -> Stack {
         if stack.client != Client::Unknown {
             return stack;
         }
-        self.model(stack.client).revealed_client().map_or(stack, Stack::plain)
+        self.client_library_to_simulate(stack.client).revealed_client().map_or(stack, Stack::plain)
     }
 
     /// The group's client library, assignor and kind of membership, which decide the instructions for switching
     /// assignors.
-    pub(crate) fn setup(&self, Stack { client, runtime }: Stack) -> Setup {
+    pub(crate) fn consumer_setup(&self, Stack { client, runtime }: Stack) -> Setup {
         let has_static_members = self.input.members.iter().any(|member| member.instance_id.is_some());
-        Setup { client, runtime, assignor: self.own_assignor(), has_static_members, topics: self.input.topics.len() }
+        Setup {
+            client,
+            runtime,
+            assignor: self.current_assignor(),
+            has_static_members,
+            topics: self.input.topics.len(),
+        }
     }
 
     /// Whether the consumers have stopped or stalled, which no other assignment would fix.
@@ -225,7 +231,7 @@ impl Question {
 }
 
 impl DrainView {
-    fn of(forecast: &Forecast, rebalance: Option<Duration>, ahead: [Option<Outlook>; 2]) -> Self {
+    fn from_forecast(forecast: &Forecast, rebalance: Option<Duration>, ahead: [Option<Outlook>; 2]) -> Self {
         let Forecast { group, last, measured, members, .. } = forecast;
         Self { group: *group, last: *last, measured: *measured, of: members.len(), rebalance, ahead }
     }

@@ -7,7 +7,7 @@ use crate::assign::{Assignor, GroupInput, Protocol};
 
 impl Basis {
     /// Why the group's client library may assign differently than lagtop predicts, as a sentence for the user.
-    pub(super) fn why_approximate(&self, assignor: Assignor, model: ClientModel) -> Option<String> {
+    pub(super) fn why_plan_is_approximate(&self, assignor: Assignor, model: ClientModel) -> Option<String> {
         if self.protocol != Some(Protocol::Classic)
             || !assignor.is_built_in()
             || assignor.protocols() != [Protocol::Classic]
@@ -20,7 +20,7 @@ impl Basis {
                 model.client.name()
             ));
         }
-        let own = self.own_assignor()?;
+        let own = self.current_assignor()?;
         (!model.fits).then(|| format!("no known client's {own} gives the group's current assignment"))
     }
 }

@@ -103,7 +103,7 @@ pub struct Way {
 impl PlannedMember {
     /// Whether the plan leaves this member unaffected: it stays, no partition with a backlog moves to or from it, and
     /// it is caught up before and after. `now` is the member's forecast under the current assignment.
-    pub(crate) fn is_bystander(&self, now: MemberForecast) -> bool {
+    pub(crate) fn is_unaffected_by_plan(&self, now: MemberForecast) -> bool {
         self.presence == MemberChange::Stays && !self.moves_backlog && [now.drain, self.drain.drain] == [Drain::Done; 2]
     }
 }
@@ -111,7 +111,7 @@ impl PlannedMember {
 impl PlanView {
     /// How many members the plan table collapses into one summary row. `bystanders` is the number of members that the
     /// plan does not affect. They are collapsed if there are at least 6 and some other member is affected.
-    pub(crate) fn folded(&self, bystanders: usize) -> usize {
+    pub(crate) fn collapsed_member_count(&self, bystanders: usize) -> usize {
         if (6..self.members.len()).contains(&bystanders) { bystanders } else { 0 }
     }
 }

@@ -10,21 +10,21 @@ use crate::view::{GroupView, MemberView};
 /// # Errors
 /// If the question makes no sense for this group.
 pub fn what_if(group: &GroupView, question: &Question) -> Result<GroupView, QuestionError> {
-    with_plan(group, question, PlanOrigin::Asked)
+    view_with_plan(group, question, PlanOrigin::Asked)
 }
 
 /// Returns the group's view with the plan for `question`, marked as lagtop's recommendation and not as a user's
 /// request. `None` if the question makes no sense for this group.
-pub(crate) fn recommending(group: &GroupView, question: &Question) -> Option<GroupView> {
-    with_plan(group, question, PlanOrigin::Recommended).ok()
+pub(crate) fn view_with_recommended_plan(group: &GroupView, question: &Question) -> Option<GroupView> {
+    view_with_plan(group, question, PlanOrigin::Recommended).ok()
 }
 
-fn with_plan(group: &GroupView, question: &Question, origin: PlanOrigin) -> Result<GroupView, QuestionError> {
+fn view_with_plan(group: &GroupView, question: &Question, origin: PlanOrigin) -> Result<GroupView, QuestionError> {
     let Some(basis) = &group.basis else { return Ok(group.clone()) };
-    let mut answer = basis.answer_with_cached_review(
+    let mut answer = basis.answer_reusing_cached_plans(
         &group.question_without_stalled_members(question),
-        group.held(),
-        group.client(),
+        group.cached_option_search(),
+        group.client_library(),
     )?;
     answer.plan.question = question.clone();
     // The advice is about the group as it is, without the question.

@@ -13,7 +13,7 @@ use crate::recording::{EncodedFrame, Encoder, Piece, Recorder, Status, Target, m
 /// answered. With the latter, a reader need not judge the polls before that.
 pub(super) fn attachments(monitor: &Monitor) -> impl Iterator<Item = io::Result<EncodedFrame>> {
     let learned = monitor.saved_state().map(|state| EncodedFrame::attachment(Attachment::Learned, &state));
-    learned.into_iter().chain([EncodedFrame::attachment(Attachment::Limits, &monitor.limits())])
+    learned.into_iter().chain([EncodedFrame::attachment(Attachment::Limits, &monitor.thresholds_for_recording())])
 }
 
 /// The time between two attempts to open the file. It is also how long the first waits for the cluster's id.

@@ -92,13 +92,13 @@ impl<'a> Shortcut<'a> {
 
         let (view, blocks) = (cursor.monitor.view(), [self.stretch, tape.block_at(self.moment)]);
         let [mut state, at_moment] = blocks.map(|number| self.saved(number, &view));
-        state
-            .groups
-            .retain(|id, it| view.group(id).is_some() && (it.affects_limit() || sightings.came_back.contains(id)));
+        state.groups.retain(|id, it| {
+            view.group(id).is_some() && (it.affects_time_lag_limit() || sightings.came_back.contains(id))
+        });
         let unfinished = view.groups.iter().filter_map(|group| {
             let saved = state.groups.get(&group.id);
             let latest = saved.map(|saved| at_moment.groups.get(&group.id).unwrap_or(saved));
-            if delays.contains(&group.id) && !latest.is_some_and(SavedGroup::affects_limit) {
+            if delays.contains(&group.id) && !latest.is_some_and(SavedGroup::affects_time_lag_limit) {
                 return None;
             }
             let must_learn = saved.is_none() && sightings.came_back.contains(&group.id);
@@ -107,9 +107,9 @@ impl<'a> Shortcut<'a> {
             Some((group.id.clone(), needed_from.into_iter().flatten().min()?))
         });
         let unfinished = unfinished.collect();
-        cursor.monitor.restart_groups(state);
+        cursor.monitor.restart_groups_from_saved_state(state);
         if let Some(at) = self.beginning(blocks[1]) {
-            cursor.monitor.adopt_at(at, at_moment);
+            cursor.monitor.schedule_saved_state(at, at_moment);
         }
         cursor.settled_at = Some(cursor.at().plus(STRETCH).min(self.moment));
         (cursor, unfinished)
@@ -148,7 +148,7 @@ impl<'a> Shortcut<'a> {
         // A recorder that began later than the tape may not have seen the waits of a group.
         let has_seen_all = block.is_some_and(|block| block.started == self.tape.started());
         let mut groups = saved.unwrap_or_default().groups;
-        groups.retain(|_, it| has_seen_all || it.affects_limit());
+        groups.retain(|_, it| has_seen_all || it.affects_time_lag_limit());
         SavedState { cluster_id: view.cluster.id.clone(), groups }
     }
 }

@@ -38,7 +38,7 @@ impl Query<'_> {
 
     /// Leaves out most of a distant past of more than `small` bytes.
     fn run_leaving_out(&self, small: u64) -> Found {
-        let blank = self.monitor.clone().packing();
+        let blank = self.monitor.clone().with_packed_groups();
         let mut on_their_own = self.is_selected.and_then(|it| OnTheirOwn::at(self.moments, self.tape, &blank, it));
         let mut others = BTreeSet::new();
         let adjust = &mut |frame: &mut Frame| {

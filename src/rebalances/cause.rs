@@ -83,7 +83,7 @@ impl CauseKind {
 
     /// Merges another cause into this one if both describe the same event, by adding up their member counts. Returns
     /// whether the causes were merged.
-    pub(super) fn merge(&mut self, other: &Self) -> bool {
+    pub(super) fn merge_if_same_event(&mut self, other: &Self) -> bool {
         match (self, other) {
             (Self::Joined { members, .. }, Self::Joined { members: more, .. })
             | (Self::Left { members, .. }, Self::Left { members: more, .. }) => {
@@ -105,7 +105,7 @@ impl CauseKind {
 impl Cause {
     /// A copy of the cause whose member prints as a short display name, without client id or host. The closure `name`
     /// supplies that name.
-    pub(crate) fn renamed(&self, name: impl FnOnce(&MemberIdentity) -> Name) -> Self {
+    pub(crate) fn with_member_display_name(&self, name: impl FnOnce(&MemberIdentity) -> Name) -> Self {
         let mut cause = self.clone();
         if let CauseKind::Joined { first: who, .. }
         | CauseKind::Left { first: who, .. }
@@ -128,11 +128,11 @@ impl fmt::Display for Cause {
         let and_more = |members: usize| and_more(members.saturating_sub(1));
         match &self.kind {
             CauseKind::Joined { first, members } => write!(f, "{first}{} joined", and_more(*members)),
-            CauseKind::Left { first, members: 1, why } if why.missed_rebalance() => {
+            CauseKind::Left { first, members: 1, why } if why.was_evicted_at_rebalance_timeout() => {
                 write!(f, "{first} was removed at the rebalance timeout")
             }
             CauseKind::Left { first, members: 1, why } => write!(f, "{first} left ({why})"),
-            CauseKind::Left { first, members, why } if why.missed_rebalance() => {
+            CauseKind::Left { first, members, why } if why.was_evicted_at_rebalance_timeout() => {
                 write!(f, "{first}{} were removed at the rebalance timeout", and_more(*members))
             }
             CauseKind::Left { first, members, .. } => write!(f, "{first}{} left", and_more(*members)),
@@ -234,9 +234,9 @@ impl DepartureCause {
 
 /// The longest time from a member's last commit to the record of its clean departure. `close()` commits, but a classic
 /// group writes its record only after the other members have joined again, which takes a heartbeat (3 s) and a sync.
-pub(super) const MAX_CLEAN_DEPARTURE_DELAY: Duration = Duration::from_secs(10);
+pub(super) const MAX_COMMIT_TO_CLEAN_LEAVE_TIME: Duration = Duration::from_secs(10);
 /// The longest time from the commit in `close()` until the coordinator removes the member.
-const MAX_CLOSE_DURATION: Duration = Duration::from_secs(2);
+const MAX_CONSUMER_CLOSE_DURATION: Duration = Duration::from_secs(2);
 /// The slack that is added to a timeout when it is compared with the time from a member's last commit to its departure.
 /// The Java client commits only every 5 s (`auto.commit.interval.ms`), and the departure is recorded only after the
 /// other members have joined again.
@@ -263,7 +263,7 @@ impl From<Wall> for DepartureTime {
 impl DepartureEvidence {
     /// Collects the evidence for why a member left. `was_away` is true for a static member that had left temporarily
     /// (member epoch −2). If no record has the session timeout, the brokers' default for this kind of group is used.
-    pub(super) fn of(
+    pub(super) fn from_departure(
         departure: &Departure,
         left: DepartureTime,
         partition_count: Option<usize>,
@@ -288,13 +288,13 @@ impl DepartureEvidence {
 
     /// Records that a member with the same client id and host joined the group. `after` is the time from the departure
     /// to that join.
-    pub(super) fn record_return(&mut self, after: Duration) {
+    pub(super) fn record_rejoin(&mut self, after: Duration) {
         self.back_after = Some(after);
         self.update_cause();
     }
 
     /// Records that the next owner of one of the departed member's partitions committed a higher offset.
-    pub(super) fn record_successor_progress(&mut self) {
+    pub(super) fn record_commit_by_next_owner(&mut self) {
         self.went_on = true;
         self.update_cause();
     }
@@ -313,7 +313,7 @@ impl DepartureEvidence {
     }
 
     /// How long after the departure a joining member with the same client id and host still counts as the same process.
-    pub(super) fn return_window(&self) -> Duration {
+    pub(super) fn max_time_to_rejoin(&self) -> Duration {
         2 * self.rebalance_timeout.unwrap_or(DEFAULT_REBALANCE_TIMEOUT)
     }
 
@@ -322,7 +322,7 @@ impl DepartureEvidence {
     }
 
     /// Whether the member's last commit is too recent for its session to have expired.
-    pub(super) fn had_live_session(&self) -> bool {
+    pub(super) fn left_before_session_could_expire(&self) -> bool {
         let earliest = self.session_timeout.or(self.session_least).map(earliest_session_expiry);
         self.quiet.zip(earliest).is_some_and(|(quiet, earliest)| quiet < earliest)
     }
@@ -342,15 +342,17 @@ impl DepartureEvidence {
     /// Whether the coordinator removed the member because it did not join a rebalance in time. The released
     /// [`DepartureCause`] has no variant for this case, so it is stored as a slow poll that the time of the last commit
     /// does not explain.
-    pub(crate) fn missed_rebalance(&self) -> bool {
-        let fits_poll =
-            self.quiet.zip(self.slow_poll_eviction_range()).is_some_and(|(quiet, (earliest, _))| quiet >= earliest);
+    pub(crate) fn was_evicted_at_rebalance_timeout(&self) -> bool {
+        let fits_poll = self
+            .quiet
+            .zip(self.slow_poll_eviction_delay_range())
+            .is_some_and(|(quiet, (earliest, _))| quiet >= earliest);
         self.verdict == DepartureCause::SlowPoll && self.rebalance_timeout.is_some() && (self.idle || !fits_poll)
     }
 
     /// The shortest and the longest time from a member's last commit to its eviction for a slow poll. A member makes
     /// that commit in its last poll or, with librdkafka, a little later.
-    fn slow_poll_eviction_range(&self) -> Option<(Duration, Duration)> {
+    fn slow_poll_eviction_delay_range(&self) -> Option<(Duration, Duration)> {
         self.rebalance_timeout.map(|timeout| (timeout / 10 * 9, timeout + DEPARTURE_DETECTION_MARGIN.max(timeout / 2)))
     }
 
@@ -376,13 +378,16 @@ impl DepartureEvidence {
         let session = self
             .session_timeout
             .map(|timeout| (earliest(timeout), timeout + DEPARTURE_DETECTION_MARGIN.max(timeout / 2)));
-        let poll = self.slow_poll_eviction_range();
+        let poll = self.slow_poll_eviction_delay_range();
         let too_soon = |range: (Duration, Duration)| quiet < range.0;
-        if quiet <= MAX_CLEAN_DEPARTURE_DELAY && self.had_live_session() && poll.is_none_or(too_soon) {
+        if quiet <= MAX_COMMIT_TO_CLEAN_LEAVE_TIME
+            && self.left_before_session_could_expire()
+            && poll.is_none_or(too_soon)
+        {
             return DepartureCause::Left;
         }
         // Where polls cannot time the last commit, it may also have been that of a clean shutdown.
-        let may_have_left = !self.quiet_error.is_zero() && least <= MAX_CLOSE_DURATION;
+        let may_have_left = !self.quiet_error.is_zero() && least <= MAX_CONSUMER_CLOSE_DURATION;
         if self.lag_waiting == Some(false) || may_have_left {
             return DepartureCause::CannotTell;
         }
@@ -416,7 +421,9 @@ impl fmt::Display for DepartureEvidence {
             DepartureCause::Left if self.was_away => return f.write_str("did not come back in time"),
             DepartureCause::Left => f.write_str("probably closed by its application")?,
             DepartureCause::Crashed => f.write_str("probably crashed or lost its connection")?,
-            DepartureCause::SlowPoll if self.missed_rebalance() => f.write_str("removed at the rebalance timeout")?,
+            DepartureCause::SlowPoll if self.was_evicted_at_rebalance_timeout() => {
+                f.write_str("removed at the rebalance timeout")?
+            }
             DepartureCause::SlowPoll => f.write_str("probably exceeded max.poll.interval.ms")?,
             DepartureCause::CrashedOrSlowPoll => f.write_str("probably crashed or exceeded max.poll.interval.ms")?,
             DepartureCause::CannotTell => f.write_str("cause unknown")?,

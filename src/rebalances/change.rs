@@ -1,6 +1,6 @@
 //! A change of the members or the assignor, which may take several rebalances, with the throughput before and after it.
 
-use super::Turnover;
+use super::MemberReplacementCause;
 use crate::model::figures::{plural, rate};
 use crate::model::{Name, Wall};
 use crate::tuning::RELATIVE_RATE_NOISE;
@@ -21,7 +21,7 @@ pub struct Change {
     /// The group's throughput after the change, in records per second; `None` if not known.
     pub after: Option<f64>,
     /// Whether the members were replaced on purpose, or only joined again.
-    pub(crate) turnover: Turnover,
+    pub(crate) member_replacement_cause: MemberReplacementCause,
     /// Whether the change was made during the incident that is open now, which may have been closed and reopened since.
     pub(crate) is_in_open_incident: bool,
     /// Whether the change was made shortly before the open incident began or became critical.
@@ -31,20 +31,20 @@ pub struct Change {
 impl Change {
     /// Whether all members were replaced, and there is evidence that someone replaced them on purpose.
     pub fn is_deployment(&self) -> bool {
-        self.replaces_all() && self.turnover == Turnover::Deliberate
+        self.replaces_all_members() && self.member_replacement_cause == MemberReplacementCause::Deliberate
     }
 
-    pub(crate) fn replaces_all(&self) -> bool {
+    pub(crate) fn replaces_all_members(&self) -> bool {
         self.replaced > 0 && self.replaced >= self.members.0.min(self.members.1)
     }
 
     /// The label for a change that replaced all members: "the deployment" if that was done on purpose, or else "the
     /// change of all members".
-    pub(crate) fn as_noun(&self) -> &'static str {
+    pub(crate) fn full_replacement_label(&self) -> &'static str {
         if self.is_deployment() { "the deployment" } else { "the change of all members" }
     }
 
-    pub(crate) fn has_helped(&self) -> bool {
+    pub(crate) fn has_raised_consume_rate(&self) -> bool {
         self.before.zip(self.after).is_some_and(|(before, after)| after > before * (1.0 + 2.0 * RELATIVE_RATE_NOISE))
     }
 
@@ -54,7 +54,9 @@ impl Change {
         let replaced = match self.replaced {
             0 => None,
             _ if self.is_deployment() => Some("deployment".to_owned()),
-            members if self.turnover == Turnover::Deliberate => Some(format!("{} replaced", plural(members, "member"))),
+            members if self.member_replacement_cause == MemberReplacementCause::Deliberate => {
+                Some(format!("{} replaced", plural(members, "member")))
+            }
             members => Some(format!("{} left and joined", plural(members, "member"))),
         };
         let count = (before != after).then(|| format!("{before} {to} {}", plural(after, "member")));
@@ -63,7 +65,7 @@ impl Change {
     }
 
     /// The throughput before and after the change, such as `60/s to 90/s`; `None` unless both are known.
-    pub(crate) fn effect(&self, to: &str) -> Option<String> {
+    pub(crate) fn describe_consume_rate_change(&self, to: &str) -> Option<String> {
         Some(format!("{} {to} {}", rate(self.before?), rate(self.after?)))
     }
 }

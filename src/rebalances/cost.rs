@@ -17,10 +17,10 @@ use crate::model::{At, GroupKind, Name, PartitionTable, Wall};
 pub const COMPARED: [Assignor; 5] =
     [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky, Assignor::CooperativeSticky, Assignor::Uniform];
 /// The most members plus partitions that a group may have for lagtop to simulate other assignors on it.
-const MAX_COMPARED_GROUP_SIZE: usize = 5_000;
+const MAX_GROUP_SIZE_TO_SIMULATE: usize = 5_000;
 /// The maximum age of a group's measured consume and produce rates for estimating the cost of a rebalance. Old rates
 /// are needed because a group that rebalances constantly is never stable for long enough to measure new ones.
-const MAX_PACE_AGE: Duration = Duration::from_secs(900);
+const MAX_AGE_OF_RATES_FOR_COST: Duration = Duration::from_secs(900);
 
 /// The number of partitions that each simulated assignor would move, in the order of [`COMPARED`].
 pub type Compared = [u32; COMPARED.len()];
@@ -43,11 +43,11 @@ pub struct Cost {
 impl Cost {
     /// How many partitions this assignor would have moved.
     pub fn by(&self, assignor: Assignor) -> Option<usize> {
-        moves_by(self.would_move, assignor)
+        simulated_move_count(self.would_move, assignor)
     }
 }
 
-fn moves_by(would_move: Option<Compared>, assignor: Assignor) -> Option<usize> {
+fn simulated_move_count(would_move: Option<Compared>, assignor: Assignor) -> Option<usize> {
     let index = COMPARED.iter().position(|compared| *compared == assignor)?;
     Some(would_move?[index] as usize)
 }
@@ -70,11 +70,11 @@ pub struct HourlyCost {
 impl HourlyCost {
     /// How many partitions this assignor would have moved.
     pub fn by(&self, assignor: Assignor) -> Option<usize> {
-        moves_by(self.would_move, assignor)
+        simulated_move_count(self.would_move, assignor)
     }
 
     /// Sums the cost of the rebalances that began in the hour before `now`; `None` if none of them has a cost.
-    pub(super) fn of<'a>(list: impl Iterator<Item = &'a Rebalance>, now: Wall) -> Option<Self> {
+    pub(super) fn sum_over_last_hour<'a>(list: impl Iterator<Item = &'a Rebalance>, now: Wall) -> Option<Self> {
         let mut sum = Self { would_move: Some(Compared::default()), ..Self::default() };
         let mut any = false;
         for rebalance in list.filter(|rebalance| now.since(rebalance.began) < HOUR) {
@@ -111,7 +111,7 @@ impl Pace {
     /// estimate is capped at the group's lag plus the records produced meanwhile. `None` if the rates are too old, or
     /// the group has no partitions.
     fn records_not_consumed(&self, now: At, took: Took, (paused, total): (usize, usize)) -> Option<u64> {
-        if now.since(self.at) > MAX_PACE_AGE || total == 0 {
+        if now.since(self.at) > MAX_AGE_OF_RATES_FOR_COST || total == 0 {
             return None;
         }
         let seconds = took.known().as_secs_f64();
@@ -140,17 +140,17 @@ pub(super) struct MembersBeforeAndAfter<'a> {
     /// The members after the rebalance.
     pub after: Vec<&'a TrackedMember>,
     /// The generation or group epoch before the rebalance.
-    pub generation: Option<i32>,
+    pub generation_before: Option<i32>,
     /// The assignor of a classic group.
     pub assignor: Option<&'a Name>,
     /// Whether the rebalance only assigns the partitions that the previous cooperative round revoked.
-    pub second_round: bool,
+    pub is_second_cooperative_round: bool,
 }
 
 impl MembersBeforeAndAfter<'_> {
     /// What the rebalance cost. `None` if nothing could pause, because no partition was assigned before or the group
     /// has no members now. Also `None` for groups other than plain consumer groups.
-    pub(super) fn cost(
+    pub(super) fn rebalance_cost(
         &self,
         rebalance: &Rebalance,
         kind: &GroupKind,
@@ -165,7 +165,8 @@ impl MembersBeforeAndAfter<'_> {
         }
         // A long log has too many rebalances to compare them all.
         let recent = read.wall.is_some_and(|read| read.since(rebalance.ended) < HOUR);
-        let compares = !self.second_round && recent && assigned + self.after.len() <= MAX_COMPARED_GROUP_SIZE;
+        let compares =
+            !self.is_second_cooperative_round && recent && assigned + self.after.len() <= MAX_GROUP_SIZE_TO_SIMULATE;
         let would_move =
             if compares { self.assignor_input().and_then(|group| simulate_assignors(&group)) } else { None };
         let moved = rebalance.moves.as_ref().map(|moves| moves.moved);
@@ -201,7 +202,7 @@ impl MembersBeforeAndAfter<'_> {
                 id: known.who.id.clone(),
                 instance_id: known.who.instance_id.clone(),
                 topics: subscribed.collect(),
-                generation: if owned.is_empty() { None } else { self.generation },
+                generation: if owned.is_empty() { None } else { self.generation_before },
                 owned,
                 ..MemberInput::default()
             });
@@ -211,7 +212,7 @@ impl MembersBeforeAndAfter<'_> {
             owned: topics.indexed_partitions(assigned),
         };
         let departed = gone.into_iter().flatten().map(former).collect();
-        Some(GroupInput { members, departed, topics: topics.inputs, ..GroupInput::default() })
+        Some(GroupInput { members, departed, topics: topics.topics, ..GroupInput::default() })
     }
 }
 
@@ -239,19 +240,19 @@ fn simulate_assignors(group: &GroupInput) -> Option<Compared> {
 #[derive(Default)]
 struct AssignorTopics {
     index_by_name: BTreeMap<Name, u32>,
-    inputs: Vec<TopicInput>,
+    topics: Vec<TopicInput>,
 }
 
 impl AssignorTopics {
     fn add_topics_of(&mut self, assigned: &PartitionTable) {
         for (topic, partitions) in assigned.iter() {
             let count = partitions.iter().filter_map(|number| u32::try_from(*number).ok()).max().map(|most| most + 1);
-            let next = self.inputs.len() as u32;
+            let next = self.topics.len() as u32;
             let index = *self.index_by_name.entry(topic.clone()).or_insert(next);
             if index == next {
-                self.inputs.push(TopicInput { name: topic.clone(), ..TopicInput::default() });
+                self.topics.push(TopicInput { name: topic.clone(), ..TopicInput::default() });
             }
-            let known = &mut self.inputs[index as usize].partitions;
+            let known = &mut self.topics[index as usize].partitions;
             *known = (*known).max(count);
         }
     }

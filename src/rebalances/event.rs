@@ -87,7 +87,7 @@ pub enum GroupEventKind {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct SharedCauseEvent<'a> {
     /// The name that JSON reports use for the problem that the groups share.
-    pub name: &'a str,
+    pub cause_name: &'a str,
     pub has_ended: bool,
 }
 

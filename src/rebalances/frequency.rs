@@ -15,7 +15,7 @@ pub(crate) const FIVE_MINUTES: Duration = Duration::from_secs(300);
 pub(super) const HOUR: Duration = Duration::from_secs(3600);
 /// The number of one-minute slots in [`Frequency::strip`].
 pub const SLOTS: usize = 60;
-const SLOT_MILLIS: i64 = 60_000;
+const HISTOGRAM_SLOT_MILLIS: i64 = 60_000;
 
 /// The threshold of a rebalance storm: at least `count` rebalances within `window`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -97,7 +97,7 @@ impl Frequency {
             frequency.per_hour += usize::from(age < HOUR);
             within_storm += usize::from(age < storm.window && !follow_up);
             busy += ended.min(now).since(began.max(hour_ago));
-            let back = now.0.div_euclid(SLOT_MILLIS) - began.0.div_euclid(SLOT_MILLIS);
+            let back = now.0.div_euclid(HISTOGRAM_SLOT_MILLIS) - began.0.div_euclid(HISTOGRAM_SLOT_MILLIS);
             if let Some(slot) = usize::try_from(back).ok().and_then(|back| (SLOTS - 1).checked_sub(back)) {
                 frequency.strip[slot] += 1;
             }

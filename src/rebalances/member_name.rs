@@ -24,9 +24,9 @@ pub enum NameForm {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct NameParts<'a> {
     /// The instance id or client id, or the host if the client id is its library's default.
-    base: &'a str,
+    base_name: &'a str,
     host: &'a str,
-    id: &'a str,
+    member_id: &'a str,
 }
 
 impl<'a> NameParts<'a> {
@@ -36,48 +36,55 @@ impl<'a> NameParts<'a> {
         let thread = base.rfind("-StreamThread-").and_then(|start| base[start + 1..].strip_suffix("-consumer"));
         let base = thread.unwrap_or(base);
         let host = host.raw().trim_start_matches('/');
-        Self { base: if Client::is_default_id(base) && !host.is_empty() { host } else { base }, host, id: id.raw() }
+        Self {
+            base_name: if Client::is_default_id(base) && !host.is_empty() { host } else { base },
+            host,
+            member_id: id.raw(),
+        }
     }
 
-    pub(crate) fn of(who: &'a MemberIdentity) -> Self {
+    pub(crate) fn from_identity(who: &'a MemberIdentity) -> Self {
         Self::new(&who.id, who.instance_id.as_ref(), &who.client_id, &who.host)
     }
 
-    pub(crate) fn name(self, form: NameForm) -> Name {
+    pub(crate) fn display_name(self, form: NameForm) -> Name {
         match form {
-            NameForm::Plain => Name::new(self.base),
-            NameForm::WithHost => Name::new(format!("{}@{}", self.base, self.host)),
+            NameForm::Plain => Name::new(self.base_name),
+            NameForm::WithHost => Name::new(format!("{}@{}", self.base_name, self.host)),
             NameForm::WithSuffix(length) => {
-                let start = self.id.char_indices().rev().take(length).last().map_or(0, |(start, _)| start);
-                Name::new(format!("{}#{}", self.base, &self.id[start..]))
+                let start = self.member_id.char_indices().rev().take(length).last().map_or(0, |(start, _)| start);
+                Name::new(format!("{}#{}", self.base_name, &self.member_id[start..]))
             }
         }
     }
 
     /// The display name of a current or former member that is unique among `members`. A member that came back under a
     /// new id keeps its name.
-    pub(crate) fn name_among(self, members: impl Iterator<Item = Self>) -> Name {
-        let mut namesakes: Vec<Self> = members.filter(|other| other.base == self.base).collect();
+    pub(crate) fn unique_name_among(self, members: impl Iterator<Item = Self>) -> Name {
+        let mut namesakes: Vec<Self> = members.filter(|other| other.base_name == self.base_name).collect();
         let same_host: Vec<usize> = (0..namesakes.len()).filter(|index| namesakes[*index].host == self.host).collect();
         let successor = if let [only] = same_host[..] { Some(only) } else { None };
-        let index = namesakes.iter().position(|other| other.id == self.id).or(successor).unwrap_or_else(|| {
-            namesakes.push(self);
-            namesakes.len() - 1
-        });
-        self.name(unique_forms(&namesakes)[index])
+        let index =
+            namesakes.iter().position(|other| other.member_id == self.member_id).or(successor).unwrap_or_else(|| {
+                namesakes.push(self);
+                namesakes.len() - 1
+            });
+        self.display_name(shortest_unique_name_forms(&namesakes)[index])
     }
 
     fn reversed_id(self) -> impl Iterator<Item = char> {
-        self.id.chars().rev()
+        self.member_id.chars().rev()
     }
 }
 
 /// For each member, the shortest form of its name that no other member shares.
-pub(crate) fn unique_forms(members: &[NameParts<'_>]) -> Vec<NameForm> {
+pub(crate) fn shortest_unique_name_forms(members: &[NameParts<'_>]) -> Vec<NameForm> {
     let mut forms = vec![NameForm::Plain; members.len()];
     let mut order: Vec<usize> = (0..members.len()).collect();
-    order.sort_unstable_by_key(|index| (members[*index].base, members[*index].host));
-    for namesakes in order.chunk_by_mut(|a, b| members[*a].base == members[*b].base).filter(|same| same.len() > 1) {
+    order.sort_unstable_by_key(|index| (members[*index].base_name, members[*index].host));
+    for namesakes in
+        order.chunk_by_mut(|a, b| members[*a].base_name == members[*b].base_name).filter(|same| same.len() > 1)
+    {
         let form = if namesakes.windows(2).all(|pair| members[pair[0]].host != members[pair[1]].host) {
             NameForm::WithHost
         } else {
@@ -121,10 +128,13 @@ mod tests {
             (member("t", "connector-consumer-sink-3", "/h5"), "connector-consumer-sink-3"),
             (member("Zk9", "", ""), "Zk9"),
         ];
-        let all: Vec<NameParts<'_>> = cases.iter().map(|(who, _)| NameParts::of(who)).collect();
-        let among = |who: &MemberIdentity| NameParts::of(who).name_among(all.iter().copied());
-        for ((who, expected), form) in cases.iter().zip(unique_forms(&all)) {
-            assert_eq!((NameParts::of(who).name(form).raw(), among(who).raw()), (*expected, *expected));
+        let all: Vec<NameParts<'_>> = cases.iter().map(|(who, _)| NameParts::from_identity(who)).collect();
+        let among = |who: &MemberIdentity| NameParts::from_identity(who).unique_name_among(all.iter().copied());
+        for ((who, expected), form) in cases.iter().zip(shortest_unique_name_forms(&all)) {
+            assert_eq!(
+                (NameParts::from_identity(who).display_name(form).raw(), among(who).raw()),
+                (*expected, *expected)
+            );
         }
         assert_eq!(among(&member("fraud-3-former", "fraud-3", "/h1")).raw(), "fraud-3");
         assert_eq!(among(&member("pay-0", "pay", "/h3")).raw(), "pay@h3");

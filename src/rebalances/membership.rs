@@ -11,11 +11,11 @@ use crate::tuning::{MIN_ABSENCE, MIN_CRASH_LOOP_OWNERS, MIN_CRASH_LOOP_STALL, MI
 
 /// The longest gap between two steps of one deployment. By default, Kubernetes gives up a rollout that makes no
 /// progress for this long.
-const MAX_ROLLOUT_STEP_GAP: Duration = Duration::from_secs(600);
+const MAX_TIME_BETWEEN_ROLLOUT_STEPS: Duration = Duration::from_secs(600);
 
 /// The time from one run to the next, if the group behaves like a scheduled job: it has come back at least twice at
 /// similar intervals, has no members for most of the time, and is not overdue. `rebalances` are newest first.
-pub(crate) fn run_period(rebalances: &[Arc<Rebalance>], now: Wall) -> Option<Duration> {
+pub(crate) fn scheduled_job_period(rebalances: &[Arc<Rebalance>], now: Wall) -> Option<Duration> {
     // For each absence: when the run before it ended, and when the next one began.
     let absences = rebalances.windows(2).filter(|pair| pair[1].emptied && !pair[0].emptied);
     let absences: Vec<(Wall, Wall)> = absences.map(|pair| (pair[1].ended, pair[0].began)).take(3).collect();
@@ -43,7 +43,7 @@ pub(crate) struct StalledPartition<'a> {
 ///
 /// Members that are evicted for slow polls also stop at one offset, but no record is to blame. So a departure counts
 /// only if it cannot have been such an eviction. The name of the `assignor` helps to identify the client library.
-pub(crate) fn crash_loop(
+pub(crate) fn count_owners_in_crash_loop(
     stalled: &StalledPartition<'_>,
     rebalances: &[Arc<Rebalance>],
     assignor: Option<&Name>,
@@ -62,9 +62,9 @@ pub(crate) fn crash_loop(
             owner.map(|owner| (owner.why.verdict, owner.why.rebalance_timeout)).unwrap_or_default();
         let poll_interval =
             poll_interval.or_else(|| Client::of_group([&owner?.who.client_id], assignor).batch_timeout());
-        let assigned = rebalances[index + 1..]
-            .iter()
-            .find(|earlier| earlier.emptied || move_of(earlier, stalled.topic, stalled.partition).is_some());
+        let assigned = rebalances[index + 1..].iter().find(|earlier| {
+            earlier.emptied || find_partition_move(earlier, stalled.topic, stalled.partition).is_some()
+        });
         let left = if rebalance.emptied { rebalance.began } else { rebalance.ended };
         let crashed = match (cause, poll_interval.zip(assigned)) {
             (DepartureCause::SlowPoll, _) => false,
@@ -84,7 +84,7 @@ pub(crate) fn crash_loop(
 
 /// Whether a rebalance gave the partition a new owner, or took its owner away, recently. `time` is how far to look
 /// back.
-pub(crate) fn moved_within(
+pub(crate) fn has_changed_owner_within(
     topic: &Name,
     partition: i32,
     rebalances: &[Arc<Rebalance>],
@@ -92,7 +92,7 @@ pub(crate) fn moved_within(
     now: Wall,
 ) -> bool {
     let mut recent = rebalances.iter().take_while(|rebalance| now.since(rebalance.ended) < time);
-    recent.any(|rebalance| move_of(rebalance, topic, partition).is_some())
+    recent.any(|rebalance| find_partition_move(rebalance, topic, partition).is_some())
 }
 
 /// The last owner of a partition, if that member left while the other members stayed and no member replaced it. This
@@ -103,12 +103,13 @@ pub(crate) fn departed_last_subscriber<'a>(
     partition: i32,
     history: &'a Summary,
 ) -> Option<&'a DepartedMember> {
-    let departure = history.list.iter().find(|rebalance| move_of(rebalance, topic, partition).is_some())?;
+    let departure = history.list.iter().find(|rebalance| find_partition_move(rebalance, topic, partition).is_some())?;
     if departure.emptied {
         return None;
     }
     let listener = departed_owner(departure, topic, partition)?;
-    let (from, until) = (departure.began.minus(MAX_ROLLOUT_STEP_GAP), departure.ended.plus(MAX_ROLLOUT_STEP_GAP));
+    let (from, until) =
+        (departure.began.minus(MAX_TIME_BETWEEN_ROLLOUT_STEPS), departure.ended.plus(MAX_TIME_BETWEEN_ROLLOUT_STEPS));
     for rebalance in history.list.iter().skip_while(|rebalance| rebalance.began > until) {
         // Members that are as old as the listener did not replace it.
         let is_its_arrival =
@@ -127,16 +128,16 @@ pub(crate) fn departed_last_subscriber<'a>(
 /// Whether a partition's last owner left and was not replaced, and so long ago that a deployment can no longer be
 /// expected to start a replacement.
 pub(crate) fn has_lost_last_subscriber_for_good(topic: &Name, partition: i32, history: &Summary, now: Wall) -> bool {
-    !moved_within(topic, partition, &history.list, MAX_ROLLOUT_STEP_GAP, now)
+    !has_changed_owner_within(topic, partition, &history.list, MAX_TIME_BETWEEN_ROLLOUT_STEPS, now)
         && departed_last_subscriber(topic, partition, history).is_some()
 }
 
-fn move_of<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a Move> {
+fn find_partition_move<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a Move> {
     let moves = &rebalance.moves.as_ref()?.list;
     moves.get(moves.binary_search_by(|moved| (&moved.topic, moved.partition).cmp(&(topic, partition))).ok()?)
 }
 
 fn departed_owner<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a DepartedMember> {
-    let owner = move_of(rebalance, topic, partition)?.from.as_ref()?;
+    let owner = find_partition_move(rebalance, topic, partition)?.from.as_ref()?;
     rebalance.gone.list.iter().find(|gone| gone.who.is(owner))
 }

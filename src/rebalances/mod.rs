@@ -65,4 +65,4 @@ pub use rebalance::{
     DepartedMember, MemberIdentity, Members, Move, Moves, Ongoing, Rebalance, Took, Waiting, in_words, member_label,
 };
 pub use restart::RollingRestart;
-pub(crate) use turnover::Turnover;
+pub(crate) use turnover::MemberReplacementCause;

@@ -12,7 +12,7 @@ use crate::model::{Name, PartitionTable};
 pub(super) type MemberAssignment = (Arc<MemberIdentity>, Option<PartitionTable>);
 
 /// The members that own each partition, by topic and partition number.
-type Owners = BTreeMap<(Name, i32), Vec<Arc<MemberIdentity>>>;
+type OwnersByPartition = BTreeMap<(Name, i32), Vec<Arc<MemberIdentity>>>;
 
 /// The partitions that are assigned in the whole group after a rebalance.
 #[derive(Debug)]
@@ -30,7 +30,7 @@ pub(super) struct UnassignedPartitions {
     last_owners: BTreeMap<(Name, i32), Arc<MemberIdentity>>,
     /// Whether the last round revoked a partition from a member that still subscribes to its topic. That member joins
     /// again at once, which starts the second round.
-    pub awaits_rejoin: bool,
+    pub awaits_second_cooperative_round: bool,
 }
 
 /// The most unassigned partitions of a group whose last owner is remembered.
@@ -71,16 +71,16 @@ impl UnassignedPartitions {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct TopicCoverage {
     /// The number of partitions that are assigned, or revoked and waiting for a new owner.
-    pub count: usize,
+    pub partition_count: usize,
     highest_partition: usize,
 }
 
 impl TopicCoverage {
     /// The topic's old and new partition count, if the topic has certainly grown: all of its partitions were assigned
     /// in this earlier coverage, and the later coverage (`now`) includes a higher partition.
-    pub(super) fn added_partitions(self, now: Self) -> Option<(usize, usize)> {
-        (self.count == self.highest_partition + 1 && now.highest_partition > self.highest_partition)
-            .then_some((self.count, now.highest_partition + 1))
+    pub(super) fn partition_counts_if_grown(self, now: Self) -> Option<(usize, usize)> {
+        (self.partition_count == self.highest_partition + 1 && now.highest_partition > self.highest_partition)
+            .then_some((self.partition_count, now.highest_partition + 1))
     }
 }
 
@@ -94,7 +94,7 @@ pub(super) fn topic_coverage<'a>(
     let mut add = |topic: &Name, partitions: &[i32]| {
         let Some(highest) = partitions.iter().max().and_then(|highest| usize::try_from(*highest).ok()) else { return };
         let extent = topic_coverage.entry(topic.clone()).or_default();
-        extent.count += partitions.len();
+        extent.partition_count += partitions.len();
         extent.highest_partition = extent.highest_partition.max(highest);
     };
     assigned.flatten().flat_map(PartitionTable::iter).for_each(|(topic, partitions)| add(topic, partitions));
@@ -105,13 +105,13 @@ pub(super) fn topic_coverage<'a>(
 /// The partitions that changed owner between an earlier and a later assignment; `None` if the partitions of a member
 /// cannot be decoded. Callers may leave out members whose partitions cannot have changed. `assigned` describes the
 /// whole group, and `unassigned` is updated with the partitions that lost or got an owner.
-pub(super) fn between(
+pub(super) fn moves_between(
     before: &[MemberAssignment],
     now: &[MemberAssignment],
     assigned: &GroupAssignment,
     unassigned: &mut UnassignedPartitions,
 ) -> Option<Moves> {
-    let (mut lost, mut gained) = (owners(before)?, owners(now)?);
+    let (mut lost, mut gained) = (owners_by_partition(before)?, owners_by_partition(now)?);
     // A partition that stays with its member has not moved. A static member may have a new id.
     lost.retain(|partition, losers| {
         let Some(gainers) = gained.get_mut(partition) else { return true };
@@ -178,8 +178,8 @@ fn add_move(
 
 /// The owners of each partition; `None` if the partitions of a member cannot be decoded. In a share group a partition
 /// can have several owners.
-fn owners(holdings: &[MemberAssignment]) -> Option<Owners> {
-    let mut owners = Owners::new();
+fn owners_by_partition(holdings: &[MemberAssignment]) -> Option<OwnersByPartition> {
+    let mut owners = OwnersByPartition::new();
     for (who, assigned) in holdings {
         for (topic, partitions) in assigned.as_ref()?.iter() {
             for partition in partitions {
@@ -211,11 +211,11 @@ mod tests {
     fn each_kind_of_change_is_counted() {
         let mut unassigned = UnassignedPartitions::default();
         let (before, now) = ([holding("a", &[0, 1, 2])], [holding("a", &[0]), holding("b", &[1, 3])]);
-        let moves = between(&before, &now, &GroupAssignment::Exclusive(3), &mut unassigned).unwrap();
+        let moves = moves_between(&before, &now, &GroupAssignment::Exclusive(3), &mut unassigned).unwrap();
         assert_eq!((moves.moved, moves.taken, moves.dropped, moves.of), (1, 1, 1, 4));
         assert_eq!(shown(&moves), ["t-1 a>b", "t-2 a>-", "t-3 ->b"]);
         // The next round assigns what a gave up, so it counts as moved from a.
-        let moves = between(
+        let moves = moves_between(
             &[holding("b", &[1, 3])],
             &[holding("b", &[1, 2, 3])],
             &GroupAssignment::Exclusive(4),
@@ -230,9 +230,9 @@ mod tests {
     #[test]
     fn who_gets_its_own_back_has_not_moved_anything() {
         let mut unassigned = UnassignedPartitions::default();
-        between(&[holding("a", &[0])], &[holding("a", &[])], &GroupAssignment::Exclusive(0), &mut unassigned);
+        moves_between(&[holding("a", &[0])], &[holding("a", &[])], &GroupAssignment::Exclusive(0), &mut unassigned);
         let moves =
-            between(&[holding("a", &[])], &[holding("a", &[0])], &GroupAssignment::Exclusive(1), &mut unassigned)
+            moves_between(&[holding("a", &[])], &[holding("a", &[0])], &GroupAssignment::Exclusive(1), &mut unassigned)
                 .unwrap();
         assert_eq!(moves, Moves { of: 1, ..Moves::default() });
     }
@@ -241,7 +241,7 @@ mod tests {
     fn a_static_member_keeps_its_partitions_under_a_new_id() {
         let named = |id: &str| Arc::new(MemberIdentity { instance_id: Some("i".into()), ..(*who(id)).clone() });
         let assigned = || Some(PartitionTable::from(&BTreeMap::from([("t".into(), vec![0, 1])])));
-        let moves = between(
+        let moves = moves_between(
             &[(named("a"), assigned())],
             &[(named("b"), assigned())],
             &GroupAssignment::Exclusive(2),
@@ -257,7 +257,7 @@ mod tests {
         let before = [holding("a", &[0]), holding("b", &[0])];
         let now = [holding("b", &[0]), holding("c", &[0]), holding("d", &[0])];
         let together = GroupAssignment::Shared(BTreeSet::from([("t".into(), 0)]));
-        let moves = between(&before, &now, &together, &mut unassigned).unwrap();
+        let moves = moves_between(&before, &now, &together, &mut unassigned).unwrap();
         assert_eq!(shown(&moves), ["t-0 ->d", "t-0 a>c"]);
         assert_eq!((moves.moved, moves.taken, moves.of), (1, 1, 1));
         assert!(unassigned.is_empty());
@@ -266,7 +266,12 @@ mod tests {
     #[test]
     fn what_cannot_be_decoded_is_unknown() {
         assert_eq!(
-            between(&[(who("a"), None)], &[], &GroupAssignment::Exclusive(0), &mut UnassignedPartitions::default()),
+            moves_between(
+                &[(who("a"), None)],
+                &[],
+                &GroupAssignment::Exclusive(0),
+                &mut UnassignedPartitions::default()
+            ),
             None
         );
     }

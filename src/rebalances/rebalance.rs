@@ -55,13 +55,13 @@ impl Rebalance {
     }
 
     /// The number of entries in the lists of joined members, departed members and moves. It measures the memory in use.
-    pub(super) fn listed_detail_count(&self) -> usize {
+    pub(super) fn member_and_move_entry_count(&self) -> usize {
         let moves = self.moves.as_ref().map_or(0, |moves| moves.list.len());
         self.joined.list.len() + self.gone.list.len() + moves
     }
 
     /// Drops the lists of members and moves, but keeps their counts.
-    pub(super) fn drop_lists(&mut self) {
+    pub(super) fn drop_member_and_move_lists(&mut self) {
         self.joined.list = Vec::new();
         self.gone.list = Vec::new();
         if let Some(moves) = &mut self.moves {
@@ -96,7 +96,7 @@ impl Took {
     }
 
     /// The duration of the rebalance, plus the possible error if the duration is an estimate.
-    pub(super) fn with_error_margin(self) -> Duration {
+    pub(super) fn duration_plus_error_margin(self) -> Duration {
         if let Self::About { took, error } = self { took + error } else { self.known() }
     }
 
@@ -136,7 +136,7 @@ impl MemberIdentity {
     }
 
     /// Whether both members have the same client id and host, and so may be one process that restarted or joined again.
-    pub(crate) fn resembles(&self, other: &MemberIdentity) -> bool {
+    pub(crate) fn has_same_client_id_and_host(&self, other: &MemberIdentity) -> bool {
         !self.client_id.is_empty() && self.client_id == other.client_id && self.host == other.host
     }
 }
@@ -169,7 +169,11 @@ impl fmt::Display for MemberIdentity {
             return write!(f, "{}", self.id);
         }
         if Client::is_default_id(self.client_id.raw()) && self.instance_id.is_none() {
-            return write!(f, "{}", NameParts::of(self).name(NameForm::WithSuffix(MIN_ID_SUFFIX_CHARS)));
+            return write!(
+                f,
+                "{}",
+                NameParts::from_identity(self).display_name(NameForm::WithSuffix(MIN_ID_SUFFIX_CHARS))
+            );
         }
         write!(f, "{}", self.client_id)?;
         if let Some(instance) = &self.instance_id {

@@ -20,7 +20,7 @@ pub struct RollingRestart {
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct PlannedRebalances {
     /// How many of the recent rebalances are planned, and so do not count towards the threshold of a rebalance storm.
-    pub excused: usize,
+    pub count_exempt_from_storm: usize,
     /// The rolling restart, if all of the rebalances belong to one deployment.
     pub restart: Option<RollingRestart>,
 }
@@ -44,21 +44,21 @@ impl PlannedRebalances {
             // A member that comes back under its id was not restarted.
             let returns = came.list.iter().any(|who| left.contains(&who.id));
             left.extend(went.list.iter().map(|gone| &gone.who.id));
-            failed += went.list.iter().filter(|gone| !may_be_planned(gone, rebalance)).count();
+            failed += went.list.iter().filter(|gone| !may_be_planned_shutdown(gone, rebalance)).count();
             let follows_failure = failed > 0 && came.count > 0;
             failed = failed.saturating_sub(came.count);
             if !is_listed
                 || follows_failure
                 || returns
                 || came.count + went.count == 0
-                || !went.list.iter().all(|gone| may_be_planned(gone, rebalance))
+                || !went.list.iter().all(|gone| may_be_planned_shutdown(gone, rebalance))
             {
                 is_pure = false;
                 continue;
             }
             planned += 1;
             joined += came.count;
-            if rebalance.ends_a_run(list.peek().map(|next| next.began.since(rebalance.ended))) {
+            if rebalance.ends_scheduled_job_run(list.peek().map(|next| next.began.since(rebalance.ended))) {
                 finished_runs += std::mem::take(&mut planned);
                 (deployments, is_pure) = (1, false);
                 (left, replacements) = Default::default();
@@ -74,7 +74,7 @@ impl PlannedRebalances {
         }
         let is_restart = is_pure && deployments == 1 && left.len() > 1 && 2 * joined >= left.len();
         Self {
-            excused: finished_runs
+            count_exempt_from_storm: finished_runs
                 + if deployments <= MAX_DEPLOYMENTS { planned.saturating_sub(deployments) } else { 0 },
             restart: is_restart.then_some(RollingRestart { members: left.len(), rebalances: all }),
         }
@@ -84,7 +84,7 @@ impl PlannedRebalances {
 impl Rebalance {
     /// Whether this rebalance ended the run of a job, or scaled a service to zero: the last members left with nothing
     /// to read. `absence` is the time until the next member joined, or `None` if none has.
-    pub(crate) fn ends_a_run(&self, absence: Option<Duration>) -> bool {
+    pub(crate) fn ends_scheduled_job_run(&self, absence: Option<Duration>) -> bool {
         self.emptied
             && self.gone.list.iter().all(|gone| gone.why.lag_waiting == Some(false))
             && absence.is_none_or(|absence| absence >= MIN_ABSENCE)
@@ -93,7 +93,7 @@ impl Rebalance {
 
 /// Whether a member may have been stopped on purpose. That includes a member whose session expired and that never came
 /// back, because it may have been killed on purpose.
-fn may_be_planned(gone: &DepartedMember, rebalance: &Rebalance) -> bool {
+fn may_be_planned_shutdown(gone: &DepartedMember, rebalance: &Rebalance) -> bool {
     match gone.why.verdict {
         DepartureCause::Left => true,
         // A consumer commits its work when it closes. Polls may miss that.

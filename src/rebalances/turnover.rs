@@ -9,7 +9,7 @@ use crate::model::Wall;
 
 /// Why members of a group left and others joined.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Turnover {
+pub(crate) enum MemberReplacementCause {
     /// Someone replaced the members: they closed their consumers, or their successors have other hosts or client ids.
     Deliberate,
     /// The same processes joined again, after an eviction or an outage.
@@ -19,11 +19,11 @@ pub(crate) enum Turnover {
     Unexplained,
 }
 
-impl Turnover {
+impl MemberReplacementCause {
     /// Infers why members were replaced in these rebalances. `replaced` is the number of replaced members, and
     /// `follows_outage` says whether an outage explains a departure. Evidence about half of the replaced members is
     /// enough, because a member that closes without new records commits nothing, and so leaves no evidence.
-    pub(crate) fn of(
+    pub(crate) fn infer_from_rebalances(
         rebalances: &[Arc<Rebalance>],
         replaced: usize,
         follows_outage: impl Fn(DepartureCause, Wall) -> bool,

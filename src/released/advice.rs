@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use crate::assessment::Ground;
+use crate::assessment::SeverityReason;
 use crate::assign::Assignor;
 pub use crate::cause::{Advice, Figure, Found, Limit, Planner, Remedy, Retention, Setting};
-use crate::cause::{Case, LagForecast, Surroundings, remedies};
+use crate::cause::{AdviceContext, Case, LagForecast, remedies};
 use crate::evidence::{CommitSigns, Drain, LagTotals, MemberForecast, PartitionLag, PartitionRates, Rate, TimeLag};
 use crate::model::{GroupKind, Name, Wall};
 pub use crate::plan::Needed;
@@ -25,22 +25,22 @@ pub const REMEDIES: &[Remedy] = &[
     remedies::departures::SLOW_POLL,
     remedies::observed::BLOCKED_REBALANCE,
     remedies::restarted::SHARED_INSTANCE_ID,
-    remedies::restarted::RESTORING,
+    remedies::restarted::RESTORING_STATE_STORES,
     remedies::departures::LONG_BATCH,
-    remedies::waiting::HANDOVER,
+    remedies::waiting::PARTITION_HANDOVER,
     remedies::stopped::FETCH_QUOTA,
     remedies::offsets::STUCK_RECORD,
-    remedies::offsets::PAST_END,
+    remedies::offsets::COMMIT_PAST_LOG_END,
     remedies::partitions::OPEN_TRANSACTION,
     remedies::stopped::SILENT_MEMBERS,
     remedies::members::SHARED_GROUP_ID,
     remedies::stopped::NO_CONSUMERS,
-    remedies::offsets::LEFT_BEHIND,
+    remedies::offsets::PARTITION_LEFT_BEHIND,
     remedies::waiting::WAITS_ON_PURPOSE,
-    remedies::waiting::DRAINING,
+    remedies::waiting::BACKLOG_DRAINING,
     remedies::settling::AWAIT_EFFECT,
     remedies::slowness::SLOW_DEPLOYMENT,
-    remedies::slowness::SHARED_LIMIT,
+    remedies::slowness::SHARED_BOTTLENECK,
     remedies::slowness::COSTLY_RECORDS,
     remedies::slowness::SLOW_MEMBER,
     remedies::partitions::HOT_PARTITION,
@@ -49,7 +49,7 @@ pub const REMEDIES: &[Remedy] = &[
     remedies::departures::SESSION_TIMEOUT,
     remedies::departures::RESTARTS,
     remedies::assignment::EAGER_PROTOCOL,
-    remedies::assignment::SMALL_TOPICS,
+    remedies::assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE,
     remedies::members::SURPLUS_MEMBERS,
     remedies::members::NEW_TOPICS,
     remedies::offsets::COMMITS_NOTHING,
@@ -130,10 +130,10 @@ pub struct Partition<'a> {
 
 /// The advice for a group whose client is not known, the root cause first.
 pub fn advise(situation: &Situation<'_>) -> Vec<Advice> {
-    let options = Options::of_rows(situation.rows(), situation.drain_within);
-    let prospects = LagForecast { drain: situation.drain, options: &options, slow_member: None };
+    let options = Options::from_rated_options(situation.rows(), situation.drain_within);
+    let prospects = LagForecast { drain_time: situation.drain, plan_options: &options, slow_member: None };
     let group = situation.to_view();
-    Case::new(&group, &situation.surroundings(), group.client(), prospects, situation.planner).advise()
+    Case::new(&group, &situation.surroundings(), group.client_library(), prospects, situation.planner).advise()
 }
 
 impl Situation<'_> {
@@ -141,23 +141,29 @@ impl Situation<'_> {
     pub(crate) fn rows(&self) -> Vec<PlanOption> {
         let forecast = |drain| MemberForecast { drain, assumed: false };
         let largest_lag = self.plan.as_ref().map_or(0, |plan| plan.largest.0);
-        let leave = PlanOption { drain: forecast(self.drain), largest_lag, ..PlanOption::default() };
+        let leave =
+            PlanOption { drain: forecast(self.drain), largest_member_lag: largest_lag, ..PlanOption::default() };
         let plan = self.plan.as_ref().filter(|plan| plan.gains).map(|plan| PlanOption {
             change: PlannedChange::Assignor(plan.assignor, 0),
             drain: forecast(plan.drain),
-            largest_lag: plan.largest.1,
-            moves: plan.moves,
-            is_by_rate: true,
+            largest_member_lag: plan.largest.1,
+            moved_partition_count: plan.moves,
+            is_based_on_rates: true,
             outcome: Outcome::Helps,
             ..PlanOption::default()
         });
         std::iter::once(leave).chain(plan).collect()
     }
 
-    pub(crate) fn surroundings(&self) -> Surroundings {
+    pub(crate) fn surroundings(&self) -> AdviceContext {
         let known = self.partitions.iter().filter(|partition| partition.retention != Retention::default());
         let retention = known.map(|partition| (partition.topic.clone(), partition.retention)).collect();
-        Surroundings { now: self.now, drain_within: self.drain_within, retention, ..Surroundings::default() }
+        AdviceContext {
+            now: self.now,
+            target_drain_time: self.drain_within,
+            retention_by_topic: retention,
+            ..AdviceContext::default()
+        }
     }
 
     pub(crate) fn to_view(&self) -> GroupView {
@@ -183,7 +189,7 @@ impl Situation<'_> {
             if let Reason::Remark(remark) = finding.reason
                 && let RemarkContent::NoInput(lasting) = remark.content()
             {
-                group.lazy_advice.assessment.ground = Ground::InputStopped(lasting);
+                group.lazy_advice.assessment.severity_reason = SeverityReason::InputStopped(lasting);
             }
         }
         group

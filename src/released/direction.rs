@@ -43,7 +43,7 @@ impl Direction {
         let step = length / (2 * POINTS as u32 - 1);
         let mut values = [0.0; 2 * POINTS];
         for lag in lags {
-            for (sum, value) in values.iter_mut().zip(lag.backwards(newest, step)) {
+            for (sum, value) in values.iter_mut().zip(lag.interpolate_backwards(newest, step)) {
                 let Some(value) = value else { return Self::Unknown };
                 *sum += value;
             }

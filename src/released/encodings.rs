@@ -55,7 +55,7 @@ impl GroupEventKind {
     pub(crate) fn shared_cause(&self) -> Option<SharedCauseEvent<'_>> {
         let Self::Metadata { subject, .. } = self else { return None };
         SHARED_CAUSE.into_iter().zip([false, true]).find_map(|(prefix, has_ended)| {
-            Some(SharedCauseEvent { name: subject.raw().strip_prefix(prefix)?, has_ended })
+            Some(SharedCauseEvent { cause_name: subject.raw().strip_prefix(prefix)?, has_ended })
         })
     }
 }

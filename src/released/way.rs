@@ -13,7 +13,7 @@ impl Basis {
     /// member, the same partition counts, and no more moves. Otherwise it is the one that comes closest. This runs
     /// every built-in assignor, which takes too long to do for every group in every poll.
     pub fn way(&self, plan: &PlanView) -> Option<Way> {
-        self.way_for(plan, self.client())
+        self.way_for(plan, self.client_library())
     }
 
     fn way_for(&self, plan: &PlanView, client: Client) -> Option<Way> {
@@ -41,7 +41,7 @@ impl Basis {
             PlannedChange::Assignor(assignor, 0) if assignor.is_built_in() => Some(assignor),
             _ => None,
         };
-        match options.helpful().find_map(built_in) {
+        match options.helpful_options_best_first().find_map(built_in) {
             Some(listed) if plan.question.is_plain() && !plan.assignor.is_built_in() => {
                 self.way_with(listed, plan, client)
             }
@@ -55,7 +55,7 @@ impl Basis {
         }
         let (property, value) = client.setting(assignor)?;
         let question = Question { assignor, max_moves: None, ..plan.question.clone() };
-        let built_in = self.answer_with_cached_review(&question, None, client).ok()?.plan;
+        let built_in = self.answer_reusing_cached_plans(&question, None, client).ok()?.plan;
         let exact = assignor == plan.question.assignor;
         let (largest_lag, moves) = (built_in.metrics.largest_lag, built_in.moves);
         let is_as_good =

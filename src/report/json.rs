@@ -332,7 +332,7 @@ fn group_row(group: &GroupView, view: &View) -> Group {
     let called = |place: usize| Some(group.members.get(place)?.id.clone());
     Group {
         group: group.id.clone(),
-        owner: group.owner().cloned(),
+        owner: group.owning_team().cloned(),
         runbook: group.ownership().and_then(|it| it.runbook.clone()),
         r#type: kind(&group.kind),
         state: group.state.name(),
@@ -356,15 +356,15 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         all_options: options::of_group(group),
         changes: group.changes.iter().map(advice::change).collect(),
         what_changed: group
-            .what_changed()
-            .map(|it| it.list.iter().map(|seen| advice::observation(seen, group.is_explained_by(seen))).collect()),
+            .incident_timeline()
+            .map(|it| it.events.iter().map(|seen| advice::observation(seen, group.is_explained_by(seen))).collect()),
         lag_rise: group.lag_rise.as_ref().map(advice::lag_rise),
         basis: health::basis(group, view),
         time_lag: health::time_lag(group.time_lag),
         trend: health::direction(group.direction),
         lag_history: group.trend.clone(),
         lag_history_gaps: group
-            .lag_curve()
+            .lag_chart_points()
             .enumerate()
             .filter(|(_, lag)| lag.is_none())
             .map(|(index, _)| index)

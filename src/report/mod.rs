@@ -321,7 +321,7 @@ pub fn print(outcome: &Outcome, shape: Shape) -> anyhow::Result<ExitCode> {
 /// The same, with other contents of the table.
 pub(crate) fn print_with(outcome: &Outcome, shape: Shape, contents: Contents) -> anyhow::Result<ExitCode> {
     let (code, message) = verdict(outcome);
-    outcome.view.prepare();
+    outcome.view.precompute_plans_and_advice();
     match shape {
         // There is nothing to report. For people the message says it all, but a program still gets what is known,
         // unless the configuration is at fault.

@@ -88,7 +88,10 @@ impl<'a> Snapshot<'a> {
         all.dedup_by_key(|(group, _)| &group.id);
         let mut out = String::new();
         for (group, advice) in &all {
-            let step = paragraph(&format!("advice for {}: {}", group.id, advice.brief(ToString::to_string).1), width);
+            let step = paragraph(
+                &format!("advice for {}: {}", group.id, advice.cause_and_action_summary(ToString::to_string).1),
+                width,
+            );
             if out.lines().count() + step.lines().count() >= room {
                 break;
             }
@@ -187,7 +190,7 @@ impl<'a> Snapshot<'a> {
     pub(super) fn advice(&self) -> impl Iterator<Item = (&GroupView, &Advice)> {
         let troubled = self.groups.iter().filter(|group| group.judgement.severity <= Severity::Warn);
         let all = troubled.flat_map(|group| group.advice().iter().map(move |advice| (&***group, advice)));
-        all.filter(|(_, advice)| !advice.is(&SHARED_CAUSE))
+        all.filter(|(_, advice)| !advice.is_from_remedy(&SHARED_CAUSE))
     }
 
     pub(super) fn head_line(&self) -> String {

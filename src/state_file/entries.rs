@@ -67,7 +67,7 @@ impl Entries {
                 group.retain_topics(|topic| self.scope.reads(topic));
                 group
             });
-            let merged = in_scope.reduce(SavedGroup::inherit).map(|group| (id.clone(), group));
+            let merged = in_scope.reduce(SavedGroup::merge_partitions_and_incident).map(|group| (id.clone(), group));
             clusters.entry(cluster_id.clone()).or_default().extend(merged);
         }
         clusters.into_iter().map(|(cluster_id, groups)| SavedState { cluster_id, groups }).collect()

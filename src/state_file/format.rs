@@ -106,8 +106,8 @@ fn encode_group(group: &SavedGroup) -> serde_json::Result<String> {
     if text.len() > MAX_GROUP_BYTES {
         let mut shorter = group.clone();
         // A run with `--topic` inherits the incident only through a partition of that topic.
-        let of_other_topics = shorter.take_other_troubled_topics();
-        while serde_json::to_string(&shorter)?.len() > MAX_GROUP_BYTES && shorter.drop_least_important() {}
+        let of_other_topics = shorter.take_worst_of_each_other_topic();
+        while serde_json::to_string(&shorter)?.len() > MAX_GROUP_BYTES && shorter.drop_least_important_detail() {}
         let after_worst = shorter.partitions.len().min(1);
         shorter.partitions.splice(after_worst..after_worst, of_other_topics);
         text = serde_json::to_string(&shorter)?;

@@ -85,8 +85,11 @@ impl StateFile {
     /// Saves the monitor's state if that is due: once it has seen every group, and then each minute.
     pub(crate) fn save_if_due(&mut self, monitor: &Monitor) {
         let Some(writer) = &mut self.0 else { return };
-        if writer.since_save.as_ref().map_or_else(|| monitor.has_seen_all(), |since| since.elapsed() >= SAVE_INTERVAL)
-            && let Some(state) = monitor.state_for_file()
+        if writer
+            .since_save
+            .as_ref()
+            .map_or_else(|| monitor.has_polled_every_group(), |since| since.elapsed() >= SAVE_INTERVAL)
+            && let Some(state) = monitor.state_to_write_to_file()
         {
             writer.since_save = Some(Clock::start());
             // The thread has not even taken the state of a minute ago.
@@ -109,7 +112,7 @@ impl StateFile {
     /// Saves the monitor's state, and releases the lock.
     pub(crate) fn close(self, monitor: &Monitor) {
         let Some(Writer { states, ended, .. }) = self.0 else { return };
-        if let Some(state) = monitor.state_for_file() {
+        if let Some(state) = monitor.state_to_write_to_file() {
             // Sending waits for the save before, so it must not happen on this thread.
             let _ = std::thread::Builder::new().spawn(move || states.send(state));
         } else {

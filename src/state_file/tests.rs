@@ -4,7 +4,7 @@ use std::fs;
 use super::format::{FormatError, MAX_GROUP_BYTES, Section, decode, encode};
 use super::*;
 use crate::evidence::learned::saved::{SavedGroup, SavedPartition};
-use crate::evidence::learned::{Learned, RaisedLimit, WaitKind};
+use crate::evidence::learned::{LearnedBehavior, RaisedLimit, WaitKind};
 use crate::model::Wall;
 use crate::rank::{Severity, Verdict};
 
@@ -19,7 +19,7 @@ fn warn(text: &str) {
 }
 
 fn state(cluster: &str, groups: &[(&str, i64)]) -> SavedState {
-    let group = |seen| SavedGroup::new(&Learned::default(), None, Wall(seen));
+    let group = |seen| SavedGroup::new(&LearnedBehavior::default(), None, Wall(seen));
     SavedState {
         cluster_id: Some(cluster.into()),
         groups: groups.iter().map(|(id, seen)| (Name::new(id), group(*seen))).collect(),
@@ -58,10 +58,12 @@ fn version_1_opens_whole() {
     assert_eq!(text(&state), VERSION_1);
     let incident = state.groups[&Name::new("billing")].incident.unwrap();
     assert_eq!((incident.began, incident.latest), (Wall(1_780_596_060_000), (Severity::Critical, Verdict::Stopped)));
-    let job = Learned::from(state.groups[&Name::new("hourly")].clone());
-    let limit = job.usual(WaitKind::Absence).map(|peak| RaisedLimit::Usual(WaitKind::Absence, peak).time().as_secs());
+    let job = LearnedBehavior::from(state.groups[&Name::new("hourly")].clone());
+    let limit = job
+        .usual_wait_length(WaitKind::Absence)
+        .map(|peak| RaisedLimit::Usual(WaitKind::Absence, peak).max_time_lag().as_secs());
     assert_eq!(limit, Some(4800));
-    assert_eq!(Learned::from(state.groups[&Name::new("sink")].clone()).rhythm().as_secs(), 600);
+    assert_eq!(LearnedBehavior::from(state.groups[&Name::new("sink")].clone()).usual_commit_pause().as_secs(), 600);
     assert!(state.groups[&Name::new("expired")].vanished);
 }
 

@@ -40,7 +40,12 @@ pub struct GroupRow<'a> {
 
 impl<'a> GroupRow<'a> {
     pub(crate) fn of(group: &'a GroupView) -> Self {
-        Self { group, is_marked: false, has_metadata_news: group.metadata_news().is_some(), gone_for: None }
+        Self {
+            group,
+            is_marked: false,
+            has_metadata_news: group.newest_metadata_change_number().is_some(),
+            gone_for: None,
+        }
     }
 }
 
@@ -63,9 +68,9 @@ impl Table for Groups {
             .only(Medium::Screen),
         C::new("group", "GROUP", RowName, name).up('g', |it| SortKey::text(&it.group.id)),
         C::new("owner", "OWNER", Optional(1), |it, cx| {
-            it.group.owner().map(|owner| cx.name(owner)).unwrap_or_default()
+            it.group.owning_team().map(|owner| cx.name(owner)).unwrap_or_default()
         })
-        .up('w', |it| it.group.owner().map_or_else(SortKey::default, SortKey::text))
+        .up('w', |it| it.group.owning_team().map_or_else(SortKey::default, SortKey::text))
         .shrinks_to(10),
         C::new("type", "TYPE", Optional(10), |it, cx| cx.text(&it.group.kind.to_string()))
             .up('p', |it| SortKey::text(&Name::new(it.group.kind.to_string())))
@@ -171,7 +176,7 @@ fn lag(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
 }
 
 fn trend(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
-    let (glyphs, lags) = (cx.look.glyphs(), group.lag_curve().collect::<Vec<_>>());
+    let (glyphs, lags) = (cx.look.glyphs(), group.lag_chart_points().collect::<Vec<_>>());
     let line = |top| spark(&lags, top, cx.room, glyphs);
     if is_quiet(group) {
         return cx.muted(line(quiet_scale(group)));
@@ -241,7 +246,7 @@ fn rebalances(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     match group.rebalances.frequency.per_hour {
         0 => cx.muted(count),
         // Every start and each deployment brings some.
-        few if few < FREQUENT_REBALANCES_PER_HOUR && group.storm_count().is_none() => count.into(),
+        few if few < FREQUENT_REBALANCES_PER_HOUR && group.rebalance_count_in_storm().is_none() => count.into(),
         _ => cx.highlighted(count),
     }
 }

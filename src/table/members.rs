@@ -12,7 +12,7 @@ use super::{Cell, Column, Context, Medium, Table};
 use crate::look::Look;
 use crate::look::theme::Role;
 use crate::model::GroupKind;
-use crate::plan::{Bars, Measure, MemberChange, MemberLoad, PlanView, PlannedMember, Side};
+use crate::plan::{AssignmentBarChart, AssignmentSide, BarQuantity, MemberChange, MemberLoad, PlanView, PlannedMember};
 use crate::rank::{Severity, Verdict};
 use crate::view::{GroupView, MemberView};
 use crate::wording::plan_effect::{is_bystander, shown_plan};
@@ -107,16 +107,16 @@ impl<'a> MemberRow<'a> {
         cx.width >= WITH_WORD || self.planned().is_none()
     }
 
-    fn bars(self) -> Bars<'a> {
-        Bars { group: self.group, has_plan: self.plan.is_some() }
+    fn bars(self) -> AssignmentBarChart<'a> {
+        AssignmentBarChart { group: self.group, shows_plan: self.plan.is_some() }
     }
 
     fn load(self) -> Option<MemberLoad> {
-        self.group.loads().of(self.index)
+        self.group.current_member_loads().load_of_member(self.index)
     }
 
     fn planned_load(self) -> Option<MemberLoad> {
-        self.planned().and(self.group.planned_loads())?.of(self.index)
+        self.planned().and(self.group.planned_loads())?.load_of_member(self.index)
     }
 
     /// The colour of a member that cannot keep up. That is at least worth a look.
@@ -125,17 +125,19 @@ impl<'a> MemberRow<'a> {
     }
 
     /// Equal loads have one colour in both halves. `lag_role` is for a bar of lag.
-    fn bar(self, side: Side, lag_role: Role, cx: &Context<'_>) -> Cell {
+    fn bar(self, side: AssignmentSide, lag_role: Role, cx: &Context<'_>) -> Cell {
         let bars = self.bars();
-        let value = bars.value(self.index, side);
-        let (scale, role) = match bars.measure() {
-            Measure::Lag => (bars.scale().max(self.quiet_scale() as f64), lag_role),
-            Measure::Load => (bars.scale(), if value > 1.0 { self.overload_role() } else { Role::Ok }),
+        let value = bars.member_load_or_lag(self.index, side);
+        let (scale, role) = match bars.bar_quantity() {
+            BarQuantity::Lag => (bars.value_at_full_width().max(self.quiet_scale() as f64), lag_role),
+            BarQuantity::Load => {
+                (bars.value_at_full_width(), if value > 1.0 { self.overload_role() } else { Role::Ok })
+            }
         };
         let bar = PartitionBar {
             segments: bars.segments(self.index, side),
             length: value / scale,
-            capacity: (bars.measure() == Measure::Load).then(|| 1.0 / scale),
+            capacity: (bars.bar_quantity() == BarQuantity::Load).then(|| 1.0 / scale),
             style: cx.look.style(role),
         };
         bar.draw(cx.room, cx.look)
@@ -175,7 +177,7 @@ impl Table for Members {
             .reserving(BAR_RESERVED)
             .only(Medium::Screen),
         C::new("load", "LOAD", Essential(4), |it, cx| load(it, it.load(), cx))
-            .down(' ', |it| SortKey::figure(it.load().map(|load| load.ratio)))
+            .down(' ', |it| SortKey::figure(it.load().map(|load| load.produce_rate_over_capacity)))
             .figures(5)
             .only(Medium::Screen),
         C::new("partitions", "PARTITIONS", Optional(3), |it, _| it.now(|| or_dash(it.held())))
@@ -186,7 +188,7 @@ impl Table for Members {
             // Several members of a share group may read the same partition, so its backlog belongs to none of them.
             let is_known = it.group.kind != GroupKind::Share && it.member.totals.was_behind().is_none();
             // It is compared with the plan's, so it has the records that plans assume. Those are no measured bound.
-            if is_known && it.lag() > it.member.totals.lag && it.group.assumed_backlog().is_some() {
+            if is_known && it.lag() > it.member.totals.lag && it.group.backlog_assumed_without_commit().is_some() {
                 return it.now(|| format!("~{}{}", cx.count(it.lag()), if cx.is_print { "" } else { " " }));
             }
             it.now(|| {
@@ -210,8 +212,8 @@ impl Table for Members {
             it.then(|plan| match plan.partitions {
                 _ if !it.has_bars(cx) => Cell::default(),
                 0 => cx.highlighted("IDLE"),
-                _ if plan.moves_backlog => it.bar(Side::Planned, Role::Text, cx),
-                _ => it.bar(Side::Planned, lag_role(it), cx),
+                _ if plan.moves_backlog => it.bar(AssignmentSide::Planned, Role::Text, cx),
+                _ => it.bar(AssignmentSide::Planned, lag_role(it), cx),
             })
         })
         .width(BAR.0)
@@ -219,7 +221,7 @@ impl Table for Members {
         .reserving(BAR_RESERVED)
         .only(Medium::Screen),
         C::new("planned-load", "LOAD", Essential(5), |it, cx| load(it, it.planned_load(), cx))
-            .down(' ', |it| SortKey::figure(it.planned_load().map(|load| load.ratio)))
+            .down(' ', |it| SortKey::figure(it.planned_load().map(|load| load.produce_rate_over_capacity)))
             .figures(5)
             .only(Medium::Screen),
         C::new("planned-partitions", "PARTITIONS", Optional(4), |it, _| it.then(|plan| plan.partitions.to_string()))
@@ -270,7 +272,7 @@ fn state(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
 /// A member whose partitions receive nothing is as good as idle. Its bar has no length, so it has room to say that.
 fn current_bar(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
     const NO_WRITES: &str = " no writes";
-    let bar = |room| row.bar(Side::Current, lag_role(row), &cx.with_room(room));
+    let bar = |room| row.bar(AssignmentSide::Current, lag_role(row), &cx.with_room(room));
     match cx.room.checked_sub(NO_WRITES.len()) {
         Some(room @ 5..) if row.member.is_quiet() => bar(room).then(cx.muted(NO_WRITES)),
         _ => bar(cx.room),
@@ -291,7 +293,7 @@ fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &Context<'_>) -> Cell 
         return Cell::default();
     }
     load.map_or_else(Cell::default, |load| {
-        cx.paint(if load.ratio > 1.0 { row.overload_role() } else { Role::Text }, load.to_string())
+        cx.paint(if load.produce_rate_over_capacity > 1.0 { row.overload_role() } else { Role::Text }, load.to_string())
     })
 }
 

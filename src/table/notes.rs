@@ -6,9 +6,9 @@ use ratatui::style::Style;
 
 use super::groups::GroupRow;
 use super::{Cell, Context};
-use crate::assessment::{Excuse, GrantedExcuse};
+use crate::assessment::{GrantedExcuse, LatenessExcuse};
 use crate::cause::remedies::capacity::MORE_MEMBERS;
-use crate::cause::{SKEWED_LAG, Subject};
+use crate::cause::{SKEWED_LAG, SupportingFactKind};
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::rank::Severity;
@@ -96,7 +96,7 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'
     let cause =
         (is_in_trouble(group) && !cx.is_print).then(|| cause(group)).flatten().map(|words| Note::new(plain, words));
     let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(plain, LAG_GROWS));
-    let silence = group.assessment().silence().map(|time| Note {
+    let silence = group.severity_assessment().reported_time_without_new_records().map(|time| Note {
         style: if is_in_trouble(group) { cx.look.style(Role::Warn) } else { plain },
         full: format!("{NO_INPUT} for {}", round_time(time)),
         short: NO_INPUT.to_owned(),
@@ -107,18 +107,20 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'
 
 /// The excuse that a row names. For a drain, the verdict and the drain time say it all.
 fn noted_excuse(group: &GroupView) -> Option<&GrantedExcuse> {
-    group.main_excuse().filter(|granted| granted.claim.excuse != Excuse::Drain)
+    group
+        .excuse_for_oldest_unread_record()
+        .filter(|granted| granted.earliest_expiring_excuse.excuse != LatenessExcuse::Drain)
 }
 
 /// Why late records are accepted. Those that are in no lag get their figures here.
 fn excuse_note(group: &GroupView, style: Style) -> Option<Note> {
-    let GrantedExcuse { claim, waiting, .. } = noted_excuse(group)?;
-    let (_, why) = claim.excuse.names();
-    if !matches!(claim.excuse, Excuse::Abandoned(_) | Excuse::NoCommit) {
+    let GrantedExcuse { earliest_expiring_excuse: claim, unread_records: waiting, .. } = noted_excuse(group)?;
+    let (_, why) = claim.excuse.json_name_and_label();
+    if !matches!(claim.excuse, LatenessExcuse::Abandoned(_) | LatenessExcuse::NoCommit) {
         return Some(Note::new(style, why));
     }
     let records = count(waiting.records);
-    let lasting = waiting.age.at_least().map(|age| format!(" {}", duration(age))).unwrap_or_default();
+    let lasting = waiting.oldest_record_age.at_least().map(|age| format!(" {}", duration(age))).unwrap_or_default();
     Some(Note { style, full: format!("{why}: {records} wait{lasting}"), short: format!("{why} {records}") })
 }
 
@@ -128,9 +130,10 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
     let mut causes = CAUSES.iter().map(|(_, words)| *words).chain([UNEVEN_LAG, TOO_FEW_PARTITIONS]);
     (lost(group).is_some() && accepts("lost"))
         || (group.is_falling_behind() && accepts(LAG_GROWS))
-        || (group.assessment().silence().is_some() && accepts(NO_INPUT))
-        || noted_excuse(group).is_some_and(|granted| accepts(granted.claim.excuse.names().1))
-        || (group.metadata_news().is_some() && accepts(metadata_change(group)))
+        || (group.severity_assessment().reported_time_without_new_records().is_some() && accepts(NO_INPUT))
+        || noted_excuse(group)
+            .is_some_and(|granted| accepts(granted.earliest_expiring_excuse.excuse.json_name_and_label().1))
+        || (group.newest_metadata_change_number().is_some() && accepts(metadata_change(group)))
         || (is_in_trouble(group) && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
 }
 
@@ -154,15 +157,20 @@ fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {
 }
 
 fn cause(group: &GroupView) -> Option<&'static str> {
-    let first = group.cause()?;
-    if (first.is(&MORE_MEMBERS) || first.is(&SKEWED_LAG)) && first.subject() == Subject::Load {
+    let first = group.root_cause_advice()?;
+    if (first.is_from_remedy(&MORE_MEMBERS) || first.is_from_remedy(&SKEWED_LAG))
+        && first.supporting_fact_kind() == SupportingFactKind::Load
+    {
         // More members may be the only cure that the client has, and still none is missing.
         if group.is_unevenly_assigned() {
-            let is_overloaded = group.loads().highest().is_some_and(|(_, load)| load.ratio > 1.0);
+            let is_overloaded = group
+                .current_member_loads()
+                .most_loaded_member()
+                .is_some_and(|(_, load)| load.produce_rate_over_capacity > 1.0);
             return Some(if is_overloaded { "uneven load" } else { UNEVEN_LAG });
         }
         // No number of members helps. Beside "2 idle", "too few members" would be wrong.
-        if first.is(&MORE_MEMBERS) && first.figure("target").is_none() {
+        if first.is_from_remedy(&MORE_MEMBERS) && first.figure("target").is_none() {
             return Some(TOO_FEW_PARTITIONS);
         }
     }

@@ -7,13 +7,13 @@ use ratatui::text::Span;
 use super::Cell;
 use crate::look::Look;
 use crate::look::theme::Role;
-use crate::plan::Segment;
+use crate::plan::PartitionSegment;
 
 /// More small partitions than this are only counted, since a row of numbers would look like a long bar.
 const MAX_SMALL_PARTITIONS: usize = 4;
 
 pub(super) struct PartitionBar<'a> {
-    pub segments: Vec<Segment<'a>>,
+    pub segments: Vec<PartitionSegment<'a>>,
     /// Its length as a share of the scale.
     pub length: f64,
     /// Where a load of 100 % is on that scale.
@@ -64,9 +64,10 @@ impl PartitionBar<'_> {
             mark: self.capacity.map(|capacity| (capacity * full).round() as usize),
         };
         // Within each kind, partitions keep their order, so that noise in the rates moves no number.
-        let is_small = |segment: &Segment<'_>| segment.share * length < (segment.topic_letter.len() + 2) as f64;
-        self.segments.sort_by_key(|segment| (is_small(segment), is_small(segment) && !segment.moves));
-        let minor = self.segments.iter().filter(|segment| is_small(segment) && !segment.moves).count();
+        let is_small =
+            |segment: &PartitionSegment<'_>| segment.fraction_of_bar * length < (segment.topic_letter.len() + 2) as f64;
+        self.segments.sort_by_key(|segment| (is_small(segment), is_small(segment) && !segment.is_moved_by_plan));
+        let minor = self.segments.iter().filter(|segment| is_small(segment) && !segment.is_moved_by_plan).count();
         let wanted = self.segments.len() - if minor > MAX_SMALL_PARTITIONS { minor } else { 0 };
 
         let muted = look.style(Role::Muted);
@@ -86,13 +87,13 @@ impl PartitionBar<'_> {
             if label_end + rest.len() + usize::from(!rest.is_empty()) > room {
                 break;
             }
-            let style = style_at(&track, segment.moves);
+            let style = style_at(&track, segment.is_moved_by_plan);
             track.push_label(&label, style);
-            (drawn, share) = (drawn + 1, share + segment.share);
+            (drawn, share) = (drawn + 1, share + segment.fraction_of_bar);
             track.extend_to(((share * length).round() as usize).min(room - rest.len()).max(label_end + 1), style);
         }
         let rest = rest_after(drawn);
-        let style = style_at(&track, self.segments[drawn..].iter().any(|segment| segment.moves));
+        let style = style_at(&track, self.segments[drawn..].iter().any(|segment| segment.is_moved_by_plan));
         if track.start_of(&rest) + rest.len() <= room {
             track.push_label(&rest, style);
         }
@@ -114,11 +115,11 @@ mod tests {
 
     fn drawn(weights: &[f64], moved: &[i32], (length, capacity): (f64, Option<f64>), width: usize) -> String {
         let total = weights.iter().sum::<f64>().max(1.0);
-        let segment = |(partition, weight): (i32, &f64)| Segment {
+        let segment = |(partition, weight): (i32, &f64)| PartitionSegment {
             topic_letter: "",
             partition,
-            share: weight / total,
-            moves: moved.contains(&partition),
+            fraction_of_bar: weight / total,
+            is_moved_by_plan: moved.contains(&partition),
         };
         let segments = (0..).zip(weights).map(segment).collect();
         PartitionBar { segments, length, capacity, style: Style::new() }.draw(width, &Look::plain()).text()

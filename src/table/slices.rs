@@ -11,7 +11,7 @@ use super::{Cell, Column, Context, Table};
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::rank::{Severity, Verdict};
-use crate::view::{Dimension, GroupView, Slice, View};
+use crate::view::{BreakdownKey, GroupView, Slice, View};
 use crate::wording::breakdown::noun;
 use crate::wording::figures::rate_sum;
 use crate::wording::verdict::ShownVerdict;
@@ -23,7 +23,7 @@ pub struct Slices;
 pub struct SliceRow<'a> {
     pub(crate) slice: &'a Slice,
     /// `None` for a topic of one group.
-    breakdown: Option<Dimension>,
+    breakdown: Option<BreakdownKey>,
     /// Set for a broker.
     broker: Option<BrokerState>,
 }
@@ -52,9 +52,13 @@ impl<'a> SliceRow<'a> {
         Self { slice, breakdown: None, broker: None }
     }
 
-    pub(crate) fn in_view(slice: &'a Slice, breakdown: Dimension, view: &View) -> Self {
-        let id =
-            slice.name.raw().parse().ok().filter(|_| breakdown == Dimension::Brokers && !view.cluster.nodes.is_empty());
+    pub(crate) fn in_view(slice: &'a Slice, breakdown: BreakdownKey, view: &View) -> Self {
+        let id = slice
+            .name
+            .raw()
+            .parse()
+            .ok()
+            .filter(|_| breakdown == BreakdownKey::Brokers && !view.cluster.nodes.is_empty());
         let broker = id.map(|id: i32| match view.cluster.nodes.get(&id) {
             None => BrokerState::Down,
             Some(_) if view.problems.iter().any(|problem| problem.slow_broker() == Some(id)) => BrokerState::Slow,
@@ -75,7 +79,7 @@ pub(crate) fn topics_of(group: &Arc<GroupView>) -> Vec<Slice> {
     if rows.first().map(|row| &row.topic) == rows.last().map(|row| &row.topic) {
         return Vec::new();
     }
-    let mut topics = View { groups: vec![Arc::clone(group)], ..View::default() }.slices(Dimension::Topics);
+    let mut topics = View { groups: vec![Arc::clone(group)], ..View::default() }.breakdown_rows(BreakdownKey::Topics);
     // The order does not follow what is in flight.
     let is_quiet = crate::wording::verdict::is_quiet(group);
     topics.sort_by_key(|topic| Reverse(topic.totals.behind().filter(|_| !is_quiet)));
@@ -98,7 +102,7 @@ impl Table for Slices {
         C::new("name", "TOPIC", RowName, |it, cx| {
             if it.slice.name.is_empty() { cx.muted("none") } else { cx.name(&it.slice.name) }
         })
-        .titled(|it, _| noun(it.breakdown.unwrap_or(Dimension::Topics)).to_uppercase().into())
+        .titled(|it, _| noun(it.breakdown.unwrap_or(BreakdownKey::Topics)).to_uppercase().into())
         .up('o', |it| match it.slice.name.raw().parse::<i32>() {
             Ok(id) => SortKey::number(Some(id)),
             Err(_) => SortKey::text(&it.slice.name),
@@ -107,7 +111,7 @@ impl Table for Slices {
             .down('g', |it| SortKey::count(it.slice.groups.len()))
             .shrinks_to(8),
         C::new("coordinates", "COORDINATES", Optional(1), |it, _| {
-            when(it.breakdown == Some(Dimension::Brokers), || it.slice.coordinates.to_string())
+            when(it.breakdown == Some(BreakdownKey::Brokers), || it.slice.coordinates.to_string())
         })
         .down('c', |it| SortKey::count(it.slice.coordinates))
         .figures(3),
@@ -130,7 +134,9 @@ impl Table for Slices {
             .figures(5),
         C::new("members", "MEMBERS", Optional(2), |it, _| {
             let idle = when(it.slice.idle > 0, || format!(" ({} idle)", it.slice.idle));
-            when(it.breakdown != Some(Dimension::Brokers), || Cell::from(format!("{:>3}", it.slice.members)).then(idle))
+            when(it.breakdown != Some(BreakdownKey::Brokers), || {
+                Cell::from(format!("{:>3}", it.slice.members)).then(idle)
+            })
         })
         .down('m', |it| SortKey::count(it.slice.members)),
     ];

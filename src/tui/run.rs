@@ -94,7 +94,7 @@ pub(crate) async fn run_all(
             reselection,
             columns: options.columns.clone(),
             summing: Summing::Due,
-            start_at: monitor.own_group(),
+            start_at: monitor.group_to_open_at_start(),
             ..State::new(look.clone(), label, interval_ms, size())
         });
         let orders = source.orders.clone();

@@ -116,7 +116,7 @@ impl Task {
         let waiting: Vec<Input> =
             (0..self.source.inputs.len()).map_while(|_| self.source.inputs.try_recv().ok()).collect();
         let (on_screen, mut is_changed) = (self.on_screen.borrow().clone(), false);
-        self.monitor.set_on_screen(&on_screen);
+        self.monitor.set_groups_on_screen(&on_screen);
         for input in [first].into_iter().chain(waiting) {
             is_changed |= !matches!(input, Input::Frame(Frame::Event(_)));
             match input {
@@ -141,7 +141,7 @@ impl Task {
     fn fold(&mut self, frame: Frame) {
         self.deck.keep(&frame);
         let (is_shown, is_full, mut batch) = (frame.is_shown(), matches!(frame, Frame::Full(_)), Vec::new());
-        self.monitor.fold_streaming(frame, &mut |group| {
+        self.monitor.apply_frame_with_callback(frame, &mut |group| {
             // A large group waits for the view, so that only the last of several waiting polls is planned for.
             if !(is_large(group) && has_backlog(group)) {
                 batch.push(Arc::clone(group));
@@ -174,7 +174,7 @@ pub(super) fn prepare(view: &View, on_screen: &[Name]) {
         let is_shown = on_screen.binary_search(&group.id).is_ok();
         // Without a backlog, only a group that is too large to be packed takes long.
         if is_large(group) && (has_backlog(group) || is_shown && group.packed.is_none()) {
-            group.unpacked().prepare();
+            group.unpacked().precompute_plans_and_advice();
         } else if is_shown && has_lag_to_balance(group) {
             group.unpacked().plan();
         }

@@ -73,8 +73,8 @@ pub fn judge_group<'a>(signs: &GroupSigns, partitions: impl IntoIterator<Item = 
     let (mut findings, completeness) = merge_partition_findings(partitions);
     let known = signs.described && signs.reads_partitions && signs.hidden.is_none();
     let completeness = completeness.unwrap_or(if known { 1.0 } else { 0.0 });
-    findings.extend(rebalancing::find_in_group(signs));
-    findings.extend(unread::find_in_group(signs));
+    findings.extend(rebalancing::find_ongoing_rebalance_and_storm(signs));
+    findings.extend(unread::find_unavailable_group_data(signs));
     merge_rebalance_findings(&mut findings);
     let (mut verdict, mut severity) = decide_group_verdict(&findings, signs);
     if signs.hidden.is_some() && matches!(verdict, Verdict::Ok | Verdict::Empty) {
@@ -89,7 +89,7 @@ pub fn judge_group<'a>(signs: &GroupSigns, partitions: impl IntoIterator<Item = 
         let reason = Readers::NoMembers { lag: Records::default(), growing: false };
         findings.push(Finding::new(severity, verdict, reason));
     }
-    findings.extend(remarks::find_in_group(signs).map(|remark| Finding::new(Severity::Note, verdict, remark)));
+    findings.extend(remarks::remarks_on_group(signs).map(|remark| Finding::new(Severity::Note, verdict, remark)));
     if severity == Severity::Ok && findings.iter().any(|finding| finding.severity == Severity::Note) {
         severity = Severity::Note;
     }
@@ -182,7 +182,7 @@ fn merge_partition_findings<'a>(partitions: impl IntoIterator<Item = Grouped<'a>
             });
             let (known, sum) = &mut findings[index];
             let count = known.count + 1;
-            if new.reason.problem_size() > known.reason.problem_size() {
+            if new.reason.magnitude_for_ranking() > known.reason.magnitude_for_ranking() {
                 *known = new;
             }
             known.count = count;

@@ -34,7 +34,7 @@ pub(crate) use circumstances::{JudgementContext, Membership, RebalanceDuration};
 pub use group::{GroupSigns, Grouped, judge_group, judge_member};
 pub(crate) use incident::{Incident, VerdictSpan};
 pub use partition::judge;
-pub(crate) use reason::number;
+pub(crate) use reason::u128_to_json;
 pub use reason::{Reason, Records};
 pub use rules::distance::Distance;
 pub use rules::position::Position;
@@ -79,7 +79,7 @@ pub struct Finding {
 }
 
 impl Finding {
-    fn is_loss(&self) -> bool {
+    fn is_about_retention_loss(&self) -> bool {
         matches!(self.reason, Reason::Position(Position::Lost { .. } | Position::NearLoss { .. }))
     }
 
@@ -91,7 +91,7 @@ impl Finding {
 impl Judgement {
     /// Whether the time lag exceeds its limit, but there are too few commits yet to show whether the backlog grows or
     /// drains.
-    pub(crate) fn awaits_trend(&self) -> bool {
+    pub(crate) fn is_late_without_known_lag_trend(&self) -> bool {
         matches!(self.lead().map(|lead| lead.reason), Some(Reason::Distance(Distance::NoTrend { .. })))
     }
 
@@ -107,16 +107,16 @@ impl Judgement {
 
     /// The finding that retention has deleted unread records or is about to, if a different finding decides the
     /// verdict. Screens use it to mention the loss first anyway.
-    pub(crate) fn loss_beside_lead(&self) -> Option<&Finding> {
-        if self.lead().is_some_and(Finding::is_loss) {
+    pub(crate) fn secondary_retention_loss_finding(&self) -> Option<&Finding> {
+        if self.lead().is_some_and(Finding::is_about_retention_loss) {
             return None;
         }
-        self.reasons.iter().find(|finding| finding.is_loss())
+        self.reasons.iter().find(|finding| finding.is_about_retention_loss())
     }
 
     /// A judgement with the verdict UNKNOWN, for facts that lagtop could not read.
     pub fn unknown(reason: Unread) -> Self {
-        Self::of(vec![Finding::new(Severity::Unknown, Verdict::Unknown, reason)], 0.0)
+        Self::from_findings(vec![Finding::new(Severity::Unknown, Verdict::Unknown, reason)], 0.0)
     }
 
     /// Adds a remark to the reasons. A remark raises the severity from OK to a note, but does not change the verdict.
@@ -132,8 +132,8 @@ impl Judgement {
     }
 
     /// The judgement that follows from these findings. The most severe one decides.
-    pub(crate) fn of(mut reasons: Vec<Finding>, completeness: f64) -> Self {
-        reasons.sort_by_key(|finding| (finding.severity, finding.verdict, !finding.is_loss()));
+    pub(crate) fn from_findings(mut reasons: Vec<Finding>, completeness: f64) -> Self {
+        reasons.sort_by_key(|finding| (finding.severity, finding.verdict, !finding.is_about_retention_loss()));
         let first = reasons.first().map(|finding| (finding.severity, finding.verdict));
         let (severity, verdict) = first.unwrap_or_default();
         Self { verdict, severity, completeness, reasons }

@@ -12,29 +12,33 @@ pub fn judge(signs: &PartitionSigns) -> Judgement {
         PartitionLag::Unknown | PartitionLag::Stale { .. } => 0.0,
         _ => (signs.commit.watched.as_secs_f64() / COMPLETE.as_secs_f64()).min(1.0),
     };
-    Judgement::of(apply_rules(signs), completeness)
+    Judgement::from_findings(apply_rules(signs), completeness)
 }
 
 fn apply_rules(signs: &PartitionSigns) -> Vec<Finding> {
-    let without_lag =
-        [unread::find_in_partition, unused::find_in_partition, uncommitted::find_in_partition, position::find_past_end];
+    let without_lag = [
+        unread::find_unavailable_offsets,
+        unused::find_unused_partition,
+        uncommitted::find_missing_commit,
+        position::find_commit_past_log_end,
+    ];
     if let Some(finding) = without_lag.iter().find_map(|find| find(signs)) {
         return vec![finding];
     }
     // Nearly every partition has one finding, and keeps it until the next poll.
     let mut findings = Vec::with_capacity(1);
     let nothing_to_read = if signs.unread_records().count == 0 {
-        Some(unreadable::find_open_transaction(signs).unwrap_or_else(distance::caught_up))
+        Some(unreadable::find_open_transaction(signs).unwrap_or_else(distance::caught_up_finding))
     } else {
-        unreadable::find_in_partition(signs)
+        unreadable::find_lag_without_readable_records(signs)
     };
     if nothing_to_read.is_none()
-        && let Some(dormant) = readers::find_dormant(signs)
+        && let Some(dormant) = readers::find_dormant_group(signs)
     {
         return vec![dormant];
     }
     findings.extend(
-        [position::find_lost_records, position::find_skipped_records, position::find_rewind]
+        [position::find_lost_records, position::find_skipped_records, position::find_commit_rewind]
             .iter()
             .filter_map(|find| find(signs)),
     );
@@ -45,10 +49,10 @@ fn apply_rules(signs: &PartitionSigns) -> Vec<Finding> {
         }
         // A standalone consumer that keeps up has no lag from time to time. Its group is not empty then.
         if signs.commit.unheld {
-            findings.extend(readers::find_standalone(signs));
+            findings.extend(readers::find_standalone_consumer(signs));
         }
     } else {
-        findings.extend(position::find_imminent_loss(signs));
+        findings.extend(position::find_imminent_retention_loss(signs));
         add_backlog_findings(signs, &mut findings);
     }
     if matches!(signs.lag, PartitionLag::Expired { .. }) {
@@ -61,9 +65,9 @@ fn apply_rules(signs: &PartitionSigns) -> Vec<Finding> {
 /// Adds the findings for a partition with readable unread records: one about how long they have waited, and others
 /// about why. If the cause is a missing consumer, a crash loop or an unread last record, only that cause is added.
 fn add_backlog_findings(signs: &PartitionSigns, findings: &mut Vec<Finding>) {
-    let symptom = distance::find_in_partition(signs);
+    let symptom = distance::judge_partition_lag(signs);
     if symptom.severity > Severity::Warn
-        && let Some(finding) = readers::find_between_runs(signs)
+        && let Some(finding) = readers::find_scheduled_job_between_runs(signs)
     {
         return findings.extend([finding, symptom]);
     }
@@ -72,7 +76,7 @@ fn add_backlog_findings(signs: &PartitionSigns, findings: &mut Vec<Finding>) {
         return findings.push(cause);
     }
     findings.extend(
-        [readers::find_standalone, silence::find_in_partition, rebalancing::find_in_partition]
+        [readers::find_standalone_consumer, silence::find_overdue_commit, rebalancing::find_long_rebalance]
             .iter()
             .filter_map(|find| find(signs)),
     );

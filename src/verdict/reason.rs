@@ -8,7 +8,7 @@ use super::rules::Rule;
 use super::{
     Distance, Position, Readers, Rebalancing, Remark, Silence, Uncommitted, Unread, Unreadable, Unresolved, Unused,
 };
-use crate::evidence::lag::is_at_most;
+use crate::evidence::lag::is_only_upper_bound;
 use crate::model::figures::count;
 
 /// A number of records, computed from offsets. Some of those offsets may have no record.
@@ -21,7 +21,7 @@ pub struct Records {
 }
 
 /// A sum as a JSON value. Sums above 64 bits are rounded, because a JSON value cannot hold them.
-pub(crate) fn number(sum: u128) -> Value {
+pub(crate) fn u128_to_json(sum: u128) -> Value {
     u64::try_from(sum).map_or_else(|_| json!(sum as f64), Value::from)
 }
 
@@ -29,13 +29,13 @@ impl Records {
     /// Adds two fields to the given JSON object: `lag`, which is this count, and `at_most`, which says whether the
     /// count is only an upper bound.
     pub(super) fn add_to_json(self, mut more: Value) -> Value {
-        (more["lag"], more["at_most"]) = (number(self.count), self.at_most().into());
+        (more["lag"], more["at_most"]) = (u128_to_json(self.count), self.at_most().into());
         more
     }
 
     /// Whether so many of the records may not exist that the count is only an upper bound.
     pub fn at_most(self) -> bool {
-        is_at_most(self.doubtful, self.count)
+        is_only_upper_bound(self.doubtful, self.count)
     }
 }
 
@@ -138,7 +138,7 @@ impl Reason {
         self.family().rule().name
     }
 
-    pub(crate) fn declaration(&self) -> &'static Rule {
+    pub(crate) fn rule_definition(&self) -> &'static Rule {
         self.family().rule()
     }
 
@@ -156,7 +156,7 @@ impl Reason {
         self.family_mut().records()
     }
 
-    pub(super) fn problem_size(mut self) -> u128 {
+    pub(super) fn magnitude_for_ranking(mut self) -> u128 {
         self.records().copied().map_or_else(|| self.family().problem_size(), |records| records.count)
     }
 }

@@ -62,32 +62,37 @@ impl PartitionSigns {
     }
 
     /// Whether the partition's oldest unread record is known to be older than `--time-lag`.
-    pub(super) fn is_late(&self) -> bool {
+    pub(super) fn exceeds_time_lag_limit(&self) -> bool {
         self.time_lag.at_least() > Some(self.thresholds.time_lag)
     }
 
     /// An estimate of the time lag: the lag divided by the produce rate; `None` if the age of the oldest unread record
     /// is known. The estimate can be far too high after a burst of records, so it keeps a group from being OK, but
     /// never makes it critical.
-    pub(super) fn age_estimated_from_input(&self) -> Option<Duration> {
-        self.time_lag.estimate(self.unread_records().count, self.written)
+    pub(super) fn time_lag_estimated_from_produce_rate(&self) -> Option<Duration> {
+        self.time_lag.estimate_from_produce_rate(self.unread_records().count, self.written)
     }
 
     /// Whether the partition is known to exceed `--time-lag` or `--lag`. Below these limits, only a loss of records is
     /// critical.
-    pub(super) fn is_over_limit(&self) -> bool {
-        self.is_late() || self.thresholds.lag.is_some_and(|most| self.unread_records().count > most.into())
+    pub(super) fn exceeds_lag_or_time_lag_limit(&self) -> bool {
+        self.exceeds_time_lag_limit()
+            || self.thresholds.lag.is_some_and(|most| self.unread_records().count > most.into())
     }
 
     /// The severity of a committed offset that has stopped advancing. `lasting` is how long the offset has been
     /// unchanged.
     pub(super) fn severity_of_stalled_commit(&self, lasting: Duration) -> Severity {
-        if self.is_over_limit() || lasting > self.thresholds.time_lag { Severity::Critical } else { Severity::Warn }
+        if self.exceeds_lag_or_time_lag_limit() || lasting > self.thresholds.time_lag {
+            Severity::Critical
+        } else {
+            Severity::Warn
+        }
     }
 
     /// Whether the lag rises or falls. The trend of the owner's total lag counts if it is known, because a consumer
     /// reads its partitions in turns, which makes the lag of each swing.
-    pub(super) fn deciding_trend(&self) -> Direction {
+    pub(super) fn owner_or_partition_lag_trend(&self) -> Direction {
         self.commit.owner_trend.unwrap_or(self.direction)
     }
 }

@@ -22,7 +22,7 @@ pub enum Breakdown {
 /// The key by which totals are split into rows: topic, host, broker or owning team. This type exists because adding a
 /// variant for teams to the public [`Breakdown`] would break the API.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Dimension {
+pub(crate) enum BreakdownKey {
     Topics,
     Hosts,
     Brokers,
@@ -30,7 +30,7 @@ pub(crate) enum Dimension {
     Owners,
 }
 
-impl From<Breakdown> for Dimension {
+impl From<Breakdown> for BreakdownKey {
     fn from(breakdown: Breakdown) -> Self {
         match breakdown {
             Breakdown::Topics => Self::Topics,
@@ -70,21 +70,21 @@ pub struct Slice {
 
 /// Accumulates one [`Slice`]: the totals of all groups for one topic, host, broker or owning team.
 #[derive(Default)]
-struct SliceBuilder {
-    slice: Slice,
+struct BreakdownRowBuilder {
+    row: Slice,
     time_lags: Vec<TimeLag>,
     /// For each topic, the partition numbers in ascending order, each with the partition's write rate.
-    write_rates: BTreeMap<Name, Vec<(i32, Option<Rate>)>>,
+    produce_rates_by_topic: BTreeMap<Name, Vec<(i32, Option<Rate>)>>,
     /// The partitions that may have traffic, but for which at least one group has no measured produce rate.
-    without_write_rate: Vec<(Name, i32)>,
+    partitions_without_produce_rate: Vec<(Name, i32)>,
     lacks_consume_rate: bool,
 }
 
-impl SliceBuilder {
+impl BreakdownRowBuilder {
     fn add_group(&mut self, index: usize, group: &GroupView) {
-        if self.slice.groups.last() != Some(&index) {
-            self.slice.groups.push(index);
-            self.slice.in_trouble += usize::from(group.judgement.severity <= Severity::Warn);
+        if self.row.groups.last() != Some(&index) {
+            self.row.groups.push(index);
+            self.row.in_trouble += usize::from(group.judgement.severity <= Severity::Warn);
         }
     }
 
@@ -93,16 +93,16 @@ impl SliceBuilder {
     }
 
     fn add_partitions(&mut self, topic: &Name, partitions: &[PartitionView]) {
-        let written = self.write_rates.entry(topic.clone()).or_default();
+        let written = self.produce_rates_by_topic.entry(topic.clone()).or_default();
         for partition in partitions {
-            self.slice.totals.add(&partition.lag);
-            self.slice.totals.doubt(partition.doubtful);
+            self.row.totals.add(&partition.lag);
+            self.row.totals.doubt(partition.doubtful);
             self.time_lags.extend(partition.lag.records().map(|_| partition.time_lag));
-            self.slice.rates.consumed = Rate::sum([self.slice.rates.consumed, partition.rates.consumed]);
+            self.row.rates.consumed = Rate::sum([self.row.rates.consumed, partition.rates.consumed]);
             let (number, rate) = (partition.partition, partition.rates.written);
             if may_have_traffic(partition) {
                 self.lacks_consume_rate |= partition.rates.consumed.is_none();
-                self.without_write_rate.extend(rate.is_none().then(|| (topic.clone(), number)));
+                self.partitions_without_produce_rate.extend(rate.is_none().then(|| (topic.clone(), number)));
             }
             if written.last().is_none_or(|(last, _)| *last < number) {
                 written.push((number, rate));
@@ -115,66 +115,66 @@ impl SliceBuilder {
         }
     }
 
-    fn add_judgement(&mut self, judgement: &Judgement) {
-        self.slice.worst = self.slice.worst.min(judgement.rank());
-        self.slice.troubled += usize::from(judgement.severity <= Severity::Warn);
+    fn add_severity_and_verdict(&mut self, judgement: &Judgement) {
+        self.row.worst = self.row.worst.min(judgement.rank());
+        self.row.troubled += usize::from(judgement.severity <= Severity::Warn);
     }
 
     fn finish(self, name: Name) -> Slice {
-        let lacks_write_rate = self.without_write_rate.iter().any(|(topic, number)| {
-            let written = &self.write_rates[topic];
+        let lacks_write_rate = self.partitions_without_produce_rate.iter().any(|(topic, number)| {
+            let written = &self.produce_rates_by_topic[topic];
             written.binary_search_by_key(number, |(known, _)| *known).is_ok_and(|index| written[index].1.is_none())
         });
-        let written = Rate::sum(self.write_rates.values().flatten().map(|(_, rate)| *rate));
+        let written = Rate::sum(self.produce_rates_by_topic.values().flatten().map(|(_, rate)| *rate));
         Slice {
             name,
-            partitions: self.write_rates.values().map(Vec::len).sum(),
+            partitions: self.produce_rates_by_topic.values().map(Vec::len).sum(),
             time_lag: TimeLag::longest(self.time_lags),
             rates: Rates {
                 written: written.map(|sum| sum.as_lower_bound_if(lacks_write_rate)),
-                consumed: self.slice.rates.consumed.map(|sum| sum.as_lower_bound_if(self.lacks_consume_rate)),
+                consumed: self.row.rates.consumed.map(|sum| sum.as_lower_bound_if(self.lacks_consume_rate)),
             },
-            ..self.slice
+            ..self.row
         }
     }
 }
 
 /// The best severity and verdict, which is the start value in the search for the worst.
-const BEST_RANK: (Severity, Verdict) = (Severity::Ok, Verdict::Ok);
+const BEST_SEVERITY_AND_VERDICT: (Severity, Verdict) = (Severity::Ok, Verdict::Ok);
 
 impl View {
     /// The rows of a breakdown, sorted by name (brokers by id).
     pub fn by(&self, breakdown: Breakdown) -> Vec<Slice> {
-        self.slices(breakdown.into())
+        self.breakdown_rows(breakdown.into())
     }
 
-    pub(crate) fn slices(&self, dimension: Dimension) -> Vec<Slice> {
+    pub(crate) fn breakdown_rows(&self, dimension: BreakdownKey) -> Vec<Slice> {
         match dimension {
-            Dimension::Topics => self.slices_by_topic(),
-            Dimension::Hosts => self.slices_by_host(),
-            Dimension::Brokers => self.slices_by_broker(),
-            Dimension::Owners => self.slices_by_owner(),
+            BreakdownKey::Topics => self.breakdown_by_topic(),
+            BreakdownKey::Hosts => self.breakdown_by_host(),
+            BreakdownKey::Brokers => self.breakdown_by_broker(),
+            BreakdownKey::Owners => self.breakdown_by_owner(),
         }
     }
 
-    fn slices_by_owner(&self) -> Vec<Slice> {
-        let mut builders = SliceBuilders::default();
+    fn breakdown_by_owner(&self) -> Vec<Slice> {
+        let mut builders = BreakdownRowBuilders::default();
         for (index, group) in self.groups.iter().enumerate() {
-            let builder = builders.get_or_insert(group.owner().cloned().unwrap_or_default());
+            let builder = builders.get_or_insert(group.owning_team().cloned().unwrap_or_default());
             builder.add_group(index, group);
             // Nobody waits for the lag of a dormant group.
             if !group.is_dormant() {
-                builder.add_judgement(&group.judgement);
+                builder.add_severity_and_verdict(&group.judgement);
                 group.partition_rows_without_verdicts().iter().for_each(|partition| builder.add_partition(partition));
             }
-            builder.slice.members += group.member_summaries().count();
-            builder.slice.idle += group.idle;
+            builder.row.members += group.member_summaries().count();
+            builder.row.idle += group.idle;
         }
         builders.finish(|owner| owner)
     }
 
-    fn slices_by_topic(&self) -> Vec<Slice> {
-        let mut builders = SliceBuilders::default();
+    fn breakdown_by_topic(&self) -> Vec<Slice> {
+        let mut builders = BreakdownRowBuilders::default();
         for (index, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
             for partitions in group.partitions.chunk_by(|a, b| a.topic == b.topic) {
                 let topic = &partitions[0].topic;
@@ -182,40 +182,40 @@ impl View {
                 builder.add_group(index, &group);
                 builder.add_partitions(topic, partitions);
                 for partition in partitions {
-                    builder.add_judgement(&partition.judgement);
+                    builder.add_severity_and_verdict(&partition.judgement);
                 }
                 let mut owners: Vec<usize> = partitions.iter().filter_map(|partition| partition.owner).collect();
                 owners.sort_unstable();
                 owners.dedup();
-                builder.slice.members += owners.len();
+                builder.row.members += owners.len();
             }
         }
         builders.finish(|topic| topic)
     }
 
-    fn slices_by_host(&self) -> Vec<Slice> {
-        let mut builders = SliceBuilders::default();
+    fn breakdown_by_host(&self) -> Vec<Slice> {
+        let mut builders = BreakdownRowBuilders::default();
         for (index, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
             for member in group.members.iter().filter(|member| !member.host.is_empty()) {
                 let builder = builders.get_or_insert(member.host.clone());
                 builder.add_group(index, &group);
-                builder.add_judgement(&member.judgement);
-                builder.slice.members += 1;
-                builder.slice.idle += usize::from(member.idle.is_some());
+                builder.add_severity_and_verdict(&member.judgement);
+                builder.row.members += 1;
+                builder.row.idle += usize::from(member.idle.is_some());
                 assigned_partitions(&group, member).for_each(|partition| builder.add_partition(partition));
             }
         }
-        builders.finish(|host| self::host(&host).unwrap_or_default())
+        builders.finish(|host| self::host_without_leading_slash(&host).unwrap_or_default())
     }
 
-    fn slices_by_broker(&self) -> Vec<Slice> {
-        let mut builders: SliceBuilders<i32> = SliceBuilders::default();
+    fn breakdown_by_broker(&self) -> Vec<Slice> {
+        let mut builders: BreakdownRowBuilders<i32> = BreakdownRowBuilders::default();
         for id in self.cluster.nodes.keys() {
             builders.get_or_insert(*id);
         }
-        let missing = self.missing_brokers();
+        let missing = self.offline_brokers_with_replicas();
         for id in &missing {
-            builders.get_or_insert(*id).slice.worst = (Severity::Critical, Verdict::Unknown);
+            builders.get_or_insert(*id).row.worst = (Severity::Critical, Verdict::Unknown);
         }
         // A partition without a leader waits for a broker that is down.
         let missing_replica = |partition: &PartitionView| {
@@ -232,14 +232,14 @@ impl View {
             if let Some(coordinator) = group.coordinator {
                 let builder = builders.get_or_insert(coordinator);
                 builder.add_group(index, &group);
-                builder.slice.coordinates += 1;
+                builder.row.coordinates += 1;
             }
             for partition in &group.partitions {
                 let Some(leader) = partition.leader.or_else(|| missing_replica(partition)) else { continue };
                 let builder = builders.get_or_insert(leader);
                 builder.add_group(index, &group);
                 builder.add_partition(partition);
-                builder.add_judgement(&partition.judgement);
+                builder.add_severity_and_verdict(&partition.judgement);
             }
         }
         builders.finish(|id| Name::new(id.to_string()))
@@ -253,11 +253,14 @@ fn assigned_partitions<'a>(group: &'a GroupView, member: &'a MemberView) -> impl
 
 /// The builders of all rows of a breakdown, by topic, host, broker id or owner.
 #[derive(Default)]
-struct SliceBuilders<K>(BTreeMap<K, SliceBuilder>);
+struct BreakdownRowBuilders<K>(BTreeMap<K, BreakdownRowBuilder>);
 
-impl<K: Ord> SliceBuilders<K> {
-    fn get_or_insert(&mut self, key: K) -> &mut SliceBuilder {
-        let new = || SliceBuilder { slice: Slice { worst: BEST_RANK, ..Slice::default() }, ..SliceBuilder::default() };
+impl<K: Ord> BreakdownRowBuilders<K> {
+    fn get_or_insert(&mut self, key: K) -> &mut BreakdownRowBuilder {
+        let new = || BreakdownRowBuilder {
+            row: Slice { worst: BEST_SEVERITY_AND_VERDICT, ..Slice::default() },
+            ..BreakdownRowBuilder::default()
+        };
         self.0.entry(key).or_insert_with(new)
     }
 
@@ -267,7 +270,7 @@ impl<K: Ord> SliceBuilders<K> {
 }
 
 /// A member's host without the leading slash that Kafka reports; `None` if the host is empty.
-pub(crate) fn host(raw: &Name) -> Option<Name> {
+pub(crate) fn host_without_leading_slash(raw: &Name) -> Option<Name> {
     (!raw.is_empty()).then(|| raw.raw().strip_prefix('/').map_or_else(|| raw.clone(), Name::new))
 }
 
@@ -326,7 +329,7 @@ mod tests {
         let slices = view().by(Breakdown::Topics);
         let [orders, refunds] = &slices[..] else { panic!("{slices:?}") };
         assert_eq!((orders.groups.as_slice(), orders.in_trouble, orders.partitions), ([0, 1].as_slice(), 1, 1));
-        assert_eq!((orders.totals.lag, orders.members, orders.worst), (12, 2, BEST_RANK));
+        assert_eq!((orders.totals.lag, orders.members, orders.worst), (12, 2, BEST_SEVERITY_AND_VERDICT));
         let per_second = |rate: Option<Rate>| rate.map(|rate| rate.per_second);
         assert_eq!((per_second(orders.rates.written), per_second(orders.rates.consumed)), (Some(10.0), Some(8.0)));
         assert_eq!((refunds.totals.lag, refunds.worst), (900, (Severity::Critical, Verdict::Lagging)));

@@ -72,7 +72,7 @@ pub struct GroupView {
     pub metrics: Option<Metrics>,
     /// The proposed assignment, computed on first use. See [`Self::plan`].
     pub lazy_plan: LazyPlan,
-    /// The input from which assignments are planned. [`crate::plan::what_if`] uses the input to simulate other changes.
+    /// The input from which assignments are planned. [`crate::plan::what_if()`] uses the input to simulate other changes.
     pub basis: Option<Arc<Basis>>,
     /// The write and consume rates, summed over the group's partitions.
     pub rates: Rates,
@@ -123,7 +123,7 @@ pub struct GroupView {
 impl GroupView {
     /// The reasoning behind the group's severity. It is stored in `lazy_advice`, because a new field in `GroupView`
     /// would break the public API.
-    pub(crate) fn assessment(&self) -> &Assessment {
+    pub(crate) fn severity_assessment(&self) -> &Assessment {
         &self.lazy_advice.assessment
     }
 
@@ -131,7 +131,7 @@ impl GroupView {
         self.lazy_advice.ownership.as_deref()
     }
 
-    pub(crate) fn owner(&self) -> Option<&Name> {
+    pub(crate) fn owning_team(&self) -> Option<&Name> {
         self.ownership()?.owner.as_ref()
     }
 
@@ -151,7 +151,7 @@ impl GroupView {
     }
 
     /// The samples of [`Self::trend`], with `None` for each sample at which lagtop could not read the lag.
-    pub(crate) fn lag_curve(&self) -> impl Iterator<Item = Option<u64>> {
+    pub(crate) fn lag_chart_points(&self) -> impl Iterator<Item = Option<u64>> {
         self.trend.iter().zip(0..).map(|(lag, bit)| (self.trend_gaps.unbounded_shr(bit) & 1 == 0).then_some(*lag))
     }
 
@@ -171,14 +171,14 @@ impl GroupView {
     }
 
     /// The short name of a current or former member.
-    pub(crate) fn name_of(&self, who: &MemberIdentity) -> Name {
-        NameParts::of(who).name_among(self.members.iter().map(MemberView::name_parts))
+    pub(crate) fn short_member_name(&self, who: &MemberIdentity) -> Name {
+        NameParts::from_identity(who).unique_name_among(self.members.iter().map(MemberView::name_parts))
     }
 
     /// The number of recent rebalances to display while the group rebalances too often (a storm); `None` otherwise. If
     /// the storm window is five minutes, the number also includes follow-up rebalances and those of deployments, which
     /// do not count towards the storm threshold.
-    pub(crate) fn storm_count(&self) -> Option<usize> {
+    pub(crate) fn rebalance_count_in_storm(&self) -> Option<usize> {
         let frequency = &self.rebalances.frequency;
         frequency
             .storm

@@ -40,7 +40,7 @@ use crate::rebalances::GroupEvent;
 
 pub(crate) use crate::rebalances::Summary as RebalanceView;
 pub use breakdown::{Breakdown, Slice};
-pub(crate) use breakdown::{Dimension, host};
+pub(crate) use breakdown::{BreakdownKey, host_without_leading_slash};
 pub use group::GroupView;
 pub use metadata::{
     Consequence, Explanation, FarMember, GroupMetadata, HashState, MetadataChange, MetadataLine, Noticed, Outcome,
@@ -48,7 +48,7 @@ pub use metadata::{
 };
 pub use packed::PackedRows;
 pub use rows::{MemberView, PartitionView, Rates};
-pub(crate) use standing::{Counts, CountsBeforeStale};
+pub(crate) use standing::{GroupHealthCounts, LastKnownHealthCounts};
 pub use standing::{Tally, TallyPart, VerdictSince};
 
 /// The message that is shown if the brokers list no groups at all.
@@ -148,7 +148,11 @@ pub enum Feed {
 /// The last time at which a group's data was known to be current. `reported_at` is when the data arrived. If the group
 /// is read from `__consumer_offsets` (`follows_log`), every change would show there, so the data is current up to the
 /// last read of that log.
-pub(crate) fn last_confirmed_at(reported_at: Option<At>, follows_log: bool, log: Option<&LogProgress>) -> Option<At> {
+pub(crate) fn data_last_known_current_at(
+    reported_at: Option<At>,
+    follows_log: bool,
+    log: Option<&LogProgress>,
+) -> Option<At> {
     let reported_at = reported_at?;
     match log {
         Some(log) if follows_log => Some(reported_at.max(log.observed_at)),
@@ -158,23 +162,23 @@ pub(crate) fn last_confirmed_at(reported_at: Option<At>, follows_log: bool, log:
 
 impl View {
     /// The reported problem, if any, that lists the `--group` patterns that match no group.
-    pub(crate) fn unmatched_patterns(&self) -> Option<&Problem> {
+    pub(crate) fn unmatched_group_patterns_problem(&self) -> Option<&Problem> {
         self.problems.iter().find(|problem| problem.is_unmatched_pattern())
     }
 
-    fn last_confirmed_at(&self, group: &GroupView, reported_at: Option<At>) -> Option<At> {
+    fn data_last_known_current_at(&self, group: &GroupView, reported_at: Option<At>) -> Option<At> {
         let follows_log = group.evidence == Evidence::Log && group.log_gap.is_none();
-        last_confirmed_at(reported_at, follows_log, self.log.as_ref())
+        data_last_known_current_at(reported_at, follows_log, self.log.as_ref())
     }
 
     /// When the group's members and state were last known to be current; `None` if they were never read.
     pub fn described_at(&self, group: &GroupView) -> Option<At> {
-        self.last_confirmed_at(group, group.described_at)
+        self.data_last_known_current_at(group, group.described_at)
     }
 
     /// When the group's committed offsets were last known to be current; `None` if they were never read.
     pub fn commits_at(&self, group: &GroupView) -> Option<At> {
-        self.last_confirmed_at(group, group.commits_at)
+        self.data_last_known_current_at(group, group.commits_at)
     }
 
     /// When the list of groups or the coordinator log was last read. For one group, see [`GroupView::observed_at`].

@@ -77,7 +77,7 @@ pub struct MemberView {
 impl MemberView {
     /// The shortest name for the member that is unique in its group.
     pub fn name(&self) -> Name {
-        self.name_parts().name(self.name_form)
+        self.name_parts().display_name(self.name_form)
     }
 
     pub(crate) fn name_parts(&self) -> NameParts<'_> {
@@ -172,7 +172,7 @@ pub struct Rates {
 
 impl PartitionView {
     /// The partition's lag minus the records that count as lag only because the consumer's next commit is not due yet.
-    pub(crate) fn lag_at_commit(&self) -> Option<u64> {
+    pub(crate) fn lag_excluding_commit_delay(&self) -> Option<u64> {
         Some(self.lag.records()?.saturating_sub(self.rates.since_commit))
     }
 

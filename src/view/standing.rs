@@ -11,7 +11,7 @@ use super::{GroupView, Rates};
 
 /// If a group's verdict changes and changes back within this time, the original verdict keeps its start time. Right
 /// after an outage, for example, lagtop needs the next commit to distinguish a stalled consumer from a stopped one.
-const MAX_INTERRUPTION: Duration = Duration::from_secs(10);
+const MAX_IGNORED_VERDICT_INTERRUPTION: Duration = Duration::from_secs(10);
 
 /// The time at which a group's current verdict began. A rebalance or an unknown state only interrupts a verdict: a
 /// group that lags, rebalances and lags again has lagged all the time.
@@ -20,9 +20,9 @@ pub struct VerdictSince {
     /// The newest verdict other than `Rebalancing` and `Unknown`.
     current: Option<VerdictStart>,
     /// The verdict `Rebalancing` or `Unknown`, while the group has one of the two.
-    interruption: Option<VerdictStart>,
+    rebalancing_or_unknown: Option<VerdictStart>,
     /// The verdict before `current`, and the time at which that earlier verdict ended.
-    previous: Option<(VerdictStart, At)>,
+    previous_verdict_and_end: Option<(VerdictStart, At)>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,19 +40,25 @@ impl VerdictSince {
         let begun = |may_have_begun_earlier| Some(VerdictStart { verdict, at: now, may_have_begun_earlier });
         let same = |since: &VerdictStart| since.verdict == verdict;
         if matches!(verdict, Verdict::Rebalancing | Verdict::Unknown) {
-            let interruption = self.interruption.filter(same).or_else(|| begun(self == Self::default()));
-            return Self { interruption, ..self };
+            let interruption = self.rebalancing_or_unknown.filter(same).or_else(|| begun(self == Self::default()));
+            return Self { rebalancing_or_unknown: interruption, ..self };
         }
         if self.current.as_ref().is_some_and(same) {
-            return Self { interruption: None, ..self };
+            return Self { rebalancing_or_unknown: None, ..self };
         }
-        let returns = self.previous.filter(|(before, ended)| same(before) && now.since(*ended) <= MAX_INTERRUPTION);
+        let returns = self
+            .previous_verdict_and_end
+            .filter(|(before, ended)| same(before) && now.since(*ended) <= MAX_IGNORED_VERDICT_INTERRUPTION);
         if let Some((before, _)) = returns {
             return Self { current: Some(before), ..Self::default() };
         }
         // The first known verdict may have held before it was known.
         let first = self.current.is_none();
-        Self { current: begun(first), interruption: None, previous: self.current.map(|current| (current, now)) }
+        Self {
+            current: begun(first),
+            rebalancing_or_unknown: None,
+            previous_verdict_and_end: self.current.map(|current| (current, now)),
+        }
     }
 
     /// Forgets all verdict start times, except that of the current verdict if it began before the time `at`.
@@ -63,7 +69,7 @@ impl VerdictSince {
 
     /// When the newest verdict began, and whether the verdict may have begun before lagtop first saw it.
     pub fn since(self) -> Option<(At, bool)> {
-        self.interruption.or(self.current).map(|since| (since.at, since.may_have_begun_earlier))
+        self.rebalancing_or_unknown.or(self.current).map(|since| (since.at, since.may_have_begun_earlier))
     }
 }
 
@@ -86,48 +92,48 @@ pub struct Tally {
 #[derive(Debug, Clone, Default, PartialEq)]
 #[allow(clippy::struct_excessive_bools)] // they are independent
 pub struct TallyPart {
-    rank: (Severity, Verdict),
+    severity_and_verdict: (Severity, Verdict),
     /// The group's severity and verdict before its data became stale.
-    rank_before_stale: (Severity, Verdict),
+    verdict_before_data_went_stale: (Severity, Verdict),
     lag: Option<u128>,
     is_lag_lower_bound: bool,
     is_dormant: bool,
     /// The group's write and consume rates; `None` unless both are known, so that their sums cover the same groups.
-    rates: Option<(Rate, Rate)>,
-    lacks_rates: bool,
+    produce_and_consume_rates: Option<(Rate, Rate)>,
+    has_traffic_of_unknown_rate: bool,
     idle_members: usize,
     has_rebalance_storm: bool,
 }
 
 /// The number of groups with each severity, and the numbers of idle members and of rebalance storms.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Counts {
+pub(crate) struct GroupHealthCounts {
     pub critical: usize,
     pub warning: usize,
     pub unknown: usize,
     /// The number of groups whose severity is OK or a note. Dormant groups are not counted.
     pub ok: usize,
     pub idle_members: usize,
-    pub storms: usize,
+    pub groups_in_rebalance_storm: usize,
 }
 
 /// The number of groups with each severity, where a group with stale data counts with its last known severity.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct CountsBeforeStale(pub Counts);
+pub(crate) struct LastKnownHealthCounts(pub GroupHealthCounts);
 
-impl<'a> FromIterator<&'a TallyPart> for Counts {
+impl<'a> FromIterator<&'a TallyPart> for GroupHealthCounts {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
-        Self::count_by_severity(parts, |part| part.rank)
+        Self::count_by_severity(parts, |part| part.severity_and_verdict)
     }
 }
 
-impl<'a> FromIterator<&'a TallyPart> for CountsBeforeStale {
+impl<'a> FromIterator<&'a TallyPart> for LastKnownHealthCounts {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
-        Self(Counts::count_by_severity(parts, |part| part.rank_before_stale))
+        Self(GroupHealthCounts::count_by_severity(parts, |part| part.verdict_before_data_went_stale))
     }
 }
 
-impl Counts {
+impl GroupHealthCounts {
     fn count_by_severity<'a>(
         parts: impl IntoIterator<Item = &'a TallyPart>,
         rank: fn(&TallyPart) -> (Severity, Verdict),
@@ -141,7 +147,7 @@ impl Counts {
                 (Severity::Note | Severity::Ok, _) => &mut counts.ok,
             } += 1;
             counts.idle_members += part.idle_members;
-            counts.storms += usize::from(part.has_rebalance_storm);
+            counts.groups_in_rebalance_storm += usize::from(part.has_rebalance_storm);
         }
         counts
     }
@@ -150,24 +156,30 @@ impl Counts {
 impl TallyPart {
     pub fn of(group: &GroupView) -> Self {
         let rank = group.judgement.rank();
-        let rank_before_stale = group.assessment().last_rank_with_fresh_lags.unwrap_or(rank);
+        let rank_before_stale = group.severity_assessment().last_fresh_severity_and_verdict.unwrap_or(rank);
         let dormant = group.is_dormant();
         let has_rebalance_storm = group.rebalances.frequency.storm.is_some();
         if dormant || !group.kind.reads_partitions() {
-            return Self { rank, rank_before_stale, is_dormant: dormant, has_rebalance_storm, ..Self::default() };
+            return Self {
+                severity_and_verdict: rank,
+                verdict_before_data_went_stale: rank_before_stale,
+                is_dormant: dormant,
+                has_rebalance_storm,
+                ..Self::default()
+            };
         }
         let lag = group.totals.has_known().then_some(group.totals.lag);
         let (at_least, rates) = (group.totals.at_least(), group.rates.written.zip(group.rates.consumed));
         let lacks_rates = rates.is_none()
             && (at_least || lag > Some(0) || group.rates.written.is_some_and(|rate| rate.per_second > 0.0));
         Self {
-            rank,
-            rank_before_stale,
+            severity_and_verdict: rank,
+            verdict_before_data_went_stale: rank_before_stale,
             lag,
             is_lag_lower_bound: at_least,
             is_dormant: dormant,
-            rates,
-            lacks_rates,
+            produce_and_consume_rates: rates,
+            has_traffic_of_unknown_rate: lacks_rates,
             idle_members: group.idle,
             has_rebalance_storm,
         }
@@ -175,7 +187,7 @@ impl TallyPart {
 
     /// Whether the group's severity is a warning or critical.
     pub fn in_trouble(&self) -> bool {
-        self.rank.0 <= Severity::Warn
+        self.severity_and_verdict.0 <= Severity::Warn
     }
 }
 
@@ -183,8 +195,15 @@ impl<'a> FromIterator<&'a TallyPart> for Tally {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
         let mut tally = Self::default();
         let mut lacks_parts = false;
-        for TallyPart { rank: (severity, verdict), lag, is_lag_lower_bound, is_dormant, rates, lacks_rates, .. } in
-            parts
+        for TallyPart {
+            severity_and_verdict: (severity, verdict),
+            lag,
+            is_lag_lower_bound,
+            is_dormant,
+            produce_and_consume_rates: rates,
+            has_traffic_of_unknown_rate: lacks_rates,
+            ..
+        } in parts
         {
             if *is_dormant {
                 tally.dormant += 1;

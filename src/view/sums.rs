@@ -4,7 +4,7 @@ use super::{PartitionView, Rates};
 use crate::evidence::{PartitionLag, Rate, TimeLag};
 
 /// The age of the oldest unread record in these partitions, including partitions without a committed offset.
-pub(crate) fn time_lag<'a>(partitions: impl Iterator<Item = &'a PartitionView>) -> TimeLag {
+pub(crate) fn longest_time_lag<'a>(partitions: impl Iterator<Item = &'a PartitionView>) -> TimeLag {
     let has_time_lag = |partition: &&PartitionView| match partition.lag {
         PartitionLag::NoCommit { .. } => partition.time_lag != TimeLag::Unknown,
         lag => lag.records().is_some(),
@@ -14,7 +14,7 @@ pub(crate) fn time_lag<'a>(partitions: impl Iterator<Item = &'a PartitionView>) 
 
 /// The sums of the write and consume rates of these partitions. A sum is `None` if a partition that may have traffic
 /// lacks that rate, because the sum would be too low.
-pub(crate) fn rates<'a>(partitions: impl IntoIterator<Item = &'a PartitionView, IntoIter: Clone>) -> Rates {
+pub(crate) fn total_rates<'a>(partitions: impl IntoIterator<Item = &'a PartitionView, IntoIter: Clone>) -> Rates {
     let partitions = partitions.into_iter();
     let sum = |rate_of: fn(&PartitionView) -> Option<Rate>| {
         let is_missing = |partition: &PartitionView| rate_of(partition).is_none() && may_have_traffic(partition);

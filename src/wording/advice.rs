@@ -1,12 +1,12 @@
 //! What would help a group, in sentences.
 
 use crate::assign::Assignor;
-use crate::cause::what_changed::{Observation, Observed};
+use crate::cause::what_changed::{TimelineEvent, TimelineEventKind};
 use crate::cause::{Advice, Setting};
 use crate::evidence::Drain;
 use crate::look::Look;
 use crate::model::{Tense, Wall};
-use crate::plan::{Fit, Loads, PlanView};
+use crate::plan::{Fit, MemberLoads, PlanView};
 use crate::rebalances::Change;
 use crate::view::GroupView;
 use crate::wording::figures::{capital, count, plural};
@@ -30,26 +30,28 @@ pub(crate) fn split(group: &GroupView) -> (&[Advice], &[Advice]) {
 }
 
 /// What changed, without its time: `4 → 6 members: 60/s → 90/s`.
-pub(crate) fn observed(what: &Observed, look: &Look) -> String {
-    let (Observed::Members { change, are_static }, to) = (what, look.glyphs().to) else { return what.to_string() };
-    let effect = change.effect(to).map(|effect| format!(": {effect}")).unwrap_or_default();
+pub(crate) fn observed(what: &TimelineEventKind, look: &Look) -> String {
+    let (TimelineEventKind::Members { change, are_static }, to) = (what, look.glyphs().to) else {
+        return what.to_string();
+    };
+    let effect = change.describe_consume_rate_change(to).map(|effect| format!(": {effect}")).unwrap_or_default();
     format!("{}{}{effect}", change.describe(to), if *are_static { " (static)" } else { "" })
 }
 
 /// A change and what came of it: `14:02:10 (4 → 6 members): 60/s → 90/s`.
 fn change(change: &Change, now: Option<Wall>, look: &Look) -> String {
     let to = look.glyphs().to;
-    let effect = change.effect(to).unwrap_or_else(|| "effect not measured".to_owned());
+    let effect = change.describe_consume_rate_change(to).unwrap_or_else(|| "effect not measured".to_owned());
     format!("{} ({}): {effect}", look.zone.time(change.began, now), change.describe(to))
 }
 
 /// An entry of what changed, with its time.
-pub(crate) fn observation(observation: &Observation, tense: Tense, now: Option<Wall>, look: &Look) -> String {
-    match &observation.what {
-        Observed::Members { change: members, are_static } => {
+pub(crate) fn observation(observation: &TimelineEvent, tense: Tense, now: Option<Wall>, look: &Look) -> String {
+    match &observation.kind {
+        TimelineEventKind::Members { change: members, are_static } => {
             format!("{}{}", change(members, now, look), if *are_static { "; static members" } else { "" })
         }
-        other => format!("{}: {}", look.zone.time(observation.at, now), other.words(tense)),
+        other => format!("{}: {}", look.zone.time(observation.at, now), other.describe(tense)),
     }
 }
 
@@ -60,18 +62,22 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
     }
     let last = group.changes.last().filter(|it| it.is_in_open_incident && it.before.and(it.after).is_some())?;
     // Members that went may have crashed. Nothing shows that anyone meant that as a cure.
-    if last.members.1 < last.members.0 && last.assignor.is_none() && !last.is_deployment() && !last.has_helped() {
+    if last.members.1 < last.members.0
+        && last.assignor.is_none()
+        && !last.is_deployment()
+        && !last.has_raised_consume_rate()
+    {
         return None;
     }
-    let outcome = if last.has_helped() { "helped" } else { "did not help" };
+    let outcome = if last.has_raised_consume_rate() { "helped" } else { "did not help" };
     let (time, to) = (look.zone.minute(last.began, now), look.glyphs().to);
-    Some(format!("The {time} change ({}) {outcome}: {}", last.describe(to), last.effect(to)?))
+    Some(format!("The {time} change ({}) {outcome}: {}", last.describe(to), last.describe_consume_rate_change(to)?))
 }
 
 /// The answer to a what-if question, or else the most urgent advice.
 pub(crate) fn next_step(group: &GroupView, look: &Look) -> Option<NextStep> {
     let (all, more) = (split(group).0, group.advice().len());
-    let action = all.first().map(|advice| advice.brief(|name| look.name(name, PART)).1);
+    let action = all.first().map(|advice| advice.cause_and_action_summary(|name| look.name(name, PART)).1);
     if let Some(plan) = group.plan().filter(|_| group.is_plan_requested() && !(is_blocked(group) && action.is_some())) {
         return Some(NextStep { action: of_plan(group, plan, look), more });
     }
@@ -85,14 +91,14 @@ pub(crate) fn built_in_step(group: &GroupView) -> Option<Assignor> {
     } else {
         group.advised_reassignment()?.assignor
     };
-    (assignor.is_built_in() && group.own_assignor() != Some(assignor)).then_some(assignor)
+    (assignor.is_built_in() && group.current_assignor() != Some(assignor)).then_some(assignor)
 }
 
 /// Whether [`commands`] has any. It makes no text.
 pub(crate) fn has_commands(group: &GroupView) -> bool {
     built_in_step(group).is_some()
         || group.advice().first().is_some_and(|first| {
-            [first.check_command(), first.command(), first.configuration()].iter().any(Option::is_some)
+            [first.check_command(), first.command(), first.suggested_config_lines()].iter().any(Option::is_some)
                 || first.found.settings.iter().any(|setting| setting.value.is_some())
         })
 }
@@ -102,19 +108,19 @@ pub(crate) const PROPERTY: &str = "property";
 
 /// The commands and settings of the first piece of advice, with their labels. Each can be pasted as it is.
 pub(crate) fn commands(group: &GroupView) -> Vec<(&'static str, String)> {
-    if let Some(plan) = plan_properties::of_shown(group).filter(|_| group.is_plan_next_step()) {
+    if let Some(plan) = plan_properties::of_shown(group).filter(|_| group.is_plan_requested_or_advised()) {
         return plan.lines().map(|line| (PROPERTY, line.to_owned())).collect();
     }
     if let Some(assignor) = built_in_step(group) {
-        return group.setup().settings(assignor).into_iter().map(|line| (PROPERTY, line)).collect();
+        return group.consumer_setup().settings(assignor).into_iter().map(|line| (PROPERTY, line)).collect();
     }
     let Some(first) = group.advice().first() else { return Vec::new() };
     let commands = [("check first", first.check_command()), ("command", first.command())];
-    let lines = first.configuration().into_iter().flat_map(str::lines).map(|line| ("config.toml", Some(line)));
+    let lines = first.suggested_config_lines().into_iter().flat_map(str::lines).map(|line| ("config.toml", Some(line)));
     let given = commands.into_iter().chain(lines).filter_map(|(label, text)| Some((label, text?.to_owned())));
     let mut all: Vec<_> = given.collect();
     if all.is_empty() {
-        let client = group.client();
+        let client = group.client_library();
         let statement = |setting: &Setting| Some(client.statement(setting.name, setting.value.as_ref()?));
         let settings = first.found.settings.iter().filter_map(statement);
         all.extend(settings.map(|setting| ("set", setting)));
@@ -132,7 +138,7 @@ pub(crate) fn pasted_commands(group: &GroupView) -> Option<String> {
 
 /// The cause that a piece of advice names.
 pub(crate) fn why(advice: &Advice, look: &Look) -> Option<String> {
-    advice.brief(|name| look.name(name, PART)).0
+    advice.cause_and_action_summary(|name| look.name(name, PART)).0
 }
 
 /// One piece of advice.
@@ -157,9 +163,12 @@ fn of_plan(group: &GroupView, plan: &PlanView, look: &Look) -> String {
         return format!("{subject} would move {moves}: {partial}.");
     }
     let (bound, to) = (verdict::bound(&group.totals, look), look.glyphs().to);
-    let loads = group.loads().highest().zip(group.planned_loads().and_then(Loads::highest));
+    let loads = group
+        .current_member_loads()
+        .most_loaded_member()
+        .zip(group.planned_loads().and_then(MemberLoads::most_loaded_member));
     // Without input, only the backlog is at stake.
-    let loads = loads.filter(|((_, now), _)| now.ratio >= 0.01);
+    let loads = loads.filter(|((_, now), _)| now.produce_rate_over_capacity >= 0.01);
     let effect = if let Some(((_, now), (_, then))) = loads {
         format!("highest load {now} {to} {then}")
     } else {
@@ -171,7 +180,7 @@ fn of_plan(group: &GroupView, plan: &PlanView, look: &Look) -> String {
 
 /// The change that a plan is about, such as `1 more member` or `Roundrobin with 1 more member`.
 fn subject(group: &GroupView, plan: &PlanView) -> String {
-    let is_own = group.own_assignor() == Some(plan.assignor);
+    let is_own = group.current_assignor() == Some(plan.assignor);
     let assignor = capital(plan.assignor.name());
     match (plan::members(&plan.question), plan.question.max_moves) {
         (None, Some(most)) => format!("{assignor} with at most {}", plural(most as usize, "move")),

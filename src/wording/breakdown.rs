@@ -3,32 +3,32 @@
 use std::sync::Arc;
 
 use crate::cause::shared_cause::{Fault, SharedCause};
-use crate::view::{Dimension, Slice};
+use crate::view::{BreakdownKey, Slice};
 use crate::wording::figures::{capital, plural};
 
 /// What a row of a breakdown is called.
-pub(crate) fn noun(breakdown: Dimension) -> &'static str {
+pub(crate) fn noun(breakdown: BreakdownKey) -> &'static str {
     match breakdown {
-        Dimension::Topics => "topic",
-        Dimension::Hosts => "host",
-        Dimension::Brokers => "broker",
-        Dimension::Owners => "owner",
+        BreakdownKey::Topics => "topic",
+        BreakdownKey::Hosts => "host",
+        BreakdownKey::Brokers => "broker",
+        BreakdownKey::Owners => "owner",
     }
 }
 
 /// Where the partitions or the members in trouble are, and whether that is a shared cause. `None` for topics and owners.
 pub(crate) fn concentration(
-    breakdown: Dimension,
+    breakdown: BreakdownKey,
     slices: &[Slice],
     causes: &[Arc<SharedCause>],
 ) -> Option<(String, bool)> {
     let thing = match breakdown {
-        Dimension::Topics | Dimension::Owners => return None,
-        Dimension::Hosts => "member",
-        Dimension::Brokers => "partition",
+        BreakdownKey::Topics | BreakdownKey::Owners => return None,
+        BreakdownKey::Hosts => "member",
+        BreakdownKey::Brokers => "partition",
     };
     let cause = causes.iter().find(|cause| match breakdown {
-        Dimension::Hosts => matches!(cause.fault, Fault::Host { .. }),
+        BreakdownKey::Hosts => matches!(cause.fault, Fault::Host { .. }),
         _ => cause.is_broker_fault(),
     });
     if let Some(cause) = cause {
@@ -61,7 +61,7 @@ mod tests {
             let slice =
                 |(id, &troubled): (usize, &usize)| Slice { name: id.to_string().into(), troubled, ..Slice::default() };
             let slices: Vec<Slice> = brokers.iter().enumerate().map(slice).collect();
-            let (sentence, is_blamed) = concentration(Dimension::Brokers, &slices, &[]).unwrap();
+            let (sentence, is_blamed) = concentration(BreakdownKey::Brokers, &slices, &[]).unwrap();
             assert!(sentence.starts_with(begins) && !is_blamed, "{sentence}");
         }
     }

@@ -36,7 +36,7 @@ pub(crate) fn fitted(group: &GroupView, causes: &[Cause], beside: &[Cause], widt
 /// The same for a rebalance that has ended.
 pub(crate) fn of_finished(group: &GroupView, rebalance: &Rebalance, width: usize, look: &Look) -> String {
     if group.has_rejoined_after_outage(rebalance) {
-        rejoined(rebalance, |who| look.name(&group.name_of(who), NAME_WIDTHS[1]))
+        rejoined(rebalance, |who| look.name(&group.short_member_name(who), NAME_WIDTHS[1]))
     } else {
         fitted(group, &rebalance.causes, &rebalance.beside, width, look)
     }
@@ -63,7 +63,7 @@ fn rejoined(rebalance: &Rebalance, name: impl Fn(&MemberIdentity) -> String) -> 
 pub(crate) fn of_ongoing(group: &GroupView, ongoing: &Ongoing, width: usize, look: &Look) -> String {
     let causes = |width| fitted(group, &ongoing.causes, &ongoing.beside, width, look);
     let [first, rest @ ..] = ongoing.waits_for.as_slice() else { return causes(width) };
-    let name = look.name(&group.name_of(&first.who), NAME_WIDTHS[0]);
+    let name = look.name(&group.short_member_name(&first.who), NAME_WIDTHS[0]);
     let waiting = format!("waiting for {name}{}", and_more(rest.len()));
     let room = width.saturating_sub(text::width(&waiting) + 2);
     let causes = causes(room);
@@ -72,7 +72,7 @@ pub(crate) fn of_ongoing(group: &GroupView, ongoing: &Ongoing, width: usize, loo
 
 /// The cause with a member that is printed as its name alone.
 fn renamed(group: &GroupView, cause: &Cause, width: usize, look: &Look) -> Cause {
-    cause.renamed(|who| Name::new(look.name(&group.name_of(who), width)))
+    cause.with_member_display_name(|who| Name::new(look.name(&group.short_member_name(who), width)))
 }
 
 fn without_evidence(cause: &Cause) -> String {
@@ -81,7 +81,7 @@ fn without_evidence(cause: &Cause) -> String {
         DepartureCause::Left if why.was_away => "did not come back in time",
         DepartureCause::Left => "probably shut down",
         DepartureCause::Crashed => "probably crashed",
-        DepartureCause::SlowPoll if why.missed_rebalance() => "was removed: it rejoined too late",
+        DepartureCause::SlowPoll if why.was_evicted_at_rebalance_timeout() => "was removed: it rejoined too late",
         DepartureCause::SlowPoll => "probably polled too late",
         DepartureCause::CrashedOrSlowPoll => "probably crashed or polled late",
         DepartureCause::CannotTell => "left, cause unknown",

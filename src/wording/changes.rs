@@ -19,12 +19,12 @@ const CAUSE_WIDTH: usize = 70;
 /// At most `limit` changes, oldest first. In trouble, they are those around the incident. Otherwise they are the
 /// rebalances and the changes of topics within the last hour.
 pub(crate) fn recent(group: &GroupView, limit: usize, now: Wall, look: &Look) -> Vec<Change> {
-    let mut changes: Vec<Change> = match group.what_changed() {
-        Some(changed) if !changed.list.is_empty() => {
-            let all = changed.list.iter();
+    let mut changes: Vec<Change> = match group.incident_timeline() {
+        Some(changed) if !changed.events.is_empty() => {
+            let all = changed.events.iter();
             all.map(|it| Change {
                 at: it.at,
-                words: advice::observed(&it.what, look),
+                words: advice::observed(&it.kind, look),
                 explains: group.is_explained_by(it),
             })
             .collect()

@@ -3,9 +3,9 @@
 
 use std::fmt::Write as _;
 
-use crate::assessment::Ground;
-use crate::cause::{Advice, NO_INPUT, Provenance, Subject, generic_first_step};
-use crate::evidence::{Drain, Limit, SkipCause, TimeLag};
+use crate::assessment::SeverityReason;
+use crate::cause::{Advice, CauseProvenance, NO_INPUT, SupportingFactKind, generic_first_step};
+use crate::evidence::{Drain, SkipCause, TimeLag, TimeLagLimit};
 use crate::look::Look;
 use crate::model::{Problem, Tense, Wall};
 use crate::rank::{Severity, Verdict};
@@ -83,47 +83,60 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
 }
 
 /// All that is worth saying about a group, in the order of Also.
-fn facts(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Vec<(Subject, String)> {
+fn facts(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Vec<(SupportingFactKind, String)> {
     let rebalances = rebalance::sentence(group, now, look);
     let others = others(group, group.judgement.lead(), rebalances.is_some(), look);
     let first = [
-        (Subject::Other, advice::last_change(group, now, look).filter(|_| fresh)),
-        (Subject::Other, assumed_backlog(group)),
-        (Subject::Backlog, group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now))),
-        (Subject::Load, largest(group, look)),
-        (Subject::Access, unseen_members(group)),
-        (Subject::Other, limit(group)),
-        (Subject::IdleMembers, idle(group)),
+        (SupportingFactKind::Other, advice::last_change(group, now, look).filter(|_| fresh)),
+        (SupportingFactKind::Other, assumed_backlog(group)),
+        (SupportingFactKind::Backlog, group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now))),
+        (SupportingFactKind::Load, largest(group, look)),
+        (SupportingFactKind::Access, unseen_members(group)),
+        (SupportingFactKind::Other, limit(group)),
+        (SupportingFactKind::IdleMembers, idle(group)),
     ];
     let no_plan = group.no_plan().filter(|_| !verdict::is_quiet(group)).map(capital);
-    let last = [(Subject::Rebalances, rebalances), (Subject::Access, problem(group)), (Subject::Other, no_plan)];
+    let last = [
+        (SupportingFactKind::Rebalances, rebalances),
+        (SupportingFactKind::Access, problem(group)),
+        (SupportingFactKind::Other, no_plan),
+    ];
     let drawbacks = if fresh { super::plan::drawbacks(group) } else { Vec::new() };
-    let drawbacks = drawbacks.iter().map(|drawback| (Subject::Other, Some(capital(drawback))));
-    let all = drawbacks.chain(first).chain(others.into_iter().map(|fact| (Subject::Other, Some(fact)))).chain(last);
+    let drawbacks = drawbacks.iter().map(|drawback| (SupportingFactKind::Other, Some(capital(drawback))));
+    let all = drawbacks
+        .chain(first)
+        .chain(others.into_iter().map(|fact| (SupportingFactKind::Other, Some(fact))))
+        .chain(last);
     all.filter_map(|(subject, fact)| Some((subject, fact?))).collect()
 }
 
 /// Words the group's cause: in that cause's own sentence, or by the fact that it is about.
-fn take_why(group: &GroupView, facts: &mut Vec<(Subject, String)>, look: &Look) -> Option<String> {
-    let cause = group.cause().or(advice::split(group).0.first());
-    let is_unknown = cause.and_then(Advice::provenance) == Some(Provenance::Unknown);
-    let subject = match (cause.filter(|_| !is_unknown).map(Advice::subject), group.judgement.verdict) {
-        (Some(Subject::Backlog), _) if verdict::is_quiet(group) => Subject::Other,
+fn take_why(group: &GroupView, facts: &mut Vec<(SupportingFactKind, String)>, look: &Look) -> Option<String> {
+    let cause = group.root_cause_advice().or(advice::split(group).0.first());
+    let is_unknown = cause.and_then(Advice::cause_provenance) == Some(CauseProvenance::Unknown);
+    let subject = match (cause.filter(|_| !is_unknown).map(Advice::supporting_fact_kind), group.judgement.verdict) {
+        (Some(SupportingFactKind::Backlog), _) if verdict::is_quiet(group) => SupportingFactKind::Other,
         (Some(subject), _) => subject,
         // Without a cause, what was seen of the verdict takes its place.
-        (None, Verdict::Unknown) => Subject::Access,
-        (None, verdict) if verdict == Verdict::Rebalancing || group.storm_count().is_some() => Subject::Rebalances,
-        (None, Verdict::Stopped) if group.members.is_empty() => Subject::Rebalances,
-        (None, _) => Subject::Backlog,
+        (None, Verdict::Unknown) => SupportingFactKind::Access,
+        (None, verdict) if verdict == Verdict::Rebalancing || group.rebalance_count_in_storm().is_some() => {
+            SupportingFactKind::Rebalances
+        }
+        (None, Verdict::Stopped) if group.members.is_empty() => SupportingFactKind::Rebalances,
+        (None, _) => SupportingFactKind::Backlog,
     };
     let mut take = |subject| Some(facts.remove(facts.iter().position(|(other, _)| *other == subject)?).1);
     let seen = cause.and_then(|cause| advice::why(cause, look)).or_else(|| match subject {
-        Subject::Load => unevenness(group, Tense::Present, look),
+        SupportingFactKind::Load => unevenness(group, Tense::Present, look),
         _ => take(subject),
     });
     // A step that answers the finding itself must not read like a guess. Why a group has no members is still open.
     let is_unexplained = is_unknown || cause.is_none() || group.members.is_empty();
-    match seen.or_else(|| take(Subject::Backlog)).or_else(|| flow(group)).or_else(|| take(Subject::Load)) {
+    match seen
+        .or_else(|| take(SupportingFactKind::Backlog))
+        .or_else(|| flow(group))
+        .or_else(|| take(SupportingFactKind::Load))
+    {
         Some(seen) if is_unknown => Some(format!("{NO_CAUSE}. {seen}")),
         None if group.judgement.severity <= Severity::Warn && is_unexplained => Some(NO_CAUSE.to_owned()),
         seen => seen,
@@ -137,9 +150,11 @@ fn without_stop(sentence: &str) -> String {
 /// What to do where no advice applies.
 fn first_aid(group: &GroupView) -> Option<String> {
     match group.judgement.verdict {
-        Verdict::CatchingUp => {
-            group.options().helpful().next().map(|best| format!("Wait. Faster: {}", super::plan::option(best)))
-        }
+        Verdict::CatchingUp => group
+            .plan_options()
+            .helpful_options_best_first()
+            .next()
+            .map(|best| format!("Wait. Faster: {}", super::plan::option(best))),
         verdict => {
             let remedy = group.problems.iter().find_map(Problem::remedy).filter(|_| verdict == Verdict::Unknown);
             let place = generic_first_step(verdict).filter(|_| group.judgement.severity <= Severity::Warn);
@@ -180,11 +195,11 @@ fn unseen_members(group: &GroupView) -> Option<String> {
 /// Its limit, if that is why it is milder or graver than other groups would be.
 fn limit(group: &GroupView) -> Option<String> {
     let given = duration(group.thresholds.time_lag);
-    match (group.assessment().limit, group.assessment().ground) {
-        (Limit::Raised(limit), _) => {
-            Some(format!("Its limit is raised from {given} to {}: {limit}", duration(limit.time())))
+    match (group.severity_assessment().time_lag_limit, group.severity_assessment().severity_reason) {
+        (TimeLagLimit::Raised(limit), _) => {
+            Some(format!("Its limit is raised from {given} to {}: {limit}", duration(limit.max_time_lag())))
         }
-        (_, Ground::OwnLimit) => Some(format!("It is beyond its own limit of {given}")),
+        (_, SeverityReason::OwnLimit) => Some(format!("It is beyond its own limit of {given}")),
         _ => None,
     }
 }
@@ -210,7 +225,7 @@ fn idle(group: &GroupView) -> Option<String> {
 /// The main thing about a group. The verdict itself is already in the title above.
 fn what(group: &GroupView, fresh: bool, look: &Look) -> String {
     let verdict = group.judgement.verdict;
-    let storm = group.storm_count();
+    let storm = group.rebalance_count_in_storm();
     let storm = storm.map(|count| format!("{} in {}", plural(count, "rebalance"), duration(group.storm.window)));
     let reason = reason(group, look);
     let reason = match (storm, reason) {
@@ -236,15 +251,18 @@ fn what(group: &GroupView, fresh: bool, look: &Look) -> String {
 
 /// The reason for a group's verdict.
 pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
-    if let Some(topic) =
-        group.problems.iter().find_map(Problem::starved_topic).filter(|_| group.assessment().ground == Ground::Starved)
+    if let Some(topic) = group
+        .problems
+        .iter()
+        .find_map(Problem::starved_topic)
+        .filter(|_| group.severity_assessment().severity_reason == SeverityReason::Starved)
     {
         return Some(format!("gets no new records from {}", look.name(topic, PART)));
     }
     let reason = needs(&group.kind).map(str::to_owned);
-    let reason = reason.or_else(|| group.excuse_replacing_first_finding().map(ToString::to_string));
+    let reason = reason.or_else(|| group.excuse_to_show_in_summary().map(ToString::to_string));
     let reason = reason.or_else(|| overall_lag(group, verdict::bound(&group.totals, look)));
-    let loss = group.loss_beside_lead().map(|loss| format!("{loss}; ")).unwrap_or_default();
+    let loss = group.describe_additional_data_loss().map(|loss| format!("{loss}; ")).unwrap_or_default();
     reason.or_else(|| group.judgement.lead().map(|lead| main_reason(group, lead, look))).map(|reason| loss + &reason)
 }
 
@@ -321,8 +339,8 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
     let told = |reason: &Reason| match reason {
         // The summary has its own sentences for idle members and for problems.
         Reason::Remark(Remark::Idle { .. } | Remark::Problems { .. }) => true,
-        Reason::Remark(_) if *reason.declaration() == rules::NO_INPUT => {
-            group.advice().iter().any(|it| it.is(&NO_INPUT))
+        Reason::Remark(_) if *reason.rule_definition() == rules::NO_INPUT => {
+            group.advice().iter().any(|it| it.is_from_remedy(&NO_INPUT))
         }
         Reason::Rebalancing(_) => past,
         Reason::Position(Position::Skipped { cause, .. }) => {
@@ -334,8 +352,11 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
     };
     let mut others: Vec<&Finding> = Vec::new();
     for finding in &group.judgement.reasons {
-        let said =
-            lead.iter().chain(&group.judgement.loss_beside_lead()).chain(&others).any(|other| is_same(other, finding));
+        let said = lead
+            .iter()
+            .chain(&group.judgement.secondary_retention_loss_finding())
+            .chain(&others)
+            .any(|other| is_same(other, finding));
         if finding.severity < Severity::Ok && !said && !told(&finding.reason) {
             others.push(finding);
         }
@@ -390,9 +411,9 @@ pub(crate) fn unevenness(group: &GroupView, tense: Tense, look: &Look) -> Option
         return None;
     }
     let name = |member| Some(look.name(&member::label_at(group, Some(member))?, PART));
-    let (busiest, load) = group.loads().highest()?;
-    let about = if load.is_assumed { "about " } else { "" };
-    let excess = (100.0 * (load.ratio - 1.0)).round();
+    let (busiest, load) = group.current_member_loads().most_loaded_member()?;
+    let about = if load.is_capacity_assumed { "about " } else { "" };
+    let excess = (100.0 * (load.produce_rate_over_capacity - 1.0)).round();
     if excess >= 1.0 {
         let (gets, can, have) = (tense.verb("gets", "got"), tense.verb("can", "could"), tense.verb("have", "had"));
         return Some(format!(
@@ -409,7 +430,7 @@ pub(crate) fn unevenness(group: &GroupView, tense: Tense, look: &Look) -> Option
 
 /// That forecasts count more records than the lag does.
 fn assumed_backlog(group: &GroupView) -> Option<String> {
-    let (partitions, records) = group.assumed_backlog().filter(|_| !verdict::is_quiet(group))?;
+    let (partitions, records) = group.backlog_assumed_without_commit().filter(|_| !verdict::is_quiet(group))?;
     let partitions = plural(partitions, "partition");
     Some(format!("Assumes earliest: {} more records in {partitions} without a commit", count(records)))
 }
@@ -420,7 +441,7 @@ fn largest(group: &GroupView, look: &Look) -> Option<String> {
         return None;
     }
     // The members' figures then include records that the measured lag does not.
-    if group.assumed_backlog().is_some() {
+    if group.backlog_assumed_without_commit().is_some() {
         return None;
     }
     let metrics = group.metrics.as_ref().filter(|metrics| metrics.largest_lag > 0)?;

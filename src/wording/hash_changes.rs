@@ -93,7 +93,7 @@ pub(crate) fn changes(view: &View, group: Option<&GroupView>, look: &Look) -> Ha
     let groups = view.groups.iter().map(Arc::as_ref).filter(|other| group.is_none_or(|group| group.id == other.id));
     let earlier = groups.flat_map(|other| {
         let name = if group.is_some() { "this group".to_owned() } else { look.name(&other.id, NAME_WIDTH) };
-        other.inferred_metadata_changes().map(move |(rebalance, cause)| {
+        other.rebalances_caused_by_metadata().map(move |(rebalance, cause)| {
             let sentence = format!("{}, and {name} rebalanced.", super::metadata::of_cause(cause, look));
             HashChange {
                 time: Some(rebalance.began),

@@ -8,9 +8,14 @@ use crate::view::{GroupView, MemberView};
 
 /// The old and the new owner of a partition. If both have the same name, the old one gets a suffix.
 pub(crate) fn owners(group: &GroupView, moved: &Move) -> [Option<Name>; 2] {
-    let [from, to] = [&moved.from, &moved.to].map(|who| who.as_ref().map(|who| group.name_of(who)));
+    let [from, to] = [&moved.from, &moved.to].map(|who| who.as_ref().map(|who| group.short_member_name(who)));
     let namesake = moved.from.as_ref().filter(|_| from == to);
-    [namesake.map(|who| NameParts::of(who).name(NameForm::WithSuffix(MIN_ID_SUFFIX_CHARS))).or(from), to]
+    [
+        namesake
+            .map(|who| NameParts::from_identity(who).display_name(NameForm::WithSuffix(MIN_ID_SUFFIX_CHARS)))
+            .or(from),
+        to,
+    ]
 }
 
 /// The member's host, without the slash that Java puts before an address.

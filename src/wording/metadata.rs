@@ -16,7 +16,7 @@ fn last_outcome(group: &GroupView) -> Option<&Outcome> {
 
 /// When the last change that matters to the group was made.
 pub(crate) fn last_change_time(group: &GroupView) -> Option<Wall> {
-    let unwatched = group.inferred_metadata_changes().next().map(|(rebalance, _)| rebalance.began);
+    let unwatched = group.rebalances_caused_by_metadata().next().map(|(rebalance, _)| rebalance.began);
     unwatched.or_else(|| last_outcome(group)?.change.wall)
 }
 
@@ -34,7 +34,7 @@ pub(super) fn of_cause(cause: &Cause, look: &Look) -> String {
 pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> Option<String> {
     let when = last_change_time(group).map(|wall| format!(" at {}", look.zone.time(wall, now))).unwrap_or_default();
     let which = if is_hashed(group) { "which changed its hash and" } else { "which" };
-    if let Some((_, cause)) = group.inferred_metadata_changes().next() {
+    if let Some((_, cause)) = group.rebalances_caused_by_metadata().next() {
         return Some(format!("{}{when}, {which} rebalanced this group", of_cause(cause, look)));
     }
     let Outcome { change, consequence } = last_outcome(group)?;
@@ -104,6 +104,6 @@ mod tests {
                 && told.ends_with(", which rebalanced this group"),
             "{told}"
         );
-        assert_eq!(late.metadata_news(), Some(0));
+        assert_eq!(late.newest_metadata_change_number(), Some(0));
     }
 }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use crate::cause::what_changed::Observed;
+use crate::cause::what_changed::TimelineEventKind;
 use crate::cause::{Advice, Figure};
 use crate::look::Look;
 use crate::model::figures::{capital, count, plural, rate};
@@ -26,20 +26,22 @@ pub(crate) struct PastCause {
 
 /// The cause that the group had at `then`. `None` if lagtop knew none, or only advised to wait. `clock` writes a time.
 pub(crate) fn of(group: &GroupView, then: Wall, clock: &dyn Fn(Wall) -> String, look: &Look) -> Option<PastCause> {
-    let cause = Cause { advice: group.cause()?, group, look };
+    let cause = Cause { advice: group.root_cause_advice()?, group, look };
     if cause.advice.remedy == "slow_deployment" {
         return cause.deployment(then, clock);
     }
     // The sentence about the rise of the lag covers more input, and has its figures.
-    let is_event = |what: &Observed| !matches!(what, Observed::Burst { .. } | Observed::InputRose { .. });
-    let mut observations = group.what_changed().into_iter().flat_map(|changed| &changed.list);
-    match observations.find(|seen| group.is_explained_by(seen) && is_event(&seen.what)) {
+    let is_event = |what: &TimelineEventKind| {
+        !matches!(what, TimelineEventKind::Burst { .. } | TimelineEventKind::InputRose { .. })
+    };
+    let mut observations = group.incident_timeline().into_iter().flat_map(|changed| &changed.events);
+    match observations.find(|seen| group.is_explained_by(seen) && is_event(&seen.kind)) {
         Some(seen) => {
-            let words = match &seen.what {
-                Observed::Members { change: Change { members: (before, after), .. }, .. } => {
+            let words = match &seen.kind {
+                TimelineEventKind::Members { change: Change { members: (before, after), .. }, .. } => {
                     format!("it went from {before} to {}", plural(*after, "member"))
                 }
-                other => other.words(Tense::Past),
+                other => other.describe(Tense::Past),
             };
             Some(PastCause { words: format!("At {}, {words}", clock(seen.at)), at: Some(seen.at) })
         }
@@ -49,7 +51,7 @@ pub(crate) fn of(group: &GroupView, then: Wall, clock: &dyn Fn(Wall) -> String, 
 
 /// What is left to say of a backlog whose rise lagtop has not seen.
 pub(crate) fn of_backlog(group: &GroupView) -> Option<String> {
-    if group.cause().is_some_and(|cause| cause.remedy == "more_members") {
+    if group.root_cause_advice().is_some_and(|cause| cause.remedy == "more_members") {
         let (output, input) = (group.rates.consumed?.per_second, group.rates.written?.per_second);
         return Some(format!("It had too few members: they read {} while {} arrived", rate(output), rate(input)));
     }
@@ -70,7 +72,7 @@ impl Cause<'_> {
             // Their Why already tells what has happened.
             "slow_poll" | "session_timeout" | "shared_instance_id" | "shared_limit" | "past_end"
             | "surplus_members" | "new_topics" => advice::why(self.advice, self.look)?,
-            "shared_cause" => capital(&self.group.shared_cause()?.words(Tense::Past)),
+            "shared_cause" => capital(&self.group.shared_cause()?.describe(Tense::Past)),
             "no_leader" => format!("{} had no leader", self.counted("partitions", "partition")?),
             "skipped_records" => {
                 format!("Its commits skipped {} records of {}", count(self.count("records")?), self.place()?)
@@ -125,7 +127,7 @@ impl Cause<'_> {
     fn deployment(&self, then: Wall, clock: &dyn Fn(Wall) -> String) -> Option<PastCause> {
         let ago = Duration::from_millis(self.count("ago_ms")?.try_into().ok()?);
         let change = self.group.changes.iter().rfind(|change| change.began <= then.minus(ago))?;
-        let event = format!("{} at {}", change.as_noun(), clock(change.began));
+        let event = format!("{} at {}", change.full_replacement_label(), clock(change.began));
         let words = match self.rate("output_before").zip(self.rate("output")) {
             Some((before, after)) => format!("Throughput fell from {before} to {after} with {event}"),
             None => format!("It fell behind after {event}"),

@@ -6,7 +6,9 @@ use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::evidence::{Drain, MemberForecast};
 use crate::look::{Look, text};
-use crate::plan::{Bars, Fit, Measure, PartialRecovery, PlanOption, PlanView, PlannedChange, Question};
+use crate::plan::{
+    AssignmentBarChart, BarQuantity, Fit, PartialRecovery, PlanOption, PlanView, PlannedChange, Question,
+};
 use crate::rank::Verdict;
 use crate::view::GroupView;
 use crate::wording::figures::{likely_time, plural, round_time};
@@ -54,7 +56,7 @@ pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> String {
         Drain::Done => moves,
         _ => match partial {
             Some(partial) => {
-                let verb = if partial.cured == 1 { "catches" } else { "catch" };
+                let verb = if partial.recovering_partition_count == 1 { "catches" } else { "catch" };
                 format!("{moves}; {} {verb} up in {}", cured_share(partial), cure_time(partial))
             }
             None => format!("{moves}; {}", outcome(plan.drains.group, group.planned_drain_range())),
@@ -64,12 +66,12 @@ pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> String {
 
 /// The late partitions that catch up, such as `7 of 8`.
 pub(crate) fn cured_share(partial: &PartialRecovery) -> String {
-    format!("{} of {}", partial.cured, partial.late)
+    format!("{} of {}", partial.recovering_partition_count, partial.late_partition_count)
 }
 
 /// When they do, rounded.
 pub(crate) fn cure_time(partial: &PartialRecovery) -> String {
-    match partial.time.drain {
+    match partial.catch_up_time.drain {
         Drain::In(time) => round_time(time),
         other => other.to_string(),
     }
@@ -85,26 +87,26 @@ fn outcome(forecast: MemberForecast, range: Option<(Duration, Duration)>) -> Str
 }
 
 /// Such as `Load now: range`.
-pub(crate) fn title_now(group: &GroupView, measure: Measure, look: &Look) -> String {
+pub(crate) fn title_now(group: &GroupView, measure: BarQuantity, look: &Look) -> String {
     let assignor = group.assignor.as_ref().map(|name| format!(": {}", look.name(name, 24))).unwrap_or_default();
     format!("{} now{assignor}", measure.title())
 }
 
 /// Such as `Load if lag-balanced`, or `Lag with 2 more members`.
-pub(crate) fn title_then(group: &GroupView, plan: &PlanView, measure: Measure) -> String {
+pub(crate) fn title_then(group: &GroupView, plan: &PlanView, measure: BarQuantity) -> String {
     let (measure, asked) = (measure.title(), question(&plan.question));
     match members(&plan.question) {
         _ if plan.assignor == Assignor::LagBalanced => format!("{measure} if {asked}"),
-        Some(members) if group.own_assignor() == Some(plan.assignor) => format!("{measure} with {members}"),
+        Some(members) if group.current_assignor() == Some(plan.assignor) => format!("{measure} with {members}"),
         _ => format!("{measure} with {asked}"),
     }
 }
 
 /// What the numbers in the bars are partitions of, in at most `room` cells: `orders`, or `o: orders, r: refunds`.
-pub(crate) fn legend(bars: Bars<'_>, room: usize, look: &Look) -> String {
+pub(crate) fn legend(bars: AssignmentBarChart<'_>, room: usize, look: &Look) -> String {
     const MAX_NAMED_TOPICS: usize = 4;
     const MIN_NAME_WIDTH: usize = 8;
-    let topics = bars.legend();
+    let topics = bars.topics_for_legend();
     if let [only] = topics[..] {
         return look.names([&only.topic], room).concat();
     }
@@ -122,7 +124,7 @@ pub(crate) fn legend(bars: Bars<'_>, room: usize, look: &Look) -> String {
 
 /// Why the group cannot have this plan, or may get another one than lagtop predicts.
 pub(crate) fn caveat(group: &GroupView, plan: &PlanView) -> Option<&'static str> {
-    match group.client().setting(plan.assignor) {
+    match group.client_library().setting(plan.assignor) {
         _ if plan.fit == Fit::NotThisProtocol => Some("not in this protocol"),
         None if !plan.assignor.is_built_in() => Some("Java clients only"),
         None => Some("not in this client"),
@@ -133,11 +135,11 @@ pub(crate) fn caveat(group: &GroupView, plan: &PlanView) -> Option<&'static str>
 /// A change and its effect.
 pub(crate) fn option(option: &PlanOption) -> String {
     match option.change {
-        PlannedChange::Without(_) => format!("stop the slow member ({})", option.effect()),
-        PlannedChange::Replace(_) => format!("replace the slow member ({})", option.effect()),
-        PlannedChange::Assignor(assignor, 0) => format!("{assignor} ({})", option.effect()),
+        PlannedChange::Without(_) => format!("stop the slow member ({})", option.describe_effect()),
+        PlannedChange::Replace(_) => format!("replace the slow member ({})", option.describe_effect()),
+        PlannedChange::Assignor(assignor, 0) => format!("{assignor} ({})", option.describe_effect()),
         PlannedChange::Leave | PlannedChange::Assignor(..) | PlannedChange::Members(_) => {
-            format!("{} ({})", option.label(), option.effect())
+            format!("{} ({})", option.label(), option.describe_effect())
         }
     }
 }
@@ -147,7 +149,7 @@ pub(crate) fn effort(option: &PlanOption, setup: Setup) -> String {
     if let Some(obstacle) = option.obstacle {
         return obstacle.to_string();
     }
-    let members = plural(option.more_members, "more member");
+    let members = plural(option.added_members, "more member");
     let effort = match option.change {
         PlannedChange::Leave => "nothing".to_owned(),
         PlannedChange::Assignor(assignor, 0) => setup.effort(assignor).to_owned(),
@@ -156,7 +158,7 @@ pub(crate) fn effort(option: &PlanOption, setup: Setup) -> String {
         PlannedChange::Without(_) => "one member fewer".to_owned(),
         PlannedChange::Replace(_) => "one new member".to_owned(),
     };
-    match option.out_of_rack {
+    match option.partitions_moved_out_of_rack {
         0 => effort,
         partitions => format!("{effort}; {} out of the reader's rack", plural(partitions, "move")),
     }
@@ -164,12 +166,15 @@ pub(crate) fn effort(option: &PlanOption, setup: Setup) -> String {
 
 /// What the option that Do names costs in the long run, in sentences.
 pub(crate) fn drawbacks(group: &GroupView) -> Vec<String> {
-    if group.is_plan_next_step() {
+    if group.is_plan_requested_or_advised() {
         return group.plan_drawbacks();
     }
     match group.highlighted_option() {
-        Some(option) if option.out_of_rack > 0 => {
-            vec![format!("that change moves {} out of the reader's rack", plural(option.out_of_rack, "partition"))]
+        Some(option) if option.partitions_moved_out_of_rack > 0 => {
+            vec![format!(
+                "that change moves {} out of the reader's rack",
+                plural(option.partitions_moved_out_of_rack, "partition")
+            )]
         }
         _ => Vec::new(),
     }
@@ -185,13 +190,13 @@ pub(crate) fn why_not(group: &GroupView) -> Option<String> {
         return Some("no assignment would cure the cause".to_owned());
     }
     if matches!(plan.drains.group.drain, Drain::Unknown | Drain::None(_)) {
-        let missing = if group.possible_backlog().is_some() { "the whole lag is" } else { "the rates are" };
+        let missing = if group.backlog_if_reset_is_earliest().is_some() { "the whole lag is" } else { "the rates are" };
         return Some(format!("no plan until {missing} known"));
     }
-    let options = group.options();
-    match options.better_assignment() {
+    let options = group.plan_options();
+    match options.best_assignor_switch() {
         Some(better) => Some(format!("the {} would help", better.label())),
-        None if options.rows().is_empty() => None,
+        None if options.all_options().is_empty() => None,
         None => Some("no other assignment would help".to_owned()),
     }
 }

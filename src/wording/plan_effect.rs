@@ -29,7 +29,7 @@ pub(crate) fn has_lag_to_balance(group: &GroupView) -> bool {
 
 /// The plan if it would help, whatever Do advises and whichever client the group has. The Assignment tab shows any other.
 pub(crate) fn shown_plan(group: &GroupView) -> Option<&PlanView> {
-    let is_shown = group.is_plan_next_step() || (has_lag_to_balance(group) && group.would_gain());
+    let is_shown = group.is_plan_requested_or_advised() || (has_lag_to_balance(group) && group.would_gain());
     if is_shown { group.plan() } else { None }
 }
 
@@ -66,7 +66,7 @@ pub(crate) fn drain_times(group: &GroupView, plan: &PlanView) -> (MemberForecast
 /// Whether a member has no backlog, now or under the plan, and would stay.
 pub(crate) fn is_bystander(group: &GroupView, place: usize) -> bool {
     let planned = group.plan().and_then(|plan| plan.members.get(place));
-    planned.zip(group.members.get(place)).is_some_and(|(planned, now)| planned.is_bystander(now.drain))
+    planned.zip(group.members.get(place)).is_some_and(|(planned, now)| planned.is_unaffected_by_plan(now.drain))
 }
 
 /// Whether a consumer is stuck or has stopped. No rate that is still to be measured would change that.

@@ -37,7 +37,7 @@ pub(crate) struct Planned<'a> {
 pub(crate) fn applicable(group: &GroupView) -> Option<&PlanView> {
     let plan = group.plan().filter(|plan| plan.assignor == Assignor::LagBalanced && plan.moves > 0);
 
-    plan.filter(|plan| group.offers_plan() && plan::caveat(group, plan).is_none())
+    plan.filter(|plan| group.should_offer_plan_for_copying() && plan::caveat(group, plan).is_none())
 }
 
 /// The settings of that very plan. `lagtop plan` would measure anew, and could find another.
@@ -53,11 +53,11 @@ pub(crate) fn of_shown(group: &GroupView) -> Option<String> {
     Some(properties(&Planned {
         group: &group.id,
         basis,
-        setup: group.setup(),
+        setup: group.consumer_setup(),
         plan,
         drain_range: group.planned_drain_range(),
         owners: owners.collect(),
-        name_of: &|id| group.name_by_id(id),
+        name_of: &|id| group.member_name_by_id(id),
         partial: group.planned_partial_recovery(),
         drawbacks: group.plan_drawbacks(),
     }))

@@ -86,7 +86,7 @@ pub(crate) fn per_hour(group: &GroupView, look: &Look) -> String {
 /// Such as `storm 9/5m`.
 pub(crate) fn storm(group: &GroupView, look: &Look) -> Option<String> {
     let bound = at_least(group.rebalances.lower_bound, look);
-    Some(format!("storm {bound}{}/{}", group.storm_count()?, duration(group.storm.window)))
+    Some(format!("storm {bound}{}/{}", group.rebalance_count_in_storm()?, duration(group.storm.window)))
 }
 
 /// How far back the group's history goes, and where it comes from.

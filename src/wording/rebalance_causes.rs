@@ -77,7 +77,9 @@ fn tally_of(tallies: &mut Vec<Tally>, group: &GroupView, rebalance: &Rebalance) 
             ("the same members joined again".to_owned(), Vec::new())
         }
         other => (
-            other.map(|(cause, _)| cause.renamed(|who| group.name_of(who)).to_string()).unwrap_or_default(),
+            other
+                .map(|(cause, _)| cause.with_member_display_name(|who| group.short_member_name(who)).to_string())
+                .unwrap_or_default(),
             Vec::new(),
         ),
     };
@@ -85,7 +87,7 @@ fn tally_of(tallies: &mut Vec<Tally>, group: &GroupView, rebalance: &Rebalance) 
         tallies.push(Tally { words, members: BTreeSet::new(), rebalances: 0 });
         tallies.len() - 1
     });
-    tallies[index].members.extend(members.into_iter().map(|who| group.name_of(who)));
+    tallies[index].members.extend(members.into_iter().map(|who| group.short_member_name(who)));
     index
 }
 
@@ -93,7 +95,7 @@ fn departure(why: &DepartureEvidence) -> &'static str {
     match why.verdict {
         DepartureCause::Left => "probably shut down",
         DepartureCause::Crashed => "probably crashed",
-        DepartureCause::SlowPoll if why.missed_rebalance() => "rejoined too late, and got removed",
+        DepartureCause::SlowPoll if why.was_evicted_at_rebalance_timeout() => "rejoined too late, and got removed",
         DepartureCause::SlowPoll => "probably took too long between polls",
         DepartureCause::CrashedOrSlowPoll => "probably crashed, or polled too late",
         DepartureCause::CannotTell => "left, cause unknown",

@@ -4,7 +4,7 @@ use crate::view::{GroupView, View};
 
 /// The groups that the user may have meant by a pattern that matches none.
 pub(crate) fn suggestion(view: &View) -> Option<String> {
-    view.unmatched_patterns()?.remedy().map(Into::into)
+    view.unmatched_group_patterns_problem()?.remedy().map(Into::into)
 }
 
 /// What to say if `--topic` leaves no group.

@@ -55,9 +55,9 @@ impl Measure {
     /// `None` if the group has no such figure, because it has no commits.
     fn of(self, group: &GroupReading<'_>, reading: &Reading) -> Option<Figure> {
         // A partition without a commit has no lag, but the records that have arrived there are just as unread.
-        let uncommitted = group.view.assessment().uncommitted;
+        let uncommitted = group.view.severity_assessment().records_without_commit;
         let records = uncommitted.map(|waiting| waiting.records as f64);
-        let seconds = uncommitted.and_then(|waiting| waiting.age.at_least()).map(|age| age.as_secs_f64());
+        let seconds = uncommitted.and_then(|waiting| waiting.oldest_record_age.at_least()).map(|age| age.as_secs_f64());
         Some(match self {
             Self::Lag | Self::TimeLag if group.is_complete && !group.view.partitions.iter().any(has_lag) => {
                 Figure::Exact(if self == Self::Lag { records? } else { seconds? })

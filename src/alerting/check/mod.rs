@@ -83,7 +83,7 @@ impl Check {
         let worst = worst.map(|(outcome, group)| {
             let share =
                 format!("{} of {} {}", count(outcome.status), plural(groups.len(), "group"), outcome.status.name());
-            let owner = group.ownership().map(Ownership::suffix).unwrap_or_default();
+            let owner = group.ownership().map(Ownership::owner_and_runbook_suffix).unwrap_or_default();
             Outcome::settled(outcome.status, format!("{}: {}{owner} ({share})", group.id, outcome.text))
         });
         let mut outcome = match (worst, self.selection_gap(reading)) {
@@ -140,7 +140,8 @@ impl Check {
     fn unmatched_patterns(&self, reading: &Reading) -> Option<String> {
         let unmatched = reading.unmatched_groups(&self.patterns).map(Pattern::to_string);
         let unmatched = unmatched.reduce(|all, next| all + ", " + &next)?;
-        let hint = reading.view.unmatched_patterns().and_then(Problem::remedy).map(|hint| format!(" ({hint})"));
+        let hint =
+            reading.view.unmatched_group_patterns_problem().and_then(Problem::remedy).map(|hint| format!(" ({hint})"));
         Some(format!("no visible group matches {unmatched}{}", hint.unwrap_or_default()))
     }
 
@@ -173,7 +174,7 @@ fn is_only_resumed(judged: &[(Outcome, &GroupView)]) -> bool {
 
 fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
     let (view, judgement) = (group.view, &group.view.judgement);
-    let is_undecided = judgement.verdict == Verdict::Unknown || judgement.awaits_trend();
+    let is_undecided = judgement.verdict == Verdict::Unknown || judgement.is_late_without_known_lag_trend();
     let status = match judgement.severity {
         Severity::Critical => Status::Critical,
         _ if !group.is_complete => Status::Unknown,
@@ -186,13 +187,13 @@ fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
         format!("incomplete data: {}", problem.as_deref().unwrap_or("its members or some offsets are not current"))
     } else {
         let lead = judgement.lead();
-        let instead = view.excuse_replacing_first_finding();
-        let partition = instead.map(|excuse| excuse.partition).or_else(|| lead?.partition);
+        let instead = view.excuse_to_show_in_summary();
+        let partition = instead.map(|excuse| excuse.earliest_expiring_partition).or_else(|| lead?.partition);
         let partition = partition.and_then(|index| view.partitions.get(index));
         let place = partition.map(|partition| format!(" at {}-{}", partition.topic, partition.partition));
-        let loss = view.loss_beside_lead().map(|loss| format!("{loss}; ")).unwrap_or_default();
+        let loss = view.describe_additional_data_loss().map(|loss| format!("{loss}; ")).unwrap_or_default();
         let reason = if instead.is_some() { None } else { lead.map(|lead| lead.reason.to_string()) };
-        let reasons = reason.into_iter().chain(view.excuses().iter().map(ToString::to_string));
+        let reasons = reason.into_iter().chain(view.lateness_excuses().iter().map(ToString::to_string));
         let reason = reasons.reduce(|all, next| format!("{all}; {next}")).map(|reasons| format!(", {loss}{reasons}"));
         let lasting = view.incident().map(|incident| (now.since(incident.began), incident.or_earlier));
         let lasting = lasting.filter(|(time, _)| *time >= COMPLETE).map(|(time, or_longer)| {
@@ -218,7 +219,7 @@ fn how_to_set_aside(group: &GroupView) -> Option<&'static str> {
     if group.state == GroupState::Empty && group.last_commit_age >= DORMANT_AFTER {
         return Some("if it is retired, set it aside with --exclude-group");
     }
-    let lacks_subscriber = *group.judgement.lead()?.reason.declaration() == rules::NOT_SUBSCRIBED;
+    let lacks_subscriber = *group.judgement.lead()?.reason.rule_definition() == rules::NOT_SUBSCRIBED;
     lacks_subscriber
         .then_some("if the topic was dropped on purpose, set abandoned-after or delete the group's offsets in it")
 }

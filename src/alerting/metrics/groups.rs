@@ -25,7 +25,7 @@ const GAUGES: [GroupGauge; 17] = [
     (
         "lagtop_group_time_lag_limit_seconds",
         "The limit in force: --time-lag, or a higher one that was learned.",
-        |group| Some(group.view.assessment().limit.time().as_secs_f64()),
+        |group| Some(group.view.severity_assessment().time_lag_limit.max_time_lag().as_secs_f64()),
     ),
     ("lagtop_group_dormant", "Whether nobody uses the group any more.", |group| Some(group.view.is_dormant().into())),
     ("lagtop_group_lag_age_seconds", "Time since the oldest part of the lag was read.", |group| {
@@ -44,7 +44,7 @@ const GAUGES: [GroupGauge; 17] = [
     }),
     ("lagtop_group_members", "Members.", members),
     ("lagtop_group_max_members", "The most members that can get a partition.", |group| {
-        group.view.max_members().filter(|_| group.is_complete).map(|most| most as f64)
+        group.view.max_useful_members().filter(|_| group.is_complete).map(|most| most as f64)
     }),
     ("lagtop_group_idle_members", "Members without partitions.", |group| group.idle_members()),
     ("lagtop_group_written_records_per_second", "Input of its partitions.", |group| group.written),

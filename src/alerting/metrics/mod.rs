@@ -97,7 +97,7 @@ impl Scrape {
         out.scalar("lagtop_up", "Whether the cluster is being read.", Some(is_up.into()))?;
         let incomplete = view.groups.len() - groups.iter().filter(|group| group.is_complete).count();
         // A pattern such as `batch-*` may match nothing for days. If that counted, it would hide every real gap.
-        let selects_nothing = view.groups.is_empty() && view.unmatched_patterns().is_some();
+        let selects_nothing = view.groups.is_empty() && view.unmatched_group_patterns_problem().is_some();
         let is_complete =
             is_up && reading.has_all_groups() && self.has_all_topics && !selects_nothing && incomplete == 0;
         out.scalar(
@@ -163,8 +163,8 @@ impl Scrape {
         let mut shared: BTreeMap<(&str, String), usize> = BTreeMap::new();
         for cause in &causes {
             let subject =
-                Some(cause.subject()).filter(|it| !it.is_empty()).map(|it| it.to_string()).unwrap_or_default();
-            *shared.entry((cause.name(), subject)).or_default() += cause.groups;
+                Some(cause.culprit_name()).filter(|it| !it.is_empty()).map(|it| it.to_string()).unwrap_or_default();
+            *shared.entry((cause.kind_name(), subject)).or_default() += cause.affected_group_count;
         }
         let shared = shared.into_iter().map(|((cause, subject), groups)| {
             ([("cause", cause.into()), ("subject", LabelValue::Text(subject.into()))], Some(groups as f64))

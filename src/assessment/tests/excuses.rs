@@ -3,7 +3,13 @@
 use super::*;
 
 fn excuses(group: &GroupView) -> Vec<String> {
-    group.assessment().excuses.granted.iter().map(|granted| format!("{:?}", granted.claim.excuse)).collect()
+    group
+        .severity_assessment()
+        .excuses
+        .granted
+        .iter()
+        .map(|granted| format!("{:?}", granted.earliest_expiring_excuse.excuse))
+        .collect()
 }
 
 #[test]
@@ -17,7 +23,7 @@ fn the_rhythm_of_a_sink_excuses_it_until_a_commit_is_late() {
     });
     assert_eq!((excuses(&group), group.judgement.severity), (vec!["Rhythm".to_owned()], Severity::Ok));
     let group = scene.for_seconds(120, |scene, _| scene.write(10));
-    assert_eq!((excuses(&group), group.assessment().excuses.refused), (vec![], Some(0)));
+    assert_eq!((excuses(&group), group.severity_assessment().excuses.worst_unexcused_partition), (vec![], Some(0)));
     assert!(group.judgement.severity <= Severity::Warn);
 }
 
@@ -70,7 +76,7 @@ fn what_arrives_in_a_partition_without_a_commit_is_counted_and_not_excused_for_l
         scene.commits[0] = Some(scene.ends[0]);
     });
     assert_eq!(verdict(&group), (Verdict::Lagging, Severity::Warn));
-    assert_eq!(group.assessment().uncommitted.map(|waiting| waiting.records), Some(980));
+    assert_eq!(group.severity_assessment().records_without_commit.map(|waiting| waiting.records), Some(980));
     let advice = group.advice()[0].text();
     assert!(advice.contains("Check whether its consumers are assigned t-1"), "{advice}");
 }

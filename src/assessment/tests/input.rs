@@ -23,7 +23,10 @@ fn busy(max_silence: Option<Duration>) -> Simulation {
 }
 
 fn monitor(max_silence: Option<Duration>) -> Monitor {
-    let rule = GroupRule { max_silence, ..GroupRule::naming(globset::Glob::new("g").unwrap()) };
+    let rule = GroupRule {
+        max_time_without_new_records: max_silence,
+        ..GroupRule::without_settings(globset::Glob::new("g").unwrap())
+    };
     Monitor::with_rules(Preferences::default(), Arc::new(RuleBook::new(Thresholds::default(), vec![rule], Vec::new())))
 }
 

@@ -13,7 +13,7 @@ use crate::view::GroupView;
 pub(in crate::cause) const HOUR: Duration = Duration::from_secs(3600);
 /// A member that rejoins its group within this time counts as having returned. A later return counts only if the
 /// rebalance history has already matched it with the departure.
-pub(in crate::cause) const MAX_ABSENCE_BEFORE_RETURN: Duration = Duration::from_secs(300);
+pub(in crate::cause) const MAX_TIME_AWAY_TO_COUNT_AS_REJOIN: Duration = Duration::from_secs(300);
 /// The lowest session timeout that brokers accept by default. A member that leaves sooner cannot have timed out.
 const MIN_SESSION_TIMEOUT: Duration = Duration::from_secs(6);
 
@@ -27,41 +27,44 @@ const DEFAULT_AUTO_COMMIT_INTERVAL: Duration = Duration::from_secs(5);
 /// One member's departure from the group, and its return.
 #[derive(Debug, Clone, Copy)]
 pub(in crate::cause) struct Absence<'a> {
-    pub gone: &'a DepartedMember,
+    pub departed_member: &'a DepartedMember,
     /// The rebalance in which the member left.
     pub rebalance: &'a Rebalance,
-    pub left: Wall,
-    pub back_after: Duration,
+    pub left_at: Wall,
+    pub time_until_rejoin: Duration,
     /// How long the member had been in the group when it left, if lagtop saw it join.
     pub time_in_group: Option<Duration>,
     /// The member came back with the same member id, so its process kept running (KIP-848).
     pub is_same_process: bool,
     /// The member was probably evicted for exceeding `max.poll.interval.ms`.
-    pub is_slow_poll: bool,
+    pub is_slow_poll_eviction: bool,
     /// The departure is consistent with exceeding `max.poll.interval.ms`, but may not have recurred often enough to
     /// prove it.
-    pub may_be_slow_poll: bool,
+    pub may_be_slow_poll_eviction: bool,
 }
 
 /// Returns the absences of the group's members in the last hour, oldest first.
-pub(in crate::cause) fn in_last_hour(group: &GroupView, client: Client, now: Wall) -> Vec<Absence<'_>> {
+pub(in crate::cause) fn member_absences_in_last_hour(group: &GroupView, client: Client, now: Wall) -> Vec<Absence<'_>> {
     let (mut absences, still_away) = match_departures_with_returns(group, now);
     // Rebalances leave no rates. But a partition is only stuck beside others that are committed.
     let stands_still = group
         .partitions
         .iter()
-        .all(|partition| partition.output_rate().unwrap_or(0.0) <= 0.0 && !partition.has_finding(&rules::STUCK));
-    let needed = |absence: &Absence<'_>| absence.repeats_to_blame_slow_poll(client, stands_still, group.members.len());
+        .all(|partition| partition.consume_rate().unwrap_or(0.0) <= 0.0 && !partition.has_finding(&rules::STUCK));
+    let needed =
+        |absence: &Absence<'_>| absence.min_absences_to_blame_slow_poll(client, stands_still, group.members.len());
     // An evicted member is away until its batch is done. Once one has come back, the next need not be waited for.
-    if absences.iter().any(|absence| needed(absence).is_some() && now.since(absence.left) <= MAX_ABSENCE_BEFORE_RETURN)
+    if absences
+        .iter()
+        .any(|absence| needed(absence).is_some() && now.since(absence.left_at) <= MAX_TIME_AWAY_TO_COUNT_AS_REJOIN)
     {
         absences.extend(still_away.into_iter().filter(|absence| needed(absence).is_some()));
-        absences.sort_by_key(|absence| absence.left);
+        absences.sort_by_key(|absence| absence.left_at);
     }
     let suspects = absences.iter().filter_map(needed).count();
     for absence in &mut absences {
-        absence.may_be_slow_poll = needed(absence).is_some();
-        absence.is_slow_poll = needed(absence).is_some_and(|needed| suspects >= needed);
+        absence.may_be_slow_poll_eviction = needed(absence).is_some();
+        absence.is_slow_poll_eviction = needed(absence).is_some_and(|needed| suspects >= needed);
     }
     absences
 }
@@ -73,10 +76,10 @@ pub(in crate::cause) fn host_of_short_lived_members(group: &GroupView, now: Wall
     let recent: Vec<_> = returned
         .iter()
         .chain(&still_away)
-        .filter(|absence| now.since(absence.left) <= MAX_ABSENCE_BEFORE_RETURN)
+        .filter(|absence| now.since(absence.left_at) <= MAX_TIME_AWAY_TO_COUNT_AS_REJOIN)
         .collect();
-    let host = &recent.first()?.gone.who.host;
-    let are_alike = recent.iter().all(|absence| absence.is_crash_loop() && absence.gone.who.host == *host);
+    let host = &recent.first()?.departed_member.who.host;
+    let are_alike = recent.iter().all(|absence| absence.is_crash_loop() && absence.departed_member.who.host == *host);
     (are_alike && recent.len() > 1).then_some((host, recent.len()))
 }
 
@@ -93,36 +96,38 @@ fn match_departures_with_returns<'a>(group: &'a GroupView, now: Wall) -> (Vec<Ab
             away.entry((&gone.who.client_id, &gone.who.host)).or_default().push(departures.len());
             let time_in_group = joined.remove(&gone.who.id).map(|joined| left.since(joined));
             let absence = Absence {
-                gone,
+                departed_member: gone,
                 rebalance,
-                left,
-                back_after: Duration::ZERO,
+                left_at: left,
+                time_until_rejoin: Duration::ZERO,
                 time_in_group,
                 is_same_process: false,
-                is_slow_poll: false,
-                may_be_slow_poll: false,
+                is_slow_poll_eviction: false,
+                may_be_slow_poll_eviction: false,
             };
             departures.push((absence, gone.why.back_after));
         }
         for who in rebalance.joined.list.iter().filter(|who| !who.client_id.is_empty()) {
             joined.insert(&who.id, arrived);
             let namesakes = away.entry((&who.client_id, &who.host)).or_default();
-            let same_id = namesakes.iter().rposition(|index| departures[*index].0.gone.who.id == who.id);
+            let same_id = namesakes.iter().rposition(|index| departures[*index].0.departed_member.who.id == who.id);
             if let Some(index) = same_id.map(|position| namesakes.remove(position)).or_else(|| namesakes.pop()) {
                 let (absence, back) = &mut departures[index];
                 // Within one rebalance, the member may have joined first and then left for good.
-                if arrived >= absence.left || back.is_some() {
-                    absence.is_same_process = absence.gone.who.id == who.id && who.instance_id.is_none();
-                    *back =
-                        back.or(Some(arrived.since(absence.left)).filter(|back| *back <= MAX_ABSENCE_BEFORE_RETURN));
+                if arrived >= absence.left_at || back.is_some() {
+                    absence.is_same_process = absence.departed_member.who.id == who.id && who.instance_id.is_none();
+                    *back = back
+                        .or(Some(arrived.since(absence.left_at))
+                            .filter(|back| *back <= MAX_TIME_AWAY_TO_COUNT_AS_REJOIN));
                 }
             }
         }
     }
-    let returned = departures.iter().filter_map(|&(absence, back)| Some(Absence { back_after: back?, ..absence }));
+    let returned =
+        departures.iter().filter_map(|&(absence, back)| Some(Absence { time_until_rejoin: back?, ..absence }));
     let still_away = departures
         .iter()
-        .filter(|(absence, back)| back.is_none() && now.since(absence.left) <= MAX_ABSENCE_BEFORE_RETURN);
+        .filter(|(absence, back)| back.is_none() && now.since(absence.left_at) <= MAX_TIME_AWAY_TO_COUNT_AS_REJOIN);
     (returned.collect(), still_away.map(|(absence, _)| *absence).collect())
 }
 
@@ -142,8 +147,8 @@ impl Absence<'_> {
     /// How many absences that look like slow polls lagtop must see before it blames `max.poll.interval.ms` for this
     /// one. `None` if a slow poll cannot explain it. `stands_still` means that the group consumes no partition, and
     /// `members` is the group's size.
-    fn repeats_to_blame_slow_poll(&self, client: Client, stands_still: bool, members: usize) -> Option<usize> {
-        let why = &self.gone.why;
+    fn min_absences_to_blame_slow_poll(&self, client: Client, stands_still: bool, members: usize) -> Option<usize> {
+        let why = &self.departed_member.why;
         // librdkafka commits in the background, up to an auto-commit interval after the last poll.
         let committed_late = why.quiet.zip(why.rebalance_timeout).is_some_and(|(quiet, limit)| {
             client == Client::Librdkafka && quiet <= limit && limit <= quiet + DEFAULT_AUTO_COMMIT_INTERVAL
@@ -177,8 +182,8 @@ impl Absence<'_> {
 
     /// Why the member left the group. If the cause is unknown, a Java consumer that left right after a commit counts as
     /// a clean shutdown: it commits only while it polls, so it cannot have timed out.
-    pub(in crate::cause) fn cause(&self, client: Client) -> DepartureCause {
-        let why = &self.gone.why;
+    pub(in crate::cause) fn departure_cause(&self, client: Client) -> DepartureCause {
+        let why = &self.departed_member.why;
         let just_committed =
             !why.idle && why.session_timeout.is_none() && why.quiet.is_some_and(|quiet| quiet < MIN_SESSION_TIMEOUT);
         match why.verdict {
@@ -198,14 +203,14 @@ impl Absence<'_> {
     /// `earlier`, while that member was still away. A rolling restart instead waits for each replacement, or stops
     /// several members at once.
     pub(in crate::cause) fn is_next_scale_in_step(&self, earlier: &Self) -> bool {
-        (MIN_SCALE_IN_INTERVAL..earlier.back_after).contains(&self.left.since(earlier.left))
+        (MIN_SCALE_IN_INTERVAL..earlier.time_until_rejoin).contains(&self.left_at.since(earlier.left_at))
     }
 
     /// An upper bound on how long the member's last batch took. An evicted member rejoins with its next poll, so the
     /// batch ended by then.
-    pub(in crate::cause) fn max_batch_time(&self) -> Duration {
-        let why = &self.gone.why;
+    pub(in crate::cause) fn batch_duration_upper_bound(&self) -> Duration {
+        let why = &self.departed_member.why;
         let timed = if why.verdict == DepartureCause::CannotTell { None } else { why.quiet };
-        timed.max(why.rebalance_timeout).or(self.time_in_group).unwrap_or_default() + self.back_after
+        timed.max(why.rebalance_timeout).or(self.time_in_group).unwrap_or_default() + self.time_until_rejoin
     }
 }

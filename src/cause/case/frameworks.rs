@@ -19,17 +19,17 @@ pub(in crate::cause) struct Framework {
     /// The framework's setting that controls the number of members, such as `tasks.max`.
     pub member_count_setting: Option<&'static str>,
     /// Pairs of a Kafka consumer setting and the name that this framework uses for it.
-    setting_names: &'static [(&'static str, &'static str)],
+    kafka_to_framework_setting_names: &'static [(&'static str, &'static str)],
     /// The prefix of the framework's group ids, and a phrase that says where to check its status. `NAME` in the phrase
     /// stands for the group id without the prefix.
-    status_location_template: Option<(&'static str, &'static str)>,
+    group_prefix_and_status_hint: Option<(&'static str, &'static str)>,
     /// Why the framework's commits may be late although nothing is wrong.
     pub expected_delay: Option<ExpectedDelay>,
     /// In this framework, a member that fails leaves the group as if it were shut down. All members also share one
     /// configuration, so none can have its own instance id.
     pub failure_looks_like_shutdown: bool,
     /// In this framework, a member without partitions may keep a standby copy of another member's state.
-    pub has_standbys: bool,
+    pub has_standby_tasks: bool,
     /// The framework may delay a partition's commit until it has buffered enough records to write a file.
     pub buffers_before_commit: bool,
 }
@@ -51,22 +51,22 @@ macro_rules! prefixed {
     ($prefix:literal: $($name:literal),*) => { &[$(($name, concat!($prefix, $name))),*] };
 }
 
-const RETRY_DELAY: Option<ExpectedDelay> = Some(ExpectedDelay::ByDesign("A retry topic waits on purpose"));
+const RETRY_TOPIC_DELAY: Option<ExpectedDelay> = Some(ExpectedDelay::ByDesign("A retry topic waits on purpose"));
 
 const NO_FRAMEWORK: Framework = Framework {
     detection_pattern: "",
     member_count_setting: None,
-    setting_names: &[],
-    status_location_template: None,
+    kafka_to_framework_setting_names: &[],
+    group_prefix_and_status_hint: None,
     expected_delay: None,
     failure_looks_like_shutdown: false,
-    has_standbys: false,
+    has_standby_tasks: false,
     buffers_before_commit: false,
 };
 
 const SPRING: Framework = Framework {
     detection_pattern: "^spring ",
-    setting_names: prefixed!("spring.kafka.consumer.properties."),
+    kafka_to_framework_setting_names: prefixed!("spring.kafka.consumer.properties."),
     ..NO_FRAMEWORK
 };
 
@@ -76,8 +76,8 @@ static FRAMEWORKS: &[Framework] = &[
     Framework {
         detection_pattern: "^client connector-consumer-|^group connect-|^connect$",
         member_count_setting: Some("tasks.max"),
-        setting_names: prefixed!("consumer.override."),
-        status_location_template: Some(("connect-", "the connector's status (GET /connectors/NAME/status)")),
+        kafka_to_framework_setting_names: prefixed!("consumer.override."),
+        group_prefix_and_status_hint: Some(("connect-", "the connector's status (GET /connectors/NAME/status)")),
         failure_looks_like_shutdown: true,
         buffers_before_commit: true,
         ..NO_FRAMEWORK
@@ -86,20 +86,20 @@ static FRAMEWORKS: &[Framework] = &[
     Framework {
         detection_pattern: "^assignor stream$|^client .*-StreamThread-",
         member_count_setting: Some("num.stream.threads"),
-        has_standbys: true,
+        has_standby_tasks: true,
         ..NO_FRAMEWORK
     },
     // Spring for Apache Kafka
-    Framework { detection_pattern: "^spring .*-retry(-[0-9]+)?$", expected_delay: RETRY_DELAY, ..SPRING },
+    Framework { detection_pattern: "^spring .*-retry(-[0-9]+)?$", expected_delay: RETRY_TOPIC_DELAY, ..SPRING },
     SPRING,
     // Other applications name their retry topics in the same way, so the name does not call for Spring's settings.
-    Framework { detection_pattern: "^topic .*-retry(-[0-9]+)?$", expected_delay: RETRY_DELAY, ..NO_FRAMEWORK },
+    Framework { detection_pattern: "^topic .*-retry(-[0-9]+)?$", expected_delay: RETRY_TOPIC_DELAY, ..NO_FRAMEWORK },
     // A target group of MirrorMaker 2, or a job of Flink or Spark
     Framework { detection_pattern: "^standalone$", expected_delay: Some(ExpectedDelay::CommitsTrail), ..NO_FRAMEWORK },
 ];
 
 /// Detects the framework that runs a group's consumers.
-pub(in crate::cause) fn detect(group: &GroupView) -> &'static Framework {
+pub(in crate::cause) fn detect_framework(group: &GroupView) -> &'static Framework {
     #[expect(clippy::expect_used, reason = "the patterns are constants, and every test of advice compiles them")]
     static PATTERNS: LazyLock<RegexSet> = LazyLock::new(|| {
         RegexSet::new(FRAMEWORKS.iter().map(|framework| framework.detection_pattern)).expect("valid patterns")
@@ -115,10 +115,10 @@ pub(in crate::cause) fn detect(group: &GroupView) -> &'static Framework {
         worst.map(|partition| ("topic", &partition.topic)),
     ];
     let clues = names.into_iter().flatten().map(|(kind, name)| format!("{kind} {}", name.raw()));
-    let is_standalone = reasons.iter().any(|finding| *finding.reason.declaration() == rules::STANDALONE);
+    let is_standalone = reasons.iter().any(|finding| *finding.reason.rule_definition() == rules::STANDALONE);
     // Commits that trail the work do not explain a partition that has never had one.
     let may_trail = is_standalone && worst.is_none_or(|partition| partition.commit.is_some());
-    let runtime = match group.stack().runtime {
+    let runtime = match group.library_and_framework().runtime {
         Runtime::Plain => None,
         Runtime::Connect => Some("connect".to_owned()),
         Runtime::Spring => Some(format!("spring {}", worst.map_or("", |partition| partition.topic.raw()))),
@@ -132,19 +132,21 @@ pub(in crate::cause) fn detect(group: &GroupView) -> &'static Framework {
 
 impl Framework {
     /// A phrase that says where to check the status of the group's consumers, if the framework offers more than logs.
-    pub(in crate::cause) fn status_location(&self, group: &Name) -> Option<String> {
-        let ((prefix, location), group) = (self.status_location_template?, group.safe());
+    pub(in crate::cause) fn where_to_check_status(&self, group: &Name) -> Option<String> {
+        let ((prefix, location), group) = (self.group_prefix_and_status_hint?, group.safe());
         Some(location.replace("NAME", group.strip_prefix(prefix).unwrap_or("NAME")))
     }
 
     /// Replaces Kafka's setting names in the advice with the names that this framework uses.
     pub(in crate::cause) fn rename_settings(&self, mut found: Found) -> Found {
         for setting in &mut found.settings {
-            let Some((usual, own)) = self.setting_names.iter().find(|(usual, _)| *usual == setting.name) else {
+            let Some((usual, own)) =
+                self.kafka_to_framework_setting_names.iter().find(|(usual, _)| *usual == setting.name)
+            else {
                 continue;
             };
             setting.name = own;
-            for text in [&mut found.action, &mut found.text] {
+            for text in [&mut found.next_step, &mut found.full_text] {
                 *text = text.replace(usual, own);
             }
         }

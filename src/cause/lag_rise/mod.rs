@@ -6,32 +6,32 @@ mod tests;
 
 use std::time::Duration;
 
-use super::what_changed::{Outage, RECOVERY_TIME};
+use super::what_changed::{MAX_GROUP_RECOVERY_AFTER_OUTAGE, Outage};
 use crate::model::calendar::Zone;
 use crate::model::figures::{capital, count, duration, rate};
 use crate::model::{At, Name, Wall};
 use crate::rebalances::{GroupEventKind, MemberIdentity, Summary};
-pub(crate) use of_group::{explain, record};
+pub(crate) use of_group::{explain_group_lag_rise, record_lag_sample};
 
 /// The most samples that lagtop keeps for one group. Each takes 32 bytes.
 const MAX_SAMPLES: usize = 128;
 /// The least history that lagtop needs before a rise of the lag to compute the usual produce and consume rates.
-const MIN_BASELINE_SPAN: Duration = Duration::from_secs(15);
+const MIN_HISTORY_FOR_BASELINE_RATES: Duration = Duration::from_secs(15);
 /// How much history before a rise of the lag is averaged to get the usual produce and consume rates, if there is that
 /// much.
-const FULL_BASELINE_SPAN: Duration = Duration::from_secs(300);
+const BASELINE_RATE_WINDOW: Duration = Duration::from_secs(300);
 /// A rise of the lag by fewer records than this needs no explanation.
-const MIN_RISE_RECORDS: f64 = 20.0;
+const MIN_LAG_RISE_RECORDS: f64 = 20.0;
 /// The threshold for two tests. A rise of the lag is reported only if it makes up this fraction of the current lag. A
 /// change of the produce or consume rate counts as a cause only if it explains this fraction of the rise.
-const MIN_SIGNIFICANT_FRACTION: f64 = 0.25;
+const MIN_SIGNIFICANT_SHARE_OF_LAG: f64 = 0.25;
 /// The produce rate at the peak of a burst is more than this many times the rate before and after the burst.
-const MIN_BURST_INPUT_RATIO: f64 = 4.0;
+const MIN_BURST_PRODUCE_RATE_FACTOR: f64 = 4.0;
 /// A burst of records is over once the produce rate has been low for this long.
-const CALM_TIME_TO_END_BURST: Duration = Duration::from_secs(5);
+const LOW_TRAFFIC_TIME_TO_END_BURST: Duration = Duration::from_secs(5);
 /// An event such as a rebalance counts as simultaneous with a rise of the lag if it is within this time of the rise's
 /// start.
-const MAX_EVENT_DISTANCE: Duration = Duration::from_secs(15);
+const MAX_TIME_BETWEEN_EVENT_AND_RISE: Duration = Duration::from_secs(15);
 /// How long after the consume rate drops a rebalance may still explain the drop. The coordinator notices a crashed
 /// member only a session timeout later.
 const MAX_CRASH_DETECTION_DELAY: Duration = Duration::from_secs(60);
@@ -46,12 +46,12 @@ pub struct LagRise {
     pub(crate) began: Wall,
     pub(crate) lasted: Duration,
     /// By how many records the lag rose.
-    pub(crate) records: u64,
+    pub(crate) lag_increase_records: u64,
     /// The usual produce and consume rates before the lag rose. `None` if the history does not reach back that far.
-    pub(crate) before: Option<Flow>,
-    pub(crate) during: Flow,
+    pub(crate) rates_before: Option<ProduceConsumeRates>,
+    pub(crate) rates_during: ProduceConsumeRates,
     /// The time and the description of the rebalance or metadata change that is nearest to the start of the rise.
-    pub(crate) event: Option<(Wall, String)>,
+    pub(crate) coinciding_event: Option<(Wall, String)>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -71,13 +71,13 @@ pub(crate) enum RiseCause {
 
 /// The produce rate of a group's partitions and the group's consume rate, in records per second.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct Flow {
-    pub input: f64,
-    pub output: f64,
+pub(crate) struct ProduceConsumeRates {
+    pub produce_rate: f64,
+    pub consume_rate: f64,
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Sample {
+struct LagSample {
     at: At,
     /// The sum of the log end offsets of the group's partitions.
     end_offset_sum: f64,
@@ -86,16 +86,16 @@ struct Sample {
     skipped_records: f64,
 }
 
-impl Sample {
-    fn seconds_to(self, later: Self) -> f64 {
+impl LagSample {
+    fn seconds_until(self, later: Self) -> f64 {
         later.at.since(self.at).as_secs_f64().max(0.001)
     }
 
-    fn flow_to(self, later: Self) -> Flow {
-        let (written, seconds) = (later.end_offset_sum - self.end_offset_sum, self.seconds_to(later));
-        Flow {
-            input: written / seconds,
-            output: (written - (later.lag - self.lag) - (later.skipped_records - self.skipped_records)) / seconds,
+    fn rates_until(self, later: Self) -> ProduceConsumeRates {
+        let (written, seconds) = (later.end_offset_sum - self.end_offset_sum, self.seconds_until(later));
+        ProduceConsumeRates {
+            produce_rate: written / seconds,
+            consume_rate: (written - (later.lag - self.lag) - (later.skipped_records - self.skipped_records)) / seconds,
         }
     }
 }
@@ -103,8 +103,8 @@ impl Sample {
 /// Samples of a group's log end offsets and lag over time. When the history is full, the least informative sample is
 /// dropped, so that even an old burst of records keeps its exact time.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct FlowHistory {
-    samples: Vec<Sample>,
+pub(crate) struct LagAndRateHistory {
+    samples: Vec<LagSample>,
     partition_count: usize,
     /// The sum of the group's committed offsets at the last poll, to detect new commits.
     committed_offset_sum: i64,
@@ -112,9 +112,9 @@ pub(crate) struct FlowHistory {
     pub rewound_at: Option<At>,
 }
 
-impl FlowHistory {
+impl LagAndRateHistory {
     /// Stores the sum of the committed offsets, and returns whether it has changed since the last call.
-    pub(crate) fn update_commit_sum(&mut self, commits: impl Iterator<Item = i64>) -> bool {
+    pub(crate) fn store_commits_and_detect_change(&mut self, commits: impl Iterator<Item = i64>) -> bool {
         let sum = commits.fold(0, i64::wrapping_add);
         std::mem::replace(&mut self.committed_offset_sum, sum) != sum
     }
@@ -122,7 +122,7 @@ impl FlowHistory {
     /// Adds a sample for the time `at`, from the (log end offset, lag) of each partition. `skipped` is the total number
     /// of records that commits have jumped over. Drops the samples that are at least as new, and those older than the
     /// retention time `keep`.
-    pub(crate) fn record(
+    pub(crate) fn record_sample(
         &mut self,
         at: At,
         partitions: impl Iterator<Item = (i64, u64)>,
@@ -130,7 +130,7 @@ impl FlowHistory {
         keep: Duration,
     ) {
         let (mut sample, mut known) =
-            (Sample { at, end_offset_sum: 0.0, lag: 0.0, skipped_records: skipped as f64 }, 0);
+            (LagSample { at, end_offset_sum: 0.0, lag: 0.0, skipped_records: skipped as f64 }, 0);
         for (end, lag) in partitions {
             sample.end_offset_sum += end as f64;
             sample.lag += lag as f64;
@@ -144,7 +144,7 @@ impl FlowHistory {
             .is_some_and(|old| old.skipped_records > sample.skipped_records);
         // Partitions drop out while their broker is away.
         if known < self.partition_count
-            && self.samples.last().is_some_and(|last| last.at <= at && at.since(last.at) < FULL_BASELINE_SPAN)
+            && self.samples.last().is_some_and(|last| last.at <= at && at.since(last.at) < BASELINE_RATE_WINDOW)
         {
             return;
         }
@@ -176,19 +176,19 @@ impl FlowHistory {
 
     /// Returns the mean produce and consume rates over successive spans of at least a minute, which smooths the jumps
     /// at commits. Each span gives two points: one at its start and one at its end.
-    pub(crate) fn flows(&self) -> Vec<(At, Flow)> {
+    pub(crate) fn mean_rates_over_time(&self) -> Vec<(At, ProduceConsumeRates)> {
         let mut ends = self.samples.clone();
         ends.dedup_by(|next, kept| next.at.since(kept.at) < Duration::from_secs(60));
-        ends.windows(2).flat_map(|span| [span[0].at, span[1].at].map(|at| (at, span[0].flow_to(span[1])))).collect()
+        ends.windows(2).flat_map(|span| [span[0].at, span[1].at].map(|at| (at, span[0].rates_until(span[1])))).collect()
     }
 
     /// The mean records per second that the group read between `from` and `until`. `None` if the history covers less
     /// than a minute of that time.
-    pub(crate) fn mean_throughput(&self, from: At, until: At) -> Option<f64> {
+    pub(crate) fn mean_consume_rate(&self, from: At, until: At) -> Option<f64> {
         let read = |at: At| {
             let later = self.samples.partition_point(|sample| sample.at <= at);
             let sample = *self.samples.get(later.checked_sub(1)?)?;
-            let since = self.samples.get(later).map_or(0.0, |next| sample.flow_to(*next).output);
+            let since = self.samples.get(later).map_or(0.0, |next| sample.rates_until(*next).consume_rate);
             Some(
                 sample.end_offset_sum - sample.lag - sample.skipped_records + since * at.since(sample.at).as_secs_f64(),
             )
@@ -200,11 +200,13 @@ impl FlowHistory {
 
     /// Drops the sample that its neighbours predict best (Visvalingam's algorithm).
     fn drop_least_informative_sample(&mut self) {
-        let area = |three: &[Sample]| {
-            let (first, second) = (three[0].flow_to(three[1]), three[1].flow_to(three[2]));
+        let area = |three: &[LagSample]| {
+            let (first, second) = (three[0].rates_until(three[1]), three[1].rates_until(three[2]));
             // The constant spreads the samples of a straight line evenly.
-            let bend = (first.input - second.input).abs() + (first.output - second.output).abs() + 0.001;
-            bend * three[0].seconds_to(three[1]) * three[1].seconds_to(three[2])
+            let bend = (first.produce_rate - second.produce_rate).abs()
+                + (first.consume_rate - second.consume_rate).abs()
+                + 0.001;
+            bend * three[0].seconds_until(three[1]) * three[1].seconds_until(three[2])
         };
         if let Some((index, _)) = self.samples.windows(3).map(area).enumerate().min_by(|a, b| a.1.total_cmp(&b.1)) {
             self.samples.remove(index + 1);
@@ -213,72 +215,94 @@ impl FlowHistory {
 
     /// Explains the increase that led to the current lag. `started` is the wall-clock time at which monitoring began,
     /// `history` has the group's rebalances, and `name` returns a member's display name.
-    pub(crate) fn explain(
+    pub(crate) fn explain_lag_rise(
         &self,
         started: Wall,
         history: &Summary,
         outages: &[Outage],
         name: MemberNamer<'_>,
     ) -> Option<LagRise> {
-        let rise = self.find_rise()?;
-        let burst = self.find_burst(rise);
+        let rise = self.find_lag_rise_sample_range()?;
+        let burst = self.find_burst_sample_range(rise);
         let (start, end) = burst.unwrap_or(rise);
         let (first, last) = (self.samples[start], self.samples[end]);
-        let during = first.flow_to(last);
-        let before = self.usual_flow_before(start);
-        let threshold = MIN_SIGNIFICANT_FRACTION * (during.input - during.output);
-        let changed =
-            before.map(|before| (during.input - before.input >= threshold, before.output - during.output >= threshold));
+        let during = first.rates_until(last);
+        let before = self.baseline_rates_before_sample(start);
+        let threshold = MIN_SIGNIFICANT_SHARE_OF_LAG * (during.produce_rate - during.consume_rate);
+        let changed = before.map(|before| {
+            (
+                during.produce_rate - before.produce_rate >= threshold,
+                before.consume_rate - during.consume_rate >= threshold,
+            )
+        });
         let (began, ended) = (started.at(first.at), started.at(last.at));
         let outage = outages.iter().rfind(|outage| {
-            outage.may_have_caused(began) && began <= outage.until && ended <= outage.until.plus(RECOVERY_TIME)
+            outage.may_have_caused_event_at(began)
+                && began <= outage.ended_or_last_seen_at
+                && ended <= outage.ended_or_last_seen_at.plus(MAX_GROUP_RECOVERY_AFTER_OUTAGE)
         });
         let cause = match changed {
-            _ if -during.output >= threshold && self.rewound_at >= Some(first.at) => RiseCause::Rewind,
+            _ if -during.consume_rate >= threshold && self.rewound_at >= Some(first.at) => RiseCause::Rewind,
             // The lag of a sink counts as of its commits, and leaps when one is overdue. Such rates explain nothing.
-            _ if -during.output >= threshold => return None,
+            _ if -during.consume_rate >= threshold => return None,
             _ if burst.is_some() => RiseCause::Burst,
             Some((true, true)) => RiseCause::Both,
             Some((true, false)) => RiseCause::InputUp,
             Some((false, true)) => outage.map_or(RiseCause::OutputDown, |outage| RiseCause::Outage(*outage)),
             Some((false, false)) | None => RiseCause::Deficit,
         };
-        let event = event_near_rise(history, began, matches!(cause, RiseCause::OutputDown | RiseCause::Both), name);
+        let event = event_nearest_lag_rise_start(
+            history,
+            began,
+            matches!(cause, RiseCause::OutputDown | RiseCause::Both),
+            name,
+        );
         // A deficit may have begun at any earlier time, and the rebalances after an outage are its effect.
         let event = if matches!(cause, RiseCause::Deficit | RiseCause::Outage(_)) { None } else { event };
         let (lasted, records) = (last.at.since(first.at), (last.lag - first.lag) as u64);
-        Some(LagRise { cause, began, lasted, records, before, during, event })
+        Some(LagRise {
+            cause,
+            began,
+            lasted,
+            lag_increase_records: records,
+            rates_before: before,
+            rates_during: during,
+            coinciding_event: event,
+        })
     }
 
     /// The usual produce and consume rates before the sample with the index `start`.
-    fn usual_flow_before(&self, start: usize) -> Option<Flow> {
+    fn baseline_rates_before_sample(&self, start: usize) -> Option<ProduceConsumeRates> {
         let (earlier, first) = (&self.samples[..start], self.samples[start]);
-        let oldest = *earlier.iter().rfind(|old| first.at.since(old.at) >= FULL_BASELINE_SPAN).or(earlier.first())?;
-        let span = Some(first.at.since(oldest.at)).filter(|span| *span >= MIN_BASELINE_SPAN)?;
+        let oldest = *earlier.iter().rfind(|old| first.at.since(old.at) >= BASELINE_RATE_WINDOW).or(earlier.first())?;
+        let span = Some(first.at.since(oldest.at)).filter(|span| *span >= MIN_HISTORY_FOR_BASELINE_RATES)?;
         // A change of the input can precede the start of the rise by a commit cycle.
         let unchanged = earlier.iter().rfind(|old| old.at > oldest.at && first.at.since(old.at) >= span / 4);
-        let input = oldest.flow_to(unchanged.copied().unwrap_or(first)).input;
+        let input = oldest.rates_until(unchanged.copied().unwrap_or(first)).produce_rate;
         // Output beyond the input only drained an earlier backlog.
-        Some(Flow { input, output: oldest.flow_to(first).output.min(input) })
+        Some(ProduceConsumeRates {
+            produce_rate: input,
+            consume_rate: oldest.rates_until(first).consume_rate.min(input),
+        })
     }
 
     /// The indexes of the samples at which the latest rise of the lag began and ended. `None` if the lag has hardly
     /// risen.
-    fn find_rise(&self) -> Option<(usize, usize)> {
+    fn find_lag_rise_sample_range(&self) -> Option<(usize, usize)> {
         let samples = &self.samples;
         let now = samples.last()?.lag;
         let floor = samples.iter().map(|sample| sample.lag).fold(now, f64::min);
-        if now - floor < MIN_RISE_RECORDS.max(MIN_SIGNIFICANT_FRACTION * now) {
+        if now - floor < MIN_LAG_RISE_RECORDS.max(MIN_SIGNIFICANT_SHARE_OF_LAG * now) {
             return None;
         }
         let low = samples.iter().rposition(|sample| sample.lag <= floor + 0.1 * (now - floor))?;
         let peak = (low..samples.len()).rev().max_by(|a, b| samples[*a].lag.total_cmp(&samples[*b].lag))?;
         // Against a line of half the rise's slope, the curve is lowest where the rise begins.
-        let slope = 0.5 * (samples[peak].lag - samples[low].lag) / samples[low].seconds_to(samples[peak]);
-        let tilted = |index: &usize| samples[*index].lag - slope * samples[0].seconds_to(samples[*index]);
+        let slope = 0.5 * (samples[peak].lag - samples[low].lag) / samples[low].seconds_until(samples[peak]);
+        let tilted = |index: &usize| samples[*index].lag - slope * samples[0].seconds_until(samples[*index]);
         let start = (0..peak).min_by(|a, b| tilted(a).total_cmp(&tilted(b)))?;
         // The start follows a commit and the peak precedes one. Whole commit cycles give the true output.
-        let committed = |index: &usize| samples[index - 1].flow_to(samples[*index]).output > 0.0;
+        let committed = |index: &usize| samples[index - 1].rates_until(samples[*index]).consume_rate > 0.0;
         let high =
             |index: &usize| samples[*index].lag >= samples[start].lag + 0.7 * (samples[peak].lag - samples[start].lag);
         let end = (start + 1..=peak).rev().take_while(high).find(committed).unwrap_or(peak);
@@ -287,18 +311,18 @@ impl FlowHistory {
 
     /// The first and last sample index of a finished burst of produced records, if it caused at least half of the lag's
     /// rise between the two given sample indexes.
-    fn find_burst(&self, (start, end): (usize, usize)) -> Option<(usize, usize)> {
+    fn find_burst_sample_range(&self, (start, end): (usize, usize)) -> Option<(usize, usize)> {
         let samples = &self.samples;
-        let input = |index: usize| samples[index].flow_to(samples[index + 1]).input;
+        let input = |index: usize| samples[index].rates_until(samples[index + 1]).produce_rate;
         let steepest = (start..end).max_by(|a, b| input(*a).total_cmp(&input(*b)))?;
-        let is_calm = |index: &usize| input(*index) * MIN_BURST_INPUT_RATIO < input(steepest);
+        let is_calm = |index: &usize| input(*index) * MIN_BURST_PRODUCE_RATE_FACTOR < input(steepest);
         // Input that was high from the first sample on may have been the usual one.
         let from = (0..steepest).rfind(is_calm)? + 1;
         let to = (steepest..samples.len() - 1).find(is_calm)?;
         // One calm poll does not end a burst: producers write in batches.
         let newest = *samples.last()?;
-        let is_over = newest.at.since(samples[to].at) >= CALM_TIME_TO_END_BURST
-            && 2.0 * samples[to].flow_to(newest).input < samples[from].flow_to(samples[to]).input;
+        let is_over = newest.at.since(samples[to].at) >= LOW_TRAFFIC_TIME_TO_END_BURST
+            && 2.0 * samples[to].rates_until(newest).produce_rate < samples[from].rates_until(samples[to]).produce_rate;
         (is_over && samples[to].lag - samples[from].lag >= 0.5 * (samples[end].lag - samples[start].lag))
             .then_some((from, to))
     }
@@ -306,15 +330,20 @@ impl FlowHistory {
 
 /// The time and the description of the rebalance or metadata change nearest to the start of a rise. If the throughput
 /// fell, the event may come later, because a crashed member is only noticed when its session ends.
-fn event_near_rise(history: &Summary, began: Wall, output_fell: bool, name: MemberNamer<'_>) -> Option<(Wall, String)> {
-    let window = began.minus(MAX_EVENT_DISTANCE)..=began.plus(if output_fell {
+fn event_nearest_lag_rise_start(
+    history: &Summary,
+    began: Wall,
+    output_fell: bool,
+    name: MemberNamer<'_>,
+) -> Option<(Wall, String)> {
+    let window = began.minus(MAX_TIME_BETWEEN_EVENT_AND_RISE)..=began.plus(if output_fell {
         MAX_CRASH_DETECTION_DELAY
     } else {
-        MAX_EVENT_DISTANCE
+        MAX_TIME_BETWEEN_EVENT_AND_RISE
     });
     let rebalances = history.list.iter().filter(|rebalance| window.contains(&rebalance.began));
     let rebalances = rebalances.filter_map(|rebalance| {
-        Some((rebalance.began, format!("rebalance, {}", rebalance.causes.first()?.renamed(name))))
+        Some((rebalance.began, format!("rebalance, {}", rebalance.causes.first()?.with_member_display_name(name))))
     });
     let changes = history.side.iter().filter(|event| matches!(event.what, GroupEventKind::Metadata { .. }));
     let changes =
@@ -343,30 +372,38 @@ impl LagRise {
     }
 
     /// The number of records that producers wrote while the lag rose.
-    pub(crate) fn arrived(&self) -> u64 {
-        (self.during.input * self.lasted.as_secs_f64()).round() as u64
+    pub(crate) fn records_produced(&self) -> u64 {
+        (self.rates_during.produce_rate * self.lasted.as_secs_f64()).round() as u64
     }
 
     /// Describes the rise in one sentence, and any simultaneous event in a second. The text is in the past tense,
     /// because the rates may have changed since. A time on another day than `now` gets a date.
     pub fn describe(&self, zone: &Zone, now: Option<Wall>) -> String {
-        self.describe_with(|wall| zone.time(wall, now))
+        self.describe_with_time_format(|wall| zone.time(wall, now))
     }
 
-    pub(crate) fn describe_with(&self, time: impl Fn(Wall) -> String) -> String {
-        let (at, during, before) = (time(self.began), self.during, self.before.unwrap_or(self.during));
-        let input = format!("rose from {} to {}", rate(before.input), rate(during.input));
-        let output = format!("fell from {} to {}", rate(before.output), rate(during.output));
+    pub(crate) fn describe_with_time_format(&self, time: impl Fn(Wall) -> String) -> String {
+        let (at, during, before) =
+            (time(self.began), self.rates_during, self.rates_before.unwrap_or(self.rates_during));
+        let input = format!("rose from {} to {}", rate(before.produce_rate), rate(during.produce_rate));
+        let output = format!("fell from {} to {}", rate(before.consume_rate), rate(during.consume_rate));
         let cause = match self.cause {
-            RiseCause::Burst => format!("A burst of {} records arrived at {at}", count(self.arrived())),
+            RiseCause::Burst => format!("A burst of {} records arrived at {at}", count(self.records_produced())),
             RiseCause::InputUp => format!("Input {input} at {at}"),
             RiseCause::OutputDown => format!("Output {output} at {at}"),
             RiseCause::Both => format!("Input {input} and output {output} at {at}"),
             RiseCause::Outage(outage) => format!("{} at {}", capital(&outage.to_string()), time(outage.began)),
             RiseCause::Rewind => format!("Commits moved back at {at}"),
-            RiseCause::Deficit => format!("It read only {} while {} arrived", rate(during.output), rate(during.input)),
+            RiseCause::Deficit => {
+                format!("It read only {} while {} arrived", rate(during.consume_rate), rate(during.produce_rate))
+            }
         };
-        let event = self.event.as_ref().map(|(wall, what)| format!(" At {}: {what}.", time(*wall)));
-        format!("{cause}: lag +{} in {}.{}", count(self.records), duration(self.lasted), event.unwrap_or_default())
+        let event = self.coinciding_event.as_ref().map(|(wall, what)| format!(" At {}: {what}.", time(*wall)));
+        format!(
+            "{cause}: lag +{} in {}.{}",
+            count(self.lag_increase_records),
+            duration(self.lasted),
+            event.unwrap_or_default()
+        )
     }
 }

@@ -1,8 +1,8 @@
-//! Feeds a group's [`FlowHistory`] from its view, and explains the rise of the group's lag.
+//! Feeds a group's [`LagAndRateHistory`] from its view, and explains the rise of the group's lag.
 
 use std::time::Duration;
 
-use super::{FlowHistory, LagRise};
+use super::{LagAndRateHistory, LagRise};
 use crate::cause::what_changed::Outage;
 use crate::evidence::{Drain, PartitionLag};
 use crate::model::Wall;
@@ -12,11 +12,17 @@ use crate::view::{GroupView, PartitionView};
 /// Adds one poll's offsets to the history. `skipped` is the total number of records that commits have jumped over, and
 /// `keep` is how long samples are kept. A consumer that commits rarely is sampled only when it commits, because its
 /// consume rate would seem to be 0 in between.
-pub(crate) fn record(history: &mut FlowHistory, partitions: &[PartitionView], skipped: u64, keep: Duration) {
+pub(crate) fn record_lag_sample(
+    history: &mut LagAndRateHistory,
+    partitions: &[PartitionView],
+    skipped: u64,
+    keep: Duration,
+) {
     let rewinds = partitions.iter().filter_map(|partition| Some(partition.signs.rewound?.at));
     history.rewound_at = rewinds.chain(history.rewound_at).max();
     let awaits_commit = |partition: &PartitionView| partition.rates.awaits_commit;
-    let has_new_commits = history.update_commit_sum(partitions.iter().filter_map(|partition| partition.commit));
+    let has_new_commits =
+        history.store_commits_and_detect_change(partitions.iter().filter_map(|partition| partition.commit));
     let is_late = |partition: &PartitionView| partition.lag.records() > Some(0) && !awaits_commit(partition);
     if !has_new_commits && partitions.iter().any(awaits_commit) && !partitions.iter().any(is_late) {
         return;
@@ -25,17 +31,17 @@ pub(crate) fn record(history: &mut FlowHistory, partitions: &[PartitionView], sk
         // Records that retention deleted were not read, so they still count as lag.
         let unread = |partition: &PartitionView| match partition.lag {
             PartitionLag::Expired { lost, readable } => Some(lost.saturating_add(readable)),
-            _ => partition.lag_at_commit(),
+            _ => partition.lag_excluding_commit_delay(),
         };
         let known = partitions.iter().filter_map(|partition| partition.end.zip(unread(partition)));
-        history.record(at, known, skipped, keep);
+        history.record_sample(at, known, skipped, keep);
     }
 }
 
 /// Explains why the group's lag rose. `None` without a backlog: records in flight between two commits need no
 /// explanation.
-pub(crate) fn explain(
-    history: &mut FlowHistory,
+pub(crate) fn explain_group_lag_rise(
+    history: &mut LagAndRateHistory,
     group: &GroupView,
     outages: &[Outage],
     started: Wall,
@@ -53,5 +59,5 @@ pub(crate) fn explain(
     if !has_backlog {
         return None;
     }
-    history.explain(started, &group.rebalances, outages, &|who| group.name_of(who))
+    history.explain_lag_rise(started, &group.rebalances, outages, &|who| group.short_member_name(who))
 }

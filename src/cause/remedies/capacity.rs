@@ -1,26 +1,29 @@
 //! Remedies for groups whose members are as fast as ever, but too few.
 
 use super::partitions::HOT_PARTITION;
-use super::slowness::SHARED_LIMIT;
-use crate::cause::case::speeds::{OwnerRates, had_enough_members, is_overloaded, lacks_capacity};
-use crate::cause::remainder::with_uncured_partitions;
-use crate::cause::what_changed::Observed;
-use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Provenance, Remedy, RequiredData, Setting, Subject};
+use super::slowness::SHARED_BOTTLENECK;
+use crate::cause::case::speeds::{OwnerRates, handled_load_with_as_few_members, is_overloaded, lacks_capacity};
+use crate::cause::remainder::with_note_on_partitions_still_late;
+use crate::cause::what_changed::TimelineEventKind;
+use crate::cause::{
+    AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, CauseProvenance, Found, Remedy, RequiredData, Setting,
+    SupportingFactKind,
+};
 use crate::evidence::Drain;
 use crate::model::figures::{duration, plural};
-use crate::plan::{Needed, Outcome, PlanOption, PlannedChange, PoolGrowth};
+use crate::plan::{Needed, Outcome, PlanOption, PlannedChange, SubscriptionScaleOut};
 use crate::rank::Severity;
 use crate::view::PartitionView;
 
-const SHARED_LIMIT_HINT: &str = "If the throughput does not rise, look for a slow database or a quota.";
+const SHARED_BOTTLENECK_HINT: &str = "If the throughput does not rise, look for a slow database or a quota.";
 
 pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     name: "more_members",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Rates,
-    addresses: AddressedRules::Slowness(&[]),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Rates,
+    addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "Members receive more than they read, and no cheaper [option](#options) clears the lag within \
+    manual_section: "Members receive more than they read, and no cheaper [option](#options) clears the lag within \
            `--drain-within`. lagtop simulates each number of members with the group's own assignor. A new member gets \
            the median capacity of its pool, and the numbers count only the pools that are behind. Without capacities, \
            it advises at most twice the members, which shows whether the group scales. lagtop does not advise more \
@@ -33,45 +36,49 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
 };
 
 pub(in crate::cause) fn more_members(case: &Case<'_>) -> Option<Found> {
-    let are_all_busy = case.owners_where(PartitionView::has_backlog) == case.owners_where(|_| true);
+    let are_all_busy =
+        case.owners_of_matching_partitions(PartitionView::has_backlog) == case.owners_of_matching_partitions(|_| true);
     let has_added_nothing =
-        |change| case.owner_count_increase(change).is_some() && are_all_busy && change.after <= change.before;
-    if !is_overloaded(case) || case.last_scale_out().is_some_and(has_added_nothing) || case.has_unmeasured_scale_out() {
+        |change| case.owner_counts_if_increased(change).is_some() && are_all_busy && change.after <= change.before;
+    if !is_overloaded(case)
+        || case.last_scale_out().is_some_and(has_added_nothing)
+        || case.is_scale_out_effect_unmeasured()
+    {
         return None;
     }
-    if case.has_scaled_in_vain() {
+    if case.was_last_scale_out_ineffective() {
         return None;
     }
     // The list of options has something cheaper.
-    if case.recommended_switch().is_some() {
+    if case.recommended_reassignment_option().is_some() {
         return None;
     }
     let is_in_trouble = case.judgement.severity <= Severity::Warn;
-    let scope = ScalingScope::of(case);
-    let has_forecast = lacks_capacity(case) || (is_in_trouble && scope.option.is_some());
-    let found = match has_forecast.then(|| case.planner.needed(case.context.drain_within)).flatten() {
-        Some(needed) => advice_from_forecast(case, &scope, needed),
-        None if is_in_trouble => advice_without_forecast(case, &scope),
+    let scope = ScalingScope::for_case(case);
+    let has_forecast = lacks_capacity(case) || (is_in_trouble && scope.scale_out_option.is_some());
+    let found = match has_forecast.then(|| case.planner.needed(case.context.target_drain_time)).flatten() {
+        Some(needed) => scale_out_advice_from_forecast(case, &scope, needed),
+        None if is_in_trouble => scale_out_advice_without_forecast(case, &scope),
         None => return None,
     };
     let is_out_of_reach = |option: &&PlanOption| option.obstacle.is_some() && option.outcome == Outcome::InTime;
-    let found = match case.forecast.options.rows().iter().find(is_out_of_reach) {
-        Some(balanced) if case.forecast.drain == Drain::Never => found.with_sentence(&format!(
+    let found = match case.forecast.plan_options.all_options().iter().find(is_out_of_reach) {
+        Some(balanced) if case.forecast.drain_time == Drain::Never => found.with_appended_sentence(&format!(
             "The load is uneven: balanced, its present members would clear the lag in {}, but this group cannot use \
              that assignment.",
             balanced.drain.drain
         )),
         _ => found,
     };
-    let topics = scope.pools.iter().filter_map(|pool| pool.topics.first());
-    let found = found.with_names(topics.clone()).with_known_figures([("topic", topics.clone().next())]);
+    let topics = scope.subscription_pools_to_scale.iter().filter_map(|pool| pool.topics.first());
+    let found = found.with_names_to_shorten(topics.clone()).with_known_figures([("topic", topics.clone().next())]);
     let found = found
-        .with_figure("members", scope.members)
-        .with_subject(Subject::Load)
-        .with_triggering_event(case.input_increase());
+        .with_figure("members", scope.member_count)
+        .with_supporting_fact_kind(SupportingFactKind::Load)
+        .with_triggering_event(case.produce_rate_rise_event());
     Some(match case.framework.member_count_setting {
         Some(setting) => found
-            .with_sentence(&format!("Members are added with {setting}."))
+            .with_appended_sentence(&format!("Members are added with {setting}."))
             .with_setting(Setting::without_value(setting)),
         None => found,
     })
@@ -79,26 +86,28 @@ pub(in crate::cause) fn more_members(case: &Case<'_>) -> Option<Found> {
 
 /// Advises bringing back the members that left when the lag began. This comes before advice to scale out or to check a
 /// slow member, because the remaining members get unequal shares, so some only seem slow.
-pub(in crate::cause) fn lost_members(case: &Case<'_>) -> Option<Found> {
-    if !case.speeds.is_too_slow || case.judgement.severity > Severity::Warn {
+pub(in crate::cause) fn advise_restoring_lost_members(case: &Case<'_>) -> Option<Found> {
+    if !case.member_speeds.is_group_behind || case.judgement.severity > Severity::Warn {
         return None;
     }
-    let loss = case.loss_of_members();
-    let Observed::Members { change, .. } = &loss?.what else { return None };
+    let loss = case.member_loss_event();
+    let TimelineEventKind::Members { change, .. } = &loss?.kind else { return None };
     // Members that went are no reason for the others to read at half their speed.
-    let have_slowed =
-        case.speeds.owners_behind().next().is_some() && case.speeds.owners_behind().all(OwnerRates::has_slowed);
-    if have_slowed || had_enough_members(case) {
+    let have_slowed = case.member_speeds.lagging_owners().next().is_some()
+        && case.member_speeds.lagging_owners().all(OwnerRates::has_slowed);
+    if have_slowed || handled_load_with_as_few_members(case) {
         return None;
     }
     let (before, ago) = (change.members.0, duration(case.now.since(change.ended)));
     let why = format!("{} of {before} members left {ago} ago", before.saturating_sub(case.members.len()));
-    let found =
-        Found::because(why, format!("Bring them back: check {} for failures", case.status_location_or("their logs")));
-    let found = Found { provenance: Some(Provenance::Observed), ..found.with_triggering_event(loss) };
+    let found = Found::from_cause_and_action(
+        why,
+        format!("Bring them back: check {} for failures", case.where_to_check_status_or("their logs")),
+    );
+    let found = Found { cause_provenance: Some(CauseProvenance::Observed), ..found.with_triggering_event(loss) };
     Some(match more_members(case) {
-        Some(Found { text, figures, .. }) => {
-            Found { figures, ..found }.with_sentence(&format!("If they were stopped on purpose: {text}"))
+        Some(Found { full_text: text, figures, .. }) => {
+            Found { figures, ..found }.with_appended_sentence(&format!("If they were stopped on purpose: {text}"))
         }
         None => found.with_figure("members", case.members.len()),
     })
@@ -106,7 +115,7 @@ pub(in crate::cause) fn lost_members(case: &Case<'_>) -> Option<Found> {
 
 /// The member count to try first: at most twice the current count, and no more than is useful. With 12 partitions, 10
 /// members are no better than 6, because the busiest member has 2 partitions either way.
-fn first_scale_out_size(members: usize, partitions: usize) -> Option<usize> {
+fn first_scale_out_member_count(members: usize, partitions: usize) -> Option<usize> {
     (1..partitions).contains(&members).then(|| partitions.div_ceil(partitions.div_ceil(2 * members)))
 }
 
@@ -114,133 +123,157 @@ fn first_scale_out_size(members: usize, partitions: usize) -> Option<usize> {
 /// the same subscription.
 struct ScalingScope<'a> {
     /// The option that adds members and changes nothing else, if that option helps.
-    option: Option<&'a PlanOption>,
-    pools: Vec<PoolGrowth>,
-    members: usize,
+    scale_out_option: Option<&'a PlanOption>,
+    subscription_pools_to_scale: Vec<SubscriptionScaleOut>,
+    member_count: usize,
     /// The number of members that the scale-out leaves alone, because they subscribe to other topics.
-    other_pool_members: usize,
+    unscaled_member_count: usize,
     /// The number of partitions that the members being scaled subscribe to. `None` if the whole group is scaled.
-    partitions: Option<usize>,
+    partition_count: Option<usize>,
 }
 
 impl<'a> ScalingScope<'a> {
-    fn of(case: &Case<'a>) -> Self {
-        let option = case.forecast.options.helpful().find(|option| matches!(option.change, PlannedChange::Members(_)));
+    fn for_case(case: &Case<'a>) -> Self {
+        let option = case
+            .forecast
+            .plan_options
+            .helpful_options_best_first()
+            .find(|option| matches!(option.change, PlannedChange::Members(_)));
         let pools = match (option, &case.basis) {
-            (Some(option), _) => option.pools.clone(),
-            (None, Some(basis)) => basis.pools_behind(case.context.drain_within),
+            (Some(option), _) => option.scale_outs_by_subscription.clone(),
+            (None, Some(basis)) => basis.lagging_subscriptions(case.context.target_drain_time),
             (None, None) => Vec::new(),
         };
-        let sum = |of: fn(&PoolGrowth) -> usize| pools.iter().map(of).reduce(|a, b| a + b);
+        let sum = |of: fn(&SubscriptionScaleOut) -> usize| pools.iter().map(of).reduce(|a, b| a + b);
         let members = sum(|pool| pool.members).unwrap_or(case.members.len());
         let partitions = sum(|pool| pool.partitions);
-        Self { option, pools, members, other_pool_members: case.members.len().saturating_sub(members), partitions }
+        Self {
+            scale_out_option: option,
+            subscription_pools_to_scale: pools,
+            member_count: members,
+            unscaled_member_count: case.members.len().saturating_sub(members),
+            partition_count: partitions,
+        }
     }
 
     /// A phrase that says which subscriptions get more members, such as ` for rebates`. Empty if the whole group is
     /// scaled.
-    fn pools_phrase(&self) -> String {
-        match &self.pools[..] {
+    fn describe_scaled_subscriptions(&self) -> String {
+        match &self.subscription_pools_to_scale[..] {
             [] => String::new(),
-            pools if PoolGrowth::are_few(pools) => {
-                format!(" for {}", pools.iter().map(PoolGrowth::label).collect::<Vec<_>>().join(", "))
+            pools if SubscriptionScaleOut::are_few_enough_to_name(pools) => {
+                format!(" for {}", pools.iter().map(SubscriptionScaleOut::topics_label).collect::<Vec<_>>().join(", "))
             }
             pools => format!(" in {} pools", pools.len()),
         }
     }
 
     /// Creates the advice to scale to `target` members, such as `Scale from 6 to 12 members for rebates`.
-    fn scale_to(&self, target: usize) -> Found {
-        let is_sized = self.pools.iter().map(PoolGrowth::target).sum::<usize>() == target;
-        let action = if is_sized && PoolGrowth::are_few(&self.pools) {
-            format!("Scale {}", self.pools.iter().map(PoolGrowth::step).collect::<Vec<_>>().join(", and "))
+    fn advice_to_scale_to(&self, target: usize) -> Found {
+        let is_sized =
+            self.subscription_pools_to_scale.iter().map(SubscriptionScaleOut::target_member_count).sum::<usize>()
+                == target;
+        let action = if is_sized && SubscriptionScaleOut::are_few_enough_to_name(&self.subscription_pools_to_scale) {
+            format!(
+                "Scale {}",
+                self.subscription_pools_to_scale
+                    .iter()
+                    .map(SubscriptionScaleOut::describe_scale_out)
+                    .collect::<Vec<_>>()
+                    .join(", and ")
+            )
         } else {
-            format!("Scale from {} to {target} members{}", self.members, self.pools_phrase())
+            format!("Scale from {} to {target} members{}", self.member_count, self.describe_scaled_subscriptions())
         };
-        Found::new(action).with_option(PlannedChange::Members(target + self.other_pool_members))
+        Found::new(action).with_advised_option(PlannedChange::Members(target + self.unscaled_member_count))
     }
 }
 
 /// Completes the advice's next-step sentence with the suffix `end`, and also uses that sentence as the advice's full
 /// text.
-fn finish_sentence(step: Found, end: &str) -> Found {
-    let sentence = format!("{}{end}", step.action);
-    Found { text: sentence.clone(), action: sentence, ..step }
+fn finish_action_sentence(step: Found, end: &str) -> Found {
+    let sentence = format!("{}{end}", step.next_step);
+    Found { full_text: sentence.clone(), next_step: sentence, ..step }
 }
 
-fn advice_without_forecast(case: &Case<'_>, scope: &ScalingScope<'_>) -> Found {
-    let most = scope.partitions.or(case.max_members()).unwrap_or(case.partitions.len());
-    let Some(step) = first_scale_out_size(scope.members, most) else {
-        let topics = scope.pools_phrase();
+fn scale_out_advice_without_forecast(case: &Case<'_>, scope: &ScalingScope<'_>) -> Found {
+    let most = scope.partition_count.or(case.max_useful_members()).unwrap_or(case.partitions.len());
+    let Some(step) = first_scale_out_member_count(scope.member_count, most) else {
+        let topics = scope.describe_scaled_subscriptions();
         return Found::new(format!(
             "Add partitions and members{topics}, or speed up the consumers: no partition is left for another member."
         ));
     };
-    let found = finish_sentence(scope.scale_to(step), " first: more records arrive than are read.");
+    let found = finish_action_sentence(scope.advice_to_scale_to(step), " first: more records arrive than are read.");
     found
-        .with_sentence(SHARED_LIMIT_HINT)
-        .with_alternative(&SHARED_LIMIT)
+        .with_appended_sentence(SHARED_BOTTLENECK_HINT)
+        .with_alternative_cause(&SHARED_BOTTLENECK)
         .with_figure("first_step", step)
         .with_figure("target", step)
 }
 
-fn advice_from_forecast(case: &Case<'_>, scope: &ScalingScope<'_>, needed: Needed) -> Found {
-    let (now, within) = (scope.members, duration(case.context.drain_within));
-    let in_pools = |members: usize| members.saturating_sub(scope.other_pool_members);
+fn scale_out_advice_from_forecast(case: &Case<'_>, scope: &ScalingScope<'_>, needed: Needed) -> Found {
+    let (now, within) = (scope.member_count, duration(case.context.target_drain_time));
+    let in_pools = |members: usize| members.saturating_sub(scope.unscaled_member_count);
     let (to_fall, in_time) = (needed.to_fall.map(in_pools), needed.in_time.map(in_pools));
-    let most = scope.partitions.unwrap_or(needed.most);
-    let to_shrink = if case.forecast.drain == Drain::Never { to_fall } else { None };
+    let most = scope.partition_count.unwrap_or(needed.most);
+    let to_shrink = if case.forecast.drain_time == Drain::Never { to_fall } else { None };
     // A group that is assigned whole tasks has no rows, and only the numbers.
-    let goal = scope.option.map(|option| now + option.more_members).or(in_time).or(to_shrink);
-    let found = match (goal, scope.option) {
-        (Some(goal), Some(option)) => match &option.cure.partial {
+    let goal = scope.scale_out_option.map(|option| now + option.added_members).or(in_time).or(to_shrink);
+    let found = match (goal, scope.scale_out_option) {
+        (Some(goal), Some(option)) => match &option.recovery_forecast.partial_recovery {
             Some(partial) => {
-                let step = scope.scale_to(goal);
-                let text = format!("{}: {}.", step.action, partial.describe_partitions_catching_up());
-                with_uncured_partitions(case, Found { text, ..step }, option)
+                let step = scope.advice_to_scale_to(goal);
+                let text = format!("{}: {}.", step.next_step, partial.describe_partitions_catching_up());
+                with_note_on_partitions_still_late(case, Found { full_text: text, ..step }, option)
             }
-            None => finish_sentence(scope.scale_to(goal), &format!(", to clear the lag in {}.", option.drain.drain)),
+            None => finish_action_sentence(
+                scope.advice_to_scale_to(goal),
+                &format!(", to clear the lag in {}.", option.drain.drain),
+            ),
         },
         (Some(goal), None) if in_time.is_some() => {
-            finish_sentence(scope.scale_to(goal), &format!(", to clear the lag within {within}."))
+            finish_action_sentence(scope.advice_to_scale_to(goal), &format!(", to clear the lag within {within}."))
         }
-        (Some(goal), None) => finish_sentence(scope.scale_to(goal), ", to shrink the lag."),
-        (None, _) if case.forecast.drain == Drain::Never => Found::new(format!(
+        (Some(goal), None) => finish_action_sentence(scope.advice_to_scale_to(goal), ", to shrink the lag."),
+        (None, _) if case.forecast.drain_time == Drain::Never => Found::new(format!(
             "Add partitions and members{}, or speed up the consumers: with {}, no number of members keeps up.",
-            scope.pools_phrase(),
+            scope.describe_scaled_subscriptions(),
             plural(most, "partition")
         ))
-        .with_alternative(&HOT_PARTITION),
+        .with_alternative_cause(&HOT_PARTITION),
         (None, _) => {
             Found::new(format!("Speed up the consumers: no number of members clears the lag within {within}."))
         }
     };
     // Nothing has shown yet that the group scales, and a database that all members share would stop it on the way.
     // Under a skew, half the way would leave busy partitions together, and show nothing.
-    let is_untested = Some(2 * now) < goal && case.last_scale_out().is_none() && !is_skewed(case);
-    let most_owners = scope.partitions.or(case.max_members()).filter(|max| *max > now).unwrap_or(most);
-    let checkpoint = if is_untested { first_scale_out_size(now, most_owners) } else { None };
+    let is_untested = Some(2 * now) < goal && case.last_scale_out().is_none() && !is_load_skewed(case);
+    let most_owners = scope.partition_count.or(case.max_useful_members()).filter(|max| *max > now).unwrap_or(most);
+    let checkpoint = if is_untested { first_scale_out_member_count(now, most_owners) } else { None };
     let found = match checkpoint {
         Some(members) => found
-            .with_sentence(&format!(
+            .with_appended_sentence(&format!(
                 "If the throughput has not risen at {members}, stop and look for a slow database or a quota."
             ))
-            .with_alternative(&SHARED_LIMIT),
+            .with_alternative_cause(&SHARED_BOTTLENECK),
         None => found,
     };
     let found = match to_shrink.zip(goal) {
-        Some((fall, done)) if fall < done => found.with_sentence(&format!("With {fall}, the lag would shrink.")),
+        Some((fall, done)) if fall < done => {
+            found.with_appended_sentence(&format!("With {fall}, the lag would shrink."))
+        }
         _ => found,
     };
     let figures = [("to_fall", to_fall), ("in_time", in_time), ("first_step", checkpoint), ("target", goal)];
     found
         .with_figure("most", most)
-        .with_figure("drain_within_ms", case.context.drain_within)
+        .with_figure("drain_within_ms", case.context.target_drain_time)
         .with_known_figures(figures)
 }
 
 /// Whether another assignment would help, or some partitions are much busier than the others.
-fn is_skewed(case: &Case<'_>) -> bool {
-    case.forecast.options.better_assignment().is_some()
-        || case.basis.as_ref().is_some_and(|basis| basis.has_busy_partitions(case.context.drain_within))
+fn is_load_skewed(case: &Case<'_>) -> bool {
+    case.forecast.plan_options.best_assignor_switch().is_some()
+        || case.basis.as_ref().is_some_and(|basis| basis.has_skewed_partition_load(case.context.target_drain_time))
 }

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use crate::assign::client::Client;
-use crate::cause::case::absences::{Absence, HOUR, MAX_ABSENCE_BEFORE_RETURN};
+use crate::cause::case::absences::{Absence, HOUR, MAX_TIME_AWAY_TO_COUNT_AS_REJOIN};
 use crate::cause::setting::timeout_with_margin;
-use crate::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting, Subject};
+use crate::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind};
 use crate::model::figures::{and_more, duration, times};
 use crate::model::{GroupKind, Name, millis};
 use crate::rank::{Severity, Verdict};
@@ -15,15 +15,15 @@ use crate::view::PartitionView;
 
 /// The longest time that a member may be away for lagtop to advise a session timeout that outlasts it. A longer timeout
 /// is harmful, because a dead member's partitions stay unread until its session ends.
-const MAX_ABSENCE_TO_COVER: Duration = MAX_ABSENCE_BEFORE_RETURN;
+const MAX_ABSENCE_FOR_SESSION_ADVICE: Duration = MAX_TIME_AWAY_TO_COUNT_AS_REJOIN;
 /// The default of the broker's `group.consumer.max.session.timeout.ms`, and of its equivalents for share and streams
 /// groups.
 const DEFAULT_MAX_SESSION_TIMEOUT: Duration = Duration::from_secs(60);
 /// The shortest time without an eviction after which a series of evictions counts as over.
-const MIN_TIME_WITHOUT_EVICTIONS: Duration = Duration::from_secs(90);
+const QUIET_TIME_TO_END_EVICTION_SERIES: Duration = Duration::from_secs(90);
 /// How many consecutive rebalances must replace a killed member before lagtop blames the rollout. One kill may be an
 /// accident.
-const MIN_CONSECUTIVE_KILLS: usize = 3;
+const MIN_KILLS_TO_BLAME_ROLLOUT: usize = 3;
 
 fn client_id_and_host(gone: &DepartedMember) -> [&Name; 2] {
     [&gone.who.client_id, &gone.who.host]
@@ -37,8 +37,8 @@ fn was_timeout_raised(then: Option<Duration>, now: Option<Duration>) -> bool {
 pub(crate) const SLOW_POLL: Remedy = Remedy {
     name: "slow_poll",
     source: "KIP-62",
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Slowness(&[
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Slowness(&[
         &rules::STORM,
         &rules::REBALANCING,
         &rules::SILENT,
@@ -53,7 +53,7 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
         &rules::UNRESOLVED,
     ]),
     #[cfg(test)]
-    docs: "Members exceeded their poll interval in the last hour, or the broker removed them because they did not \
+    manual_section: "Members exceeded their poll interval in the last hour, or the broker removed them because they did not \
            join a rebalance within that interval. lagtop names this cause until no member has been evicted for three \
            times the longest batch, and for at least 90 s. After three or more evictions, the advice disappears once \
            that calm also exceeds three times the longest gap between them. A single departure does not count if it \
@@ -64,22 +64,23 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
 };
 
 pub(in crate::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
-    let client = case.client;
+    let client = case.consumer_client_library;
     // aiokafka's rebalance timeout is not its poll interval.
-    let limit_of =
-        |absence: &Absence<'_>| if client == Client::Aiokafka { None } else { absence.gone.why.rebalance_timeout };
+    let limit_of = |absence: &Absence<'_>| {
+        if client == Client::Aiokafka { None } else { absence.departed_member.why.rebalance_timeout }
+    };
     let unfixed = |absence: &&Absence<'_>| {
-        absence.is_slow_poll
-            && !case.follows_outage(absence.gone.why.verdict, absence.left)
+        absence.is_slow_poll_eviction
+            && !case.may_broker_fault_explain_departure(absence.departed_member.why.verdict, absence.left_at)
             && !was_timeout_raised(limit_of(absence), case.rebalance_timeout())
     };
-    let removed: Vec<&Absence<'_>> = case.absences.iter().filter(unfixed).collect();
-    let worst = removed.iter().max_by_key(|absence| absence.max_batch_time())?;
-    let (gone, busy, limit) = (worst.gone, worst.max_batch_time(), limit_of(worst));
-    let pause = removed.windows(2).map(|pair| pair[1].left.since(pair[0].left)).max().unwrap_or_default();
-    let calm = case.now.since(removed.last()?.left);
+    let removed: Vec<&Absence<'_>> = case.member_absences.iter().filter(unfixed).collect();
+    let worst = removed.iter().max_by_key(|absence| absence.batch_duration_upper_bound())?;
+    let (gone, busy, limit) = (worst.departed_member, worst.batch_duration_upper_bound(), limit_of(worst));
+    let pause = removed.windows(2).map(|pair| pair[1].left_at.since(pair[0].left_at)).max().unwrap_or_default();
+    let calm = case.now.since(removed.last()?.left_at);
     // Smaller batches show in no setting, only in a series that ends.
-    if removed.len() > 2 && !pause.is_zero() && calm > MIN_TIME_WITHOUT_EVICTIONS.max(3 * pause.max(busy)) {
+    if removed.len() > 2 && !pause.is_zero() && calm > QUIET_TIME_TO_END_EVICTION_SERIES.max(3 * pause.max(busy)) {
         return None;
     }
     // One eviction that the group has got over is no reason to change a timeout.
@@ -91,23 +92,24 @@ pub(in crate::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     let dialect = client.dialect();
     let (name, who) = (
         dialect.poll_interval,
-        format!("{}{}", case.name_of(&gone.who), and_more(count_distinct_clients(&removed) - 1)),
+        format!("{}{}", case.short_member_name(&gone.who), and_more(count_distinct_clients(&removed) - 1)),
     );
     let less = dialect.poll_records.map_or_else(|| "do less work per poll".to_owned(), |name| format!("lower {name}"));
     // Batches do not grow too large for all members at the same moment, unless a burst fills them all.
-    let has_input_risen = case.input_increase().is_some();
+    let has_input_risen = case.produce_rate_rise_event().is_some();
     let is_outage = !has_input_risen
         && count_distinct_clients(&removed) > 1
-        && removed.iter().all(|absence| absence.left.since(removed[0].left) <= MIN_TIME_WITHOUT_EVICTIONS)
+        && removed.iter().all(|absence| absence.left_at.since(removed[0].left_at) <= QUIET_TIME_TO_END_EVICTION_SERIES)
         && case.rebalances.list.iter().any(|rebalance| {
             rebalance.emptied && removed.iter().any(|absence| absence.rebalance.began == rebalance.began)
         });
     let found = if is_outage {
         let why = format!("All members were blocked at once for up to {}, and were evicted", duration(busy));
-        Found::because(why, "Check what they waited for: a database or an API").with_figure("longest_ms", busy)
+        Found::from_cause_and_action(why, "Check what they waited for: a database or an API")
+            .with_figure("longest_ms", busy)
     } else if let Some(limit) = limit {
         let (to, now, took) = (duration(value), duration(limit), duration(busy));
-        let (evidence, why) = if gone.why.missed_rebalance() {
+        let (evidence, why) = if gone.why.was_evicted_at_rebalance_timeout() {
             let why = format!("The broker removed {who}, which took up to {took} to rejoin; limit {now}");
             (format!("the broker removed {who}, which took up to {took} to join a rebalance"), why)
         } else {
@@ -115,53 +117,52 @@ pub(in crate::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
             (format!("{who} probably took up to {took} between two polls"), why)
         };
         Found::new(format!("Raise {name} to {to} (now {now}), or {less}: {evidence}."))
-            .with_summary(why, format!("Raise {name} to {to}, or {less}"))
+            .with_cause_and_action_summary(why, format!("Raise {name} to {to}, or {less}"))
             .with_figure("longest_ms", busy)
             .with_figure("limit_ms", limit)
-            .with_setting(Setting::at_least_duration(name, value).with_current_value(Some(millis(limit))))
+            .with_setting(Setting::with_minimum_duration(name, value).with_current_value(Some(millis(limit))))
     } else {
         // Members that go together have left once.
-        let times = times(removed.chunk_by(|a, b| a.left == b.left).count());
+        let times = times(removed.chunk_by(|a, b| a.left_at == b.left_at).count());
         Found::new(format!(
             "Check the log of {who} for a poll timeout, then raise {name} or {less}: members left and came back \
              {times}. \
              Restarts can look the same."
         ))
-        .with_summary(
+        .with_cause_and_action_summary(
             format!("{who} left and came back {times}: slow polls or restarts"),
             format!("If the log shows a poll timeout, raise {name} or {less}"),
         )
         .with_setting(Setting::without_value(name))
     };
-    let mut found = found.with_names(client_id_and_host(gone)).with_figure("removed", removed.len());
+    let mut found = found.with_names_to_shorten(client_id_and_host(gone)).with_figure("removed", removed.len());
     if !is_outage {
         found.settings.extend(dialect.poll_records.map(Setting::without_value));
     }
     // One eviction may be an accident. But after a burst, the next owner gets the same full batch.
     let is_series = removed.len() > 1
         || (has_input_risen && matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Rebalancing));
-    let goes_on = is_series && calm <= MIN_TIME_WITHOUT_EVICTIONS.max(3 * busy);
-    Some(Found { is_secondary: !goes_on, ..found }.with_triggering_event(case.input_increase()))
+    let goes_on = is_series && calm <= QUIET_TIME_TO_END_EVICTION_SERIES.max(3 * busy);
+    Some(Found { is_secondary: !goes_on, ..found }.with_triggering_event(case.produce_rate_rise_event()))
 }
 
 pub(crate) const LONG_BATCH: Remedy = Remedy {
     name: "long_batch",
     source: "KIP-62",
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(&[&rules::SILENT, &rules::STUCK, &rules::REPEATS, &rules::UNRESOLVED]),
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::SILENT, &rules::STUCK, &rules::REPEATS, &rules::UNRESOLVED]),
     #[cfg(test)]
-    docs: "Members were evicted for slow polls, their poll interval was raised, and the new interval has not yet \
+    manual_section: "Members were evicted for slow polls, their poll interval was raised, and the new interval has not yet \
            passed since the last commit or rebalance. The members may still be working on a batch. Figures: \
            `longest_ms`, `limit_ms`.",
 };
 
 pub(in crate::cause) fn wait_for_long_batch(case: &Case<'_>) -> Option<Found> {
     let limit = case.rebalance_timeout()?;
-    let cured = case
-        .absences
-        .iter()
-        .filter(|absence| absence.is_slow_poll && was_timeout_raised(absence.gone.why.rebalance_timeout, Some(limit)));
-    let longest = cured.map(Absence::max_batch_time).max()?;
+    let cured = case.member_absences.iter().filter(|absence| {
+        absence.is_slow_poll_eviction && was_timeout_raised(absence.departed_member.why.rebalance_timeout, Some(limit))
+    });
+    let longest = cured.map(Absence::batch_duration_upper_bound).max()?;
     // A member's batch began with its last commit in any partition, or when it got its partitions.
     let silence_of = |member: usize| {
         case.partitions
@@ -170,51 +171,64 @@ pub(in crate::cause) fn wait_for_long_batch(case: &Case<'_>) -> Option<Found> {
             .map(|partition| partition.signs.silent)
             .min()
     };
-    let silent = case.owners_where(PartitionView::has_backlog).into_iter().filter_map(silence_of).max()?;
+    let silent =
+        case.owners_of_matching_partitions(PartitionView::has_backlog).into_iter().filter_map(silence_of).max()?;
     let batch = silent.min(case.now.since(case.rebalances.list.first()?.ended));
     if batch > limit || !matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Stalled) {
         return None;
     }
     let why = format!("Its batches took up to {}, and the poll interval is now {}", duration(longest), duration(limit));
-    let found = Found::because(why, "Wait for the next commit: a restart would begin the batch again");
+    let found = Found::from_cause_and_action(why, "Wait for the next commit: a restart would begin the batch again");
     let found = found.with_figure("longest_ms", longest).with_figure("limit_ms", limit);
     Some(found)
 }
 
 /// Counts the different clients, by client id and host, among these absences.
 fn count_distinct_clients(absences: &[&Absence<'_>]) -> usize {
-    absences.iter().map(|absence| client_id_and_host(absence.gone)).collect::<std::collections::BTreeSet<_>>().len()
+    absences
+        .iter()
+        .map(|absence| client_id_and_host(absence.departed_member))
+        .collect::<std::collections::BTreeSet<_>>()
+        .len()
 }
 
 /// Returns the absences of members that left for the given reason, and that a longer session timeout could have
 /// bridged. Each comes with how long the member sent no heartbeat.
-fn absences_a_session_could_cover<'a>(case: &'a Case<'_>, reason: DepartureCause) -> Vec<(&'a Absence<'a>, Duration)> {
+fn absences_fixable_by_longer_session<'a>(
+    case: &'a Case<'_>,
+    reason: DepartureCause,
+) -> Vec<(&'a Absence<'a>, Duration)> {
     let explained = |absence: &Absence<'_>| {
-        let was_done = absence.rebalance.ends_a_run(Some(absence.back_after));
-        let is_due_to_broker = case.follows_outage(absence.gone.why.verdict, absence.left);
-        let is_cure = case.may_be_attempted_fix(absence.left);
-        absence.is_slow_poll
+        let was_done = absence.rebalance.ends_scheduled_job_run(Some(absence.time_until_rejoin));
+        let is_due_to_broker =
+            case.may_broker_fault_explain_departure(absence.departed_member.why.verdict, absence.left_at);
+        let is_cure = case.may_be_fix_attempt_at(absence.left_at);
+        absence.is_slow_poll_eviction
             || if reason == DepartureCause::Crashed {
-                absence.may_be_slow_poll || is_due_to_broker
+                absence.may_be_slow_poll_eviction || is_due_to_broker
             } else {
                 was_done || is_cure
             }
     };
-    let absences = case.absences.iter().filter(|absence| absence.cause(case.client) == reason && !explained(absence));
+    let absences = case
+        .member_absences
+        .iter()
+        .filter(|absence| absence.departure_cause(case.consumer_client_library) == reason && !explained(absence));
     let silent = absences.map(|absence| {
-        let unnoticed = if reason == DepartureCause::Crashed { absence.gone.why.session_timeout } else { None };
-        (absence, unnoticed.unwrap_or_default() + absence.back_after)
+        let unnoticed =
+            if reason == DepartureCause::Crashed { absence.departed_member.why.session_timeout } else { None };
+        (absence, unnoticed.unwrap_or_default() + absence.time_until_rejoin)
     });
-    silent.filter(|(_, silent)| *silent <= MAX_ABSENCE_TO_COVER).collect()
+    silent.filter(|(_, silent)| *silent <= MAX_ABSENCE_FOR_SESSION_ADVICE).collect()
 }
 
 pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     name: "session_timeout",
     source: "KIP-345",
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
-    docs: "Members lost their session in at least two rebalances of the last hour, and were back within 5 min. Until \
+    manual_section: "Members lost their session in at least two rebalances of the last hour, and were back within 5 min. Until \
            a silent member's session ends, nobody reads its partitions. Crashes look the same, so the advice names \
            them as the alternative. A session that was lost with a broker does not count. If three members in a row \
            lost their session while their successors joined, the application does not close its consumer. Figures: \
@@ -226,16 +240,19 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
 };
 
 pub(in crate::cause) fn session_timeout(case: &Case<'_>) -> Option<Found> {
-    let mut expired = absences_a_session_could_cover(case, DepartureCause::Crashed);
-    expired.retain(|(absence, _)| !was_timeout_raised(absence.gone.why.session_timeout, case.session_timeout()));
+    let mut expired = absences_fixable_by_longer_session(case, DepartureCause::Crashed);
+    expired.retain(|(absence, _)| {
+        !was_timeout_raised(absence.departed_member.why.session_timeout, case.session_timeout())
+    });
     // One loss is no reason to change a timeout. Its eviction may even have rescued the member's partitions.
-    let losses = expired.chunk_by(|(a, _), (b, _)| a.left == b.left).count();
+    let losses = expired.chunk_by(|(a, _), (b, _)| a.left_at == b.left_at).count();
     if losses < 2 {
         return None;
     }
-    let (&Absence { gone, .. }, absence) = expired.iter().copied().max_by_key(|(_, absence)| *absence)?;
-    let (session, (name, _)) = (gone.why.session_timeout?, session_timeout_setting(case)?);
-    let (value, client) = (timeout_with_margin(absence), case.client);
+    let (&Absence { departed_member: gone, .. }, absence) =
+        expired.iter().copied().max_by_key(|(_, absence)| *absence)?;
+    let (session, (name, _)) = (gone.why.session_timeout?, session_timeout_and_cap_names(case)?);
+    let (value, client) = (timeout_with_margin(absence), case.consumer_client_library);
     // Share and streams groups have no static members.
     let dynamic = gone.who.instance_id.is_none() && case.kind.is_consumer();
     let instance_id =
@@ -246,17 +263,17 @@ pub(in crate::cause) fn session_timeout(case: &Case<'_>) -> Option<Found> {
         None => dynamic.then(|| "This does not help a member that restarted.".to_owned()),
     };
     let lost: Vec<&Absence<'_>> = expired.iter().map(|(absence, _)| *absence).collect();
-    let who = format!("{}{}", case.name_of(&gone.who), and_more(count_distinct_clients(&lost) - 1));
+    let who = format!("{}{}", case.short_member_name(&gone.who), and_more(count_distinct_clients(&lost) - 1));
     let (to, now, back) = (duration(value), duration(session), duration(absence));
     let why = format!("{who} lost the session {}, and came back within {back}", times(losses));
     let found = Found::new(format!("Raise {name} to {to} (now {now}): {why}."))
-        .with_sentence("If the logs show crashes or memory limits, mend those instead.")
-        .with_summary(why, format!("Raise {name} to {to}, unless the logs show crashes"));
-    let found = caveat.iter().fold(found, |found, caveat| found.with_sentence(caveat));
+        .with_appended_sentence("If the logs show crashes or memory limits, mend those instead.")
+        .with_cause_and_action_summary(why, format!("Raise {name} to {to}, unless the logs show crashes"));
+    let found = caveat.iter().fold(found, |found, caveat| found.with_appended_sentence(caveat));
     let found = found
-        .with_names(client_id_and_host(gone))
+        .with_names_to_shorten(client_id_and_host(gone))
         .with_figure("expired", expired.len())
-        .with_subject(Subject::Rebalances);
+        .with_supporting_fact_kind(SupportingFactKind::Rebalances);
     let mut found = with_longer_session_timeout(
         case,
         found.with_figure("longest_ms", absence).with_figure("session_ms", session),
@@ -269,7 +286,7 @@ pub(in crate::cause) fn session_timeout(case: &Case<'_>) -> Option<Found> {
 
 /// Advises waiting if the user has raised the timeout that caused a rebalance storm, and no member has left since. The
 /// storm is still reported for a while, because it counts the rebalances of the last minutes.
-pub(in crate::cause) fn await_end_of_cured_storm(case: &Case<'_>) -> Option<Found> {
+pub(in crate::cause) fn advise_wait_after_timeout_raised(case: &Case<'_>) -> Option<Found> {
     let is_storm = case.rebalances.frequency.storm.is_some() && case.judgement.verdict == Verdict::Rebalancing;
     if !is_storm || case.rebalances.ongoing.is_some() {
         return None;
@@ -278,8 +295,8 @@ pub(in crate::cause) fn await_end_of_cured_storm(case: &Case<'_>) -> Option<Foun
     let had_shorter_session = |gone: &DepartedMember| was_timeout_raised(gone.why.session_timeout, session);
     let had_shorter_interval = |gone: &DepartedMember| was_timeout_raised(gone.why.rebalance_timeout, poll_interval);
     let newest_departures = &case.rebalances.list.iter().find(|rebalance| rebalance.gone.count > 0)?.gone.list;
-    let lost_sessions = absences_a_session_could_cover(case, DepartureCause::Crashed).len();
-    let slow_polls = case.absences.iter().filter(|absence| absence.is_slow_poll).count();
+    let lost_sessions = absences_fixable_by_longer_session(case, DepartureCause::Crashed).len();
+    let slow_polls = case.member_absences.iter().filter(|absence| absence.is_slow_poll_eviction).count();
     let (departures, timeout) = if lost_sessions >= 2 && newest_departures.iter().all(had_shorter_session) {
         ("lost their session", format!("session timeout is now {}", duration(session?)))
     } else if slow_polls >= 2 && newest_departures.iter().all(had_shorter_interval) {
@@ -288,12 +305,15 @@ pub(in crate::cause) fn await_end_of_cured_storm(case: &Case<'_>) -> Option<Foun
         return None;
     };
     let why = format!("Members repeatedly {departures}, and the {timeout}");
-    Some(Found::because(why, "Wait: no member has left under the new timeout").with_subject(Subject::Rebalances))
+    Some(
+        Found::from_cause_and_action(why, "Wait: no member has left under the new timeout")
+            .with_supporting_fact_kind(SupportingFactKind::Rebalances),
+    )
 }
 
 /// Advises closing the consumer on SIGTERM if a rollout kills its members. A killed member sends no leave request, so
 /// its successor waits for the session to end, and a longer session timeout would make that worse.
-pub(in crate::cause) fn killed_in_rollout(case: &Case<'_>) -> Option<Found> {
+pub(in crate::cause) fn advise_graceful_shutdown(case: &Case<'_>) -> Option<Found> {
     let recent = case.rebalances.list.iter().take_while(|rebalance| case.now.since(rebalance.ended) < HOUR);
     let killed = recent.filter(|rebalance| rebalance.gone.count > 0).map_while(|rebalance| {
         let (gone, successor) = (rebalance.gone.list.first()?, rebalance.joined.list.first()?);
@@ -306,16 +326,18 @@ pub(in crate::cause) fn killed_in_rollout(case: &Case<'_>) -> Option<Found> {
     let why = format!(
         "{members} members vanished without leaving as they were replaced, so the group waited for their sessions"
     );
-    let found = Found::because(why, "Close the consumer when its process gets SIGTERM");
-    (killed.len() >= MIN_CONSECUTIVE_KILLS)
-        .then(|| found.with_figure("expired", members).with_subject(Subject::Rebalances))
+    let found = Found::from_cause_and_action(why, "Close the consumer when its process gets SIGTERM");
+    (killed.len() >= MIN_KILLS_TO_BLAME_ROLLOUT)
+        .then(|| found.with_figure("expired", members).with_supporting_fact_kind(SupportingFactKind::Rebalances))
 }
 
 /// The name of the group's session timeout setting, and of the broker setting that caps it if that cap is low by
 /// default. Members of classic groups choose their own timeout; other members get it from the group's configuration.
-fn session_timeout_setting(case: &Case<'_>) -> Option<(&'static str, Option<&'static str>)> {
+fn session_timeout_and_cap_names(case: &Case<'_>) -> Option<(&'static str, Option<&'static str>)> {
     match case.kind {
-        GroupKind::Classic | GroupKind::Other(_) => Some((case.client.dialect().session_timeout, None)),
+        GroupKind::Classic | GroupKind::Other(_) => {
+            Some((case.consumer_client_library.dialect().session_timeout, None))
+        }
         GroupKind::Consumer => Some(("consumer.session.timeout.ms", Some("group.consumer.max.session.timeout.ms"))),
         GroupKind::Share => Some(("share.session.timeout.ms", Some("group.share.max.session.timeout.ms"))),
         GroupKind::Streams => Some(("streams.session.timeout.ms", Some("group.streams.max.session.timeout.ms"))),
@@ -326,23 +348,24 @@ fn session_timeout_setting(case: &Case<'_>) -> Option<(&'static str, Option<&'st
 /// Adds the advice to raise the session timeout to `value`, and any other setting that must rise for the broker and the
 /// client to accept it.
 fn with_longer_session_timeout(case: &Case<'_>, found: Found, gone: &DepartedMember, value: Duration) -> Option<Found> {
-    let (name, cap) = session_timeout_setting(case)?;
-    let found = found
-        .with_setting(Setting::at_least_duration(name, value).with_current_value(gone.why.session_timeout.map(millis)));
-    let client = case.client;
+    let (name, cap) = session_timeout_and_cap_names(case)?;
+    let found = found.with_setting(
+        Setting::with_minimum_duration(name, value).with_current_value(gone.why.session_timeout.map(millis)),
+    );
+    let client = case.consumer_client_library;
     let may_be_librdkafka = matches!(client, Client::Librdkafka | Client::Unknown);
     Some(match (cap, gone.why.rebalance_timeout) {
         (Some(cap), _) if value > DEFAULT_MAX_SESSION_TIMEOUT => found
-            .with_sentence(&format!(
+            .with_appended_sentence(&format!(
                 "First raise the brokers' {cap} ({} by default).",
                 duration(DEFAULT_MAX_SESSION_TIMEOUT)
             ))
-            .with_setting(Setting::at_least_duration(cap, value)),
+            .with_setting(Setting::with_minimum_duration(cap, value)),
         (None, Some(interval)) if may_be_librdkafka && value > interval => {
             let name = client.dialect().poll_interval;
             found
-                .with_sentence(&format!("librdkafka needs {name} to be at least as long."))
-                .with_setting(Setting::at_least_duration(name, value).with_current_value(Some(millis(interval))))
+                .with_appended_sentence(&format!("librdkafka needs {name} to be at least as long."))
+                .with_setting(Setting::with_minimum_duration(name, value).with_current_value(Some(millis(interval))))
         }
         _ => found,
     })
@@ -351,10 +374,10 @@ fn with_longer_session_timeout(case: &Case<'_>, found: Found, gone: &DepartedMem
 pub(crate) const RESTARTS: Remedy = Remedy {
     name: "restarts",
     source: "KIP-345",
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
-    docs: "At least two members shut down in the last hour, and were back within 5 min. A static member would keep \
+    manual_section: "At least two members shut down in the last hour, and were back within 5 min. A static member would keep \
            its partitions until its session ends. The remedy does not apply to a single stop of the whole group, a \
            job that had finished, a crash loop, restarts during a backlog, a group that is scaled down in steps, or \
            Kafka Connect. Figures: `restarts`, `longest_ms`. Settings: `group.instance.id`, `session.timeout.ms`, \
@@ -365,30 +388,31 @@ pub(in crate::cause) fn advise_static_membership(case: &Case<'_>) -> Option<Foun
     if !case.kind.is_consumer() {
         return None;
     }
-    let instance_id = case.client.dialect().instance_id?;
+    let instance_id = case.consumer_client_library.dialect().instance_id?;
     let is_static = case.members.iter().any(|member| member.instance_id.is_some());
     // One stop of the whole group is no habit, and an instance id would only hide a crash loop.
-    let (first, last) = case.absences.first().zip(case.absences.last())?;
-    let emptied = case.rebalances.list.iter().any(|rebalance| rebalance.emptied && rebalance.ended >= first.left);
-    let stopped_once = emptied && last.left <= first.left.plus(first.back_after);
+    let (first, last) = case.member_absences.first().zip(case.member_absences.last())?;
+    let emptied = case.rebalances.list.iter().any(|rebalance| rebalance.emptied && rebalance.ended >= first.left_at);
+    let stopped_once = emptied && last.left_at <= first.left_at.plus(first.time_until_rejoin);
     if is_static
         || case.framework.failure_looks_like_shutdown
         || stopped_once
-        || case.absences.iter().any(Absence::is_crash_loop)
+        || case.member_absences.iter().any(Absence::is_crash_loop)
     {
         return None;
     }
     // A static member that is scaled away keeps its partitions until its session ends, and nobody reads them.
-    if case.absences.windows(2).any(|pair| pair[1].is_next_scale_in_step(&pair[0])) {
+    if case.member_absences.windows(2).any(|pair| pair[1].is_next_scale_in_step(&pair[0])) {
         return None;
     }
-    let mut restarted = absences_a_session_could_cover(case, DepartureCause::Left);
-    restarted.retain(|(absence, _)| absence.gone.who.instance_id.is_none());
+    let mut restarted = absences_fixable_by_longer_session(case, DepartureCause::Left);
+    restarted.retain(|(absence, _)| absence.departed_member.who.instance_id.is_none());
     if restarted.len() < 2 {
         return None;
     }
-    let (&Absence { gone, .. }, absence) = restarted.iter().copied().max_by_key(|(_, absence)| *absence)?;
-    let (value, (name, _)) = (timeout_with_margin(absence), session_timeout_setting(case)?);
+    let (&Absence { departed_member: gone, .. }, absence) =
+        restarted.iter().copied().max_by_key(|(_, absence)| *absence)?;
+    let (value, (name, _)) = (timeout_with_margin(absence), session_timeout_and_cap_names(case)?);
     // The session timeout that they have may be long enough.
     let longer = gone.why.session_timeout.is_none_or(|session| session < value) && !value.is_zero();
     let and = if longer { format!(", and {name} of at least {}", duration(value)) } else { String::new() };
@@ -397,6 +421,8 @@ pub(in crate::cause) fn advise_static_membership(case: &Case<'_>) -> Option<Foun
         restarted.len()
     );
     let found = Found::new(text).with_figure("restarts", restarted.len()).with_figure("longest_ms", absence);
-    let found = found.with_setting(Setting::without_value(instance_id)).with_subject(Subject::Rebalances);
+    let found = found
+        .with_setting(Setting::without_value(instance_id))
+        .with_supporting_fact_kind(SupportingFactKind::Rebalances);
     if longer { with_longer_session_timeout(case, found, gone, value) } else { Some(found) }
 }

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::assign::client::Client;
-use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, RequiredData, Setting, Subject};
+use crate::cause::{
+    AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind,
+};
 use crate::model::figures::{and_more, capital, duration, plural};
 use crate::model::{GroupKind, Name};
 use crate::rebalances::{CauseKind, GroupEventKind, IdleReason, Rebalance};
@@ -14,17 +16,17 @@ use crate::view::MemberView;
 
 /// How often commits must move back within [`REWIND_COUNT_WINDOW`] before lagtop suspects that two applications commit
 /// them.
-const MIN_REWINDS_FOR_TWO_WRITERS: usize = 3;
+const MIN_REWINDS_TO_SUSPECT_SHARED_ID: usize = 3;
 /// The time window in which lagtop counts how often a group's committed offsets moved backwards.
 const REWIND_COUNT_WINDOW: Duration = Duration::from_secs(600);
 
 pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
     name: "surplus_members",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(&[&rules::IDLE, &rules::STORM]),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::IDLE, &rules::STORM]),
     #[cfg(test)]
-    docs: "There are more members than partitions or tasks, and the subscriptions are known. The remedy does not \
+    manual_section: "There are more members than partitions or tasks, and the subscriptions are known. The remedy does not \
            apply to Kafka Streams on the classic protocol, where an idle member may hold a standby task. If \
            subscriptions differ, the advice counts one pool and names its topics; it is not given for listeners of \
            retry topics, or while the group is behind. Spare members take over at once when another one fails. Kafka \
@@ -34,7 +36,7 @@ pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
 };
 
 pub(in crate::cause) fn surplus_members(case: &Case<'_>) -> Option<Found> {
-    if case.framework.has_standbys && case.kind != GroupKind::Streams {
+    if case.framework.has_standby_tasks && case.kind != GroupKind::Streams {
         return None;
     }
     let has_pools = case.members.windows(2).any(|pair| pair[0].subscription != pair[1].subscription);
@@ -64,15 +66,15 @@ pub(in crate::cause) fn surplus_members(case: &Case<'_>) -> Option<Found> {
         capital(&fewer),
         plural(surplus, thing)
     );
-    let found = Found { is_secondary: case.storm_count().is_some(), ..Found::new(text) }
-        .with_names(topics.map(|topics| &topics[0]))
+    let found = Found { is_secondary: case.rebalance_count_in_storm().is_some(), ..Found::new(text) }
+        .with_names_to_shorten(topics.map(|topics| &topics[0]))
         .with_figure("surplus", surplus)
         .with_figure("members", members)
         .with_figure("most", most);
     Some(
         found
-            .with_setting(Setting::at_least("partitions", &members).with_current_value(Some(most)))
-            .with_subject(Subject::IdleMembers),
+            .with_setting(Setting::with_minimum_value("partitions", &members).with_current_value(Some(most)))
+            .with_supporting_fact_kind(SupportingFactKind::IdleMembers),
     )
 }
 
@@ -96,15 +98,15 @@ fn rebalances_in_storm_window<'a>(case: &'a Case<'_>) -> impl Iterator<Item = &'
 
 /// Finds rebalances that only idle members cause. For example, a liveness probe that expects records restarts whichever
 /// member has no partition.
-pub(in crate::cause) fn restarting_surplus_members(case: &Case<'_>) -> Option<Found> {
+pub(in crate::cause) fn blame_rebalances_on_surplus_members(case: &Case<'_>) -> Option<Found> {
     let mut gone = rebalances_in_storm_window(case).flat_map(|rebalance| &rebalance.gone.list);
-    let (left, most) = (gone.clone().count(), case.owners_where(|_| true).len());
-    let came_back = case.absences.iter().filter(|absence| absence.gone.why.idle).count();
+    let (left, most) = (gone.clone().count(), case.owners_of_matching_partitions(|_| true).len());
+    let came_back = case.member_absences.iter().filter(|absence| absence.departed_member.why.idle).count();
     let why = format!(
         "{left} members left within {}, and each was surplus: it had no partition",
         duration(case.storm.window)
     );
-    let found = Found::because(why, "Stop the surplus members, or what restarts them")
+    let found = Found::from_cause_and_action(why, "Stop the surplus members, or what restarts them")
         .with_known_figures([("most", Some(most).filter(|most| *most > 0))]);
     // In a rolling restart, too, members may leave while they are idle. If all are back and have partitions, none is
     // surplus.
@@ -116,17 +118,19 @@ pub(in crate::cause) fn restarting_surplus_members(case: &Case<'_>) -> Option<Fo
 
 pub(crate) const NEW_TOPICS: Remedy = Remedy {
     name: "new_topics",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(&[&rules::STORM]),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::STORM]),
     #[cfg(test)]
-    docs: "Most rebalances of a storm follow a change of the group's topics, as under a pattern subscription, and no \
+    manual_section: "Most rebalances of a storm follow a change of the group's topics, as under a pattern subscription, and no \
            member has left. Figures: `rebalances`.",
 };
 
-pub(in crate::cause) fn storm_from_topic_changes(case: &Case<'_>) -> Option<Found> {
+pub(in crate::cause) fn blame_rebalances_on_topic_changes(case: &Case<'_>) -> Option<Found> {
     use CauseKind::{Metadata, Partitions, Subscription};
-    if case.storm_count().is_none() || rebalances_in_storm_window(case).any(|rebalance| rebalance.gone.count != 0) {
+    if case.rebalance_count_in_storm().is_none()
+        || rebalances_in_storm_window(case).any(|rebalance| rebalance.gone.count != 0)
+    {
         return None;
     }
     let is_of_topics = |kind: &CauseKind| matches!(kind, Metadata { .. } | Partitions { .. } | Subscription { .. });
@@ -134,14 +138,15 @@ pub(in crate::cause) fn storm_from_topic_changes(case: &Case<'_>) -> Option<Foun
         .filter(|rebalance| rebalance.causes.iter().any(|cause| is_of_topics(&cause.kind)))
         .count();
     let why = format!("{count} rebalances followed a change of its topics, and no member left");
-    let found = Found::because(why, "Nothing, if those changes are intended").with_figure("rebalances", count);
+    let found =
+        Found::from_cause_and_action(why, "Nothing, if those changes are intended").with_figure("rebalances", count);
     (2 * count > rebalances_in_storm_window(case).count()).then_some(found)
 }
 
 impl Case<'_> {
     /// Explains where a new group id starts to read and how to copy the offsets, for advice that creates a new group.
     pub(super) fn new_group_offsets_warning(&self) -> String {
-        let start = match self.client {
+        let start = match self.consumer_client_library {
             Client::Unknown => "most clients start at the end and skip the backlog, and some read all records again",
             client if client.starts_at_oldest() => "it starts at the oldest record, and processes everything again",
             _ => "it starts at the end, and skips the backlog",
@@ -156,19 +161,19 @@ impl Case<'_> {
 
 pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
     name: "shared_group_id",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(&[&rules::NO_OWNER, &rules::NOT_SUBSCRIBED, &rules::REWOUND, &rules::STORM]),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::NO_OWNER, &rules::NOT_SUBSCRIBED, &rules::REWOUND, &rules::STORM]),
     #[cfg(test)]
-    docs: "Two members subscribe to no common topic, and run on different hosts or leave partitions without an owner: \
+    manual_section: "Two members subscribe to no common topic, and run on different hosts or leave partitions without an owner: \
            one application may have a listener for each topic. Or commits moved back three times in 10 min, away from \
            any rebalance. Figures: `topic`, `other_topic`, `rewinds`.",
 };
 
 pub(in crate::cause) fn shared_group_id(case: &Case<'_>) -> Option<Found> {
     let separating = |why| {
-        Found::because(why, "Give each application its own group id, and copy its offsets there first")
-            .with_sentence(&case.new_group_offsets_warning())
+        Found::from_cause_and_action(why, "Give each application its own group id, and copy its offsets there first")
+            .with_appended_sentence(&case.new_group_offsets_warning())
     };
     let mut subscriptions = case.members.iter().filter_map(|member| member.subscription.as_ref());
     let first = if case.kind.is_consumer() { subscriptions.find(|topics| !topics.is_empty()) } else { None };
@@ -179,14 +184,17 @@ pub(in crate::cause) fn shared_group_id(case: &Case<'_>) -> Option<Found> {
         let members = case.members.iter().filter(|member| member.subscription.as_ref() == Some(topics));
         members.map(|member| &member.host).collect::<BTreeSet<_>>()
     };
-    let leaves_partitions = case.finding(&rules::NO_OWNER).is_some();
+    let leaves_partitions = case.finding_and_worst_partition(&rules::NO_OWNER).is_some();
     if let Some((first, other)) =
         first.zip(other).filter(|(a, b)| leaves_partitions || hosts(*a).is_disjoint(&hosts(*b)))
     {
         let (topic, other) = (&first[0], &other[0]);
         let why = format!("Some members subscribe to {topic}, others to {other}: probably two applications");
         return Some(
-            separating(why).with_names([topic, other]).with_figure("topic", topic).with_figure("other_topic", other),
+            separating(why)
+                .with_names_to_shorten([topic, other])
+                .with_figure("topic", topic)
+                .with_figure("other_topic", other),
         );
     }
     // A member that loses a partition may commit it late.
@@ -201,10 +209,10 @@ pub(in crate::cause) fn shared_group_id(case: &Case<'_>) -> Option<Found> {
     let rewinds =
         events.filter(|event| matches!(event.what, GroupEventKind::CommitsBack { .. }) && is_calm(event.wall)).count();
     let why = format!("Commits moved back {rewinds} times in {}: probably two writers", duration(REWIND_COUNT_WINDOW));
-    let is_trouble = case.finding(&rules::REWOUND).is_some();
-    (rewinds >= MIN_REWINDS_FOR_TWO_WRITERS && is_trouble).then(|| {
+    let is_trouble = case.finding_and_worst_partition(&rules::REWOUND).is_some();
+    (rewinds >= MIN_REWINDS_TO_SUSPECT_SHARED_ID && is_trouble).then(|| {
         separating(why)
-            .with_sentence("If there is only one application, it commits out of order.")
+            .with_appended_sentence("If there is only one application, it commits out of order.")
             .with_figure("rewinds", rewinds)
     })
 }

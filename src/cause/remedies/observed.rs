@@ -2,9 +2,9 @@
 //! any cause that is inferred from speeds, because speeds mean little while one lasts.
 
 use super::settling::pending_disturbance;
-use super::slowness::SHARED_LIMIT;
-use crate::cause::what_changed::{BrokerState, Observed, RECOVERY_TIME};
-use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, RequiredData};
+use super::slowness::SHARED_BOTTLENECK;
+use crate::cause::what_changed::{BrokerState, MAX_GROUP_RECOVERY_AFTER_OUTAGE, TimelineEventKind};
+use crate::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
 use crate::model::GroupKind;
 use crate::model::figures::{capital, duration};
 use crate::rank::{Severity, Verdict};
@@ -18,10 +18,10 @@ const SLOWNESS_AND_REBALANCE_RULES: AddressedRules =
 pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
     name: "broker_trouble",
     source: "Kafka documentation, Operations",
-    requires: RequiredData::Facts,
-    addresses: SLOWNESS_AND_REBALANCE_RULES,
+    required_data: RequiredData::Facts,
+    addressed_rules: SLOWNESS_AND_REBALANCE_RULES,
     #[cfg(test)]
-    docs: "The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its \
+    manual_section: "The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its \
            throughput fell while its coordinator or a leader of its partitions took seconds to answer lagtop. Or it \
            stopped or rebalanced while the whole cluster was unreachable, less than 3 min ago, and has not settled \
            since. Figures: `broker`, `outage_ms`.",
@@ -30,15 +30,20 @@ pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
 /// Advises waiting after the cluster was unreachable. Once the members have committed again, their rates show whether
 /// the backlog needs more than time.
 pub(in crate::cause) fn wait_after_outage(case: &Case<'_>) -> Option<Found> {
-    let seen = case.latest_explaining_event(|what| matches!(what, Observed::Outage(_)));
-    let Observed::Outage(outage) = &seen?.what else { return None };
-    let ago = case.now.since(outage.until);
-    if !outage.is_over || !is_still_in_trouble(case) || ago > RECOVERY_TIME || pending_disturbance(case).is_none() {
+    let seen = case.latest_possible_cause_event(|what| matches!(what, TimelineEventKind::Outage(_)));
+    let TimelineEventKind::Outage(outage) = &seen?.kind else { return None };
+    let ago = case.now.since(outage.ended_or_last_seen_at);
+    if !outage.is_over
+        || !is_still_in_trouble(case)
+        || ago > MAX_GROUP_RECOVERY_AFTER_OUTAGE
+        || pending_disturbance(case).is_none()
+    {
         return None;
     }
     let why = format!("The cluster was unreachable for {}, until {} ago", duration(outage.lasted()), duration(ago));
-    let found = Found::because(why, "Wait for the members to rejoin and commit, and restart none of them")
-        .with_sentence("The brokers' logs show whether they were down.");
+    let found =
+        Found::from_cause_and_action(why, "Wait for the members to rejoin and commit, and restart none of them")
+            .with_appended_sentence("The brokers' logs show whether they were down.");
     Some(found.with_figure("outage_ms", outage.lasted()).with_triggering_event(seen))
 }
 
@@ -49,22 +54,22 @@ fn is_still_in_trouble(case: &Case<'_>) -> bool {
 }
 
 pub(in crate::cause) fn broker_trouble(case: &Case<'_>) -> Option<Found> {
-    let seen = case.latest_explaining_event(|what| matches!(what, Observed::Broker { .. }));
-    let what @ Observed::Broker { trouble, .. } = &seen?.what else { return None };
+    let seen = case.latest_possible_cause_event(|what| matches!(what, TimelineEventKind::Broker { .. }));
+    let what @ TimelineEventKind::Broker { trouble, .. } = &seen?.kind else { return None };
     if !is_still_in_trouble(case) {
         return None;
     }
     let (why, broker) =
         (format!("{} {} ago", capital(&what.to_string()), duration(case.now.since(trouble.began))), trouble.broker);
     let found = match trouble.state {
-        BrokerState::Lost => Found::because(
+        BrokerState::Lost => Found::from_cause_and_action(
             why,
             format!("Check broker {broker}, and give the members a minute to find the new coordinator"),
         ),
         BrokerState::Slow => {
-            Found::because(why, format!("Check the load, the disks and the network of broker {broker}"))
-                .with_sentence("If it is well again and the lag still grows, check what the consumers call.")
-                .with_alternative(&SHARED_LIMIT)
+            Found::from_cause_and_action(why, format!("Check the load, the disks and the network of broker {broker}"))
+                .with_appended_sentence("If it is well again and the lag still grows, check what the consumers call.")
+                .with_alternative_cause(&SHARED_BOTTLENECK)
         }
     };
     Some(found.with_figure("broker", broker).with_triggering_event(seen))
@@ -72,25 +77,25 @@ pub(in crate::cause) fn broker_trouble(case: &Case<'_>) -> Option<Found> {
 
 pub(crate) const BLOCKED_REBALANCE: Remedy = Remedy {
     name: "blocked_rebalance",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: SLOWNESS_AND_REBALANCE_RULES,
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: SLOWNESS_AND_REBALANCE_RULES,
     #[cfg(test)]
-    docs: "A classic group has been rebalancing for more than 30 s. Its coordinator waits for every member to join \
+    manual_section: "A classic group has been rebalancing for more than 30 s. Its coordinator waits for every member to join \
            again, and a member does that only when it polls. No API shows which one is missing. Figures: \
            `lasting_ms`.",
 };
 
 pub(in crate::cause) fn blocked_rebalance(case: &Case<'_>) -> Option<Found> {
-    let seen = case.latest_explaining_event(|what| matches!(what, Observed::Rebalancing { .. }));
-    let what @ Observed::Rebalancing { lasting, .. } = &seen?.what else { return None };
+    let seen = case.latest_possible_cause_event(|what| matches!(what, TimelineEventKind::Rebalancing { .. }));
+    let what @ TimelineEventKind::Rebalancing { lasting, .. } = &seen?.kind else { return None };
     // KIP-848 members go on reading while they wait for each other.
     if case.kind != GroupKind::Classic || case.judgement.severity > Severity::Warn {
         return None;
     }
     let limit = case.rebalance_timeout().map_or_else(|| "its poll interval".to_owned(), duration);
     let action = format!("Find the member that is gone or does not poll: the others wait for it up to {limit}");
-    let found = Found::because(capital(&what.to_string()), action)
-        .with_sentence("Thread dumps show it: the others wait inside poll. Restarting them does not help.");
+    let found = Found::from_cause_and_action(capital(&what.to_string()), action)
+        .with_appended_sentence("Thread dumps show it: the others wait inside poll. Restarting them does not help.");
     Some(found.with_figure("lasting_ms", *lasting).with_triggering_event(seen))
 }

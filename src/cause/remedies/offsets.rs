@@ -8,7 +8,9 @@ use super::departures::RESTARTS;
 use super::settling::{self, Disturbance};
 use super::slowness::COSTLY_RECORDS;
 use super::stopped::SILENT_MEMBERS;
-use crate::cause::{AddressedRules, CONSUMER_CONFIGS, Case, Found, MANAGING_GROUPS, Remedy, RequiredData, Setting};
+use crate::cause::{
+    AddressedRules, CONSUMER_CONFIGS_DOC_TITLE, Case, Found, MANAGING_GROUPS_DOC_TITLE, Remedy, RequiredData, Setting,
+};
 use crate::evidence::{PartitionLag, SkipCause};
 use crate::model::Name;
 use crate::model::figures::{and_more, capital, count, duration};
@@ -22,11 +24,11 @@ const FIRST_COMMIT_GRACE: Duration = Duration::from_secs(180);
 
 pub(crate) const STUCK_RECORD: Remedy = Remedy {
     name: "stuck_record",
-    source: MANAGING_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(&[&rules::CRASH_LOOP, &rules::REPEATS, &rules::STUCK, &rules::SILENT]),
+    source: MANAGING_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::CRASH_LOOP, &rules::REPEATS, &rules::STUCK, &rules::SILENT]),
     #[cfg(test)]
-    docs: "A running consumer does not get past an offset, or successive owners stop there. The commit is where the \
+    manual_section: "A running consumer does not get past an offset, or successive owners stop there. The commit is where the \
            failing batch begins, so the bad record may be a later one: take its offset from the consumer's log. If \
            several partitions stand still, up to three are named. No reset is offered for several partitions, or if \
            the member may hang. A quiet partition of a Connect sink may be buffering instead, and a consumer that \
@@ -47,43 +49,46 @@ fn still_stuck_partition<'a>(case: &'a Case<'_>) -> Option<&'a PartitionView> {
 
 /// Reports a record that blocks a partition, even right after a rebalance or a similar disturbance. That is safe if
 /// successive owners stop at one offset, or if the commit was already stuck before the disturbance.
-pub(in crate::cause) fn stuck_despite_disturbance(case: &Case<'_>) -> Option<Found> {
+pub(in crate::cause) fn stuck_record_despite_disturbance(case: &Case<'_>) -> Option<Found> {
     let was_proven =
         settling::pending_disturbance(case).zip(still_stuck_partition(case)).is_some_and(|((ago, by), row)| {
             by != Disturbance::SharedCause && row.signs.stalled_for > ago + row.signs.patience
         });
-    if was_proven || case.finding(&rules::CRASH_LOOP).is_some() { stuck_record(case) } else { None }
+    if was_proven || case.finding_and_worst_partition(&rules::CRASH_LOOP).is_some() { stuck_record(case) } else { None }
 }
 
 pub(in crate::cause) fn stuck_record(case: &Case<'_>) -> Option<Found> {
-    let crashes = case.finding(&rules::CRASH_LOOP);
+    let crashes = case.finding_and_worst_partition(&rules::CRASH_LOOP);
     // The next owner of a silent member's partitions has stopped there too, while other members go on.
-    let stopped_again = case.finding(&rules::SILENT).filter(|(_, worst)| {
-        let was_replaced = case.changes_during_incident().any(|change| change.replaced > 0 && !change.replaces_all());
+    let stopped_again = case.finding_and_worst_partition(&rules::SILENT).filter(|(_, worst)| {
+        let was_replaced =
+            case.changes_during_incident().any(|change| change.replaced > 0 && !change.replaces_all_members());
         // If the partition changed hands before the incident, its former owner was not seen to stop.
         let is_second_owner = |partition: &PartitionView| {
-            partition.signs.new_owners > 0 && case.is_during_incident(partition.signs.silent)
+            partition.signs.new_owners > 0 && case.was_in_incident_time_ago(partition.signs.silent)
         };
-        let again = case.owners_where(|partition| {
+        let again = case.owners_of_matching_partitions(|partition| {
             partition.has_finding(&rules::SILENT) && (is_second_owner(partition) || was_replaced)
         });
         again.len() == 1
             && again.first().copied() == worst.owner
-            && case.owners_where(|partition| partition.has_finding(&rules::SILENT)) == again
-            && case.owners_where(|_| true).len() > 1
+            && case.owners_of_matching_partitions(|partition| partition.has_finding(&rules::SILENT)) == again
+            && case.owners_of_matching_partitions(|_| true).len() > 1
     });
-    let found =
-        crashes.or_else(|| case.finding(&rules::REPEATS)).or_else(|| case.finding(&rules::STUCK)).or(stopped_again);
+    let found = crashes
+        .or_else(|| case.finding_and_worst_partition(&rules::REPEATS))
+        .or_else(|| case.finding_and_worst_partition(&rules::STUCK))
+        .or(stopped_again);
     let (rule, count, partition) = found
-        .map(|(finding, partition)| (finding.reason.declaration(), finding.count, partition))
+        .map(|(finding, partition)| (finding.reason.rule_definition(), finding.count, partition))
         .or_else(|| Some((&rules::STUCK, 1, still_stuck_partition(case)?)))?;
     let (name, offset, label) = (partition.name(), partition.commit?, case.member_name(partition.owner));
-    let log = case.status_location_or("the consumer's log");
+    let log = case.where_to_check_status_or("the consumer's log");
     let who = if crashes.is_some() { "every owner stops at".to_owned() } else { format!("{label} does not get past") };
     let why = format!("{} offset {offset} of {name}", if crashes.is_some() { capital(&who) } else { who.clone() });
     let found = Found::new(format!("Check {log}: {who} offset {offset} of {name}."));
-    let found = found.with_summary(why, format!("Search {log} for offset {offset}"));
-    let found = found.with_names([&partition.topic, &label]).with_figure("topic", &partition.topic);
+    let found = found.with_cause_and_action_summary(why, format!("Search {log} for offset {offset}"));
+    let found = found.with_names_to_shorten([&partition.topic, &label]).with_figure("topic", &partition.topic);
     let found = found.with_figure("partition", partition.partition).with_figure("offset", offset);
     let found = found.with_figure("partitions", count);
     let (number, at) = (partition.partition.to_string(), offset.to_string());
@@ -95,25 +100,29 @@ pub(in crate::cause) fn stuck_record(case: &Case<'_>) -> Option<Found> {
         && let Some((why, action)) = cause_other_than_bad_record(case, partition)
     {
         let text = format!("{why}. {action}. Otherwise search {log} for offset {offset}.");
-        return Some(Found { text, ..found }.with_summary(why, action));
+        return Some(Found { full_text: text, ..found }.with_cause_and_action_summary(why, action));
     }
     // Only an owner that still commits shows that it does not hang.
     let commits = |other: &PartitionView| {
         other.owner == partition.owner
-            && other.output_rate() > Some(0.0)
+            && other.consume_rate() > Some(0.0)
             && (!other.has_backlog() || other.signs.silent < case.thresholds.time_lag)
     };
     let may_hang = *rule == rules::SILENT || (*rule == rules::STUCK && !case.partitions.iter().any(commits));
-    let found =
-        if may_hang { found.with_sentence("Or that member hangs.").with_alternative(&SILENT_MEMBERS) } else { found };
+    let found = if may_hang {
+        found.with_appended_sentence("Or that member hangs.").with_alternative_cause(&SILENT_MEMBERS)
+    } else {
+        found
+    };
     if count > 1 {
         // A consumer that dies at one record also stops its other partitions, so each of them may have that record.
         let others = case.partitions.iter().filter(|other| other.has_finding(rule) && other.name() != name);
         let others = others.filter_map(|other| Some(format!("offset {} of {}", other.commit?, other.name())));
         let others: Vec<String> = others.take(2).collect();
-        let found = found.with_sentence(&format!("{count} partitions stand still, so the cause may not be a record."));
+        let found =
+            found.with_appended_sentence(&format!("{count} partitions stand still, so the cause may not be a record."));
         let also = format!("Also look at {}{}.", others.join(", "), and_more(count.saturating_sub(1 + others.len())));
-        return Some(if others.is_empty() { found } else { found.with_sentence(&also) });
+        return Some(if others.is_empty() { found } else { found.with_appended_sentence(&also) });
     }
     // A reset loses a record for good, and a shared cause may yet turn out to be right.
     if may_hang || case.has_inferred_shared_cause() {
@@ -121,14 +130,14 @@ pub(in crate::cause) fn stuck_record(case: &Case<'_>) -> Option<Found> {
     }
     // A consumer commits whole batches, so the record that fails may be a later one.
     let next = offset.saturating_add(1).to_string();
-    let mut found = found.with_sentence(&format!(
+    let mut found = found.with_appended_sentence(&format!(
         "Only if the log blames that record, stop the group and skip it with a reset to {next}."
     ));
     if crashes.is_none() {
-        found = found.with_sentence("If it shows no error, restart that member.");
-        found.action.push_str("; if it shows no error, restart the member");
+        found = found.with_appended_sentence("If it shows no error, restart that member.");
+        found.next_step.push_str("; if it shows no error, restart the member");
     }
-    Some(found.with_command(reset_command(case, partition, &["--to-offset", &next])))
+    Some(found.with_command(reset_offsets_command(case, partition, &["--to-offset", &next])))
 }
 
 /// Returns a sentence about the cause and one about the next step, if something other than a bad record may have
@@ -141,33 +150,35 @@ fn cause_other_than_bad_record(case: &Case<'_>, stopped: &PartitionView) -> Opti
         let why = format!("{name} has stopped while others go on, and its consumer assigns itself");
         return Some((why, format!("Check that the process that reads {name} is running")));
     }
-    let input = stopped.input_rate()?;
-    let is_quiet = case.partitions.iter().any(|other| other.input_rate() > Some(2.0 * input));
+    let input = stopped.produce_rate()?;
+    let is_quiet = case.partitions.iter().any(|other| other.produce_rate() > Some(2.0 * input));
     (case.framework.buffers_before_commit && is_quiet).then(|| {
         let why = format!("{name} gets few records, so the sink may still be buffering them");
         (why, "Check the connector's flush size, and let it rotate by time or raise the group's time-lag".to_owned())
     })
 }
 
-pub(crate) const LEFT_BEHIND: Remedy = Remedy {
+pub(crate) const PARTITION_LEFT_BEHIND: Remedy = Remedy {
     name: "left_behind",
-    source: MANAGING_GROUPS,
-    requires: RequiredData::Facts,
+    source: MANAGING_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
     // Owners that keep failing soon make a storm, and their commit becomes overdue. The cause is still the same.
-    addresses: AddressedRules::Slowness(&[&rules::SILENT, &rules::STORM, &rules::UNRESOLVED]),
+    addressed_rules: AddressedRules::Slowness(&[&rules::SILENT, &rules::STORM, &rules::UNRESOLVED]),
     #[cfg(test)]
-    docs: "The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its \
+    manual_section: "The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its \
            owner's other partitions. That owner has time to spare, and could read all its input. The remedy also \
            applies if three new owners have not moved the commit. A stuck record is only suspected, so no reset is \
            offered. Figures: `cause`, `topic`, `partition`, `offset`.",
 };
 
 /// Reports a committed offset that several new owners in a row have not moved, even if the commit is not overdue yet.
-pub(in crate::cause) fn unmoved_by_successive_owners(case: &Case<'_>) -> Option<Found> {
-    let late = case.partitions.iter().filter(|partition| partition.oldest_record_age() > case.thresholds.time_lag);
-    let row = late.max_by_key(|partition| (partition.signs.new_owners, partition.oldest_record_age()))?;
+pub(in crate::cause) fn commit_stuck_across_owners(case: &Case<'_>) -> Option<Found> {
+    let late =
+        case.partitions.iter().filter(|partition| partition.oldest_unread_record_age() > case.thresholds.time_lag);
+    let row = late.max_by_key(|partition| (partition.signs.new_owners, partition.oldest_unread_record_age()))?;
     // Owners that were evicted in mid-batch, or restarted in turn, had no chance to commit.
-    let had_no_chance = case.rebalances.restart.is_some() || case.absences.iter().any(|absence| absence.is_slow_poll);
+    let had_no_chance =
+        case.rebalances.restart.is_some() || case.member_absences.iter().any(|absence| absence.is_slow_poll_eviction);
     if usize::from(row.signs.new_owners) < MIN_CRASH_LOOP_OWNERS
         || had_no_chance
         || case.judgement.severity > Severity::Warn
@@ -176,23 +187,27 @@ pub(in crate::cause) fn unmoved_by_successive_owners(case: &Case<'_>) -> Option<
     }
     let why = format!("{} new owners have not moved {} past offset {}", row.signs.new_owners, row.name(), row.commit?);
     let action = "Read the logs of the members that left: they fail at a record, or are restarted";
-    Some(Found::because(why, action).with_cause_and_alternative(&STUCK_RECORD, &RESTARTS).with_names([&row.topic]))
+    Some(
+        Found::from_cause_and_action(why, action)
+            .with_cause_and_alternative(&STUCK_RECORD, &RESTARTS)
+            .with_names_to_shorten([&row.topic]),
+    )
 }
 
 pub(in crate::cause) fn partition_left_behind(case: &Case<'_>) -> Option<Found> {
     let is_trouble = case.is_behind() && case.judgement.severity <= Severity::Warn;
-    let partition = case.partitions.iter().max_by_key(|partition| partition.oldest_record_age())?;
+    let partition = case.partitions.iter().max_by_key(|partition| partition.oldest_unread_record_age())?;
     let (owner, offset, time_lag) = (partition.owner?, partition.commit?, case.thresholds.time_lag);
     let others =
         || case.partitions.iter().filter(|other| other.owner == Some(owner) && !std::ptr::eq(*other, partition));
-    let is_hot = case.members.get(owner)?.capacity.is_some_and(|capacity| partition.input_rate() > Some(capacity));
+    let is_hot = case.members.get(owner)?.capacity.is_some_and(|capacity| partition.produce_rate() > Some(capacity));
     let has_time = !is_hot
         && others().all(|other| !case.has_unusual_backlog(other))
-        && others().any(|other| other.output_rate() > Some(0.0) && other.signs.silent < partition.signs.silent);
-    let lead = partition.oldest_record_age().saturating_sub(
+        && others().any(|other| other.consume_rate() > Some(0.0) && other.signs.silent < partition.signs.silent);
+    let lead = partition.oldest_unread_record_age().saturating_sub(
         others()
             .filter(|partition| partition.has_backlog())
-            .map(PartitionView::oldest_record_age)
+            .map(PartitionView::oldest_unread_record_age)
             .max()
             .unwrap_or_default(),
     );
@@ -205,11 +220,11 @@ pub(in crate::cause) fn partition_left_behind(case: &Case<'_>) -> Option<Found> 
         format!("{name} has not moved for {}, while its owner keeps up elsewhere", duration(partition.signs.silent));
     let action = format!(
         "Search {} for offset {offset}: a record is stuck, or the records are slow",
-        case.status_location_or("its log")
+        case.where_to_check_status_or("its log")
     );
-    let found = Found::because(why, action)
+    let found = Found::from_cause_and_action(why, action)
         .with_cause_and_alternative(&STUCK_RECORD, &COSTLY_RECORDS)
-        .with_names([&partition.topic]);
+        .with_names_to_shorten([&partition.topic]);
     Some(
         found
             .with_figure("topic", &partition.topic)
@@ -218,24 +233,24 @@ pub(in crate::cause) fn partition_left_behind(case: &Case<'_>) -> Option<Found> 
     )
 }
 
-fn reset_command(case: &Case<'_>, partition: &PartitionView, target: &[&str]) -> Option<String> {
+fn reset_offsets_command(case: &Case<'_>, partition: &PartitionView, target: &[&str]) -> Option<String> {
     let topic = format!("{}:{}", partition.topic.raw(), partition.partition);
-    case.group_command(&[&["--reset-offsets", "--topic", &topic], target, &["--execute"]].concat())
+    case.consumer_groups_command(&[&["--reset-offsets", "--topic", &topic], target, &["--execute"]].concat())
 }
 
-pub(crate) const PAST_END: Remedy = Remedy {
+pub(crate) const COMMIT_PAST_LOG_END: Remedy = Remedy {
     name: "past_end",
-    source: CONSUMER_CONFIGS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(&[&rules::PAST_END]),
+    source: CONSUMER_CONFIGS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::PAST_END]),
     #[cfg(test)]
-    docs: "A commit is past the end of its log. A reset needs a stopped group. Figures: `partitions`, `held` (the \
+    manual_section: "A commit is past the end of its log. A reset needs a stopped group. Figures: `partitions`, `held` (the \
            records in the log). Settings: `auto.offset.reset`.",
 };
 
 pub(in crate::cause) fn commit_past_log_end(case: &Case<'_>) -> Option<Found> {
-    let (finding, partition) = case.finding(&rules::PAST_END)?;
-    let retained = retained_records(partition)?;
+    let (finding, partition) = case.finding_and_worst_partition(&rules::PAST_END)?;
+    let retained = retained_record_count(partition)?;
     let name = partition.name();
     let text = match retained {
         0 => format!("Reset the offset of {name}: its log is empty, so nothing is lost."),
@@ -245,19 +260,19 @@ pub(in crate::cause) fn commit_past_log_end(case: &Case<'_>) -> Option<Found> {
         ),
     };
     let why = format!("The log of {name} was recreated or truncated, or the commit was meant for another log");
-    let found = Found { why: Some(why), ..Found::new(text) }.with_names([&partition.topic]);
+    let found = Found { cause_summary: Some(why), ..Found::new(text) }.with_names_to_shorten([&partition.topic]);
     let found = found.with_figure("partitions", finding.count).with_figure("held", retained);
-    let found = found.with_command(reset_command(case, partition, &["--to-earliest"]));
-    Some(found.with_setting(Setting::without_value(case.client.dialect().offset_reset)))
+    let found = found.with_command(reset_offsets_command(case, partition, &["--to-earliest"]));
+    Some(found.with_setting(Setting::without_value(case.consumer_client_library.dialect().offset_reset)))
 }
 
 /// The number of records in the partition's log: the log end offset minus the log start offset.
-pub(super) fn retained_records(partition: &PartitionView) -> Option<u128> {
+pub(super) fn retained_record_count(partition: &PartitionView) -> Option<u128> {
     u128::try_from(partition.end?.checked_sub(partition.start?)?).ok()
 }
 
 /// The group's total lag in `topic`, in records.
-pub(super) fn unread_in_topic(case: &Case<'_>, topic: &Name) -> u128 {
+pub(super) fn unread_records_in_topic(case: &Case<'_>, topic: &Name) -> u128 {
     let of_topic = case.partitions.iter().filter(|partition| partition.topic == *topic);
     of_topic.filter_map(|partition| partition.lag.behind()).map(u128::from).sum()
 }
@@ -269,49 +284,49 @@ fn is_new_group(case: &Case<'_>) -> bool {
 
 pub(crate) const COMMITS_NOTHING: Remedy = Remedy {
     name: "commits_nothing",
-    source: CONSUMER_CONFIGS,
-    requires: RequiredData::Rates,
-    addresses: AddressedRules::Only(&[&rules::COMMITS_NOTHING]),
+    source: CONSUMER_CONFIGS_DOC_TITLE,
+    required_data: RequiredData::Rates,
+    addressed_rules: AddressedRules::Only(&[&rules::COMMITS_NOTHING]),
     #[cfg(test)]
-    docs: "Records arrive, and the group has members but no commit, although lagtop has known it for 3 min. A console \
+    manual_section: "Records arrive, and the group has members but no commit, although lagtop has known it for 3 min. A console \
            consumer without `--group` gets this at once. Figures: `partitions`. Settings: `enable.auto.commit`.",
 };
 
 pub(in crate::cause) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
-    let (finding, _) = case.finding(&rules::COMMITS_NOTHING)?;
+    let (finding, _) = case.finding_and_worst_partition(&rules::COMMITS_NOTHING)?;
     // kafka-console-consumer.sh turns auto-commit off when it makes up the group id.
     if case.id.raw().starts_with("console-consumer-") {
         let why = "A console consumer commits nothing by default, so its lag cannot be known";
         return Some(
-            Found::because(why.to_owned(), "Start it with --group NAME to see its lag")
+            Found::from_cause_and_action(why.to_owned(), "Start it with --group NAME to see its lag")
                 .with_figure("partitions", finding.count),
         );
     }
-    let written: f64 = case.partitions.iter().filter_map(PartitionView::input_rate).sum();
+    let written: f64 = case.partitions.iter().filter_map(PartitionView::produce_rate).sum();
     if case.members.is_empty() || is_new_group(case) || written <= 0.0 {
         return None;
     }
-    let auto_commit = case.client.dialect().auto_commit;
+    let auto_commit = case.consumer_client_library.dialect().auto_commit;
     let check = auto_commit.unwrap_or("how the application commits");
     let mut found = Found::new(format!("Check {check}: no member commits, so the group's progress is unknown."));
-    found.settings.extend(auto_commit.map(|name| Setting::exactly(name, &true)));
+    found.settings.extend(auto_commit.map(|name| Setting::with_exact_value(name, &true)));
     Some(found.with_figure("partitions", finding.count))
 }
 
 pub(crate) const FIRST_COMMIT: Remedy = Remedy {
     name: "first_commit",
-    source: CONSUMER_CONFIGS,
-    requires: RequiredData::Rates,
-    addresses: AddressedRules::Only(&[&rules::NO_COMMIT]),
+    source: CONSUMER_CONFIGS_DOC_TITLE,
+    required_data: RequiredData::Rates,
+    addressed_rules: AddressedRules::Only(&[&rules::NO_COMMIT]),
     #[cfg(test)]
-    docs: "Some partitions with records and an owner have no commit, although lagtop has known the group for 3 min. \
+    manual_section: "Some partitions with records and an owner have no commit, although lagtop has known the group for 3 min. \
            Figures: `partitions`, `held`. Settings: `auto.offset.reset`.",
 };
 
 pub(in crate::cause) fn partitions_without_commit(case: &Case<'_>) -> Option<Found> {
     // A group that starts at the oldest record skips nothing. But a member without other work would have reached those
     // records, so then the assumption is in doubt.
-    if case.assumed_backlog().is_some() && case.partitions.iter().any(PartitionView::has_backlog) {
+    if case.backlog_assumed_without_commit().is_some() && case.partitions.iter().any(PartitionView::has_backlog) {
         return None;
     }
     let waits = |partition: &&PartitionView| {
@@ -323,8 +338,8 @@ pub(in crate::cause) fn partitions_without_commit(case: &Case<'_>) -> Option<Fou
     if waiting.len() == case.partitions.len() || is_new_group(case) {
         return None;
     }
-    let records: u128 = waiting.iter().filter_map(|partition| retained_records(partition)).sum();
-    let reset = case.client.dialect().offset_reset;
+    let records: u128 = waiting.iter().filter_map(|partition| retained_record_count(partition)).sum();
+    let reset = case.consumer_client_library.dialect().offset_reset;
     let text = format!(
         "Check {reset}: {}{} has no commit, so latest skips {} records, and earliest reads them.",
         first.name(),
@@ -332,7 +347,7 @@ pub(in crate::cause) fn partitions_without_commit(case: &Case<'_>) -> Option<Fou
         count(records),
     );
     let found = Found::new(text)
-        .with_names([&first.topic])
+        .with_names_to_shorten([&first.topic])
         .with_figure("partitions", waiting.len())
         .with_figure("held", records);
     Some(found.with_setting(Setting::without_value(reset)))
@@ -341,25 +356,25 @@ pub(in crate::cause) fn partitions_without_commit(case: &Case<'_>) -> Option<Fou
 pub(crate) const NOT_SUBSCRIBED: Remedy = Remedy {
     name: "not_subscribed",
     source: "KIP-496",
-    requires: RequiredData::Rates,
-    addresses: AddressedRules::Only(&[&rules::ABANDONED]),
+    required_data: RequiredData::Rates,
+    addressed_rules: AddressedRules::Only(&[&rules::ABANDONED]),
     #[cfg(test)]
-    docs: "A topic is `abandoned`: it has had no subscriber and no commit for `abandoned-after`. Figures: \
+    manual_section: "A topic is `abandoned`: it has had no subscriber and no commit for `abandoned-after`. Figures: \
            `partitions`, and the unread `records`.",
 };
 
 pub(in crate::cause) fn abandoned_topic(case: &Case<'_>) -> Option<Found> {
-    let (finding, partition) = case.finding(&rules::ABANDONED)?;
-    let (topic, unread) = (&partition.topic, unread_in_topic(case, &partition.topic));
+    let (finding, partition) = case.finding_and_worst_partition(&rules::ABANDONED)?;
+    let (topic, unread) = (&partition.topic, unread_records_in_topic(case, &partition.topic));
     let text = format!(
         "If the group no longer needs {topic}, delete its offsets there, which gives up {} unread records.",
         count(unread)
     );
-    let command = case.group_command(&["--delete-offsets", "--topic", partition.topic.raw()]);
-    let found = Found::new(text).with_sentence("The group then forgets its progress.");
+    let command = case.consumer_groups_command(&["--delete-offsets", "--topic", partition.topic.raw()]);
+    let found = Found::new(text).with_appended_sentence("The group then forgets its progress.");
     Some(
         found
-            .with_names([topic])
+            .with_names_to_shorten([topic])
             .with_figure("partitions", finding.count)
             .with_figure("records", unread)
             .with_command(command),
@@ -368,30 +383,30 @@ pub(in crate::cause) fn abandoned_topic(case: &Case<'_>) -> Option<Found> {
 
 pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
     name: "skipped_records",
-    source: MANAGING_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(&[&rules::SKIPPED]),
+    source: MANAGING_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::SKIPPED]),
     #[cfg(test)]
-    docs: "A commit leapt over records in the last 5 min. Figures: `topic`, `partition`, `records`. Settings: \
+    manual_section: "A commit leapt over records in the last 5 min. Figures: `topic`, `partition`, `records`. Settings: \
            `retention.ms`, `auto.offset.reset`.",
 };
 
 pub(in crate::cause) fn skipped_records(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) =
-        case.finding(&rules::SKIPPED).filter(|(finding, _)| finding.severity <= Severity::Warn)?;
+        case.finding_and_worst_partition(&rules::SKIPPED).filter(|(finding, _)| finding.severity <= Severity::Warn)?;
     let Reason::Position(Position::Skipped { records, cause, .. }) = finding.reason else { return None };
     let again = "If they matter, stop the group and reset its offsets to before them.";
     let found = match cause {
         SkipCause::Retention => Found::new("Tell the owners of the data: only its producers can send it again.")
-            .with_sentence("Raise retention.ms.")
+            .with_appended_sentence("Raise retention.ms.")
             .with_setting(Setting::without_value("retention.ms"))
-            .with_setting(Setting::without_value(case.client.dialect().offset_reset)),
-        SkipCause::Reset => Found::new("Find out who skipped these records.").with_sentence(again),
+            .with_setting(Setting::without_value(case.consumer_client_library.dialect().offset_reset)),
+        SkipCause::Reset => Found::new("Find out who skipped these records.").with_appended_sentence(again),
         SkipCause::Leap => Found::new(format!(
             "Check {} for a seek, an offset reset or dropped records.",
-            case.status_location_or("its log")
+            case.where_to_check_status_or("its log")
         ))
-        .with_sentence(again),
+        .with_appended_sentence(again),
     };
     Some(
         found

@@ -3,37 +3,41 @@
 
 use super::assignment::SKEWED_LAG;
 use super::capacity::MORE_MEMBERS;
-use super::partitions::TARGET_UTILIZATION_AFTER_SPREADING;
-use super::slowness::SHARED_LIMIT;
+use super::partitions::TARGET_UTILIZATION_AFTER_REKEYING;
+use super::slowness::SHARED_BOTTLENECK;
 use crate::assign::client::Client;
 use crate::cause::case::speeds::{drains_too_late, is_overloaded};
 use crate::cause::{Case, Found};
 use crate::evidence::Drain;
 use crate::model::figures::{plural, rate};
 use crate::plan::PlannedChange;
-use crate::plan::basis::partition_limits::PartitionLimit;
+use crate::plan::basis::partition_limits::PartitionSpeedLimit;
 
-pub(in crate::cause) fn partition_at_own_limit(case: &Case<'_>) -> Option<Found> {
+pub(in crate::cause) fn partition_at_its_throughput_limit(case: &Case<'_>) -> Option<Found> {
     // An option that cures other partitions is the first step, and names this one as what remains.
-    if !is_overloaded(case) || case.forecast.options.helpful().next().is_some() {
+    if !is_overloaded(case) || case.forecast.plan_options.helpful_options_best_first().next().is_some() {
         return None;
     }
-    let (basis, held) = (case.basis.as_ref()?, case.held()?);
-    let backlog = |limit: &PartitionLimit| basis.pace.backlog(limit.partition);
-    let input = |limit: &PartitionLimit| basis.pace.written(limit.partition).unwrap_or(0.0);
-    let stays_late = |limit: &&PartitionLimit| {
-        backlog(limit) > 0 && drains_too_late(case, Drain::of(backlog(limit) as f64, limit.per_second, input(limit)))
+    let (basis, held) = (case.basis.as_ref()?, case.cached_option_search()?);
+    let backlog = |limit: &PartitionSpeedLimit| basis.pace.backlog(limit.partition);
+    let input = |limit: &PartitionSpeedLimit| basis.pace.written(limit.partition).unwrap_or(0.0);
+    let stays_late = |limit: &&PartitionSpeedLimit| {
+        backlog(limit) > 0
+            && drains_too_late(
+                case,
+                Drain::from_backlog_and_rates(backlog(limit) as f64, limit.per_second, input(limit)),
+            )
     };
     let limit = held.limits.iter().filter(stays_late).max_by_key(|limit| backlog(limit))?;
     let (topic, number) = (&basis.input.topics.get(limit.partition.topic as usize)?.name, limit.partition.partition);
     let (input, speed) = (input(limit), limit.per_second);
-    let evidence = if case.client == Client::Sarama {
+    let evidence = if case.consumer_client_library == Client::Sarama {
         "sarama runs one handler for each partition"
     } else {
         "it got no faster when it lost its neighbours"
     };
     let why = format!("{topic}-{number} receives {} and is read at {}: {evidence}", rate(input), rate(speed));
-    let spread = ((input / (speed * TARGET_UTILIZATION_AFTER_SPREADING)).ceil() as usize).max(2);
+    let spread = ((input / (speed * TARGET_UTILIZATION_AFTER_REKEYING)).ceil() as usize).max(2);
     let found = if let Some(change) = held.fix_if_partitions_are_unlimited(basis) {
         // Only the application's code tells the two cases apart, and new keys cannot be undone.
         let (step, remedy) = match change {
@@ -45,16 +49,18 @@ pub(in crate::cause) fn partition_at_own_limit(case: &Case<'_>) -> Option<Found>
             PlannedChange::Leave | PlannedChange::Without(_) | PlannedChange::Replace(_) => return None,
         };
         let action = format!("Speed up the handlers; if those of a member share a lock or a pool, {step} instead");
-        Found::because(why, action).with_alternative(remedy)
+        Found::from_cause_and_action(why, action).with_alternative_cause(remedy)
     } else {
         let action = format!("Speed up its handler, or spread its keys over {spread} partitions: no assignment helps");
-        Found::because(why, action)
-            .with_sentence("A database that all members share would look the same.")
-            .with_alternative(&SHARED_LIMIT)
+        Found::from_cause_and_action(why, action)
+            .with_appended_sentence("A database that all members share would look the same.")
+            .with_alternative_cause(&SHARED_BOTTLENECK)
     };
-    let found = found.with_sentence("A handler can also process records concurrently, if their order allows it.");
+    let found =
+        found.with_appended_sentence("A handler can also process records concurrently, if their order allows it.");
     let share = backlog(limit) as f64 / case.totals.lag.max(1) as f64;
-    let found = found.with_names([topic]).with_figure("topic", topic).with_figure("partition", number as usize);
-    let found = found.with_figure("share_of_lag", share).with_triggering_event(case.input_increase());
+    let found =
+        found.with_names_to_shorten([topic]).with_figure("topic", topic).with_figure("partition", number as usize);
+    let found = found.with_figure("share_of_lag", share).with_triggering_event(case.produce_rate_rise_event());
     Some(found.with_figure("written", input).with_figure("capacity", speed).with_figure("spread_over", spread))
 }

@@ -13,18 +13,18 @@ use crate::verdict::rules;
 
 /// How often a static member must be replaced before lagtop suspects a shared instance id. A rollout and its rollback
 /// replace a member only twice.
-const MIN_STATIC_REPLACEMENTS: usize = 4;
+const MIN_RESTARTS_TO_SUSPECT_FENCING: usize = 4;
 /// How far back lagtop counts the replacements of a static member. Kubernetes restarts a failing pod at least every
 /// 5 min, so four restarts fit into this time.
-const REPLACEMENT_COUNT_WINDOW: Duration = Duration::from_secs(900);
+const STATIC_MEMBER_RESTART_WINDOW: Duration = Duration::from_secs(900);
 
-pub(crate) const RESTORING: Remedy = Remedy {
+pub(crate) const RESTORING_STATE_STORES: Remedy = Remedy {
     name: "restoring",
     source: "KIP-441",
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Any,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. \
+    manual_section: "A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. \
            It may be restoring its state stores or warming up, and a restart could make it start over. The remedy \
            does not apply if three owners have stopped at the same offset, or if the commit was already stuck before \
            the member started. Figures: `partitions`.",
@@ -32,17 +32,16 @@ pub(crate) const RESTORING: Remedy = Remedy {
 
 pub(in crate::cause) fn wait_for_state_restore(case: &Case<'_>) -> Option<Found> {
     let is_behind = case.is_behind() || case.has_stopped();
-    if !(case.framework.has_standbys || case.kind == GroupKind::Streams)
+    if !(case.framework.has_standby_tasks || case.kind == GroupKind::Streams)
         || !is_behind
-        || case.context.was_stuck_before_handover
+        || case.context.was_stuck_before_owner_changed
         || case.judgement.severity > Severity::Warn
     {
         return None;
     }
-    let late = case
-        .partitions
-        .iter()
-        .filter(|partition| partition.owner.is_some() && partition.oldest_record_age() > case.thresholds.time_lag);
+    let late = case.partitions.iter().filter(|partition| {
+        partition.owner.is_some() && partition.oldest_unread_record_age() > case.thresholds.time_lag
+    });
     let waiting: Vec<_> =
         late.filter(|partition| (1..MIN_CRASH_LOOP_OWNERS).contains(&partition.signs.new_owners.into())).collect();
     let why = if let Some(first) = waiting.first() {
@@ -63,28 +62,34 @@ pub(in crate::cause) fn wait_for_state_restore(case: &Case<'_>) -> Option<Found>
         }
         format!("{} may be warming up: it has no active task yet", warming?.name())
     };
-    let found =
-        Found::because(why, "Search its log for \"Restoration in progress\", and wait: a restart can begin that again");
+    let found = Found::from_cause_and_action(
+        why,
+        "Search its log for \"Restoration in progress\", and wait: a restart can begin that again",
+    );
     let found = found
-        .with_sentence("If nothing is being restored, search the log for an error.")
-        .with_alternative(&STUCK_RECORD);
-    Some(found.with_names(waiting.first().map(|partition| &partition.topic)).with_figure("partitions", waiting.len()))
+        .with_appended_sentence("If nothing is being restored, search the log for an error.")
+        .with_alternative_cause(&STUCK_RECORD);
+    Some(
+        found
+            .with_names_to_shorten(waiting.first().map(|partition| &partition.topic))
+            .with_figure("partitions", waiting.len()),
+    )
 }
 
 pub(crate) const SHARED_INSTANCE_ID: Remedy = Remedy {
     name: "shared_instance_id",
     source: "KIP-345",
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Any,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "One static member was replaced four times in 15 min, and is still being replaced. Two processes with the \
+    manual_section: "One static member was replaced four times in 15 min, and is still being replaced. Two processes with the \
            same instance id fence each other in this way. The remedy does not apply if a commit has stood still since \
            the first replacement, because that points to a bad record. Figures: `instance_id`, `restarts`. Settings: \
            `group.instance.id`.",
 };
 
 pub(in crate::cause) fn shared_instance_id(case: &Case<'_>) -> Option<Found> {
-    let (least, window) = (MIN_STATIC_REPLACEMENTS, REPLACEMENT_COUNT_WINDOW);
+    let (least, window) = (MIN_RESTARTS_TO_SUSPECT_FENCING, STATIC_MEMBER_RESTART_WINDOW);
     let restarts = case.rebalances.side.iter().filter_map(|event| match &event.what {
         GroupEventKind::StaticRestarted(Some(who)) => Some((who.instance_id.as_ref()?, case.now.since(event.wall))),
         _ => None,
@@ -95,13 +100,18 @@ pub(in crate::cause) fn shared_instance_id(case: &Case<'_>) -> Option<Found> {
     let goes_on = calm <= MIN_COMMIT_OVERDUE_TIME.max(times.get(least - 1)?.saturating_sub(calm));
     let first = *times.last()?;
     let stopped_before = case.partitions.iter().any(|partition| partition.signs.stalled_for + COMMIT_GRACE >= first);
-    if !goes_on || stopped_before || case.finding(&rules::NO_MEMBERS).is_some() {
+    if !goes_on || stopped_before || case.finding_and_worst_partition(&rules::NO_MEMBERS).is_some() {
         return None;
     }
-    let setting = case.client.dialect().instance_id?;
+    let setting = case.consumer_client_library.dialect().instance_id?;
     let why = format!("Probably a shared instance id: {id} was replaced {} times in {}", times.len(), duration(first));
-    let found = Found::because(why, format!("Search the logs for \"fenced\", and give each process its own {setting}"));
-    let found = found.with_sentence("If no member was fenced, one process keeps crashing.").with_names([id]);
+    let found = Found::from_cause_and_action(
+        why,
+        format!("Search the logs for \"fenced\", and give each process its own {setting}"),
+    );
+    let found = found
+        .with_appended_sentence("If no member was fenced, one process keeps crashing.")
+        .with_names_to_shorten([id]);
     Some(
         found
             .with_figure("instance_id", id)

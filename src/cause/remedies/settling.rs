@@ -5,8 +5,8 @@
 use std::time::Duration;
 
 use crate::cause::case::speeds::lacks_capacity;
-use crate::cause::what_changed::WhatChanged;
-use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Provenance, Remedy, RequiredData};
+use crate::cause::what_changed::IncidentTimeline;
+use crate::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, CauseProvenance, Found, Remedy, RequiredData};
 use crate::model::figures::{duration, plural};
 use crate::rank::Severity;
 use crate::rebalances::{Change, GroupEventKind, Rebalance};
@@ -29,73 +29,75 @@ pub(crate) enum Disturbance {
 impl Disturbance {
     /// Returns what blocks the group now, if that is an open transaction or a fault shared with other groups. The
     /// caller must remember it, because the group's view keeps no trace of it once it ends.
-    pub(crate) fn of(group: &GroupView) -> Option<Self> {
+    pub(crate) fn currently_blocking(group: &GroupView) -> Option<Self> {
         if group.shared_cause().is_some_and(|cause| cause.rules_out_consumer_fault()) {
             return Some(Self::SharedCause);
         }
         let lead = group.judgement.lead().filter(|lead| lead.severity <= Severity::Note)?;
-        (*lead.reason.declaration() == rules::OPEN_TRANSACTION).then_some(Self::Transaction)
+        (*lead.reason.rule_definition() == rules::OPEN_TRANSACTION).then_some(Self::Transaction)
     }
 }
 
 /// Returns the age and the kind of the latest event, such as a rebalance, that still makes the group's rates
 /// unreliable. `None` if the rates are reliable again.
 pub(in crate::cause) fn pending_disturbance(case: &Case<'_>) -> Option<(Duration, Disturbance)> {
-    *case.pending_disturbance.get_or_init(|| unsettled_disturbances(case).min())
+    *case.pending_disturbance.get_or_init(|| disturbances_still_skewing_rates(case).min())
 }
 
 /// Returns each event, such as a rebalance or an outage, that still makes the group's rates unreliable, with how long
 /// ago it was.
-fn unsettled_disturbances(case: &Case<'_>) -> impl Iterator<Item = (Duration, Disturbance)> {
+fn disturbances_still_skewing_rates(case: &Case<'_>) -> impl Iterator<Item = (Duration, Disturbance)> {
     let history = &case.rebalances;
     let restart = history.side.iter().find(|event| matches!(event.what, GroupEventKind::StaticRestarted(_)));
     let disturbances = [
         // While a shared cause lasts, it decides itself what may be said beside it.
-        if case.shared_cause().is_none() { case.context.disturbed } else { None },
-        case.what_changed()
-            .and_then(WhatChanged::lost_coordinator)
+        if case.shared_cause().is_none() { case.context.last_disturbance } else { None },
+        case.incident_timeline()
+            .and_then(IncidentTimeline::lost_coordinator)
             .map(|lost| (lost.began, Disturbance::LostCoordinator { broker: lost.broker })),
         // Rates that include an outage, and what the producers sent after it, show neither input nor capacity.
         case.context
-            .cluster
+            .cluster_troubles
             .outages
             .last()
-            .map(|outage| (outage.until, Disturbance::Outage { lasted: outage.lasted() })),
+            .map(|outage| (outage.ended_or_last_seen_at, Disturbance::Outage { lasted: outage.lasted() })),
         restart.map(|event| (event.wall, Disturbance::Restart)),
         history.list.first().map(|last| (case.now.minus(time_since_rebalance(case, last)), Disturbance::Rebalance)),
         history.ongoing.as_ref().map(|ongoing| (case.now.minus(ongoing.lasting), Disturbance::OngoingRebalance)),
     ];
     let all = disturbances.into_iter().flatten().map(|(at, what)| (case.now.since(at), what));
-    all.filter(|(ago, _)| !has_settled_since(case, *ago))
+    all.filter(|(ago, _)| !are_rates_reliable_again(case, *ago))
 }
 
-fn has_settled_since(case: &Case<'_>, ago: Duration) -> bool {
+fn are_rates_reliable_again(case: &Case<'_>, ago: Duration) -> bool {
     // A member that really hangs never commits again, so its page must not go without a cause for long.
     if ago > if case.has_stopped() { PAGES_AFTER } else { PATIENCE } {
         return true;
     }
     let have_committed = || {
-        let measured = case.owners_where(|partition| {
-            partition.signs.new_owners == 0 && partition.signs.silent < ago && partition.output_rate().is_some()
+        let measured = case.owners_of_matching_partitions(|partition| {
+            partition.signs.new_owners == 0 && partition.signs.silent < ago && partition.consume_rate().is_some()
         });
-        case.owners_where(|row| case.has_unusual_backlog(row)).is_subset(&measured)
+        case.owners_of_matching_partitions(|row| case.has_unusual_backlog(row)).is_subset(&measured)
     };
     ago >= COMPLETE && case.rebalances.ongoing.is_none() && have_committed()
 }
 
 /// Whether the member that is furthest from catching up was already in the group before the last rebalance. If so, its
 /// measured capacity is still valid, and lagtop need not wait to name the cause.
-pub(in crate::cause) fn bottleneck_predates_rebalance(case: &Case<'_>) -> bool {
+pub(in crate::cause) fn did_bottleneck_join_before_rebalance(case: &Case<'_>) -> bool {
     // An outage spoils the measured speeds, even if a rebalance has followed it.
-    if unsettled_disturbances(case).any(|(_, what)| !matches!(what, Disturbance::Rebalance | Disturbance::Restart)) {
+    if disturbances_still_skewing_rates(case)
+        .any(|(_, what)| !matches!(what, Disturbance::Rebalance | Disturbance::Restart))
+    {
         return false;
     }
     // New partitions have no input rate for some seconds. Until then, no option has a forecast.
-    if case.loads().highest().is_none() {
+    if case.current_member_loads().most_loaded_member().is_none() {
         return false;
     }
     // After a deployment or a switch of the assignor, every member is a new one.
-    let has_replaced_all = |change: &Change| change.replaces_all() || change.assignor.is_some();
+    let has_replaced_all = |change: &Change| change.replaces_all_members() || change.assignor.is_some();
     if case.changes_during_incident().any(|change| has_replaced_all(change) && case.now.since(change.ended) < PATIENCE)
     {
         return false;
@@ -109,14 +111,14 @@ pub(in crate::cause) fn bottleneck_predates_rebalance(case: &Case<'_>) -> bool {
 /// Whether a rollout or a scale-out may still be in progress, which further advice would only disturb. A new assignor
 /// takes effect with the last restart of a rollout, and the members of a scale-out join within seconds of each other.
 pub(in crate::cause) fn may_be_rolling_out(case: &Case<'_>) -> bool {
-    if unsettled_disturbances(case).any(|(_, what)| what == Disturbance::Restart) {
+    if disturbances_still_skewing_rates(case).any(|(_, what)| what == Disturbance::Restart) {
         return true;
     }
     case.rebalances.list.iter().any(|rebalance| {
         let ago = time_since_rebalance(case, rebalance);
         match rebalance.gone.count {
             0 => ago <= COMMIT_GRACE,
-            _ if was_already_in_trouble(case, ago) => ago <= MAX_GAP_WITHIN_ROLLOUT,
+            _ if is_incident_older_than(case, ago) => ago <= MAX_GAP_WITHIN_ROLLOUT,
             // A restart from before the trouble is no cure, but its member may be about to come back.
             _ => ago <= COMPLETE,
         }
@@ -128,17 +130,21 @@ fn time_since_rebalance(case: &Case<'_>, rebalance: &Rebalance) -> Duration {
 }
 
 /// Whether the group has an open incident that is older than the duration `ago`.
-fn was_already_in_trouble(case: &Case<'_>, ago: Duration) -> bool {
-    case.incident().is_some_and(|incident| ago < case.context.at.since(incident.began))
+fn is_incident_older_than(case: &Case<'_>, ago: Duration) -> bool {
+    case.incident().is_some_and(|incident| ago < case.context.monotonic_now.since(incident.began))
 }
 
 /// Creates the advice to wait after an event, which `event` describes and whose age is `ago`. If the group was already
 /// behind before it, the summary mentions the event with the next step and not as the cause.
 fn advice_to_wait_after(case: &Case<'_>, event: String, ago: Duration, action: &str) -> Found {
     let step = format!("{action} ({})", lowercase_first_letter(&event));
-    let found = Found::because(event, action).with_figure("ago_ms", ago);
+    let found = Found::from_cause_and_action(event, action).with_figure("ago_ms", ago);
     let was_behind = case.is_behind() && case.time_lag.at_least() > Some(ago + COMMIT_GRACE);
-    if was_behind || was_already_in_trouble(case, ago) { Found { why: None, action: step, ..found } } else { found }
+    if was_behind || is_incident_older_than(case, ago) {
+        Found { cause_summary: None, next_step: step, ..found }
+    } else {
+        found
+    }
 }
 
 fn lowercase_first_letter(sentence: &str) -> String {
@@ -148,18 +154,18 @@ fn lowercase_first_letter(sentence: &str) -> String {
 
 pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     name: "await_effect",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Any,
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, \
+    manual_section: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, \
            less than 5 min ago, and the throughput since is not known yet. After a change of the assignor, lagtop \
            waits the full 5 min if the group reads more than it receives. New members without partitions do not count \
            as a change. Or the group is still in a rebalance storm, but the timeout that its members had missed was \
            raised, and none has left since. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the change).",
 };
 
-pub(in crate::cause) fn await_commits(case: &Case<'_>) -> Option<Found> {
+pub(in crate::cause) fn advise_waiting_for_commits(case: &Case<'_>) -> Option<Found> {
     // A storm does not end by waiting, and no commit explains a reset or a fact that is missing.
     let is_about_commits = case.is_behind() || case.has_stopped();
     if !is_about_commits || case.rebalances.frequency.storm.is_some() || case.judgement.severity > Severity::Warn {
@@ -182,23 +188,24 @@ pub(in crate::cause) fn await_commits(case: &Case<'_>) -> Option<Found> {
             advice_to_wait_after(case, event, ago, action)
         }
         // These have made the backlog that is left.
-        _ => Found::because(event, action).with_figure("ago_ms", ago),
+        _ => Found::from_cause_and_action(event, action).with_figure("ago_ms", ago),
     };
-    Some(Found { provenance: Some(Provenance::Observed), ..found })
+    Some(Found { cause_provenance: Some(CauseProvenance::Observed), ..found })
 }
 
 pub(in crate::cause) fn await_effect(case: &Case<'_>) -> Option<Found> {
-    if !case.speeds.is_too_slow {
+    if !case.member_speeds.is_group_behind {
         return None;
     }
     let change = case.changes_during_incident().next()?;
     let (what, ago) = (change.describe("to"), case.now.since(change.ended));
     // New members without partitions change nothing.
-    let has_effect = change.replaced > 0 || change.assignor.is_some() || case.owner_count_increase(change).is_some();
+    let has_effect =
+        change.replaced > 0 || change.assignor.is_some() || case.owner_counts_if_increased(change).is_some();
     if !has_effect || ago >= PATIENCE || change.members.1 < change.members.0 {
         return None;
     }
-    let input: f64 = case.speeds.owners.iter().map(|owner| owner.input).sum();
+    let input: f64 = case.member_speeds.owner_rates.iter().map(|owner| owner.produce_rate).sum();
     let action = match change.after {
         None => "Wait until the effect of the change is measured",
         // Under a new assignment, each member's rates need some minutes to forget the old one. Until then they would

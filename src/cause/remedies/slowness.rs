@@ -6,7 +6,7 @@ use super::capacity::MORE_MEMBERS;
 use super::partitions::HOT_PARTITION;
 use crate::assign::client::Client;
 use crate::cause::case::speeds::{RateChange, Slowdown, SlownessEvidence, lacks_capacity};
-use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, RequiredData};
+use crate::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
 use crate::evidence::Drain;
 use crate::model::figures::{and_more, duration, rate};
 use crate::plan;
@@ -16,7 +16,7 @@ use crate::tuning::{
     THROUGHPUT_DROP_RATIO,
 };
 
-fn describe_fall(RateChange { before, now }: RateChange) -> String {
+fn describe_rate_drop(RateChange { before, now }: RateChange) -> String {
     format!("fell from {} to {}", rate(before), rate(now))
 }
 
@@ -29,11 +29,11 @@ fn with_throughput_figures(found: Found, output: Option<RateChange>) -> Found {
 
 pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
     name: "slow_deployment",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Rates,
-    addresses: AddressedRules::Slowness(&[]),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Rates,
+    addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "All members were replaced within 15 min before the incident, or they were replaced while the lag was \
+    manual_section: "All members were replaced within 15 min before the incident, or they were replaced while the lag was \
            growing and the throughput then fell clearly. The remedy does not apply if the new members have been \
            faster at some time, or if the throughput rose with the input. lagtop advises a rollback only if the \
            throughput fell. If nothing shows that the replacement was a deployment, lagtop asks you to check that \
@@ -41,11 +41,11 @@ pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
 };
 
 pub(in crate::cause) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
-    let speeds = &case.speeds;
-    if !speeds.is_too_slow {
+    let speeds = &case.member_speeds;
+    if !speeds.is_group_behind {
         return None;
     }
-    let last = case.changes.iter().rfind(|change| change.replaces_all())?;
+    let last = case.changes.iter().rfind(|change| change.replaces_all_members())?;
     let output = last.before.zip(last.after).map(|(before, now)| RateChange { before, now });
     let output = output.filter(|output| output.now < THROUGHPUT_DROP_RATIO * output.before);
     // A deployment during the incident did not begin it, and is only blamed for making it worse.
@@ -53,73 +53,76 @@ pub(in crate::cause) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     let fits = if last.is_in_open_incident || case.lag_grew_before(last) {
         output.is_some()
     } else {
-        last.precedes_open_incident && !speeds.throughput_rose_with_input
+        last.precedes_open_incident && !speeds.produce_and_consume_rates_rose
     };
     // Members that have been faster since they were deployed clear their version.
     let were_faster =
-        2 * speeds.owners_behind().filter(|owner| owner.has_slowed()).count() > speeds.owners_behind().count();
+        2 * speeds.lagging_owners().filter(|owner| owner.has_slowed()).count() > speeds.lagging_owners().count();
     // All members run the new version, so it cannot be what sets one of them apart.
-    let is_one_of_many = speeds.only_owner_behind().is_some() && case.forecast.slow_member.is_some();
+    let is_one_of_many = speeds.sole_lagging_owner().is_some() && case.forecast.slow_member.is_some();
     if !fits || were_faster || is_one_of_many {
         return None;
     }
-    let (output, ago) = (output.or(speeds.throughput_fall), case.now.since(last.ended));
-    let event = last.as_noun();
+    let (output, ago) = (output.or(speeds.consume_rate_drop), case.now.since(last.ended));
+    let event = last.full_replacement_label();
     let roll_back = if last.is_deployment() {
         "Roll back the deployment"
     } else {
         "Check whether that was a deployment, and roll it back"
     };
     let found = match output {
-        Some(output) => Found::because(
-            format!("Throughput {} with {event} {} ago", describe_fall(output), duration(ago)),
+        Some(output) => Found::from_cause_and_action(
+            format!("Throughput {} with {event} {} ago", describe_rate_drop(output), duration(ago)),
             roll_back,
         )
-        .with_sentence(&format!(
+        .with_appended_sentence(&format!(
             "If the old version is as slow, check the database or API behind it, or {}.",
-            case.describe_quota()
+            case.describe_fetch_quota()
         ))
-        .with_alternative(&SHARED_LIMIT),
-        None => Found::because(
+        .with_alternative_cause(&SHARED_BOTTLENECK),
+        None => Found::from_cause_and_action(
             format!("It fell behind after {event} {} ago", duration(ago)),
             "Compare its time per record with the old version's, and roll back if it rose",
         )
-        .with_sentence("If it is the same, add members.")
-        .with_alternative(&MORE_MEMBERS),
+        .with_appended_sentence("If it is the same, add members.")
+        .with_alternative_cause(&MORE_MEMBERS),
     };
     Some(with_throughput_figures(found.with_figure("ago_ms", ago), output))
 }
 
-pub(crate) const SHARED_LIMIT: Remedy = Remedy {
+pub(crate) const SHARED_BOTTLENECK: Remedy = Remedy {
     name: "shared_limit",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Rates,
-    addresses: AddressedRules::Slowness(&[]),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Rates,
+    addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "Several members got slower together, or a new member is as slow as the one that it replaced. The remedy \
+    manual_section: "Several members got slower together, or a new member is as slow as the one that it replaced. The remedy \
            also applies if the number of members grew by a third or more, but the throughput grew by less than a \
            third as much despite a backlog. For example, twice the members read only 20 % more. Figures: \
            `members_before`, `members`, `output_before`, `output`.",
 };
 
-fn shared_limit_advice(case: &Case<'_>, evidence: &str, output: Option<RateChange>) -> Found {
-    let action = format!("Check the database or API behind the group, or {}", case.describe_quota());
-    let found = Found::because(format!("Probably a shared limit: {evidence}"), action);
-    with_throughput_figures(found, output).with_check_command(case.quota_command())
+fn shared_bottleneck_advice(case: &Case<'_>, evidence: &str, output: Option<RateChange>) -> Found {
+    let action = format!("Check the database or API behind the group, or {}", case.describe_fetch_quota());
+    let found = Found::from_cause_and_action(format!("Probably a shared limit: {evidence}"), action);
+    with_throughput_figures(found, output).with_check_command(case.list_quotas_command())
 }
 
-pub(in crate::cause) fn does_not_scale(case: &Case<'_>) -> Option<Found> {
+pub(in crate::cause) fn advise_on_ineffective_scale_out(case: &Case<'_>) -> Option<Found> {
     // An autoscaler reacts to the lag before records are late, so before the incident opens.
     let rise = case.lag_rise.as_ref();
     let is_under_backlog =
         |change: &&Change| change.is_in_open_incident || rise.is_some_and(|rise| rise.began < change.began);
     let mut tried = case.changes.iter().rev().take_while(is_under_backlog).filter(|change| change.members.0 > 0);
-    let (change, (from, to)) = tried.find_map(|change| Some((change, case.owner_count_increase(change)?)))?;
+    let (change, (from, to)) = tried.find_map(|change| Some((change, case.owner_counts_if_increased(change)?)))?;
     let (output, growth) = (RateChange { before: change.before?, now: change.after? }, to as f64 / from as f64 - 1.0);
     // A member that is as fast as before, beside others with little to do, shows a skew.
-    let fastest = case.speeds.owners.iter().filter_map(|owner| owner.speed).fold(0.0, f64::max);
+    let fastest =
+        case.member_speeds.owner_rates.iter().filter_map(|owner| owner.consume_rate_under_backlog).fold(0.0, f64::max);
     let is_slower = fastest < f64::midpoint(output.before / from as f64, output.before / to as f64);
-    let busy = case.owners_where(|partition| partition.has_backlog() && !case.may_delay_on_purpose(partition)).len();
+    let busy = case
+        .owners_of_matching_partitions(|partition| partition.has_backlog() && !case.may_delay_on_purpose(partition))
+        .len();
     // Members without a backlog read no more than arrives, so their number proves nothing.
     let are_busy = busy > from || (is_slower && busy > 1 && 2 * busy >= from);
     let has_scaled = output.now >= output.before * (1.0 + MIN_SCALING_EFFICIENCY * growth);
@@ -128,52 +131,58 @@ pub(in crate::cause) fn does_not_scale(case: &Case<'_>) -> Option<Found> {
     }
     let more = if output.now > RATE_RISE_FACTOR * output.before { "little more" } else { "no more" };
     let evidence = format!("{to} members read {more} than {from} did ({})", rate(output.now));
-    let found = shared_limit_advice(case, &evidence, Some(output))
+    let found = shared_bottleneck_advice(case, &evidence, Some(output))
         .with_figure("members_before", from)
         .with_figure("members", to);
-    if case.client == Client::Sarama {
+    if case.consumer_client_library == Client::Sarama {
         let other =
             "If those are fine, speed up the handlers: sarama runs one for each partition, whatever the members.";
-        return Some(found.with_sentence(other).with_alternative(&HOT_PARTITION));
+        return Some(found.with_appended_sentence(other).with_alternative_cause(&HOT_PARTITION));
     }
-    Some(found.with_sentence("If those are fine, its records cost more.").with_alternative(&COSTLY_RECORDS))
+    Some(
+        found
+            .with_appended_sentence("If those are fine, its records cost more.")
+            .with_alternative_cause(&COSTLY_RECORDS),
+    )
 }
 
 pub(in crate::cause) fn all_members_slowed(case: &Case<'_>) -> Option<Found> {
-    let found = match case.speeds.slowdown? {
-        Slowdown::All(output) => shared_limit_advice(
+    let found = match case.member_speeds.slowdown? {
+        Slowdown::All(output) => shared_bottleneck_advice(
             case,
             &format!("all members slowed together, from {} to {}", rate(output.before), rate(output.now)),
             Some(output),
         ),
         // The rows for one slow member come first, and decline only after a replacement.
-        Slowdown::One { .. } => shared_limit_advice(
+        Slowdown::One { .. } => shared_bottleneck_advice(
             case,
             "a new member was as slow as the one that it replaced",
-            case.speeds.throughput_fall,
+            case.member_speeds.consume_rate_drop,
         ),
     };
-    Some(found.with_sentence("If those are fine, add members.").with_alternative(&MORE_MEMBERS))
+    Some(found.with_appended_sentence("If those are fine, add members.").with_alternative_cause(&MORE_MEMBERS))
 }
 
 pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
     name: "costly_records",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Rates,
-    addresses: AddressedRules::Slowness(&[]),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Rates,
+    addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "A member is slow because of one partition. Either its commits show that this partition's records take \
+    manual_section: "A member is slow because of one partition. Either its commits show that this partition's records take \
            twice as long as the others, or the partition's former owner was just as slow. The remedy also applies if \
            the owners of one topic are all behind and slow, and the other members keep up. Figures: `topic`, \
            `partition`, `capacity`.",
 };
 
 /// Blames a topic's records if the slow members are exactly the owners of that topic, which is unlikely to be chance.
-pub(in crate::cause) fn costly_topic(case: &Case<'_>) -> Option<Found> {
-    let late = case
-        .owners_where(|partition| partition.has_backlog() && partition.oldest_record_age() > case.thresholds.time_lag);
-    let others = case.speeds.owners.iter().filter(|owner| late.len() > 1 && !late.contains(&owner.member));
-    let others = others.map(|owner| owner.output).reduce(f64::max)?;
+pub(in crate::cause) fn topic_with_slow_records(case: &Case<'_>) -> Option<Found> {
+    let late = case.owners_of_matching_partitions(|partition| {
+        partition.has_backlog() && partition.oldest_unread_record_age() > case.thresholds.time_lag
+    });
+    let others =
+        case.member_speeds.owner_rates.iter().filter(|owner| late.len() > 1 && !late.contains(&owner.member_index));
+    let others = others.map(|owner| owner.consume_rate).reduce(f64::max)?;
     let mut topics = case.partitions.chunk_by(|a, b| a.topic == b.topic);
     let rows =
         topics.find(|rows| rows.iter().filter_map(|partition| partition.owner).collect::<BTreeSet<_>>() == late)?;
@@ -184,79 +193,85 @@ pub(in crate::cause) fn costly_topic(case: &Case<'_>) -> Option<Found> {
         rate(speed),
         rate(others)
     );
-    let found = Found::because(why, "Give that topic consumers of its own, or find what makes its records slow");
+    let found =
+        Found::from_cause_and_action(why, "Give that topic consumers of its own, or find what makes its records slow");
     (speed < SLOW_MEMBER_SPEED_RATIO * others)
-        .then(|| found.with_names([topic]).with_figure("topic", topic).with_figure("capacity", speed))
+        .then(|| found.with_names_to_shorten([topic]).with_figure("topic", topic).with_figure("capacity", speed))
 }
 
 /// Blames one partition's records if they are the reason why its owner is slow.
-pub(in crate::cause) fn costly_partition(case: &Case<'_>) -> Option<Found> {
-    let Slowdown::One { member, speed, .. } = case.speeds.slowdown? else { return None };
+pub(in crate::cause) fn partition_with_slow_records(case: &Case<'_>) -> Option<Found> {
+    let Slowdown::One { member, speed, .. } = case.member_speeds.slowdown? else { return None };
     let owned =
         || case.partitions.iter().filter(|partition| partition.owner == Some(member) && partition.has_backlog());
-    let measured = case.context.costly_partitions.iter().filter_map(|(topic, partition, speed)| {
+    let measured = case.context.slow_partition_consume_rates.iter().filter_map(|(topic, partition, speed)| {
         Some((owned().find(|candidate| (&candidate.topic, candidate.partition) == (topic, *partition))?, *speed))
     });
     // A partition that was slow under its former owner, too, has taken the slowness with it.
     let was_as_slow =
-        |before: f32| case.speeds.owners.len() > 1 && SLOW_MEMBER_SPEED_RATIO * f64::from(before) <= speed;
+        |before: f32| case.member_speeds.owner_rates.len() > 1 && SLOW_MEMBER_SPEED_RATIO * f64::from(before) <= speed;
     let moved = owned()
         .filter(|partition| partition.rates.slowest_before.is_some_and(was_as_slow))
-        .max_by_key(|partition| partition.oldest_record_age());
+        .max_by_key(|partition| partition.oldest_unread_record_age());
     let (row, speed) = measured.min_by(|a, b| a.1.total_cmp(&b.1)).or(moved.map(|row| (row, speed)))?;
     let why = format!("Records of {} probably cost more than others: they are read at {}", row.name(), rate(speed));
-    let found =
-        Found::because(why, "Find what makes those records slow, or spread their keys").with_names([&row.topic]);
-    let found =
-        found.with_sentence("If they cost as much as ever, replace their consumer.").with_alternative(&SLOW_MEMBER);
+    let found = Found::from_cause_and_action(why, "Find what makes those records slow, or spread their keys")
+        .with_names_to_shorten([&row.topic]);
+    let found = found
+        .with_appended_sentence("If they cost as much as ever, replace their consumer.")
+        .with_alternative_cause(&SLOW_MEMBER);
     Some(found.with_figure("partition", row.partition).with_figure("topic", &row.topic).with_figure("capacity", speed))
 }
 
 pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     name: "slow_member",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Rates,
-    addresses: AddressedRules::Slowness(&[]),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Rates,
+    addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "One member is much slower than its peers, and has not just replaced another member. Look at its host \
+    manual_section: "One member is much slower than its peers, and has not just replaced another member. Look at its host \
            first. Stop it without a replacement only if the others have capacity to spare. Figures: `member`, \
            `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
 };
 
-fn describe_comparison(reference: SlownessEvidence) -> String {
+fn describe_slowness_evidence(reference: SlownessEvidence) -> String {
     match reference {
         SlownessEvidence::Peers(peers) if peers.is_peer_rate_measured => {
-            format!("the others {}", rate(peers.peer_rate))
+            format!("the others {}", rate(peers.median_peer_consume_rate))
         }
-        SlownessEvidence::Peers(peers) => format!("the others at least {}", rate(peers.peer_rate)),
+        SlownessEvidence::Peers(peers) => format!("the others at least {}", rate(peers.median_peer_consume_rate)),
         SlownessEvidence::Past(before) => format!("and has kept up with {} before", rate(before)),
-        SlownessEvidence::Output(output) => format!("and the group's throughput {}", describe_fall(output)),
+        SlownessEvidence::Output(output) => format!("and the group's throughput {}", describe_rate_drop(output)),
     }
 }
 
 /// Reports a slow member when the evidence also fits another cause. A slow database looks the same if there is no
 /// faster member to compare with, and slow records look the same if the member has only one busy partition.
 pub(in crate::cause) fn ambiguous_slow_member(case: &Case<'_>) -> Option<Found> {
-    let Slowdown::One { member, speed, reference } = case.speeds.slowdown? else { return None };
+    let Slowdown::One { member, speed, reference } = case.member_speeds.slowdown? else { return None };
     let alternative = match reference {
         _ if case.changes_during_incident().any(|change| change.replaced == 1) => return None,
-        SlownessEvidence::Peers(_) if case.only_busy_partition(member).is_some() => &COSTLY_RECORDS,
+        SlownessEvidence::Peers(_) if case.sole_active_partition_of_member(member).is_some() => &COSTLY_RECORDS,
         SlownessEvidence::Peers(_) => return None,
-        SlownessEvidence::Past(_) | SlownessEvidence::Output(_) => &SHARED_LIMIT,
+        SlownessEvidence::Past(_) | SlownessEvidence::Output(_) => &SHARED_BOTTLENECK,
     };
     let label = case.member_name(Some(member));
-    let why = format!("{label} reads {}, {}", rate(speed), describe_comparison(reference));
+    let why = format!("{label} reads {}, {}", rate(speed), describe_slowness_evidence(reference));
     let action = format!(
         "Take thread dumps of {}: it, its records or what it calls got slower",
         case.member_name_with_host(member)
     );
-    Some(case.with_quota_hint(
-        Found::because(why, action).with_names([&label]).with_cause_and_alternative(&SLOW_MEMBER, alternative),
-    ))
+    Some(
+        case.with_quota_hint(
+            Found::from_cause_and_action(why, action)
+                .with_names_to_shorten([&label])
+                .with_cause_and_alternative(&SLOW_MEMBER, alternative),
+        ),
+    )
 }
 
 pub(in crate::cause) fn slow_member(case: &Case<'_>) -> Option<Found> {
-    let slowdown = case.speeds.slowdown?;
+    let slowdown = case.member_speeds.slowdown?;
     let Slowdown::One { member, speed, reference: reference @ SlownessEvidence::Peers(peers) } = slowdown else {
         return None;
     };
@@ -272,28 +287,29 @@ pub(in crate::cause) fn slow_member(case: &Case<'_>) -> Option<Found> {
     if case.changes_during_incident().any(is_spent) {
         return None;
     }
-    let why = format!("Probably a slow member: {label} reads {}, {}", rate(speed), describe_comparison(reference));
+    let why =
+        format!("Probably a slow member: {label} reads {}, {}", rate(speed), describe_slowness_evidence(reference));
     let who = format!("{}{}", case.member_name_with_host(member), and_more(peers.other_slow_members));
-    let found = Found::because(why, format!("Check or replace {who}"))
-        .with_sentence("If its replacement is as slow, the cause is in the records.")
-        .with_alternative(&COSTLY_RECORDS);
-    let (id, host) = (case.members.get(member), case.host(member));
+    let found = Found::from_cause_and_action(why, format!("Check or replace {who}"))
+        .with_appended_sentence("If its replacement is as slow, the cause is in the records.")
+        .with_alternative_cause(&COSTLY_RECORDS);
+    let (id, host) = (case.members.get(member), case.member_host(member));
     let found = case
-        .with_restart_warning(found)
-        .with_names([&label])
+        .with_restart_data_loss_warning(found)
+        .with_names_to_shorten([&label])
         .with_known_figures([
             ("member", id.map(|member| &member.id)),
             ("client_id", id.map(|member| &member.client_id)),
             ("host", host.as_ref()),
         ])
         .with_figure("capacity", speed)
-        .with_figure("peer_rate", peers.peer_rate);
+        .with_figure("peer_rate", peers.median_peer_consume_rate);
     let rows = case.basis.as_ref().map(|basis| basis.slow_member_options(&peers)).unwrap_or_default();
     let without = rows.iter().find(|option| matches!(option.change, plan::PlannedChange::Without(_)));
     let found = Found { advised_option: rows.first().map(|replace| replace.change.clone()), ..found };
     Some(match without.map(|option| option.drain.drain).unwrap_or_default() {
-        drain @ Drain::In(time) if !matches!(case.forecast.drain, Drain::In(now) if now <= time) => found
-            .with_sentence(&format!("Without it, the lag drains in {drain}."))
+        drain @ Drain::In(time) if !matches!(case.forecast.drain_time, Drain::In(now) if now <= time) => found
+            .with_appended_sentence(&format!("Without it, the lag drains in {drain}."))
             .with_figure("drain_without_ms", time),
         _ => found,
     })

@@ -2,9 +2,11 @@
 
 use std::time::Duration;
 
-use super::offsets::{STUCK_RECORD, retained_records, unread_in_topic};
-use super::slowness::{COSTLY_RECORDS, SHARED_LIMIT};
-use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, RequiredData, Setting, Subject};
+use super::offsets::{STUCK_RECORD, retained_record_count, unread_records_in_topic};
+use super::slowness::{COSTLY_RECORDS, SHARED_BOTTLENECK};
+use crate::cause::{
+    AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind,
+};
 use crate::model::GroupKind;
 use crate::model::figures::{and_more, capital, count, duration};
 use crate::rank::Severity;
@@ -17,62 +19,68 @@ use crate::view::PartitionView;
 /// themselves.
 const DEFAULT_METADATA_MAX_AGE: Duration = Duration::from_secs(300);
 /// How many partitions must stand still before lagtop suspects a fetch quota. Bad records rarely stop so many at once.
-const MIN_THROTTLED_PARTITIONS: usize = 3;
+const MIN_STALLED_TO_SUSPECT_QUOTA: usize = 3;
 /// lagtop suspects a fetch quota only if at least one in this many partitions stands still.
-const MAX_PARTITIONS_PER_THROTTLED: usize = 3;
+const QUOTA_SUSPECTED_IF_ONE_STALLED_IN: usize = 3;
 
 pub(crate) const FETCH_QUOTA: Remedy = Remedy {
     name: "fetch_quota",
     source: "Kafka documentation, Quotas",
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(&[&rules::STUCK, &rules::REPEATS]),
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::STUCK, &rules::REPEATS]),
     #[cfg(test)]
-    docs: "At least three partitions, and a third of all, stand still although their owners are alive and other \
+    manual_section: "At least three partitions, and a third of all, stand still although their owners are alive and other \
            partitions advance. No single member explains the pattern. A broker that throttles a client serves only \
            some fetches. The client's metric `fetch-throttle-time-max` shows whether the cause is throttling or stuck \
            records. No reset is offered. Figures: `partitions`, `topic`, `partition`, `offset`.",
 };
 
 pub(in crate::cause) fn fetch_quota(case: &Case<'_>) -> Option<Found> {
-    let (_, first) = case.finding(&rules::STUCK).or_else(|| case.finding(&rules::REPEATS))?;
+    let (_, first) = case
+        .finding_and_worst_partition(&rules::STUCK)
+        .or_else(|| case.finding_and_worst_partition(&rules::REPEATS))?;
     let stands_still = |partition: &PartitionView| {
         partition.signs.stalled_for >= MIN_OVERTAKING_LEAD
             && partition.owner.is_some()
             && !partition.has_finding(&rules::SILENT)
     };
-    let going_on = case
-        .owners_where(|partition| !stands_still(partition) && partition.output_rate().is_some_and(|rate| rate > 0.0));
+    let going_on = case.owners_of_matching_partitions(|partition| {
+        !stands_still(partition) && partition.consume_rate().is_some_and(|rate| rate > 0.0)
+    });
     // One record can stop a whole member, but not several.
-    let held_back = case.owners_where(stands_still);
+    let held_back = case.owners_of_matching_partitions(stands_still);
     let is_one_member = held_back.len() < 2 && held_back.is_disjoint(&going_on);
     let waiting = case.partitions.iter().filter(|row| stands_still(row)).count();
     let (all, offset) = (case.partitions.len(), first.commit?);
-    let is_many = waiting >= MIN_THROTTLED_PARTITIONS && MAX_PARTITIONS_PER_THROTTLED * waiting >= all;
+    let is_many = waiting >= MIN_STALLED_TO_SUSPECT_QUOTA && QUOTA_SUSPECTED_IF_ONE_STALLED_IN * waiting >= all;
     if !is_many || going_on.is_empty() || is_one_member {
         return None;
     }
     let why = format!("{waiting} of {all} partitions wait while the others go on");
     let otherwise =
         format!("If the consumers are not throttled, search their logs for offset {offset} of {}.", first.name());
-    let found = Found::because(why, format!("Check whether {} throttles the consumers", case.describe_quota()))
-        .with_sentence(&otherwise)
-        .with_alternative(&STUCK_RECORD)
-        .with_names([&first.topic])
-        .with_figure("partitions", waiting);
+    let found = Found::from_cause_and_action(
+        why,
+        format!("Check whether {} throttles the consumers", case.describe_fetch_quota()),
+    )
+    .with_appended_sentence(&otherwise)
+    .with_alternative_cause(&STUCK_RECORD)
+    .with_names_to_shorten([&first.topic])
+    .with_figure("partitions", waiting);
     let found = found
         .with_figure("topic", &first.topic)
         .with_figure("partition", first.partition)
         .with_figure("offset", offset);
-    Some(found.with_check_command(case.quota_command()))
+    Some(found.with_check_command(case.list_quotas_command()))
 }
 
 pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     name: "silent_members",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(&[&rules::SILENT]),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::SILENT]),
     #[cfg(test)]
-    docs: "Members are in the group, and commit nothing although records wait. A single silent member either hangs or \
+    manual_section: "Members are in the group, and commit nothing although records wait. A single silent member either hangs or \
            is stuck at a record. Several silent members probably wait for the same dependency. If they keep \
            rejoining, they probably fail at a record. A restart is advised once, and not in the first minute of a new \
            owner. Figures: `cause`, `members`, `member`, `host`. Settings: `time-lag`, if it may be a sink.",
@@ -80,11 +88,11 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
 
 /// Reports members that commit nothing during a rebalance storm. lagtop usually waits for commits after a rebalance,
 /// but offsets that stand still through so many rebalances are evidence enough.
-pub(in crate::cause) fn silent_despite_rebalances(case: &Case<'_>) -> Option<Found> {
-    let (_, worst) = case.storm_count().and(case.finding(&rules::SILENT))?;
+pub(in crate::cause) fn no_commits_during_rebalance_storm(case: &Case<'_>) -> Option<Found> {
+    let (_, worst) = case.rebalance_count_in_storm().and(case.finding_and_worst_partition(&rules::SILENT))?;
     let (silent, where_to_check) = (
-        case.owners_where(|partition| partition.has_finding(&rules::SILENT)).len(),
-        case.status_location_or("their logs"),
+        case.owners_of_matching_partitions(|partition| partition.has_finding(&rules::SILENT)).len(),
+        case.where_to_check_status_or("their logs"),
     );
     let why = match silent {
         2.. => format!("{silent} members keep rejoining, and commit nothing"),
@@ -97,8 +105,9 @@ pub(in crate::cause) fn silent_despite_rebalances(case: &Case<'_>) -> Option<Fou
         worst.commit?,
         worst.name()
     );
-    let found =
-        Found::because(why, action).with_names([&worst.topic]).with_cause_and_alternative(&STUCK_RECORD, &SHARED_LIMIT);
+    let found = Found::from_cause_and_action(why, action)
+        .with_names_to_shorten([&worst.topic])
+        .with_cause_and_alternative(&STUCK_RECORD, &SHARED_BOTTLENECK);
     Some(found.with_figure("members", silent))
 }
 
@@ -106,45 +115,52 @@ pub(in crate::cause) fn silent_members(case: &Case<'_>) -> Option<Found> {
     if case.judgement.severity > Severity::Warn {
         return None;
     }
-    let (_, worst) = case.finding(&rules::SILENT)?;
-    let (member, silent) =
-        (worst.owner?, case.owners_where(|partition| partition.has_finding(&rules::SILENT)).len().max(1));
+    let (_, worst) = case.finding_and_worst_partition(&rules::SILENT)?;
+    let (member, silent) = (
+        worst.owner?,
+        case.owners_of_matching_partitions(|partition| partition.has_finding(&rules::SILENT)).len().max(1),
+    );
     let (label, who) =
         (case.member_name(Some(member)), format!("{}{}", case.member_name_with_host(member), and_more(silent - 1)));
     let mut found = if silent > 1 {
-        let all = if silent == case.owners_where(|_| true).len() { "all " } else { "" };
+        let all = if silent == case.owners_of_matching_partitions(|_| true).len() { "all " } else { "" };
         let text = format!("Check what {all}{silent} members wait for: a database, an API, or the brokers.");
-        let where_to_check = case.status_location_or(&format!("the logs of {who}"));
+        let where_to_check = case.where_to_check_status_or(&format!("the logs of {who}"));
         Found::new(text)
-            .with_sentence(&format!("Look at {where_to_check}."))
-            .with_names([&label])
-            .with_alternative(&SHARED_LIMIT)
+            .with_appended_sentence(&format!("Look at {where_to_check}."))
+            .with_names_to_shorten([&label])
+            .with_alternative_cause(&SHARED_BOTTLENECK)
     } else if case.changes_during_incident().any(|change| change.replaced == 1) {
         let why = format!("{label} has stopped, although a member was replaced");
         let action = format!(
             "Check {}: a record is stuck, a batch takes very long, or it hangs too",
-            case.status_location_or("its log")
+            case.where_to_check_status_or("its log")
         );
-        Found::because(why, action).with_names([&label]).with_cause_and_alternative(&STUCK_RECORD, &COSTLY_RECORDS)
+        Found::from_cause_and_action(why, action)
+            .with_names_to_shorten([&label])
+            .with_cause_and_alternative(&STUCK_RECORD, &COSTLY_RECORDS)
     } else {
-        let where_to_check = case.status_location_or(&format!("the log or a thread dump of {who}"));
+        let where_to_check = case.where_to_check_status_or(&format!("the log or a thread dump of {who}"));
         let found = if case.has_inferred_shared_cause() {
             Found::new(format!("Check {where_to_check}."))
-        } else if let Some(offset) = case.only_busy_partition(member).and(worst.commit) {
+        } else if let Some(offset) = case.sole_active_partition_of_member(member).and(worst.commit) {
             Found::new(format!("Check {where_to_check}: it may wait at offset {offset}."))
-                .with_sentence("Restart it only if no record is to blame.")
+                .with_appended_sentence("Restart it only if no record is to blame.")
         } else {
             Found::new(format!("Check {where_to_check}, then restart it."))
-                .with_sentence("If the next owner stops there too, a record is stuck.")
+                .with_appended_sentence("If the next owner stops there too, a record is stuck.")
         };
-        case.with_restart_warning(found).with_names([&label]).with_alternative(&STUCK_RECORD)
+        case.with_restart_data_loss_warning(found).with_names_to_shorten([&label]).with_alternative_cause(&STUCK_RECORD)
     };
-    found.why.get_or_insert_with(|| format!("{label}{} stopped committing, but did not leave", and_more(silent - 1)));
-    let found = static_member_hint(case, member).iter().fold(found, |found, hint| found.with_sentence(hint));
+    found
+        .cause_summary
+        .get_or_insert_with(|| format!("{label}{} stopped committing, but did not leave", and_more(silent - 1)));
+    let found = static_member_hint(case, member).iter().fold(found, |found, hint| found.with_appended_sentence(hint));
     let id = case.members.get(member).map(|who| &who.id);
-    let found =
-        found.with_figure("members", silent).with_known_figures([("member", id), ("host", case.host(member).as_ref())]);
-    let is_whole_group = silent == case.owners_where(|_| true).len();
+    let found = found
+        .with_figure("members", silent)
+        .with_known_figures([("member", id), ("host", case.member_host(member).as_ref())]);
+    let is_whole_group = silent == case.owners_of_matching_partitions(|_| true).len();
     let found = if is_whole_group { case.with_intended_pause_hint(found, "sink") } else { found };
     Some(case.with_quota_hint(found))
 }
@@ -162,11 +178,11 @@ const NO_READER_RULES: &[&rules::Rule] = &[&rules::NO_MEMBERS, &rules::NO_OWNER,
 
 pub(crate) const NO_CONSUMERS: Remedy = Remedy {
     name: "no_consumers",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Only(NO_READER_RULES),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(NO_READER_RULES),
     #[cfg(test)]
-    docs: "Records have waited too long in partitions without an owner: the group has no members, no member \
+    manual_section: "Records have waited too long in partitions without an owner: the group has no members, no member \
            subscribes to their topic any more, or the assignor left them out. If the partitions have no commit, the \
            advice warns that their first owner may skip records. If the members have not discovered the partitions \
            after 5 min, the advice is to make them rejoin; kafka-go members get that advice at once. A quick restart \
@@ -175,37 +191,42 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
 };
 
 pub(in crate::cause) fn no_consumers(case: &Case<'_>) -> Option<Found> {
-    let (finding, partition) = NO_READER_RULES
-        .iter()
-        .find_map(|rule| case.finding(rule).filter(|(finding, _)| finding.severity <= Severity::Warn))?;
-    let (rule, topic) = (finding.reason.declaration(), &partition.topic);
+    let (finding, partition) = NO_READER_RULES.iter().find_map(|rule| {
+        case.finding_and_worst_partition(rule).filter(|(finding, _)| finding.severity <= Severity::Warn)
+    })?;
+    let (rule, topic) = (finding.reason.rule_definition(), &partition.topic);
     let found = if *rule == rules::NO_OWNER
-        && let Some(found) = unassigned_without_commit(case)
+        && let Some(found) = advise_on_unassigned_new_partitions(case)
     {
         found
     } else if *rule == rules::NO_OWNER {
         Found::new(format!(
             "{}, so that {}{} is assigned.",
-            capital(how_to_rebalance(case, "restart a member")),
+            capital(describe_how_to_force_rebalance(case, "restart a member")),
             partition.name(),
             and_more(finding.count - 1)
         ))
-        .with_sentence(&format!("If it is not, check the assignor and who may read {topic}."))
+        .with_appended_sentence(&format!("If it is not, check the assignor and who may read {topic}."))
     } else if *rule == rules::NOT_SUBSCRIBED {
         unsubscribed_topic_advice(case, partition)
     } else if case.framework.failure_looks_like_shutdown {
         Found::new(format!(
             "Check {}: a failed task leaves the group like a stopped one.",
-            case.status_location_or("its log")
+            case.where_to_check_status_or("its log")
         ))
-    } else if let Some(blocked) = silence_before_leaving(case) {
+    } else if let Some(blocked) = time_without_commit_before_leaving(case) {
         let why = format!("Its members committed nothing for {} before they left", duration(blocked));
-        Found::because(why, "Check what they wait for, such as a database: they may still run, blocked and evicted")
+        Found::from_cause_and_action(
+            why,
+            "Check what they wait for, such as a database: they may still run, blocked and evicted",
+        )
     } else {
         Found::new("Check whether its consumers should be running.")
     };
-    let found = found.with_names([topic]).with_figure("partitions", finding.count).with_figure("topic", topic);
-    let found = found.with_subject(Subject::Rebalances).with_triggering_event(case.loss_of_members());
+    let found =
+        found.with_names_to_shorten([topic]).with_figure("partitions", finding.count).with_figure("topic", topic);
+    let found =
+        found.with_supporting_fact_kind(SupportingFactKind::Rebalances).with_triggering_event(case.member_loss_event());
     Some(if *rule == rules::NO_MEMBERS { case.with_intended_pause_hint(found, "job") } else { found })
 }
 
@@ -214,55 +235,60 @@ pub(in crate::cause) fn no_consumers(case: &Case<'_>) -> Option<Found> {
 fn unsubscribed_topic_advice(case: &Case<'_>, partition: &PartitionView) -> Found {
     let topic = &partition.topic;
     let found = if let Some(listener) = departed_last_subscriber(topic, partition.partition, &case.rebalances) {
-        let who = case.name_of(&listener.who);
+        let who = case.short_member_name(&listener.who);
         let why = format!("{who}, the last reader of {topic}, left while the other members stayed");
-        Found::because(why, format!("Check the log of {who} for a poll timeout, an error or a shutdown"))
-            .with_names([&who])
+        Found::from_cause_and_action(why, format!("Check the log of {who} for a poll timeout, an error or a shutdown"))
+            .with_names_to_shorten([&who])
     } else {
         Found::new(format!(
             "Check whether the group should still read {topic}: a deployment dropped it, or its listener failed."
         ))
     };
-    found.with_sentence(&format!(
+    found.with_appended_sentence(&format!(
         "If the topic was dropped on purpose, set abandoned-after for this group, or remove the group's offsets in it \
          with kafka-consumer-groups.sh --delete-offsets. That gives up {} unread records.",
-        count(unread_in_topic(case, topic))
+        count(unread_records_in_topic(case, topic))
     ))
 }
 
 /// A phrase that tells the user how to force a rebalance. It is the given phrase `restart`, unless all members are
 /// static: a static member that returns within its session gets its old assignment without a rebalance.
-fn how_to_rebalance(case: &Case<'_>, restart: &'static str) -> &'static str {
+fn describe_how_to_force_rebalance(case: &Case<'_>, restart: &'static str) -> &'static str {
     let are_static = case.kind == GroupKind::Classic && case.members.iter().all(|member| member.instance_id.is_some());
     if are_static { "add a member, or stop a static one until its session ends" } else { restart }
 }
 
 /// Creates the advice for partitions that have neither an owner nor a commit, and so are probably new. Their first
 /// owner starts where `auto.offset.reset` says, which by default skips their records.
-fn unassigned_without_commit(case: &Case<'_>) -> Option<Found> {
+fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Found> {
     let is_new = |partition: &&PartitionView| partition.has_finding(&rules::NO_OWNER) && partition.commit.is_none();
     let new: Vec<&PartitionView> = case.partitions.iter().filter(is_new).collect();
-    let (first, reset) = (new.first()?, case.client.dialect().offset_reset);
-    let records: u128 = new.iter().filter_map(|partition| retained_records(partition)).sum();
+    let (first, reset) = (new.first()?, case.consumer_client_library.dialect().offset_reset);
+    let records: u128 = new.iter().filter_map(|partition| retained_record_count(partition)).sum();
     let why = format!("{}{} has no owner and no commit: it is probably new", first.name(), and_more(new.len() - 1));
-    if let Some(watch) = case.client.dialect().watch_partitions {
+    if let Some(watch) = case.consumer_client_library.dialect().watch_partitions {
         let action = format!("Set {watch} to true, and restart the members: they see no new partitions without it");
-        let found =
-            Found::because(why, action).with_sentence("By default, they then read those from the oldest record.");
-        return Some(found.with_figure("held", records).with_setting(Setting::exactly(watch, &true)));
+        let found = Found::from_cause_and_action(why, action)
+            .with_appended_sentence("By default, they then read those from the oldest record.");
+        return Some(found.with_figure("held", records).with_setting(Setting::with_exact_value(watch, &true)));
     }
-    let needs_rejoin = new.iter().any(|partition| partition.oldest_record_age() > DEFAULT_METADATA_MAX_AGE);
-    let may_skip = !case.client.starts_at_oldest();
+    let needs_rejoin = new.iter().any(|partition| partition.oldest_unread_record_age() > DEFAULT_METADATA_MAX_AGE);
+    let may_skip = !case.consumer_client_library.starts_at_oldest();
     let precaution = format!("{reset} to the oldest record, or {} records may be skipped", count(records));
     let action = match (needs_rejoin, may_skip) {
-        (true, true) => format!("Set {precaution}; then {}", how_to_rebalance(case, "restart the members")),
+        (true, true) => {
+            format!("Set {precaution}; then {}", describe_how_to_force_rebalance(case, "restart the members"))
+        }
         (true, false) => {
-            format!("{}: they find it only when they rejoin", capital(how_to_rebalance(case, "restart a member")))
+            format!(
+                "{}: they find it only when they rejoin",
+                capital(describe_how_to_force_rebalance(case, "restart a member"))
+            )
         }
         (false, true) => format!("Before any restart, set {precaution}"),
         (false, false) => "Wait: members find new partitions within 5 min".to_owned(),
     };
-    let found = Found::because(why, action).with_sentence(
+    let found = Found::from_cause_and_action(why, action).with_appended_sentence(
 "Most clients look for new partitions every 5 min, and start at their end (auto.offset.reset=latest). If one has \
          skipped the records, stop the group and reset those partitions with --to-earliest.");
     Some(found.with_figure("held", records).with_setting(Setting::without_value(reset)))
@@ -270,13 +296,13 @@ fn unassigned_without_commit(case: &Case<'_>) -> Option<Found> {
 
 /// How long records had waited without any commit when the last members left, if that exceeds twice `--time-lag`. A
 /// clean shutdown commits last, so a long silence means that the members were blocked.
-fn silence_before_leaving(case: &Case<'_>) -> Option<Duration> {
+fn time_without_commit_before_leaving(case: &Case<'_>) -> Option<Duration> {
     let left = case.rebalances.list.first().filter(|rebalance| rebalance.emptied)?;
     let silent = case
         .partitions
         .iter()
         .filter(|partition| partition.has_backlog())
-        .map(|partition| partition.signs.silent.min(partition.oldest_record_age()))
+        .map(|partition| partition.signs.silent.min(partition.oldest_unread_record_age()))
         .min()?;
     silent.checked_sub(case.now.since(left.began)).filter(|before| *before > 2 * case.thresholds.time_lag)
 }

@@ -6,7 +6,7 @@ use super::offsets::STUCK_RECORD;
 use super::stopped::SILENT_MEMBERS;
 use crate::cause::case::absences::host_of_short_lived_members;
 use crate::cause::case::speeds::{RateChange, is_overloaded};
-use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, RequiredData};
+use crate::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
 use crate::model::GroupKind;
 use crate::model::figures::{count, duration, plural, rate};
 use crate::rank::{Severity, Verdict};
@@ -29,11 +29,11 @@ pub(crate) fn generic_first_step(verdict: Verdict) -> Option<&'static str> {
 
 pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     name: "where_to_look",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Any,
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The severity is warn or critical, and nothing points to one cause. The advice says what lagtop saw, and \
+    manual_section: "The severity is warn or critical, and nothing points to one cause. The advice says what lagtop saw, and \
            where to look next. For example, it names a host whose members leave again within seconds, or the record \
            locks of a share group. Figures: `cause`, `member`.",
 };
@@ -44,18 +44,19 @@ pub(in crate::cause) fn where_to_look(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     let action = generic_first_step(judgement.verdict)?;
-    let action = more_specific_action(case).unwrap_or_else(|| action.to_owned());
+    let action = specific_first_step(case).unwrap_or_else(|| action.to_owned());
     let rates = case.rates.consumed.zip(case.rates.written);
     let seen =
         rates.map(|(read, input)| format!(" It reads {}; {} arrive.", rate(read.per_second), rate(input.per_second)));
-    let found = Found { text: format!("Cause unknown.{} {action}.", seen.unwrap_or_default()), ..Found::new(action) };
+    let found =
+        Found { full_text: format!("Cause unknown.{} {action}.", seen.unwrap_or_default()), ..Found::new(action) };
     let found = if judgement.verdict == Verdict::Rewound { found } else { case.with_quota_hint(found) };
-    let status = case.framework.status_location(&case.id);
-    Some(status.into_iter().fold(found, |found, status| found.with_sentence(&format!("Begin with {status}."))))
+    let status = case.framework.where_to_check_status(&case.id);
+    Some(status.into_iter().fold(found, |found, status| found.with_appended_sentence(&format!("Begin with {status}."))))
 }
 
 /// A more specific first step than the generic one, if the group's kind or its rebalances suggest one.
-fn more_specific_action(case: &Case<'_>) -> Option<String> {
+fn specific_first_step(case: &Case<'_>) -> Option<String> {
     if case.kind == GroupKind::Share && (case.has_stopped() || case.judgement.verdict == Verdict::Lagging) {
         // Records whose lock has expired are delivered again, so the members work and the group gets nowhere.
         return Some(
@@ -74,7 +75,7 @@ fn more_specific_action(case: &Case<'_>) -> Option<String> {
         return None;
     }
     if let Some((host, members)) = host_of_short_lived_members(case, case.now) {
-        let host = view::host(host)?;
+        let host = view::host_without_leading_slash(host)?;
         return Some(format!(
             "Look for a health check or a crash loop on {host}: {members} members from there stayed for seconds"
         ));
@@ -97,15 +98,21 @@ fn more_specific_action(case: &Case<'_>) -> Option<String> {
 
 /// Reports the only lagging member if it commits nothing. Such a member has no measured speed, and would be mistaken
 /// for a slow member although it may hang.
-pub(in crate::cause) fn lone_silent_member(case: &Case<'_>) -> Option<Found> {
-    let member = case.speeds.only_owner_behind().filter(|owner| case.members[owner.member].capacity.is_none())?.member;
+pub(in crate::cause) fn sole_lagging_member_not_committing(case: &Case<'_>) -> Option<Found> {
+    let member = case
+        .member_speeds
+        .sole_lagging_owner()
+        .filter(|owner| case.members[owner.member_index].capacity.is_none())?
+        .member_index;
     let owned = || {
-        case.partitions.iter().filter(|partition| partition.owner == Some(member) && partition.input_rate() > Some(0.0))
+        case.partitions
+            .iter()
+            .filter(|partition| partition.owner == Some(member) && partition.produce_rate() > Some(0.0))
     };
     let lasting = owned().map(|partition| partition.signs.silent).min()?;
     let is_silent = owned()
-        .all(|partition| lasting >= partition.oldest_record_age().mul_f64(STOPPED_MEMBER_SILENCE_SHARE))
-        || owned().all(|partition| partition.output_rate() == Some(0.0));
+        .all(|partition| lasting >= partition.oldest_unread_record_age().mul_f64(STOPPED_MEMBER_SILENCE_SHARE))
+        || owned().all(|partition| partition.consume_rate() == Some(0.0));
     if !is_silent
         || owned().any(|partition| !partition.has_backlog())
         || !case.is_watched_long_enough
@@ -116,8 +123,9 @@ pub(in crate::cause) fn lone_silent_member(case: &Case<'_>) -> Option<Found> {
     let label = case.member_name(Some(member));
     let why = format!("{label} has committed nothing for {}", duration(lasting));
     let action = format!("Take a thread dump of {label}: it hangs, waits at a record, or is in a long batch");
-    let found =
-        Found::because(why, action).with_cause_and_alternative(&SILENT_MEMBERS, &STUCK_RECORD).with_names([&label]);
+    let found = Found::from_cause_and_action(why, action)
+        .with_cause_and_alternative(&SILENT_MEMBERS, &STUCK_RECORD)
+        .with_names_to_shorten([&label]);
     let found = case.with_quota_hint(found);
     Some(found.with_known_figures([("member", case.members.get(member).map(|who| &who.id))]))
 }
@@ -128,38 +136,41 @@ pub(in crate::cause) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
     if !is_overloaded(case) || case.judgement.severity > Severity::Warn {
         return None;
     }
-    let why = if let Some(RateChange { before, now }) = case.speeds.lost_speed() {
+    let why = if let Some(RateChange { before, now }) = case.member_speeds.rate_drop_of_lagging_members() {
         format!("Members that are behind read {}, and have kept up with {}", rate(now), rate(before))
     } else if case.is_unevenly_assigned() {
         // Other members have room, whether or not the new version is slower.
         return None;
     } else {
-        let deployment = case
-            .changes
-            .last()
-            .filter(|change| change.replaces_all() && change.precedes_open_incident && !case.lag_grew_before(change))?;
-        let load = if case.input_increase().is_some() { "Its input rose" } else { "More arrives than it reads" };
+        let deployment = case.changes.last().filter(|change| {
+            change.replaces_all_members() && change.precedes_open_incident && !case.lag_grew_before(change)
+        })?;
+        let load =
+            if case.produce_rate_rise_event().is_some() { "Its input rose" } else { "More arrives than it reads" };
         let also = if deployment.is_deployment() { "it was also deployed" } else { "all members also left and joined" };
         format!("{load}, but {also} {} ago", duration(case.now.since(deployment.ended)))
     };
-    let found = Found::because(why, "Check whether a record takes longer than before");
-    Some(found.with_sentence("If not, it needs more members or another assignment."))
+    let found = Found::from_cause_and_action(why, "Check whether a record takes longer than before");
+    Some(found.with_appended_sentence("If not, it needs more members or another assignment."))
 }
 
 /// Asks the user for the group's `auto.offset.reset` if only some members are behind. The right advice then depends on
 /// whether the group will read the existing records of partitions without a commit.
-pub(in crate::cause) fn unknown_start_offset(case: &Case<'_>) -> Option<Found> {
-    let is_uneven = case.speeds.owners.iter().any(|owner| !owner.is_behind);
-    if is_uneven && case.judgement.severity <= Severity::Warn { ask_for_offset_reset(case) } else { None }
+pub(in crate::cause) fn advise_on_unknown_reset_policy(case: &Case<'_>) -> Option<Found> {
+    let is_uneven = case.member_speeds.owner_rates.iter().any(|owner| !owner.is_behind);
+    if is_uneven && case.judgement.severity <= Severity::Warn { ask_for_auto_offset_reset_value(case) } else { None }
 }
 
-pub(super) fn ask_for_offset_reset(case: &Case<'_>) -> Option<Found> {
-    let (partitions, records) = case.possible_backlog()?;
+pub(super) fn ask_for_auto_offset_reset_value(case: &Case<'_>) -> Option<Found> {
+    let (partitions, records) = case.backlog_if_reset_is_earliest()?;
     let why = format!(
         "It may or may not read {} records in {} without a commit",
         count(records),
         plural(partitions, "partition")
     );
-    let setting = case.client.dialect().offset_reset;
-    Some(Found::because(why, format!("Look up its {setting}, and pass that as --assume-reset to get a forecast")))
+    let setting = case.consumer_client_library.dialect().offset_reset;
+    Some(Found::from_cause_and_action(
+        why,
+        format!("Look up its {setting}, and pass that as --assume-reset to get a forecast"),
+    ))
 }

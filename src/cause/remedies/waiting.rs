@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use super::capacity::MORE_MEMBERS;
-use super::unexplained::ask_for_offset_reset;
+use super::unexplained::ask_for_auto_offset_reset_value;
 use crate::cause::case::frameworks::ExpectedDelay;
 use crate::cause::case::speeds::OwnerRates;
 use crate::cause::lag_rise::RiseCause;
-use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, RequiredData};
+use crate::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
 use crate::evidence::Drain;
 use crate::model::GroupKind;
 use crate::model::figures::{capital, duration, plural, rate};
@@ -20,11 +20,11 @@ use crate::verdict::{Reason, rules};
 
 pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
     name: "waits_on_purpose",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Slowness(&[]),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "The age of the unread records is steady in a whole topic, or the group's [framework](#frameworks) waits by \
+    manual_section: "The age of the unread records is steady in a whole topic, or the group's [framework](#frameworks) waits by \
            design. A steady age does not count if the group was fine until its lag rose, or if it reads less than it \
            receives. The advice has the configuration that accepts this age. A group that reads exactly as much as it \
            receives looks the same. If you add members and the age stays the same, the delay is probably intended. \
@@ -42,12 +42,14 @@ pub(in crate::cause) fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
     });
     let is_growing = case.judgement.severity == Severity::Critical;
     let scaled = case.last_scale_out().filter(|change| change.after.is_some());
-    let level = if is_growing || scaled.is_some_and(Change::has_helped) { None } else { level };
+    let level = if is_growing || scaled.is_some_and(Change::has_raised_consume_rate) { None } else { level };
     let (why, is_proven) = match (case.framework.expected_delay, scaled.map(|change| change.members)) {
-        _ if !WAITS_ON_PURPOSE.addresses.contains(case.deciding_rule()?) => return None,
+        _ if !WAITS_ON_PURPOSE.addressed_rules.contains(case.rule_behind_verdict()?) => return None,
         (Some(ExpectedDelay::ByDesign(why)), _) => (why.to_owned(), true),
-        (Some(ExpectedDelay::CommitsTrail), _) if !is_growing => return Some(trailing_commits_advice(case, level)),
-        _ if level.is_none() || case.forecast.drain == Drain::Never => return None,
+        (Some(ExpectedDelay::CommitsTrail), _) if !is_growing => {
+            return Some(advice_for_commits_without_members(case, level));
+        }
+        _ if level.is_none() || case.forecast.drain_time == Drain::Never => return None,
         (_, Some((from, to))) => {
             (format!("Going from {from} to {to} members did not cut the delay: it is probably intended"), true)
         }
@@ -59,55 +61,57 @@ pub(in crate::cause) fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
         None if is_growing => "Check the consumer's log: the age grows beyond any fixed delay",
         None => "Nothing: this delay is expected",
     };
-    let found = Found::because(why, action).with_known_figures([("level_ms", level)]);
+    let found = Found::from_cause_and_action(why, action).with_known_figures([("level_ms", level)]);
     let found = level.into_iter().fold(found, |found, level| case.with_time_lag_threshold(found, level + AGE_MARGIN));
     Some(if is_proven {
         found
     } else {
-        found.with_sentence("If they are busy, add a member.").with_alternative(&MORE_MEMBERS)
+        found.with_appended_sentence("If they are busy, add a member.").with_alternative_cause(&MORE_MEMBERS)
     })
 }
 
 /// Creates the advice for a group that commits without members, as MirrorMaker and Flink do. Offsets do not show which
 /// tool it is, and a Flink job may really be late, so the advice does not call the delay expected.
-fn trailing_commits_advice(case: &Case<'_>, level: Option<Duration>) -> Found {
+fn advice_for_commits_without_members(case: &Case<'_>, level: Option<Duration>) -> Found {
     let why = "It commits without members, as MirrorMaker, Flink and Spark do, so its commits may trail its work";
-    let found =
-        Found::because(why.to_owned(), "Check the lag in the job's own metrics, or in MirrorMaker's source cluster")
-            .with_sentence(
-                "MirrorMaker's commits trail by its sync interval and offset.lag.max, and Flink's by a checkpoint.",
-            );
+    let found = Found::from_cause_and_action(
+        why.to_owned(),
+        "Check the lag in the job's own metrics, or in MirrorMaker's source cluster",
+    )
+    .with_appended_sentence(
+        "MirrorMaker's commits trail by its sync interval and offset.lag.max, and Flink's by a checkpoint.",
+    );
     let found = found.with_known_figures([("level_ms", level)]);
     level.into_iter().fold(found, |found, level| case.with_time_lag_threshold(found, level + AGE_MARGIN))
 }
 
-pub(crate) const HANDOVER: Remedy = Remedy {
+pub(crate) const PARTITION_HANDOVER: Remedy = Remedy {
     name: "handover",
     source: "KIP-848",
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Slowness(&[&rules::STUCK]),
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Slowness(&[&rules::STUCK]),
     #[cfg(test)]
-    docs: "Members have joined a KIP-848 group, and wait for partitions whose owners still commit. An owner gives up \
+    manual_section: "Members have joined a KIP-848 group, and wait for partitions whose owners still commit. An owner gives up \
            a partition between two batches, and its successor commits a batch later. Figures: `joined`, `lasting_ms`.",
 };
 
 pub(in crate::cause) fn wait_for_handover(case: &Case<'_>) -> Option<Found> {
     let ongoing = case.rebalances.ongoing.as_ref().filter(|ongoing| ongoing.joined.count > ongoing.gone.count)?;
-    let is_handover = case.kind == GroupKind::Consumer && case.finding(&rules::SILENT).is_none();
-    case.deciding_rule().filter(|reason| is_handover && HANDOVER.addresses.contains(reason))?;
+    let is_handover = case.kind == GroupKind::Consumer && case.finding_and_worst_partition(&rules::SILENT).is_none();
+    case.rule_behind_verdict().filter(|reason| is_handover && PARTITION_HANDOVER.addressed_rules.contains(reason))?;
     let (joined, lasting) = (plural(ongoing.joined.count, "member"), duration(ongoing.lasting));
     let why = format!("{joined} joined {lasting} ago, and partitions move when their owners finish a batch");
-    let found = Found::because(why, "Wait until the new members have committed");
+    let found = Found::from_cause_and_action(why, "Wait until the new members have committed");
     Some(found.with_figure("joined", ongoing.joined.count).with_figure("lasting_ms", ongoing.lasting))
 }
 
-pub(crate) const DRAINING: Remedy = Remedy {
+pub(crate) const BACKLOG_DRAINING: Remedy = Remedy {
     name: "draining",
-    source: CONSUMER_GROUPS,
-    requires: RequiredData::Facts,
-    addresses: AddressedRules::Slowness(&[]),
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "The severity is still warn or critical, but the backlog drains within `--drain-within`, or has begun to \
+    manual_section: "The severity is still warn or critical, but the backlog drains within `--drain-within`, or has begun to \
            drain. While a member is still slow, this remedy applies only if the verdict is CATCHING UP. Figures: \
            `drain_ms`.",
 };
@@ -117,27 +121,28 @@ pub(in crate::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     // The severity rests on the measured lag, which may be a small part of what the group has to read.
-    if let Some(question) = ask_for_offset_reset(case) {
+    if let Some(question) = ask_for_auto_offset_reset_value(case) {
         return Some(question);
     }
     if case.judgement.severity > Severity::Warn {
         return None;
     }
-    let (action, time) = match case.forecast.drain {
+    let (action, time) = match case.forecast.drain_time {
         drain @ Drain::In(time) => (format!("Wait: the backlog drains in {drain}"), Some(time)),
         _ => ("Wait for the next commits before you change anything".to_owned(), None),
     };
     let found = explain_backlog_origin(case, &action).unwrap_or_else(|| Found::new(format!("{action}.")));
-    Some(found.with_known_figures([("drain_ms", time)]).with_option(plan::PlannedChange::Leave))
+    Some(found.with_known_figures([("drain_ms", time)]).with_advised_option(plan::PlannedChange::Leave))
 }
 
 /// Whether the backlog is expected to drain within `--drain-within`, or is shrinking and has no drain time yet.
 pub(in crate::cause) fn is_draining(case: &Case<'_>) -> bool {
     let is_replay = case.lag_rise.as_ref().is_some_and(|rise| rise.cause == RiseCause::Rewind);
-    let mut behind = case.speeds.owners_behind().peekable();
-    let all_gain = behind.peek().is_some() && behind.all(|owner| owner.speed > Some(RATE_RISE_FACTOR * owner.input));
-    let drains = match (case.forecast.drain, case.judgement.lead().map(|lead| lead.reason)) {
-        (Drain::In(time), _) => time <= case.context.drain_within,
+    let mut behind = case.member_speeds.lagging_owners().peekable();
+    let all_gain = behind.peek().is_some()
+        && behind.all(|owner| owner.consume_rate_under_backlog > Some(RATE_RISE_FACTOR * owner.produce_rate));
+    let drains = match (case.forecast.drain_time, case.judgement.lead().map(|lead| lead.reason)) {
+        (Drain::In(time), _) => time <= case.context.target_drain_time,
         // What is seen to grow does not drain, whatever the rates promise.
         (Drain::Never, _)
         | (_, Some(Reason::Distance(Behind { growing: true, .. } | BehindBy { growing: true, .. }))) => false,
@@ -145,9 +150,12 @@ pub(in crate::cause) fn is_draining(case: &Case<'_>) -> bool {
         _ => case.judgement.verdict == Verdict::CatchingUp || is_replay || all_gain,
     };
     // Members that are still slow gain only while the input is low. A forecast does not clear them, only a real turn.
-    let may_be_lull =
-        case.judgement.verdict != Verdict::CatchingUp && case.speeds.owners_behind().any(OwnerRates::has_surely_slowed);
-    drains && !may_be_lull && case.speeds.is_too_slow && case.finding(&rules::STEADILY_BEHIND).is_none()
+    let may_be_lull = case.judgement.verdict != Verdict::CatchingUp
+        && case.member_speeds.lagging_owners().any(OwnerRates::has_slowed_on_single_topic);
+    drains
+        && !may_be_lull
+        && case.member_speeds.is_group_behind
+        && case.finding_and_worst_partition(&rules::STEADILY_BEHIND).is_none()
 }
 
 /// Creates advice that says what caused the backlog, with `action` as the next step. `None` if the cause is unknown.
@@ -156,18 +164,22 @@ fn explain_backlog_origin(case: &Case<'_>, action: &str) -> Option<Found> {
     let (ago, lasted) = (duration(case.now.since(rise.began)), duration(rise.lasted));
     let absence = case.changes.windows(2).rfind(|pair| pair[0].members.1 == 0 && pair[1].ended > rise.began);
     let seen = if rise.cause != RiseCause::Rewind && absence.is_none() {
-        case.latest_explaining_event(|_| true)
+        case.latest_possible_cause_event(|_| true)
     } else {
         None
     };
-    let why = match (rise.cause, rise.before, absence) {
+    let why = match (rise.cause, rise.rates_before, absence) {
         (RiseCause::Rewind, ..) => format!("Its offsets were moved back {ago} ago, so it reads records again"),
         (.., Some([left, back])) => format!("It had no members for {}", duration(back.began.since(left.ended))),
-        _ if seen.is_some() => capital(&seen?.what.to_string()),
+        _ if seen.is_some() => capital(&seen?.kind.to_string()),
         (RiseCause::OutputDown, Some(before), _) => {
-            format!("Throughput fell from {} to {} for {lasted}", rate(before.output), rate(rise.during.output))
+            format!(
+                "Throughput fell from {} to {} for {lasted}",
+                rate(before.consume_rate),
+                rate(rise.rates_during.consume_rate)
+            )
         }
         _ => return None,
     };
-    Some(Found::because(why, action).with_triggering_event(seen))
+    Some(Found::from_cause_and_action(why, action).with_triggering_event(seen))
 }

@@ -14,13 +14,15 @@ use std::fmt;
 
 use crate::model::figures::{and_more, plural};
 use crate::model::{At, Name, OFFSETS_TOPIC, Tense};
-pub(crate) use find::{AffectedPartition, CommitProgress, CommonFactor, HealthyPeers, Location, Symptoms, find};
+pub(crate) use find::{
+    AffectedPartition, BrokerOrHost, CommitProgress, CommonFactor, HealthyPeers, Symptoms, find_shared_causes,
+};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct SharedCause {
     pub fault: Fault,
     /// The number of groups that the fault affects.
-    pub groups: usize,
+    pub affected_group_count: usize,
     /// When the first group was affected, if that is known.
     pub began: Option<At>,
 }
@@ -64,69 +66,77 @@ pub(crate) enum Fault {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct ReplicaFault {
     /// The ids of the brokers that have replicas, but are missing from the cluster.
-    pub down: Vec<i32>,
+    pub down_broker_ids: Vec<i32>,
     /// The ids of the brokers that are up, but whose replicas of `__consumer_offsets` are out of sync.
-    pub out_of_sync: Vec<i32>,
+    pub out_of_sync_broker_ids: Vec<i32>,
     /// Topics with partitions under `min.insync.replicas`, sorted.
-    pub under_min_isr: Vec<Name>,
-    pub leaderless: usize,
+    pub topics_under_min_isr: Vec<Name>,
+    pub leaderless_partition_count: usize,
     /// `__consumer_offsets` is known to still meet its `min.insync.replicas`, so commits succeed despite the missing
     /// replicas.
-    pub commits_are_safe: bool,
+    pub offsets_topic_meets_min_isr: bool,
     /// When the first broker in `down` was lost. `None` unless lagtop saw each of those brokers disappear.
     pub down_since: Option<At>,
     /// The number of groups that have members, but cannot commit because of the missing replicas.
-    pub blocked: usize,
+    pub groups_unable_to_commit: usize,
 }
 
 impl ReplicaFault {
     /// Whether these replica problems deserve a report of their own: a broker is down, a topic is under
     /// `min.insync.replicas`, or groups cannot commit.
     pub(crate) fn is_worth_reporting(&self) -> bool {
-        !self.down.is_empty() || !self.under_min_isr.is_empty() || self.blocked > 0
+        !self.down_broker_ids.is_empty() || !self.topics_under_min_isr.is_empty() || self.groups_unable_to_commit > 0
     }
 
-    fn refuses_commits(&self) -> bool {
-        self.under_min_isr.iter().any(|topic| topic.raw() == OFFSETS_TOPIC)
+    fn is_offsets_topic_under_min_isr(&self) -> bool {
+        self.topics_under_min_isr.iter().any(|topic| topic.raw() == OFFSETS_TOPIC)
     }
 
     /// The topics under `min.insync.replicas`, except `__consumer_offsets`. Their readers get no new records, because
     /// Kafka stops advancing the high watermark, whatever the producers' `acks` are.
-    fn starved_topics(&self) -> impl Iterator<Item = &Name> {
-        self.under_min_isr.iter().filter(|topic| topic.raw() != OFFSETS_TOPIC)
+    fn data_topics_under_min_isr(&self) -> impl Iterator<Item = &Name> {
+        self.topics_under_min_isr.iter().filter(|topic| topic.raw() != OFFSETS_TOPIC)
     }
 
     /// The ids of the brokers to repair, and whether those brokers are down (true) or only out of sync (false).
     fn brokers_to_repair(&self) -> (&[i32], bool) {
-        if self.down.is_empty() { (&self.out_of_sync, false) } else { (&self.down, true) }
+        if self.down_broker_ids.is_empty() {
+            (&self.out_of_sync_broker_ids, false)
+        } else {
+            (&self.down_broker_ids, true)
+        }
     }
 
-    fn action(&self) -> String {
+    fn advised_action(&self) -> String {
         let first = match self.brokers_to_repair() {
             ([], _) => "Check the brokers' logs for failed disks and replicas".to_owned(),
             (ids, true) => format!("Bring back {}", describe_brokers(ids)),
             (ids, false) => format!("Check the disk and the network of {}", describe_brokers(ids)),
         };
-        if self.blocked > 0 { format!("{first}. Restart no consumer: it may fail to rejoin") } else { first }
+        if self.groups_unable_to_commit > 0 {
+            format!("{first}. Restart no consumer: it may fail to rejoin")
+        } else {
+            first
+        }
     }
 
-    fn words(&self, tense: Tense) -> String {
+    fn describe(&self, tense: Tense) -> String {
         let (ids, are_down) = self.brokers_to_repair();
         let state = if are_down { "down" } else { "out of sync" };
         let lost = (!ids.is_empty()).then(|| format!("{} {} {state}", describe_brokers(ids), tense.be(ids.len())));
-        let commits = if self.refuses_commits() {
+        let commits = if self.is_offsets_topic_under_min_isr() {
             let (is, fail) = (tense.be(1), tense.verb("fail", "failed"));
             Some(format!("{OFFSETS_TOPIC} {is} under min.insync.replicas, so commits {fail}"))
         } else {
-            let (groups, lacks) = (plural(self.blocked, "group"), tense.verb("lacks", "lacked"));
-            (self.blocked > 0)
+            let (groups, lacks) = (plural(self.groups_unable_to_commit, "group"), tense.verb("lacks", "lacked"));
+            (self.groups_unable_to_commit > 0)
                 .then(|| format!("{groups} stopped committing: {OFFSETS_TOPIC} probably {lacks} replicas"))
         };
-        let leaders = (self.leaderless > 0).then(|| {
-            let have = tense.verb(if self.leaderless == 1 { "has" } else { "have" }, "had");
-            format!("{} {have} no leader", plural(self.leaderless, "partition"))
+        let leaders = (self.leaderless_partition_count > 0).then(|| {
+            let have = tense.verb(if self.leaderless_partition_count == 1 { "has" } else { "have" }, "had");
+            format!("{} {have} no leader", plural(self.leaderless_partition_count, "partition"))
         });
-        let topics: Vec<&Name> = self.starved_topics().collect();
+        let topics: Vec<&Name> = self.data_topics_under_min_isr().collect();
         let writes = topics.first().map(|first| {
             let (more, are, get) = (and_more(topics.len() - 1), tense.be(topics.len()), tense.verb("get", "got"));
             format!("{first}{more} {are} under min.insync.replicas, so readers {get} no new records")
@@ -143,16 +153,20 @@ fn describe_brokers(ids: &[i32]) -> String {
 
 impl SharedCause {
     /// Creates a cause for a cluster fault that has not affected any group so far.
-    pub(crate) fn of_cluster(fault: Fault) -> Self {
-        Self { fault, groups: 0, began: None }
+    pub(crate) fn without_affected_groups(fault: Fault) -> Self {
+        Self { fault, affected_group_count: 0, began: None }
     }
 
     /// The name of this kind of cause in JSON, in metrics and in the manual.
-    pub(crate) fn name(&self) -> &'static str {
+    pub(crate) fn kind_name(&self) -> &'static str {
         match &self.fault {
-            Fault::Replicas(replicas) if replicas.refuses_commits() || replicas.blocked > 0 => "commits_fail",
-            Fault::Replicas(replicas) if replicas.leaderless > 0 => "no_leader",
-            Fault::Replicas(replicas) if !replicas.under_min_isr.is_empty() => "under_min_isr",
+            Fault::Replicas(replicas)
+                if replicas.is_offsets_topic_under_min_isr() || replicas.groups_unable_to_commit > 0 =>
+            {
+                "commits_fail"
+            }
+            Fault::Replicas(replicas) if replicas.leaderless_partition_count > 0 => "no_leader",
+            Fault::Replicas(replicas) if !replicas.topics_under_min_isr.is_empty() => "under_min_isr",
             Fault::Replicas(_) => "broker_down",
             Fault::Leader { .. } => "leader",
             Fault::Coordinator { .. } => "coordinator",
@@ -165,7 +179,7 @@ impl SharedCause {
     }
 
     /// The broker, host, topic or partition that is at fault. Empty if the cause concerns the whole cluster.
-    pub(crate) fn subject(&self) -> Name {
+    pub(crate) fn culprit_name(&self) -> Name {
         match &self.fault {
             Fault::Replicas(replicas) if !replicas.brokers_to_repair().0.is_empty() => {
                 describe_brokers(replicas.brokers_to_repair().0).into()
@@ -178,10 +192,10 @@ impl SharedCause {
     }
 
     /// Whether this cause and `earlier` are the same fault, seen at two different times.
-    pub(crate) fn continues(&self, earlier: &Self) -> bool {
+    pub(crate) fn is_same_fault_as(&self, earlier: &Self) -> bool {
         matches!((&self.fault, &earlier.fault), (Fault::Replicas(_), Fault::Replicas(_)))
-            || (self.name() == earlier.name()
-                && self.subject() == earlier.subject()
+            || (self.kind_name() == earlier.kind_name()
+                && self.culprit_name() == earlier.culprit_name()
                 && self.stuck_offset() == earlier.stuck_offset())
     }
 
@@ -193,7 +207,7 @@ impl SharedCause {
     /// offsets.
     pub(crate) fn is_inferred(&self) -> bool {
         match &self.fault {
-            Fault::Replicas(fault) => fault.blocked > 0 && !fault.refuses_commits(),
+            Fault::Replicas(fault) => fault.groups_unable_to_commit > 0 && !fault.is_offsets_topic_under_min_isr(),
             Fault::Leader { .. } | Fault::Coordinator { .. } | Fault::Host { .. } | Fault::Standstill { .. } => true,
             Fault::InputJump { .. } | Fault::SameOffset { .. } | Fault::AnotherCluster { .. } => false,
         }
@@ -209,9 +223,9 @@ impl SharedCause {
     }
 
     /// The next step for the user, as a sentence without a full stop.
-    pub(crate) fn action(&self) -> String {
+    pub(crate) fn advised_action(&self) -> String {
         match &self.fault {
-            Fault::Replicas(fault) => fault.action(),
+            Fault::Replicas(fault) => fault.advised_action(),
             Fault::Leader { broker, .. } | Fault::Coordinator { broker } => {
                 format!("Check broker {broker}, and the network to it")
             }
@@ -228,10 +242,10 @@ impl SharedCause {
     }
 
     /// Describes the cause and its evidence, in lower case and without a full stop.
-    pub(crate) fn words(&self, tense: Tense) -> String {
-        let groups = self.groups;
+    pub(crate) fn describe(&self, tense: Tense) -> String {
+        let groups = self.affected_group_count;
         match &self.fault {
-            Fault::Replicas(fault) => fault.words(tense),
+            Fault::Replicas(fault) => fault.describe(tense),
             Fault::Leader { broker, partitions } => format!(
                 "probably broker {broker}: it {} the {partitions} partitions in which {groups} groups fell behind \
                  together",
@@ -262,6 +276,6 @@ impl SharedCause {
 
 impl fmt::Display for SharedCause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.words(Tense::Present))
+        f.write_str(&self.describe(Tense::Present))
     }
 }

@@ -3,33 +3,34 @@
 use std::collections::BTreeSet;
 
 use super::{AffectedPartition, CommitProgress, Symptoms};
-use crate::assessment::Ground;
+use crate::assessment::SeverityReason;
 use crate::cause::lag_rise::RiseCause;
 use crate::evidence::{PartitionLag, Rate, TimeLag};
 use crate::model::{At, Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::MIN_OVERTAKING_LEAD;
 use crate::verdict::rules;
-use crate::view::{GroupView, PartitionView, host};
+use crate::view::{GroupView, PartitionView, host_without_leading_slash};
 
 /// Returns the group's symptoms, or `None` if the group is healthy. `started` is the wall-clock time at which
 /// monitoring began.
-pub(crate) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Symptoms> {
-    if group.assessment().ground == Ground::Starved {
-        return Some(Symptoms { is_starved: true, ..Symptoms::default() });
+pub(crate) fn symptoms_of_group(group: &GroupView, now: At, started: Option<Wall>) -> Option<Symptoms> {
+    if group.severity_assessment().severity_reason == SeverityReason::Starved {
+        return Some(Symptoms { reads_topic_under_min_isr: true, ..Symptoms::default() });
     }
     let may_wait = group.time_lag.at_least() >= Some(MIN_OVERTAKING_LEAD) || group.totals.no_leader > 0;
     if !may_wait || group.is_dormant() || group.judgement.verdict == Verdict::CatchingUp {
         return None;
     }
-    let (affected, others): (Vec<_>, Vec<_>) = group.partitions.iter().partition(|partition| is_affected(partition));
+    let (affected, others): (Vec<_>, Vec<_>) =
+        group.partitions.iter().partition(|partition| is_partition_in_trouble(partition));
     affected.first()?;
     let is_in_trouble = group.judgement.severity <= Severity::Warn;
     let has_provably_stopped =
         is_in_trouble && matches!(group.judgement.verdict, Verdict::Stopped | Verdict::Stalled | Verdict::Rebalancing);
     let opened = group.incident().map(|incident| incident.began);
     // A group that was late before it stood still may only be in a long batch.
-    let stopped = affected.iter().filter_map(|partition| stopped_since(partition, now)).min();
+    let stopped = affected.iter().filter_map(|partition| commit_stalled_since(partition, now)).min();
     let stopped = stopped.filter(|at| has_provably_stopped || opened.is_none_or(|opened| opened >= *at));
     let rise = if stopped.is_none() && !has_provably_stopped { group.lag_rise.as_ref() } else { None };
     let commits = match group.last_commit_age >= MIN_OVERTAKING_LEAD {
@@ -47,20 +48,21 @@ pub(crate) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
     Some(Symptoms {
         is_in_trouble,
         has_provably_stopped,
-        is_starved: false,
-        onset: stopped.or_else(|| Some(started?.when(rise.filter(|rise| rise.before.is_some())?.began))),
-        commits,
+        reads_topic_under_min_isr: false,
+        trouble_began_at: stopped
+            .or_else(|| Some(started?.when(rise.filter(|rise| rise.rates_before.is_some())?.began))),
+        commit_progress: commits,
         // A consumer that assigns itself is no member, and depends on the brokers like one.
         has_members: !group.members.is_empty() || group.simple,
-        has_more_input: rise.is_some_and(|rise| matches!(rise.cause, RiseCause::InputUp | RiseCause::Burst)),
+        has_produce_rate_risen: rise.is_some_and(|rise| matches!(rise.cause, RiseCause::InputUp | RiseCause::Burst)),
         coordinator: group.coordinator,
-        partitions: partitions.collect(),
-        healthy_leaders: others
+        affected_partitions: partitions.collect(),
+        leaders_of_healthy_partitions: others
             .iter()
-            .filter(|partition| is_read(partition.rates.consumed, partition.time_lag))
+            .filter(|partition| is_being_consumed(partition.rates.consumed, partition.time_lag))
             .filter_map(|partition| partition.leader)
             .collect(),
-        hosts,
+        hosts_of_affected_members: hosts,
         healthy_hosts,
     })
 }
@@ -70,12 +72,12 @@ pub(crate) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
 pub(crate) fn may_have_symptoms(group: &GroupView) -> bool {
     group.time_lag.at_least() >= Some(MIN_OVERTAKING_LEAD)
         || group.totals.at_least()
-        || group.assessment().ground == Ground::Starved
+        || group.severity_assessment().severity_reason == SeverityReason::Starved
 }
 
 /// Whether records are being consumed: the consume rate is positive, or the oldest unread record is recent. The second
 /// test is needed because the first poll has no rates yet.
-pub(crate) fn is_read(consumed: Option<Rate>, age: TimeLag) -> bool {
+pub(crate) fn is_being_consumed(consumed: Option<Rate>, age: TimeLag) -> bool {
     consumed.is_some_and(|rate| rate.per_second > 0.0)
         || matches!(age, TimeLag::Known { time, .. } if time < MIN_OVERTAKING_LEAD)
 }
@@ -84,9 +86,9 @@ fn is_commit_stalled(partition: &PartitionView) -> bool {
     partition.signs.stalled_for >= MIN_OVERTAKING_LEAD && !partition.rates.in_flight && !partition.signs.in_turn
 }
 
-fn is_affected(partition: &PartitionView) -> bool {
+fn is_partition_in_trouble(partition: &PartitionView) -> bool {
     // All readers stop at an open transaction, and neither that record nor its broker is at fault.
-    if partition.judgement.lead().is_some_and(|lead| *lead.reason.declaration() == rules::OPEN_TRANSACTION) {
+    if partition.judgement.lead().is_some_and(|lead| *lead.reason.rule_definition() == rules::OPEN_TRANSACTION) {
         return false;
     }
     let (severity, verdict) = partition.judgement.rank();
@@ -99,7 +101,7 @@ fn is_affected(partition: &PartitionView) -> bool {
 
 /// When the partition's commit stopped advancing. If it has not moved since lagtop began to watch, the age of the
 /// oldest unread record gives the time.
-fn stopped_since(partition: &PartitionView, now: At) -> Option<At> {
+fn commit_stalled_since(partition: &PartitionView, now: At) -> Option<At> {
     match partition.time_lag {
         _ if partition.signs.has_moved => is_commit_stalled(partition).then(|| now.minus(partition.signs.stalled_for)),
         TimeLag::Known { time, .. } => Some(now.minus(time)),
@@ -113,7 +115,10 @@ fn affected_and_healthy_hosts(group: &GroupView, affected: &[&PartitionView]) ->
     if group.members.is_empty() {
         let last = group.rebalances.list.iter().find(|rebalance| rebalance.gone.count > 0);
         return (
-            last.iter().flat_map(|rebalance| &rebalance.gone.list).filter_map(|gone| host(&gone.who.host)).collect(),
+            last.iter()
+                .flat_map(|rebalance| &rebalance.gone.list)
+                .filter_map(|gone| host_without_leading_slash(&gone.who.host))
+                .collect(),
             Vec::new(),
         );
     }
@@ -122,7 +127,7 @@ fn affected_and_healthy_hosts(group: &GroupView, affected: &[&PartitionView]) ->
         let members = group.members.iter().enumerate().filter(|(_, member)| !member.is_idle());
         members
             .filter(|(index, _)| owners.contains(index) == is_affected)
-            .filter_map(|(_, member)| host(&member.host))
+            .filter_map(|(_, member)| host_without_leading_slash(&member.host))
             .collect()
     };
     (of(true), of(false))

@@ -9,7 +9,7 @@ const NOW: At = At(600_000);
 /// Well groups, each with one partition on each broker. They are spread over the coordinators and the hosts.
 struct Well {
     groups: usize,
-    locations: [BTreeMap<Location, usize>; 3],
+    locations: [BTreeMap<BrokerOrHost, usize>; 3],
 }
 
 impl HealthyPeers for Well {
@@ -17,14 +17,14 @@ impl HealthyPeers for Well {
         self.groups
     }
 
-    fn counts_by_location(&self, factor: CommonFactor) -> &BTreeMap<Location, usize> {
+    fn counts_by_location(&self, factor: CommonFactor) -> &BTreeMap<BrokerOrHost, usize> {
         &self.locations[factor as usize]
     }
 }
 
 fn well(groups: usize, brokers: &[i32], hosts: &[&str]) -> Well {
-    let each = |count: usize| brokers.iter().map(|id| (Location::Broker(*id), count)).collect();
-    let hosts = hosts.iter().map(|host| (Location::Host(Name::new(*host)), groups / hosts.len())).collect();
+    let each = |count: usize| brokers.iter().map(|id| (BrokerOrHost::Broker(*id), count)).collect();
+    let hosts = hosts.iter().map(|host| (BrokerOrHost::Host(Name::new(*host)), groups / hosts.len())).collect();
     Well { groups, locations: [each(groups), each(groups / brokers.len()), hosts] }
 }
 
@@ -39,12 +39,12 @@ fn stopped(number: usize, second: i64, leaders: &[i32]) -> Symptoms {
     Symptoms {
         is_in_trouble: true,
         has_provably_stopped: true,
-        onset: Some(At(1000 * second)),
-        commits: CommitProgress::StandStill,
+        trouble_began_at: Some(At(1000 * second)),
+        commit_progress: CommitProgress::StandStill,
         has_members: true,
         coordinator: Some(number as i32 % 3 + 1),
-        partitions: partitions.collect(),
-        hosts: vec![format!("h{number}").into()],
+        affected_partitions: partitions.collect(),
+        hosts_of_affected_members: vec![format!("h{number}").into()],
         ..Symptoms::default()
     }
 }
@@ -52,7 +52,11 @@ fn stopped(number: usize, second: i64, leaders: &[i32]) -> Symptoms {
 /// The same in a part of its partitions. It reads those of the other brokers.
 fn stalled(number: usize, second: i64, leader: i32) -> Symptoms {
     let healthy_leaders = (1..=3).filter(|id| *id != leader).collect();
-    Symptoms { commits: CommitProgress::Move, healthy_leaders, ..stopped(number, second, &[leader]) }
+    Symptoms {
+        commit_progress: CommitProgress::Move,
+        leaders_of_healthy_partitions: healthy_leaders,
+        ..stopped(number, second, &[leader])
+    }
 }
 
 fn groups(count: usize, group: impl Fn(usize) -> Symptoms) -> Vec<Symptoms> {
@@ -61,8 +65,11 @@ fn groups(count: usize, group: impl Fn(usize) -> Symptoms) -> Vec<Symptoms> {
 
 /// The name, the subject and the number of groups of each cause.
 fn causes_with(replicas: ReplicaFault, groups: &[Symptoms], well: &Well) -> Vec<String> {
-    let found = find(replicas, &groups.iter().collect::<Vec<_>>(), well, NOW);
-    found.iter().map(|(cause, groups)| format!("{} {} {}", cause.name(), cause.subject().raw(), groups.len())).collect()
+    let found = find_shared_causes(replicas, &groups.iter().collect::<Vec<_>>(), well, NOW);
+    found
+        .iter()
+        .map(|(cause, groups)| format!("{} {} {}", cause.kind_name(), cause.culprit_name().raw(), groups.len()))
+        .collect()
 }
 
 fn causes(groups: &[Symptoms], well: &Well) -> Vec<String> {
@@ -78,7 +85,7 @@ fn one_leader_needs_other_brokers_one_moment_and_several_partitions() {
     assert_eq!(causes(&groups(4, |number| stalled(number, 100 * number as i64, 2)), &three), NONE, "they only overlap");
     assert_eq!(causes(&groups(4, |number| stalled(number, 500, number as i32 % 2 + 1)), &three), NONE);
     assert_eq!(causes(&groups(2, |number| stalled(number, 500, 2)), &three), NONE, "that may be chance");
-    let alone = groups(9, |number| Symptoms { healthy_leaders: vec![2], ..stalled(number, 500, 2) });
+    let alone = groups(9, |number| Symptoms { leaders_of_healthy_partitions: vec![2], ..stalled(number, 500, 2) });
     assert_eq!(causes(&alone, &well(6, &[2], &["a"])), NONE);
     let on_time =
         groups(4, |number| Symptoms { is_in_trouble: false, has_provably_stopped: false, ..stalled(number, 560, 2) });
@@ -89,7 +96,8 @@ fn one_leader_needs_other_brokers_one_moment_and_several_partitions() {
 fn a_quiet_topic_joins_later_but_older_trouble_keeps_its_own_cause() {
     let mut all = groups(4, |number| stalled(number, 300, 2));
     all.extend([stalled(4, 550, 2), stalled(5, 10, 2), stalled(6, 550, 1)]);
-    let found = find(ReplicaFault::default(), &all.iter().collect::<Vec<_>>(), &well(6, &[1, 2, 3], &["a"]), NOW);
+    let found =
+        find_shared_causes(ReplicaFault::default(), &all.iter().collect::<Vec<_>>(), &well(6, &[1, 2, 3], &["a"]), NOW);
     assert!(matches!(&found[..], [(_, groups)] if *groups == [0, 1, 2, 3, 4]), "{found:?}");
 }
 
@@ -102,7 +110,10 @@ fn a_coordinator_is_blamed_only_if_most_of_its_groups_stop() {
 
 #[test]
 fn one_host_means_nothing_behind_a_nat() {
-    let all = groups(3, |number| Symptoms { hosts: vec!["x".into()], ..stopped(number, 500, &[1, 2, 3]) });
+    let all = groups(3, |number| Symptoms {
+        hosts_of_affected_members: vec!["x".into()],
+        ..stopped(number, 500, &[1, 2, 3])
+    });
     assert_eq!(causes(&all, &well(12, &[1, 2, 3], &["a", "b", "c"])), ["host x 3"]);
     assert_eq!(causes(&all, &well(12, &[1, 2, 3], &["x"])), NONE);
 }
@@ -111,7 +122,7 @@ fn one_host_means_nothing_behind_a_nat() {
 fn one_member_of_each_group_is_no_proof_against_a_leader_behind_a_nat() {
     let with_members = |affected| {
         groups(4, |number| Symptoms {
-            hosts: vec!["x".into(); affected],
+            hosts_of_affected_members: vec!["x".into(); affected],
             healthy_hosts: vec!["x".into()],
             ..stalled(number, 500, 2)
         })
@@ -135,39 +146,43 @@ fn a_standstill_needs_most_groups_at_one_time_or_many_within_seconds() {
 
 #[test]
 fn a_lost_broker_explains_a_stop_of_most_groups_and_a_missed_minimum_any() {
-    let down = ReplicaFault { down: vec![3], ..ReplicaFault::default() };
+    let down = ReplicaFault { down_broker_ids: vec![3], ..ReplicaFault::default() };
     let (one, five) =
         (groups(1, |number| stopped(number, 500, &[1])), groups(5, |number| stopped(number, 500, &[1, 2])));
     let others = well(3, &[1, 2], &["a"]);
     assert_eq!(causes_with(down.clone(), &five, &others), ["commits_fail broker 3 5"]);
     assert_eq!(causes_with(down.clone(), &one, &others), ["broker_down broker 3 0"]);
     assert_eq!(causes_with(down.clone(), &one, &well(0, &[1, 2], &["a"])), ["broker_down broker 3 0"], "--group");
-    let minimum_is_met = ReplicaFault { commits_are_safe: true, ..down.clone() };
+    let minimum_is_met = ReplicaFault { offsets_topic_meets_min_isr: true, ..down.clone() };
     let lost_later = ReplicaFault { down_since: Some(At(4_000_000)), ..down.clone() };
     for innocent in [minimum_is_met, lost_later] {
         assert_eq!(causes_with(innocent, &five, &others), ["broker_down broker 3 0", "standstill  5"]);
     }
-    let known = ReplicaFault { under_min_isr: vec![OFFSETS_TOPIC.into()], ..down };
+    let known = ReplicaFault { topics_under_min_isr: vec![OFFSETS_TOPIC.into()], ..down };
     assert_eq!(causes_with(known.clone(), &one, &others), ["commits_fail broker 3 1"]);
     assert_eq!(
         causes_with(known, &[Symptoms { has_members: false, ..one[0].clone() }], &others),
         ["commits_fail broker 3 0"]
     );
-    assert_eq!(causes_with(ReplicaFault { out_of_sync: vec![3], ..ReplicaFault::default() }, &one, &others), NONE);
+    assert_eq!(
+        causes_with(ReplicaFault { out_of_sync_broker_ids: vec![3], ..ReplicaFault::default() }, &one, &others),
+        NONE
+    );
 }
 
 #[test]
 fn readers_of_one_topic_share_a_jump_of_its_input() {
     let readers = |has_more_input| {
-        let mut reader = Symptoms { has_provably_stopped: false, has_more_input, ..stalled(0, 500, 1) };
-        reader.partitions[0].stopped_at_offset = None;
+        let mut reader =
+            Symptoms { has_provably_stopped: false, has_produce_rate_risen: has_more_input, ..stalled(0, 500, 1) };
+        reader.affected_partitions[0].stopped_at_offset = None;
         [reader.clone(), reader]
     };
     let others = well(6, &[1, 2, 3], &["a"]);
     assert_eq!(causes(&readers(true), &others), ["input_jump t0 2"]);
     assert_eq!(causes(&readers(false), &others), NONE);
     assert_eq!(
-        causes(&groups(4, |number| Symptoms { has_more_input: true, ..stalled(number, 500, 1) }), &others),
+        causes(&groups(4, |number| Symptoms { has_produce_rate_risen: true, ..stalled(number, 500, 1) }), &others),
         NONE
     );
 }
@@ -177,7 +192,7 @@ fn readers_share_a_record_only_if_they_stop_at_one_offset() {
     let others = well(6, &[1, 2, 3], &["a"]);
     let mut readers = [stalled(0, 100, 1), stalled(0, 500, 1)];
     assert_eq!(causes(&readers, &others), ["same_offset t0-0 2"]);
-    readers[1].partitions[0].stopped_at_offset = Some(101);
+    readers[1].affected_partitions[0].stopped_at_offset = Some(101);
     assert_eq!(causes(&readers, &others), NONE);
     assert_eq!(causes(&groups(2, |_| stopped(0, 500, &[1, 2, 3])), &others), NONE, "both were caught up");
 }

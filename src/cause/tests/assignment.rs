@@ -21,8 +21,10 @@ fn a_skewed_lag_needs_another_assignment() {
         Some("org.apache.kafka.clients.consumer.RoundRobinAssignor,org.apache.kafka.clients.consumer.RangeAssignor")
     );
     scene.plan = None;
-    scene.rows =
-        vec![PlanOption { moves: 2, ..row(plan::PlannedChange::Assignor(Assignor::LagBalanced, 1), seconds(160)) }];
+    scene.rows = vec![PlanOption {
+        moved_partition_count: 2,
+        ..row(plan::PlannedChange::Assignor(Assignor::LagBalanced, 1), seconds(160))
+    }];
     let expected = "Apply the lag-balanced plan with lagtop's Java assignor and add 1 member: drains in 2m40s (now \
     never), \
                     2 moves.";

@@ -1,7 +1,7 @@
 use super::*;
-use crate::cause::lag_rise::{Flow, LagRise, RiseCause};
+use crate::cause::lag_rise::{LagRise, ProduceConsumeRates, RiseCause};
 use crate::evidence::TimeLag;
-use crate::rebalances::{Change, Turnover};
+use crate::rebalances::{Change, MemberReplacementCause};
 use crate::verdict::{Distance, Rebalancing, Remark, Silence, Unresolved};
 
 /// Two members of 500 records a second are behind, and eight would keep up.
@@ -21,7 +21,7 @@ fn change(members: (usize, usize), replaced: usize, before: f64, after: Option<f
         ended,
         members,
         replaced,
-        turnover: Turnover::Deliberate,
+        member_replacement_cause: MemberReplacementCause::Deliberate,
         before: Some(before),
         after,
         is_in_open_incident: true,
@@ -30,9 +30,20 @@ fn change(members: (usize, usize), replaced: usize, before: f64, after: Option<f
 }
 
 fn output_fell(began: i64) -> LagRise {
-    let (before, during) = (Flow { input: 2000.0, output: 2000.0 }, Flow { input: 2000.0, output: 1000.0 });
+    let (before, during) = (
+        ProduceConsumeRates { produce_rate: 2000.0, consume_rate: 2000.0 },
+        ProduceConsumeRates { produce_rate: 2000.0, consume_rate: 1000.0 },
+    );
     let (cause, lasted) = (RiseCause::OutputDown, seconds(180));
-    LagRise { cause, began: Wall(began), lasted, records: 18_000, before: Some(before), during, event: None }
+    LagRise {
+        cause,
+        began: Wall(began),
+        lasted,
+        lag_increase_records: 18_000,
+        rates_before: Some(before),
+        rates_during: during,
+        coinciding_event: None,
+    }
 }
 
 #[test]
@@ -67,7 +78,7 @@ fn a_group_that_cannot_apply_the_plan_is_told_that_its_load_is_uneven() {
     let mut scene = overloaded();
     let is_told = [Outcome::Helps, Outcome::InTime].map(|outcome| {
         let planned = row(plan::PlannedChange::Assignor(Assignor::LagBalanced, 0), seconds(120));
-        scene.rows = vec![PlanOption { outcome, obstacle: Some(plan::Obstacle::BrokerAssigns), ..planned }];
+        scene.rows = vec![PlanOption { outcome, obstacle: Some(plan::ChangeObstacle::BrokerAssigns), ..planned }];
         scene.advice()[0].text().contains("The load is uneven")
     });
     assert_eq!(is_told, [false, true]);
@@ -81,7 +92,7 @@ fn a_deployment_is_blamed_until_its_members_have_been_faster_or_were_rolled_back
     scene.context.lag_rise = Some(output_fell(NOW - 190_000));
     assert_eq!(scene.remedies(), ["slow_deployment"]);
     assert!(scene.says("slow_deployment").unwrap().contains("with the deployment 3m ago. Roll back"));
-    scene.context.changes[0].turnover = Turnover::Unexplained;
+    scene.context.changes[0].member_replacement_cause = MemberReplacementCause::Unexplained;
     assert!(scene.says("slow_deployment").unwrap().contains("all members 3m ago. Check whether that was a deployment"));
     scene.context.kept_up_with = vec![Some(1000.0); 2];
     assert_eq!(causes(&scene), ["shared_limit", "more_members"]);
@@ -108,9 +119,16 @@ fn the_cause_follows_from_whose_speed_fell() {
     (scene.context.backlogs[1].costly_speed, scene.context.backlogs[1].slowest_before) = (None, Some(520.0));
     assert_eq!(scene.remedies(), ["costly_records"], "its former owner was as slow");
     // The group reads more than before its lag rose, as at the peak of a wave.
-    let (before, during) = (Flow { input: 50.0, output: 50.0 }, Flow { input: 200.0, output: 100.0 });
-    scene.context.lag_rise =
-        Some(LagRise { cause: RiseCause::InputUp, before: Some(before), during, ..output_fell(NOW) });
+    let (before, during) = (
+        ProduceConsumeRates { produce_rate: 50.0, consume_rate: 50.0 },
+        ProduceConsumeRates { produce_rate: 200.0, consume_rate: 100.0 },
+    );
+    scene.context.lag_rise = Some(LagRise {
+        cause: RiseCause::InputUp,
+        rates_before: Some(before),
+        rates_during: during,
+        ..output_fell(NOW)
+    });
     assert_eq!(scene.remedies(), ["where_to_look"], "more input does not explain that b got slower");
     scene.context.kept_up_with = vec![Some(570.0); 2];
     assert_eq!(scene.remedies(), ["more_members"]);
@@ -130,7 +148,7 @@ fn a_steady_age_gets_the_configuration_that_accepts_it() {
     let text = scene.says("waits_on_purpose").unwrap();
     assert!(text.contains("spare capacity. Check whether its members are busy; if they wait, set"), "{text}");
     assert_eq!(
-        scene.advice()[0].configuration(),
+        scene.advice()[0].suggested_config_lines(),
         Some("[[thresholds.group]]\nmatch = \"mail[[]eu[]]\"\ntime-lag = \"3m\"")
     );
     scene.context.changes = vec![change((1, 2), 0, 1000.0, Some(1000.0))];
@@ -196,8 +214,13 @@ fn a_replacement_is_not_replaced_but_another_slow_member_is() {
     let rebalance = Rebalance { began: scene.context.changes[0].began, joined, ..Rebalance::default() };
     Arc::make_mut(&mut scene.rebalances.list).push(Arc::new(rebalance));
     let is_blamed = [0, 1].map(|member| {
-        let slow =
-            SlowMember { member, capacity: 50.0, peer_rate: 500.0, peers_keep_up: true, ..SlowMember::default() };
+        let slow = SlowMember {
+            member_index: member,
+            capacity: 50.0,
+            median_peer_consume_rate: 500.0,
+            peers_keep_up: true,
+            ..SlowMember::default()
+        };
         scene.slow_member = Some(slow);
         scene.says("slow_member").is_some()
     });
@@ -225,7 +248,7 @@ fn a_silent_member_is_not_restarted_if_one_record_explains_it_as_well() {
     let mut scene = overloaded();
     let silent = Silence::Silent { silent: seconds(300), patience: seconds(60) };
     scene.finds(Verdict::Stopped, Severity::Critical, silent, 0);
-    let action = |scene: &Scene| scene.advice()[0].brief(ToString::to_string).1;
+    let action = |scene: &Scene| scene.advice()[0].cause_and_action_summary(ToString::to_string).1;
     let check_only = "Check the log or a thread dump of a: it may wait at offset 1000.";
     assert_eq!(action(&scene), check_only);
     scene.double_partitions();

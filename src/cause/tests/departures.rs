@@ -139,5 +139,5 @@ fn evictions_stay_the_cause_when_retention_comes_near() {
     let near_loss = crate::verdict::Position::NearLoss { time: seconds(600) };
     scene.finds(Verdict::Lagging, Severity::Critical, near_loss, 0);
     assert_eq!(scene.remedies(), ["retention", "slow_poll"]);
-    assert_eq!(scene.advice()[1].provenance(), Some(Provenance::Observed));
+    assert_eq!(scene.advice()[1].cause_provenance(), Some(CauseProvenance::Observed));
 }

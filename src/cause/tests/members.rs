@@ -37,7 +37,7 @@ fn a_lag_that_grows_needs_more_members() {
     scene.drain = Drain::In(seconds(7200));
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(4), most: 6 });
     assert_eq!(scene.says("more_members").unwrap(), "Scale from 2 to 4 members, to clear the lag within 30m.");
-    scene.rows = vec![PlanOption { more_members: 2, ..row(plan::PlannedChange::Members(4), seconds(2880)) }];
+    scene.rows = vec![PlanOption { added_members: 2, ..row(plan::PlannedChange::Members(4), seconds(2880)) }];
     assert!(scene.says("more_members").unwrap().ends_with("to clear the lag in 48m."), "as the option says");
     scene.partitions[0].lag = PartitionLag::Known(6);
     assert_eq!(scene.says("more_members"), None, "a retry topic that is read with a delay");
@@ -50,7 +50,8 @@ fn a_slow_member_is_named_instead_of_asking_for_more() {
     scene.partitions[0].lag = PartitionLag::Known(1000);
     (scene.drain, scene.needed) = (Drain::Never, Some(Needed { to_fall: Some(6), in_time: Some(12), most: 12 }));
     scene.context.identities = vec![MemberIdentity { host: "/10.0.0.7".into(), ..MemberIdentity::default() }];
-    let slow = SlowMember { capacity: 4.0, peer_rate: 8.0, peers_keep_up: true, ..SlowMember::default() };
+    let slow =
+        SlowMember { capacity: 4.0, median_peer_consume_rate: 8.0, peers_keep_up: true, ..SlowMember::default() };
     scene.slow_member = Some(slow);
     assert_eq!(scene.remedies(), ["where_to_look"], "the records of its only partition may cost more");
     let text = scene.says("where_to_look").unwrap();

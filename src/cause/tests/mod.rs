@@ -38,7 +38,7 @@ fn seconds(seconds: u64) -> Duration {
 /// An option that is in time.
 fn row(change: plan::PlannedChange, drain: Duration) -> PlanOption {
     let drain = crate::evidence::MemberForecast { drain: Drain::In(drain), assumed: false };
-    PlanOption { change, drain, outcome: Outcome::InTime, is_by_rate: true, ..PlanOption::default() }
+    PlanOption { change, drain, outcome: Outcome::InTime, is_based_on_rates: true, ..PlanOption::default() }
 }
 
 /// A classic group of two members and two partitions, where everything is fine.
@@ -89,10 +89,10 @@ struct Backlog {
 }
 
 impl Context {
-    fn apply(&self, group: &mut GroupView, context: &mut Surroundings) {
+    fn apply(&self, group: &mut GroupView, context: &mut AdviceContext) {
         (group.id, group.changes, group.lag_rise) = (self.group.clone(), self.changes.clone(), self.lag_rise.clone());
-        group.lazy_advice.consumers.named = self.named;
-        (context.bootstrap, context.fetch_quotas) = (Some("b:9092".into()), Arc::clone(&self.fetch_quotas));
+        group.lazy_advice.consumers.configured_library = self.named;
+        (context.bootstrap_address, context.fetch_quotas) = (Some("b:9092".into()), Arc::clone(&self.fetch_quotas));
         let [rebalance_timeout_ms, session_timeout_ms] =
             [self.rebalance_timeout, self.session_timeout].map(|time| Some(millis(time?) as i32));
         for (index, member) in group.members.iter_mut().enumerate() {
@@ -109,7 +109,7 @@ impl Context {
             (row.signs.silent, row.signs.new_owners) = (backlog.silent, backlog.new_owners);
             row.rates.slowest_before = backlog.slowest_before;
             if let Some(speed) = backlog.costly_speed {
-                context.costly_partitions = [(row.topic.clone(), row.partition, speed)].into();
+                context.slow_partition_consume_rates = [(row.topic.clone(), row.partition, speed)].into();
             }
         }
     }
@@ -207,10 +207,11 @@ impl Scene {
         };
         let (mut group, mut context) = (situation.to_view(), situation.surroundings());
         self.context.apply(&mut group, &mut context);
-        let options = Options::of_rows([situation.rows(), self.rows.clone()].concat(), situation.drain_within);
-        let forecast = LagForecast { drain: self.drain, options: &options, slow_member: self.slow_member };
+        let options =
+            Options::from_rated_options([situation.rows(), self.rows.clone()].concat(), situation.drain_within);
+        let forecast = LagForecast { drain_time: self.drain, plan_options: &options, slow_member: self.slow_member };
         let all = Case::new(&group, &context, self.context.client, forecast, self).advise();
-        for (_, action) in all.iter().map(|advice| advice.brief(ToString::to_string)) {
+        for (_, action) in all.iter().map(|advice| advice.cause_and_action_summary(ToString::to_string)) {
             assert!(!action.contains(". ") && action.len() <= 2 * 74, "not one sentence of two lines: {action}");
         }
         all.iter().for_each(assert_parses);
@@ -225,7 +226,7 @@ impl Scene {
     #[track_caller]
     fn says(&self, remedy: &str) -> Option<String> {
         let given = self.advice().into_iter().find(|advice| advice.remedy == remedy)?;
-        let row = REMEDIES.iter().find(|known| known.name == remedy)?.docs;
+        let row = REMEDIES.iter().find(|known| known.name == remedy)?.manual_section;
         let settings = if self.context.client == Client::Java { &given.found.settings[..] } else { &[] };
         let named = settings.iter().map(|setting| setting.name);
         for name in given.found.figures.iter().map(|(name, _)| *name).filter(|name| *name != "alternative").chain(named)
@@ -250,14 +251,14 @@ fn assert_parses(advice: &Advice) {
         let parsed = crate::cli::args::Args::try_parse_from(shlex::split(command).unwrap());
         assert!(parsed.is_ok(), "{command}: {parsed:?}");
     }
-    advice.configuration().into_iter().for_each(crate::cli::assert_is_configuration);
+    advice.suggested_config_lines().into_iter().for_each(crate::cli::assert_is_configuration);
 }
 
 #[test]
 fn the_manual_has_a_section_for_each_remedy() {
     let section = |remedy: &Remedy| {
         // The advice itself names its settings and its source.
-        let when = remedy.docs.split(" Settings: ").next().unwrap_or_default();
+        let when = remedy.manual_section.split(" Settings: ").next().unwrap_or_default();
         format!("### `{}`\n\n{when}\n", remedy.name)
     };
     crate::generated_docs::assert_generated("advice.md", &REMEDIES.iter().map(section).collect::<Vec<_>>().join("\n"));
@@ -296,13 +297,16 @@ fn values_are_longer_than_what_was_observed_and_round() {
 #[test]
 fn screens_may_shorten_names() {
     let name = Name::new("payments-of-the-whole-world");
-    let advice = Advice { remedy: "", source: "", found: Found::new(format!("{name}-3 is hot")).with_names([&name]) };
+    let advice =
+        Advice { remedy: "", source: "", found: Found::new(format!("{name}-3 is hot")).with_names_to_shorten([&name]) };
     assert_eq!(advice.shortened(|name| name.raw()[..8].to_owned()), "payments-3 is hot");
 }
 
 #[test]
 fn a_measured_skew_keeps_its_options_while_its_coordinator_is_away() {
-    use super::what_changed::{BrokerRole, BrokerState, BrokerTrouble, Observation, Observed, WhatChanged};
+    use super::what_changed::{
+        BrokerRole, BrokerState, BrokerTrouble, IncidentTimeline, TimelineEvent, TimelineEventKind,
+    };
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/assignment/skew-after-restart.lagtop");
     let mut stream = crate::recording::Stream::open(std::fs::File::open(path).unwrap()).unwrap();
     let mut monitor = crate::monitor::Monitor::default();
@@ -310,9 +314,17 @@ fn a_measured_skew_keeps_its_options_while_its_coordinator_is_away() {
     let view = monitor.view();
     let (mut group, now) = (GroupView::clone(&view.groups[0]), view.wall(view.now).unwrap());
     let began = now.minus(seconds(10));
-    let trouble = BrokerTrouble { broker: 1, state: BrokerState::Lost, began, last_seen: now, seen_for: seconds(10) };
-    let what = Observed::Broker { trouble, role: Some(BrokerRole::Coordinator) };
-    group.set_what_changed(Some(WhatChanged { list: vec![Observation { at: began, what, fits: true }], lost: 0 }));
+    let trouble =
+        BrokerTrouble { broker: 1, state: BrokerState::Lost, began, last_seen: now, observed_duration: seconds(10) };
+    let what = TimelineEventKind::Broker { trouble, role: Some(BrokerRole::Coordinator) };
+    group.set_incident_timeline(Some(IncidentTimeline {
+        events: vec![TimelineEvent { at: began, kind: what, could_explain_trouble: true }],
+        lost_record_count: 0,
+    }));
     assert_eq!(group.advice()[0].remedy, "broker_trouble");
-    assert!(group.options().helpful().count() > 0 && group.highlighted_option().is_none() && group.would_gain());
+    assert!(
+        group.plan_options().helpful_options_best_first().count() > 0
+            && group.highlighted_option().is_none()
+            && group.would_gain()
+    );
 }

@@ -33,7 +33,7 @@ fn a_reset_says_what_is_lost() {
     scene.finds(Verdict::Stalled, Severity::Warn, Position::PastEnd { by: 5 }, 0);
     let said = scene.says("past_end").unwrap();
     assert!(said.contains("--to-earliest reads 1k records again, --to-latest skips them"), "{said}");
-    let (why, _) = scene.advice()[0].brief(ToString::to_string);
+    let (why, _) = scene.advice()[0].cause_and_action_summary(ToString::to_string);
     assert!(why.unwrap().starts_with("The log of t-0 was recreated or truncated"));
     scene.partitions[0].start = None;
     assert_eq!(scene.says("past_end"), None, "what would be lost is not known");

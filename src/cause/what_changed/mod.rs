@@ -20,45 +20,45 @@ use crate::model::figures::{count, duration, plural, rate};
 use crate::model::{Name, Tense, Wall};
 use crate::rebalances::{Change, DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Summary};
 use crate::tuning::{LONG_REBALANCE, MAX_CHANGE_TO_INCIDENT_DELAY, PAGES_AFTER, RATE_RISE_FACTOR};
-use brokers::MAX_GAP_IN_BROKER_TROUBLE;
-pub(crate) use brokers::{BrokerHistory, BrokerState, BrokerTrouble, ClusterTroubles, Coordinators};
-pub(crate) use of_group::of_group;
+use brokers::MAX_GAP_WITHIN_BROKER_EPISODE;
+pub(crate) use brokers::{BrokerHistory, BrokerState, BrokerTrouble, ClusterTroubles, CoordinatorHistory};
+pub(crate) use of_group::incident_timeline_of_group;
 pub(crate) use outage::Outage;
 
 /// How many events the timeline lists before it drops those that cannot explain the trouble. Nobody reads a longer
 /// list.
-const MAX_OBSERVATIONS: usize = 8;
+const MAX_TIMELINE_EVENTS: usize = 8;
 /// How long a broker failover takes to show. A frozen broker is fenced after 9 s, its clients give up after 30 to 45 s,
 /// and lagtop notices both a poll later.
-pub(crate) const FAILOVER_TIME: Duration = Duration::from_secs(60);
-/// How long a group may take to recover once the brokers are back. Members rejoin within [`FAILOVER_TIME`], and their
+pub(crate) const BROKER_FAILOVER_DURATION: Duration = Duration::from_secs(60);
+/// How long a group may take to recover once the brokers are back. Members rejoin within [`BROKER_FAILOVER_DURATION`], and their
 /// rates take two more minutes to measure.
-pub(crate) const RECOVERY_TIME: Duration = Duration::from_secs(180);
+pub(crate) const MAX_GROUP_RECOVERY_AFTER_OUTAGE: Duration = Duration::from_secs(180);
 /// A broker that is slow for less than this time may just have paused for garbage collection.
-const MAX_BRIEF_BROKER_SLOWNESS: Duration = Duration::from_secs(30);
+const MAX_BROKER_GC_PAUSE: Duration = Duration::from_secs(30);
 /// How long after members left the lag may begin to rise, and still be blamed on their departure. The remaining members
 /// absorb a small backlog first, and a rise takes several commits to show.
-const MAX_RISE_DELAY_AFTER_DEPARTURE: Duration = Duration::from_secs(180);
+const MAX_DELAY_FROM_LEAVE_TO_LAG_RISE: Duration = Duration::from_secs(180);
 
 /// The timeline of observed events around a group's open incident.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct WhatChanged {
+pub(crate) struct IncidentTimeline {
     /// The observed events, oldest first.
-    pub list: Vec<Observation>,
+    pub events: Vec<TimelineEvent>,
     /// The number of records that the group skipped during the incident, because of retention or an offset reset.
-    pub lost: u64,
+    pub lost_record_count: u64,
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Observation {
+pub(crate) struct TimelineEvent {
     pub at: Wall,
-    pub what: Observed,
+    pub kind: TimelineEventKind,
     /// The kind and the time of this event make it a possible cause of the group's current trouble.
-    pub fits: bool,
+    pub could_explain_trouble: bool,
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) enum Observed {
+pub(crate) enum TimelineEventKind {
     Members {
         change: Change,
         are_static: bool,
@@ -106,49 +106,52 @@ pub(crate) enum BrokerRole {
 pub(crate) struct IncidentFacts<'a> {
     /// When the group's records began to wait: the start of the lag's rise, or else `--time-lag` before the incident
     /// opened.
-    pub onset: Wall,
-    pub opened: Wall,
+    pub trouble_began_at: Wall,
+    pub incident_opened_at: Wall,
     pub now: Wall,
-    pub members: usize,
-    pub are_static: bool,
+    pub member_count: usize,
+    pub has_static_members: bool,
     pub is_rebalancing_verdict: bool,
     pub rebalances: &'a Summary,
     pub changes: &'a [Change],
     pub lag_rise: Option<&'a LagRise>,
-    pub cluster: &'a ClusterTroubles,
-    pub coordinators: Coordinators,
+    pub cluster_troubles: &'a ClusterTroubles,
+    pub coordinators: CoordinatorHistory,
     /// A function that tells whether the broker with a given id leads one of the group's partitions. It is called only
     /// for lost or slow brokers, because it searches all partitions.
-    pub is_leader: &'a dyn Fn(i32) -> bool,
+    pub is_broker_a_partition_leader: &'a dyn Fn(i32) -> bool,
     /// When the group's topics stopped receiving records, and their produce rate before that in records per second.
-    pub input_stop: Option<(Wall, f64)>,
+    pub produce_stop_time_and_prior_rate: Option<(Wall, f64)>,
     /// How many other groups got into trouble in the same minute, and when the first of them did.
-    pub other_groups: Option<(usize, Wall)>,
-    pub name_of: &'a dyn Fn(&MemberIdentity) -> Name,
+    pub other_groups_count_and_start: Option<(usize, Wall)>,
+    pub member_display_name: &'a dyn Fn(&MemberIdentity) -> Name,
 }
 
-impl WhatChanged {
-    pub(crate) fn of(evidence: &IncidentFacts<'_>) -> Self {
-        let mut list = evidence.observations();
+impl IncidentTimeline {
+    pub(crate) fn from_facts(evidence: &IncidentFacts<'_>) -> Self {
+        let mut list = evidence.timeline_events();
         list.sort_by_key(|observation| observation.at);
-        let mut surplus = list.len().saturating_sub(MAX_OBSERVATIONS);
+        let mut surplus = list.len().saturating_sub(MAX_TIMELINE_EVENTS);
         list.retain(|observation| {
-            let is_dropped = surplus > 0 && !observation.fits;
+            let is_dropped = surplus > 0 && !observation.could_explain_trouble;
             surplus -= usize::from(is_dropped);
             !is_dropped
         });
-        Self { list, lost: evidence.lost_records() }
+        Self { events: list, lost_record_count: evidence.lost_records() }
     }
 
     /// Whether the group lost its coordinator, either as a single broker or in an outage of the whole cluster.
     pub(crate) fn has_lost_coordinator(&self) -> bool {
-        self.lost_coordinator().is_some() || self.list.iter().any(|seen| matches!(seen.what, Observed::Outage(_)))
+        self.lost_coordinator().is_some()
+            || self.events.iter().any(|seen| matches!(seen.kind, TimelineEventKind::Outage(_)))
     }
 
     /// The latest loss of a broker that was the group's coordinator.
     pub(crate) fn lost_coordinator(&self) -> Option<BrokerTrouble> {
-        self.list.iter().rev().find_map(|observation| match observation.what {
-            Observed::Broker { trouble, role: Some(BrokerRole::Coordinator) } if trouble.state == BrokerState::Lost => {
+        self.events.iter().rev().find_map(|observation| match observation.kind {
+            TimelineEventKind::Broker { trouble, role: Some(BrokerRole::Coordinator) }
+                if trouble.state == BrokerState::Lost =>
+            {
                 Some(trouble)
             }
             _ => None,
@@ -157,28 +160,47 @@ impl WhatChanged {
 }
 
 impl IncidentFacts<'_> {
-    fn observations(&self) -> Vec<Observation> {
-        let since = self.onset.minus(MAX_CHANGE_TO_INCIDENT_DELAY);
+    fn timeline_events(&self) -> Vec<TimelineEvent> {
+        let since = self.trouble_began_at.minus(MAX_CHANGE_TO_INCIDENT_DELAY);
         let changes = self.changes.iter().filter(|change| change.ended >= since);
-        let members = changes
-            .map(|change| (change.began, Observed::Members { change: change.clone(), are_static: self.are_static }));
-        let brokers =
-            self.cluster.brokers.iter().filter(|trouble| trouble.last_seen >= self.onset.minus(FAILOVER_TIME));
-        let brokers = brokers
-            .map(|trouble| (trouble.began, Observed::Broker { trouble: *trouble, role: self.broker_role(trouble) }));
-        let outages = self.cluster.outages.iter().filter(|outage| outage.until >= self.onset.minus(FAILOVER_TIME));
-        let outages = outages.map(|outage| (outage.began, Observed::Outage(*outage)));
-        let others = self.other_groups.map(|(groups, began)| (began, Observed::OtherGroups(groups)));
-        let stop = self.input_stop.map(|(at, before)| (at, Observed::InputStopped { before }));
-        let single =
-            [self.long_rebalance(), self.evictions(since), self.input_change(), stop, others].into_iter().flatten();
+        let members = changes.map(|change| {
+            (change.began, TimelineEventKind::Members { change: change.clone(), are_static: self.has_static_members })
+        });
+        let brokers = self
+            .cluster_troubles
+            .broker_troubles
+            .iter()
+            .filter(|trouble| trouble.last_seen >= self.trouble_began_at.minus(BROKER_FAILOVER_DURATION));
+        let brokers = brokers.map(|trouble| {
+            (trouble.began, TimelineEventKind::Broker { trouble: *trouble, role: self.broker_role(trouble) })
+        });
+        let outages = self
+            .cluster_troubles
+            .outages
+            .iter()
+            .filter(|outage| outage.ended_or_last_seen_at >= self.trouble_began_at.minus(BROKER_FAILOVER_DURATION));
+        let outages = outages.map(|outage| (outage.began, TimelineEventKind::Outage(*outage)));
+        let others =
+            self.other_groups_count_and_start.map(|(groups, began)| (began, TimelineEventKind::OtherGroups(groups)));
+        let stop =
+            self.produce_stop_time_and_prior_rate.map(|(at, before)| (at, TimelineEventKind::InputStopped { before }));
+        let single = [
+            self.long_rebalance_event(),
+            self.eviction_event_since(since),
+            self.produce_rate_rise_event(),
+            stop,
+            others,
+        ]
+        .into_iter()
+        .flatten();
         let all = members.chain(brokers).chain(outages).chain(single).chain(self.newest_event_of_each_kind(since));
-        all.map(|(at, what)| Observation { at, fits: self.could_explain_trouble(&what), what }).collect()
+        all.map(|(at, what)| TimelineEvent { at, could_explain_trouble: self.could_explain_trouble(&what), kind: what })
+            .collect()
     }
 
     fn lost_records(&self) -> u64 {
         // A skip can be what opens an incident, and has the time of its commit.
-        let since = self.opened.minus(PAGES_AFTER);
+        let since = self.incident_opened_at.minus(PAGES_AFTER);
         let records = |event: &Arc<GroupEvent>| match event.what {
             GroupEventKind::Skipped { cause: SkipCause::Retention | SkipCause::Reset, records, .. } => records,
             _ => 0,
@@ -186,35 +208,41 @@ impl IncidentFacts<'_> {
         self.rebalances.side.iter().filter(|event| event.wall >= since).map(records).fold(0, u64::saturating_add)
     }
 
-    fn long_rebalance(&self) -> Option<(Wall, Observed)> {
+    fn long_rebalance_event(&self) -> Option<(Wall, TimelineEventKind)> {
         let ongoing = self.rebalances.ongoing.as_ref()?;
         if ongoing.lasting <= LONG_REBALANCE && !(ongoing.at_least && self.is_rebalancing_verdict) {
             return None;
         }
-        let waits_for =
-            ongoing.waits_for.iter().find(|member| !member.settled).map(|member| (self.name_of)(&member.who));
-        let what = Observed::Rebalancing { lasting: ongoing.lasting, at_least: ongoing.at_least, waits_for };
+        let waits_for = ongoing
+            .waits_for
+            .iter()
+            .find(|member| !member.settled)
+            .map(|member| (self.member_display_name)(&member.who));
+        let what = TimelineEventKind::Rebalancing { lasting: ongoing.lasting, at_least: ongoing.at_least, waits_for };
         Some((self.now.minus(ongoing.lasting), what))
     }
 
-    fn evictions(&self, since: Wall) -> Option<(Wall, Observed)> {
+    fn eviction_event_since(&self, since: Wall) -> Option<(Wall, TimelineEventKind)> {
         let recent = self.rebalances.list.iter().take_while(|rebalance| rebalance.ended >= since);
         let departures = recent.flat_map(|rebalance| rebalance.gone.list.iter().map(|gone| (rebalance.began, gone)));
         let times: Vec<Wall> =
             departures.filter(|(_, gone)| gone.why.verdict == DepartureCause::SlowPoll).map(|(at, _)| at).collect();
-        Some((*times.iter().min()?, Observed::Evicted { members: times.len() }))
+        Some((*times.iter().min()?, TimelineEventKind::Evicted { members: times.len() }))
     }
 
-    fn input_change(&self) -> Option<(Wall, Observed)> {
+    fn produce_rate_rise_event(&self) -> Option<(Wall, TimelineEventKind)> {
         let rise = self.lag_rise?;
         let what = match rise.cause {
-            RiseCause::Burst => Observed::Burst { records: rise.arrived() },
+            RiseCause::Burst => TimelineEventKind::Burst { records: rise.records_produced() },
             // Against a small deficit, a rise from 20.0/s to 20.4/s counts as a part of it. Nobody would call it a
             // change.
-            RiseCause::Both if rise.during.input < RATE_RISE_FACTOR * rise.before?.input => return None,
-            RiseCause::InputUp | RiseCause::Both => {
-                Observed::InputRose { before: rise.before?.input, now: rise.during.input }
+            RiseCause::Both if rise.rates_during.produce_rate < RATE_RISE_FACTOR * rise.rates_before?.produce_rate => {
+                return None;
             }
+            RiseCause::InputUp | RiseCause::Both => TimelineEventKind::InputRose {
+                before: rise.rates_before?.produce_rate,
+                now: rise.rates_during.produce_rate,
+            },
             RiseCause::OutputDown | RiseCause::Outage(_) | RiseCause::Rewind | RiseCause::Deficit => return None,
         };
         Some((rise.began, what))
@@ -222,7 +250,7 @@ impl IncidentFacts<'_> {
 
     /// The newest group event of each kind. Older ones are left out, because late commits can move offsets back every
     /// few seconds.
-    fn newest_event_of_each_kind(&self, since: Wall) -> impl Iterator<Item = (Wall, Observed)> {
+    fn newest_event_of_each_kind(&self, since: Wall) -> impl Iterator<Item = (Wall, TimelineEventKind)> {
         use GroupEventKind::{CommitsBack, Metadata, Skipped, StaticAway, StaticRestarted, TopicLeft};
         let is_change = |event: &&Arc<GroupEvent>| {
             matches!(
@@ -239,61 +267,66 @@ impl IncidentFacts<'_> {
         let recent = self.rebalances.side.iter().filter(move |event| event.wall >= since).filter(is_change);
         recent
             .filter(move |event| kinds.insert(event.what.name()))
-            .map(|event| (event.wall, Observed::Event(Arc::clone(event))))
+            .map(|event| (event.wall, TimelineEventKind::Event(Arc::clone(event))))
     }
 
     fn broker_role(&self, trouble: &BrokerTrouble) -> Option<BrokerRole> {
         // lagtop may see the new coordinator before it sees that the old one is gone.
-        if self.coordinators.broker_at(trouble.began.minus(FAILOVER_TIME)) == Some(trouble.broker) {
+        if self.coordinators.coordinator_at(trouble.began.minus(BROKER_FAILOVER_DURATION)) == Some(trouble.broker) {
             return Some(BrokerRole::Coordinator);
         }
-        (self.is_leader)(trouble.broker).then_some(BrokerRole::Leader)
+        (self.is_broker_a_partition_leader)(trouble.broker).then_some(BrokerRole::Leader)
     }
 
-    fn could_explain_trouble(&self, what: &Observed) -> bool {
+    fn could_explain_trouble(&self, what: &TimelineEventKind) -> bool {
         match what {
-            Observed::Broker { trouble, role } => role.is_some_and(|role| self.is_caused_by_broker(trouble, role)),
-            Observed::Outage(outage) => self.has_suffered_from(outage),
-            Observed::Members { change, .. } => self.lacks_members_since(change),
-            Observed::Rebalancing { .. } | Observed::Burst { .. } | Observed::InputRose { .. } => true,
+            TimelineEventKind::Broker { trouble, role } => {
+                role.is_some_and(|role| self.is_caused_by_broker(trouble, role))
+            }
+            TimelineEventKind::Outage(outage) => self.was_group_affected_by(outage),
+            TimelineEventKind::Members { change, .. } => self.is_unrecovered_member_loss(change),
+            TimelineEventKind::Rebalancing { .. }
+            | TimelineEventKind::Burst { .. }
+            | TimelineEventKind::InputRose { .. } => true,
             // Each of these has a rule of its own, whose advice names it.
             // No input makes no lag. It is listed because the producers may suffer from the same fault.
-            Observed::InputStopped { .. }
-            | Observed::Evicted { .. }
-            | Observed::Event(_)
-            | Observed::OtherGroups(_) => false,
+            TimelineEventKind::InputStopped { .. }
+            | TimelineEventKind::Evicted { .. }
+            | TimelineEventKind::Event(_)
+            | TimelineEventKind::OtherGroups(_) => false,
         }
     }
 
     fn is_caused_by_broker(&self, trouble: &BrokerTrouble, role: BrokerRole) -> bool {
-        let began_within = |after: Duration| trouble.began <= self.onset.plus(after);
+        let began_within = |after: Duration| trouble.began <= self.trouble_began_at.plus(after);
         let was_seen_within = |time: Duration| self.now.since(trouble.last_seen) <= time;
         match trouble.state {
             // Another replica leads within seconds. Only a lost coordinator costs sessions and a rebalance. A group
             // that ran well for a while after the loss has got over it.
             BrokerState::Lost => {
-                let is_at_onset = self.onset <= trouble.began.plus(FAILOVER_TIME) && began_within(FAILOVER_TIME);
+                let is_at_onset = self.trouble_began_at <= trouble.began.plus(BROKER_FAILOVER_DURATION)
+                    && began_within(BROKER_FAILOVER_DURATION);
                 let has_rebalanced_after_failure = self.has_rebalanced_after_failure(trouble.began, trouble.began);
                 role == BrokerRole::Coordinator
-                    && was_seen_within(FAILOVER_TIME)
+                    && was_seen_within(BROKER_FAILOVER_DURATION)
                     && (is_at_onset || has_rebalanced_after_failure)
             }
             // A consumer that commits each record feels a slow broker before lagtop's own requests take seconds.
             BrokerState::Slow => {
                 // But blips of seconds explain nothing that began minutes before them.
-                let is_blip = trouble.seen_for < MAX_BRIEF_BROKER_SLOWNESS;
+                let is_blip = trouble.observed_duration < MAX_BROKER_GC_PAUSE;
                 self.lag_rise.is_some_and(|rise| rise.cause == RiseCause::OutputDown)
-                    && began_within(if is_blip { FAILOVER_TIME } else { MAX_GAP_IN_BROKER_TROUBLE })
-                    && was_seen_within(MAX_GAP_IN_BROKER_TROUBLE)
+                    && began_within(if is_blip { BROKER_FAILOVER_DURATION } else { MAX_GAP_WITHIN_BROKER_EPISODE })
+                    && was_seen_within(MAX_GAP_WITHIN_BROKER_EPISODE)
             }
         }
     }
 
     /// Whether the outage affected the group: its lag rose because consumption stopped, or it rebalanced. This needs
     /// evidence, because only lagtop's own connection may have failed.
-    fn has_suffered_from(&self, outage: &Outage) -> bool {
+    fn was_group_affected_by(&self, outage: &Outage) -> bool {
         self.lag_rise.is_some_and(|rise| rise.cause == RiseCause::Outage(*outage))
-            || self.has_rebalanced_after_failure(outage.began, outage.until)
+            || self.has_rebalanced_after_failure(outage.began, outage.ended_or_last_seen_at)
     }
 
     /// Whether the group rebalanced during or shortly after a recent broker failure with the given start and end. Such
@@ -301,22 +334,22 @@ impl IncidentFacts<'_> {
     fn has_rebalanced_after_failure(&self, from: Wall, until: Wall) -> bool {
         let ongoing = self.rebalances.ongoing.as_ref().map(|ongoing| self.now.minus(ongoing.lasting));
         let mut starts = self.rebalances.list.iter().map(|rebalance| rebalance.began).chain(ongoing);
-        self.now.since(until) <= RECOVERY_TIME
-            && starts.any(|began| (from..=until.plus(FAILOVER_TIME)).contains(&began))
+        self.now.since(until) <= MAX_GROUP_RECOVERY_AFTER_OUTAGE
+            && starts.any(|began| (from..=until.plus(BROKER_FAILOVER_DURATION)).contains(&began))
     }
 
     /// Whether `change` removed members just as the lag began to rise, and they are still missing. Members that leave
     /// later are an effect of the trouble or an attempt to cure it, unless no member is left.
-    fn lacks_members_since(&self, change: &Change) -> bool {
+    fn is_unrecovered_member_loss(&self, change: &Change) -> bool {
         let (before, after) = change.members;
         let is_input = self.lag_rise.is_some_and(|rise| matches!(rise.cause, RiseCause::Burst | RiseCause::InputUp));
-        let is_at_onset =
-            change.began <= self.opened && self.onset <= change.ended.plus(MAX_RISE_DELAY_AFTER_DEPARTURE);
-        after < before && self.members <= after && (self.members == 0 || (is_at_onset && !is_input))
+        let is_at_onset = change.began <= self.incident_opened_at
+            && self.trouble_began_at <= change.ended.plus(MAX_DELAY_FROM_LEAVE_TO_LAG_RISE);
+        after < before && self.member_count <= after && (self.member_count == 0 || (is_at_onset && !is_input))
     }
 }
 
-impl Observed {
+impl TimelineEventKind {
     /// The name of this kind of event in JSON.
     pub(crate) fn name(&self) -> &'static str {
         match self {
@@ -329,14 +362,14 @@ impl Observed {
             Self::InputStopped { .. } => "input_stopped",
             Self::Broker { trouble: BrokerTrouble { state: BrokerState::Lost, .. }, .. } => "broker_lost",
             Self::Broker { .. } => "broker_slow",
-            Self::Outage(_) => Outage::NAME,
+            Self::Outage(_) => Outage::EVENT_NAME,
             Self::OtherGroups(_) => "other_groups",
         }
     }
 
     /// Describes the event in the given tense. Only a rebalance can still be in progress, so all other events read the
     /// same in both tenses.
-    pub(crate) fn words(&self, tense: Tense) -> String {
+    pub(crate) fn describe(&self, tense: Tense) -> String {
         match (self, tense) {
             (Self::Rebalancing { lasting, waits_for, .. }, Tense::Past) => {
                 let waited = waits_for.as_ref().map(|member| format!(", and waited for {member}")).unwrap_or_default();
@@ -348,7 +381,7 @@ impl Observed {
 }
 
 /// Describes the event in lower case, without its time and without a full stop.
-impl fmt::Display for Observed {
+impl fmt::Display for TimelineEventKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Members { change, are_static } => {

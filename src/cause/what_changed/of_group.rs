@@ -1,7 +1,7 @@
 //! Builds the timeline of a group's open incident from the group's view.
 
-use super::{Coordinators, IncidentFacts, WhatChanged};
-use crate::cause::shared_cause::search::SharedCauses;
+use super::{CoordinatorHistory, IncidentFacts, IncidentTimeline};
+use crate::cause::shared_cause::search::SharedCauseTracker;
 use crate::model::figures::count;
 use crate::model::{At, Snapshot, Wall};
 use crate::rank::Verdict;
@@ -10,35 +10,41 @@ use crate::view::GroupView;
 
 /// Builds the timeline of the group's open incident, or returns `None` if no incident is open. `started` is the
 /// wall-clock time at which monitoring began.
-pub(crate) fn of_group(
+pub(crate) fn incident_timeline_of_group(
     group: &GroupView,
-    coordinators: Coordinators,
-    (shared, metadata): (&SharedCauses, &Snapshot),
+    coordinators: CoordinatorHistory,
+    (shared, metadata): (&SharedCauseTracker, &Snapshot),
     started: Wall,
     now: At,
-) -> Option<WhatChanged> {
+) -> Option<IncidentTimeline> {
     let incident = group.incident()?;
     // An incident that has opened again may have another cause now.
     let latest_stretch = incident.verdicts.rsplit(|span| span.ends_incident()).next().unwrap_or_default();
     let opened = started.at(latest_stretch.first().map_or(incident.began, |span| span.at));
-    let watched_rise = group.lag_rise.as_ref().filter(|rise| rise.before.is_some());
+    let watched_rise = group.lag_rise.as_ref().filter(|rise| rise.rates_before.is_some());
     let onset = watched_rise.map_or(opened.minus(group.thresholds.time_lag), |rise| rise.began.min(opened));
-    Some(WhatChanged::of(&IncidentFacts {
-        onset,
-        opened,
+    Some(IncidentTimeline::from_facts(&IncidentFacts {
+        trouble_began_at: onset,
+        incident_opened_at: opened,
         now: started.at(now),
-        members: group.members_now(),
-        are_static: group.members.iter().any(|member| member.instance_id.is_some()),
+        member_count: group.members_now(),
+        has_static_members: group.members.iter().any(|member| member.instance_id.is_some()),
         is_rebalancing_verdict: group.judgement.verdict == Verdict::Rebalancing,
         rebalances: &group.rebalances,
         changes: &group.changes,
         lag_rise: group.lag_rise.as_ref(),
-        cluster: &shared.brokers.troubles,
+        cluster_troubles: &shared.broker_history.troubles,
         coordinators,
-        is_leader: &|broker| is_current_or_preferred_leader(broker, group, metadata),
-        input_stop: group.assessment().input_stop.as_ref().map(|stop| (started.at(stop.since), stop.before)),
-        other_groups: shared.others_in_same_minute(&group.id).map(|(groups, first)| (groups, started.at(first))),
-        name_of: &|who| group.name_of(who),
+        is_broker_a_partition_leader: &|broker| is_current_or_preferred_leader(broker, group, metadata),
+        produce_stop_time_and_prior_rate: group
+            .severity_assessment()
+            .producer_stop
+            .as_ref()
+            .map(|stop| (started.at(stop.since), stop.produce_rate_before_stop)),
+        other_groups_count_and_start: shared
+            .other_groups_hit_in_same_minute(&group.id)
+            .map(|(groups, first)| (groups, started.at(first))),
+        member_display_name: &|who| group.short_member_name(who),
     }))
 }
 
@@ -56,17 +62,17 @@ impl GroupView {
     /// The number of records that the group has lost for good during its open incident. A single offset does not count,
     /// because it may be a transaction marker.
     pub(crate) fn lost_records(&self) -> Option<u64> {
-        self.what_changed().map(|changed| changed.lost).filter(|records| *records > 1)
+        self.incident_timeline().map(|changed| changed.lost_record_count).filter(|records| *records > 1)
     }
 
     /// Describes the records that the group has lost or is about to lose, unless the main reason for its verdict
     /// already says so.
-    pub(crate) fn loss_beside_lead(&self) -> Option<String> {
+    pub(crate) fn describe_additional_data_loss(&self) -> Option<String> {
         let lead = self.judgement.lead().map(|lead| lead.reason);
         let is_main_reason = matches!(lead, Some(Reason::Position(Position::Skipped { .. })));
         let lost = if is_main_reason { None } else { self.lost_records() };
         let past = lost.map(|records| format!("lost {} records", count(records)));
-        let present = self.judgement.loss_beside_lead().map(|loss| loss.reason.to_string());
+        let present = self.judgement.secondary_retention_loss_finding().map(|loss| loss.reason.to_string());
         [past, present].into_iter().flatten().reduce(|past, present| format!("{past}; {present}"))
     }
 }

@@ -4,7 +4,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::FAILOVER_TIME;
+use super::BROKER_FAILOVER_DURATION;
 use crate::model::Wall;
 use crate::model::figures::duration;
 
@@ -16,27 +16,28 @@ const PRODUCER_CATCH_UP_TIME: Duration = Duration::from_secs(15);
 pub(crate) struct Outage {
     pub began: Wall,
     /// When a broker first answered again. While the outage lasts, this is the time of the latest poll.
-    pub until: Wall,
+    pub ended_or_last_seen_at: Wall,
     pub is_over: bool,
 }
 
 impl Outage {
     /// The name under which an outage appears in events. Outages are reported like shared causes.
-    pub(crate) const NAME: &str = "unreachable";
+    pub(crate) const EVENT_NAME: &str = "unreachable";
 
     pub(crate) fn lasted(&self) -> Duration {
-        self.until.since(self.began)
+        self.ended_or_last_seen_at.since(self.began)
     }
 
     /// Whether the outage may have caused something that began at `time`. Brokers stop serving some seconds before
     /// lagtop notices, and afterwards the coordinator waits a session timeout for its former members.
-    pub(crate) fn may_have_caused(&self, time: Wall) -> bool {
-        (self.began.minus(FAILOVER_TIME / 2)..=self.until.plus(FAILOVER_TIME)).contains(&time)
+    pub(crate) fn may_have_caused_event_at(&self, time: Wall) -> bool {
+        (self.began.minus(BROKER_FAILOVER_DURATION / 2)..=self.ended_or_last_seen_at.plus(BROKER_FAILOVER_DURATION))
+            .contains(&time)
     }
 
     /// The time by which producers have sent the records that they buffered during the outage.
     pub(crate) fn producers_caught_up_at(&self) -> Wall {
-        self.until.plus(PRODUCER_CATCH_UP_TIME)
+        self.ended_or_last_seen_at.plus(PRODUCER_CATCH_UP_TIME)
     }
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::translation::{Consumer, Translation};
 use crate::assign::stack::Stack;
 use crate::evidence::Reset;
-use crate::evidence::limits::rule_book::OwnGroup;
+use crate::evidence::limits::rule_book::PropertiesFileGroup;
 use crate::frame::order::Isolation;
 use crate::model::Name;
 
@@ -24,7 +24,16 @@ pub(super) fn extract(file: &mut Translation<'_>, stack: Option<Stack>) -> Optio
     let isolation =
         setting(file, isolation, &mut lines, |level| <Isolation as clap::ValueEnum>::from_str(level, true).ok());
     let reads_committed = isolation.map(|level| level == Isolation::ReadCommitted);
-    Some(Consumer { group: OwnGroup { id, reset, reset_by_duration, reads_committed, stack }, lines })
+    Some(Consumer {
+        group: PropertiesFileGroup {
+            id,
+            auto_offset_reset: reset,
+            auto_offset_reset_duration: reset_by_duration,
+            reads_committed,
+            client_framework: stack,
+        },
+        lines,
+    })
 }
 
 #[derive(Debug, PartialEq)]

@@ -13,7 +13,7 @@ use super::syntax::Variables;
 use crate::cli::error::UsageError;
 use crate::cli::property::joined::{JOINED, may_hide_line};
 use crate::cli::property::{Property, PropertyValue};
-use crate::evidence::limits::rule_book::OwnGroup;
+use crate::evidence::limits::rule_book::PropertiesFileGroup;
 use crate::model::name::safe;
 
 /// How a file says to connect. Of two properties with one name, the later one counts.
@@ -29,7 +29,7 @@ pub(in crate::cli) struct Client {
 /// What the file says about its own group.
 #[derive(Debug)]
 pub(in crate::cli) struct Consumer {
-    pub group: OwnGroup,
+    pub group: PropertiesFileGroup,
     /// Each setting that was understood, as `KEY = VALUE`, with its origin.
     pub lines: Vec<(String, String)>,
 }

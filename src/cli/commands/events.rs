@@ -38,7 +38,11 @@ fn of_cluster(format: EventFormat, settings: &Settings) -> anyhow::Result<()> {
                 say(&change.to_string());
             }
             let view = watcher.reading().view;
-            if !was_read && view.listing.is_some() && view.groups.is_empty() && view.unmatched_patterns().is_none() {
+            if !was_read
+                && view.listing.is_some()
+                && view.groups.is_empty()
+                && view.unmatched_group_patterns_problem().is_none()
+            {
                 say("no visible group matches the selection yet");
             }
             was_read |= view.listing.is_some();
@@ -72,14 +76,16 @@ fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> 
 
 fn print(event: &GroupEvent, view: &View, format: EventFormat, settings: &Settings) -> io::Result<()> {
     let GroupEvent { group, wall, what, .. } = event;
-    let ownership =
-        (!what.is_cluster_event()).then(|| settings.rules.of(group).ownership).flatten().unwrap_or_default();
+    let ownership = (!what.is_cluster_event())
+        .then(|| settings.rules.settings_for_group(group).ownership)
+        .flatten()
+        .unwrap_or_default();
     let group = if what.is_cluster_event() { "(cluster)".to_owned() } else { group.to_string() };
     let text = cause::of_event(event, view);
     let line = match format {
         EventFormat::Text => {
             let time = settings.zone.moment(*wall);
-            format!("{time}  {group}  {}  {}{}", what.name(), safe(&text), ownership.suffix())
+            format!("{time}  {group}  {}  {}{}", what.name(), safe(&text), ownership.owner_and_runbook_suffix())
         }
         EventFormat::Json => event_line::text(event, text, &ownership)?,
     };

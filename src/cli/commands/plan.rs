@@ -92,15 +92,15 @@ fn read(
         if !selection.group(saved.group.raw()) {
             say(&format!("--input {name} has only group {}; --group is ignored", saved.group));
         }
-        if let Some(named) = settings.rules.of(&saved.group).stack
-            && members.stack.replace(named).unwrap_or_else(|| saved.basis.stack()) != named
+        if let Some(named) = settings.rules.settings_for_group(&saved.group).client_framework
+            && members.stack.replace(named).unwrap_or_else(|| saved.basis.library_and_framework()) != named
         {
             // It was chosen for another client.
             members.held = None;
         }
         members.held.take_if(|_| args.assume_reset.is_some_and(|reset| reset != saved.basis.reset));
         let basis = match args.assume_reset {
-            Some(reset) if std::mem::take(&mut members.is_start_unknown) => saved.basis.starting_at(reset),
+            Some(reset) if std::mem::take(&mut members.is_start_unknown) => saved.basis.with_known_offset_reset(reset),
             Some(reset) => saved.basis.with_reset(reset),
             None => saved.basis,
         };
@@ -114,8 +114,12 @@ fn read(
     let only = exact.or_else(|| groups.pop_first().filter(|_| groups.is_empty()));
     let (id, group) = only.ok_or_else(|| error(&format!("of its groups, name one with --group: {all}")))?;
     let id = args.group.as_deref().filter(|_| is_alone && group.is_unnamed).map_or(id, Name::new);
-    let reset = settings.rules.of(&id).reset.or(settings.provenance.has_reset.then_some(settings.preferences.reset));
-    let stack = settings.rules.of(&id).stack.or_else(|| group.stack());
+    let reset = settings
+        .rules
+        .settings_for_group(&id)
+        .auto_offset_reset
+        .or(settings.provenance.has_reset.then_some(settings.preferences.reset));
+    let stack = settings.rules.settings_for_group(&id).client_framework.or_else(|| group.stack());
     let new_members = if group.has_owners() { 0 } else { std::mem::take(more_members) };
     let saved = group.into_saved(id, usize::try_from(new_members).unwrap_or(0)).map_err(|cause| error(&cause))?;
     let members = MemberDetails { stack, ..MemberDetails::from_ids(&saved.basis.input.members) };
@@ -172,7 +176,10 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
             let listed = plural(listing.total, "group");
             return Err(anyhow!("group {typed} not found among {listed} listed groups: {}", report::gap(view)));
         }
-        let hint = view.unmatched_patterns().and_then(Problem::remedy).unwrap_or("`lagtop snapshot` lists them".into());
+        let hint = view
+            .unmatched_group_patterns_problem()
+            .and_then(Problem::remedy)
+            .unwrap_or("`lagtop snapshot` lists them".into());
         return Err(anyhow!("group {typed} not found among {} visible groups; {hint}", listing.total));
     };
     let Some(basis) = &group.basis else {
@@ -187,9 +194,10 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
         basis: (**basis).clone(),
     };
     let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).collect());
-    let options = (!group.advice().is_empty()).then(|| group.options().clone());
-    let (held, stack) = (group.held().cloned(), Some(group.stack()));
-    let (capacity_errors, is_start_unknown) = (group.capacity_errors(), group.possible_backlog().is_some());
+    let options = (!group.advice().is_empty()).then(|| group.plan_options().clone());
+    let (held, stack) = (group.cached_option_search().cloned(), Some(group.library_and_framework()));
+    let (capacity_errors, is_start_unknown) =
+        (group.capacity_error_margins(), group.backlog_if_reset_is_earliest().is_some());
     Ok((saved, MemberDetails { names, capacity_errors, held, options, stack, is_start_unknown }))
 }
 

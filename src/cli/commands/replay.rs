@@ -10,7 +10,7 @@ use crate::cli::recordings::{Opened, moment, open, selects};
 use crate::cli::settings::Settings;
 use crate::cli::sources::runtime;
 use crate::cli::terminal::{deck, finish, screen, show, warn_on_screen};
-use crate::evidence::limits::rule_book::OwnGroup;
+use crate::evidence::limits::rule_book::PropertiesFileGroup;
 use crate::frame::Pseudonyms;
 use crate::journal::Journal;
 use crate::model::name::safe;
@@ -84,7 +84,7 @@ fn monitor(settings: &Settings) -> Monitor {
 }
 
 fn start_at(id: Name, settings: &Settings) {
-    settings.rules.set_own_group(OwnGroup { id, ..OwnGroup::default() });
+    settings.rules.set_properties_file_group(PropertiesFileGroup { id, ..PropertiesFileGroup::default() });
 }
 
 /// A group that matches at a time or at the end. A page has `*` for each unusual character of a name, so the shortest

@@ -48,7 +48,7 @@ pub(in crate::cli) fn run_several(
     let prepared = clusters::prepare(all, |settings| Ok((settings, prepare(args, settings)?)));
     let outcomes = clusters::in_parallel(prepared, |(settings, start)| {
         let (outcome, _) = observe(args, settings, start)?;
-        outcome.view.prepare();
+        outcome.view.precompute_plans_and_advice();
         Ok((outcome, Contents { partitions: false, selects_topics: settings.selects_topics() }))
     });
     report::clusters::print(&outcomes, shape)

@@ -114,14 +114,14 @@ impl Thresholds {
     /// Removes the rules, and returns them with all their keys and without compiling their globs.
     pub(in crate::cli) fn take_lazy_rules(&mut self) -> Vec<GroupRule> {
         let rule = |of: OfGroups| GroupRule {
-            lag: of.lag,
-            time_lag: of.time_lag,
+            max_lag_records: of.lag,
+            max_time_lag: of.time_lag,
             abandoned_after: of.abandoned_after,
-            max_silence: of.max_silence,
-            reset: of.assume_reset,
-            stack: of.assume_client,
+            max_time_without_new_records: of.max_silence,
+            auto_offset_reset: of.assume_reset,
+            client_framework: of.assume_client,
             ownership: Ownership { owner: of.owner, runbook: of.runbook },
-            ..GroupRule::naming(of.groups)
+            ..GroupRule::without_settings(of.groups)
         };
         std::mem::take(&mut self.groups).into_iter().map(rule).collect()
     }
@@ -129,10 +129,10 @@ impl Thresholds {
     /// The keys that [`Self::rules`] has no fields for. Each key is decided by itself, so they may be kept apart.
     pub(in crate::cli) fn other_rules(&self) -> Vec<GroupRule> {
         let rule = |of: &OfGroups| GroupRule {
-            max_silence: of.max_silence,
-            stack: of.assume_client,
+            max_time_without_new_records: of.max_silence,
+            client_framework: of.assume_client,
             ownership: Ownership { owner: of.owner.clone(), runbook: of.runbook.clone() },
-            ..GroupRule::naming(of.groups.clone())
+            ..GroupRule::without_settings(of.groups.clone())
         };
         self.groups.iter().filter(|of| of.has_other_keys()).map(rule).collect()
     }

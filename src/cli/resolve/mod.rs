@@ -124,8 +124,9 @@ fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, R
     let mut with_shared_globs = |mut config: Config| {
         let mut rules = config.tables.thresholds.take_lazy_rules();
         for rule in &mut rules {
-            rule.groups =
-                Arc::clone(globs.entry(rule.groups.text().to_owned()).or_insert_with(|| Arc::clone(&rule.groups)));
+            rule.group_id_glob = Arc::clone(
+                globs.entry(rule.group_id_glob.text().to_owned()).or_insert_with(|| Arc::clone(&rule.group_id_glob)),
+            );
         }
         let mut args = complete(line.clone(), config, environment)?;
         // Only `config show` prints the rules as they are written, and it takes one profile.

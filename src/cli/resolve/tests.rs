@@ -101,7 +101,7 @@ fn the_file_is_over_the_defaults() {
     assert_eq!((preferences.keep.as_secs(), preferences.drain_within.as_secs()), (7200, 7200));
     assert_eq!((none.advice, preferences.advice), (true, false));
     let of = |group: &str| {
-        let Thresholds { lag, time_lag, abandoned_after } = said.rules.of(&Name::new(group)).thresholds;
+        let Thresholds { lag, time_lag, abandoned_after } = said.rules.settings_for_group(&Name::new(group)).thresholds;
         (lag, time_lag.as_secs(), abandoned_after.as_secs())
     };
     assert_eq!(of("other"), (Some(10), 300, 1200));
@@ -128,9 +128,12 @@ fn flags_are_over_the_file() {
     let preferences = typed.preferences;
     let expected =
         Thresholds { lag: Some(4), time_lag: Duration::from_secs(5), abandoned_after: Duration::from_secs(1200) };
-    assert_eq!((preferences.keep.as_secs(), typed.rules.of(&Name::new("o")).thresholds), (10800, expected));
+    assert_eq!(
+        (preferences.keep.as_secs(), typed.rules.settings_for_group(&Name::new("o")).thresholds),
+        (10800, expected)
+    );
     // The typed threshold is for all groups. The file's thresholds for some groups still apply to those.
-    assert_eq!(typed.rules.of(&Name::new("b")).thresholds.lag, Some(1000));
+    assert_eq!(typed.rules.settings_for_group(&Name::new("b")).thresholds.lag, Some(1000));
     // A typed value wins even if it is the same as the default.
     assert_eq!(options(ALL, &["-i", "2s"], &[]).watch.interval, Some(Duration::from_secs(2)));
 }

@@ -18,41 +18,41 @@ use crate::tuning::{
     AGE_MARGIN, COMMIT_PAUSE_DECAY_DIVISOR, COMMIT_PAUSE_TOLERANCE_FACTOR, LEARNED_WAIT_RETENTION,
     MAX_EXCUSED_BACKLOG_AGE, USUAL_WAIT_TOLERANCE_FACTOR,
 };
-pub(crate) use rest::DailyRest;
+pub(crate) use rest::DailyDowntime;
 use saved::SavedGroup;
 use waits::WaitHistory;
 pub(crate) use waits::{Wait, WaitKind};
 
 /// What lagtop has learned to be normal for one group: its commit pauses, its waits and its schedule.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Learned {
-    rhythm: Option<CommitRhythm>,
+pub(crate) struct LearnedBehavior {
+    usual_commit_pause: Option<UsualCommitPause>,
     pub waits: WaitHistory,
     /// The time between the runs of a periodic batch job, inferred from the group's rebalances. `__consumer_offsets`
     /// reveals this time before lagtop has watched a run.
-    pub run_period: Option<Duration>,
+    pub time_between_job_runs: Option<Duration>,
     /// When the group last had members, or a consumer that assigns itself.
-    pub alive: Option<Wall>,
+    pub last_had_consumers_at: Option<Wall>,
     /// Whether a member has ever committed the log end offset. That rules out the off-by-one bug of committing the last
     /// processed offset instead of the next one.
-    pub has_reached_end: bool,
+    pub has_ever_committed_log_end: bool,
     /// The group's state as the previous lagtop process saved it, including the incident that was open then.
-    pub resumed: Option<Box<SavedGroup>>,
+    pub state_before_restart: Option<Box<SavedGroup>>,
 }
 
 /// A group's usual pause between commits: the longest pause after which its next commit regularly clears the lag.
 #[derive(Debug, Clone, Copy)]
-struct CommitRhythm {
+struct UsualCommitPause {
     pause: Duration,
-    confirmed: Wall,
+    last_confirmed_at: Wall,
     /// Whether lagtop polled too rarely to measure the pause, so that the real time between commits may be shorter.
     is_limited_by_poll_interval: bool,
 }
 
-impl Learned {
+impl LearnedBehavior {
     /// The group's usual pause between commits; zero while none is known.
-    pub(crate) fn rhythm(&self) -> Duration {
-        self.rhythm.map_or(Duration::ZERO, |rhythm| rhythm.pause)
+    pub(crate) fn usual_commit_pause(&self) -> Duration {
+        self.usual_commit_pause.map_or(Duration::ZERO, |rhythm| rhythm.pause)
     }
 
     /// Updates the usual pause between commits, after a commit that ended a pause of length `pause` and cleared the
@@ -61,41 +61,44 @@ impl Learned {
     pub(super) fn observe_commit_pause(&mut self, pause: Duration, elapsed: Duration, is_polled: bool, now: Wall) {
         // A sink that commits by size pauses longest at night, so shorter pauses only wear the rhythm down.
         let known = self
-            .rhythm
+            .usual_commit_pause
             .filter(|rhythm| !rhythm.is_limited_by_poll_interval)
             .map_or(Duration::ZERO, |rhythm| rhythm.pause);
         let pause = pause.max(known.saturating_sub(elapsed.max(pause) / COMMIT_PAUSE_DECAY_DIVISOR));
-        self.rhythm =
-            Some(CommitRhythm { pause, confirmed: now, is_limited_by_poll_interval: is_polled && pause <= elapsed });
+        self.usual_commit_pause = Some(UsualCommitPause {
+            pause,
+            last_confirmed_at: now,
+            is_limited_by_poll_interval: is_polled && pause <= elapsed,
+        });
     }
 
     /// Copies the usual commit pause, the past periods of high lag and the uptimes from another record of the same
     /// group. A downtime that is in progress is left unchanged.
-    pub(super) fn adopt(&mut self, other: Self) {
-        (self.rhythm, self.waits.waits) = (other.rhythm, other.waits.waits);
-        self.waits.uptime_since_pause.time = other.waits.uptime_since_pause.time;
-        self.waits.uptime_since_absence.time = other.waits.uptime_since_absence.time;
-        self.waits.runs_on_input = other.waits.runs_on_input;
-        self.has_reached_end |= other.has_reached_end;
+    pub(super) fn adopt_pauses_and_waits_from(&mut self, other: Self) {
+        (self.usual_commit_pause, self.waits.waits) = (other.usual_commit_pause, other.waits.waits);
+        self.waits.uptime_since_commit_pause.time = other.waits.uptime_since_commit_pause.time;
+        self.waits.uptime_since_group_was_empty.time = other.waits.uptime_since_group_was_empty.time;
+        self.waits.starts_when_records_arrive = other.waits.starts_when_records_arrive;
+        self.has_ever_committed_log_end |= other.has_ever_committed_log_end;
     }
 
-    pub(super) fn forget_rhythm(&mut self) {
-        self.rhythm = None;
+    pub(super) fn forget_usual_commit_pause(&mut self) {
+        self.usual_commit_pause = None;
     }
 
     /// Forgets the usual commit pause and the past periods of high lag once they are a week old.
-    pub(super) fn expire(&mut self, now: Wall) {
-        self.rhythm.take_if(|rhythm| now.since(rhythm.confirmed) > LEARNED_WAIT_RETENTION);
-        self.waits.expire(now);
+    pub(super) fn forget_expired_observations(&mut self, now: Wall) {
+        self.usual_commit_pause.take_if(|rhythm| now.since(rhythm.last_confirmed_at) > LEARNED_WAIT_RETENTION);
+        self.waits.forget_expired_waits(now);
     }
 
     /// How long the group's records usually wait for this cause; `None` if such waits are unusual for the group.
-    pub(crate) fn usual(&self, kind: WaitKind) -> Option<Duration> {
+    pub(crate) fn usual_wait_length(&self, kind: WaitKind) -> Option<Duration> {
         // The period only stands in for waits that lagtop has not watched. Regular input makes regular runs, too.
-        let may_be_scheduled = kind == WaitKind::Absence && !self.waits.runs_on_input;
-        let period = if may_be_scheduled { self.run_period } else { None };
-        let period = period.filter(|period| self.waits.may_be_by_design(kind, *period));
-        self.waits.usual(kind).max(period)
+        let may_be_scheduled = kind == WaitKind::Absence && !self.waits.starts_when_records_arrive;
+        let period = if may_be_scheduled { self.time_between_job_runs } else { None };
+        let period = period.filter(|period| self.waits.may_be_intentional_wait(kind, *period));
+        self.waits.usual_wait_length(kind).max(period)
     }
 }
 
@@ -113,7 +116,7 @@ pub(crate) enum RaisedLimit {
 
 impl RaisedLimit {
     /// The age up to which records are on time.
-    pub(crate) fn time(self) -> Duration {
+    pub(crate) fn max_time_lag(self) -> Duration {
         match self {
             // Otherwise an overload that is a little worse each day would raise its own limit for ever.
             Self::Usual(WaitKind::Backlog, peak) => {

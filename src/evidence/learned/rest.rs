@@ -9,19 +9,19 @@ use crate::model::Wall;
 /// A downtime that recurs daily, such as the nights of a job, inferred from two long waits at the same time of day.
 /// Only the hours that both waits cover count, because one wait may have begun or ended as an outage.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct DailyRest {
+pub(crate) struct DailyDowntime {
     pub(super) waits: [PastWait; 2],
     /// The time lag limit that applies to the job outside its daily downtime.
-    pub(super) any_hour_limit: Duration,
+    pub(super) time_lag_limit_at_any_hour: Duration,
 }
 
-impl DailyRest {
+impl DailyDowntime {
     pub(crate) fn kind(self) -> WaitKind {
         self.waits[0].kind
     }
 
     pub(crate) fn length(self) -> Duration {
-        self.waits[0].peak.min(self.waits[1].peak)
+        self.waits[0].peak_time_lag.min(self.waits[1].peak_time_lag)
     }
 
     /// The time by which a record that was produced at the time `written` must be consumed, allowing for the job's
@@ -29,12 +29,12 @@ impl DailyRest {
     ///
     /// An hourly job is off from 22:00 to 06:00, and its usual limit is 90 min. A record produced at 20:30 or later may
     /// wait until 07:30. A record produced at noon gets no extra time, even if it is still unread at night.
-    pub(crate) fn deadline_for_record(self, written: Wall) -> Option<Wall> {
+    pub(crate) fn consume_deadline_for_record(self, written: Wall) -> Option<Wall> {
         let [first, second] = self.waits.map(|wait| {
-            let opens = wait.began.minus(self.any_hour_limit);
+            let opens = wait.began.minus(self.time_lag_limit_at_any_hour);
             let since_opening = written.0.saturating_sub(opens.0).rem_euclid(DAY.as_millis() as i64);
             let remaining = wait.ended.since(opens).checked_sub(Duration::from_millis(since_opening as u64))?;
-            Some(written.plus(remaining).plus(self.any_hour_limit))
+            Some(written.plus(remaining).plus(self.time_lag_limit_at_any_hour))
         });
         Some(first?.min(second?))
     }
@@ -51,13 +51,14 @@ mod tests {
         let hour = |hour: u32| Wall(0).plus(hour * HOUR);
         let wait = |from, until| PastWait {
             kind: WaitKind::Absence,
-            peak: (until - from) * HOUR,
+            peak_time_lag: (until - from) * HOUR,
             began: hour(from),
             ended: hour(until),
         };
         // From 22:00 to 07:00, and from 18:00 to 06:00.
-        let rest = DailyRest { waits: [wait(22, 31), wait(42, 54)], any_hour_limit: HOUR };
-        let until = [72 + 12, 72 + 19, 72 + 21, 96 + 5, 96 + 7].map(|written| rest.deadline_for_record(hour(written)));
+        let rest = DailyDowntime { waits: [wait(22, 31), wait(42, 54)], time_lag_limit_at_any_hour: HOUR };
+        let until =
+            [72 + 12, 72 + 19, 72 + 21, 96 + 5, 96 + 7].map(|written| rest.consume_deadline_for_record(hour(written)));
         assert_eq!(until, [None, None, Some(hour(96 + 7)), Some(hour(96 + 7)), None]);
     }
 }

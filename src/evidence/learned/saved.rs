@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::waits::PastWait;
-use super::{CommitRhythm, Learned, Wait, WaitHistory, WaitKind};
+use super::{LearnedBehavior, UsualCommitPause, Wait, WaitHistory, WaitKind};
 use crate::model::{Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{LEARNED_WAIT_RETENTION, MIN_RARE_COMMIT_INTERVAL};
@@ -62,7 +62,7 @@ pub(crate) struct SavedGroup {
     pub partitions: Vec<SavedPartition>,
     /// When the group's topics last received a record. This is saved only for a group with a `max-silence`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub last_input: Option<LastInput>,
+    pub last_input: Option<LastProducedRecord>,
     /// The topics whose last subscribed member left outside a deployment.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_listeners: Vec<Name>,
@@ -90,7 +90,7 @@ struct SavedWait {
 
 /// When a group's topics last received a record. If their logs end at the same offsets later, none has arrived since.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct LastInput {
+pub(crate) struct LastProducedRecord {
     pub at: Wall,
     pub or_earlier: bool,
     /// The sum of the log end offsets.
@@ -148,42 +148,52 @@ impl From<&Name> for MemberHash {
 impl SavedGroup {
     /// Builds the stored form of a group's learned behavior. `seen` is when lagtop last read the group, and `open_wait`
     /// is the period of high lag that was in progress then, if any.
-    pub(crate) fn new(learned: &Learned, open_wait: Option<Wait>, seen: Wall) -> Self {
+    pub(crate) fn new(learned: &LearnedBehavior, open_wait: Option<Wait>, seen: Wall) -> Self {
         // A short rhythm excuses nothing, and the next two commits show it again.
         let rhythm = learned
-            .rhythm
+            .usual_commit_pause
             .filter(|rhythm| rhythm.pause >= MIN_RARE_COMMIT_INTERVAL && !rhythm.is_limited_by_poll_interval);
-        let (on_time, present) =
-            (learned.waits.uptime_since_pause.time.into(), learned.waits.uptime_since_absence.time.into());
+        let (on_time, present) = (
+            learned.waits.uptime_since_commit_pause.time.into(),
+            learned.waits.uptime_since_group_was_empty.time.into(),
+        );
         Self {
             seen,
-            alive: learned.alive,
-            reached_end: learned.has_reached_end,
-            rhythm: rhythm.map(|rhythm| (rhythm.pause.into(), rhythm.confirmed)),
+            alive: learned.last_had_consumers_at,
+            reached_end: learned.has_ever_committed_log_end,
+            rhythm: rhythm.map(|rhythm| (rhythm.pause.into(), rhythm.last_confirmed_at)),
             on_time,
             present: (present != on_time).then_some(present),
-            runs_on_input: learned.waits.runs_on_input,
-            waits: learned.waits.waits.iter().map(|wait| (wait.kind, wait.peak.into(), wait.ended)).collect(),
+            runs_on_input: learned.waits.starts_when_records_arrive,
+            waits: learned.waits.waits.iter().map(|wait| (wait.kind, wait.peak_time_lag.into(), wait.ended)).collect(),
             rests: learned.waits.off_schedule_waits().map(|wait| (wait.began, wait.ended)).collect(),
-            open_wait: open_wait.map(|Wait { kind, began, peak, silence, watched }| SavedWait {
-                kind,
-                began,
-                peak: peak.into(),
-                silence: silence.into(),
-                watched: watched.into(),
-            }),
+            open_wait: open_wait.map(
+                |Wait {
+                     kind,
+                     began,
+                     peak_time_lag: peak,
+                     longest_time_without_commit: silence,
+                     observed_duration: watched,
+                 }| SavedWait {
+                    kind,
+                    began,
+                    peak: peak.into(),
+                    silence: silence.into(),
+                    watched: watched.into(),
+                },
+            ),
             ..Self::default()
         }
     }
 
     /// Adds the highest produce rate that each member has kept up with, in records per second.
-    pub(crate) fn with_speeds<'a>(self, members: impl Iterator<Item = (&'a Name, f64)>) -> Self {
+    pub(crate) fn with_member_sustained_rates<'a>(self, members: impl Iterator<Item = (&'a Name, f64)>) -> Self {
         // JSON has no infinity.
         let speeds = members.map(|(id, rate)| (id.into(), rate as f32)).filter(|(_, rate)| rate.is_finite());
         Self { kept_up_with: speeds.take(MAX_SAVED_MEMBER_SPEEDS).collect(), ..self }
     }
 
-    pub(crate) fn kept_up_with(&self, member: &Name) -> Option<f64> {
+    pub(crate) fn max_sustained_rate_of(&self, member: &Name) -> Option<f64> {
         let member = MemberHash::from(member);
         self.kept_up_with.iter().find(|(id, _)| *id == member).map(|(_, rate)| f64::from(*rate))
     }
@@ -200,7 +210,7 @@ impl SavedGroup {
 
     /// Merges in the partitions and the incident that another lagtop process, which watched other topics, saved for
     /// this group.
-    pub(crate) fn inherit(mut self, mut other: Self) -> Self {
+    pub(crate) fn merge_partitions_and_incident(mut self, mut other: Self) -> Self {
         other.partitions.retain(|new| {
             !self.partitions.iter().any(|own| (&own.topic, own.partition) == (&new.topic, new.partition))
         });
@@ -227,7 +237,7 @@ impl SavedGroup {
 
     /// Removes and returns the worst partition of each troubled topic, except for the topic of the worst partition
     /// overall.
-    pub(crate) fn take_other_troubled_topics(&mut self) -> Vec<SavedPartition> {
+    pub(crate) fn take_worst_of_each_other_topic(&mut self) -> Vec<SavedPartition> {
         let mut topics: BTreeSet<Name> = self.partitions.iter().take(1).map(|worst| worst.topic.clone()).collect();
         self.partitions
             .extract_if(.., |partition| partition.trouble.is_some() && topics.insert(partition.topic.clone()))
@@ -236,7 +246,7 @@ impl SavedGroup {
 
     /// Drops one detail to make the saved group smaller, and returns false if nothing can be dropped. The worst
     /// partition always stays, because it keeps the alert open after a restart.
-    pub(crate) fn drop_least_important(&mut self) -> bool {
+    pub(crate) fn drop_least_important_detail(&mut self) -> bool {
         if self.kept_up_with.pop().is_some() {
             return true;
         }
@@ -252,7 +262,7 @@ impl SavedGroup {
     }
 
     /// Whether the saved group holds anything that could change the group's time lag limit.
-    pub(crate) fn affects_limit(&self) -> bool {
+    pub(crate) fn affects_time_lag_limit(&self) -> bool {
         self.rhythm.is_some() || !self.waits.is_empty() || self.runs_on_input
     }
 
@@ -263,37 +273,43 @@ impl SavedGroup {
     /// The period of high time lag that was in progress when lagtop last read the group.
     pub(crate) fn open_wait(&self) -> Option<Wait> {
         let SavedWait { kind, began, peak, silence, watched } = self.open_wait?;
-        Some(Wait { kind, began, peak: peak.into(), silence: silence.into(), watched: watched.into() })
+        Some(Wait {
+            kind,
+            began,
+            peak_time_lag: peak.into(),
+            longest_time_without_commit: silence.into(),
+            observed_duration: watched.into(),
+        })
     }
 }
 
-impl From<SavedGroup> for Learned {
+impl From<SavedGroup> for LearnedBehavior {
     fn from(saved: SavedGroup) -> Self {
         let mut waits = WaitHistory::default();
-        waits.uptime_since_pause.time = saved.on_time.into();
-        waits.uptime_since_absence.time = saved.present.unwrap_or(saved.on_time).into();
-        waits.runs_on_input = saved.runs_on_input;
+        waits.uptime_since_commit_pause.time = saved.on_time.into();
+        waits.uptime_since_group_was_empty.time = saved.present.unwrap_or(saved.on_time).into();
+        waits.starts_when_records_arrive = saved.runs_on_input;
         let past_wait = |&(kind, peak, ended): &(WaitKind, Seconds, Wall)| {
             let rest = saved.rests.iter().find(|(_, end)| *end == ended);
             PastWait {
                 kind,
-                peak: peak.into(),
+                peak_time_lag: peak.into(),
                 began: rest.map_or(ended.minus(peak.into()), |(began, _)| *began),
                 ended,
             }
         };
         waits.waits = saved.waits.iter().map(past_wait).collect();
         Self {
-            rhythm: saved.rhythm.map(|(pause, confirmed)| CommitRhythm {
+            usual_commit_pause: saved.rhythm.map(|(pause, confirmed)| UsualCommitPause {
                 pause: pause.into(),
-                confirmed,
+                last_confirmed_at: confirmed,
                 is_limited_by_poll_interval: false,
             }),
             waits,
-            run_period: None,
-            alive: saved.alive,
-            has_reached_end: saved.reached_end,
-            resumed: Some(Box::new(saved)),
+            time_between_job_runs: None,
+            last_had_consumers_at: saved.alive,
+            has_ever_committed_log_end: saved.reached_end,
+            state_before_restart: Some(Box::new(saved)),
         }
     }
 }

@@ -8,7 +8,7 @@ use foldhash::HashMap;
 use globset::Glob;
 
 use crate::assign::stack::Stack;
-use crate::evidence::{Limit, Reset, Rule, Rules, Thresholds};
+use crate::evidence::{Reset, Rule, Rules, Thresholds, TimeLagLimit};
 use crate::model::Name;
 use crate::model::pattern::{LazyGlob, Pattern};
 
@@ -25,15 +25,15 @@ pub(crate) struct Ownership {
 
 impl Ownership {
     /// The owner and the runbook, if set, each with the name of its configuration key.
-    pub(crate) fn fields(&self) -> impl Iterator<Item = (&'static str, &Name)> {
+    pub(crate) fn labeled_owner_and_runbook(&self) -> impl Iterator<Item = (&'static str, &Name)> {
         [("owner", &self.owner), ("runbook", &self.runbook)]
             .into_iter()
             .filter_map(|(key, value)| Some((key, value.as_ref()?)))
     }
 
     /// The owner and the runbook as text to append to a message about the group: `; owner pay; runbook https://…`.
-    pub(crate) fn suffix(&self) -> String {
-        self.fields().flat_map(|(key, value)| ["; ".to_owned(), format!("{key} {value}")]).collect()
+    pub(crate) fn owner_and_runbook_suffix(&self) -> String {
+        self.labeled_owner_and_runbook().flat_map(|(key, value)| ["; ".to_owned(), format!("{key} {value}")]).collect()
     }
 }
 
@@ -41,39 +41,56 @@ impl Ownership {
 #[derive(Debug, Clone)]
 pub(crate) struct GroupRule {
     /// The glob for the group ids that the rule applies to. The profiles of one configuration file share the glob.
-    pub groups: Arc<LazyGlob>,
-    pub lag: Option<u64>,
-    pub time_lag: Option<Duration>,
+    pub group_id_glob: Arc<LazyGlob>,
+    pub max_lag_records: Option<u64>,
+    pub max_time_lag: Option<Duration>,
     pub abandoned_after: Option<Duration>,
-    pub max_silence: Option<Duration>,
-    pub reset: Option<Reset>,
-    pub stack: Option<Stack>,
+    pub max_time_without_new_records: Option<Duration>,
+    pub auto_offset_reset: Option<Reset>,
+    pub client_framework: Option<Stack>,
     pub ownership: Ownership,
 }
 
 impl GroupRule {
     /// A rule that selects groups but sets nothing for them, as `--group` does.
-    pub(crate) fn naming(groups: Glob) -> Self {
+    pub(crate) fn without_settings(groups: Glob) -> Self {
         let (lag, time_lag, abandoned_after, max_silence, reset, stack, ownership) = Default::default();
-        Self { groups: Arc::new(groups.into()), lag, time_lag, abandoned_after, max_silence, reset, stack, ownership }
+        Self {
+            group_id_glob: Arc::new(groups.into()),
+            max_lag_records: lag,
+            max_time_lag: time_lag,
+            abandoned_after,
+            max_time_without_new_records: max_silence,
+            auto_offset_reset: reset,
+            client_framework: stack,
+            ownership,
+        }
     }
 
     /// Whether the rule marks its groups as important to the user: its glob is narrower than `*`, and it either sets a
     /// limit or only selects the groups.
-    fn singles_out_groups(&self) -> bool {
-        let sets_something_else =
-            self.reset.is_some() || self.stack.is_some() || self.ownership != Ownership::default();
-        self.groups.text() != "*" && (self.has_limit() || !sets_something_else)
+    fn marks_groups_as_important(&self) -> bool {
+        let sets_something_else = self.auto_offset_reset.is_some()
+            || self.client_framework.is_some()
+            || self.ownership != Ownership::default();
+        self.group_id_glob.text() != "*" && (self.has_limit() || !sets_something_else)
     }
 
     fn has_limit(&self) -> bool {
-        self.lag.is_some() || [self.time_lag, self.abandoned_after, self.max_silence].iter().any(Option::is_some)
+        self.max_lag_records.is_some()
+            || [self.max_time_lag, self.abandoned_after, self.max_time_without_new_records].iter().any(Option::is_some)
     }
 }
 
 impl From<&Rule> for GroupRule {
     fn from(&Rule { ref groups, lag, time_lag, abandoned_after, reset }: &Rule) -> Self {
-        Self { lag, time_lag, abandoned_after, reset, ..Self::naming(groups.glob().clone()) }
+        Self {
+            max_lag_records: lag,
+            max_time_lag: time_lag,
+            abandoned_after,
+            auto_offset_reset: reset,
+            ..Self::without_settings(groups.glob().clone())
+        }
     }
 }
 
@@ -82,38 +99,38 @@ impl From<&Rule> for GroupRule {
 pub(crate) struct GroupSettings {
     pub thresholds: Thresholds,
     /// The group is critical if its topics receive no record for longer than this.
-    pub max_silence: Option<Duration>,
-    pub reset: Option<Reset>,
+    pub max_time_without_new_records: Option<Duration>,
+    pub auto_offset_reset: Option<Reset>,
     /// The duration of `auto.offset.reset=by_duration`, if the consumer's properties file sets it.
-    pub reset_by_duration: Option<Duration>,
+    pub auto_offset_reset_duration: Option<Duration>,
     /// The client library or framework that the group's consumers run. This overrides what their client ids suggest.
-    pub stack: Option<Stack>,
+    pub client_framework: Option<Stack>,
     /// Whether the user has selected the group by a pattern other than `*`.
-    pub is_named: bool,
+    pub is_explicitly_selected: bool,
     /// Whether a rule sets `time_lag` for this group. Nothing that lagtop learns raises such a limit.
-    pub has_own_limit: bool,
+    pub has_group_specific_time_lag_limit: bool,
     /// Whether the user has set `abandoned_after` for the group. Only then can an alert end because its topic has been
     /// abandoned for that long.
-    pub has_abandoned_after: bool,
+    pub is_abandoned_after_configured: bool,
     pub ownership: Option<Arc<Ownership>>,
 }
 
 impl GroupSettings {
-    pub(crate) fn limit(&self) -> Limit {
+    pub(crate) fn time_lag_limit(&self) -> TimeLagLimit {
         let time = self.thresholds.time_lag;
-        if self.has_own_limit { Limit::Own(time) } else { Limit::General(time) }
+        if self.has_group_specific_time_lag_limit { TimeLagLimit::Own(time) } else { TimeLagLimit::General(time) }
     }
 }
 
 /// The group named in the consumer properties file that lagtop connects with, or the group that a replay opens.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct OwnGroup {
+pub(crate) struct PropertiesFileGroup {
     pub id: Name,
-    pub reset: Option<Reset>,
-    pub reset_by_duration: Option<Duration>,
+    pub auto_offset_reset: Option<Reset>,
+    pub auto_offset_reset_duration: Option<Duration>,
     pub reads_committed: Option<bool>,
     /// The consumer's client library or framework, if the format of its properties file reveals that.
-    pub stack: Option<Stack>,
+    pub client_framework: Option<Stack>,
 }
 
 /// All the user's rules for groups, with a cache of the settings that result for each group.
@@ -121,12 +138,12 @@ pub(crate) struct OwnGroup {
 pub(crate) struct RuleBook {
     /// The group of the consumer properties file. It is set only when lagtop connects, because the file may be a pipe,
     /// and a replay never reads the file.
-    own_group: OnceLock<OwnGroup>,
-    default: Thresholds,
+    properties_file_group: OnceLock<PropertiesFileGroup>,
+    default_thresholds: Thresholds,
     /// Whether the user has set `assume-reset` for all groups, so that lagtop does not infer it.
-    pub has_default_reset: bool,
+    pub has_default_auto_offset_reset: bool,
     /// Whether the user has set `abandoned-after` for all groups.
-    pub has_default_abandoned_after: bool,
+    pub is_abandoned_after_set_globally: bool,
     /// The rules in the order of the configuration. For each key, the last matching rule that sets the key wins.
     rules: Vec<GroupRule>,
     /// The patterns of `--owner`. Without any, all groups are selected.
@@ -144,51 +161,58 @@ impl RuleBook {
     pub(crate) fn new(default: Thresholds, rules: Vec<GroupRule>, owner_patterns: Vec<Pattern>) -> Self {
         // A program that uses the library can only show its choice by another value.
         let has_default_abandoned_after = default.abandoned_after != Thresholds::default().abandoned_after;
-        Self { default, has_default_abandoned_after, rules, owner_patterns, ..Self::default() }
+        Self {
+            default_thresholds: default,
+            is_abandoned_after_set_globally: has_default_abandoned_after,
+            rules,
+            owner_patterns,
+            ..Self::default()
+        }
     }
 
     /// A copy of these rules with new default thresholds. `below` holds extra rules that get the lowest priority.
-    pub(crate) fn over(&self, default: Thresholds, below: Vec<GroupRule>) -> Self {
+    pub(crate) fn with_defaults_and_fallback_rules(&self, default: Thresholds, below: Vec<GroupRule>) -> Self {
         Self {
-            has_default_reset: self.has_default_reset,
-            has_default_abandoned_after: self.has_default_abandoned_after,
+            has_default_auto_offset_reset: self.has_default_auto_offset_reset,
+            is_abandoned_after_set_globally: self.is_abandoned_after_set_globally,
             ..Self::new(default, [below, self.rules.clone()].concat(), self.owner_patterns.clone())
         }
     }
 
     /// The rules that can change a group's health verdict: those that set a limit or select particular groups.
     pub(crate) fn rules_that_affect_verdicts(&self) -> impl Iterator<Item = &GroupRule> {
-        self.rules.iter().filter(|rule| rule.has_limit() || rule.singles_out_groups())
+        self.rules.iter().filter(|rule| rule.has_limit() || rule.marks_groups_as_important())
     }
 
-    pub(crate) fn set_own_group(&self, group: OwnGroup) {
-        self.own_group.get_or_init(|| group);
+    pub(crate) fn set_properties_file_group(&self, group: PropertiesFileGroup) {
+        self.properties_file_group.get_or_init(|| group);
     }
 
-    pub(crate) fn own_group(&self) -> Option<&OwnGroup> {
-        self.own_group.get()
+    pub(crate) fn properties_file_group(&self) -> Option<&PropertiesFileGroup> {
+        self.properties_file_group.get()
     }
 
     /// Whether the group uses `read_committed`; `None` unless its consumer properties file says so.
     pub(crate) fn reads_committed(&self, group: &Name) -> Option<bool> {
-        self.own_group().filter(|own| own.id == *group)?.reads_committed
+        self.properties_file_group().filter(|own| own.id == *group)?.reads_committed
     }
 
-    pub(crate) fn of(&self, group: &Name) -> GroupSettings {
+    pub(crate) fn settings_for_group(&self, group: &Name) -> GroupSettings {
         let settings = self.settings_from_rules(group);
-        let own = self.own_group().filter(|own| own.id == *group);
+        let own = self.properties_file_group().filter(|own| own.id == *group);
         GroupSettings {
-            reset: settings.reset.or(own.and_then(|own| own.reset)),
-            reset_by_duration: own.and_then(|own| own.reset_by_duration),
-            stack: settings.stack.or(own.and_then(|own| own.stack)),
-            has_abandoned_after: settings.has_abandoned_after || self.has_default_abandoned_after,
+            auto_offset_reset: settings.auto_offset_reset.or(own.and_then(|own| own.auto_offset_reset)),
+            auto_offset_reset_duration: own.and_then(|own| own.auto_offset_reset_duration),
+            client_framework: settings.client_framework.or(own.and_then(|own| own.client_framework)),
+            is_abandoned_after_configured: settings.is_abandoned_after_configured
+                || self.is_abandoned_after_set_globally,
             ..settings
         }
     }
 
     fn settings_from_rules(&self, group: &Name) -> GroupSettings {
         if self.rules.is_empty() {
-            return GroupSettings { thresholds: self.default, ..GroupSettings::default() };
+            return GroupSettings { thresholds: self.default_thresholds, ..GroupSettings::default() };
         }
         let mut settings_cache = self.settings_cache.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = settings_cache.get(group) {
@@ -202,26 +226,28 @@ impl RuleBook {
 
     fn merge_matching_rules(&self, group: &Name) -> GroupSettings {
         let matching: Vec<&GroupRule> =
-            self.rules.iter().rev().filter(|rule| rule.groups.is_match(group.raw())).collect();
+            self.rules.iter().rev().filter(|rule| rule.group_id_glob.is_match(group.raw())).collect();
         let last = || matching.iter();
-        let time_lag = last().find_map(|rule| rule.time_lag);
+        let time_lag = last().find_map(|rule| rule.max_time_lag);
         let ownership = Ownership {
             owner: last().find_map(|rule| rule.ownership.owner.clone()),
             runbook: last().find_map(|rule| rule.ownership.runbook.clone()),
         };
         GroupSettings {
             thresholds: Thresholds {
-                lag: last().find_map(|rule| rule.lag).or(self.default.lag),
-                time_lag: time_lag.unwrap_or(self.default.time_lag),
-                abandoned_after: last().find_map(|rule| rule.abandoned_after).unwrap_or(self.default.abandoned_after),
+                lag: last().find_map(|rule| rule.max_lag_records).or(self.default_thresholds.lag),
+                time_lag: time_lag.unwrap_or(self.default_thresholds.time_lag),
+                abandoned_after: last()
+                    .find_map(|rule| rule.abandoned_after)
+                    .unwrap_or(self.default_thresholds.abandoned_after),
             },
-            max_silence: last().find_map(|rule| rule.max_silence),
-            reset: last().find_map(|rule| rule.reset),
-            reset_by_duration: None,
-            stack: last().find_map(|rule| rule.stack),
-            is_named: last().any(|rule| rule.singles_out_groups()),
-            has_own_limit: time_lag.is_some(),
-            has_abandoned_after: last().any(|rule| rule.abandoned_after.is_some()),
+            max_time_without_new_records: last().find_map(|rule| rule.max_time_without_new_records),
+            auto_offset_reset: last().find_map(|rule| rule.auto_offset_reset),
+            auto_offset_reset_duration: None,
+            client_framework: last().find_map(|rule| rule.client_framework),
+            is_explicitly_selected: last().any(|rule| rule.marks_groups_as_important()),
+            has_group_specific_time_lag_limit: time_lag.is_some(),
+            is_abandoned_after_configured: last().any(|rule| rule.abandoned_after.is_some()),
             ownership: (ownership != Ownership::default()).then(|| Arc::new(ownership)),
         }
     }
@@ -238,15 +264,16 @@ impl RuleBook {
             .is_some_and(|owner| self.owner_patterns.iter().any(|pattern| pattern.is_match(owner.raw())))
     }
 
-    pub(crate) fn selects(&self, group: &Name) -> bool {
+    pub(crate) fn group_passes_owner_filter(&self, group: &Name) -> bool {
         !self.has_owner_filter()
-            || self.of(group).ownership.is_some_and(|ownership| self.has_selected_owner(&ownership))
+            || self.settings_for_group(group).ownership.is_some_and(|ownership| self.has_selected_owner(&ownership))
     }
 
     /// Globs for the collector that match at least the groups of the selected owners. A literal name gets a `*`,
     /// because the collector would otherwise report a named group that does not exist as missing.
     pub(crate) fn group_globs_of_selected_owners(&self) -> Vec<String> {
-        let globs = self.rules.iter().filter(|rule| self.has_selected_owner(&rule.ownership)).map(|rule| &rule.groups);
+        let globs =
+            self.rules.iter().filter(|rule| self.has_selected_owner(&rule.ownership)).map(|rule| &rule.group_id_glob);
         globs.map(|glob| format!("{}{}", glob.text(), if glob.is_literal() { "*" } else { "" })).collect()
     }
 }
@@ -256,7 +283,7 @@ mod tests {
     use super::*;
 
     fn rule(glob: &str) -> GroupRule {
-        GroupRule::naming(Glob::new(glob).unwrap())
+        GroupRule::without_settings(Glob::new(glob).unwrap())
     }
 
     fn owned(glob: &str, owner: Option<&str>, runbook: Option<&str>) -> GroupRule {
@@ -268,11 +295,11 @@ mod tests {
 
     #[test]
     fn for_each_key_the_last_rule_that_sets_it_wins() {
-        let limit = GroupRule { time_lag: Some(Duration::from_secs(5)), ..rule("pay-eu") };
+        let limit = GroupRule { max_time_lag: Some(Duration::from_secs(5)), ..rule("pay-eu") };
         let rules = vec![owned("*", Some("platform"), Some("wiki")), limit, owned("pay-*", Some("pay"), None)];
         let book = RuleBook::new(Thresholds::default(), rules, Vec::new());
-        let of = |group: &str| book.of(&Name::new(group));
-        let suffixes = ["pay-eu", "audit"].map(|group| of(group).ownership.unwrap().suffix());
+        let of = |group: &str| book.settings_for_group(&Name::new(group));
+        let suffixes = ["pay-eu", "audit"].map(|group| of(group).ownership.unwrap().owner_and_runbook_suffix());
         assert_eq!(suffixes, ["; owner pay; runbook wiki", "; owner platform; runbook wiki"]);
         assert_eq!([of("pay-eu"), of("pay-us")].map(|settings| settings.thresholds.time_lag.as_secs()), [5, 60]);
     }
@@ -281,22 +308,28 @@ mod tests {
     fn only_a_limit_or_a_selection_names_a_group() {
         for (rule, is_named) in [
             (owned("a*", Some("pay"), None), false),
-            (GroupRule { reset: Some(Reset::None), ..rule("a*") }, false),
-            (GroupRule { max_silence: Some(Duration::from_secs(60)), ..owned("a*", Some("pay"), None) }, true),
-            (GroupRule { stack: Some(Stack::SPRING), ..rule("a*") }, false),
-            (GroupRule { lag: Some(5), ..rule("*") }, false),
+            (GroupRule { auto_offset_reset: Some(Reset::None), ..rule("a*") }, false),
+            (
+                GroupRule {
+                    max_time_without_new_records: Some(Duration::from_secs(60)),
+                    ..owned("a*", Some("pay"), None)
+                },
+                true,
+            ),
+            (GroupRule { client_framework: Some(Stack::SPRING), ..rule("a*") }, false),
+            (GroupRule { max_lag_records: Some(5), ..rule("*") }, false),
             (rule("a*"), true),
         ] {
             let book = RuleBook::new(Thresholds::default(), vec![rule.clone()], Vec::new());
-            assert_eq!(book.of(&Name::new("audit")).is_named, is_named, "{rule:?}");
+            assert_eq!(book.settings_for_group(&Name::new("audit")).is_explicitly_selected, is_named, "{rule:?}");
         }
     }
 
     #[test]
     fn a_group_is_matched_once() {
         let mut book = RuleBook::new(Thresholds::default(), vec![owned("a*", Some("pay"), None)], Vec::new());
-        let first = book.of(&Name::new("audit"));
+        let first = book.settings_for_group(&Name::new("audit"));
         book.rules = vec![rule("other")];
-        assert!(first.ownership.is_some() && book.of(&Name::new("audit")) == first);
+        assert!(first.ownership.is_some() && book.settings_for_group(&Name::new("audit")) == first);
     }
 }

@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 use super::LogHistory;
 use crate::model::{At, Column, Name, PastEnds, Snapshot};
-use inflow::Inflow;
+use inflow::ProducerActivity;
 
 /// Samples of log ends never expire, and are only thinned out. If they expired, the age of very old records would stop
 /// growing.
@@ -18,7 +18,7 @@ const LOG_END_RETENTION: Duration = Duration::MAX;
 
 /// The history of every partition of the topics that groups read.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Logs {
+pub(crate) struct LogHistories {
     topics: BTreeMap<Name, TopicLogs>,
 }
 
@@ -27,49 +27,56 @@ struct TopicLogs {
     id: Option<Uuid>,
     /// The history of each partition, indexed by partition number.
     partitions: Vec<LogHistory>,
-    inflow: Option<Inflow>,
+    producer_activity: Option<ProducerActivity>,
 }
 
 impl TopicLogs {
     /// Records the sum of the topic's log end offsets. The sum gets the time of the oldest of these reads, because only
     /// up to then is it known for all partitions whether records arrived.
-    fn observe_inflow(&mut self, mut ends: impl Iterator<Item = Option<(i64, At)>>) {
+    fn observe_producer_activity(&mut self, mut ends: impl Iterator<Item = Option<(i64, At)>>) {
         let sum = ends.try_fold((At(i64::MAX), 0), |(oldest, sum): (At, i128), read| {
             read.map(|(end, at)| (oldest.min(at), sum + i128::from(end)))
         });
         if let Some(sample) = sum
             && !self.partitions.is_empty()
         {
-            self.inflow.get_or_insert_with(|| Inflow::new(sample)).observe(sample);
+            self.producer_activity.get_or_insert_with(|| ProducerActivity::new(sample)).observe(sample);
         }
     }
 
     /// Extends the topic's producer activity into the past, with the log end offsets at these times. Times after its
     /// first known sample are ignored.
-    fn backfill_inflow(&mut self, times: BTreeSet<At>) {
-        let Some(known) = self.inflow.filter(|known| times.first().is_some_and(|at| *at < known.first_read())) else {
+    fn backfill_producer_activity(&mut self, times: BTreeSet<At>) {
+        let Some(known) =
+            self.producer_activity.filter(|known| times.first().is_some_and(|at| *at < known.first_read_at()))
+        else {
             return;
         };
         let partitions = &self.partitions;
         let sum_at =
             |at: At| Some((at, partitions.iter().map(|log| log.end_at(at).map(i128::from)).sum::<Option<_>>()?));
-        let mut samples = times.into_iter().filter(|at| *at < known.first_read()).filter_map(sum_at);
-        if let Some(mut inflow) = samples.next().map(Inflow::new) {
+        let mut samples = times.into_iter().filter(|at| *at < known.first_read_at()).filter_map(sum_at);
+        if let Some(mut inflow) = samples.next().map(ProducerActivity::new) {
             samples.chain(known.samples()).for_each(|sample| inflow.observe(sample));
-            self.inflow = Some(inflow);
+            self.producer_activity = Some(inflow);
         }
     }
 }
 
-impl Logs {
+impl LogHistories {
     /// Replaces the history of these topics by the more detailed history in `other`.
-    pub(crate) fn take_over(&mut self, other: Self, topics: &BTreeSet<Name>) {
+    pub(crate) fn replace_topics_from(&mut self, other: Self, topics: &BTreeSet<Name>) {
         self.topics.extend(other.topics.into_iter().filter(|(name, _)| topics.contains(name)));
     }
 
     /// Records the newest log start, log end and last stable offsets of these topics. `keep` is how long samples of the
     /// log start are retained.
-    pub(crate) fn take<'a>(&mut self, facts: &Snapshot, topics: impl IntoIterator<Item = &'a Name>, keep: Duration) {
+    pub(crate) fn record_log_offsets<'a>(
+        &mut self,
+        facts: &Snapshot,
+        topics: impl IntoIterator<Item = &'a Name>,
+        keep: Duration,
+    ) {
         for name in topics {
             let Some(topic) = facts.topics.get(name) else { continue };
             let known = self.topics.entry(name.clone()).or_default();
@@ -93,12 +100,12 @@ impl Logs {
                     log.start(at, start, keep);
                 }
             }
-            known.observe_inflow((0..topic.partitions.len()).map(|number| read(&offsets.end, number)));
+            known.observe_producer_activity((0..topic.partitions.len()).map(|number| read(&offsets.end, number)));
         }
     }
 
     /// Adds the log end offsets that were found for past times, by topic and partition.
-    pub(crate) fn apply_history(&mut self, ends: &PastEnds) {
+    pub(crate) fn backfill_log_end_offsets(&mut self, ends: &PastEnds) {
         for (topic, partitions) in ends {
             let Some(known) = self.topics.get_mut(topic) else { continue };
             for (number, ends) in partitions {
@@ -107,7 +114,7 @@ impl Logs {
                 }
             }
             // All partitions were asked about the same times.
-            known.backfill_inflow(partitions.values().take(1).flatten().map(|(at, _)| *at).collect());
+            known.backfill_producer_activity(partitions.values().take(1).flatten().map(|(at, _)| *at).collect());
         }
     }
 
@@ -123,7 +130,7 @@ impl Logs {
         let Some(log) = topic.and_then(|topic| topic.partitions.get_mut(usize::try_from(partition).ok()?)) else {
             return;
         };
-        if log.written(offset).is_some_and(|known| known.earliest.is_none() && written < known.latest) {
+        if log.write_time_of(offset).is_some_and(|known| known.earliest.is_none() && written < known.latest) {
             let ends = [(At(written.0.saturating_sub(1)), offset), (written, offset.saturating_add(1))];
             log.recall(&ends[usize::from(!is_exact)..], LOG_END_RETENTION);
         }
@@ -136,23 +143,23 @@ impl Logs {
     }
 
     /// Drops the history of topics that lagtop no longer polls.
-    pub(crate) fn tidy(&mut self, facts: &Snapshot) {
+    pub(crate) fn forget_unpolled_topics(&mut self, facts: &Snapshot) {
         if self.topics.len() > facts.topics.len() {
             self.topics.retain(|name, _| facts.topics.contains_key(name));
         }
     }
 
-    pub(crate) fn inflow(&self, topic: &Name) -> Option<&Inflow> {
-        self.topics.get(topic)?.inflow.as_ref()
+    pub(crate) fn producer_activity(&self, topic: &Name) -> Option<&ProducerActivity> {
+        self.topics.get(topic)?.producer_activity.as_ref()
     }
 
     /// The history of one partition.
-    pub(crate) fn log(&self, topic: &Name, partition: i32) -> Option<&LogHistory> {
-        self.of(topic).get(usize::try_from(partition).ok()?)
+    pub(crate) fn partition_history(&self, topic: &Name, partition: i32) -> Option<&LogHistory> {
+        self.partition_histories(topic).get(usize::try_from(partition).ok()?)
     }
 
     /// The history of a topic's partitions, by partition number.
-    pub(crate) fn of(&self, topic: &Name) -> &[LogHistory] {
+    pub(crate) fn partition_histories(&self, topic: &Name) -> &[LogHistory] {
         self.topics.get(topic).map_or(&[], |topic| &topic.partitions)
     }
 }

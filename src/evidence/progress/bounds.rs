@@ -10,62 +10,72 @@ use crate::tuning::{DEFAULT_MAX_POLL_RECORDS, MAX_CAUGHT_UP_LATENCY_SECONDS};
 const COMMIT_TIMING_ERROR_SECONDS: f64 = 0.5;
 /// The fewest commits needed to bound a member's consume rate. Two commits cannot distinguish a slow member from one
 /// that paused once.
-const MIN_COMMITS_FOR_BOUNDS: usize = 3;
+const MIN_COMMITS_FOR_RATE_BOUNDS: usize = 3;
 /// The largest relative error at which an estimated consume rate still counts as the member's measured capacity.
 const MAX_RELATIVE_CAPACITY_ERROR: f64 = 0.2;
 
 /// The lowest and the highest consume rate that are consistent with a member's commits, in records per second.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct SpeedBounds {
-    pub min_speed: f64,
-    pub max_speed: f64,
+pub(super) struct ConsumeRateBounds {
+    pub min_records_per_second: f64,
+    pub max_records_per_second: f64,
     /// The index of the oldest sample that the bounds are based on.
-    pub first_sample: usize,
+    pub first_sample_index: usize,
 }
 
-impl SpeedBounds {
+impl ConsumeRateBounds {
     /// Computes the bounds from the newest samples, going back for as long as the member had work and one speed fits
     /// all its commits. `None` if that leaves too few commits.
-    pub(super) fn of(samples: &[CommitSample]) -> Option<Self> {
-        let surely_done =
-            |index: usize| samples[index - 1].consumed.max(samples[index].consumed - DEFAULT_MAX_POLL_RECORDS);
+    pub(super) fn from_commit_samples(samples: &[CommitSample]) -> Option<Self> {
+        let surely_done = |index: usize| {
+            samples[index - 1]
+                .total_records_consumed
+                .max(samples[index].total_records_consumed - DEFAULT_MAX_POLL_RECORDS)
+        };
         let has_work = |index: &usize| {
             let (before, sample) = (&samples[index - 1], &samples[*index]);
-            let input = (sample.written - before.written) / sample.at.since(before.at).as_secs_f64();
-            sample.lag > input * (MAX_CAUGHT_UP_LATENCY_SECONDS + sample.error)
+            let input = (sample.total_records_produced - before.total_records_produced)
+                / sample.at.since(before.at).as_secs_f64();
+            sample.lag > input * (MAX_CAUGHT_UP_LATENCY_SECONDS + sample.time_uncertainty_seconds)
         };
-        let mut bounds = Self { min_speed: 0.0, max_speed: f64::INFINITY, first_sample: samples.len() };
+        let mut bounds = Self {
+            min_records_per_second: 0.0,
+            max_records_per_second: f64::INFINITY,
+            first_sample_index: samples.len(),
+        };
         for first_sample in (1..samples.len()).rev().take_while(has_work) {
-            let (from, mut narrowed) = (&samples[first_sample], Self { first_sample, ..bounds });
+            let (from, mut narrowed) = (&samples[first_sample], Self { first_sample_index: first_sample, ..bounds });
             for (later, to) in samples.iter().enumerate().skip(first_sample + 1) {
                 let seconds = to.at.since(from.at).as_secs_f64();
                 let (shortest, longest) = (
-                    seconds - COMMIT_TIMING_ERROR_SECONDS - to.error,
-                    seconds + COMMIT_TIMING_ERROR_SECONDS + from.error,
+                    seconds - COMMIT_TIMING_ERROR_SECONDS - to.time_uncertainty_seconds,
+                    seconds + COMMIT_TIMING_ERROR_SECONDS + from.time_uncertainty_seconds,
                 );
-                narrowed.min_speed = narrowed.min_speed.max((surely_done(later) - from.consumed) / longest);
-                narrowed.max_speed =
-                    narrowed.max_speed.min((to.consumed - surely_done(first_sample)) / shortest.max(f64::EPSILON));
+                narrowed.min_records_per_second =
+                    narrowed.min_records_per_second.max((surely_done(later) - from.total_records_consumed) / longest);
+                narrowed.max_records_per_second = narrowed
+                    .max_records_per_second
+                    .min((to.total_records_consumed - surely_done(first_sample)) / shortest.max(f64::EPSILON));
             }
-            if narrowed.min_speed > narrowed.max_speed {
+            if narrowed.min_records_per_second > narrowed.max_records_per_second {
                 break;
             }
             bounds = narrowed;
         }
-        (samples.len() - bounds.first_sample >= MIN_COMMITS_FOR_BOUNDS).then_some(bounds)
+        (samples.len() - bounds.first_sample_index >= MIN_COMMITS_FOR_RATE_BOUNDS).then_some(bounds)
     }
 
     pub(super) fn midpoint_speed(self) -> f64 {
-        self.min_speed.midpoint(self.max_speed)
+        self.min_records_per_second.midpoint(self.max_records_per_second)
     }
 
-    pub(super) fn error(self) -> f64 {
-        self.max_speed - self.midpoint_speed()
+    pub(super) fn margin_of_error(self) -> f64 {
+        self.max_records_per_second - self.midpoint_speed()
     }
 
     /// Whether the bounds are close enough for their midpoint to count as the member's capacity.
     pub(super) fn are_precise_enough(self) -> bool {
-        self.error() <= MAX_RELATIVE_CAPACITY_ERROR * self.midpoint_speed()
+        self.margin_of_error() <= MAX_RELATIVE_CAPACITY_ERROR * self.midpoint_speed()
     }
 }
 
@@ -82,13 +92,19 @@ mod tests {
             let commit = |_| {
                 let (batch, mut sample) = (f64::from(rng.u32(100..=500)), CommitSample::default());
                 (sample.at, sample.lag) = (At((1000.0 * done / speed) as i64), 1000.0);
-                sample.consumed = if rng.bool() { done + batch } else { done };
+                sample.total_records_consumed = if rng.bool() { done + batch } else { done };
                 done += batch;
                 sample
             };
-            let bounds = SpeedBounds::of(&(0..8).map(commit).collect::<Vec<_>>()).unwrap();
-            assert!((bounds.min_speed..=bounds.max_speed).contains(&speed), "seed {seed}: {speed} in {bounds:?}");
-            assert!(bounds.first_sample == 1 && bounds.error() < speed / 2.0, "seed {seed}: {speed} in {bounds:?}");
+            let bounds = ConsumeRateBounds::from_commit_samples(&(0..8).map(commit).collect::<Vec<_>>()).unwrap();
+            assert!(
+                (bounds.min_records_per_second..=bounds.max_records_per_second).contains(&speed),
+                "seed {seed}: {speed} in {bounds:?}"
+            );
+            assert!(
+                bounds.first_sample_index == 1 && bounds.margin_of_error() < speed / 2.0,
+                "seed {seed}: {speed} in {bounds:?}"
+            );
         }
     }
 }

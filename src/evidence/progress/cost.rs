@@ -3,47 +3,50 @@
 
 /// The factor by which each new commit reduces the weight of older commits in the estimate of processing time per
 /// record. Old commits must fade, because that time changes when a fault begins.
-const STEP_WEIGHT_DECAY: f64 = 0.97;
+const SAMPLE_WEIGHT_DECAY_PER_COMMIT: f64 = 0.97;
 /// A partition counts as slow to process if its records take more than this multiple of the time of the consumer's
 /// other records.
-const MIN_COST_RATIO: f64 = 2.0;
+const MIN_COST_RATIO_FOR_SLOW_PARTITION: f64 = 2.0;
 /// The number of standard errors by which two processing times per record must differ to be significant.
-const MIN_STANDARD_ERRORS: f64 = 3.0;
+const MIN_SIGNIFICANT_STANDARD_ERRORS: f64 = 3.0;
 /// The fewest commit intervals needed to compare the processing time per record of one partition with that of the
 /// others.
-const MIN_STEPS_FOR_FIT: f64 = 4.0;
+const MIN_COMMITS_FOR_COST_FIT: f64 = 4.0;
 
 /// A weighted least-squares fit of the time that a consumer spends on a record of one partition, and on its other
 /// records.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct RecordCostFit {
+pub(crate) struct ProcessingTimeRegression {
     weighted_products: [[f64; 3]; 3],
-    weighted_step_count: f64,
+    weighted_sample_count: f64,
 }
 
-impl RecordCostFit {
-    pub(crate) fn add(&mut self, own: f64, others: f64, seconds: f64) {
+impl ProcessingTimeRegression {
+    pub(crate) fn add_commit_sample(&mut self, own: f64, others: f64, seconds: f64) {
         let step = [own, others, seconds];
         for (row, a) in self.weighted_products.iter_mut().zip(step) {
-            row.iter_mut().zip(step).for_each(|(sum, b)| *sum = STEP_WEIGHT_DECAY * *sum + a * b);
+            row.iter_mut().zip(step).for_each(|(sum, b)| *sum = SAMPLE_WEIGHT_DECAY_PER_COMMIT * *sum + a * b);
         }
-        self.weighted_step_count = STEP_WEIGHT_DECAY * self.weighted_step_count + 1.0;
+        self.weighted_sample_count = SAMPLE_WEIGHT_DECAY_PER_COMMIT * self.weighted_sample_count + 1.0;
     }
 
     /// The records per second at which the consumer reads this partition, if its records are significantly costlier
     /// than the consumer's other records.
-    pub(crate) fn costly_speed(&self) -> Option<f64> {
+    pub(crate) fn consume_rate_if_unusually_slow(&self) -> Option<f64> {
         let [[xx, xy, xt], [_, yy, yt], [_, _, tt]] = self.weighted_products;
         let determinant = xx * yy - xy * xy;
         // If the mix of records never varies, the two costs cannot be separated.
-        let is_solvable = determinant > 1e-9 * xx * yy && self.weighted_step_count >= MIN_STEPS_FOR_FIT;
+        let is_solvable = determinant > 1e-9 * xx * yy && self.weighted_sample_count >= MIN_COMMITS_FOR_COST_FIT;
         if !is_solvable {
             return None;
         }
         let (own, others) = ((xt * yy - yt * xy) / determinant, (yt * xx - xt * xy) / determinant);
-        let variance = (tt - own * xt - others * yt).max(0.0) / (self.weighted_step_count - 2.0);
+        let variance = (tt - own * xt - others * yt).max(0.0) / (self.weighted_sample_count - 2.0);
         let error = (variance * (xx + yy + 2.0 * xy) / determinant).sqrt();
-        (own > MIN_COST_RATIO * others && own - others > MIN_STANDARD_ERRORS * error && own > 0.0).then(|| 1.0 / own)
+        (own > MIN_COST_RATIO_FOR_SLOW_PARTITION * others
+            && own - others > MIN_SIGNIFICANT_STANDARD_ERRORS * error
+            && own > 0.0)
+            .then(|| 1.0 / own)
     }
 }
 
@@ -52,11 +55,11 @@ mod tests {
     use super::*;
 
     fn fit(cost: f64, mix: impl Fn(u32) -> (f64, f64)) -> Option<f64> {
-        let (mut fit, mut random) = (RecordCostFit::default(), fastrand::Rng::with_seed(1));
+        let (mut fit, mut random) = (ProcessingTimeRegression::default(), fastrand::Rng::with_seed(1));
         for (own, others) in (0..30).map(mix) {
-            fit.add(own, others, (own * cost + others * 0.01) * (0.9 + 0.2 * random.f64()));
+            fit.add_commit_sample(own, others, (own * cost + others * 0.01) * (0.9 + 0.2 * random.f64()));
         }
-        fit.costly_speed()
+        fit.consume_rate_if_unusually_slow()
     }
 
     #[test]

@@ -21,8 +21,8 @@ use crate::tuning::{
     BATCH_GROWTH_FACTOR, CAPACITY_LIFETIME, COMMIT_GRACE, DEFAULT_MAX_POLL_RECORDS, MAX_ASSUMED_COMMIT_INTERVAL,
     MAX_UNBATCHED_COMMIT_INTERVAL, MIN_RARE_COMMIT_INTERVAL, PATIENCE, RECENT_RATE_WINDOW, RELATIVE_RATE_NOISE,
 };
-use bounds::SpeedBounds;
-pub(crate) use cost::RecordCostFit;
+use bounds::ConsumeRateBounds;
+pub(crate) use cost::ProcessingTimeRegression;
 use series::CommitSeries;
 pub(crate) use series::{CommitTime, Offsets};
 use window::RateWindow;
@@ -32,12 +32,12 @@ use window::RateWindow;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ConsumerProgress {
     series: CommitSeries,
-    window: Option<RateWindow>,
+    rate_window: Option<RateWindow>,
     /// The usual time from commit to commit.
     commit_interval: Option<Duration>,
     /// The lower and upper bound of the consume rate; set only if commits may include unprocessed records, so that the
     /// exact rate is unknown.
-    bounds: Option<SpeedBounds>,
+    consume_rate_bounds: Option<ConsumeRateBounds>,
     /// The consumer's capacity in records per second, and when the capacity was measured.
     capacity: Option<(f64, At)>,
     /// The upper bound of the capacity in records per second, if the capacity is only the midpoint of two bounds.
@@ -55,18 +55,22 @@ pub(crate) struct ConsumerProgress {
 /// measured.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct PartitionRateEstimate {
-    pub written: Rate,
-    pub consumed: Rate,
+    pub produce_rate: Rate,
+    pub consume_rate: Rate,
     /// The records in two commits of average size.
-    pub two_steps: u64,
-    pub direction: Direction,
+    pub records_in_two_commits: u64,
+    pub lag_trend: Direction,
 }
 
 impl PartitionRateEstimate {
     /// Returns this estimate with a newer produce rate, and with the lag trend that follows from that rate.
-    pub(crate) fn with_input(self, written: Rate) -> Self {
-        let error = RELATIVE_RATE_NOISE * self.consumed.per_second;
-        Self { written, direction: Direction::of_change(written.per_second - self.consumed.per_second, error), ..self }
+    pub(crate) fn with_produce_rate(self, written: Rate) -> Self {
+        let error = RELATIVE_RATE_NOISE * self.consume_rate.per_second;
+        Self {
+            produce_rate: written,
+            lag_trend: Direction::of_change(written.per_second - self.consume_rate.per_second, error),
+            ..self
+        }
     }
 }
 
@@ -79,36 +83,41 @@ impl ConsumerProgress {
     /// Discards the samples and starts again from these offsets, because the old ones are not comparable with them. The
     /// capacity and the commit interval are kept. `at_commit` is true if the offsets were committed exactly at the time
     /// `at`.
-    pub(crate) fn restart(&mut self, at: At, at_commit: bool, offsets: &[Offsets]) {
+    pub(crate) fn restart_sampling(&mut self, at: At, at_commit: bool, offsets: &[Offsets]) {
         self.series.restart(at, at_commit, offsets);
-        (self.window, self.bounds) = (None, None);
+        (self.rate_window, self.consume_rate_bounds) = (None, None);
     }
 
     /// Adds a commit that advanced at least one partition, and renews the estimate.
-    pub(crate) fn commit(&mut self, time: CommitTime, offsets: &[Offsets]) {
-        self.series.push(time, offsets, self.commit_interval.map(late_after));
+    pub(crate) fn observe_commit(&mut self, time: CommitTime, offsets: &[Offsets]) {
+        self.series.push(time, offsets, self.commit_interval.map(next_commit_late_after));
         self.commit_interval = self.series.commit_interval().or(self.commit_interval);
-        self.has_backlog = self.series.newest().is_some_and(|sample| sample.has_backlog);
-        let (samples, lead) = (self.series.samples(), self.max_records_committed_ahead());
-        self.window = RateWindow::ending_at_newest_sample(samples, lead);
-        let has_enough = self.window.is_some_and(|window| window.output_span.is_large_relative_to_lead(lead, samples));
-        self.bounds = if has_enough || lead == 0.0 { None } else { self.speed_bounds_if_busy() };
-        if let Some(bounds) = self.bounds {
-            (self.window, self.has_backlog) = (Some(RateWindow::from_speed_bounds(bounds, samples)), true);
+        self.has_backlog = self.series.newest_sample().is_some_and(|sample| sample.has_backlog);
+        let (samples, lead) = (self.series.samples(), self.max_committed_unprocessed_records());
+        self.rate_window = RateWindow::ending_at_newest_sample(samples, lead);
+        let has_enough = self
+            .rate_window
+            .is_some_and(|window| window.consume_rate_samples.dwarfs_unprocessed_records(lead, samples));
+        self.consume_rate_bounds =
+            if has_enough || lead == 0.0 { None } else { self.consume_rate_bounds_if_saturated() };
+        if let Some(bounds) = self.consume_rate_bounds {
+            (self.rate_window, self.has_backlog) = (Some(RateWindow::from_consume_rate_bounds(bounds, samples)), true);
         }
-        let is_exact = has_enough || self.bounds.is_some_and(SpeedBounds::are_precise_enough);
+        let is_exact = has_enough || self.consume_rate_bounds.is_some_and(ConsumeRateBounds::are_precise_enough);
         if !is_exact {
             return;
         }
-        let Some(window) = self.window else { return };
+        let Some(window) = self.rate_window else { return };
         if window.is_saturated_throughout && !self.has_unknown_offsets {
             // A surplus within the noise would give a drain time to a lag that does not fall.
-            let level =
-                window.direction() == Direction::Flat && window.throughput < (1.0 + RELATIVE_RATE_NOISE) * window.input;
-            let capacity = if level { window.throughput.min(window.input) } else { window.throughput };
+            let level = window.lag_trend() == Direction::Flat
+                && window.consume_rate < (1.0 + RELATIVE_RATE_NOISE) * window.produce_rate;
+            let capacity = if level { window.consume_rate.min(window.produce_rate) } else { window.consume_rate };
             self.capacity = Some((capacity, time.at));
-            self.capacity_upper_bound = self.bounds.map(|bounds| bounds.max_speed);
-        } else if self.capacity.is_some_and(|(capacity, _)| window.throughput > (1.0 + RELATIVE_RATE_NOISE) * capacity)
+            self.capacity_upper_bound = self.consume_rate_bounds.map(|bounds| bounds.max_records_per_second);
+        } else if self
+            .capacity
+            .is_some_and(|(capacity, _)| window.consume_rate > (1.0 + RELATIVE_RATE_NOISE) * capacity)
         {
             self.capacity = None;
         }
@@ -116,22 +125,22 @@ impl ConsumerProgress {
 
     /// The bounds on the consume rate of a member that works as fast as it can. A member that keeps up gets `None`,
     /// because its commits only reflect the produce rate.
-    fn speed_bounds_if_busy(&self) -> Option<SpeedBounds> {
+    fn consume_rate_bounds_if_saturated(&self) -> Option<ConsumeRateBounds> {
         let samples = self.series.samples();
-        SpeedBounds::of(samples).filter(|bounds| {
-            RateWindow::from_speed_bounds(*bounds, samples).direction() == Direction::Rising
+        ConsumeRateBounds::from_commit_samples(samples).filter(|bounds| {
+            RateWindow::from_consume_rate_bounds(*bounds, samples).lag_trend() == Direction::Rising
                 || (self.is_saturated() && bounds.are_precise_enough())
         })
     }
 
     /// Whether the produce rate exceeds even the highest consume rate that is consistent with the consumer's commits.
-    pub(crate) fn is_slower_than_input(&self) -> bool {
-        self.bounds.is_some() && self.direction() == Some(Direction::Rising)
+    pub(crate) fn is_slower_than_producers(&self) -> bool {
+        self.consume_rate_bounds.is_some() && self.lag_trend() == Some(Direction::Rising)
     }
 
     /// How long one batch takes for a member that commits in the background; zero for other consumers. Such a member
     /// can commit the same offset twice, and then seems silent for two batches.
-    pub(crate) fn background_batch_time(&self) -> Duration {
+    pub(crate) fn batch_time_with_background_commits(&self) -> Duration {
         let step = self.commits_in_background.then(|| self.series.longest_recent_commit_interval());
         step.filter(|step| *step > MAX_UNBATCHED_COMMIT_INTERVAL).unwrap_or_default().min(PATIENCE)
     }
@@ -148,7 +157,7 @@ impl ConsumerProgress {
     }
 
     /// By how many records a commit may be ahead of what the consumer has processed.
-    pub(crate) fn max_records_committed_ahead(&self) -> f64 {
+    pub(crate) fn max_committed_unprocessed_records(&self) -> f64 {
         if !self.commits_in_background || self.commit_interval <= Some(MAX_UNBATCHED_COMMIT_INTERVAL) {
             return 0.0;
         }
@@ -157,7 +166,13 @@ impl ConsumerProgress {
 
     /// The most records that one of the consumer's last four polls can have returned.
     fn largest_recent_batch(&self) -> f64 {
-        let steps = self.series.samples().windows(2).rev().take(4).map(|pair| pair[1].consumed - pair[0].consumed);
+        let steps = self
+            .series
+            .samples()
+            .windows(2)
+            .rev()
+            .take(4)
+            .map(|pair| pair[1].total_records_consumed - pair[0].total_records_consumed);
         steps.fold(0.0, f64::max).min(DEFAULT_MAX_POLL_RECORDS)
     }
 
@@ -166,10 +181,12 @@ impl ConsumerProgress {
     }
 
     /// How long after a commit the next commit is late; `None` before the second commit.
-    pub(crate) fn late_after(&self) -> Option<Duration> {
-        let pause = self.window.map_or(Duration::ZERO, |window| window.longest_recurring_pause);
+    pub(crate) fn next_commit_late_after(&self) -> Option<Duration> {
+        let pause = self.rate_window.map_or(Duration::ZERO, |window| window.longest_recurring_pause);
         self.commit_interval.map(|commit_interval| {
-            late_after(commit_interval).max(pause + pause / 2).max(late_after(self.background_batch_time()))
+            next_commit_late_after(commit_interval)
+                .max(pause + pause / 2)
+                .max(next_commit_late_after(self.batch_time_with_background_commits()))
         })
     }
 
@@ -189,10 +206,12 @@ impl ConsumerProgress {
 
     /// The corrected lag trend, if the lag seems to rise only because of one burst of records that is over. The
     /// function `input` returns the produce rate over most of the last commit interval.
-    pub(crate) fn trend_after_burst(&self, input: impl FnOnce() -> Option<f64>) -> Option<Direction> {
-        let window = self.window.filter(|window| window.direction() == Direction::Rising && !window.has_bursts)?;
-        let input = input().filter(|input| *input < window.input / 2.0)?;
-        if input < (1.0 - RELATIVE_RATE_NOISE) * window.throughput {
+    pub(crate) fn lag_trend_after_produce_burst(&self, input: impl FnOnce() -> Option<f64>) -> Option<Direction> {
+        let window = self
+            .rate_window
+            .filter(|window| window.lag_trend() == Direction::Rising && !window.has_recurring_produce_bursts)?;
+        let input = input().filter(|input| *input < window.produce_rate / 2.0)?;
+        if input < (1.0 - RELATIVE_RATE_NOISE) * window.consume_rate {
             return Some(Direction::Falling);
         }
         // Without a backlog, the throughput was only a lower bound.
@@ -201,15 +220,15 @@ impl ConsumerProgress {
 
     /// The longest time between two successive samples in the rate window.
     pub(crate) fn longest_sample_gap(&self) -> Duration {
-        let samples = self
-            .window
-            .and_then(|window| self.series.samples().get(window.output_span.first..=window.output_span.last));
+        let samples = self.rate_window.and_then(|window| {
+            self.series.samples().get(window.consume_rate_samples.first..=window.consume_rate_samples.last)
+        });
         samples.unwrap_or_default().windows(2).map(|pair| pair[1].at.since(pair[0].at)).max().unwrap_or_default()
     }
 
     /// The time since the consumer's last commit, or since sampling began if it has not committed yet.
     pub(crate) fn time_since_commit(&self, now: At) -> Duration {
-        self.series.newest().map_or(Duration::ZERO, |sample| now.since(sample.at))
+        self.series.newest_sample().map_or(Duration::ZERO, |sample| now.since(sample.at))
     }
 
     /// Whether the consumer's last commit left a backlog.
@@ -219,23 +238,27 @@ impl ConsumerProgress {
 
     /// Whether the consumer has worked on a backlog for the whole rate window.
     pub(crate) fn is_saturated(&self) -> bool {
-        self.window.is_some_and(|window| window.is_saturated_throughout)
+        self.rate_window.is_some_and(|window| window.is_saturated_throughout)
     }
 
     /// The produce rate, in records per second, that the consumer is proven to keep up with; `None` unless its lag is
     /// flat.
-    pub(crate) fn sustained_input_rate(&self) -> Option<f64> {
-        let window = self.window.filter(|window| window.direction() == Direction::Flat)?;
+    pub(crate) fn sustained_produce_rate(&self) -> Option<f64> {
+        let window = self.rate_window.filter(|window| window.lag_trend() == Direction::Flat)?;
         // Under a backlog or over a few commits, "level" may only mean that the rates are too rough to tell apart. The
         // highest of many rough rates is always too high, so only their lower bound counts.
-        let doubt = if self.has_backlog || window.output_span.length < RECENT_RATE_WINDOW { window.error } else { 0.0 };
-        Some((window.throughput - doubt).min(window.input)).filter(|rate| *rate > 0.0)
+        let doubt = if self.has_backlog || window.consume_rate_samples.length < RECENT_RATE_WINDOW {
+            window.lag_change_rate_error
+        } else {
+            0.0
+        };
+        Some((window.consume_rate - doubt).min(window.produce_rate)).filter(|rate| *rate > 0.0)
     }
 
     /// The records per second that the consumer reads; `None` if there are too few commits, or some offsets are
     /// unknown.
     pub(crate) fn throughput(&self) -> Option<f64> {
-        if self.has_unknown_offsets { None } else { self.window.map(|window| window.throughput) }
+        if self.has_unknown_offsets { None } else { self.rate_window.map(|window| window.consume_rate) }
     }
 
     /// The consumer's most recent throughput under a backlog, in records per second; `None` once that has expired.
@@ -250,36 +273,44 @@ impl ConsumerProgress {
     }
 
     /// The trend of the consumer's total lag; `None` if there are too few commits.
-    pub(crate) fn direction(&self) -> Option<Direction> {
-        self.window.map(|window| window.direction())
+    pub(crate) fn lag_trend(&self) -> Option<Direction> {
+        self.rate_window.map(|window| window.lag_trend())
     }
 
     /// The uncertainty of the rate at which the consumer's lag changes, as a fraction of that rate.
-    pub(crate) fn relative_error(&self) -> Option<f64> {
-        self.window.map(|window| window.error / (window.throughput - window.input).abs().max(f64::EPSILON))
+    pub(crate) fn relative_error_of_lag_change_rate(&self) -> Option<f64> {
+        self.rate_window.map(|window| {
+            window.lag_change_rate_error / (window.consume_rate - window.produce_rate).abs().max(f64::EPSILON)
+        })
     }
 
     /// One partition's rates over the consumer's rate window. The rates of all partitions add up to the consumer's
     /// rates.
-    pub(crate) fn partition(&self, partition: usize) -> Option<PartitionRateEstimate> {
-        let window = self.window?;
+    pub(crate) fn partition_rates(&self, partition: usize) -> Option<PartitionRateEstimate> {
+        let window = self.rate_window?;
         let at = |sample| self.series.offsets(sample, partition);
-        let records = at(window.output_span.last)?.commit.saturating_sub(at(window.output_span.first)?.commit);
-        let arrived = at(window.input_span.last)?.end.saturating_sub(at(window.input_span.first)?.end);
-        let mut consumed = Rate::of(records, window.output_span.length);
-        consumed.per_second *= window.throughput_correction;
-        let written = Rate::of(arrived.max(0), window.input_span.length);
-        let share = (written.per_second + consumed.per_second) / (window.input + window.throughput).max(f64::EPSILON);
+        let records =
+            at(window.consume_rate_samples.last)?.commit.saturating_sub(at(window.consume_rate_samples.first)?.commit);
+        let arrived =
+            at(window.produce_rate_samples.last)?.end.saturating_sub(at(window.produce_rate_samples.first)?.end);
+        let mut consumed = Rate::from_records_in_window(records, window.consume_rate_samples.length);
+        consumed.per_second *= window.consume_rate_correction_factor;
+        let written = Rate::from_records_in_window(arrived.max(0), window.produce_rate_samples.length);
+        let share =
+            (written.per_second + consumed.per_second) / (window.produce_rate + window.consume_rate).max(f64::EPSILON);
         Some(PartitionRateEstimate {
-            written,
-            consumed,
-            two_steps: records.unsigned_abs().saturating_mul(2) / u64::from(window.commits.max(1)),
-            direction: Direction::of_change(written.per_second - consumed.per_second, window.error * share),
+            produce_rate: written,
+            consume_rate: consumed,
+            records_in_two_commits: records.unsigned_abs().saturating_mul(2) / u64::from(window.commit_count.max(1)),
+            lag_trend: Direction::of_change(
+                written.per_second - consumed.per_second,
+                window.lag_change_rate_error * share,
+            ),
         })
     }
 }
 
 /// How long after a commit the next commit is late, for a consumer with this commit interval.
-fn late_after(commit_interval: Duration) -> Duration {
+fn next_commit_late_after(commit_interval: Duration) -> Duration {
     commit_interval.saturating_mul(2).saturating_add(COMMIT_GRACE)
 }

@@ -27,11 +27,11 @@ impl Offsets {
 pub(crate) struct CommitTime {
     pub at: At,
     /// How much earlier than `at` the commit may have been made. This is zero if the commit's timestamp is known.
-    pub error: Duration,
+    pub time_uncertainty: Duration,
     /// The number of commits since the last commit that lagtop saw, including this commit.
-    pub commits: u32,
+    pub commits_since_last_seen: u32,
     /// The longest time that records can have waited for this commit.
-    pub waited: Duration,
+    pub longest_record_wait: Duration,
 }
 
 /// A consumer's totals at one of its commits.
@@ -39,13 +39,13 @@ pub(crate) struct CommitTime {
 pub(super) struct CommitSample {
     pub at: At,
     /// How many seconds before `at` the commit may have been made.
-    pub error: f64,
+    pub time_uncertainty_seconds: f64,
     /// The number of commits since the series began.
-    pub commits: u32,
+    pub total_commits: u32,
     /// The number of records that were consumed since the series began.
-    pub consumed: f64,
+    pub total_records_consumed: f64,
     /// The number of records that were written since the series began.
-    pub written: f64,
+    pub total_records_produced: f64,
     /// The consumer's lag in records right after the commit.
     pub lag: f64,
     /// The seconds since the series began in which records waited to be committed.
@@ -55,13 +55,13 @@ pub(super) struct CommitSample {
     /// Whether the consumer had a backlog ever since the previous sample, so that it consumed as fast as it could.
     pub is_saturated_throughout: bool,
     /// Whether the consumer paused its commits between the previous sample and this sample.
-    pub follows_pause: bool,
+    pub follows_commit_pause: bool,
 }
 
 impl CommitSample {
     /// The records consumed per second between this sample and a later sample.
     pub(super) fn throughput_until(&self, later: &Self) -> f64 {
-        (later.consumed - self.consumed) / later.at.since(self.at).as_secs_f64().max(0.001)
+        (later.total_records_consumed - self.total_records_consumed) / later.at.since(self.at).as_secs_f64().max(0.001)
     }
 }
 
@@ -73,9 +73,9 @@ pub(super) struct CommitSeries {
     offsets: Vec<Offsets>,
     partition_count: usize,
     /// Whether the first sample was taken between two commits, and not at a commit.
-    starts_mid_cycle: bool,
+    starts_between_commits: bool,
     /// Whether the newest sample is the first commit after a pause.
-    has_just_resumed: bool,
+    has_just_resumed_committing: bool,
 }
 
 impl CommitSeries {
@@ -84,23 +84,23 @@ impl CommitSeries {
             samples: vec![CommitSample { at, ..CommitSample::default() }],
             offsets: offsets.to_vec(),
             partition_count: offsets.len(),
-            starts_mid_cycle: !at_commit,
-            has_just_resumed: false,
+            starts_between_commits: !at_commit,
+            has_just_resumed_committing: false,
         };
     }
 
     /// The samples, oldest first, without an initial sample that was taken between two commits.
     pub(super) fn samples(&self) -> &[CommitSample] {
-        &self.samples[usize::from(self.starts_mid_cycle)..]
+        &self.samples[usize::from(self.starts_between_commits)..]
     }
 
-    pub(super) fn newest(&self) -> Option<&CommitSample> {
+    pub(super) fn newest_sample(&self) -> Option<&CommitSample> {
         self.samples.last()
     }
 
     /// A partition's offsets at one of [`Self::samples`].
     pub(super) fn offsets(&self, sample: usize, partition: usize) -> Option<Offsets> {
-        self.offsets_of_sample(sample + usize::from(self.starts_mid_cycle)).get(partition).copied()
+        self.offsets_of_sample(sample + usize::from(self.starts_between_commits)).get(partition).copied()
     }
 
     fn offsets_of_sample(&self, sample: usize) -> &[Offsets] {
@@ -110,19 +110,19 @@ impl CommitSeries {
     /// Adds a sample for a commit. `late_after` is the longest normal time between commits; after a longer gap, the
     /// sample may be marked as following a pause.
     pub(super) fn push(&mut self, time: CommitTime, offsets: &[Offsets], late_after: Option<Duration>) {
-        let last = match self.newest() {
+        let last = match self.newest_sample() {
             Some(last) if offsets.len() == self.partition_count => *last,
             _ => return self.restart(time.at, true, offsets),
         };
         let mut sample = self.sample_for_commit(time, offsets, &last);
-        let gap = sample.at.since(last.at) / time.commits.max(1);
+        let gap = sample.at.since(last.at) / time.commits_since_last_seen.max(1);
         // Batches grow with a backlog. A commit that is late but as much larger follows no pause.
         let kept_pace = matches!(self.samples[..], [.., before, _]
             if last.throughput_until(&sample) > MIN_UNPAUSED_THROUGHPUT_SHARE * before.throughput_until(&last));
         let paused =
             (sample.has_backlog || last.has_backlog) && !kept_pace && late_after.is_some_and(|late| gap > late);
-        if self.starts_mid_cycle && self.samples.len() == 2 {
-            self.starts_mid_cycle = false;
+        if self.starts_between_commits && self.samples.len() == 2 {
+            self.starts_between_commits = false;
             // The first step was a whole cycle only if it took as long as the second.
             if last.at.since(self.samples[0].at).abs_diff(gap) > gap / 20 {
                 self.drop_oldest(1);
@@ -131,14 +131,15 @@ impl CommitSeries {
         // The first commit after an outage is often a retry with old offsets, and the next one leaps. They count as
         // one.
         let crowded = matches!(self.samples[..], [.., before, _] if last.at.since(before.at) < MIN_SAMPLE_INTERVAL);
-        let replaces =
-            !paused && self.samples.len() > 1 && (crowded || (self.has_just_resumed && gap < MIN_SAMPLE_INTERVAL));
+        let replaces = !paused
+            && self.samples.len() > 1
+            && (crowded || (self.has_just_resumed_committing && gap < MIN_SAMPLE_INTERVAL));
         if replaces {
             self.samples.pop();
             self.offsets.truncate(self.samples.len() * self.partition_count);
         }
-        sample.follows_pause = paused || (replaces && last.follows_pause);
-        self.has_just_resumed = paused;
+        sample.follows_commit_pause = paused || (replaces && last.follows_commit_pause);
+        self.has_just_resumed_committing = paused;
         let lately_behind = self.samples.iter().rev().take(MAX_SAMPLES_CAUGHT_UP).any(|sample| sample.has_backlog);
         let most = if lately_behind { MAX_SAMPLES_WITH_BACKLOG } else { MAX_SAMPLES_CAUGHT_UP };
         self.drop_oldest((self.samples.len() + 1).saturating_sub(most));
@@ -176,13 +177,14 @@ impl CommitSeries {
             had_waited += advance.min(backlog(before));
             unfinished |= advance > 0.0 && backlog(now) > advance;
         }
-        let commits = last.commits.wrapping_add(time.commits.max(1));
+        let commits = last.total_commits.wrapping_add(time.commits_since_last_seen.max(1));
         let seconds = at.since(base.at).as_secs_f64().max(0.001);
         // If every poll sees a new commit, that is probably only seconds old, however far apart the polls are.
-        let every_poll = at.since(last.at) <= time.error + time.error / 2;
-        let error = if every_poll { time.error.min(MIN_SAMPLE_INTERVAL / 2) } else { time.error }.as_secs_f64();
+        let every_poll = at.since(last.at) <= time.time_uncertainty + time.time_uncertainty / 2;
+        let error = if every_poll { time.time_uncertainty.min(MIN_SAMPLE_INTERVAL / 2) } else { time.time_uncertainty }
+            .as_secs_f64();
         // A consumer that commits after each batch is one batch behind when it does.
-        let step = consumed / f64::from(commits.wrapping_sub(base.commits).max(1));
+        let step = consumed / f64::from(commits.wrapping_sub(base.total_commits).max(1));
         let normal_lag =
             BATCH_GROWTH_FACTOR * step + written.min(consumed) / seconds * (MAX_CAUGHT_UP_LATENCY_SECONDS + error);
         // With minutes between commits, a whole step of backlog would take too long to show.
@@ -193,15 +195,15 @@ impl CommitSeries {
         let busy = unfinished || had_waited >= MIN_BACKLOG_SHARE_WHEN_BUSY * consumed;
         CommitSample {
             at,
-            error,
-            commits,
-            consumed: base.consumed + consumed,
-            written: base.written + written,
+            time_uncertainty_seconds: error,
+            total_commits: commits,
+            total_records_consumed: base.total_records_consumed + consumed,
+            total_records_produced: base.total_records_produced + written,
             lag,
-            seconds_with_lag: last.seconds_with_lag + at.since(last.at).min(time.waited).as_secs_f64(),
+            seconds_with_lag: last.seconds_with_lag + at.since(last.at).min(time.longest_record_wait).as_secs_f64(),
             has_backlog,
             is_saturated_throughout: busy && has_backlog && (base.has_backlog || lag_before > normal_lag),
-            follows_pause: false,
+            follows_commit_pause: false,
         }
     }
 
@@ -218,7 +220,7 @@ impl CommitSeries {
         for (commit_interval, pair) in cycles.iter_mut().zip(self.samples().windows(2).rev()) {
             *commit_interval = time_per_commit(pair);
             count += 1;
-            if pair[1].is_saturated_throughout && !pair[1].follows_pause {
+            if pair[1].is_saturated_throughout && !pair[1].follows_commit_pause {
                 longest_batch = longest_batch.max(*commit_interval);
             }
         }
@@ -230,7 +232,7 @@ impl CommitSeries {
 /// The mean commit interval between two successive samples, counting only the time in which records waited.
 fn time_per_commit(pair: &[CommitSample]) -> Duration {
     Duration::from_secs_f64(pair[1].seconds_with_lag - pair[0].seconds_with_lag)
-        / pair[1].commits.wrapping_sub(pair[0].commits).max(1)
+        / pair[1].total_commits.wrapping_sub(pair[0].total_commits).max(1)
 }
 
 #[cfg(test)]
@@ -242,8 +244,12 @@ mod tests {
         for (lag, most) in [(0, MAX_SAMPLES_CAUGHT_UP), (10_000, MAX_SAMPLES_WITH_BACKLOG)] {
             let mut series = CommitSeries::default();
             for second in 0..2000 {
-                let time =
-                    CommitTime { at: At(1000 * second), error: Duration::ZERO, commits: 1, waited: Duration::MAX };
+                let time = CommitTime {
+                    at: At(1000 * second),
+                    time_uncertainty: Duration::ZERO,
+                    commits_since_last_seen: 1,
+                    longest_record_wait: Duration::MAX,
+                };
                 series.push(time, &[Offsets { commit: 10 * second, end: 10 * second + lag }; 3], None);
             }
             assert_eq!((series.samples.len(), series.offsets.len()), (most, 3 * most));

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use super::bounds::SpeedBounds;
+use super::bounds::ConsumeRateBounds;
 use super::series::CommitSample;
 use crate::evidence::Direction;
 use crate::tuning::{
@@ -32,12 +32,13 @@ impl SampleRange {
         self.length.as_secs_f64().max(0.001)
     }
 
-    fn input_rate(self, samples: &[CommitSample]) -> f64 {
-        (samples[self.last].written - samples[self.first].written).max(0.0) / self.seconds()
+    fn produce_rate(self, samples: &[CommitSample]) -> f64 {
+        (samples[self.last].total_records_produced - samples[self.first].total_records_produced).max(0.0)
+            / self.seconds()
     }
 
     fn throughput(self, samples: &[CommitSample]) -> f64 {
-        (samples[self.last].consumed - samples[self.first].consumed) / self.seconds()
+        (samples[self.last].total_records_consumed - samples[self.first].total_records_consumed) / self.seconds()
     }
 
     /// The median throughput over all pairs of samples in the range (Theil–Sen). One commit that is a batch ahead does
@@ -49,19 +50,20 @@ impl SampleRange {
         rates.get(rates.len() / 2).copied().unwrap_or_default()
     }
 
-    fn commits(self, samples: &[CommitSample]) -> u32 {
-        samples[self.last].commits.wrapping_sub(samples[self.first].commits)
+    fn commit_count(self, samples: &[CommitSample]) -> u32 {
+        samples[self.last].total_commits.wrapping_sub(samples[self.first].total_commits)
     }
 
     /// Whether so many records were consumed in the range that committed but unprocessed records hardly distort the
     /// consume rate. `lead` is the highest possible number of such records.
-    pub(super) fn is_large_relative_to_lead(self, lead: f64, samples: &[CommitSample]) -> bool {
-        samples[self.last].consumed - samples[self.first].consumed >= MIN_BATCHES_FOR_CAPACITY * lead
+    pub(super) fn dwarfs_unprocessed_records(self, lead: f64, samples: &[CommitSample]) -> bool {
+        samples[self.last].total_records_consumed - samples[self.first].total_records_consumed
+            >= MIN_BATCHES_FOR_CAPACITY * lead
     }
 
-    fn is_long_enough(self, samples: &[CommitSample]) -> bool {
+    fn is_long_enough_to_measure_rates(self, samples: &[CommitSample]) -> bool {
         self.length >= RECENT_RATE_WINDOW
-            || (self.length >= SHORTEST && self.commits(samples) >= MIN_COMMITS_IN_SHORT_WINDOW)
+            || (self.length >= SHORTEST && self.commit_count(samples) >= MIN_COMMITS_IN_SHORT_WINDOW)
     }
 
     /// Whether this range and `other` have the same consume rate, within noise and the relative `tolerance`. `jitter`
@@ -74,12 +76,12 @@ impl SampleRange {
         jitter: f64,
         with_input: bool,
     ) -> bool {
-        let slack = tolerance + (1.0 + samples[self.last].error) / self.seconds();
-        let (input, throughput) = (other.input_rate(samples), other.throughput(samples));
+        let slack = tolerance + (1.0 + samples[self.last].time_uncertainty_seconds) / self.seconds();
+        let (input, throughput) = (other.produce_rate(samples), other.throughput(samples));
         let chance = NOISE_STANDARD_DEVIATIONS * (input / self.seconds()).sqrt();
         (self.throughput(samples) - throughput).abs()
             <= (slack * throughput).max(COMMIT_JITTER_FACTOR * jitter / self.seconds())
-            && (!with_input || (self.input_rate(samples) - input).abs() <= slack * input + chance)
+            && (!with_input || (self.produce_rate(samples) - input).abs() <= slack * input + chance)
     }
 
     /// The root mean square deviation of a value from the straight line between the range's first and last sample. The
@@ -95,22 +97,22 @@ impl SampleRange {
 /// A consumer's produce rate and consume rate in records per second, and the samples that they were measured over.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct RateWindow {
-    pub output_span: SampleRange,
+    pub consume_rate_samples: SampleRange,
     /// The samples that the produce rate is measured over. They differ from the samples for the consume rate only if
     /// records arrive in recurring bursts.
-    pub input_span: SampleRange,
-    pub has_bursts: bool,
-    pub commits: u32,
-    pub input: f64,
-    pub throughput: f64,
+    pub produce_rate_samples: SampleRange,
+    pub has_recurring_produce_bursts: bool,
+    pub commit_count: u32,
+    pub produce_rate: f64,
+    pub consume_rate: f64,
     /// The estimated consume rate divided by the simple average rate between the window's first and last commit.
-    pub throughput_correction: f64,
+    pub consume_rate_correction_factor: f64,
     /// The uncertainty of the produce rate minus the consume rate, in records per second.
-    pub error: f64,
+    pub lag_change_rate_error: f64,
     /// Whether the consumer worked on a backlog for the whole window.
     pub is_saturated_throughout: bool,
     /// Whether the lag has not fallen in the most recent part of the window.
-    has_stopped_falling: bool,
+    has_lag_stopped_falling: bool,
     /// The longest of the consumer's recurring pauses; zero if its pauses do not recur.
     pub longest_recurring_pause: Duration,
 }
@@ -122,70 +124,77 @@ impl RateWindow {
         let newest = samples.last()?;
         let backlog_from = samples.iter().rposition(|sample| !sample.has_backlog).unwrap_or(0);
         let pauses: Vec<usize> =
-            (backlog_from + 1..samples.len()).filter(|index| samples[*index].follows_pause).collect();
-        let stop_and_go = range_of_whole_periods(samples, &pauses, MIN_RECURRING_PAUSES);
-        let bursts = range_of_whole_periods(samples, &burst_starts(samples, backlog_from), MIN_RECURRING_BURSTS);
+            (backlog_from + 1..samples.len()).filter(|index| samples[*index].follows_commit_pause).collect();
+        let stop_and_go = range_spanning_recurring_events(samples, &pauses, MIN_RECURRING_PAUSES);
+        let bursts = range_spanning_recurring_events(
+            samples,
+            &produce_burst_start_indices(samples, backlog_from),
+            MIN_RECURRING_BURSTS,
+        );
         let output_span =
             stop_and_go.or_else(|| range_of_steady_rates(samples, bursts.is_none(), max_records_committed_ahead))?;
         let input_span = bursts.unwrap_or(output_span);
         let is_saturated_throughout =
             samples[output_span.first + 1..=output_span.last].iter().all(|sample| sample.is_saturated_throughout);
-        let (input, committed) = (input_span.input_rate(samples), output_span.throughput(samples));
+        let (input, committed) = (input_span.produce_rate(samples), output_span.throughput(samples));
         let is_uneven = max_records_committed_ahead > 0.0 && is_saturated_throughout && stop_and_go.is_none();
         let throughput = if is_uneven { output_span.median_throughput(samples) } else { committed };
         let step = |first: usize| SampleRange::new(samples, first, first + 1);
         // A burst began somewhere between two samples.
         let burst_error = bursts.map_or(0.0, |span| input * step(span.last).seconds() / 2.0 / span.seconds());
         let deviation_from_line = output_span.deviation_from_line(samples, |sample| {
-            sample.consumed - if bursts.is_some() { 0.0 } else { sample.written }
+            sample.total_records_consumed - if bursts.is_some() { 0.0 } else { sample.total_records_produced }
         });
-        let timing = throughput * (0.5 + newest.error / 2.0);
+        let timing = throughput * (0.5 + newest.time_uncertainty_seconds / 2.0);
         // A long window is slow to show that a fall has ended.
         let earlier =
             samples[output_span.first..].iter().rfind(|sample| newest.at.since(sample.at) >= FALLING_LAG_LOOKBACK);
         let has_stopped_falling = bursts.or(stop_and_go).is_none()
-            && earlier.is_some_and(|earlier| newest.consumed - earlier.consumed <= newest.written - earlier.written);
+            && earlier.is_some_and(|earlier| {
+                newest.total_records_consumed - earlier.total_records_consumed
+                    <= newest.total_records_produced - earlier.total_records_produced
+            });
         let longest_recurring_pause = stop_and_go.and_then(|_| pauses.iter().map(|pause| step(pause - 1).length).max());
         Some(Self {
-            output_span,
-            input_span,
-            has_bursts: bursts.is_some(),
-            commits: output_span.commits(samples),
-            input,
-            throughput,
-            throughput_correction: if committed > 0.0 { throughput / committed } else { 1.0 },
-            error: (2.0 * deviation_from_line).max(timing).max(max_records_committed_ahead).max(1.0)
+            consume_rate_samples: output_span,
+            produce_rate_samples: input_span,
+            has_recurring_produce_bursts: bursts.is_some(),
+            commit_count: output_span.commit_count(samples),
+            produce_rate: input,
+            consume_rate: throughput,
+            consume_rate_correction_factor: if committed > 0.0 { throughput / committed } else { 1.0 },
+            lag_change_rate_error: (2.0 * deviation_from_line).max(timing).max(max_records_committed_ahead).max(1.0)
                 / output_span.seconds()
                 + burst_error
                 + MIN_RATE_ERROR * throughput,
             is_saturated_throughout,
-            has_stopped_falling,
+            has_lag_stopped_falling: has_stopped_falling,
             longest_recurring_pause: longest_recurring_pause.unwrap_or_default(),
         })
     }
 
     /// The window of a member that was busy throughout, and whose speed is only known within these bounds.
-    pub(super) fn from_speed_bounds(bounds: SpeedBounds, samples: &[CommitSample]) -> Self {
-        let span = SampleRange::new(samples, bounds.first_sample, samples.len() - 1);
+    pub(super) fn from_consume_rate_bounds(bounds: ConsumeRateBounds, samples: &[CommitSample]) -> Self {
+        let span = SampleRange::new(samples, bounds.first_sample_index, samples.len() - 1);
         let (committed, throughput) = (span.throughput(samples), bounds.midpoint_speed());
         Self {
-            output_span: span,
-            input_span: span,
-            has_bursts: false,
-            commits: span.commits(samples),
-            input: span.input_rate(samples),
-            throughput,
-            throughput_correction: if committed > 0.0 { throughput / committed } else { 1.0 },
-            error: bounds.error() + MIN_RATE_ERROR * throughput,
+            consume_rate_samples: span,
+            produce_rate_samples: span,
+            has_recurring_produce_bursts: false,
+            commit_count: span.commit_count(samples),
+            produce_rate: span.produce_rate(samples),
+            consume_rate: throughput,
+            consume_rate_correction_factor: if committed > 0.0 { throughput / committed } else { 1.0 },
+            lag_change_rate_error: bounds.margin_of_error() + MIN_RATE_ERROR * throughput,
             is_saturated_throughout: true,
-            has_stopped_falling: false,
+            has_lag_stopped_falling: false,
             longest_recurring_pause: Duration::ZERO,
         }
     }
 
-    pub(super) fn direction(&self) -> Direction {
-        match Direction::of_change(self.input - self.throughput, self.error) {
-            Direction::Falling if self.has_stopped_falling => Direction::Flat,
+    pub(super) fn lag_trend(&self) -> Direction {
+        match Direction::of_change(self.produce_rate - self.consume_rate, self.lag_change_rate_error) {
+            Direction::Falling if self.has_lag_stopped_falling => Direction::Flat,
             direction => direction,
         }
     }
@@ -199,18 +208,18 @@ fn range_of_steady_rates(
 ) -> Option<SampleRange> {
     let last = samples.len().checked_sub(1)?;
     let mut span = SampleRange::new(samples, last, last);
-    let (mut recent, jitter) = (None, commit_jitter(samples).max(max_records_committed_ahead));
+    let (mut recent, jitter) = (None, commit_jitter_in_records(samples).max(max_records_committed_ahead));
     let is_short = |span: SampleRange| {
-        span.length < MAX_RATE_WINDOW || !span.is_large_relative_to_lead(max_records_committed_ahead, samples)
+        span.length < MAX_RATE_WINDOW || !span.dwarfs_unprocessed_records(max_records_committed_ahead, samples)
     };
-    while span.first > 0 && is_short(span) && !samples[span.first].follows_pause {
+    while span.first > 0 && is_short(span) && !samples[span.first].follows_commit_pause {
         let (longer, added) =
             (SampleRange::new(samples, span.first - 1, last), SampleRange::new(samples, span.first - 1, span.first));
         let backlog_began = samples[last].is_saturated_throughout && !samples[span.first].is_saturated_throughout;
         let burst = with_input
-            && added.input_rate(samples)
-                > BURST_STEP_INPUT_FACTOR * span.input_rate(samples).max(span.throughput(samples));
-        if (backlog_began || burst) && span.is_long_enough(samples) {
+            && added.produce_rate(samples)
+                > BURST_STEP_INPUT_FACTOR * span.produce_rate(samples).max(span.throughput(samples));
+        if (backlog_began || burst) && span.is_long_enough_to_measure_rates(samples) {
             break;
         }
         if span.length >= RECENT_RATE_WINDOW {
@@ -225,15 +234,16 @@ fn range_of_steady_rates(
         }
         span = longer;
     }
-    span.is_long_enough(samples).then_some(span)
+    span.is_long_enough_to_measure_rates(samples).then_some(span)
 }
 
 /// By how many records the size of recent commits has fluctuated. The KIP-848 Java client commits in the background, so
 /// a batch may land in one commit or the next. A lasting change of the consume rate does not count.
-fn commit_jitter(samples: &[CommitSample]) -> f64 {
+fn commit_jitter_in_records(samples: &[CommitSample]) -> f64 {
     let recent = samples.windows(4).rev().take(COMMIT_JITTER_SAMPLES);
-    let steady = recent
-        .take_while(|four| four[1..].iter().all(|sample| sample.is_saturated_throughout && !sample.follows_pause));
+    let steady = recent.take_while(|four| {
+        four[1..].iter().all(|sample| sample.is_saturated_throughout && !sample.follows_commit_pause)
+    });
     let swings = steady.map(|four| {
         let [before, pace, after] = [0, 1, 2].map(|index| four[index].throughput_until(&four[index + 1]));
         (pace - before.max(after)).max(before.min(after) - pace) * four[2].at.since(four[1].at).as_secs_f64()
@@ -243,10 +253,10 @@ fn commit_jitter(samples: &[CommitSample]) -> f64 {
 
 /// The indices of the samples after which the produce rate jumped from well below its mean to well above. The search
 /// starts at the index `from`.
-fn burst_starts(samples: &[CommitSample], from: usize) -> Vec<usize> {
+fn produce_burst_start_indices(samples: &[CommitSample], from: usize) -> Vec<usize> {
     let last = samples.len() - 1;
-    let mean = SampleRange::new(samples, from, last).input_rate(samples);
-    let input = |index: usize| SampleRange::new(samples, index, index + 1).input_rate(samples);
+    let mean = SampleRange::new(samples, from, last).produce_rate(samples);
+    let input = |index: usize| SampleRange::new(samples, index, index + 1).produce_rate(samples);
     let mut quiet = false;
     let starts = (from..last).filter(|index| {
         quiet |= input(*index) < MAX_LULL_INPUT_FACTOR * mean;
@@ -257,7 +267,7 @@ fn burst_starts(samples: &[CommitSample], from: usize) -> Vec<usize> {
 
 /// The range of samples from the first to the last of some recurring bursts or pauses, whose sample indices are in
 /// `events`. `None` if their number is below the minimum `least`, or the next one is overdue.
-fn range_of_whole_periods(samples: &[CommitSample], events: &[usize], least: usize) -> Option<SampleRange> {
+fn range_spanning_recurring_events(samples: &[CommitSample], events: &[usize], least: usize) -> Option<SampleRange> {
     let span = SampleRange::new(samples, *events.first()?, *events.last()?);
     let period = events.windows(2).map(|pair| SampleRange::new(samples, pair[0], pair[1]).length).max()?;
     let since = SampleRange::new(samples, span.last, samples.len() - 1).length;

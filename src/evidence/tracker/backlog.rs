@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::consumer::{ConsumerKind, ConsumerState, ReadFrontier};
+use super::consumer::{ConsumerKind, ConsumerState, NewestConsumedWriteTime};
 use super::limit::StalledCommit;
 use super::track::PartitionReading;
 use super::{AgeTrend, PollContext};
@@ -19,24 +19,24 @@ use crate::tuning::{
 /// What lagtop remembers about a partition's backlog. This state outlasts a change of the owner.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct BacklogState {
-    fetch_turn: FetchTurn,
+    fetch_starvation: FetchStarvation,
     /// When the partition's owner was last seen working on older records of other partitions.
-    last_waited_in_turn_at: Option<At>,
+    owner_last_read_older_records_at: Option<At>,
     /// The latest lag trend that was measured from the commits of a member that owned this partition.
     trend: Direction,
     /// When the commits of an owner last showed a falling lag.
-    last_falling_at: Option<At>,
+    lag_last_falling_at: Option<At>,
     /// The longest time between two commits of an owner since the backlog began.
     longest_batch_time: Duration,
     /// The last two owners that worked on the backlog, newest first: a hash of the member id, and the member's lowest
     /// throughput in records per second.
-    recent_owners: [Option<(u64, f32)>; 2],
+    recent_owner_throughputs: [Option<(u64, f32)>; 2],
 }
 
 /// Whether the owner of a stalled partition is only busy with its other partitions or is starving this one, judging by
 /// the records that it commits elsewhere.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum FetchTurn {
+enum FetchStarvation {
     /// The owner's commits suggest that it will still get to this partition.
     Waits,
     /// The owner reads much newer records in other partitions. That is inconclusive, because this partition's commit
@@ -54,40 +54,44 @@ enum FetchTurn {
 
 impl BacklogState {
     pub(super) const NONE: Self = Self {
-        fetch_turn: FetchTurn::Waits,
-        last_waited_in_turn_at: None,
+        fetch_starvation: FetchStarvation::Waits,
+        owner_last_read_older_records_at: None,
         trend: Direction::Unknown,
-        last_falling_at: None,
+        lag_last_falling_at: None,
         longest_batch_time: Duration::ZERO,
-        recent_owners: [None; 2],
+        recent_owner_throughputs: [None; 2],
     };
 
-    pub(super) fn is_overtaken(&self) -> bool {
-        matches!(self.fetch_turn, FetchTurn::Overtaken { .. } | FetchTurn::Stuck)
+    pub(super) fn is_passed_over_by_owner(&self) -> bool {
+        matches!(self.fetch_starvation, FetchStarvation::Overtaken { .. } | FetchStarvation::Stuck)
     }
 
     pub(super) fn is_stuck(&self) -> bool {
-        self.fetch_turn == FetchTurn::Stuck
+        self.fetch_starvation == FetchStarvation::Stuck
     }
 
     /// The state to keep once the backlog is gone: only whether the owner has been skipping this partition.
-    pub(super) fn without_backlog(self) -> Self {
-        Self { fetch_turn: self.fetch_turn, last_waited_in_turn_at: self.last_waited_in_turn_at, ..Self::NONE }
+    pub(super) fn with_only_starvation_state(self) -> Self {
+        Self {
+            fetch_starvation: self.fetch_starvation,
+            owner_last_read_older_records_at: self.owner_last_read_older_records_at,
+            ..Self::NONE
+        }
     }
 
     /// Whether the owner may still be working through records that arrived before this partition's commit stalled.
     pub(super) fn is_next_to_be_read(&self) -> bool {
-        matches!(self.fetch_turn, FetchTurn::Waits | FetchTurn::Doubtful)
+        matches!(self.fetch_starvation, FetchStarvation::Waits | FetchStarvation::Doubtful)
     }
 
     /// After a gap in the polls, forgets that the lag was falling. If the brokers were down, also forgets that the
     /// owner skipped this partition.
     pub(super) fn reset_after_outage(&mut self, had_recent_broker_outage: bool) {
-        if self.last_falling_at.take().is_some() {
+        if self.lag_last_falling_at.take().is_some() {
             self.trend = Self::NONE.trend;
         }
         if had_recent_broker_outage {
-            self.fetch_turn = FetchTurn::Waits;
+            self.fetch_starvation = FetchStarvation::Waits;
         }
     }
 
@@ -95,13 +99,17 @@ impl BacklogState {
     /// owner, in records per second.
     pub(super) fn record_owner_throughput(&mut self, id: &Name, throughput: Option<f64>) -> (Option<f32>, Option<f32>) {
         let id = xxh3_64(id.raw().as_bytes());
-        match (throughput.map(|rate| rate as f32), &mut self.recent_owners) {
+        match (throughput.map(|rate| rate as f32), &mut self.recent_owner_throughputs) {
             (Some(rate), [Some((last, lowest)), _]) if *last == id => *lowest = lowest.min(rate),
             (Some(rate), recent_owners) => *recent_owners = [Some((id, rate)), recent_owners[0]],
             (None, _) => {}
         }
         let of = |is_own| {
-            self.recent_owners.iter().flatten().find(|(owner, _)| (*owner == id) == is_own).map(|(_, rate)| *rate)
+            self.recent_owner_throughputs
+                .iter()
+                .flatten()
+                .find(|(owner, _)| (*owner == id) == is_own)
+                .map(|(_, rate)| *rate)
         };
         (of(true), of(false))
     }
@@ -112,71 +120,72 @@ impl BacklogState {
 
     /// The part of a commit stall that remains unexplained: the time since the owner was last seen working on older
     /// records of other partitions, and at most `stalled_for`.
-    fn stalled_out_of_turn(&self, stalled_for: Duration, now: At) -> Duration {
-        match self.last_waited_in_turn_at {
-            Some(at) if !self.is_overtaken() => stalled_for.min(now.since(at)),
+    fn unexplained_stall_time(&self, stalled_for: Duration, now: At) -> Duration {
+        match self.owner_last_read_older_records_at {
+            Some(at) if !self.is_passed_over_by_owner() => stalled_for.min(now.since(at)),
             _ => stalled_for,
         }
     }
 
     /// After a rebalance, which discards fetched records, withdraws the suspicion that the owner skips this partition.
     /// A long stall keeps the suspicion, so that endless rebalances cannot hide it.
-    fn reset_turn_after_rebalance(&mut self, rebalanced_at: Option<At>, stalled_out_of_turn: Duration) {
-        if matches!(self.fetch_turn, FetchTurn::Passed(at) if Some(at) <= rebalanced_at)
+    fn reset_starvation_after_rebalance(&mut self, rebalanced_at: Option<At>, stalled_out_of_turn: Duration) {
+        if matches!(self.fetch_starvation, FetchStarvation::Passed(at) if Some(at) <= rebalanced_at)
             && stalled_out_of_turn <= MAX_ASSUMED_COMMIT_INTERVAL
         {
-            self.fetch_turn = FetchTurn::Waits;
+            self.fetch_starvation = FetchStarvation::Waits;
         }
     }
 
     /// Records that the owner committed other partitions but not this one, and updates whether it is skipping this one.
     /// `read_frontier` is the write time of the newest record that it committed, and `age` is this partition's time
     /// lag.
-    fn observe_commit_elsewhere(
+    fn observe_commit_of_other_partition(
         &mut self,
-        read_frontier: ReadFrontier,
+        read_frontier: NewestConsumedWriteTime,
         stalled_for: Duration,
         age: Duration,
         has_moved: bool,
         now: At,
     ) {
-        let is_after =
-            |time: At| matches!(read_frontier, ReadFrontier::Known(at) | ReadFrontier::Assumed(at) if at > time);
+        let is_after = |time: At| matches!(read_frontier, NewestConsumedWriteTime::Known(at) | NewestConsumedWriteTime::Assumed(at) if at > time);
         let is_newer = is_after(now.minus(stalled_for).plus(MIN_OVERTAKING_LEAD));
-        let is_proven = matches!(read_frontier, ReadFrontier::Known(_));
-        self.fetch_turn = match self.fetch_turn {
-            FetchTurn::Overtaken { is_proven: was } if was || is_newer => {
-                FetchTurn::Overtaken { is_proven: was || is_proven }
+        let is_proven = matches!(read_frontier, NewestConsumedWriteTime::Known(_));
+        self.fetch_starvation = match self.fetch_starvation {
+            FetchStarvation::Overtaken { is_proven: was } if was || is_newer => {
+                FetchStarvation::Overtaken { is_proven: was || is_proven }
             }
-            FetchTurn::Passed(at) if is_after(at) => FetchTurn::Overtaken { is_proven },
-            FetchTurn::Passed(_) | FetchTurn::Stuck => self.fetch_turn,
-            _ if is_newer => FetchTurn::Passed(now),
-            _ if !has_moved && is_after(now.minus(age).plus(MIN_OVERTAKING_LEAD.max(age / 2))) => FetchTurn::Doubtful,
-            _ => FetchTurn::Waits,
+            FetchStarvation::Passed(at) if is_after(at) => FetchStarvation::Overtaken { is_proven },
+            FetchStarvation::Passed(_) | FetchStarvation::Stuck => self.fetch_starvation,
+            _ if is_newer => FetchStarvation::Passed(now),
+            _ if !has_moved && is_after(now.minus(age).plus(MIN_OVERTAKING_LEAD.max(age / 2))) => {
+                FetchStarvation::Doubtful
+            }
+            _ => FetchStarvation::Waits,
         };
-        if self.fetch_turn == FetchTurn::Waits && !is_after(now.minus(MIN_OVERTAKING_LEAD)) {
-            self.last_waited_in_turn_at = Some(now);
+        if self.fetch_starvation == FetchStarvation::Waits && !is_after(now.minus(MIN_OVERTAKING_LEAD)) {
+            self.owner_last_read_older_records_at = Some(now);
         }
     }
 
     /// Records the trend of the owner's lag, and returns the trend that applies to this partition. A new owner needs
     /// some commits to show a trend, so the previous trend applies until then.
     fn observe_owner_trend(&mut self, owner: &ConsumerState<'_>, now: At) -> Direction {
-        if owner.read_frontier.is_some() && self.has_trend() {
-            self.longest_batch_time = self.longest_batch_time.max(owner.pause_before_poll);
+        if owner.newest_consumed_write_time.is_some() && self.has_trend() {
+            self.longest_batch_time = self.longest_batch_time.max(owner.commit_pause_before_this_poll);
         }
         self.longest_batch_time =
-            self.longest_batch_time.max(owner.background_batch_time().mul_f64(BATCH_GROWTH_FACTOR));
+            self.longest_batch_time.max(owner.batch_time_with_background_commits().mul_f64(BATCH_GROWTH_FACTOR));
         // An owner that has more to read than before may no longer gain.
-        let is_void = owner.is_stalled || (owner.has_gained_partitions && self.last_falling_at.is_some());
-        let trend = if is_void { Direction::Unknown } else { owner.trend.unwrap_or(self.trend) };
+        let is_void = owner.is_stalled || (owner.has_gained_partitions && self.lag_last_falling_at.is_some());
+        let trend = if is_void { Direction::Unknown } else { owner.lag_trend.unwrap_or(self.trend) };
         self.trend = trend;
-        self.last_falling_at = match trend {
+        self.lag_last_falling_at = match trend {
             Direction::Falling => Some(now),
             Direction::Unknown => None,
-            _ => self.last_falling_at.filter(|at| now.since(*at) <= FALLING_TREND_HOLD_TIME),
+            _ => self.lag_last_falling_at.filter(|at| now.since(*at) <= FALLING_TREND_HOLD_TIME),
         };
-        if self.last_falling_at.is_some() { Direction::Falling } else { trend }
+        if self.lag_last_falling_at.is_some() { Direction::Falling } else { trend }
     }
 }
 
@@ -192,50 +201,65 @@ fn commit_overdue_after(
         (Some(_), _) => (usual_commit_pause * COMMIT_PAUSES_UNTIL_OVERDUE)
             .clamp(MIN_COMMIT_OVERDUE_TIME, PATIENCE)
             .max(2 * usual_commit_pause),
-        (None, ConsumerKind::Group) if owner.since_standalone_commit.is_some() && owner.late_after.is_none() => {
+        (None, ConsumerKind::Group)
+            if owner.time_since_non_member_commit.is_some() && owner.next_commit_late_after.is_none() =>
+        {
             MAX_ASSUMED_COMMIT_INTERVAL
         }
-        (None, _) if owner.late_after.is_some() && reading.exceeds_any_commit_interval(now) => {
+        (None, _) if owner.next_commit_late_after.is_some() && reading.lag_exceeds_any_commit_interval(now) => {
             MIN_COMMIT_OVERDUE_TIME.max(2 * usual_commit_pause)
         }
-        (None, _) if owner.late_after.is_none() => FIRST_COMMIT_OVERDUE_AFTER.max(2 * usual_commit_pause),
+        (None, _) if owner.next_commit_late_after.is_none() => FIRST_COMMIT_OVERDUE_AFTER.max(2 * usual_commit_pause),
         (None, _) => PATIENCE.max(2 * usual_commit_pause),
     };
-    let batch = (2 * reading.track.trouble.backlog.longest_batch_time).min(MAX_ASSUMED_COMMIT_INTERVAL);
-    context.limits.commit_overdue_after(usual.max(batch).max(owner.late_after.unwrap_or_default()), reading, context)
+    let batch =
+        (2 * reading.track.lagging_or_unassigned_state.backlog.longest_batch_time).min(MAX_ASSUMED_COMMIT_INTERVAL);
+    context.limits.commit_overdue_after(
+        usual.max(batch).max(owner.next_commit_late_after.unwrap_or_default()),
+        reading,
+        context,
+    )
 }
 
 /// Updates whether the owner is skipping this partition, from the records that it has just committed in its others.
-fn update_fetch_turn(
+fn update_fetch_starvation(
     reading: &mut PartitionReading<'_>,
     owner: &ConsumerState<'_>,
     (stalled_for, patience): (Duration, Duration),
     context: &PollContext<'_>,
 ) {
-    let (now, age) = (context.poll.now, reading.age.map_or(Duration::ZERO, |age| age.time));
-    let has_moved = reading.track.moved_at.is_some();
+    let (now, age) = (context.poll.now, reading.oldest_unread_record_age.map_or(Duration::ZERO, |age| age.time));
+    let has_moved = reading.track.commit_moved_at.is_some();
     // In a rebalance, all partitions are unassigned. The last commits of their members pass over no other one.
-    let is_read = reading.poll.owner.is_some()
-        || owner.since_standalone_commit.is_some_and(|ago| Some(ago) == owner.since_last_advance);
-    match (owner.read_frontier, reading.advance) {
+    let is_read = reading.poll.owner_member_index.is_some()
+        || owner.time_since_non_member_commit.is_some_and(|ago| Some(ago) == owner.time_since_last_seen_commit_advance);
+    match (owner.newest_consumed_write_time, reading.commit_advance) {
         (Some(read_frontier), None) if !stalled_for.is_zero() && is_read => {
             // A partition may miss the first fetch of its new owner, and come last in the second.
-            let owned_for =
-                reading.track.anomalies.handover.map_or(Duration::MAX, |handover| now.since(handover.first_owner_at));
-            let backlog = &mut reading.track.trouble.to_mut().backlog;
-            backlog.reset_turn_after_rebalance(context.rebalanced_at, backlog.stalled_out_of_turn(stalled_for, now));
-            backlog.observe_commit_elsewhere(read_frontier, stalled_for, age, has_moved, now);
-            if backlog.fetch_turn == (FetchTurn::Overtaken { is_proven: true }) && stalled_for.min(owned_for) > patience
+            let owned_for = reading
+                .track
+                .anomalies
+                .owner_changes
+                .map_or(Duration::MAX, |handover| now.since(handover.first_owner_at));
+            let backlog = &mut reading.track.lagging_or_unassigned_state.to_mut().backlog;
+            backlog.reset_starvation_after_rebalance(
+                context.rebalanced_at,
+                backlog.unexplained_stall_time(stalled_for, now),
+            );
+            backlog.observe_commit_of_other_partition(read_frontier, stalled_for, age, has_moved, now);
+            if backlog.fetch_starvation == (FetchStarvation::Overtaken { is_proven: true })
+                && stalled_for.min(owned_for) > patience
             {
-                backlog.fetch_turn = FetchTurn::Stuck;
+                backlog.fetch_starvation = FetchStarvation::Stuck;
             }
         }
-        _ if reading.track.moved_at == Some(context.commits_read_at)
+        _ if reading.track.commit_moved_at == Some(context.commits_read_at)
             || reading.track.anomalies.blocked_by_transaction_at == Some(now)
             || reading.time_lag == TimeLag::None =>
         {
-            reading.track.trouble.update_if_present(|trouble| {
-                (trouble.backlog.fetch_turn, trouble.backlog.last_waited_in_turn_at) = (FetchTurn::Waits, None);
+            reading.track.lagging_or_unassigned_state.update_if_present(|trouble| {
+                (trouble.backlog.fetch_starvation, trouble.backlog.owner_last_read_older_records_at) =
+                    (FetchStarvation::Waits, None);
             });
         }
         _ => {}
@@ -245,13 +269,13 @@ fn update_fetch_turn(
 /// How long a commit has stood still, and what the partition's owner did meanwhile.
 #[derive(Clone, Copy)]
 pub(super) struct CommitStall {
-    pub standstill: StalledCommit,
+    pub stalled_commit: StalledCommit,
     /// How long the current owner has had the chance to commit this partition without doing so.
-    pub silent: Duration,
+    pub owner_time_without_commit: Duration,
     /// How long the commit may stand still before it is overdue.
-    pub patience: Duration,
-    pub owner_moves: bool,
-    pub is_overtaken: bool,
+    pub commit_overdue_after: Duration,
+    pub owner_advances_any_partition: bool,
+    pub is_passed_over_by_owner: bool,
 }
 
 impl CommitStall {
@@ -263,7 +287,7 @@ impl CommitStall {
         blocked_by_transaction_at: Option<At>,
         context: &PollContext<'_>,
     ) -> Self {
-        let (now, age) = (context.poll.now, reading.age.unwrap_or_default().time);
+        let (now, age) = (context.poll.now, reading.oldest_unread_record_age.unwrap_or_default().time);
         let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
         let stalled_for = reading.track.stalled_for(now).min(if is_exact { age } else { Duration::MAX });
         let usual_commit_pause = reading.track.usual_commit_pause().unwrap_or_default().max(context.usual_commit_pause);
@@ -271,61 +295,67 @@ impl CommitStall {
 
         // An owner does not pass over what it cannot read.
         let readable_for = blocked_by_transaction_at.map_or(stalled_for, |at| stalled_for.min(now.since(at)));
-        update_fetch_turn(reading, owner, (readable_for, patience), context);
-        let backlog = reading.track.trouble.backlog;
-        let is_overtaken = backlog.is_overtaken();
+        update_fetch_starvation(reading, owner, (readable_for, patience), context);
+        let backlog = reading.track.lagging_or_unassigned_state.backlog;
+        let is_overtaken = backlog.is_passed_over_by_owner();
 
         // The first new owner gets time for a commit of its own. So does one whose last commits may have been in the
         // partitions that it gave up. Neither takes back a proof.
         let within = |ago: Option<Duration>| ago.is_some_and(|ago| ago <= patience);
-        let handover = reading.track.anomalies.handover.map(|handover| handover.first_owner_at);
-        let gave_up_partitions_at = if within(owner.since_last_advance) { None } else { owner.lost_partitions_at };
+        let handover = reading.track.anomalies.owner_changes.map(|handover| handover.first_owner_at);
+        let gave_up_partitions_at =
+            if within(owner.time_since_last_seen_commit_advance) { None } else { owner.lost_partitions_at };
         let began = if backlog.is_stuck() { None } else { handover.max(gave_up_partitions_at) };
         let silent = began.map_or(readable_for, |since| readable_for.min(now.since(since)));
-        let is_handed_over = reading.poll.owner.is_none()
+        let is_handed_over = reading.poll.owner_member_index.is_none()
             || handover.is_some()
             || within(owner.lost_partitions_at.map(|at| now.since(at)));
-        let owner_moves =
-            within(owner.since_last_advance.map(|ago| ago + COMMIT_GRACE)) || (backlog.is_stuck() && is_handed_over);
-        let in_turn = within(owner.since_last_advance)
+        let owner_moves = within(owner.time_since_last_seen_commit_advance.map(|ago| ago + COMMIT_GRACE))
+            || (backlog.is_stuck() && is_handed_over);
+        let in_turn = within(owner.time_since_last_seen_commit_advance)
             && !is_overtaken
             && !stalled_for.is_zero()
-            && reading.track.unmoved_for(now) > owner.time_without_advance;
+            && reading.track.commit_unchanged_for(now) > owner.time_without_commit_advance;
         let standstill = StalledCommit {
             stalled_for,
-            stalled_out_of_turn: backlog.stalled_out_of_turn(stalled_for, now),
-            in_turn,
+            unexplained_stall_time: backlog.unexplained_stall_time(stalled_for, now),
+            is_queued_behind_other_partitions: in_turn,
             usual_commit_pause,
         };
-        Self { standstill, silent, patience, owner_moves, is_overtaken }
+        Self {
+            stalled_commit: standstill,
+            owner_time_without_commit: silent,
+            commit_overdue_after: patience,
+            owner_advances_any_partition: owner_moves,
+            is_passed_over_by_owner: is_overtaken,
+        }
     }
 
     /// Whether an event is more recent than the time after which a commit is overdue. `ago` is the time since the
     /// event, or `None` if it never happened.
-    pub(super) fn is_within_patience(self, ago: Option<Duration>) -> bool {
-        ago.is_some_and(|ago| ago <= self.patience)
+    pub(super) fn is_within_commit_timeout(self, ago: Option<Duration>) -> bool {
+        ago.is_some_and(|ago| ago <= self.commit_overdue_after)
     }
 
     /// Whether the partition's consumer has stalled or keeps skipping it, so that only producers change its lag.
-    pub(super) fn is_unattended(self, owner: &ConsumerState<'_>) -> bool {
-        (self.is_overtaken && self.silent > self.patience) || owner.is_stalled
+    pub(super) fn is_not_being_consumed(self, owner: &ConsumerState<'_>) -> bool {
+        (self.is_passed_over_by_owner && self.owner_time_without_commit > self.commit_overdue_after) || owner.is_stalled
     }
 }
 
 /// The trend of the owner's total lag, for use as this partition's trend; `Unknown` if the owner may be skipping this
 /// partition.
-pub(super) fn trend_shared_with_owner(
+pub(super) fn owner_lag_trend_for_partition(
     reading: &PartitionReading<'_>,
     trend: Direction,
     stall: CommitStall,
 ) -> Direction {
-    let is_older_than_watch =
-        reading.track.moved_at.is_none() && reading.age.unwrap_or_default().time > 2 * stall.standstill.stalled_for;
-    match (reading.track.trouble.backlog.fetch_turn, trend) {
-        (FetchTurn::Passed(_), Direction::Falling) if is_older_than_watch => Direction::Unknown,
-        (FetchTurn::Overtaken { .. } | FetchTurn::Stuck, _) | (FetchTurn::Doubtful, Direction::Falling) => {
-            Direction::Unknown
-        }
+    let is_older_than_watch = reading.track.commit_moved_at.is_none()
+        && reading.oldest_unread_record_age.unwrap_or_default().time > 2 * stall.stalled_commit.stalled_for;
+    match (reading.track.lagging_or_unassigned_state.backlog.fetch_starvation, trend) {
+        (FetchStarvation::Passed(_), Direction::Falling) if is_older_than_watch => Direction::Unknown,
+        (FetchStarvation::Overtaken { .. } | FetchStarvation::Stuck, _)
+        | (FetchStarvation::Doubtful, Direction::Falling) => Direction::Unknown,
         _ => trend,
     }
 }
@@ -337,15 +367,16 @@ pub(super) fn backlog_trends(
     limit: Duration,
     now: At,
 ) -> (Direction, AgeTrend) {
-    let (age, pause) = (reading.age.unwrap_or_default(), owner.late_after.unwrap_or_default() / 2);
-    let trouble = reading.track.trouble.to_mut();
+    let (age, pause) =
+        (reading.oldest_unread_record_age.unwrap_or_default(), owner.next_commit_late_after.unwrap_or_default() / 2);
+    let trouble = reading.track.lagging_or_unassigned_state.to_mut();
     let trend = trouble.backlog.observe_owner_trend(owner, now);
     // The age of a backlog that was growing hardly falls at first when it drains.
-    let ages = trouble.ages.filter(|ages| !ages.has_grown || trend != Direction::Falling);
-    let Some(level) = ages.and_then(|ages| ages.steady_level(age, pause, limit)) else {
+    let ages = trouble.time_lag_plateau.filter(|ages| !ages.has_backlog_grown || trend != Direction::Falling);
+    let Some(level) = ages.and_then(|ages| ages.steady_time_lag_above_limit(age, pause, limit)) else {
         return (trend, AgeTrend::Unsettled);
     };
     // What an owner reads at a steady age may be its input, not its limit.
-    trouble.backlog.recent_owners = [None; 2];
+    trouble.backlog.recent_owner_throughputs = [None; 2];
     (Direction::Flat, AgeTrend::Steady(level))
 }

@@ -1,6 +1,6 @@
 //! The parts of a tracker that outlast a replay of the past, a restart, or skipped polls.
 
-use super::consumer::Consumer;
+use super::consumer::ConsumerTracker;
 use super::track::PartitionTrack;
 use super::{Tracker, get_or_insert_by_name, search_by_name};
 use crate::evidence::learned::Wait;
@@ -16,20 +16,20 @@ impl Tracker {
 
     /// After a replay of history, copies from the previous tracker what the replay cannot reconstruct: member
     /// capacities, ongoing waits, skipped records and a recent broker outage.
-    pub(crate) fn inherit(&mut self, earlier: &Self, now: At) {
+    pub(crate) fn carry_over_state_from(&mut self, earlier: &Self, now: At) {
         self.has_committed |= earlier.has_committed;
-        self.learned.has_reached_end = earlier.learned.has_reached_end;
-        self.start = self.start.combined_with(earlier.start);
+        self.learned.has_ever_committed_log_end = earlier.learned.has_ever_committed_log_end;
+        self.start_position = self.start_position.combined_with(earlier.start_position);
         self.usage = earlier.usage.clone();
         self.broker_outage = if earlier.had_recent_broker_outage(now) { earlier.broker_outage } else { None };
         for (topic, tracks) in &mut self.topics {
             let before = search_by_name(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);
             for (index, track) in tracks.iter_mut().enumerate() {
                 if let Some((since, until)) = self.broker_outage {
-                    track.discount_outage(until.since(since), now);
-                    track.trouble.to_mut().backlog.reset_after_outage(true);
+                    track.exclude_outage_from_timers(until.since(since), now);
+                    track.lagging_or_unassigned_state.to_mut().backlog.reset_after_outage(true);
                 }
-                track.inherit(before.get(index));
+                track.carry_over_skip_and_wait(before.get(index));
             }
         }
         // A replay follows commits. Since when records wait in a partition without one, only watching has shown.
@@ -43,7 +43,7 @@ impl Tracker {
             }
         }
         for (id, consumer) in &earlier.members {
-            get_or_insert_by_name(&mut self.members, id, 0, Consumer::default)
+            get_or_insert_by_name(&mut self.members, id, 0, ConsumerTracker::default)
                 .progress
                 .inherit_capacity(&consumer.progress);
         }
@@ -52,27 +52,32 @@ impl Tracker {
     /// Forgets the measured rates and commit intervals. If polls were minutes apart, every consumer seemed to commit
     /// that rarely, which would excuse a consumer that hangs.
     pub(crate) fn forget_rates_and_commit_intervals(&mut self) {
-        (self.members, self.unassigned, self.commit_interval, self.rate_before_slowdown, self.peak_throughput) =
-            Default::default();
-        self.learned.forget_rhythm();
-        self.topics.iter_mut().flat_map(|(_, tracks)| tracks).for_each(PartitionTrack::forget_pauses);
+        (
+            self.members,
+            self.unassigned_partitions_consumer,
+            self.commit_interval,
+            self.sustained_rate_before_slowdown,
+            self.peak_throughput,
+        ) = Default::default();
+        self.learned.forget_usual_commit_pause();
+        self.topics.iter_mut().flat_map(|(_, tracks)| tracks).for_each(PartitionTrack::forget_commit_pauses);
     }
 
     /// Takes over what another tracker learned from a longer history of the same group.
-    pub(crate) fn adopt(&mut self, saved: &SavedGroup) {
-        self.learned.adopt(saved.clone().into());
+    pub(crate) fn adopt_learned_behavior(&mut self, saved: &SavedGroup) {
+        self.learned.adopt_pauses_and_waits_from(saved.clone().into());
         for (id, consumer) in &mut self.members {
-            consumer.kept_up_with = saved.kept_up_with(id).or(consumer.kept_up_with);
+            consumer.max_sustained_rate = saved.max_sustained_rate_of(id).or(consumer.max_sustained_rate);
         }
     }
 
     /// When the group's commits were last read.
-    pub(crate) fn last_read(&self) -> Option<At> {
+    pub(crate) fn commits_last_read_at(&self) -> Option<At> {
         self.last_read_at
     }
 
     /// Each partition with its committed offset.
-    pub(crate) fn commits(&self) -> impl Iterator<Item = (&Name, i32, Option<i64>)> {
+    pub(crate) fn committed_offsets(&self) -> impl Iterator<Item = (&Name, i32, Option<i64>)> {
         self.topics.iter().flat_map(|(topic, tracks)| {
             (0..).zip(tracks).map(move |(partition, track)| (topic, partition, track.committed_offset()))
         })
@@ -81,11 +86,11 @@ impl Tracker {
     /// The ongoing periods of high time lag in all the group's partitions, merged into one.
     pub(crate) fn open_wait(&self) -> Option<Wait> {
         let tracks = self.topics.iter().flat_map(|(_, tracks)| tracks);
-        tracks.filter_map(|track| track.trouble.wait).reduce(Wait::join)
+        tracks.filter_map(|track| track.lagging_or_unassigned_state.open_wait).reduce(Wait::merge)
     }
 
     /// The highest produce rate that each member has kept up with, in records per second.
-    pub(crate) fn kept_up_with(&self) -> impl Iterator<Item = (&Name, f64)> {
-        self.members.iter().filter_map(|(id, consumer)| Some((id, consumer.kept_up_with?)))
+    pub(crate) fn max_sustained_rate_by_member(&self) -> impl Iterator<Item = (&Name, f64)> {
+        self.members.iter().filter_map(|(id, consumer)| Some((id, consumer.max_sustained_rate?)))
     }
 }

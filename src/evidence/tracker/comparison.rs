@@ -8,7 +8,7 @@ use crate::evidence::{Direction, TimeLag};
 /// If at least half of a topic's partitions have a steady time lag, marks its other partitions with a similar time lag
 /// as steady too. A consumer that delays records on purpose does so for a whole topic, but a partition with few records
 /// is slow to show that.
-pub(super) fn share_steady_age_within_topics(
+pub(super) fn spread_steady_time_lag_across_topic(
     evidence: &mut [PartitionEvidence],
     partitions: &[PartitionPoll<'_>],
     time_lag: Duration,
@@ -35,14 +35,14 @@ pub(super) fn share_steady_age_within_topics(
             if is_common && is_level && matches!(signs.age_trend, Some(AgeTrend::Growing | AgeTrend::Unsettled)) {
                 (signs.age_trend, signs.owner_trend) = (Some(AgeTrend::Steady(lowest)), Some(Direction::Flat));
             }
-            partition.may_wait = may_wait && level(partition).is_some();
+            partition.may_delay_records_on_purpose = may_wait && level(partition).is_some();
         }
     }
 }
 
 /// Attributes a consumer crash loop only to the partitions that lost the most owners. If the group is no longer in use,
 /// marks all its partitions as dormant.
-pub(super) fn compare_partitions(evidence: &mut [PartitionEvidence], dormancy: Option<Dormancy>) {
+pub(super) fn settle_crash_loops_and_dormancy(evidence: &mut [PartitionEvidence], dormancy: Option<Dormancy>) {
     // An owner that dies at one record also stops its other partitions, but those get other owners, too.
     let most_owners = evidence.iter().filter_map(|partition| partition.signs.crash_loop).max();
     if most_owners.is_some() || dormancy.is_some() {

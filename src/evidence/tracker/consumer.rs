@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::track::PartitionReading;
 use super::{PartitionRates, PollContext, Speed};
 use crate::assign::client::Client;
-use crate::evidence::progress::{CommitTime, ConsumerProgress, Offsets, RecordCostFit};
+use crate::evidence::progress::{CommitTime, ConsumerProgress, Offsets, ProcessingTimeRegression};
 use crate::evidence::{Direction, LogHistory, PartitionLag, Rate};
 use crate::model::{At, GroupKind, Member, Name};
 use crate::tuning::{
@@ -26,13 +26,13 @@ pub(super) enum ConsumerKind {
 
 /// What the tracker remembers about one member, or about the unassigned partitions of a group.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Consumer {
+pub(super) struct ConsumerTracker {
     pub progress: ConsumerProgress,
     /// The partitions whose offsets are sampled in `progress`.
     sampled_partitions: Vec<SampledPartition>,
     /// The processing cost of each sampled partition's records. This is empty unless the consumer has a backlog and
     /// several partitions.
-    record_costs: Vec<RecordCostFit>,
+    processing_time_by_partition: Vec<ProcessingTimeRegression>,
     /// How many partitions the consumer had in the last poll.
     partition_count: usize,
     /// When the consumer's number of partitions last fell.
@@ -40,7 +40,7 @@ pub(super) struct Consumer {
     /// The consumer's highest throughput so far, in records per second.
     peak_throughput: f64,
     /// The highest produce rate, in records per second, at which the consumer's lag stayed flat.
-    pub kept_up_with: Option<f64>,
+    pub max_sustained_rate: Option<f64>,
 }
 
 #[derive(Debug, Clone)]
@@ -54,7 +54,7 @@ struct SampledPartition {
 
 /// The write time of the newest record that a consumer has just committed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum ReadFrontier {
+pub(super) enum NewestConsumedWriteTime {
     /// The committed records are older than the known history of their logs.
     Old,
     /// The history of the logs is unknown, but they have no lag now, so the time of the commit is used as the write
@@ -70,37 +70,37 @@ pub(super) struct ConsumerState<'a> {
     progress: &'a ConsumerProgress,
     pub consumer_kind: ConsumerKind,
     /// The time since a committed offset last advanced in any of the consumer's partitions, under any owner.
-    pub time_without_advance: Duration,
+    pub time_without_commit_advance: Duration,
     /// How long all of the consumer's committed offsets had been unchanged before this poll.
-    pub pause_before_poll: Duration,
+    pub commit_pause_before_this_poll: Duration,
     pub lost_partitions_at: Option<At>,
     /// Whether the consumer is a member that has more partitions than in the previous poll.
     pub has_gained_partitions: bool,
     /// How long after the last commit the next commit is late, allowing for the batch that is being processed.
-    pub late_after: Option<Duration>,
+    pub next_commit_late_after: Option<Duration>,
     /// The write time of the newest record that the consumer committed in this poll; `None` if no commit advanced.
-    pub read_frontier: Option<ReadFrontier>,
+    pub newest_consumed_write_time: Option<NewestConsumedWriteTime>,
     /// How long ago the commit of any of the consumer's partitions last moved.
-    pub since_last_advance: Option<Duration>,
+    pub time_since_last_seen_commit_advance: Option<Duration>,
     /// How long ago a consumer that is not a member last moved the commit of one of these partitions.
-    pub since_standalone_commit: Option<Duration>,
+    pub time_since_non_member_commit: Option<Duration>,
     /// The trend of the consumer's total lag; `None` if its commits do not show a trend.
-    pub trend: Option<Direction>,
+    pub lag_trend: Option<Direction>,
     /// Whether records wait, and the consumer has not committed for longer than it usually takes.
     pub is_stalled: bool,
     /// A shorter window for measuring produce rates, set if the normal window includes a burst of records that is over.
-    input_window_after_burst: Option<Duration>,
+    produce_rate_window_after_burst: Option<Duration>,
     /// Whether the consumer's total lag is no more than it usually has between two commits.
-    keeps_up: bool,
+    keeps_up_with_producers: bool,
     /// The share of its lag that the consumer has probably processed since its last commit.
-    processed_lag_share: f64,
+    fraction_of_lag_already_processed: f64,
 }
 
-impl Consumer {
+impl ConsumerTracker {
     pub(super) fn new(cycle: Option<Duration>, kept_up_with: Option<f64>, peak_throughput: f64) -> Self {
         Self {
             progress: ConsumerProgress::with_commit_interval(cycle),
-            kept_up_with,
+            max_sustained_rate: kept_up_with,
             peak_throughput,
             ..Self::default()
         }
@@ -111,9 +111,15 @@ impl Consumer {
     }
 
     pub(super) fn speed(&self, now: At) -> Speed {
-        let drain_error = if self.progress.is_saturated() { self.progress.relative_error() } else { None };
+        let drain_error =
+            if self.progress.is_saturated() { self.progress.relative_error_of_lag_change_rate() } else { None };
         let (capacity, throughput) = (self.progress.capacity(now), self.progress.throughput());
-        Speed { capacity, throughput, kept_up_with: self.kept_up_with, drain_error }
+        Speed {
+            capacity,
+            throughput,
+            max_sustained_rate: self.max_sustained_rate,
+            drain_rate_relative_error: drain_error,
+        }
     }
 
     /// Updates the consumer with one poll. In `readings`, the partitions with a known offset must come first.
@@ -126,8 +132,8 @@ impl Consumer {
         let (group, seen) = (context.poll, context.commits_read_at);
         let throughput = if member.is_some() { self.progress.throughput() } else { None };
         self.peak_throughput = self.peak_throughput.max(throughput.unwrap_or(0.0));
-        if let Some(rate) = throughput.and(self.progress.sustained_input_rate()) {
-            self.kept_up_with = Some(rate.max(self.kept_up_with.unwrap_or(0.0)));
+        if let Some(rate) = throughput.and(self.progress.sustained_produce_rate()) {
+            self.max_sustained_rate = Some(rate.max(self.max_sustained_rate.unwrap_or(0.0)));
         }
         for reading in readings.iter_mut() {
             reading.detect_skip(throughput, self.peak_throughput, context);
@@ -137,7 +143,7 @@ impl Consumer {
             Some(Member { instance_id: Some(_), .. }) => ConsumerKind::StaticMember,
             Some(_) => ConsumerKind::Member,
             None if group.description.simple
-                || readings.iter().any(|reading| alone(reading) || reading.poll.owner.is_some())
+                || readings.iter().any(|reading| alone(reading) || reading.poll.owner_member_index.is_some())
                 || !group.knows_assignments =>
             {
                 ConsumerKind::Group
@@ -153,18 +159,19 @@ impl Consumer {
         let is_unread =
             |reading: &PartitionReading<'_>| matches!(reading.lag, PartitionLag::Unknown | PartitionLag::Stale { .. });
         self.progress.has_unknown_offsets = readings.iter().any(is_unread);
-        let known = readings.partition_point(|reading| reading.offset.is_some());
+        let known = readings.partition_point(|reading| reading.committed_offset.is_some());
         if known > 0 {
             self.sample_offsets(&readings[..known], consumer_kind, seen);
         }
-        let read_frontier = readings.iter().filter_map(|reading| reading.read_frontier(context)).max();
-        let pause_before_poll = readings.iter().map(|reading| reading.unmoved_before_poll).min().unwrap_or_default();
+        let read_frontier = readings.iter().filter_map(|reading| reading.newest_consumed_write_time(context)).max();
+        let pause_before_poll =
+            readings.iter().map(|reading| reading.commit_pause_before_this_poll).min().unwrap_or_default();
 
         let progress = &self.progress;
         let time_without_advance =
-            readings.iter().map(|reading| reading.track.unmoved_for(seen)).min().unwrap_or_default();
+            readings.iter().map(|reading| reading.track.commit_unchanged_for(seen)).min().unwrap_or_default();
         let cycle = progress.commit_interval().unwrap_or_default();
-        let late_after = progress.late_after().map(|usual| {
+        let late_after = progress.next_commit_late_after().map(|usual| {
             let client = |member: &Member| Client::of_group([&member.client_id], group.description.assignor.as_ref());
             if time_without_advance <= usual {
                 return usual;
@@ -173,125 +180,136 @@ impl Consumer {
             // It took the batch before its next commit was due.
             let taken = seen.minus(time_without_advance).plus(cycle.max(SHORTEST));
             let waiting = |reading: &PartitionReading<'_>| {
-                Some(reading.log.end_at(taken)?.saturating_sub(reading.offset?) as f64)
+                Some(reading.log.end_at(taken)?.saturating_sub(reading.committed_offset?) as f64)
             };
             usual.max(progress.expected_batch_time(batch, readings.iter().filter_map(waiting)))
         });
         // A burst comes at the start of the long cycle that it causes.
         let span = (cycle * 3 / 4).max(INPUT_RATE_WINDOW);
         let input = |span| {
-            readings.iter().map(|reading| Some(reading.log.input_rate_before(span, group.now)?.per_second)).sum()
+            readings
+                .iter()
+                .map(|reading| Some(reading.log.produce_rate_in_window_ending_at(span, group.now)?.per_second))
+                .sum()
         };
-        let input_window_after_burst = progress.trend_after_burst(|| input(span));
+        let input_window_after_burst = progress.lag_trend_after_produce_burst(|| input(span));
         let is_within = |late: Option<Duration>| late.is_some_and(|late| time_without_advance <= late);
         let trend = match input_window_after_burst {
             _ if !is_within(late_after) => None,
             Some(trend) => Some(trend),
             // Only the end of its first long batch will show its pace.
-            None if !is_within(progress.late_after()) && !progress.is_saturated() => Some(Direction::Unknown),
+            None if !is_within(progress.next_commit_late_after()) && !progress.is_saturated() => {
+                Some(Direction::Unknown)
+            }
             // Between two rare commits, only the input is known, and whether the next one is as quick as those before.
-            None if time_without_advance >= INPUT_RATE_WINDOW && progress.direction() == Some(Direction::Falling) => {
+            None if time_without_advance >= INPUT_RATE_WINDOW && progress.lag_trend() == Some(Direction::Falling) => {
                 let has_slowed =
                     time_without_advance > progress.longest_sample_gap().max(context.usual_commit_pause) + COMMIT_GRACE;
                 let trend = if has_slowed { Direction::Unknown } else { Direction::Falling };
                 Some(if input(time_without_advance) > progress.throughput() { Direction::Flat } else { trend })
             }
-            None => progress.direction(),
+            None => progress.lag_trend(),
         };
         let waited = readings.iter().map(|reading| reading.track.stalled_for(seen)).max().unwrap_or_default();
         let is_stalled = waited.min(time_without_advance)
             >= match late_after {
                 _ if consumer_kind == ConsumerKind::Nobody => SHORTEST,
                 Some(late) => late.max(context.usual_commit_pause),
-                None if readings.iter().any(|reading| reading.exceeds_any_commit_interval(group.now)) => 2 * SHORTEST,
+                None if readings.iter().any(|reading| reading.lag_exceeds_any_commit_interval(group.now)) => {
+                    2 * SHORTEST
+                }
                 None if consumer_kind == ConsumerKind::Group => MAX_ASSUMED_COMMIT_INTERVAL,
                 None => FIRST_COMMIT_OVERDUE_AFTER,
             };
-        let lag: f64 = readings.iter().map(|reading| reading.records() as f64).sum();
+        let lag: f64 = readings.iter().map(|reading| reading.lag_in_records() as f64).sum();
         let throughput = progress.throughput().unwrap_or(0.0);
         // A new owner has not been seen behind yet, but it may have taken over a backlog.
-        let inherits_backlog =
-            progress.throughput().is_none() && readings.iter().any(|reading| reading.track.trouble.backlog.has_trend());
+        let inherits_backlog = progress.throughput().is_none()
+            && readings.iter().any(|reading| reading.track.lagging_or_unassigned_state.backlog.has_trend());
         let keeps_up = !(progress.is_behind() || inherits_backlog)
             && (progress.commits_rarely()
-                || lag <= throughput * progress.late_after().unwrap_or_default().as_secs_f64());
+                || lag <= throughput * progress.next_commit_late_after().unwrap_or_default().as_secs_f64());
         let processed_lag_share =
             if progress.is_saturated() && time_without_advance <= late_after.unwrap_or(MIN_COMMIT_OVERDUE_TIME) {
                 let age = progress.time_since_commit(seen).min(cycle);
-                ((throughput * age.as_secs_f64() - progress.max_records_committed_ahead()) / lag.max(1.0))
+                ((throughput * age.as_secs_f64() - progress.max_committed_unprocessed_records()) / lag.max(1.0))
                     .clamp(0.0, MAX_UNCOMMITTED_LAG_SHARE)
             } else {
                 0.0
             };
-        let since_last_advance = |reading: &PartitionReading<'_>| Some(group.now.since(reading.track.moved_at?));
+        let since_last_advance = |reading: &PartitionReading<'_>| Some(group.now.since(reading.track.commit_moved_at?));
         ConsumerState {
             progress,
             consumer_kind,
-            time_without_advance,
-            pause_before_poll,
+            time_without_commit_advance: time_without_advance,
+            commit_pause_before_this_poll: pause_before_poll,
             lost_partitions_at: self.lost_partitions_at,
             has_gained_partitions: member.is_some() && (1..readings.len()).contains(&assigned_before),
-            late_after,
-            read_frontier,
-            since_last_advance: if consumer_kind == ConsumerKind::Nobody {
+            next_commit_late_after: late_after,
+            newest_consumed_write_time: read_frontier,
+            time_since_last_seen_commit_advance: if consumer_kind == ConsumerKind::Nobody {
                 None
             } else {
                 readings.iter().filter_map(since_last_advance).min()
             },
-            since_standalone_commit: readings
+            time_since_non_member_commit: readings
                 .iter()
                 .filter(|reading| alone(reading))
                 .filter_map(since_last_advance)
                 .min(),
-            trend,
+            lag_trend: trend,
             is_stalled,
-            input_window_after_burst: input_window_after_burst.map(|_| span),
-            keeps_up,
-            processed_lag_share,
+            produce_rate_window_after_burst: input_window_after_burst.map(|_| span),
+            keeps_up_with_producers: keeps_up,
+            fraction_of_lag_already_processed: processed_lag_share,
         }
     }
 
     /// Updates each partition's estimate of processing time per record, from the records and the time since the
     /// consumer's last commit. The estimates start over if there is no usable commit or no backlog.
-    fn fit_costs(&mut self, readings: &[PartitionReading<'_>], commit: Option<CommitTime>) {
+    fn update_processing_time_estimates(&mut self, readings: &[PartitionReading<'_>], commit: Option<CommitTime>) {
         let has_backlog_in_several = self.progress.is_behind() && readings.len() > 1;
         let commit = match commit {
             Some(commit) if has_backlog_in_several => commit,
             _ => {
-                self.record_costs = Vec::new();
+                self.processing_time_by_partition = Vec::new();
                 return;
             }
         };
         let read = readings.iter().zip(&self.sampled_partitions).map(|(reading, before)| {
-            reading.offset.map_or(0.0, |offset| offset.saturating_sub(before.offsets.commit) as f64)
+            reading.committed_offset.map_or(0.0, |offset| offset.saturating_sub(before.offsets.commit) as f64)
         });
         let (all, seconds) = (read.clone().sum::<f64>(), self.progress.time_since_commit(commit.at).as_secs_f64());
-        self.record_costs.resize(readings.len(), RecordCostFit::default());
-        self.record_costs.iter_mut().zip(read).for_each(|(fit, own)| fit.add(own, all - own, seconds));
+        self.processing_time_by_partition.resize(readings.len(), ProcessingTimeRegression::default());
+        self.processing_time_by_partition
+            .iter_mut()
+            .zip(read)
+            .for_each(|(fit, own)| fit.add_commit_sample(own, all - own, seconds));
     }
 
     /// The partitions whose records take the consumer longer than its other records, each with its speed in records per
     /// second.
-    pub(super) fn costly_partitions(&self) -> impl Iterator<Item = (&Name, i32, f64)> {
-        self.sampled_partitions
-            .iter()
-            .zip(&self.record_costs)
-            .filter_map(|(sampled, fit)| Some((&sampled.topic, sampled.partition, fit.costly_speed()?)))
+    pub(super) fn slow_to_process_partitions(&self) -> impl Iterator<Item = (&Name, i32, f64)> {
+        self.sampled_partitions.iter().zip(&self.processing_time_by_partition).filter_map(|(sampled, fit)| {
+            Some((&sampled.topic, sampled.partition, fit.consume_rate_if_unusually_slow()?))
+        })
     }
 
     /// Adds the offsets of this poll to the consumer's rate measurement. The measurement starts over if they are not
     /// comparable with the previous offsets, as after a rewind or a new assignment.
     fn sample_offsets(&mut self, readings: &[PartitionReading<'_>], consumer_kind: ConsumerKind, seen: At) {
         let continues = |(reading, sampled): (&PartitionReading<'_>, &SampledPartition)| {
-            (reading.advance.is_some() || reading.offset == Some(sampled.offsets.commit))
-                && !reading.is_discontinuous
+            (reading.commit_advance.is_some() || reading.committed_offset == Some(sampled.offsets.commit))
+                && !reading.has_offset_discontinuity
                 && (reading.poll.partition, reading.poll.topic) == (sampled.partition, &sampled.topic)
         };
         let continues = readings.len() == self.sampled_partitions.len()
             && readings.iter().zip(&self.sampled_partitions).all(continues);
-        let times = readings.iter().filter_map(|reading| Some(reading.advance?.time));
-        let time =
-            times.reduce(|a, b| CommitTime { waited: a.waited.max(b.waited), ..if a.at > b.at { a } else { b } });
+        let times = readings.iter().filter_map(|reading| Some(reading.commit_advance?.time));
+        let time = times.reduce(|a, b| CommitTime {
+            longest_record_wait: a.longest_record_wait.max(b.longest_record_wait),
+            ..if a.at > b.at { a } else { b }
+        });
         if continues && time.is_none() {
             return;
         }
@@ -305,20 +323,20 @@ impl Consumer {
             self.sampled_partitions = sampled.collect();
         }
         let at = time.map_or(seen, |time| time.at);
-        self.fit_costs(
+        self.update_processing_time_estimates(
             readings,
-            time.filter(|time| continues && time.commits <= 1 && consumer_kind != ConsumerKind::Group),
+            time.filter(|time| continues && time.commits_since_last_seen <= 1 && consumer_kind != ConsumerKind::Group),
         );
         let (mut commits, mut complete) = (0, true);
         for (reading, sampled) in readings.iter().zip(&mut self.sampled_partitions) {
-            if reading.advance.is_some() || sampled.unsampled_commits == 0 {
-                let commit = reading.offset.unwrap_or(0);
+            if reading.commit_advance.is_some() || sampled.unsampled_commits == 0 {
+                let commit = reading.committed_offset.unwrap_or(0);
                 let end = reading.log.end_at(at).or(reading.poll.facts.end.map(|(end, _)| end));
                 sampled.offsets = Offsets { commit, end: end.unwrap_or(commit).max(commit) };
             }
-            sampled.unsampled_commits = sampled
-                .unsampled_commits
-                .saturating_add(reading.advance.map_or(0, |advance| advance.time.commits.max(1)));
+            sampled.unsampled_commits = sampled.unsampled_commits.saturating_add(
+                reading.commit_advance.map_or(0, |advance| advance.time.commits_since_last_seen.max(1)),
+            );
             commits = commits.max(sampled.unsampled_commits);
             complete &= sampled.unsampled_commits > 0 || reading.track.stalled_for(seen).is_zero();
         }
@@ -327,9 +345,11 @@ impl Consumer {
         let offsets: Vec<Offsets> = self.sampled_partitions.iter().map(|sampled| sampled.offsets).collect();
         let cycle_end = if complete { time } else { None };
         match cycle_end {
-            Some(time) if continues => self.progress.commit(CommitTime { commits, ..time }, &offsets),
+            Some(time) if continues => {
+                self.progress.observe_commit(CommitTime { commits_since_last_seen: commits, ..time }, &offsets)
+            }
             None if continues => {}
-            time => self.progress.restart(at, time.is_some(), &offsets),
+            time => self.progress.restart_sampling(at, time.is_some(), &offsets),
         }
         if complete {
             self.sampled_partitions.iter_mut().for_each(|sampled| sampled.unsampled_commits = 0);
@@ -338,37 +358,39 @@ impl Consumer {
 }
 
 /// A partition's recent produce rate, from its log end offsets alone. It is used when there are too few commits.
-pub(crate) fn input_rate(log: &LogHistory, now: At) -> Option<Rate> {
+pub(crate) fn recent_produce_rate(log: &LogHistory, now: At) -> Option<Rate> {
     /// The fewest records, written at once into a new log, that count as an initial load and not as ordinary traffic.
     const MIN_INITIAL_LOAD_RECORDS: i64 = 100;
     // Filling a new topic is no rate, so a window must begin after the first sample that has those records. The
     // search of the past dates the very first record by itself, so this asks for the second.
-    let first_records = log.written(1).filter(|written| written.earliest.is_some()).map(|written| written.latest);
+    let first_records = log.write_time_of(1).filter(|written| written.earliest.is_some()).map(|written| written.latest);
     let filled = first_records.filter(|at| *at <= now && log.end_at(*at) >= Some(MIN_INITIAL_LOAD_RECORDS));
     let mut windows =
         [INPUT_RATE_WINDOW, SHORTEST].into_iter().filter(|span| filled.is_none_or(|at| now.since(at) >= *span));
-    windows.find_map(|span| log.input_rate_before(span, now))
+    windows.find_map(|span| log.produce_rate_in_window_ending_at(span, now))
 }
 
 impl PartitionReading<'_> {
     /// The partition's produce rate from its log end offsets alone, for when there are too few commits. If the log has
     /// too little history but still ends at its owner's unchanged commit, the rate is zero.
-    fn input_rate_without_commits(&self, context: &PollContext<'_>) -> Option<Rate> {
-        input_rate(self.log, context.poll.now).or_else(|| {
-            let ((end, _), window) = (self.poll.facts.end?, self.track.unmoved_for(context.commits_read_at));
-            let is_at_end = self.poll.owner.is_some() && !context.poll.is_past && end == self.offset.unwrap_or(0);
+    fn produce_rate_from_log_history(&self, context: &PollContext<'_>) -> Option<Rate> {
+        recent_produce_rate(self.log, context.poll.now).or_else(|| {
+            let ((end, _), window) = (self.poll.facts.end?, self.track.commit_unchanged_for(context.commits_read_at));
+            let is_at_end = self.poll.owner_member_index.is_some()
+                && !context.poll.is_history_replay
+                && end == self.committed_offset.unwrap_or(0);
             (is_at_end && window >= SHORTEST).then_some(Rate { per_second: 0.0, window })
         })
     }
 
-    fn read_frontier(&self, context: &PollContext<'_>) -> Option<ReadFrontier> {
-        let (advance, offset) = self.advance.zip(self.offset)?;
-        Some(match self.log.written(offset - 1).and_then(|written| written.earliest) {
-            Some(earliest) => ReadFrontier::Known(earliest),
-            None if context.poll.is_past && self.log.end_at(context.poll.now).is_none() => {
-                ReadFrontier::Assumed(advance.time.at)
+    fn newest_consumed_write_time(&self, context: &PollContext<'_>) -> Option<NewestConsumedWriteTime> {
+        let (advance, offset) = self.commit_advance.zip(self.committed_offset)?;
+        Some(match self.log.write_time_of(offset - 1).and_then(|written| written.earliest) {
+            Some(earliest) => NewestConsumedWriteTime::Known(earliest),
+            None if context.poll.is_history_replay && self.log.end_at(context.poll.now).is_none() => {
+                NewestConsumedWriteTime::Assumed(advance.time.at)
             }
-            None => ReadFrontier::Old,
+            None => NewestConsumedWriteTime::Old,
         })
     }
 
@@ -376,22 +398,25 @@ impl PartitionReading<'_> {
     /// reset also moves the commit once.
     pub(super) fn has_standalone_consumer(&self, context: &PollContext<'_>) -> bool {
         let needed = if context.poll.description.simple { 1 } else { 2 };
-        self.poll.facts.share.is_none() && self.track.advances_while_unassigned() >= needed
+        self.poll.facts.share.is_none() && self.track.commit_count_while_unassigned() >= needed
     }
 
     /// Whether the partition's oldest unread record is older than all samples of its log.
-    pub(super) fn is_before_history(&self) -> bool {
-        self.offset.and_then(|offset| self.log.written(offset)).is_some_and(|written| written.earliest.is_none())
+    pub(super) fn commit_predates_log_history(&self) -> bool {
+        self.committed_offset
+            .and_then(|offset| self.log.write_time_of(offset))
+            .is_some_and(|written| written.earliest.is_none())
     }
 
     /// Whether the partition's lag is too old or too large to be explained by even the longest commit interval.
-    pub(super) fn exceeds_any_commit_interval(&self, now: At) -> bool {
-        let Some(age) = self.age else { return false };
-        let input = || self.log.input_rate_before(SHORTEST, now).map(|rate| rate.per_second);
+    pub(super) fn lag_exceeds_any_commit_interval(&self, now: At) -> bool {
+        let Some(age) = self.oldest_unread_record_age else { return false };
+        let input = || self.log.produce_rate_in_window_ending_at(SHORTEST, now).map(|rate| rate.per_second);
         age.time > MAX_ASSUMED_COMMIT_INTERVAL
-            || (self.is_before_history()
-                && input()
-                    .is_some_and(|input| self.records() as f64 > input * MAX_ASSUMED_COMMIT_INTERVAL.as_secs_f64()))
+            || (self.commit_predates_log_history()
+                && input().is_some_and(|input| {
+                    self.lag_in_records() as f64 > input * MAX_ASSUMED_COMMIT_INTERVAL.as_secs_f64()
+                }))
     }
 }
 
@@ -403,50 +428,57 @@ impl ConsumerState<'_> {
 
     /// Whether the consumer's backlog certainly grows, even after allowing for records that are committed but
     /// unprocessed.
-    pub(super) fn is_slower_than_input(&self) -> bool {
-        self.progress.is_slower_than_input() && self.trend == Some(Direction::Rising)
+    pub(super) fn is_slower_than_producers(&self) -> bool {
+        self.progress.is_slower_than_producers() && self.lag_trend == Some(Direction::Rising)
     }
 
-    pub(super) fn background_batch_time(&self) -> Duration {
-        self.progress.background_batch_time()
+    pub(super) fn batch_time_with_background_commits(&self) -> Duration {
+        self.progress.batch_time_with_background_commits()
     }
 
     /// By how many records the consumer's commits may be ahead of what it has processed.
-    pub(super) fn max_records_committed_ahead(&self) -> u64 {
-        self.progress.max_records_committed_ahead() as u64
+    pub(super) fn max_committed_unprocessed_records(&self) -> u64 {
+        self.progress.max_committed_unprocessed_records() as u64
     }
 
     /// The produce rate, consume rate and lag trend of the consumer's partition at position `index`. The result's
     /// `in_flight` flag (the lag only awaits the next commit) is a first guess from the sizes of the commits.
-    pub(super) fn rates(
+    pub(super) fn partition_rates_and_trend(
         &self,
         reading: &PartitionReading<'_>,
         index: usize,
         context: &PollContext<'_>,
     ) -> (PartitionRates, Direction) {
         let (progress, now) = (self.progress, context.poll.now);
-        let at_rest = self.time_without_advance
-            > self.late_after.unwrap_or(MIN_COMMIT_OVERDUE_TIME).max(context.usual_commit_pause);
-        let (known, lag) = (reading.offset.is_some(), reading.records());
-        let estimate = if known { progress.partition(index) } else { None };
-        let lately = self.input_window_after_burst.and_then(|span| reading.log.input_rate_before(span, now));
+        let at_rest = self.time_without_commit_advance
+            > self.next_commit_late_after.unwrap_or(MIN_COMMIT_OVERDUE_TIME).max(context.usual_commit_pause);
+        let (known, lag) = (reading.committed_offset.is_some(), reading.lag_in_records());
+        let estimate = if known { progress.partition_rates(index) } else { None };
+        let lately = self
+            .produce_rate_window_after_burst
+            .and_then(|span| reading.log.produce_rate_in_window_ending_at(span, now));
         let current = if at_rest {
             None
         } else {
-            estimate.map(|estimate| lately.map_or(estimate, |written| estimate.with_input(written)))
+            estimate.map(|estimate| lately.map_or(estimate, |written| estimate.with_produce_rate(written)))
         };
         let on_time = known
-            && progress.late_after().is_some_and(|late| reading.track.stalled_for(context.commits_read_at) <= late);
-        let small = estimate.is_some_and(|estimate| lag <= estimate.two_steps && !progress.commits_rarely());
-        let resting = (known && at_rest).then_some(Rate { per_second: 0.0, window: self.time_without_advance });
+            && progress
+                .next_commit_late_after()
+                .is_some_and(|late| reading.track.stalled_for(context.commits_read_at) <= late);
+        let small =
+            estimate.is_some_and(|estimate| lag <= estimate.records_in_two_commits && !progress.commits_rarely());
+        let resting = (known && at_rest).then_some(Rate { per_second: 0.0, window: self.time_without_commit_advance });
         let rates = PartitionRates {
-            written: current.map(|estimate| estimate.written).or_else(|| reading.input_rate_without_commits(context)),
-            consumed: current.map(|estimate| estimate.consumed).or(resting),
-            in_flight: on_time && (self.keeps_up || small),
-            two_steps: estimate.map(|estimate| estimate.two_steps),
-            uncommitted: (lag as f64 * self.processed_lag_share) as u64,
+            written: current
+                .map(|estimate| estimate.produce_rate)
+                .or_else(|| reading.produce_rate_from_log_history(context)),
+            consumed: current.map(|estimate| estimate.consume_rate).or(resting),
+            in_flight: on_time && (self.keeps_up_with_producers || small),
+            two_steps: estimate.map(|estimate| estimate.records_in_two_commits),
+            uncommitted: (lag as f64 * self.fraction_of_lag_already_processed) as u64,
             ..PartitionRates::default()
         };
-        (rates, current.map_or(Direction::Unknown, |estimate| estimate.direction))
+        (rates, current.map_or(Direction::Unknown, |estimate| estimate.lag_trend))
     }
 }

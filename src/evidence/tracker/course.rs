@@ -13,7 +13,7 @@ use crate::tuning::{
 
 /// Whether a backlog that exceeds the time lag limit grows or drains. The variants are ordered from worst to best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum BacklogCourse {
+pub(crate) enum BacklogDirection {
     /// The backlog rose above its recent minimum while its records got older. Only a clear fall ends this state.
     Growing,
     Undecided,
@@ -26,133 +26,151 @@ pub(crate) enum BacklogCourse {
 pub(crate) struct BacklogSample {
     pub records: u64,
     /// How many records a commit may include that the consumer has not processed yet.
-    pub max_records_ahead: u64,
+    pub max_committed_unprocessed_records: u64,
     /// The lowest and the highest likely age of the oldest unread record; `None` while that record is not late.
-    pub age: Option<(Duration, Duration)>,
+    pub time_lag_range: Option<(Duration, Duration)>,
     /// The number of records that are produced in a period as long as the time lag limit. A rise by this many records
     /// is enough to count as growth, even if it is a tiny fraction of a huge backlog.
-    pub records_within_limit: Option<u64>,
+    pub records_produced_per_time_lag_limit: Option<u64>,
     /// Whether records arrive more slowly now than the records in the backlog did.
-    pub is_input_low: bool,
+    pub has_produce_rate_dropped: bool,
     /// Whether the backlog began before lagtop restarted, so that its earlier growth and input rate are unknown.
-    pub is_resumed: bool,
+    pub began_before_lagtop_restart: bool,
 }
 
 /// The highest and the lowest size of a backlog since it last changed direction, in records, and its current direction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct BacklogMarks {
-    pub course: BacklogCourse,
-    high_mark: u64,
-    low_mark: u64,
+pub(crate) struct BacklogExtremes {
+    pub direction: BacklogDirection,
+    highest_records: u64,
+    lowest_records: u64,
     /// The lowest time lag since the backlog's recent minimum; `None` until a commit leaves it above the time lag
     /// limit.
-    lowest_age: Option<Duration>,
+    lowest_time_lag: Option<Duration>,
 }
 
-impl BacklogMarks {
+impl BacklogExtremes {
     pub(crate) fn starting_at(records: u64) -> Self {
-        Self { course: BacklogCourse::Undecided, high_mark: records, low_mark: records, lowest_age: None }
+        Self {
+            direction: BacklogDirection::Undecided,
+            highest_records: records,
+            lowest_records: records,
+            lowest_time_lag: None,
+        }
     }
 
     /// Combines two partitions by adding their highest and their lowest backlogs, and taking the worse direction.
-    pub(crate) fn join(self, other: Self) -> Self {
+    pub(crate) fn merge(self, other: Self) -> Self {
         Self {
-            course: self.course.min(other.course),
-            high_mark: self.high_mark.saturating_add(other.high_mark),
-            low_mark: self.low_mark.saturating_add(other.low_mark),
-            lowest_age: self.lowest_age.max(other.lowest_age),
+            direction: self.direction.min(other.direction),
+            highest_records: self.highest_records.saturating_add(other.highest_records),
+            lowest_records: self.lowest_records.saturating_add(other.lowest_records),
+            lowest_time_lag: self.lowest_time_lag.max(other.lowest_time_lag),
         }
     }
 
     /// Updates one partition's highest and lowest backlog whenever its consumer's total reaches a new extreme.
     /// `records` is the partition's backlog, `total` is the consumer's backlog, and `whole` holds the consumer's
     /// extremes.
-    pub(crate) fn for_partition(self, records: u64, whole: Self, total: u64) -> Self {
+    pub(crate) fn updated_from_consumer_total(self, records: u64, whole: Self, total: u64) -> Self {
         let mark = |own, of_whole| if of_whole == total { records } else { own };
         Self {
-            high_mark: mark(self.high_mark, whole.high_mark),
-            low_mark: mark(self.low_mark, whole.low_mark),
+            highest_records: mark(self.highest_records, whole.highest_records),
+            lowest_records: mark(self.lowest_records, whole.lowest_records),
             ..whole
         }
     }
 
-    pub(crate) fn was_late(self) -> bool {
-        self.lowest_age.is_some()
+    pub(crate) fn has_exceeded_time_lag_limit(self) -> bool {
+        self.lowest_time_lag.is_some()
     }
 
     /// Whether a backlog of this many records is at least 10 % below the recent peak.
-    pub(crate) fn has_fallen_to(self, records: u64) -> bool {
-        records < self.high_mark && self.high_mark - records >= self.high_mark / BACKLOG_REVERSAL_DIVISOR
+    pub(crate) fn is_clearly_below_peak(self, records: u64) -> bool {
+        records < self.highest_records
+            && self.highest_records - records >= self.highest_records / BACKLOG_REVERSAL_DIVISOR
     }
 
     /// Resets the peak to the current backlog after the consumer has stalled. The backlog must fall from this size to
     /// count as draining again.
-    pub(crate) fn after_standstill(self, records: u64) -> Self {
-        Self { course: self.course.min(BacklogCourse::Undecided), high_mark: records, ..self }
+    pub(crate) fn updated_after_stall(self, records: u64) -> Self {
+        Self { direction: self.direction.min(BacklogDirection::Undecided), highest_records: records, ..self }
     }
 
     /// Updates the highest and lowest backlog, and whether it grows or drains, with the backlog that a commit left.
-    pub(crate) fn at_commit(self, sample: BacklogSample) -> Self {
-        let BacklogSample { records, max_records_ahead, age, records_within_limit, is_input_low, is_resumed } = sample;
-        let high_mark = self.high_mark.max(records);
-        let at_low = |course| Self { course, high_mark, low_mark: records, lowest_age: age.map(|(_, most)| most) };
-        let Some((lowest_age, (least, most))) = self.lowest_age.zip(age) else {
-            return at_low(if self.has_fallen_to(records) {
-                BacklogCourse::Draining
+    pub(crate) fn updated_after_commit(self, sample: BacklogSample) -> Self {
+        let BacklogSample {
+            records,
+            max_committed_unprocessed_records: max_records_ahead,
+            time_lag_range: age,
+            records_produced_per_time_lag_limit: records_within_limit,
+            has_produce_rate_dropped: is_input_low,
+            began_before_lagtop_restart: is_resumed,
+        } = sample;
+        let high_mark = self.highest_records.max(records);
+        let at_low = |course| Self {
+            direction: course,
+            highest_records: high_mark,
+            lowest_records: records,
+            lowest_time_lag: age.map(|(_, most)| most),
+        };
+        let Some((lowest_age, (least, most))) = self.lowest_time_lag.zip(age) else {
+            return at_low(if self.is_clearly_below_peak(records) {
+                BacklogDirection::Draining
             } else {
-                BacklogCourse::Undecided
+                BacklogDirection::Undecided
             });
         };
-        let rise = records.saturating_sub(self.low_mark);
-        let has_risen_by = |step: u64| rise > step.max(random_variation(self.low_mark));
-        let (tenth, is_older) = (self.low_mark / BACKLOG_REVERSAL_DIVISOR, least > lowest_age + AGE_MARGIN);
-        let at_high = |course| Self { course, high_mark: records, ..self };
-        let first_rise = (self.low_mark / FIRST_BACKLOG_RISE_DIVISOR)
+        let rise = records.saturating_sub(self.lowest_records);
+        let has_risen_by = |step: u64| rise > step.max(backlog_noise_in_records(self.lowest_records));
+        let (tenth, is_older) = (self.lowest_records / BACKLOG_REVERSAL_DIVISOR, least > lowest_age + AGE_MARGIN);
+        let at_high = |course| Self { direction: course, highest_records: records, ..self };
+        let first_rise = (self.lowest_records / FIRST_BACKLOG_RISE_DIVISOR)
             .min(records_within_limit.unwrap_or(u64::MAX))
             .max(max_records_ahead.min(tenth));
-        let reversal_divisor = if is_resumed || (is_input_low && self.course == BacklogCourse::Growing) {
+        let reversal_divisor = if is_resumed || (is_input_low && self.direction == BacklogDirection::Growing) {
             LOW_INPUT_REVERSAL_DIVISOR
         } else {
             BACKLOG_REVERSAL_DIVISOR
         };
         let has_turned = high_mark - records >= high_mark / reversal_divisor
-            && high_mark - records > max_records_ahead.max(random_variation(high_mark));
-        match self.course {
-            BacklogCourse::Draining if has_risen_by(tenth.max(max_records_ahead)) => {
-                at_high(if is_older { BacklogCourse::Growing } else { BacklogCourse::Undecided })
+            && high_mark - records > max_records_ahead.max(backlog_noise_in_records(high_mark));
+        match self.direction {
+            BacklogDirection::Draining if has_risen_by(tenth.max(max_records_ahead)) => {
+                at_high(if is_older { BacklogDirection::Growing } else { BacklogDirection::Undecided })
             }
-            BacklogCourse::Undecided if is_older && has_risen_by(first_rise) => at_high(BacklogCourse::Growing),
-            BacklogCourse::Growing | BacklogCourse::Undecided if has_turned => at_low(BacklogCourse::Draining),
+            BacklogDirection::Undecided if is_older && has_risen_by(first_rise) => at_high(BacklogDirection::Growing),
+            BacklogDirection::Growing | BacklogDirection::Undecided if has_turned => at_low(BacklogDirection::Draining),
             course if rise == 0 => at_low(course),
-            _ => Self { high_mark, lowest_age: Some(lowest_age.min(most)), ..self },
+            _ => Self { highest_records: high_mark, lowest_time_lag: Some(lowest_age.min(most)), ..self },
         }
     }
 }
 
 /// The random fluctuation, in records, to expect in a backlog of this size. Below 900 records, it exceeds 10 %.
-fn random_variation(records: u64) -> u64 {
+fn backlog_noise_in_records(records: u64) -> u64 {
     (NOISE_STANDARD_DEVIATIONS * (records as f64).sqrt()) as u64
 }
 
 #[cfg(test)]
 mod tests {
-    use super::BacklogCourse::{Draining, Growing, Undecided};
+    use super::BacklogDirection::{Draining, Growing, Undecided};
     use super::*;
 
     fn late(records: u64, seconds: u64) -> BacklogSample {
         let age = Duration::from_secs(seconds);
-        BacklogSample { records, age: Some((age, age)), ..BacklogSample::default() }
+        BacklogSample { records, time_lag_range: Some((age, age)), ..BacklogSample::default() }
     }
 
     /// The course after each commit. 100 records arrive in a second.
     fn courses<const N: usize>(
         backlogs: [u64; N],
         adjust: impl Fn(BacklogSample) -> BacklogSample,
-    ) -> [BacklogCourse; N] {
-        let mut marks = BacklogMarks::starting_at(backlogs[0]);
+    ) -> [BacklogDirection; N] {
+        let mut marks = BacklogExtremes::starting_at(backlogs[0]);
         backlogs.map(|records| {
-            marks = marks.at_commit(adjust(late(records, records / 100)));
-            marks.course
+            marks = marks.updated_after_commit(adjust(late(records, records / 100)));
+            marks.direction
         })
     }
 
@@ -166,7 +184,7 @@ mod tests {
 
     #[test]
     fn a_lull_must_take_a_quarter() {
-        let in_lull = |sample| BacklogSample { is_input_low: true, ..sample };
+        let in_lull = |sample| BacklogSample { has_produce_rate_dropped: true, ..sample };
         assert_eq!(courses([20_000, 40_000, 30_001, 30_000], in_lull), [Undecided, Growing, Growing, Draining]);
     }
 
@@ -178,7 +196,7 @@ mod tests {
     #[test]
     fn growth_before_it_is_late_does_not_count() {
         let late_from = |sample: BacklogSample| BacklogSample {
-            age: if sample.records > 6000 { sample.age } else { None },
+            time_lag_range: if sample.records > 6000 { sample.time_lag_range } else { None },
             ..sample
         };
         assert_eq!(courses([100, 5000, 50_000, 49_000], late_from), [Undecided; 4]);
@@ -186,27 +204,37 @@ mod tests {
 
     #[test]
     fn a_huge_backlog_grows_once_it_has_lost_the_limit_again() {
-        let with_input = |sample| BacklogSample { records_within_limit: Some(6000), ..sample };
+        let with_input = |sample| BacklogSample { records_produced_per_time_lag_limit: Some(6000), ..sample };
         assert_eq!(courses([1_000_000, 1_006_000, 1_006_001], with_input), [Undecided, Undecided, Growing]);
     }
 
     #[test]
     fn a_batch_that_is_committed_early_is_no_turn() {
-        let early = |sample| BacklogSample { max_records_ahead: 500, ..sample };
+        let early = |sample| BacklogSample { max_committed_unprocessed_records: 500, ..sample };
         assert_eq!(courses([1000, 3000, 2500, 2499], early), [Undecided, Growing, Growing, Draining]);
     }
 
     #[test]
     fn a_new_owner_goes_on_from_the_marks_of_its_partitions() {
-        let whole = BacklogMarks::starting_at(10_000).at_commit(late(10_000, 100)).at_commit(late(30_000, 300));
-        let part =
-            BacklogMarks::starting_at(5000).for_partition(20_000, whole, 30_000).join(BacklogMarks::starting_at(0));
-        assert_eq!([18_001, 18_000].map(|records| part.at_commit(late(records, 300)).course), [Growing, Draining]);
+        let whole = BacklogExtremes::starting_at(10_000)
+            .updated_after_commit(late(10_000, 100))
+            .updated_after_commit(late(30_000, 300));
+        let part = BacklogExtremes::starting_at(5000)
+            .updated_from_consumer_total(20_000, whole, 30_000)
+            .merge(BacklogExtremes::starting_at(0));
+        assert_eq!(
+            [18_001, 18_000].map(|records| part.updated_after_commit(late(records, 300)).direction),
+            [Growing, Draining]
+        );
     }
 
     #[test]
     fn what_drained_before_a_stop_must_turn_again() {
-        let stopped = BacklogMarks::starting_at(10_000).at_commit(late(5000, 100)).after_standstill(5200);
-        assert_eq!([5000, 4680].map(|records| stopped.at_commit(late(records, 100)).course), [Undecided, Draining]);
+        let stopped =
+            BacklogExtremes::starting_at(10_000).updated_after_commit(late(5000, 100)).updated_after_stall(5200);
+        assert_eq!(
+            [5000, 4680].map(|records| stopped.updated_after_commit(late(records, 100)).direction),
+            [Undecided, Draining]
+        );
     }
 }

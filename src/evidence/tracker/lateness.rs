@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::consumer::ConsumerState;
-use super::course::{BacklogCourse, BacklogMarks, BacklogSample};
+use super::course::{BacklogDirection, BacklogExtremes, BacklogSample};
 use super::track::PartitionReading;
 use super::track::ages::RecordAge;
 use super::{AgeTrend, PartitionEvidence, PollContext, waits};
@@ -26,7 +26,7 @@ pub(crate) enum Recovery {
 
 /// Whether a consumer's records will be within the user's limit by the end of `--drain-within`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum OnTimeSoon {
+pub(crate) enum CatchUpForecast {
     /// The records will still be late, or there is no forecast.
     #[default]
     No,
@@ -36,16 +36,16 @@ pub(crate) enum OnTimeSoon {
 
 /// The age of the partition's oldest unread record. If only a lower bound is known, the lag divided by the produce rate
 /// is used when that is higher. Such an estimate is used for trends, but never raises an alert by itself.
-fn estimated_age(reading: &PartitionReading<'_>, evidence: &PartitionEvidence) -> Duration {
+fn estimated_time_lag(reading: &PartitionReading<'_>, evidence: &PartitionEvidence) -> Duration {
     reading
         .time_lag
         .at_least()
-        .max(reading.time_lag.estimate(reading.records().into(), evidence.rates.written))
+        .max(reading.time_lag.estimate_from_produce_rate(reading.lag_in_records().into(), evidence.rates.written))
         .unwrap_or_default()
 }
 
 /// Decides whether a consumer's backlog grows or drains, and writes the result into the evidence of its partitions.
-pub(super) fn update_backlog_course(
+pub(super) fn update_backlog_direction(
     assigned: &mut [PartitionReading<'_>],
     evidence: &mut [PartitionEvidence],
     owner: &ConsumerState<'_>,
@@ -54,45 +54,51 @@ pub(super) fn update_backlog_course(
     let is_unsettled =
         |reading: &PartitionReading<'_>| evidence[reading.index].signs.age_trend == Some(AgeTrend::Unsettled);
     if !assigned.iter().any(is_unsettled) {
-        for reading in assigned.iter_mut().filter(|reading| reading.offset.is_some()) {
-            reading.track.trouble.update_if_present(|trouble| trouble.marks = None);
+        for reading in assigned.iter_mut().filter(|reading| reading.committed_offset.is_some()) {
+            reading.track.lagging_or_unassigned_state.update_if_present(|trouble| trouble.backlog_extremes = None);
         }
         return;
     }
-    update_backlog_marks(assigned, evidence, owner, context);
+    update_backlog_extremes(assigned, evidence, owner, context);
     let course = assigned
         .iter()
-        .filter_map(|reading| reading.offset.and(reading.track.trouble.marks))
-        .map(|marks| marks.course)
+        .filter_map(|reading| reading.committed_offset.and(reading.track.lagging_or_unassigned_state.backlog_extremes))
+        .map(|marks| marks.direction)
         .min();
     let net_drain_rate = net_drain_rate(assigned, evidence);
     // Only a backlog that falls has a forecast, and the search for bursts is too costly for all others.
     let falls = |reading: &PartitionReading<'_>| evidence[reading.index].signs.owner_trend == Some(Direction::Falling);
-    let has_forecast = course == Some(BacklogCourse::Draining) || assigned.iter().any(falls);
+    let has_forecast = course == Some(BacklogDirection::Draining) || assigned.iter().any(falls);
     let extra_input_from_bursts =
-        if has_forecast { extra_input_from_bursts(assigned, evidence, context.poll.now) } else { 0.0 };
-    let records: f64 = assigned.iter().map(|reading| reading.records() as f64).sum();
+        if has_forecast { extra_produce_rate_from_bursts(assigned, evidence, context.poll.now) } else { 0.0 };
+    let records: f64 = assigned.iter().map(|reading| reading.lag_in_records() as f64).sum();
     let drains_in = net_drain_rate.and_then(|net_drain_rate| {
         Duration::try_from_secs_f64(records / (net_drain_rate - extra_input_from_bursts)).ok()
     });
     let drains_in = drains_in.unwrap_or(Duration::MAX);
-    let on_time_soon = on_time_soon(assigned, evidence, extra_input_from_bursts, context);
+    let on_time_soon = forecast_catch_up(assigned, evidence, extra_input_from_bursts, context);
     for reading in assigned {
         let evidence = &mut evidence[reading.index];
-        evidence.on_time_soon = on_time_soon;
-        let gains = reading.track.trouble.marks.is_some_and(|marks| marks.has_fallen_to(reading.records()));
-        if course == Some(BacklogCourse::Draining) {
+        evidence.catch_up_forecast = on_time_soon;
+        let gains = reading
+            .track
+            .lagging_or_unassigned_state
+            .backlog_extremes
+            .is_some_and(|marks| marks.is_clearly_below_peak(reading.lag_in_records()));
+        if course == Some(BacklogDirection::Draining) {
             let signs = &mut evidence.signs;
             let gains = gains && signs.silent <= 2 * signs.patience && signs.owner_trend == Some(Direction::Falling);
             evidence.recovery = if gains { Recovery::Within(drains_in) } else { Recovery::OfOwner };
-            if signs.owner_trend == Some(Direction::Unknown) && !reading.track.trouble.backlog.is_overtaken() {
+            if signs.owner_trend == Some(Direction::Unknown)
+                && !reading.track.lagging_or_unassigned_state.backlog.is_passed_over_by_owner()
+            {
                 signs.owner_trend = Some(Direction::Falling);
             }
         }
         if evidence.signs.age_trend != Some(AgeTrend::Unsettled) {
             continue;
         }
-        let likely_age = estimated_age(reading, evidence);
+        let likely_age = estimated_time_lag(reading, evidence);
         let signs = &mut evidence.signs;
         // At startup, nothing but a fault explains a consumer that stands still behind records this old.
         // A commit that appeared while lagtop watched is the first of a new group, which may be in its second batch.
@@ -103,9 +109,13 @@ pub(super) fn update_backlog_course(
             && signs.silent >= 2 * SHORTEST;
         let age = reading.time_lag.at_least().unwrap_or_default();
         // Nothing that was learned excuses more records than `--lag`.
-        let usual = if exceeds_lag_limit(reading, context) { None } else { evidence.limit.usual_wait(age, likely_age) };
+        let usual = if exceeds_lag_limit(reading, context) {
+            None
+        } else {
+            evidence.time_lag_limit.usual_wait_excusing_time_lag(age, likely_age)
+        };
         let has_grown =
-            course == Some(BacklogCourse::Growing) || owner.is_slower_than_input() || (hangs && usual.is_none());
+            course == Some(BacklogDirection::Growing) || owner.is_slower_than_producers() || (hangs && usual.is_none());
         signs.age_trend = Some(match usual {
             Some(usual) => usual.age_trend(has_grown, signs.owner_trend, age),
             None if has_grown => AgeTrend::Growing,
@@ -114,7 +124,13 @@ pub(super) fn update_backlog_course(
         if !has_grown {
             continue;
         }
-        reading.track.trouble.to_mut().ages.iter_mut().for_each(|ages| ages.has_grown = true);
+        reading
+            .track
+            .lagging_or_unassigned_state
+            .to_mut()
+            .time_lag_plateau
+            .iter_mut()
+            .for_each(|ages| ages.has_backlog_grown = true);
         let has_stopped_growing = |trend: &Direction| match trend {
             Direction::Flat => net_drain_rate >= Some(0.0) && !hangs,
             _ => *trend == Direction::Falling,
@@ -124,18 +140,18 @@ pub(super) fn update_backlog_course(
 }
 
 fn exceeds_lag_limit(reading: &PartitionReading<'_>, context: &PollContext<'_>) -> bool {
-    context.poll.thresholds.lag.is_some_and(|most| reading.records() > most)
+    context.poll.thresholds.lag.is_some_and(|most| reading.lag_in_records() > most)
 }
 
 /// Updates the recent highest and lowest size of a consumer's backlog, if the consumer has just committed or is
 /// stalled.
-fn update_backlog_marks(
+fn update_backlog_extremes(
     assigned: &mut [PartitionReading<'_>],
     evidence: &[PartitionEvidence],
     owner: &ConsumerState<'_>,
     context: &PollContext<'_>,
 ) {
-    let committed = assigned.iter().filter_map(|reading| Some(reading.advance?.time.at)).max();
+    let committed = assigned.iter().filter_map(|reading| Some(reading.commit_advance?.time.at)).max();
     if committed.is_none() && !owner.is_stalled {
         return;
     }
@@ -144,58 +160,78 @@ fn update_backlog_marks(
     // What piles up behind a transaction says nothing about the consumer.
     let parts = assigned
         .iter_mut()
-        .filter(|reading| reading.offset.is_some() && !evidence[reading.index].awaits_transaction)
+        .filter(|reading| reading.committed_offset.is_some() && !evidence[reading.index].awaits_transaction)
         .map(|reading| {
-            let records = reading.backlog_at(at, now);
-            (reading.track.trouble.marks.unwrap_or(BacklogMarks::starting_at(records)), records, reading)
+            let records = reading.unread_records_produced_by(at, now);
+            (
+                reading
+                    .track
+                    .lagging_or_unassigned_state
+                    .backlog_extremes
+                    .unwrap_or(BacklogExtremes::starting_at(records)),
+                records,
+                reading,
+            )
         });
     let parts: Vec<_> = parts.collect();
-    let Some(before) = parts.iter().map(|(marks, ..)| *marks).reduce(BacklogMarks::join) else { return };
+    let Some(before) = parts.iter().map(|(marks, ..)| *marks).reduce(BacklogExtremes::merge) else { return };
     let total = parts.iter().fold(0_u64, |sum, (_, records, _)| sum.saturating_add(*records));
     let readings = || parts.iter().map(|(.., reading)| &**reading);
     let unsteady =
         || readings().filter(|reading| !matches!(evidence[reading.index].signs.age_trend, Some(AgeTrend::Steady(_))));
     // An age that swings around the limit keeps its marks.
-    let late_from = if before.was_late() { limit / 2 } else { limit };
+    let late_from = if before.has_exceeded_time_lag_limit() { limit / 2 } else { limit };
     let is_late = |reading: &PartitionReading<'_>| {
-        estimated_age(reading, &evidence[reading.index]).max(reading.age_of_first_committed_record()) > late_from
+        estimated_time_lag(reading, &evidence[reading.index]).max(reading.age_of_first_committed_record()) > late_from
             || exceeds_lag_limit(reading, context)
     };
     // A sink commits its partitions one by one, each up to its end. Their sum says nothing.
     let is_behind = |reading: &PartitionReading<'_>| {
-        reading.track.moved_at.is_some() && (!reading.has_caught_up(context) || exceeds_lag_limit(reading, context))
+        reading.track.commit_moved_at.is_some()
+            && (!reading.has_caught_up(context) || exceeds_lag_limit(reading, context))
     };
-    let is_late = unsteady().any(is_late) && (before.was_late() || readings().any(is_behind));
+    let is_late = unsteady().any(is_late) && (before.has_exceeded_time_lag_limit() || readings().any(is_behind));
     // A lower bound grows with the time watched.
     let ages = unsteady().filter_map(|reading| {
-        let known = reading.age?;
-        let time =
-            if reading.is_before_history() { estimated_age(reading, &evidence[reading.index]) } else { known.time };
+        let known = reading.oldest_unread_record_age?;
+        let time = if reading.commit_predates_log_history() {
+            estimated_time_lag(reading, &evidence[reading.index])
+        } else {
+            known.time
+        };
         Some(RecordAge { time: time.saturating_sub(now.since(at)), ..known })
     });
     let input: Option<f64> = readings().map(|reading| Some(evidence[reading.index].rates.written?.per_second)).sum();
-    let oldest = readings().map(|reading| estimated_age(reading, &evidence[reading.index])).max().unwrap_or_default();
+    let oldest =
+        readings().map(|reading| estimated_time_lag(reading, &evidence[reading.index])).max().unwrap_or_default();
     let sample = BacklogSample {
-        is_input_low: input
+        has_produce_rate_dropped: input
             .is_some_and(|input| input * oldest.as_secs_f64() < (1.0 - RELATIVE_RATE_NOISE) * total as f64),
-        is_resumed: readings().any(|reading| waits::is_resumed(reading, context)),
+        began_before_lagtop_restart: readings()
+            .any(|reading| waits::wait_began_before_lagtop_restart(reading, context)),
         records: total,
-        max_records_ahead: owner.max_records_committed_ahead(),
-        age: if is_late { ages.map(RecordAge::range).reduce(|a, b| (a.0.max(b.0), a.1.max(b.1))) } else { None },
-        records_within_limit: input.map(|input| (input * limit.as_secs_f64()) as u64),
+        max_committed_unprocessed_records: owner.max_committed_unprocessed_records(),
+        time_lag_range: if is_late {
+            ages.map(RecordAge::likely_min_and_max).reduce(|a, b| (a.0.max(b.0), a.1.max(b.1)))
+        } else {
+            None
+        },
+        records_produced_per_time_lag_limit: input.map(|input| (input * limit.as_secs_f64()) as u64),
     };
-    let after = if committed.is_some() { before.at_commit(sample) } else { before.after_standstill(total) };
+    let after =
+        if committed.is_some() { before.updated_after_commit(sample) } else { before.updated_after_stall(total) };
     for (marks, records, reading) in parts {
-        reading.track.trouble.to_mut().marks = Some(marks.for_partition(records, after, total));
+        reading.track.lagging_or_unassigned_state.to_mut().backlog_extremes =
+            Some(marks.updated_from_consumer_total(records, after, total));
     }
 }
 
 /// The extra produce rate to expect from coming bursts, in records per second: the mean rate over a whole cycle of
 /// bursts, minus the current rate.
-fn extra_input_from_bursts(assigned: &[PartitionReading<'_>], evidence: &[PartitionEvidence], now: At) -> f64 {
+fn extra_produce_rate_from_bursts(assigned: &[PartitionReading<'_>], evidence: &[PartitionEvidence], now: At) -> f64 {
     let excess = |reading: &PartitionReading<'_>| {
         let written = evidence[reading.index].rates.written?.per_second;
-        Some(reading.log.input_rate_per_burst_cycle(now)? - written)
+        Some(reading.log.produce_rate_over_last_burst_cycle(now)? - written)
     };
     assigned.iter().filter_map(excess).sum::<f64>().max(0.0)
 }
@@ -203,29 +239,31 @@ fn extra_input_from_bursts(assigned: &[PartitionReading<'_>], evidence: &[Partit
 /// Whether the consumer will be within its limit by the end of `--drain-within`. To be on time in 30 min under a limit
 /// of 3 h, a consumer must by then have read what is 150 min old now. Under a limit of 10 min, it must also read what
 /// arrives in the next 20 min.
-fn on_time_soon(
+fn forecast_catch_up(
     assigned: &[PartitionReading<'_>],
     evidence: &[PartitionEvidence],
     extra_input_from_bursts: f64,
     context: &PollContext<'_>,
-) -> OnTimeSoon {
-    let (now, limit, within) = (context.poll.now, context.poll.limit.time(), context.poll.drain_within);
+) -> CatchUpForecast {
+    let (now, limit, within) =
+        (context.poll.now, context.poll.time_lag_limit.max_time_lag(), context.poll.allowed_drain_time);
     let arrivals_due = within.saturating_sub(limit).as_secs_f64();
     let (mut due, mut read) = (extra_input_from_bursts * arrivals_due, 0.0);
     for reading in assigned {
         let rates = &evidence[reading.index].rates;
         let input = rates.written.unwrap_or_default().per_second;
-        let by_age = reading.backlog_at(now.minus(limit.saturating_sub(within)), now) as f64 + input * arrivals_due;
-        let unread_by_then = reading.records() as f64 + input * within.as_secs_f64();
+        let by_age = reading.unread_records_produced_by(now.minus(limit.saturating_sub(within)), now) as f64
+            + input * arrivals_due;
+        let unread_by_then = reading.lag_in_records() as f64 + input * within.as_secs_f64();
         due += context.poll.thresholds.lag.map_or(by_age, |most| by_age.max(unread_by_then - most as f64));
         read += rates.consumed.unwrap_or_default().per_second * within.as_secs_f64();
     }
     if due < SAFE_THROUGHPUT_SHARE * read {
-        OnTimeSoon::Surely
+        CatchUpForecast::Surely
     } else if due < read {
-        OnTimeSoon::Narrowly
+        CatchUpForecast::Narrowly
     } else {
-        OnTimeSoon::No
+        CatchUpForecast::No
     }
 }
 
@@ -239,22 +277,26 @@ fn net_drain_rate(assigned: &[PartitionReading<'_>], evidence: &[PartitionEviden
 
 impl PartitionReading<'_> {
     /// The partition's lag without the records that were written after `at`.
-    fn backlog_at(&self, at: At, now: At) -> u64 {
+    fn unread_records_produced_by(&self, at: At, now: At) -> u64 {
         let later = self.log.end_at(now).zip(self.log.end_at(at)).map_or(0, |(now, then)| now.saturating_sub(then));
-        self.records().saturating_sub(later.try_into().unwrap_or(0))
+        self.lag_in_records().saturating_sub(later.try_into().unwrap_or(0))
     }
 
     /// Whether the partition's last commit caught up, leaving only recently written records.
     pub(super) fn has_caught_up(&self, context: &PollContext<'_>) -> bool {
-        self.track.had_caught_up(context.usual_commit_pause, context.poll.thresholds.time_lag)
+        self.track.last_commit_caught_up(context.usual_commit_pause, context.poll.thresholds.time_lag)
     }
 
     /// Whether the time lag exceeds the limit only by an unreliable estimate, interpolated between two samples of the
     /// log end that are far apart.
     pub(super) fn is_late_by_interpolation(&self, context: &PollContext<'_>) -> bool {
         let (group, limit) = (context.poll, context.poll.thresholds.time_lag);
-        let written = if group.is_past { self.offset.and_then(|offset| self.log.written(offset)) } else { None };
+        let written = if group.is_history_replay {
+            self.committed_offset.and_then(|offset| self.log.write_time_of(offset))
+        } else {
+            None
+        };
         matches!(self.time_lag, TimeLag::Known { time, .. } if time > limit)
-            && written.is_some_and(|written| written.time_lag(group.now, group.fresh).at_least() <= Some(limit))
+            && written.is_some_and(|written| written.time_lag(group.now, group.max_fresh_age).at_least() <= Some(limit))
     }
 }

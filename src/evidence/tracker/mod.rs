@@ -43,21 +43,21 @@ pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, Parti
 
 use super::PartitionLag;
 use super::freshness::Looks;
-use super::learned::{Learned, Wait, WaitKind};
+use super::learned::{LearnedBehavior, Wait, WaitKind};
 use crate::model::{At, GroupKind, Member, Name, Wall};
 use crate::rebalances::membership;
 use crate::tuning::{MAX_RECONNECT_TIME, SHORTEST, THROUGHPUT_DROP_RATIO};
-use comparison::{compare_partitions, share_steady_age_within_topics};
-use consumer::Consumer;
-pub(crate) use consumer::input_rate;
-pub(crate) use lateness::{OnTimeSoon, Recovery};
+use comparison::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
+use consumer::ConsumerTracker;
+pub(crate) use consumer::recent_produce_rate;
+pub(crate) use lateness::{CatchUpForecast, Recovery};
 use limit::GroupLimits;
-pub(crate) use limit::Limit;
+pub(crate) use limit::TimeLagLimit;
 pub(crate) use poll::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll, Speed};
-pub(crate) use start::Start;
+pub(crate) use start::StartPosition;
 use track::{PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
-pub(crate) use usage::Usage;
+pub(crate) use usage::GroupUsage;
 
 /// The history of one group's commits and consumers, from which the evidence of each poll is derived.
 #[derive(Debug, Clone, Default)]
@@ -65,28 +65,28 @@ pub(crate) struct Tracker {
     /// The remembered state of each topic's partitions, indexed by partition number. The list is sorted by topic.
     topics: Vec<(Name, Vec<PartitionTrack>)>,
     /// The progress of each member, sorted by member id.
-    members: Vec<(Name, Consumer)>,
+    members: Vec<(Name, ConsumerTracker)>,
     /// The combined progress of the partitions without an owner.
-    unassigned: Option<Box<Consumer>>,
+    unassigned_partitions_consumer: Option<Box<ConsumerTracker>>,
     /// The commit interval that was last measured for any member.
     commit_interval: Option<Duration>,
     /// The produce rate, in records per second, that the group's only member kept up with before it slowed down. A
     /// member that replaces it is compared with this rate.
-    rate_before_slowdown: Option<f64>,
+    sustained_rate_before_slowdown: Option<f64>,
     /// The highest throughput of any member so far, in records per second. A new member may be as fast.
     peak_throughput: f64,
-    pub learned: Learned,
-    pub usage: Usage,
-    pub start: Start,
+    pub learned: LearnedBehavior,
+    pub usage: GroupUsage,
+    pub start_position: StartPosition,
     has_committed: bool,
     /// Since when a tracked topic has been missing from the polls.
     topic_missing_since: Option<At>,
-    commit_reads: Looks,
+    commit_read_timing: Looks,
     /// When the commits were last known to be current.
     last_read_at: Option<At>,
     /// The time since the group was last fully evaluated, during which polls only confirmed that its commits were
     /// unchanged.
-    idle_polls_time: Duration,
+    time_covered_by_idle_polls: Duration,
     /// The start and the end of the latest period in which lagtop polled, but the brokers did not answer.
     broker_outage: Option<(At, At)>,
     /// When lagtop first read the group's commits.
@@ -94,9 +94,9 @@ pub(crate) struct Tracker {
     /// When the last gap in the reads of the group's commits began.
     last_outage_start: Option<At>,
     /// Whether a commit seems to be past the end of its log, and another poll must confirm that.
-    pub has_unconfirmed_past_end: bool,
+    pub may_have_commit_past_log_end: bool,
     /// The number of records that the group's commits have skipped since the first poll.
-    pub skipped: u64,
+    pub total_skipped_records: u64,
 }
 
 /// What all partitions have in common in one poll.
@@ -106,21 +106,21 @@ struct PollContext<'a> {
     commits_read_at: At,
     /// When the commits were last known to be current, as of the previous poll.
     previous_read_at: Option<At>,
-    /// How long, up to the previous poll, the group was idle and [`Tracker::confirm`] only noted that its commits were
+    /// How long, up to the previous poll, the group was idle and [`Tracker::confirm_commits_unchanged`] only noted that its commits were
     /// unchanged.
-    idle_polls_time: Duration,
+    time_covered_by_idle_polls: Duration,
     /// The length of the outage just before this poll, in which lagtop could not read the commits.
     outage_before_poll: Option<Duration>,
-    stale_since: Option<At>,
+    commits_stale_since: Option<At>,
     /// The newest commit timestamp, by the coordinator's clock.
-    newest_commit: Option<Wall>,
+    newest_commit_timestamp: Option<Wall>,
     usual_commit_pause: Duration,
     limits: GroupLimits,
     /// The period of high time lag that was in progress when the previous lagtop process last read the group, and the
     /// time of that read.
-    resumed_wait: Option<(Wait, At)>,
-    has_reached_end: bool,
-    has_committed: bool,
+    wait_open_before_restart: Option<(Wait, At)>,
+    has_ever_committed_log_end: bool,
+    group_has_ever_committed: bool,
     /// When the last rebalance ended.
     rebalanced_at: Option<At>,
 }
@@ -132,26 +132,28 @@ impl Tracker {
         self.forget_missing_topics(poll, partitions);
         let mut topics = std::mem::take(&mut self.topics);
         // A partition that cannot be read keeps this.
-        let unread = PartitionEvidence { limit: poll.limit, ..PartitionEvidence::default() };
+        let unread = PartitionEvidence { time_lag_limit: poll.time_lag_limit, ..PartitionEvidence::default() };
         let mut evidence = vec![unread; partitions.len()];
         let mut readings = observe_partitions(&mut topics, partitions, &mut evidence, &context);
         self.usage.detect_skips_after_expiry(&mut readings, &context);
         let shared = *poll.kind == GroupKind::Share;
-        let owner = |reading: &PartitionReading<'_>| if shared { None } else { reading.poll.owner };
-        readings.sort_by_cached_key(|reading| (owner(reading), reading.offset.is_none()));
+        let owner = |reading: &PartitionReading<'_>| if shared { None } else { reading.poll.owner_member_index };
+        readings.sort_by_cached_key(|reading| (owner(reading), reading.committed_offset.is_none()));
         if readings.first().is_none_or(|reading| owner(reading).is_some()) {
-            self.unassigned = None;
+            self.unassigned_partitions_consumer = None;
         }
         let (mut confirmed_pause, mut has_backlog) = (None, false);
         for owned in readings.chunk_by_mut(|a, b| owner(a) == owner(b)) {
             let member = owner(&owned[0]).and_then(|index| poll.description.members.get(index));
             let rate_before_slowdown =
-                if poll.description.members.len() == 1 { self.rate_before_slowdown } else { None };
-            let saved = || self.learned.resumed.as_ref()?.kept_up_with(&member?.id);
-            let new = || Consumer::new(self.commit_interval, rate_before_slowdown.or_else(saved), self.peak_throughput);
+                if poll.description.members.len() == 1 { self.sustained_rate_before_slowdown } else { None };
+            let saved = || self.learned.state_before_restart.as_ref()?.max_sustained_rate_of(&member?.id);
+            let new = || {
+                ConsumerTracker::new(self.commit_interval, rate_before_slowdown.or_else(saved), self.peak_throughput)
+            };
             let consumer = match member.zip(owner(&owned[0])) {
                 Some((member, index)) => get_or_insert_by_name(&mut self.members, &member.id, index, new),
-                None => self.unassigned.get_or_insert_with(|| Box::new(new())),
+                None => self.unassigned_partitions_consumer.get_or_insert_with(|| Box::new(new())),
             };
             let state = consumer.observe(owned, member, &context);
             for (index, reading) in owned.iter_mut().enumerate() {
@@ -159,10 +161,14 @@ impl Tracker {
                 evidence[reading.index] = conclusion::partition_evidence(reading, index, &state, &context);
                 has_backlog |= evidence[reading.index].signs.age_trend.is_some();
             }
-            lateness::update_backlog_course(owned, &mut evidence, &state, &context);
+            lateness::update_backlog_direction(owned, &mut evidence, &state, &context);
             waits::update_waits(owned, &evidence, &state, &mut self.learned, &context);
             if member.is_some() {
-                self.start = self.start.combined_with(Start::inferred_from(owned, &consumer.progress, poll.created));
+                self.start_position = self.start_position.combined_with(StartPosition::inferred_from(
+                    owned,
+                    &consumer.progress,
+                    poll.group_created_at,
+                ));
             }
             self.commit_interval = member.and(consumer.progress.commit_interval()).or(self.commit_interval);
             self.peak_throughput = self.peak_throughput.max(consumer.peak_throughput());
@@ -170,31 +176,44 @@ impl Tracker {
         let (time_lag, wall) = (poll.thresholds.time_lag, poll.wall_time_at(poll.now));
         if let Some(pause) = confirmed_pause {
             let elapsed = context.commits_read_at.since(context.previous_read_at.unwrap_or(context.commits_read_at));
-            self.learned.observe_commit_pause(pause, elapsed, !poll.is_past, wall);
+            self.learned.observe_commit_pause(pause, elapsed, !poll.is_history_replay, wall);
         }
-        if !poll.is_past {
+        if !poll.is_history_replay {
             waits::update_uptime(&readings, &mut self.learned, &context);
         }
         let is_at_end = |reading: &PartitionReading<'_>| {
-            reading.advance.and(reading.poll.owner).is_some() && reading.lag.records() == Some(0)
+            reading.commit_advance.and(reading.poll.owner_member_index).is_some() && reading.lag.records() == Some(0)
         };
-        self.learned.has_reached_end = context.has_reached_end || (!poll.is_past && readings.iter().any(is_at_end));
-        self.has_unconfirmed_past_end = readings.iter().any(|reading| reading.track.may_be_past_end());
-        self.skipped = readings.iter().fold(self.skipped, |sum, reading| sum.saturating_add(reading.skipped));
-        let unmoved = readings.iter().map(|reading| reading.track.unmoved_for(poll.now)).min();
-        let recorded = poll.started.zip(context.newest_commit).map(|(zero, newest)| zero.at(poll.now).since(newest));
+        self.learned.has_ever_committed_log_end =
+            context.has_ever_committed_log_end || (!poll.is_history_replay && readings.iter().any(is_at_end));
+        self.may_have_commit_past_log_end = readings.iter().any(|reading| reading.track.may_have_commit_past_log_end());
+        self.total_skipped_records = readings
+            .iter()
+            .fold(self.total_skipped_records, |sum, reading| sum.saturating_add(reading.skipped_records));
+        let unmoved = readings.iter().map(|reading| reading.track.commit_unchanged_for(poll.now)).min();
+        let recorded = poll
+            .session_start_time
+            .zip(context.newest_commit_timestamp)
+            .map(|(zero, newest)| zero.at(poll.now).since(newest));
         let last_commit_age = unmoved.max(recorded).unwrap_or_default();
         self.topics = topics;
         if has_backlog {
-            share_steady_age_within_topics(&mut evidence, partitions, time_lag);
+            spread_steady_time_lag_across_topic(&mut evidence, partitions, time_lag);
         }
         let has_reader =
             evidence.iter().any(|partition| partition.signs.unheld || partition.signs.run_period.is_some());
-        compare_partitions(&mut evidence, self.observe_usage(poll, has_reader, last_commit_age, context.newest_commit));
+        settle_crash_loops_and_dormancy(
+            &mut evidence,
+            self.observe_usage(poll, has_reader, last_commit_age, context.newest_commit_timestamp),
+        );
         GroupEvidence {
             partitions: evidence,
-            members: self.update_member_speeds(&poll.description.members, poll),
-            standalone: self.unassigned.as_ref().map(|consumer| consumer.speed(poll.now)).unwrap_or_default(),
+            member_speeds: self.update_member_speeds(&poll.description.members, poll),
+            standalone_consumer_speed: self
+                .unassigned_partitions_consumer
+                .as_ref()
+                .map(|consumer| consumer.speed(poll.now))
+                .unwrap_or_default(),
             last_commit_age,
             rebalanced_at: context.rebalanced_at,
         }
@@ -202,38 +221,40 @@ impl Tracker {
 
     fn begin_poll<'a>(&mut self, poll: &'a GroupPoll<'a>, partitions: &[PartitionPoll<'_>]) -> PollContext<'a> {
         // Between two moments of the past, nothing was missed.
-        let outage_before_poll =
-            self.commit_reads.look(poll.seen, if poll.is_past { Duration::MAX } else { poll.fresh });
+        let outage_before_poll = self
+            .commit_read_timing
+            .look(poll.commits_read_at, if poll.is_history_replay { Duration::MAX } else { poll.max_fresh_age });
         self.last_outage_start = poll
-            .seen
+            .commits_read_at
             .zip(outage_before_poll)
             .map(|(seen, outage_before_poll)| seen.minus(outage_before_poll))
             .or(self.last_outage_start);
-        self.first_read_at = self.first_read_at.or(poll.seen);
-        let stale_since = self.commit_reads.stale_since(poll.now, poll.fresh);
+        self.first_read_at = self.first_read_at.or(poll.commits_read_at);
+        let stale_since = self.commit_read_timing.stale_since(poll.now, poll.max_fresh_age);
         self.broker_outage = stale_since.map(|since| (since, poll.now)).or(self.broker_outage);
         self.has_committed |= partitions.iter().any(|partition| partition.commit.is_some());
         let previous_read_at = self.last_read_at;
-        self.last_read_at = poll.seen.or(self.last_read_at);
-        self.learned.expire(poll.wall_time_at(poll.now));
-        self.learned.run_period =
-            poll.now_by_rebalance_clock.and_then(|now| membership::run_period(poll.rebalances, now));
-        let resumed = self.learned.resumed.as_deref();
+        self.last_read_at = poll.commits_read_at.or(self.last_read_at);
+        self.learned.forget_expired_observations(poll.wall_time_at(poll.now));
+        self.learned.time_between_job_runs =
+            poll.now_by_rebalance_clock.and_then(|now| membership::scheduled_job_period(poll.rebalances, now));
+        let resumed = self.learned.state_before_restart.as_deref();
         PollContext {
             poll,
             commits_read_at: self.last_read_at.unwrap_or(poll.now),
             previous_read_at,
-            idle_polls_time: std::mem::take(&mut self.idle_polls_time),
+            time_covered_by_idle_polls: std::mem::take(&mut self.time_covered_by_idle_polls),
             outage_before_poll,
-            stale_since,
-            newest_commit: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
-            usual_commit_pause: self.learned.rhythm(),
-            limits: GroupLimits::of(&self.learned, poll),
-            resumed_wait: resumed
-                .and_then(|saved| Some((saved.open_wait()?, poll.started.unwrap_or_default().when(saved.seen)))),
-            has_reached_end: self.learned.has_reached_end,
-            has_committed: self.has_committed,
-            rebalanced_at: poll.since_rebalance().map(|ago| poll.now.minus(ago)),
+            commits_stale_since: stale_since,
+            newest_commit_timestamp: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
+            usual_commit_pause: self.learned.usual_commit_pause(),
+            limits: GroupLimits::from_learned_and_configured(&self.learned, poll),
+            wait_open_before_restart: resumed.and_then(|saved| {
+                Some((saved.open_wait()?, poll.session_start_time.unwrap_or_default().when(saved.seen)))
+            }),
+            has_ever_committed_log_end: self.learned.has_ever_committed_log_end,
+            group_has_ever_committed: self.has_committed,
+            rebalanced_at: poll.time_since_rebalance().map(|ago| poll.now.minus(ago)),
         }
     }
 
@@ -258,52 +279,61 @@ impl Tracker {
             self.members.retain(|(id, _)| present.contains(id));
         }
         self.members.shrink_to_fit();
-        if let [Some(Speed { capacity: Some(capacity), kept_up_with, .. })] = speeds[..] {
-            self.rate_before_slowdown = kept_up_with.filter(|before| capacity < THROUGHPUT_DROP_RATIO * before);
+        if let [Some(Speed { capacity: Some(capacity), max_sustained_rate: kept_up_with, .. })] = speeds[..] {
+            self.sustained_rate_before_slowdown =
+                kept_up_with.filter(|before| capacity < THROUGHPUT_DROP_RATIO * before);
         }
         speeds.into_iter().map(Option::unwrap_or_default).collect()
     }
 
     /// Whether a time lag of this length may be intended, as for a periodic job or a sink that commits rarely. That is
     /// possible if the group's uptime is shorter than the time lag.
-    pub(crate) fn may_wait_by_design_for(&self, time: Duration) -> bool {
-        [WaitKind::Pause, WaitKind::Absence].into_iter().any(|kind| self.learned.waits.may_be_by_design(kind, time))
+    pub(crate) fn may_intentionally_lag_for(&self, time: Duration) -> bool {
+        [WaitKind::Pause, WaitKind::Absence]
+            .into_iter()
+            .any(|kind| self.learned.waits.may_be_intentional_wait(kind, time))
     }
 
     /// The partitions whose records take their owner longer than its other records, each with its speed in records per
     /// second.
-    pub(crate) fn costly_partitions(&self) -> impl Iterator<Item = (&Name, i32, f64)> {
-        self.members.iter().flat_map(|(_, consumer)| consumer.costly_partitions())
+    pub(crate) fn slow_to_process_partitions(&self) -> impl Iterator<Item = (&Name, i32, f64)> {
+        self.members.iter().flat_map(|(_, consumer)| consumer.slow_to_process_partitions())
     }
 
     /// The members whose capacity is only roughly known, each with the capacity's upper bound in records per second.
-    pub(crate) fn rough_capacities(&self) -> impl Iterator<Item = (Name, f64)> {
+    pub(crate) fn member_capacity_upper_bounds(&self) -> impl Iterator<Item = (Name, f64)> {
         self.members
             .iter()
             .filter_map(|(id, consumer)| consumer.progress.capacity_upper_bound().map(|most| (id.clone(), most)))
     }
 
     /// Whether any commit has been stuck since before its partition got a new owner.
-    pub(crate) fn was_stuck_before_handover(&self) -> bool {
+    pub(crate) fn was_stuck_before_owner_change(&self) -> bool {
         let mut tracks = self.topics.iter().flat_map(|(_, tracks)| tracks);
-        tracks.any(|track| track.anomalies.handover.is_some_and(|handover| handover.was_stuck))
+        tracks
+            .any(|track| track.anomalies.owner_changes.is_some_and(|handover| handover.was_stuck_under_previous_owner))
     }
 
     /// Records that a read at the time `seen` found the group's commits unchanged. Returns false, and records nothing,
     /// if that read is stale or follows a gap in the polls. `fresh` is the age at which a read becomes stale.
-    pub(crate) fn confirm(&mut self, seen: At, now: At, fresh: Duration) -> bool {
-        let mut commit_reads = self.commit_reads;
+    pub(crate) fn confirm_commits_unchanged(&mut self, seen: At, now: At, fresh: Duration) -> bool {
+        let mut commit_reads = self.commit_read_timing;
         let is_unbroken =
             commit_reads.look(Some(seen), fresh).is_none() && commit_reads.stale_since(now, fresh).is_none();
         if is_unbroken {
-            self.idle_polls_time += seen.since(self.last_read_at.unwrap_or(seen));
-            (self.commit_reads, self.last_read_at) = (commit_reads, Some(seen));
+            self.time_covered_by_idle_polls += seen.since(self.last_read_at.unwrap_or(seen));
+            (self.commit_read_timing, self.last_read_at) = (commit_reads, Some(seen));
         }
         is_unbroken
     }
 
     /// Adds the growth of each partition's log to its lag, after a poll in which the group's commits were unchanged.
-    pub(crate) fn add_to_lags(&mut self, topic: &Name, records: impl Iterator<Item = u64>, read_at: At) {
+    pub(crate) fn add_produced_records_to_lags(
+        &mut self,
+        topic: &Name,
+        records: impl Iterator<Item = u64>,
+        read_at: At,
+    ) {
         let Ok(index) = search_by_name(&self.topics, topic, 0) else { return };
         for (track, records) in self.topics[index].1.iter_mut().zip(records) {
             track.add_to_lag(records, read_at);
@@ -317,18 +347,18 @@ impl Tracker {
 
     /// Whether the commits were read too long ago, even allowing for a group that is not read in every poll.
     pub(crate) fn is_stale(&self, now: At, fresh: Duration) -> bool {
-        self.commit_reads.stale_since(now, fresh).is_some()
+        self.commit_read_timing.stale_since(now, fresh).is_some()
     }
 
     /// The longest normal time between two polls of this group. A longer gap counts as an outage.
-    pub(crate) fn longest_gap(&self, fresh: Duration) -> Duration {
-        self.commit_reads.longest_normal_gap(fresh)
+    pub(crate) fn longest_normal_poll_gap(&self, fresh: Duration) -> Duration {
+        self.commit_read_timing.longest_normal_read_gap(fresh)
     }
 
     /// The start of the latest gap in the polls, or the time of the first poll if there was no gap. `None` before the
     /// first poll.
-    pub(crate) fn missed(&self, now: At, fresh: Duration) -> Option<At> {
-        self.commit_reads.stale_since(now, fresh).or(self.last_outage_start).or(self.first_read_at)
+    pub(crate) fn last_poll_gap_or_first_poll_at(&self, now: At, fresh: Duration) -> Option<At> {
+        self.commit_read_timing.stale_since(now, fresh).or(self.last_outage_start).or(self.first_read_at)
     }
 
     /// Whether there has been a gap in the polls of this group since the first poll.
@@ -383,7 +413,10 @@ fn observe_partitions<'a>(
         for partition in same {
             match partition.log.and_then(|log| Some((log, tracks.next()?))) {
                 Some((log, track)) => readings.push(track.observe(index, partition, log, context)),
-                None => evidence[index].lag = PartitionLag::of(&partition.facts, context.poll.now, context.poll.fresh),
+                None => {
+                    evidence[index].lag =
+                        PartitionLag::of(&partition.facts, context.poll.now, context.poll.max_fresh_age)
+                }
             }
             index += 1;
         }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{CommitSigns, Committed, Limit, OnTimeSoon, PartitionRates, Recovery};
+use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, Recovery, TimeLagLimit};
 use crate::evidence::{Direction, LogHistory, PartitionFacts, PartitionLag, Thresholds, TimeLag};
 use crate::model::{At, Description, GroupKind, Name, Wall};
 use crate::rebalances::Rebalance;
@@ -20,48 +20,48 @@ pub(crate) struct GroupPoll<'a> {
     pub knows_commits: bool,
     pub now: At,
     /// When the commits were last known to be current.
-    pub seen: Option<At>,
+    pub commits_read_at: Option<At>,
     /// The age at which a value that is read in every poll becomes stale.
-    pub fresh: Duration,
+    pub max_fresh_age: Duration,
     /// The wall clock time at which this monitoring session began, which corresponds to the relative time `At(0)`.
-    pub started: Option<Wall>,
+    pub session_start_time: Option<Wall>,
     /// The group's rebalances so far, newest first.
     pub rebalances: &'a [Arc<Rebalance>],
     /// The current time on the same clock as the timestamps of the group's rebalances, so that the two can be compared.
     pub now_by_rebalance_clock: Option<Wall>,
     /// When the group was created, if the coordinator log shows that.
-    pub created: Option<At>,
+    pub group_created_at: Option<At>,
     /// Whether the group's members are being replaced one after the other.
     pub is_deploying: bool,
     /// Whether this poll replays a moment before lagtop started. The log histories then reach beyond `now`.
-    pub is_past: bool,
+    pub is_history_replay: bool,
     pub thresholds: Thresholds,
     /// The time lag limit that the user set for this group, or for all groups.
-    pub limit: Limit,
+    pub time_lag_limit: TimeLagLimit,
     /// Whether the user has selected the group by a pattern other than `*`.
-    pub is_named: bool,
+    pub is_explicitly_selected: bool,
     /// Whether the group has an incident that has been open for long enough to have triggered an alert.
     pub has_lasting_incident: bool,
     /// Returns whether a topic may count as abandoned just because enough time has passed.
     pub may_count_as_abandoned: &'a dyn Fn(&Name) -> bool,
     /// How long a rewind or an outage is remembered.
-    pub keep: Duration,
-    pub drain_within: Duration,
+    pub history_retention: Duration,
+    pub allowed_drain_time: Duration,
 }
 
 impl GroupPoll<'_> {
     pub(super) fn wall_time_at(&self, at: At) -> Wall {
-        self.started.unwrap_or_default().at(at)
+        self.session_start_time.unwrap_or_default().at(at)
     }
 
     /// Whether all members of the group have left. This is false for consumers that assign partitions themselves, which
     /// are never members.
-    pub(super) fn is_absent(&self) -> bool {
+    pub(super) fn have_all_members_left(&self) -> bool {
         self.is_described && self.description.members.is_empty() && !self.description.simple
     }
 
     /// How long ago the last rebalance ended.
-    pub(super) fn since_rebalance(&self) -> Option<Duration> {
+    pub(super) fn time_since_rebalance(&self) -> Option<Duration> {
         self.now_by_rebalance_clock.zip(self.rebalances.first()).map(|(now, newest)| now.since(newest.ended))
     }
 }
@@ -75,9 +75,9 @@ pub(crate) struct PartitionPoll<'a> {
     pub log: Option<&'a LogHistory>,
     pub commit: Option<Committed>,
     /// The index of the member that the partition is assigned to.
-    pub owner: Option<usize>,
+    pub owner_member_index: Option<usize>,
     /// How many offsets after the commit have no committed record; `None` if lagtop has not read there.
-    pub without_records: Option<u64>,
+    pub recordless_offsets_after_commit: Option<u64>,
     pub is_compacted: bool,
     /// The topic's `retention.ms`, if the topic deletes old records.
     pub retention: Option<Duration>,
@@ -90,27 +90,27 @@ pub(crate) struct PartitionEvidence {
     pub lag: PartitionLag,
     /// Set if a slow request delayed the measurement: the time at which the lag was valid, and whether it was computed
     /// from an older commit than the newest.
-    pub measured: Option<(At, bool)>,
+    pub delayed_lag_measurement: Option<(At, bool)>,
     /// How many offsets of the lag may have no record, because of compaction or transaction markers.
-    pub doubtful: u64,
-    pub control_record: bool,
+    pub offsets_possibly_without_records: u64,
+    pub lag_may_be_transaction_marker: bool,
     pub time_lag: TimeLag,
     /// The number of records that are known to wait in a partition without a commit. `time_lag` is the age of the
     /// oldest.
-    pub uncommitted: u64,
+    pub unread_records_without_commit: u64,
     /// The number of records that an open transaction holds back.
-    pub open_transaction: u64,
-    pub open_for: TimeLag,
+    pub records_behind_open_transaction: u64,
+    pub open_transaction_age: TimeLag,
     /// Whether an open transaction blocks the commit, or did so recently enough that the next commit is not overdue.
     pub awaits_transaction: bool,
-    pub direction: Direction,
+    pub lag_trend: Direction,
     /// Whether the consumer may delay records on purpose: their age is steady, and no partition of the topic keeps up.
-    pub may_wait: bool,
+    pub may_delay_records_on_purpose: bool,
     pub rates: PartitionRates,
     pub signs: CommitSigns,
     pub recovery: Recovery,
-    pub on_time_soon: OnTimeSoon,
-    pub limit: Limit,
+    pub catch_up_forecast: CatchUpForecast,
+    pub time_lag_limit: TimeLagLimit,
     /// Whether, in a replay of history, the time lag exceeds the limit only by an unreliable interpolation between two
     /// samples of the log end that are far apart.
     pub is_late_only_by_interpolation: bool,
@@ -122,10 +122,10 @@ pub(crate) struct Speed {
     pub capacity: Option<f64>,
     pub throughput: Option<f64>,
     /// The highest produce rate that the consumer has kept up with, in records per second.
-    pub kept_up_with: Option<f64>,
+    pub max_sustained_rate: Option<f64>,
     /// The relative error of the rate at which the consumer drains its backlog; `None` unless it works on a backlog
     /// now.
-    pub drain_error: Option<f64>,
+    pub drain_rate_relative_error: Option<f64>,
 }
 
 /// What the polls so far show about a group.
@@ -133,9 +133,9 @@ pub(crate) struct Speed {
 pub(crate) struct GroupEvidence {
     /// The evidence for each partition, in the order of the poll.
     pub partitions: Vec<PartitionEvidence>,
-    pub members: Vec<Speed>,
+    pub member_speeds: Vec<Speed>,
     /// The combined speed of the consumers that assign partitions themselves, without joining the group.
-    pub standalone: Speed,
+    pub standalone_consumer_speed: Speed,
     /// A lower bound on the time since the group last committed.
     pub last_commit_age: Duration,
     /// When the last rebalance ended.

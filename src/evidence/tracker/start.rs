@@ -11,7 +11,7 @@ use crate::model::At;
 
 /// Where the group starts reading a partition without a commit, and how lagtop knows.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Start {
+pub(crate) enum StartPosition {
     /// A flag, the configuration or the consumer's properties file gives this `auto.offset.reset`.
     Given(Reset),
     /// The group was seen to read records that were written before the group existed.
@@ -22,8 +22,8 @@ pub(crate) enum Start {
     Unknown,
 }
 
-impl Start {
-    pub(crate) fn reset(self) -> Reset {
+impl StartPosition {
+    pub(crate) fn auto_offset_reset(self) -> Reset {
         match self {
             Self::Given(reset) => reset,
             Self::Oldest => Reset::Earliest,
@@ -45,7 +45,7 @@ impl Start {
         created: Option<At>,
     ) -> Self {
         let is_before_group = |reading: &PartitionReading<'_>| {
-            let written = created.and(reading.offset).and_then(|offset| reading.log.written(offset));
+            let written = created.and(reading.committed_offset).and_then(|offset| reading.log.write_time_of(offset));
             written.is_some_and(|written| Some(written.latest) <= created)
         };
         if owned.iter().any(|reading| reading.began_near_log_start || is_before_group(reading)) {
@@ -53,7 +53,7 @@ impl Start {
         }
         let has_old_records = |reading: &PartitionReading<'_>| {
             matches!(reading.lag, PartitionLag::NoCommit { held: Some(1..) })
-                && reading.track.anomalies.uncommitted_from > reading.poll.facts.start
+                && reading.track.anomalies.log_end_when_seen_without_commit > reading.poll.facts.start
         };
         let keeps_up = progress.throughput().is_some() && !progress.is_behind();
         if keeps_up && owned.iter().any(has_old_records) { Self::Newest } else { Self::Unknown }
@@ -62,9 +62,14 @@ impl Start {
     /// The start position that results from `auto.offset.reset=by_duration` (KIP-1106), with this `duration`.
     /// `assigned` is the latest time at which the consumer can have got its partitions. The result is "earliest" if the
     /// duration covers every record of the partitions without a commit.
-    pub(crate) fn by_duration(self, duration: Duration, partitions: &[PartitionPoll<'_>], assigned: At) -> Self {
+    pub(crate) fn resolve_reset_by_duration(
+        self,
+        duration: Duration,
+        partitions: &[PartitionPoll<'_>],
+        assigned: At,
+    ) -> Self {
         let is_covered = |partition: &PartitionPoll<'_>| {
-            let oldest = partition.log.zip(partition.facts.start).and_then(|(log, start)| log.written(start));
+            let oldest = partition.log.zip(partition.facts.start).and_then(|(log, start)| log.write_time_of(start));
             partition.facts.start == partition.facts.end.map(|(end, _)| end)
                 || partition.retention.is_some_and(|kept| kept <= duration)
                 || oldest.is_some_and(|oldest| oldest.earliest >= Some(assigned.minus(duration)))
@@ -94,17 +99,28 @@ mod tests {
             facts: PartitionFacts { start: Some(0), end: Some((100, minute(30))), ..PartitionFacts::default() },
             log: Some(&log),
             commit: None,
-            owner: Some(0),
-            without_records: None,
+            owner_member_index: Some(0),
+            recordless_offsets_after_commit: None,
             is_compacted: false,
             retention: None,
         }];
-        let start = |(shown, assigned): (Start, i64)| {
-            shown.by_duration(Duration::from_secs(900), &partitions, minute(assigned))
+        let start = |(shown, assigned): (StartPosition, i64)| {
+            shown.resolve_reset_by_duration(Duration::from_secs(900), &partitions, minute(assigned))
         };
         assert_eq!(
-            [(Start::Unknown, 12), (Start::Oldest, 20), (Start::Unknown, 30), (Start::Newest, 30)].map(start),
-            [Start::Given(Reset::Earliest), Start::Unknown, Start::Unknown, Start::Newest]
+            [
+                (StartPosition::Unknown, 12),
+                (StartPosition::Oldest, 20),
+                (StartPosition::Unknown, 30),
+                (StartPosition::Newest, 30)
+            ]
+            .map(start),
+            [
+                StartPosition::Given(Reset::Earliest),
+                StartPosition::Unknown,
+                StartPosition::Unknown,
+                StartPosition::Newest
+            ]
         );
     }
 }

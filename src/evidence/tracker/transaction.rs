@@ -18,11 +18,12 @@ impl PartitionReading<'_> {
     /// `open` is the number of records that the transaction holds back.
     pub(super) fn observe_transaction(&mut self, open: u64, context: &PollContext<'_>) -> Option<At> {
         let to_end = self
-            .offset
+            .committed_offset
             .zip(self.poll.facts.end)
             .and_then(|(offset, (end, _))| end.checked_sub(offset)?.try_into().ok());
-        if to_end.is_some_and(|to_end| is_blocked_by_transaction(to_end, open, self.poll.without_records.unwrap_or(0)))
-        {
+        if to_end.is_some_and(|to_end| {
+            is_blocked_by_transaction(to_end, open, self.poll.recordless_offsets_after_commit.unwrap_or(0))
+        }) {
             self.track.anomalies.to_mut().blocked_by_transaction_at = Some(context.poll.now);
         }
         self.track.anomalies.blocked_by_transaction_at

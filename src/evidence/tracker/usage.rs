@@ -13,20 +13,20 @@ use crate::tuning::{DORMANT_AFTER, MAX_CHANGE_TO_INCIDENT_DELAY};
 /// What lagtop remembers to decide whether a group is still in use, and whether it skipped records after its offsets
 /// expired.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Usage {
+pub(crate) struct GroupUsage {
     /// When lagtop first polled the group.
-    appeared: Option<Wall>,
+    first_seen_at: Option<Wall>,
     /// Whether another group with a generated id has replaced this group.
-    pub is_superseded: bool,
+    pub is_replaced_by_newer_group: bool,
     /// The timestamp of the group's newest commit, and when a poll last reported that timestamp.
     newest_commit: Option<(Wall, At)>,
     /// The offsets that were unread when a partition's commit expired, kept until the partition has a commit again.
-    unread_at_expiry: BTreeMap<(Name, i32), Range<i64>>,
+    unread_offsets_at_commit_expiry: BTreeMap<(Name, i32), Range<i64>>,
 }
 
-impl Usage {
-    pub(crate) fn appeared(&self) -> Option<Wall> {
-        self.appeared
+impl GroupUsage {
+    pub(crate) fn first_seen_at(&self) -> Option<Wall> {
+        self.first_seen_at
     }
 
     /// Checks whether the first commits after the group's offsets expired have skipped records.
@@ -35,11 +35,13 @@ impl Usage {
         readings: &mut [PartitionReading<'_>],
         context: &PollContext<'_>,
     ) {
-        if self.unread_at_expiry.is_empty() {
+        if self.unread_offsets_at_commit_expiry.is_empty() {
             return;
         }
-        for reading in readings.iter_mut().filter(|reading| reading.offset.is_some()) {
-            if let Some(unread) = self.unread_at_expiry.remove(&(reading.poll.topic.clone(), reading.poll.partition)) {
+        for reading in readings.iter_mut().filter(|reading| reading.committed_offset.is_some()) {
+            if let Some(unread) =
+                self.unread_offsets_at_commit_expiry.remove(&(reading.poll.topic.clone(), reading.poll.partition))
+            {
                 reading.detect_skip_after_expiry(&unread, context);
             }
         }
@@ -47,7 +49,7 @@ impl Usage {
 
     /// Remembers the offsets that were unread in a partition whose commit has expired.
     pub(super) fn remember_unread(&mut self, topic: &Name, partition: i32, unread: Option<Range<i64>>) {
-        self.unread_at_expiry.extend(unread.map(|unread| ((topic.clone(), partition), unread)));
+        self.unread_offsets_at_commit_expiry.extend(unread.map(|unread| ((topic.clone(), partition), unread)));
     }
 }
 
@@ -62,25 +64,26 @@ impl Tracker {
         newest_commit: Option<Wall>,
     ) -> Option<Dormancy> {
         let is_alive = has_reader || !poll.description.members.is_empty();
-        if !poll.is_past {
+        if !poll.is_history_replay {
             let now = poll.wall_time_at(poll.now);
-            self.usage.appeared.get_or_insert(now);
-            self.usage.is_superseded &= !is_alive;
+            self.usage.first_seen_at.get_or_insert(now);
+            self.usage.is_replaced_by_newer_group &= !is_alive;
             self.usage.newest_commit = newest_commit.map(|time| (time, poll.now)).or(self.usage.newest_commit);
-            self.learned.alive = is_alive.then_some(now).or(self.learned.alive);
+            self.learned.last_had_consumers_at = is_alive.then_some(now).or(self.learned.last_had_consumers_at);
         }
         if is_alive || poll.description.state != GroupState::Empty {
             return None;
         }
         let last_commit_age = last_commit_age.max(self.remembered_commit_age(poll).unwrap_or_default());
-        let unused_for = last_commit_age.min(poll.since_rebalance().unwrap_or(Duration::MAX));
+        let unused_for = last_commit_age.min(poll.time_since_rebalance().unwrap_or(Duration::MAX));
         // A service that died on Friday looks retired on Sunday. Time alone must not resolve its page.
-        let is_missed = self.learned.alive.is_some() || poll.is_named || poll.has_lasting_incident;
+        let is_missed =
+            self.learned.last_had_consumers_at.is_some() || poll.is_explicitly_selected || poll.has_lasting_incident;
         if unused_for >= DORMANT_AFTER && !is_missed {
             return Some(Dormancy::Unused(unused_for));
         }
         // No consumer comes back to a generated id, so there is nothing that could end its incident.
-        (self.usage.is_superseded || is_throwaway(poll.id)).then_some(Dormancy::Throwaway)
+        (self.usage.is_replaced_by_newer_group || is_throwaway(poll.id)).then_some(Dormancy::Throwaway)
     }
 
     /// The age of the group's newest commit as remembered from an earlier poll; `None` if a commit has moved since.
@@ -88,17 +91,22 @@ impl Tracker {
     /// group would otherwise seem to have just stopped.
     fn remembered_commit_age(&self, poll: &GroupPoll<'_>) -> Option<Duration> {
         let (committed, known_at) = self.usage.newest_commit?;
-        let has_moved = self.topics.iter().flat_map(|(_, tracks)| tracks).any(|track| track.moved_at > Some(known_at));
+        let has_moved =
+            self.topics.iter().flat_map(|(_, tracks)| tracks).any(|track| track.commit_moved_at > Some(known_at));
         (!has_moved).then(|| poll.wall_time_at(poll.now).since(committed))
     }
 
     /// Whether another group may be this group's successor, as when each run generates a new group id. `other` is when
     /// that group appeared. Two groups that ran at the same time for long are unrelated.
-    pub(crate) fn may_be_replaced_by(&self, other: Wall) -> bool {
+    pub(crate) fn may_be_replaced_by_group_seen_at(&self, other: Wall) -> bool {
         // Of the time before this process, it is not known which groups ran side by side.
-        let alive = self.learned.alive.filter(|alive| self.usage.appeared.is_some_and(|appeared| *alive >= appeared));
-        alive
-            .is_none_or(|alive| Some(other) > self.usage.appeared && other >= alive.minus(MAX_CHANGE_TO_INCIDENT_DELAY))
+        let alive = self
+            .learned
+            .last_had_consumers_at
+            .filter(|alive| self.usage.first_seen_at.is_some_and(|appeared| *alive >= appeared));
+        alive.is_none_or(|alive| {
+            Some(other) > self.usage.first_seen_at && other >= alive.minus(MAX_CHANGE_TO_INCIDENT_DELAY)
+        })
     }
 
     /// Drops the state of the topics whose committed offsets are gone, and remembers which of their offsets were
@@ -113,8 +121,9 @@ impl Tracker {
 
     /// What to remember about a deleted group in case it returns; `None` if the group had read everything, or was
     /// replaced.
-    pub(crate) fn into_usage_if_unread(mut self) -> Option<Usage> {
+    pub(crate) fn into_usage_if_records_unread(mut self) -> Option<GroupUsage> {
         self.expire_topics(|_| true);
-        Some(self.usage).filter(|usage| !usage.unread_at_expiry.is_empty() && !usage.is_superseded)
+        Some(self.usage)
+            .filter(|usage| !usage.unread_offsets_at_commit_expiry.is_empty() && !usage.is_replaced_by_newer_group)
     }
 }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeSet, btree_map};
 use std::sync::Arc;
 
-use super::UpdateExtent;
+use super::GroupChangeExtent;
 use crate::evidence::freshness::freshness_limit_after;
 use crate::model::{At, Name, Snapshot};
 use crate::monitor::group::adapters;
@@ -18,32 +18,32 @@ impl Monitor {
     pub(in crate::monitor) fn apply_partial_snapshot(&mut self, mut delta: Snapshot) {
         for id in std::mem::take(&mut delta.gone_groups) {
             self.groups.remove(&id);
-            self.end_rest(&id);
-            self.needs_metadata_check.insert(id);
+            self.require_full_rebuild(&id);
+            self.groups_needing_metadata_check.insert(id);
         }
         for (id, newer) in std::mem::take(&mut delta.groups) {
             let changed = if let Some(group) = self.groups.get_mut(&id) {
                 group.apply(newer)
             } else {
                 self.groups.insert(id.clone(), Box::new(newer.into()));
-                UpdateExtent::Members
+                GroupChangeExtent::Members
             };
-            if changed > UpdateExtent::ReadTimesOnly {
-                self.end_rest(&id);
+            if changed > GroupChangeExtent::ReadTimesOnly {
+                self.require_full_rebuild(&id);
             }
-            if changed == UpdateExtent::Members {
-                self.needs_metadata_check.insert(id);
+            if changed == GroupChangeExtent::Members {
+                self.groups_needing_metadata_check.insert(id);
             }
         }
         if delta.problems.is_some() {
-            self.end_rest_of_all();
+            self.require_full_rebuild_of_all_groups();
         }
         if delta
             .log
             .as_ref()
             .is_some_and(|log| log.whole != self.cluster_state.log.as_ref().is_none_or(|known| known.whole))
         {
-            self.request_metadata_check_of_all();
+            self.queue_all_groups_for_metadata_check();
         }
         let has_new_metadata = !delta.topics.is_empty()
             || delta.cluster.as_ref().is_some_and(|cluster| cluster.brokers != *self.view.cluster.nodes);
@@ -55,24 +55,24 @@ impl Monitor {
 
     /// Makes the next poll rebuild this group in full, with a new verdict. Otherwise, polls only adjust the lags of an
     /// inactive group (see [`crate::monitor::rest`]).
-    pub(in crate::monitor) fn end_rest(&mut self, id: &Name) {
-        self.group_memories.get_mut(id).into_iter().for_each(|memory| memory.rest = None);
+    pub(in crate::monitor) fn require_full_rebuild(&mut self, id: &Name) {
+        self.group_memories.get_mut(id).into_iter().for_each(|memory| memory.inactive_group_offsets = None);
     }
 
-    fn end_rest_of_all(&mut self) {
-        self.group_memories.values_mut().for_each(|memory| memory.rest = None);
+    fn require_full_rebuild_of_all_groups(&mut self) {
+        self.group_memories.values_mut().for_each(|memory| memory.inactive_group_offsets = None);
     }
 
-    pub(in crate::monitor) fn request_metadata_check_of_all(&mut self) {
-        self.needs_metadata_check.extend(self.groups.keys().cloned());
+    pub(in crate::monitor) fn queue_all_groups_for_metadata_check(&mut self) {
+        self.groups_needing_metadata_check.extend(self.groups.keys().cloned());
     }
 
     /// Drops the cached values that were derived from the metadata of brokers and topics.
     pub(in crate::monitor) fn invalidate_metadata(&mut self) {
         self.groups.values_mut().for_each(|group| group.invalidate_layout());
-        self.end_rest_of_all();
-        self.request_metadata_check_of_all();
-        self.packing_metadata
+        self.require_full_rebuild_of_all_groups();
+        self.queue_all_groups_for_metadata_check();
+        self.metadata_for_packed_groups
             .iter_mut()
             .for_each(|metadata| *metadata = Arc::new(brokers_and_topics_of(&self.cluster_state)));
     }
@@ -96,7 +96,10 @@ impl Monitor {
             !touched.contains(*id)
                 && adapters::commits_confirmed_at(group, &self.cluster_state)
                     .is_some_and(|seen| now.since(seen) > max_data_age)
-                && self.group_memories.get(*id).is_some_and(|memory| memory.tracker.is_stale(now, max_data_age))
+                && self
+                    .group_memories
+                    .get(*id)
+                    .is_some_and(|memory| memory.evidence_tracker.is_stale(now, max_data_age))
         });
         overdue.map(|(id, _)| id.clone()).collect()
     }

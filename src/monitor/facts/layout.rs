@@ -10,7 +10,7 @@ use crate::view::packed::layout::{GroupLayout, PartitionLayout, TopicLayout};
 
 impl GroupLayout {
     pub(super) fn of(group: &GroupFacts, metadata: &BTreeMap<Name, Topic>) -> Self {
-        let outline = &group.described.outline;
+        let outline = &group.members_and_assignments.outline;
         let knows_subscriptions =
             !outline.members.is_empty() && outline.members.iter().all(|member| member.subscription.is_some());
         let subscribed: Option<TopicSet> = knows_subscriptions
@@ -21,7 +21,7 @@ impl GroupLayout {
         let denied_topic_count = topics.iter().filter(|topic| topic.presence == Presence::Denied).count();
         topics.retain(|topic| group.kind.reads_partitions() && !topic.partitions.is_empty());
         let mut has_no_double_assignment = true;
-        for (member, owner) in group.described.members().zip(0..) {
+        for (member, owner) in group.members_and_assignments.members().zip(0..) {
             for (name, numbers) in member.assigned() {
                 let Ok(topic) = topics.binary_search_by(|topic| topic.name.cmp(name)) else { continue };
                 let partitions = &mut topics[topic].partitions;
@@ -32,8 +32,14 @@ impl GroupLayout {
                 }
             }
         }
-        let membership = Membership::of(&group.kind, &group.described);
-        Self { topics: topics.into(), denied_topic_count, subscribed, membership, has_no_double_assignment }
+        let membership = Membership::from_group(&group.kind, &group.members_and_assignments);
+        Self {
+            topics: topics.into(),
+            unauthorized_topic_count: denied_topic_count,
+            subscribed_topics: subscribed,
+            membership,
+            has_no_double_assignment,
+        }
     }
 }
 
@@ -61,7 +67,7 @@ impl TopicLayout {
             retention: topic
                 .filter(|topic| topic.compacted == Some(false))
                 .and_then(|topic| Some(Duration::from_millis(topic.retention_ms?.try_into().ok()?))),
-            subscribed: subscribed.map(|topics| topics.binary_search(name).is_ok()),
+            has_subscriber: subscribed.map(|topics| topics.binary_search(name).is_ok()),
             partitions: partitions.collect(),
         }
     }
@@ -73,14 +79,15 @@ fn referenced_partitions(group: &GroupFacts) -> BTreeMap<&Name, Vec<i32>> {
     for (topic, commits) in group.commits.iter().flat_map(CommitTable::topics) {
         topics.entry(topic).or_default().extend(commits.iter().map(|(number, _)| number));
     }
-    let tables = group.described.members().flat_map(|member| [member.assignment, member.target]).flatten();
+    let tables =
+        group.members_and_assignments.members().flat_map(|member| [member.assignment, member.target]).flatten();
     for (topic, numbers) in tables.flat_map(PartitionTable::iter) {
         topics.entry(topic).or_default().extend(numbers);
     }
-    for (topic, shared) in group.share.iter().flat_map(|share| &share.topics) {
+    for (topic, shared) in group.share_group_offsets.iter().flat_map(|share| &share.topics) {
         topics.entry(topic).or_default().extend(shared.keys());
     }
-    for topic in group.described.outline.topics() {
+    for topic in group.members_and_assignments.outline.topics() {
         topics.entry(topic).or_default();
     }
     topics

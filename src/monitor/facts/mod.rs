@@ -21,18 +21,18 @@ pub(super) type GroupsById = BTreeMap<Name, Box<GroupFacts>>;
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupFacts {
     pub kind: GroupKind,
-    listed_state: Option<GroupState>,
+    state_from_list_groups: Option<GroupState>,
     /// The group's members and their assignments. Empty until `is_described` is true.
-    pub described: Arc<FlatGroup>,
+    pub members_and_assignments: Arc<FlatGroup>,
     is_described: bool,
     pub described_at: Option<At>,
-    pub description_asked_at: Option<At>,
+    pub describe_requested_at: Option<At>,
     pub commits: Option<CommitTable>,
-    pub commits_at: Option<At>,
-    pub commits_took_ms: Option<u32>,
-    pub share: Option<ShareOffsets>,
-    pub probes: Option<Probes>,
-    pub no_records: Option<BTreeMap<Name, BTreeMap<i32, NoRecords>>>,
+    pub commits_fetched_at: Option<At>,
+    pub offset_fetch_duration_ms: Option<u32>,
+    pub share_group_offsets: Option<ShareOffsets>,
+    pub probes_at_committed_offsets: Option<Probes>,
+    pub offset_ranges_without_records: Option<BTreeMap<Name, BTreeMap<i32, NoRecords>>>,
     pub configs: Option<BTreeMap<Name, Name>>,
     pub session_timeout_ms: Option<i32>,
     layout: OnceLock<Arc<GroupLayout>>,
@@ -40,7 +40,7 @@ pub(super) struct GroupFacts {
 
 /// How much of a group an update has changed, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum UpdateExtent {
+pub(crate) enum GroupChangeExtent {
     /// Only the read times changed: the group was read again with the same result.
     ReadTimesOnly,
     /// The group's commits, listed state, configuration or other data changed, but not its description.
@@ -59,7 +59,7 @@ impl From<Group> for GroupFacts {
 
 impl GroupFacts {
     /// Applies the fields that `newer` contains, as [`Snapshot::apply`] does.
-    pub(super) fn apply(&mut self, newer: Group) -> UpdateExtent {
+    pub(super) fn apply(&mut self, newer: Group) -> GroupChangeExtent {
         if newer.configs.is_some() {
             self.session_timeout_ms = newer.session_timeout_ms();
         }
@@ -67,9 +67,9 @@ impl GroupFacts {
             self.kind != newer.kind || (self.described_at.is_none() && newer.described_at.is_some());
         self.kind = newer.kind;
         if let Some(described) = newer.description.map(|description| FlatGroup::new(self.kind.clone(), description))
-            && (!self.is_described || *self.described != described)
+            && (!self.is_described || *self.members_and_assignments != described)
         {
-            (self.described, self.is_described, has_new_members) = (Arc::new(described), true, true);
+            (self.members_and_assignments, self.is_described, has_new_members) = (Arc::new(described), true, true);
         }
         let has_same_partitions =
             newer.commits.as_ref().is_none_or(|commits| self.commits.get_or_insert_default().replace(commits));
@@ -77,20 +77,20 @@ impl GroupFacts {
             self.invalidate_layout();
         }
         overwrite_if_some(&mut self.described_at, newer.described_at);
-        overwrite_if_some(&mut self.description_asked_at, newer.description_asked_at);
+        overwrite_if_some(&mut self.describe_requested_at, newer.description_asked_at);
         if newer.commits_at.is_some() {
-            (self.commits_at, self.commits_took_ms) = (newer.commits_at, newer.commits_took_ms);
+            (self.commits_fetched_at, self.offset_fetch_duration_ms) = (newer.commits_at, newer.commits_took_ms);
         }
         let has_new_figures = newer.commits.is_some()
-            | overwrite_if_some(&mut self.listed_state, newer.listed_state)
-            | overwrite_if_some(&mut self.share, newer.share)
-            | overwrite_if_some(&mut self.probes, newer.probes)
-            | overwrite_if_some(&mut self.no_records, newer.no_records)
+            | overwrite_if_some(&mut self.state_from_list_groups, newer.listed_state)
+            | overwrite_if_some(&mut self.share_group_offsets, newer.share)
+            | overwrite_if_some(&mut self.probes_at_committed_offsets, newer.probes)
+            | overwrite_if_some(&mut self.offset_ranges_without_records, newer.no_records)
             | overwrite_if_some(&mut self.configs, newer.configs);
         match (has_new_members, has_new_figures) {
-            (true, _) => UpdateExtent::Members,
-            (false, true) => UpdateExtent::OffsetsOrConfig,
-            (false, false) => UpdateExtent::ReadTimesOnly,
+            (true, _) => GroupChangeExtent::Members,
+            (false, true) => GroupChangeExtent::OffsetsOrConfig,
+            (false, false) => GroupChangeExtent::ReadTimesOnly,
         }
     }
 
@@ -98,37 +98,37 @@ impl GroupFacts {
     pub(super) fn to_model(&self) -> Group {
         Group {
             kind: self.kind.clone(),
-            listed_state: self.listed_state,
-            description: self.is_described.then(|| self.described.to_model()),
+            listed_state: self.state_from_list_groups,
+            description: self.is_described.then(|| self.members_and_assignments.to_model()),
             described_at: self.described_at,
-            description_asked_at: self.description_asked_at,
+            description_asked_at: self.describe_requested_at,
             commits: self.commits.as_ref().map(CommitTable::to_model),
-            commits_at: self.commits_at,
-            commits_took_ms: self.commits_took_ms,
-            share: self.share.clone(),
-            probes: self.probes.clone(),
-            no_records: self.no_records.clone(),
+            commits_at: self.commits_fetched_at,
+            commits_took_ms: self.offset_fetch_duration_ms,
+            share: self.share_group_offsets.clone(),
+            probes: self.probes_at_committed_offsets.clone(),
+            no_records: self.offset_ranges_without_records.clone(),
             configs: self.configs.clone(),
         }
     }
 
     /// The group's description without the assignments; `None` until the group has been described.
     pub(super) fn description(&self) -> Option<&Description> {
-        self.is_described.then_some(&self.described.outline)
+        self.is_described.then_some(&self.members_and_assignments.outline)
     }
 
-    pub(super) fn follows_log(&self) -> bool {
-        self.described.outline.follows_log()
+    pub(super) fn is_read_from_coordinator_log(&self) -> bool {
+        self.members_and_assignments.outline.follows_log()
     }
 
     /// The group's state. librdkafka does not know `Assigning` and `Reconciling`, so lagtop derives those two states
     /// from the current and target assignments.
     pub(super) fn state(&self) -> GroupState {
-        let Some(outline) = self.description() else { return self.listed_state.unwrap_or_default() };
+        let Some(outline) = self.description() else { return self.state_from_list_groups.unwrap_or_default() };
         if outline.state != GroupState::Unknown || self.kind != GroupKind::Consumer || outline.members.is_empty() {
             return outline.state;
         }
-        if self.described.members().any(FlatMember::is_reconciling) {
+        if self.members_and_assignments.members().any(FlatMember::is_reconciling) {
             GroupState::Reconciling
         } else {
             GroupState::Assigning

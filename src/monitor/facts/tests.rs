@@ -57,8 +57,8 @@ fn new_offsets_keep_the_layout() {
     };
     let mut group = GroupFacts::from(committed(1));
     let layout = Arc::clone(group.layout(&Snapshot::default()));
-    assert_eq!(group.apply(committed(2)), UpdateExtent::OffsetsOrConfig);
-    assert_eq!(group.apply(Group { commits_at: Some(At(1)), ..Group::default() }), UpdateExtent::ReadTimesOnly);
+    assert_eq!(group.apply(committed(2)), GroupChangeExtent::OffsetsOrConfig);
+    assert_eq!(group.apply(Group { commits_at: Some(At(1)), ..Group::default() }), GroupChangeExtent::ReadTimesOnly);
     assert!(Arc::ptr_eq(&layout, group.layout(&Snapshot::default())));
 }
 

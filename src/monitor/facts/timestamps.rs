@@ -6,76 +6,78 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::evidence::logs::Logs;
+use crate::evidence::logs::LogHistories;
 use crate::model::{At, GroupPast, Name, NoPast, Past};
 
 /// The shortest period without produced records that lagtop can detect by looking up a topic's offsets by timestamp.
-const MIN_DETECTABLE_SILENCE: Duration = Duration::from_secs(55);
+const MIN_DETECTABLE_TOPIC_IDLE_TIME: Duration = Duration::from_secs(55);
 /// lagtop looks up offsets by timestamp for the last hour. A topic without records for this long counts as idle for
 /// that whole hour.
-const WHOLE_SEARCH_SILENCE: Duration = Duration::from_secs(3500);
+const IDLE_TIME_SPANNING_TIMESTAMP_SEARCH: Duration = Duration::from_secs(3500);
 /// If record timestamps say that a topic is idle, but its log grows soon after the first poll, lagtop distrusts the
 /// timestamps. "Soon" is a tenth of the apparent idle time, and at most this long.
-const MAX_DISPROOF_WINDOW: Duration = Duration::from_secs(60);
+const MAX_IDLE_TOPIC_VERIFICATION_TIME: Duration = Duration::from_secs(60);
 /// If a topic has no record timestamp in the last hour, lagtop watches it for this long to confirm that it is idle.
 /// Only then does lagtop reconstruct the lag history of a running group that reads the topic.
-const SILENCE_CONFIRMATION_TIME: Duration = Duration::from_secs(5);
+const TIME_TO_CONFIRM_TOPIC_IS_IDLE: Duration = Duration::from_secs(5);
 /// A group counts as running if its committed offset advanced within this time.
-const MAX_RUNNING_COMMIT_AGE: Duration = Duration::from_secs(660);
+const MAX_COMMIT_AGE_OF_RUNNING_GROUP: Duration = Duration::from_secs(660);
 /// How far the clocks of producers and coordinators may differ.
 const MAX_CLOCK_SKEW: Duration = Duration::from_secs(30);
 
 /// Checks past log end offsets, which lagtop derives from record timestamps, against observed offsets and commits.
 /// Delays the use of a group's history until the check is done.
 #[derive(Debug, Clone, Default)]
-pub(in crate::monitor) struct TimestampCheck {
-    silences: BTreeMap<Name, ApparentSilence>,
+pub(in crate::monitor) struct RecordTimestampValidator {
+    apparently_idle_topics: BTreeMap<Name, ApparentlyIdleTopic>,
     /// The commit histories of groups that read an apparently idle topic. They are used only after the topic was
-    /// watched for [`SILENCE_CONFIRMATION_TIME`].
-    deferred_history: Past,
+    /// watched for [`TIME_TO_CONFIRM_TOPIC_IS_IDLE`].
+    history_awaiting_validation: Past,
 }
 
 /// A topic whose timestamps say that nothing was written lately.
 #[derive(Debug, Clone)]
-struct ApparentSilence {
+struct ApparentlyIdleTopic {
     watched_since: At,
-    disproof_window: Duration,
+    idleness_verification_time: Duration,
     /// Whether the topic has no record with a timestamp in the last hour.
-    covers_whole_search: bool,
+    has_no_timestamp_in_last_hour: bool,
     /// Each partition's number, and the log end offset at which the partition seems to have stopped growing.
-    ends: Vec<(i32, i64)>,
+    end_offsets_by_partition: Vec<(i32, i64)>,
 }
 
-impl TimestampCheck {
+impl RecordTimestampValidator {
     /// Removes from `past` the offset history that observations contradict, and delays or releases the commit histories
     /// that wait for this check. Call this before `past` is applied to `logs`. Returns the topics whose timestamps
     /// proved too old, each with the time from which lagtop has observed its log end offsets.
     pub(in crate::monitor) fn remove_unreliable_history(
         &mut self,
         past: &mut Past,
-        logs: &Logs,
+        logs: &LogHistories,
         now: At,
     ) -> Vec<(Name, At)> {
         for (topic, ends) in &past.ends {
-            if let Some(silence) = ApparentSilence::of(topic, ends, logs, now) {
-                self.silences.entry(topic.clone()).or_insert(silence);
+            if let Some(silence) = ApparentlyIdleTopic::detect_from_end_offset_history(topic, ends, logs, now) {
+                self.apparently_idle_topics.entry(topic.clone()).or_insert(silence);
             }
         }
         let mut disproved = Vec::new();
-        self.silences.retain(|topic, silence| {
-            let until = silence.watched_since.plus(silence.disproof_window);
+        self.apparently_idle_topics.retain(|topic, silence| {
+            let until = silence.watched_since.plus(silence.idleness_verification_time);
             let grew = |(partition, end): &(i32, i64)| {
-                logs.log(topic, *partition).and_then(|log| log.end_at(until)).is_some_and(|watched| watched > *end)
+                logs.partition_history(topic, *partition)
+                    .and_then(|log| log.end_at(until))
+                    .is_some_and(|watched| watched > *end)
             };
-            let grew = silence.ends.iter().any(grew);
+            let grew = silence.end_offsets_by_partition.iter().any(grew);
             if grew {
                 disproved.push((topic.clone(), silence.watched_since));
                 past.unknown.insert(topic.clone(), NoPast::Older);
             }
             !grew && now < until
         });
-        let ahead = |(topic, ends): &(&Name, &PartitionEnds)| {
-            past.groups.values().any(|group| committed_before_timestamps(group, topic, ends))
+        let ahead = |(topic, ends): &(&Name, &EndOffsetHistoryByPartition)| {
+            past.groups.values().any(|group| commits_precede_record_timestamps(group, topic, ends))
         };
         let ahead: Vec<Name> = past.ends.iter().filter(ahead).map(|(topic, _)| topic.clone()).collect();
         for topic in ahead.iter().chain(disproved.iter().map(|(topic, _)| topic)) {
@@ -83,61 +85,70 @@ impl TimestampCheck {
             past.unknown.entry(topic.clone()).or_insert(NoPast::Future);
         }
         if !past.groups.is_empty() {
-            self.deferred_history.coordinators = past.coordinators;
-            self.deferred_history.groups.append(&mut past.groups);
+            self.history_awaiting_validation.coordinators = past.coordinators;
+            self.history_awaiting_validation.groups.append(&mut past.groups);
         }
-        let groups = std::mem::take(&mut self.deferred_history.groups);
-        (self.deferred_history.groups, past.groups) =
+        let groups = std::mem::take(&mut self.history_awaiting_validation.groups);
+        (self.history_awaiting_validation.groups, past.groups) =
             groups.into_iter().partition(|(_, group)| self.must_defer_backfill(group, now));
-        past.coordinators = self.deferred_history.coordinators;
+        past.coordinators = self.history_awaiting_validation.coordinators;
         disproved
     }
 
     fn must_defer_backfill(&self, group: &GroupPast, now: At) -> bool {
         group.commits.iter().any(|(topic, partitions)| {
-            let unconfirmed = |silence: &ApparentSilence| {
-                silence.covers_whole_search && now.since(silence.watched_since) < SILENCE_CONFIRMATION_TIME
+            let unconfirmed = |silence: &ApparentlyIdleTopic| {
+                silence.has_no_timestamp_in_last_hour
+                    && now.since(silence.watched_since) < TIME_TO_CONFIRM_TOPIC_IS_IDLE
             };
             let mut steps = partitions.values().flat_map(|commits| commits.windows(2));
-            self.silences.get(topic).is_some_and(unconfirmed)
-                && steps.any(|step| step[1].offset > step[0].offset && now.since(step[1].at) <= MAX_RUNNING_COMMIT_AGE)
+            self.apparently_idle_topics.get(topic).is_some_and(unconfirmed)
+                && steps.any(|step| {
+                    step[1].offset > step[0].offset && now.since(step[1].at) <= MAX_COMMIT_AGE_OF_RUNNING_GROUP
+                })
         })
     }
 }
 
-type PartitionEnds = BTreeMap<i32, Vec<(At, i64)>>;
+type EndOffsetHistoryByPartition = BTreeMap<i32, Vec<(At, i64)>>;
 
-impl ApparentSilence {
+impl ApparentlyIdleTopic {
     /// The period without writes that the timestamps of all these partitions suggest; `None` if there is no such
     /// period, or if lagtop has already observed the topic for a while.
-    fn of(topic: &Name, partitions: &PartitionEnds, logs: &Logs, now: At) -> Option<Self> {
+    fn detect_from_end_offset_history(
+        topic: &Name,
+        partitions: &EndOffsetHistoryByPartition,
+        logs: &LogHistories,
+        now: At,
+    ) -> Option<Self> {
         let mut silence = Self {
             watched_since: now,
-            disproof_window: MAX_DISPROOF_WINDOW,
-            covers_whole_search: true,
-            ends: Vec::new(),
+            idleness_verification_time: MAX_IDLE_TOPIC_VERIFICATION_TIME,
+            has_no_timestamp_in_last_hour: true,
+            end_offsets_by_partition: Vec::new(),
         };
         for (partition, ends) in partitions {
-            let (log, (last, end)) = (logs.log(topic, *partition)?, *ends.last()?);
+            let (log, (last, end)) = (logs.partition_history(topic, *partition)?, *ends.last()?);
             let watched_since = log.known_since()?;
-            if now.since(last) < MIN_DETECTABLE_SILENCE
-                || now.since(watched_since) > MAX_DISPROOF_WINDOW
+            if now.since(last) < MIN_DETECTABLE_TOPIC_IDLE_TIME
+                || now.since(watched_since) > MAX_IDLE_TOPIC_VERIFICATION_TIME
                 || end < log.end_at(watched_since)?
             {
                 return None;
             }
             let (since, _) = ends.iter().find(|(_, earlier)| *earlier == end)?;
             silence.watched_since = silence.watched_since.min(watched_since);
-            silence.disproof_window = silence.disproof_window.min(now.since(*since) / 10);
-            silence.covers_whole_search &= ends[0].1 == end || now.since(*since) >= WHOLE_SEARCH_SILENCE;
-            silence.ends.push((*partition, end));
+            silence.idleness_verification_time = silence.idleness_verification_time.min(now.since(*since) / 10);
+            silence.has_no_timestamp_in_last_hour &=
+                ends[0].1 == end || now.since(*since) >= IDLE_TIME_SPANNING_TIMESTAMP_SEARCH;
+            silence.end_offsets_by_partition.push((*partition, end));
         }
         Some(silence)
     }
 }
 
 /// Whether the group committed records before the time at which, by their timestamps, the records were written.
-fn committed_before_timestamps(group: &GroupPast, topic: &Name, ends: &PartitionEnds) -> bool {
+fn commits_precede_record_timestamps(group: &GroupPast, topic: &Name, ends: &EndOffsetHistoryByPartition) -> bool {
     group.commits.get(topic).into_iter().flatten().any(|(partition, commits)| {
         let ends = ends.get(partition).map_or(&[][..], Vec::as_slice);
         // Offsets that were reset, or copied from another cluster, prove nothing.

@@ -3,68 +3,82 @@
 
 use std::time::Duration;
 
-use super::context::BuildContext;
+use super::context::GroupBuildContext;
 use crate::evidence::{GroupEvidence, GroupPoll, PartitionLag, PartitionPoll};
 use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, LogProgress, Name, Snapshot, Wall};
 use crate::monitor::facts::GroupFacts;
 use crate::monitor::memory::GroupMemory;
 use crate::rebalances::membership::has_lost_last_subscriber_for_good;
 use crate::rebalances::{Asked, Committed, GroupEventKind, History, Pace, Poll, Reach};
-use crate::view::{GroupView, PartitionView, RebalanceView, last_confirmed_at};
+use crate::view::{GroupView, PartitionView, RebalanceView, data_last_known_current_at};
 
 /// The times of the last two polls. A change that the latest poll finds must have happened between the two.
 #[derive(Debug, Clone, Copy, Default)]
 pub(in crate::monitor) struct PollTimes {
-    count: u64,
+    finished_poll_count: u64,
     /// When the newest poll requested the group states or, if that time is unknown, when the poll was reported.
-    newest: Option<At>,
-    before: Option<At>,
+    latest_poll_at: Option<At>,
+    previous_poll_at: Option<At>,
     /// When lagtop last requested the group states, and when the answer arrived.
-    asked: Option<(At, At)>,
+    state_request_and_response_times: Option<(At, At)>,
 }
 
 impl PollTimes {
     pub(in crate::monitor) fn record_poll(&mut self, count: u64, at: At, asked: Option<(At, At)>) {
         match asked {
             // If a coordinator does not answer, `asked` stays the same, and the poll says nothing about its groups.
-            Some((first, _)) if self.asked != asked => {
-                let before = self.newest.filter(|newest| *newest < first);
-                *self = Self { count, newest: Some(first), before, asked };
+            Some((first, _)) if self.state_request_and_response_times != asked => {
+                let before = self.latest_poll_at.filter(|newest| *newest < first);
+                *self = Self {
+                    finished_poll_count: count,
+                    latest_poll_at: Some(first),
+                    previous_poll_at: before,
+                    state_request_and_response_times: asked,
+                };
             }
-            None if count != self.count => {
-                *self = Self { count, newest: Some(at), before: self.newest, asked: None };
+            None if count != self.finished_poll_count => {
+                *self = Self {
+                    finished_poll_count: count,
+                    latest_poll_at: Some(at),
+                    previous_poll_at: self.latest_poll_at,
+                    state_request_and_response_times: None,
+                };
             }
-            _ => self.count = count,
+            _ => self.finished_poll_count = count,
         }
     }
 
     /// For a change of a group's state that is reported at time `at`, the time of the last poll before the change.
-    fn unchanged_until(self, at: At) -> Option<At> {
+    fn last_poll_before_change(self, at: At) -> Option<At> {
         // If polls ask for states, the newest poll is the one that is reported now.
-        if self.asked.is_some() || self.newest == Some(at) { self.before } else { self.newest }
+        if self.state_request_and_response_times.is_some() || self.latest_poll_at == Some(at) {
+            self.previous_poll_at
+        } else {
+            self.latest_poll_at
+        }
     }
 }
 
 /// Converts the group's newest description into the input for detecting rebalances; `None` if that description was
 /// already processed. `rows` holds the offsets of the group's partitions, and is `None` for an inactive group.
-pub(crate) fn rebalance_poll<'a>(
+pub(crate) fn poll_for_rebalance_history<'a>(
     (id, group): (&'a Name, &'a GroupFacts),
     rows: Option<&[PartitionPoll<'a>]>,
     memory: &mut GroupMemory,
     polls: PollTimes,
-    context: &BuildContext<'_>,
+    context: &GroupBuildContext<'_>,
 ) -> Option<Poll<'a>> {
-    let BuildContext { now, started, max_data_age, .. } = *context;
+    let GroupBuildContext { now, stream_started_at: started, max_data_age, .. } = *context;
     let description = group.description()?;
     let by_log = description.evidence == Evidence::Log;
     // The log is always current. Only the state of a classic group comes from a poll.
     let has_polled_state = matches!(group.kind, GroupKind::Classic | GroupKind::Other(_));
-    let (asked, at) = match polls.asked {
+    let (asked, at) = match polls.state_request_and_response_times {
         Some(states) if by_log && has_polled_state => states,
         _ if by_log => (now, now),
         _ => {
             let answered = group.described_at?;
-            (group.description_asked_at.filter(|asked| *asked <= answered).unwrap_or(answered), answered)
+            (group.describe_requested_at.filter(|asked| *asked <= answered).unwrap_or(answered), answered)
         }
     };
     if memory.rebalances_checked_at.is_some_and(|polled| polled >= at) {
@@ -87,7 +101,7 @@ pub(crate) fn rebalance_poll<'a>(
         at,
         wall,
         // With the log, the collector only reports changes. Without it, each group is described at a time of its own.
-        unchanged_until: if by_log { polls.unchanged_until(now) } else { None },
+        unchanged_until: if by_log { polls.last_poll_before_change(now) } else { None },
         alone,
         commits: (alone && group.commits.is_some() && rows.is_some()).then(|| commits.collect()),
     })
@@ -95,7 +109,7 @@ pub(crate) fn rebalance_poll<'a>(
 
 /// The consume rate, write rate and lag of a stable group; `None` if the group is not stable, or if a consume rate is
 /// unknown.
-pub(crate) fn stable_throughput(group: &GroupView, at: At) -> Option<Pace> {
+pub(crate) fn rates_and_lag_if_stable(group: &GroupView, at: At) -> Option<Pace> {
     let known = |partition: &PartitionView| partition.rates.consumed.is_some() || partition.owner.is_none();
     if group.state != GroupState::Stable || !group.partitions.iter().all(known) {
         return None;
@@ -112,12 +126,12 @@ pub(crate) fn rebalance_summary(
     (id, group): (&Name, &GroupFacts),
     before: &RebalanceView,
     reach: Reach,
-    context: &BuildContext<'_>,
+    context: &GroupBuildContext<'_>,
 ) -> RebalanceView {
     let description = group.description();
     let asked = Asked {
         at: context.now,
-        wall: context.started.map(|zero| zero.at(context.now)),
+        wall: context.stream_started_at.map(|zero| zero.at(context.now)),
         storm: context.preferences.storm,
         told_by_log: description.is_some_and(|description| description.evidence == Evidence::Log),
         reach,
@@ -129,18 +143,18 @@ pub(crate) fn rebalance_summary(
 
 /// If lagtop has read at least this many records of `__consumer_offsets`, the read may have hit its size limit, and may
 /// cover less history than requested.
-const TRUNCATED_LOG_RECORDS: u64 = 1_900_000;
+const LOG_TRUNCATION_THRESHOLD_RECORDS: u64 = 1_900_000;
 
 /// How far back in time lagtop has read the coordinator log (`__consumer_offsets`). `started` is the wall-clock time at
 /// which monitoring started.
-pub(in crate::monitor) fn log_reach(log: &LogProgress, started: Option<Wall>) -> Reach {
+pub(in crate::monitor) fn coordinator_log_coverage(log: &LogProgress, started: Option<Wall>) -> Reach {
     if log.partitions == 0 || log.caught_up < log.partitions {
         return Reach::Unknown;
     }
     if log.whole {
         return Reach::Whole;
     }
-    if log.read >= TRUNCATED_LOG_RECORDS {
+    if log.read >= LOG_TRUNCATION_THRESHOLD_RECORDS {
         return Reach::Unknown;
     }
     let Some((back, started)) = log.history_ms.zip(started) else { return Reach::Unknown };
@@ -154,14 +168,23 @@ pub(crate) fn gather_evidence(
     (id, group): (&Name, &GroupFacts),
     partitions: &[PartitionPoll<'_>],
     rebalances: &RebalanceView,
-    context: &BuildContext<'_>,
+    context: &GroupBuildContext<'_>,
 ) -> GroupEvidence {
-    let BuildContext { cluster_state, now, started, max_data_age, preferences, rules, past, .. } = *context;
-    let settings = rules.of(id);
+    let GroupBuildContext {
+        cluster_state,
+        now,
+        stream_started_at: started,
+        max_data_age,
+        preferences,
+        rules,
+        backfill_step_commits: past,
+        ..
+    } = *context;
+    let settings = rules.settings_for_group(id);
     let seen = commits_confirmed_at(group, cluster_state);
     let now_by_rebalance_clock = started.map(|zero| zero.at(now).plus(rebalances.clock_ahead.unwrap_or_default()));
     if past.is_none() {
-        memory.first_live_poll.get_or_insert(now);
+        memory.first_live_poll_at.get_or_insert(now);
         update_topics_without_consumer(
             &mut memory.topics_without_consumer,
             partitions,
@@ -171,8 +194,8 @@ pub(crate) fn gather_evidence(
     }
     // As for a dormant group, time alone decides only where nothing shows that someone misses the records.
     let is_missed = |topic: &Name| {
-        settings.is_named
-            || settings.has_own_limit
+        settings.is_explicitly_selected
+            || settings.has_group_specific_time_lag_limit
             || memory.incidents.has_critical_partition_in(topic)
             || memory.topics_without_consumer.contains(topic)
     };
@@ -183,28 +206,28 @@ pub(crate) fn gather_evidence(
     let poll = GroupPoll {
         id,
         kind: &group.kind,
-        description: &group.described.outline,
+        description: &group.members_and_assignments.outline,
         is_described: group.description().is_some(),
-        knows_assignments: group.layout(cluster_state).membership.knows_assignments,
+        knows_assignments: group.layout(cluster_state).membership.knows_all_assignments,
         knows_commits: group.commits.is_some(),
         now,
-        seen,
-        fresh: max_data_age,
-        started,
+        commits_read_at: seen,
+        max_fresh_age: max_data_age,
+        session_start_time: started,
         rebalances: &rebalances.list,
         now_by_rebalance_clock,
-        created: started.zip(created).map(|(zero, created)| zero.when(created)),
+        group_created_at: started.zip(created).map(|(zero, created)| zero.when(created)),
         is_deploying: rebalances.restart.is_some(),
-        is_past: past.is_some(),
+        is_history_replay: past.is_some(),
         thresholds: settings.thresholds,
-        limit: settings.limit(),
-        is_named: settings.is_named,
-        has_lasting_incident: memory.has_lasting_incident(now),
-        may_count_as_abandoned: &|topic| settings.has_abandoned_after || !is_missed(topic),
-        keep: preferences.keep,
-        drain_within: preferences.drain_within,
+        time_lag_limit: settings.time_lag_limit(),
+        is_explicitly_selected: settings.is_explicitly_selected,
+        has_lasting_incident: memory.has_incident_old_enough_to_page(now),
+        may_count_as_abandoned: &|topic| settings.is_abandoned_after_configured || !is_missed(topic),
+        history_retention: preferences.keep,
+        allowed_drain_time: preferences.drain_within,
     };
-    memory.tracker.observe(&poll, partitions)
+    memory.evidence_tracker.observe(&poll, partitions)
 }
 
 /// Updates `lost`, the list of the group's topics without a consumer: adds the topics whose last subscriber has left
@@ -230,11 +253,11 @@ fn update_topics_without_consumer(
 /// When a group's commits were last known to be current.
 pub(in crate::monitor) fn commits_confirmed_at(group: &GroupFacts, cluster_state: &Snapshot) -> Option<At> {
     let log = cluster_state.log.as_ref();
-    match &group.share {
+    match &group.share_group_offsets {
         // The progress of share groups is in a log of its own.
         Some(share) if group.kind == GroupKind::Share => {
             Some(share.at.max(log.and_then(|log| log.shares_at).unwrap_or_default()))
         }
-        _ => last_confirmed_at(group.commits_at, group.follows_log(), log),
+        _ => data_last_known_current_at(group.commits_fetched_at, group.is_read_from_coordinator_log(), log),
     }
 }

@@ -6,39 +6,54 @@ use std::time::Duration;
 use crate::assessment::AssessmentContext;
 use crate::evidence::Between;
 use crate::evidence::limits::rule_book::RuleBook;
-use crate::evidence::logs::Logs;
+use crate::evidence::logs::LogHistories;
 use crate::model::{At, Name, Snapshot, Wall};
 use crate::monitor::preferences::Preferences;
 
 /// By topic and partition: the number of commits, and the longest pause between commits, since the previous step of a
 /// backfill. A backfill replays a group's past commits in steps.
-pub(crate) type CommitsSinceLastStep = BTreeMap<Name, BTreeMap<i32, Between>>;
+pub(crate) type CommitsSinceLastBackfillStep = BTreeMap<Name, BTreeMap<i32, Between>>;
 
 /// The input for building a group's view that is the same for all groups.
 #[derive(Clone, Copy)]
-pub(in crate::monitor) struct BuildContext<'a> {
+pub(in crate::monitor) struct GroupBuildContext<'a> {
     /// The newest data of the cluster: brokers, topics, offsets and problems, but no groups.
     pub cluster_state: &'a Snapshot,
-    pub logs: &'a Logs,
+    pub partition_offset_histories: &'a LogHistories,
     pub now: At,
     /// The wall-clock time at which monitoring started. Values of type `At` count from this time.
-    pub started: Option<Wall>,
+    pub stream_started_at: Option<Wall>,
     /// Polled data, such as offsets, counts as stale once it is older than this.
     pub max_data_age: Duration,
     pub preferences: &'a Preferences,
     pub rules: &'a RuleBook,
     /// While a group's past commits are replayed, the commits since the previous replay step; `None` for a live poll.
-    pub past: Option<&'a CommitsSinceLastStep>,
+    pub backfill_step_commits: Option<&'a CommitsSinceLastBackfillStep>,
 }
 
-impl<'a> BuildContext<'a> {
-    pub(in crate::monitor) fn conditions(&self) -> AssessmentContext<'a> {
-        let Self { now, started, rules, logs, preferences, past, .. } = *self;
-        AssessmentContext { now, started, is_past: past.is_some(), drain_within: preferences.drain_within, rules, logs }
+impl<'a> GroupBuildContext<'a> {
+    pub(in crate::monitor) fn assessment_context(&self) -> AssessmentContext<'a> {
+        let Self {
+            now,
+            stream_started_at: started,
+            rules,
+            partition_offset_histories: logs,
+            preferences,
+            backfill_step_commits: past,
+            ..
+        } = *self;
+        AssessmentContext {
+            now,
+            monitoring_started_at: started,
+            is_backfilled_moment: past.is_some(),
+            drain_within: preferences.drain_within,
+            rules,
+            partition_logs: logs,
+        }
     }
 
     /// Whether the group's lag counts up to the last stable offset, as for `isolation.level=read_committed`.
-    pub(in crate::monitor) fn reads_committed(&self, group: &Name) -> bool {
+    pub(in crate::monitor) fn uses_read_committed_isolation(&self, group: &Name) -> bool {
         self.rules
             .reads_committed(group)
             .unwrap_or(self.cluster_state.progress.is_some_and(|progress| progress.read_committed))

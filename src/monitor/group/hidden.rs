@@ -10,24 +10,25 @@ use crate::view::GroupView;
 /// filled in.
 pub(crate) fn hidden_by_acls(view: &GroupView, group: &GroupFacts, cluster_state: &Snapshot) -> Option<Hidden> {
     let layout = group.layout(cluster_state);
-    if layout.denied_topic_count > 0 {
-        return Some(Hidden::Topics(layout.denied_topic_count));
+    if layout.unauthorized_topic_count > 0 {
+        return Some(Hidden::Topics(layout.unauthorized_topic_count));
     }
     let of_group = |missing: &Missing| matches!(missing, Missing::Members | Missing::Commits | Missing::SomeCommits);
     if view.problems.iter().any(|problem| problem.lasting && of_group(&problem.missing)) {
         return Some(Hidden::Group);
     }
     // The log of share groups names topics by id, and lagtop may have read only part of it.
-    if group.kind == GroupKind::Share && group.share.as_ref().is_some_and(|share| share.incomplete) {
+    if group.kind == GroupKind::Share && group.share_group_offsets.as_ref().is_some_and(|share| share.incomplete) {
         return Some(Hidden::Shares);
     }
     let by_commits = group.kind.is_consumer() || group.kind == GroupKind::Unknown;
     // The log has every commit, even on topics that lagtop may not describe.
-    if !by_commits || group.follows_log() || group.commits.is_none() || group.description().is_none() {
+    if !by_commits || group.is_read_from_coordinator_log() || group.commits.is_none() || group.description().is_none() {
         return None;
     }
     // Assignments name all their topics. So if a partition is assigned, lagtop knows all that the group reads now.
-    if layout.membership.knows_assignments && layout.partitions().any(|(_, partition)| partition.owner().is_some()) {
+    if layout.membership.knows_all_assignments && layout.partitions().any(|(_, partition)| partition.owner().is_some())
+    {
         return None;
     }
     let none = group.commits.iter().all(CommitTable::is_empty);

@@ -5,9 +5,9 @@ use std::ops::Range;
 use crate::evidence::Speed;
 use crate::model::{FlatGroup, FlatMember, Name, PartitionTable};
 use crate::plan::rounded;
-use crate::rebalances::member_name::unique_forms;
+use crate::rebalances::member_name::shortest_unique_name_forms;
 use crate::verdict::Judgement;
-use crate::view::sums::{rates, time_lag};
+use crate::view::sums::{longest_time_lag, total_rates};
 use crate::view::{MemberView, PartitionView};
 
 /// Builds a row for each member, with its identity and assignment, but without lags or rates.
@@ -42,7 +42,7 @@ pub(crate) fn member_views(group: &FlatGroup, partitions: &[PartitionView]) -> V
         }
     };
     let mut members: Vec<MemberView> = group.members().map(member).collect();
-    let forms = unique_forms(&members.iter().map(MemberView::name_parts).collect::<Vec<_>>());
+    let forms = shortest_unique_name_forms(&members.iter().map(MemberView::name_parts).collect::<Vec<_>>());
     for (member, form) in members.iter_mut().zip(forms) {
         member.name_form = form;
     }
@@ -77,12 +77,13 @@ fn row_index_of_partition(number: i32, rows: &[PartitionView]) -> Option<usize> 
 pub(super) fn set_rates_and_capacities(speeds: &[Speed], partitions: &[PartitionView], members: &mut [MemberView]) {
     for (member, speed) in members.iter_mut().zip(speeds) {
         let assigned = member.partitions.iter().flatten().filter_map(|index| partitions.get(*index));
-        (member.time_lag, member.rates) = (time_lag(assigned.clone()), rates(assigned.clone()));
+        (member.time_lag, member.rates) = (longest_time_lag(assigned.clone()), total_rates(assigned.clone()));
         // A member that waits on purpose has a backlog, and still does not work at its limit.
         let mut backlogs = assigned.filter(|row| row.signs.age_trend.is_some()).peekable();
         let may_wait = backlogs.peek().is_some() && backlogs.all(|row| row.may_wait);
         member.capacity = if may_wait { None } else { speed.capacity.map(rounded) };
         member.capacity_at_least = if member.capacity.is_none() { speed.throughput.map(rounded) } else { None };
-        (member.kept_up_with, member.drain_error) = (speed.kept_up_with.map(rounded), speed.drain_error);
+        (member.kept_up_with, member.drain_error) =
+            (speed.max_sustained_rate.map(rounded), speed.drain_rate_relative_error);
     }
 }

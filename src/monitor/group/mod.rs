@@ -20,7 +20,7 @@ use super::facts::GroupFacts;
 use super::memory::GroupMemory;
 use crate::assessment::{self, drain_times, findings};
 use crate::cause::lag_rise;
-use crate::evidence::{LagTotals, MemberForecast, Reset, Speed, Start, TimeLag};
+use crate::evidence::{LagTotals, MemberForecast, Reset, Speed, StartPosition, TimeLag};
 use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 use crate::plan::{Answered, Basis, Facts, Question};
 use crate::rank::Verdict;
@@ -29,7 +29,7 @@ use crate::rebalances::{IdleReason, typical_rebalance_duration};
 use crate::verdict::JudgementContext;
 use crate::view::lag_curve::LagChart;
 use crate::view::{GroupView, MemberView, PartitionView, RebalanceView, VerdictSince, sums};
-use context::BuildContext;
+use context::GroupBuildContext;
 use members::{member_views, set_rates_and_capacities};
 use partitions::PolledPartitions;
 
@@ -47,40 +47,51 @@ pub(super) enum DetailLevel {
 /// later.
 pub(super) struct BuiltGroup {
     pub view: GroupView,
-    pub speeds: Vec<Speed>,
-    pub judged_at: JudgementContext,
+    pub member_throughputs: Vec<Speed>,
+    pub judgement_context: JudgementContext,
 }
 
 /// Builds a group's view, including its verdict, from the newest poll, and records that poll in `memory`.
-pub(super) fn build(
+pub(super) fn build_group_view(
     (id, group): (&Name, &GroupFacts),
     polled: PolledPartitions<'_>,
     rebalances: RebalanceView,
     memory: &mut GroupMemory,
-    (context, detail): (&BuildContext<'_>, DetailLevel),
+    (context, detail): (&GroupBuildContext<'_>, DetailLevel),
 ) -> BuiltGroup {
-    let BuildContext { cluster_state, preferences, rules, .. } = *context;
-    let settings = rules.of(id);
-    let (description, layout) = (&group.described.outline, group.layout(cluster_state));
-    let evidence = adapters::gather_evidence(memory, (id, group), &polled.polls, &rebalances, context);
-    let start = match (settings.reset, settings.reset_by_duration) {
-        (Some(reset), _) => Start::Given(reset),
-        (None, Some(duration)) => {
-            memory.tracker.start.by_duration(duration, &polled.polls, evidence.rebalanced_at.unwrap_or(context.now))
+    let GroupBuildContext { cluster_state, preferences, rules, .. } = *context;
+    let settings = rules.settings_for_group(id);
+    let (description, layout) = (&group.members_and_assignments.outline, group.layout(cluster_state));
+    let evidence = adapters::gather_evidence(memory, (id, group), &polled.partition_polls, &rebalances, context);
+    let start = match (settings.auto_offset_reset, settings.auto_offset_reset_duration) {
+        (Some(reset), _) => StartPosition::Given(reset),
+        (None, Some(duration)) => memory.evidence_tracker.start_position.resolve_reset_by_duration(
+            duration,
+            &polled.partition_polls,
+            evidence.rebalanced_at.unwrap_or(context.now),
+        ),
+        (None, None) if rules.has_default_auto_offset_reset || preferences.reset != Reset::default() => {
+            StartPosition::Given(preferences.reset)
         }
-        (None, None) if rules.has_default_reset || preferences.reset != Reset::default() => {
-            Start::Given(preferences.reset)
-        }
-        (None, None) => memory.tracker.start,
+        (None, None) => memory.evidence_tracker.start_position,
     };
     let partitions = polled.into_rows(&evidence.partitions);
     let totals = lag_totals(&partitions);
-    let gap = if context.past.is_some() { Duration::MAX } else { memory.tracker.longest_gap(context.max_data_age) };
-    memory.lag_curve.record(totals.behind(), &partitions, gap, preferences.keep);
-    lag_rise::record(&mut memory.flow_history, &partitions, memory.tracker.skipped, preferences.keep);
+    let gap = if context.backfill_step_commits.is_some() {
+        Duration::MAX
+    } else {
+        memory.evidence_tracker.longest_normal_poll_gap(context.max_data_age)
+    };
+    memory.lag_curve.record_total_lag(totals.behind(), &partitions, gap, preferences.keep);
+    lag_rise::record_lag_sample(
+        &mut memory.produce_and_consume_history,
+        &partitions,
+        memory.evidence_tracker.total_skipped_records,
+        preferences.keep,
+    );
     // Nothing shows the curves of the past.
-    let trend = if context.past.is_some() { LagChart::default() } else { memory.lag_curve.trend() };
-    let time_lag = match sums::time_lag(partitions.iter()) {
+    let trend = if context.backfill_step_commits.is_some() { LagChart::default() } else { memory.lag_curve.to_chart() };
+    let time_lag = match sums::longest_time_lag(partitions.iter()) {
         // A partition that was not read may have older records.
         TimeLag::Known { time, .. } if totals.at_least() => TimeLag::MoreThan(time),
         time_lag => time_lag,
@@ -101,60 +112,70 @@ pub(super) fn build(
         simple: description.simple,
         last_generation: description.evidence == Evidence::Log && description.state.is_between_generations(),
         described_at: group.described_at,
-        commits_at: group.commits_at,
-        progress_read: if group.kind == GroupKind::Share { group.share.is_some() } else { group.commits_at.is_some() },
-        probes: group.probes.clone(),
+        commits_at: group.commits_fetched_at,
+        progress_read: if group.kind == GroupKind::Share {
+            group.share_group_offsets.is_some()
+        } else {
+            group.commits_fetched_at.is_some()
+        },
+        probes: group.probes_at_committed_offsets.clone(),
         configs: group.configs.clone(),
         totals,
         time_lag,
-        trend: trend.values,
-        trend_gaps: trend.gaps,
+        trend: trend.total_lags,
+        trend_gaps: trend.missing_data_bitmask,
         lived_since: memory.backfilled_since,
         trend_span: trend.span,
         last_commit_age: evidence.last_commit_age,
-        skipped: memory.tracker.skipped,
+        skipped: memory.evidence_tracker.total_skipped_records,
         rebalances,
         thresholds: settings.thresholds,
         storm: preferences.storm,
         problems: problems_of_group(id, &partitions, cluster_state),
-        rates: sums::rates(&partitions),
+        rates: sums::total_rates(&partitions),
         partitions,
         ..GroupView::default()
     };
     view.hidden = hidden::hidden_by_acls(&view, group, cluster_state);
-    let (membership, speeds) = (layout.membership, evidence.members);
-    view.lazy_plan.start = start;
-    view.lazy_advice.consumers.named = settings.stack;
+    let (membership, speeds) = (layout.membership, evidence.member_speeds);
+    view.lazy_plan.start_without_commit = start;
+    view.lazy_advice.consumers.configured_library = settings.client_framework;
     let keeps_up = detail == DetailLevel::Summary && keeping_up::summarize_if_keeping_up(&mut view, layout, &speeds);
     if !keeps_up {
         // The past needs no plans.
-        add_members(&mut view, &group.described, &speeds, context.past.is_none().then_some(cluster_state));
+        add_members(
+            &mut view,
+            &group.members_and_assignments,
+            &speeds,
+            context.backfill_step_commits.is_none().then_some(cluster_state),
+        );
     }
     if view.basis.is_some() || view.metrics.is_some() {
         view.lazy_plan.question = Question::of(preferences.assignor);
     }
-    if membership.count == 0 {
-        drain_times::set_standalone_drain_time(&mut view, evidence.standalone);
+    if membership.member_count == 0 {
+        drain_times::set_standalone_drain_time(&mut view, evidence.standalone_consumer_speed);
     }
-    let conditions = context.conditions();
-    let judged_at = findings::begin(&mut view, membership, &conditions);
-    let is_estimate = context.past.is_some() && findings::is_only_interpolated(&view, &evidence.partitions);
-    if is_estimate && memory.incidents.open().is_none() {
+    let conditions = context.assessment_context();
+    let judged_at = findings::prepare_and_judge_partitions(&mut view, membership, &conditions);
+    let is_estimate = context.backfill_step_commits.is_some()
+        && findings::is_late_only_by_interpolated_age(&view, &evidence.partitions);
+    if is_estimate && memory.incidents.open_incident().is_none() {
         // An estimate opens no incident, so this moment stays UNKNOWN.
         memory.verdict_since = VerdictSince::default();
         memory.incidents.record_observation_gap();
     } else {
         assessment::assess(&mut view, &evidence.partitions, judged_at, &mut memory.for_assessment(), &conditions);
-        memory.incidents.record(&view.judgement, view.time_lag, context.now, preferences.keep);
+        memory.incidents.record_group_verdict(&view.judgement, view.time_lag, context.now, preferences.keep);
         view.incident_list = memory.incidents.list();
     }
     if keeps_up && view.judgement.verdict != Verdict::Ok {
-        add_members_and_row_verdicts(&mut view, &group.described, &speeds, cluster_state, judged_at);
+        add_members_and_row_verdicts(&mut view, &group.members_and_assignments, &speeds, cluster_state, judged_at);
     }
     let span = view.incident().and_then(|incident| incident.verdicts.last());
     memory.verdict_since = memory.verdict_since.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
     view.standing = memory.verdict_since;
-    BuiltGroup { view, speeds, judged_at }
+    BuiltGroup { view, member_throughputs: speeds, judgement_context: judged_at }
 }
 
 /// Completes a group view that has only its totals and verdict: adds the members, the input for assignment planning,
@@ -185,20 +206,22 @@ fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], me
     let assigns = (view.kind.is_consumer() || view.kind == GroupKind::Streams) && !members.is_empty();
     if assigns && let Some(metadata) = metadata {
         let capacity = members.iter().filter_map(|member| Some((member.id.clone(), member.capacity?))).collect();
-        let mut basis = Basis::of_flat(
+        let mut basis = Basis::from_flat_group(
             described,
             &Facts {
                 kind: &view.kind,
                 description: &described.outline,
                 snapshot: metadata,
                 partitions,
-                reset: view.lazy_plan.start.reset(),
+                reset: view.lazy_plan.start_without_commit.auto_offset_reset(),
                 reconciling: members.iter().any(|member| member.reconciling),
                 capacity: &capacity,
                 rebalance: typical_rebalance_duration(&view.rebalances, &described.outline.members),
             },
         );
-        if view.lazy_plan.start == Start::Oldest && basis.uncommitted.iter().any(|(_, records)| *records > 0) {
+        if view.lazy_plan.start_without_commit == StartPosition::Oldest
+            && basis.uncommitted.iter().any(|(_, records)| *records > 0)
+        {
             basis.assumptions.push("the group's first commits lie among records that were there before it".to_owned());
         }
         evaluate_assignment(view, basis, &mut members);
@@ -230,7 +253,7 @@ fn evaluate_assignment(view: &mut GroupView, basis: Basis, members: &mut [Member
                 _ => IdleReason::of(&basis.input, index, at),
             };
             let is_waiting = reason == IdleReason::LeftOut && has_new_unassigned_partitions(view, member);
-            let reason = if is_waiting { IdleReason::AWAITS_METADATA } else { reason };
+            let reason = if is_waiting { IdleReason::AWAITS_METADATA_REFRESH } else { reason };
             member.idle = Some(reason);
             member.idle_assumed = assumed && reason.needs_subscriptions();
         }

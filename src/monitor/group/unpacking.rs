@@ -12,17 +12,23 @@ impl GroupView {
     /// form. Does nothing for any other group.
     pub(crate) fn unpack(&mut self) {
         let Some(packed) = self.packed.take() else { return };
-        self.partitions = packed.partitions();
-        let UnpackInputs { group, metadata, speeds, judged_at, .. } = packed.unpack_inputs;
+        self.partitions = packed.unpack_partitions();
+        let UnpackInputs {
+            group_description: group,
+            metadata,
+            member_throughputs: speeds,
+            judgement_context: judged_at,
+            ..
+        } = packed.unpack_inputs;
         super::add_members_and_row_verdicts(self, &group, &speeds, &metadata, judged_at);
         // Sorting by gain makes plans, which then lack the owner of each row.
-        self.lazy_plan.forget();
+        self.lazy_plan.clear_cached_results();
     }
 
     /// The complete view of the group, with members and partitions. A group that is stored in compact (packed) form
     /// builds that view once and caches it.
     pub(crate) fn unpacked(self: &Arc<Self>) -> &Arc<Self> {
-        self.packed.as_ref().map_or(self, |packed| packed.unpacked.get_or_init(|| self.to_unpacked()))
+        self.packed.as_ref().map_or(self, |packed| packed.cached_unpacked_view.get_or_init(|| self.to_unpacked()))
     }
 
     /// The complete view of the group, which is not cached, so that a pass over all groups does not keep them all in

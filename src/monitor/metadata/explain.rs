@@ -12,7 +12,7 @@ use crate::view::Explanation;
 
 /// The most combinations of broker racks and registration states that lagtop tries in order to reproduce a group's
 /// stored metadata hash.
-const MAX_BROKER_COMBINATIONS: usize = 256;
+const MAX_BROKER_STATE_COMBINATIONS_TRIED: usize = 256;
 
 /// Why the metadata hash (KIP-1101) that the coordinator stored for a group differs from the one that lagtop computed.
 pub(super) enum MismatchCause {
@@ -23,8 +23,8 @@ pub(super) enum MismatchCause {
 
 /// Finds out why the coordinator's metadata hash (`stored`) differs from lagtop's. Recomputes the hash with other
 /// broker states, and with one topic outdated or missing, until the hashes match.
-pub(super) fn search_explanation(memory: &GroupHashTracker, topics: &KnownTopics, stored: i64) -> MismatchCause {
-    if let Some(brokers) = matching_broker_states(memory, topics, stored) {
+pub(super) fn find_hash_mismatch_cause(memory: &GroupHashTracker, topics: &KnownTopics, stored: i64) -> MismatchCause {
+    if let Some(brokers) = broker_states_matching_hash(memory, topics, stored) {
         return MismatchCause::Brokers(brokers);
     }
     let existing: Vec<(&Name, i64)> =
@@ -49,7 +49,7 @@ pub(super) fn search_explanation(memory: &GroupHashTracker, topics: &KnownTopics
 
 /// Guesses the racks and registration states of offline brokers so that the group's metadata hash equals `stored`, the
 /// coordinator's hash. Returns `None` unless exactly one guess matches.
-fn matching_broker_states(memory: &GroupHashTracker, topics: &KnownTopics, stored: i64) -> Option<Brokers> {
+fn broker_states_matching_hash(memory: &GroupHashTracker, topics: &KnownTopics, stored: i64) -> Option<Brokers> {
     let states = memory.topics().iter().filter_map(|topic| Some((topic, topics.state(topic)?)));
     let states: Vec<_> = states.collect();
     let replicas = || states.iter().flat_map(|(_, state)| &state.partitions).flat_map(|partition| &partition.replicas);
@@ -87,7 +87,7 @@ fn matching_broker_states(memory: &GroupHashTracker, topics: &KnownTopics, store
                 }
             }
         }
-        if more.len() > MAX_BROKER_COMBINATIONS {
+        if more.len() > MAX_BROKER_STATE_COMBINATIONS_TRIED {
             return None;
         }
         tried = more;

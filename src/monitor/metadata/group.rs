@@ -25,17 +25,17 @@ pub(super) struct GroupHashTracker {
     computed_hash: Option<i64>,
     /// Whether lagtop reads the group from the coordinator log now, so that the stored hash is current.
     is_covered_by_log: bool,
-    stored: Option<StoredHash>,
+    stored_hash: Option<StoredHash>,
     stored_hash_seen_at: At,
     /// The epochs before and after a change of the stored hash that no observed metadata change explains yet.
-    unexplained_epochs: Option<(i32, i32)>,
+    epochs_of_unexplained_hash_change: Option<(i32, i32)>,
     /// The newest group epoch, from the coordinator log or from a poll.
     epoch: Option<i32>,
-    last_bump: Option<EpochBump>,
-    outcomes: VecDeque<Outcome>,
+    last_epoch_bump: Option<EpochBump>,
+    metadata_change_outcomes: VecDeque<Outcome>,
     pub mismatch_reason: Explanation,
     /// The last pair of differing metadata hashes (lagtop's, then the coordinator's) whose cause lagtop searched for.
-    pub last_searched_mismatch: Option<(i64, i64)>,
+    pub last_investigated_hash_mismatch: Option<(i64, i64)>,
     pub view: Arc<GroupMetadata>,
 }
 
@@ -48,8 +48,8 @@ struct StoredHash {
 
 #[derive(Debug, Clone, Copy)]
 struct EpochBump {
-    from: i32,
-    to: i32,
+    old_epoch: i32,
+    new_epoch: i32,
     at: At,
 }
 
@@ -88,27 +88,28 @@ impl GroupHashTracker {
 
     /// The metadata hash that lagtop computed and the one that the coordinator stored, if they differ.
     pub(super) fn hash_mismatch(&self) -> Option<(i64, i64)> {
-        let (computed, stored) = (self.computed_hash?, self.stored?.hash);
+        let (computed, stored) = (self.computed_hash?, self.stored_hash?.hash);
         (computed != stored && stored != 0 && self.is_covered_by_log).then_some((computed, stored))
     }
 
     /// If the hashes differ because the coordinator has not yet bumped the epoch for a metadata change, the time of
     /// that change.
-    pub(super) fn bump_pending_since(&self) -> Option<At> {
-        if self.hash_mismatch().is_none() || self.unexplained_epochs.is_some() {
+    pub(super) fn epoch_bump_pending_since(&self) -> Option<At> {
+        if self.hash_mismatch().is_none() || self.epochs_of_unexplained_hash_change.is_some() {
             return None;
         }
         self.oldest_pending_change_at()
     }
 
     fn oldest_pending_change_at(&self) -> Option<At> {
-        let pending = self.outcomes.iter().filter(|outcome| outcome.consequence == Consequence::Pending);
+        let pending =
+            self.metadata_change_outcomes.iter().filter(|outcome| outcome.consequence == Consequence::Pending);
         pending.map(|outcome| outcome.change.at).min()
     }
 
     /// Whether the coordinator has just stored a different metadata hash, and lagtop is waiting for its own metadata to
     /// catch up. The wait ends after a timeout, even without new data.
-    pub(super) fn depends_on_time(&self) -> bool {
+    pub(super) fn is_waiting_for_metadata_refresh(&self) -> bool {
         matches!(self.view.state, HashState::Behind { .. })
     }
 
@@ -122,7 +123,7 @@ impl GroupHashTracker {
     ) -> (Option<SubscriptionChange>, Option<(i32, i32)>) {
         let changed_kind = std::mem::replace(&mut self.kind, group.kind.clone()) != group.kind;
         if changed_kind {
-            (self.stored, self.unexplained_epochs, self.computed_hash) = (None, None, None);
+            (self.stored_hash, self.epochs_of_unexplained_hash_change, self.computed_hash) = (None, None, None);
         }
         let now = subscribed_topics(group);
         let before = std::mem::replace(&mut self.subscribed, now);
@@ -135,9 +136,9 @@ impl GroupHashTracker {
             && let (true, Some(epoch)) = (self.protocol_has_hash(), description.epoch)
         {
             let hash = description.stored_hash.unwrap_or(0);
-            if self.stored.is_some_and(|stored| epoch < stored.epoch) {
+            if self.stored_hash.is_some_and(|stored| epoch < stored.epoch) {
                 // The group was deleted and created again.
-                (self.stored, self.unexplained_epochs) = (None, None);
+                (self.stored_hash, self.epochs_of_unexplained_hash_change) = (None, None);
             }
             transient_epochs = self.record_stored_hash(epoch, hash, at);
         }
@@ -164,8 +165,10 @@ impl GroupHashTracker {
         let Some(to) = epoch else { return };
         let from = self.epoch.replace(to);
         let Some(from) = from.filter(|from| *from < to && !changed_kind) else { return };
-        self.last_bump = Some(EpochBump { from, to, at });
-        for outcome in self.outcomes.iter_mut().filter(|outcome| outcome.consequence == Consequence::WouldBump) {
+        self.last_epoch_bump = Some(EpochBump { old_epoch: from, new_epoch: to, at });
+        for outcome in
+            self.metadata_change_outcomes.iter_mut().filter(|outcome| outcome.consequence == Consequence::WouldBump)
+        {
             outcome.consequence = Consequence::Bumped { from, to, after: Some(at.since(outcome.change.at)) };
         }
     }
@@ -185,32 +188,32 @@ impl GroupHashTracker {
     pub(super) fn record_stored_hash(&mut self, epoch: i32, hash: i64, at: At) -> Option<(i32, i32)> {
         let now = StoredHash { epoch, hash };
         let mut transient_epochs = None;
-        match self.stored {
+        match self.stored_hash {
             Some(before) if epoch < before.epoch || before == now => return None,
             Some(before) if before.hash != hash => {
                 self.stored_hash_seen_at = at;
-                let from = self.unexplained_epochs.map_or(before.epoch, |(from, _)| from);
+                let from = self.epochs_of_unexplained_hash_change.map_or(before.epoch, |(from, _)| from);
                 if self.computed_hash == Some(hash) {
                     // A hash of 0 means that the group had no members, and so no topics. That is no change of metadata.
                     let is_unexplained = before.hash != 0 && hash != 0 && self.oldest_pending_change_at().is_none();
-                    if is_unexplained && self.unexplained_epochs.is_some() {
+                    if is_unexplained && self.epochs_of_unexplained_hash_change.is_some() {
                         transient_epochs = Some((from, epoch));
                     }
-                    self.mark_changes_bumped(before.epoch, epoch, Some(at));
+                    self.attribute_epoch_bump_to_changes(before.epoch, epoch, Some(at));
                 } else {
-                    self.unexplained_epochs = Some((from, epoch));
+                    self.epochs_of_unexplained_hash_change = Some((from, epoch));
                 }
             }
             Some(_) => {}
             None => self.stored_hash_seen_at = at,
         }
-        self.stored = Some(now);
+        self.stored_hash = Some(now);
         transient_epochs
     }
 
     /// Forgets the stored hash, because the group was deleted.
     pub(super) fn forget_stored_hash(&mut self) {
-        (self.stored, self.unexplained_epochs) = (None, None);
+        (self.stored_hash, self.epochs_of_unexplained_hash_change) = (None, None);
     }
 
     /// Records a metadata change, and returns its effect on this group, such as an epoch bump or a rebalance.
@@ -222,10 +225,10 @@ impl GroupHashTracker {
                 _ => Consequence::None,
             },
             (_, Effect::Unconfirmed) => Consequence::Unconfirmed,
-            (_, Effect::ChangesHash) if self.is_covered_by_log && self.stored.is_some() => Consequence::Pending,
+            (_, Effect::ChangesHash) if self.is_covered_by_log && self.stored_hash.is_some() => Consequence::Pending,
             // Epochs are read more often than topics, so the bump may be known first.
-            (_, Effect::ChangesHash) => match self.last_bump {
-                Some(EpochBump { from, to, at }) if change.at.since(at) <= MAX_METADATA_DELAY => {
+            (_, Effect::ChangesHash) => match self.last_epoch_bump {
+                Some(EpochBump { old_epoch: from, new_epoch: to, at }) if change.at.since(at) <= MAX_METADATA_DELAY => {
                     Consequence::Bumped { from, to, after: None }
                 }
                 _ => Consequence::WouldBump,
@@ -236,7 +239,7 @@ impl GroupHashTracker {
     }
 
     /// Records that the stored hash changed and changed back between the epochs `from` and `to`.
-    pub(super) fn record_transient_hash(
+    pub(super) fn record_reverted_hash_change(
         &mut self,
         change: &Arc<MetadataChange>,
         (from, to): (i32, i32),
@@ -247,10 +250,11 @@ impl GroupHashTracker {
     }
 
     fn push_outcome(&mut self, change: &Arc<MetadataChange>, consequence: Consequence) {
-        self.outcomes.push_front(Outcome { change: Arc::clone(change), consequence });
-        if self.outcomes.len() > GroupMetadata::KEPT {
-            let least = self.outcomes.iter().rposition(|outcome| outcome.consequence == Consequence::None);
-            self.outcomes.remove(least.unwrap_or(GroupMetadata::KEPT));
+        self.metadata_change_outcomes.push_front(Outcome { change: Arc::clone(change), consequence });
+        if self.metadata_change_outcomes.len() > GroupMetadata::KEPT {
+            let least =
+                self.metadata_change_outcomes.iter().rposition(|outcome| outcome.consequence == Consequence::None);
+            self.metadata_change_outcomes.remove(least.unwrap_or(GroupMetadata::KEPT));
         }
     }
 
@@ -262,15 +266,15 @@ impl GroupHashTracker {
             return;
         };
         let unread = subscribed.iter().any(|topic| topics.view(topic).is_none());
-        let computed = (self.protocol_has_hash() && !unread && !topics.has_pseudonyms)
+        let computed = (self.protocol_has_hash() && !unread && !topics.are_topic_names_anonymized)
             .then(|| topics.hashes.group_hash(subscribed));
         if computed == self.computed_hash {
             return;
         }
         let before = std::mem::replace(&mut self.computed_hash, computed);
-        if computed.is_some() && computed == self.stored.map(|stored| stored.hash) {
-            match self.unexplained_epochs.take() {
-                Some((from, to)) => self.mark_changes_bumped(from, to, None),
+        if computed.is_some() && computed == self.stored_hash.map(|stored| stored.hash) {
+            match self.epochs_of_unexplained_hash_change.take() {
+                Some((from, to)) => self.attribute_epoch_bump_to_changes(from, to, None),
                 None if before.is_some() => self.resolve_pending_changes(|_| Consequence::Undone),
                 None => {}
             }
@@ -279,8 +283,8 @@ impl GroupHashTracker {
 
     /// Marks the metadata changes that awaited an epoch bump as confirmed by the bump from epoch `from` to epoch `to`.
     /// `at` is the time of the bump; `None` if lagtop saw the bump before the changes.
-    fn mark_changes_bumped(&mut self, from: i32, to: i32, at: Option<At>) {
-        self.unexplained_epochs = None;
+    fn attribute_epoch_bump_to_changes(&mut self, from: i32, to: i32, at: Option<At>) {
+        self.epochs_of_unexplained_hash_change = None;
         self.resolve_pending_changes(|change| {
             let after = at.map(|at| at.since(change.at));
             Consequence::Bumped { from, to, after }
@@ -288,7 +292,7 @@ impl GroupHashTracker {
     }
 
     fn resolve_pending_changes(&mut self, consequence: impl Fn(&MetadataChange) -> Consequence) {
-        for outcome in &mut self.outcomes {
+        for outcome in &mut self.metadata_change_outcomes {
             if matches!(outcome.consequence, Consequence::Pending | Consequence::Unconfirmed) {
                 outcome.consequence = consequence(&outcome.change);
             }
@@ -297,7 +301,7 @@ impl GroupHashTracker {
 
     /// The stored hash with its epoch; `None` unless the coordinator log keeps the hash current.
     fn current_stored_hash(&self) -> Option<StoredHash> {
-        if self.is_covered_by_log { self.stored } else { None }
+        if self.is_covered_by_log { self.stored_hash } else { None }
     }
 
     /// How the group's computed hash compares with the hash that the coordinator stored.
@@ -321,7 +325,7 @@ impl GroupHashTracker {
             _ if !unknown.is_empty() => HashState::Unconfirmed { brokers: unknown },
             None => HashState::NoLog,
             Some(stored) if stored.hash == 0 => HashState::NotStored,
-            Some(_) => match self.bump_pending_since() {
+            Some(_) => match self.epoch_bump_pending_since() {
                 Some(since) => HashState::Pending { since },
                 None if at.since(self.stored_hash_seen_at) < MAX_METADATA_DELAY => {
                     HashState::Behind { since: self.stored_hash_seen_at }
@@ -334,7 +338,7 @@ impl GroupHashTracker {
     /// The reason why the group's hash cannot be computed, as text for the user.
     fn why_no_hash(&self, topics: &KnownTopics) -> String {
         match &self.subscribed {
-            _ if topics.has_pseudonyms => "the names are pseudonyms".to_owned(),
+            _ if topics.are_topic_names_anonymized => "the names are pseudonyms".to_owned(),
             SubscribedTopics::Unknown(_, why) => (*why).to_owned(),
             SubscribedTopics::Known(subscribed) => {
                 let unread = subscribed.iter().find(|topic| topics.view(topic).is_none());
@@ -356,8 +360,8 @@ impl GroupHashTracker {
             stored: self.current_stored_hash().map(|stored| stored.hash),
             epoch: self.current_stored_hash().map(|stored| stored.epoch),
             topics: self.topics().iter().map(shown).collect(),
-            far: cross_rack_members(&group.described, topics),
-            changes: self.outcomes.iter().cloned().collect(),
+            far: cross_rack_members(&group.members_and_assignments, topics),
+            changes: self.metadata_change_outcomes.iter().cloned().collect(),
         };
         let has_changed = *self.view != view;
         if has_changed {
@@ -372,7 +376,8 @@ fn subscribed_topics(group: &GroupFacts) -> SubscribedTopics {
     let Some(description) = group.description() else { return SubscribedTopics::default() };
     let members = &description.members;
     let reads = || {
-        let assigned = group.described.members().flat_map(|member| [member.assignment, member.target]).flatten();
+        let assigned =
+            group.members_and_assignments.members().flat_map(|member| [member.assignment, member.target]).flatten();
         let assigned = assigned.flat_map(PartitionTable::iter).map(|(topic, _)| topic);
         assigned.chain(description.subscriptions().flatten()).cloned().collect()
     };
@@ -391,7 +396,7 @@ fn subscribed_topics(group: &GroupFacts) -> SubscribedTopics {
 /// The racks of a topic's replicas. Each entry of `partitions` lists one partition's racks as indexes into `racks`.
 struct ReplicaRacks<'a> {
     racks: &'a [Name],
-    partitions: Vec<&'a [u32]>,
+    rack_indexes_by_partition: Vec<&'a [u32]>,
 }
 
 /// The members that are assigned partitions without a replica in the member's rack.
@@ -405,9 +410,9 @@ fn cross_rack_members(group: &FlatGroup, topics: &KnownTopics) -> Vec<FarMember>
             let replica_racks = known.entry(topic).or_insert_with(|| {
                 // If a topic's brokers have no racks, no member is far away from it.
                 let input = topics.hashes.input(topic).filter(|input| !input.racks().is_empty())?;
-                Some(ReplicaRacks { racks: input.racks(), partitions: input.partitions().collect() })
+                Some(ReplicaRacks { racks: input.racks(), rack_indexes_by_partition: input.partitions().collect() })
             });
-            let Some(ReplicaRacks { racks, partitions }) = replica_racks else { continue };
+            let Some(ReplicaRacks { racks, rack_indexes_by_partition: partitions }) = replica_racks else { continue };
             let here = racks.iter().position(|known| known == rack);
             let ranks = numbers.iter().filter_map(|number| partitions.get(usize::try_from(*number).ok()?));
             for replicas in ranks {

@@ -32,7 +32,7 @@ pub use topics::describe;
 pub use what_if::{around, examples, readers, what_if};
 
 /// The most entries in the list of recent metadata changes.
-const MAX_FEED_LINES: usize = 1000;
+const MAX_METADATA_CHANGES_KEPT: usize = 1000;
 
 /// Detects metadata changes between snapshots, and tracks their effect on each group's hash and epoch.
 #[derive(Debug, Clone, Default)]
@@ -41,15 +41,15 @@ pub struct MetadataWatch {
     groups: BTreeMap<Name, GroupHashTracker>,
     /// The groups for which lagtop waits for its metadata to catch up with the coordinator's hash. Every update checks
     /// them again, because the wait can time out.
-    time_dependent_groups: BTreeSet<Name>,
-    feed: BTreeMap<u64, Arc<MetadataLine>>,
+    groups_awaiting_metadata_refresh: BTreeSet<Name>,
+    changes_by_number: BTreeMap<u64, Arc<MetadataLine>>,
     /// The sequence number of the newest change.
     last_change_number: u64,
-    published_feed: Arc<Vec<Arc<MetadataLine>>>,
+    published_changes: Arc<Vec<Arc<MetadataLine>>>,
     published_topics: Arc<BTreeMap<Name, Arc<TopicMetadata>>>,
     observed: Arc<Observation>,
     /// Whether the list of metadata changes was modified since its shared copy for views was built.
-    is_published_feed_stale: bool,
+    are_published_changes_stale: bool,
 }
 
 /// The parameters of one check for metadata changes: its time, and the topics and groups that may have changed since
@@ -67,7 +67,7 @@ pub struct Look<'a> {
 impl MetadataWatch {
     /// Sets whether topic names were replaced by pseudonyms, from which no real hash can be computed.
     pub fn set_pseudonyms(&mut self, pseudonyms: bool) {
-        self.topics.has_pseudonyms = pseudonyms;
+        self.topics.are_topic_names_anonymized = pseudonyms;
     }
 
     /// Applies a new event from the coordinator log: a group's new epoch and hash, or a group's deletion.
@@ -77,7 +77,7 @@ impl MetadataWatch {
         match event.what {
             What::GroupEpoch { epoch, hash, .. } => {
                 if let Some(epochs) = group.record_stored_hash(epoch, hash.unwrap_or(0), at) {
-                    self.report_transient_hash(&event.group, epochs, at, wall);
+                    self.report_reverted_hash_change(&event.group, epochs, at, wall);
                 }
             }
             What::GroupGone => group.forget_stored_hash(),
@@ -86,13 +86,13 @@ impl MetadataWatch {
     }
 
     /// Reports that the stored hash of a group changed and changed back.
-    fn report_transient_hash(&mut self, name: &Name, epochs: (i32, i32), at: At, wall: Option<Wall>) {
+    fn report_reverted_hash_change(&mut self, name: &Name, epochs: (i32, i32), at: At, wall: Option<Wall>) {
         let change =
             self.new_numbered_change(Noticed::Passing { group: name.clone() }, Effect::ChangesHash, None, (at, wall));
         let Some(memory) = self.groups.get_mut(name) else { return };
-        let consequence = memory.record_transient_hash(&change, epochs);
+        let consequence = memory.record_reverted_hash_change(&change, epochs);
         let groups = vec![(name.clone(), memory.kind().clone(), consequence)];
-        self.add_to_feed(MetadataLine { change, groups, more: 0 });
+        self.add_to_change_list(MetadataLine { change, groups, more: 0 });
     }
 
     /// Compares a snapshot with the last known metadata. Returns the groups whose metadata view changed.
@@ -113,7 +113,7 @@ impl MetadataWatch {
                     memory.update(group, facts.log.as_ref().is_none_or(|log| log.whole), look.at);
                 resubscribed.extend(change.map(|change| (name.clone(), change)));
                 if let Some(epochs) = transient_epochs {
-                    self.report_transient_hash(name, epochs, look.at, look.wall);
+                    self.report_reverted_hash_change(name, epochs, look.at, look.wall);
                 }
             } else {
                 self.groups.remove(name);
@@ -125,22 +125,22 @@ impl MetadataWatch {
         }
         let mut touched: BTreeSet<Name> = look.groups.clone();
         self.report_changes(changes, look);
-        touched.append(&mut self.time_dependent_groups);
+        touched.append(&mut self.groups_awaiting_metadata_refresh);
         self.compute_group_hashes(&mut touched);
         // Only a group with a stored hash can differ from it.
         let hashed =
             touched.iter().filter(|name| self.groups.get(*name).is_some_and(GroupHashTracker::protocol_has_hash));
         for name in hashed.cloned().collect::<Vec<_>>() {
             let before = self.topics.brokers.clone();
-            if self.explain_mismatch(&name) {
-                let changes = self.topics.changes_after_correction(before);
+            if self.investigate_hash_mismatch(&name) {
+                let changes = self.topics.changes_from_corrected_brokers(before);
                 self.report_changes(changes, look);
                 self.compute_group_hashes(&mut touched);
             }
         }
         if self.topics.take_view_changed() {
             self.published_topics = Arc::new(self.topics.views());
-            self.observed = Arc::new(self.topics.observed());
+            self.observed = Arc::new(self.topics.topic_and_broker_states());
         }
         let mut changed_groups = BTreeSet::new();
         for name in &touched {
@@ -148,11 +148,11 @@ impl MetadataWatch {
                 && memory.rebuild_view(group, &self.topics, look.at)
             {
                 changed_groups.insert(name.clone());
-                self.update_feed_consequences(name);
+                self.update_group_effects_in_change_list(name);
             }
         }
-        touched.retain(|name| self.groups.get(name).is_some_and(GroupHashTracker::depends_on_time));
-        self.time_dependent_groups = touched;
+        touched.retain(|name| self.groups.get(name).is_some_and(GroupHashTracker::is_waiting_for_metadata_refresh));
+        self.groups_awaiting_metadata_refresh = touched;
         changed_groups
     }
 
@@ -163,10 +163,10 @@ impl MetadataWatch {
 
     /// The recent metadata changes, newest first, at most 1000.
     pub fn feed(&mut self) -> Arc<Vec<Arc<MetadataLine>>> {
-        if std::mem::take(&mut self.is_published_feed_stale) {
-            self.published_feed = Arc::new(self.feed.values().rev().cloned().collect());
+        if std::mem::take(&mut self.are_published_changes_stale) {
+            self.published_changes = Arc::new(self.changes_by_number.values().rev().cloned().collect());
         }
-        Arc::clone(&self.published_feed)
+        Arc::clone(&self.published_changes)
     }
 
     /// The current topics, by name.
@@ -199,11 +199,11 @@ impl MetadataWatch {
 
     /// Adds the groups that read a changed topic to `groups`, and then computes the hash of every group in `groups`.
     fn compute_group_hashes(&mut self, groups: &mut BTreeSet<Name>) {
-        let redone = self.topics.take_rehashed();
+        let redone = self.topics.take_topics_with_recomputed_hash();
         if !redone.is_empty() {
             for name in self.groups_reading(redone.iter()) {
                 if let Some(memory) = self.groups.get_mut(&name) {
-                    memory.last_searched_mismatch = None;
+                    memory.last_investigated_hash_mismatch = None;
                 }
                 groups.insert(name);
             }
@@ -217,14 +217,14 @@ impl MetadataWatch {
 
     /// Searches for the reason why the coordinator's metadata hash for a group differs from lagtop's. If other racks or
     /// registration states of offline brokers explain the difference, adopts those states and returns true.
-    fn explain_mismatch(&mut self, name: &Name) -> bool {
+    fn investigate_hash_mismatch(&mut self, name: &Name) -> bool {
         let Some(memory) = self.groups.get_mut(name) else { return false };
         let Some(mismatch) = memory.hash_mismatch() else { return false };
-        if memory.bump_pending_since().is_some() || memory.last_searched_mismatch == Some(mismatch) {
+        if memory.epoch_bump_pending_since().is_some() || memory.last_investigated_hash_mismatch == Some(mismatch) {
             return false;
         }
-        memory.last_searched_mismatch = Some(mismatch);
-        match explain::search_explanation(memory, &self.topics, mismatch.1) {
+        memory.last_investigated_hash_mismatch = Some(mismatch);
+        match explain::find_hash_mismatch_cause(memory, &self.topics, mismatch.1) {
             MismatchCause::Brokers(brokers) => {
                 self.topics.brokers = brokers;
                 true
@@ -258,7 +258,7 @@ impl MetadataWatch {
                 readers.entry(topic.clone()).or_default().push(group.clone());
             }
         }
-        for topics::DetectedChange { change, hash } in changes {
+        for topics::DetectedChange { change, old_and_new_topic_hash: hash } in changes {
             let groups: BTreeSet<Name> = match &change {
                 Change::Topic { topic, .. } => readers.get(topic).into_iter().flatten().cloned().collect(),
                 Change::Broker { id, .. } => self
@@ -300,30 +300,30 @@ impl MetadataWatch {
                 line.more += 1;
             }
         }
-        self.add_to_feed(line);
+        self.add_to_change_list(line);
     }
 
-    fn add_to_feed(&mut self, line: MetadataLine) {
-        self.is_published_feed_stale = true;
-        self.feed.insert(line.change.number, Arc::new(line));
-        if self.feed.len() > MAX_FEED_LINES {
+    fn add_to_change_list(&mut self, line: MetadataLine) {
+        self.are_published_changes_stale = true;
+        self.changes_by_number.insert(line.change.number, Arc::new(line));
+        if self.changes_by_number.len() > MAX_METADATA_CHANGES_KEPT {
             // A broker that stops moves many leaders. So drop changes that keep the hash first.
-            let least = self.feed.iter().find(|(_, line)| line.change.effect == Effect::KeepsHash);
-            let least = least.or_else(|| self.feed.first_key_value()).map(|(number, _)| *number);
-            least.and_then(|number| self.feed.remove(&number));
+            let least = self.changes_by_number.iter().find(|(_, line)| line.change.effect == Effect::KeepsHash);
+            let least = least.or_else(|| self.changes_by_number.first_key_value()).map(|(number, _)| *number);
+            least.and_then(|number| self.changes_by_number.remove(&number));
         }
     }
 
     /// Copies the latest known effect of each metadata change on this group, such as an epoch bump, into the
     /// cluster-wide list of changes.
-    fn update_feed_consequences(&mut self, name: &Name) {
+    fn update_group_effects_in_change_list(&mut self, name: &Name) {
         let Some(memory) = self.groups.get(name) else { return };
         for outcome in &memory.view.changes {
-            let Some(line) = self.feed.get_mut(&outcome.change.number) else { continue };
+            let Some(line) = self.changes_by_number.get_mut(&outcome.change.number) else { continue };
             let index = line.groups.iter().position(|(group, ..)| group == name);
             if let Some(index) = index.filter(|index| line.groups[*index].2 != outcome.consequence) {
                 Arc::make_mut(line).groups[index].2 = outcome.consequence;
-                self.is_published_feed_stale = true;
+                self.are_published_changes_stale = true;
             }
         }
     }

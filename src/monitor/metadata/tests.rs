@@ -357,7 +357,7 @@ fn the_feed_is_bounded_and_keeps_what_changes_a_hash() {
         world.facts.topics.get_mut("orders").unwrap().partitions[0].leader = leader;
         world.look(1000);
     }
-    assert_eq!(world.watch.feed().len(), MAX_FEED_LINES);
+    assert_eq!(world.watch.feed().len(), MAX_METADATA_CHANGES_KEPT);
     let changes = world.watch.feed().iter().filter(|line| line.change.effect == Effect::ChangesHash).count();
     assert_eq!(changes, 1);
     assert_eq!(world.of("g").changes.len(), GroupMetadata::KEPT);

@@ -17,10 +17,10 @@ pub(super) struct KnownTopics {
     pub brokers: Brokers,
     pub hashes: TopicHashes,
     /// Whether topic names were replaced by pseudonyms, from which no real hash can be computed.
-    pub has_pseudonyms: bool,
+    pub are_topic_names_anonymized: bool,
     by_name: BTreeMap<Name, KnownTopic>,
-    /// The topics whose hashes were recomputed or removed since the last call of `take_rehashed`.
-    rehashed: BTreeSet<Name>,
+    /// The topics whose hashes were recomputed or removed since the last call of `take_topics_with_recomputed_hash`.
+    topics_with_recomputed_hash: BTreeSet<Name>,
     /// Whether the view of any topic has changed since the last call of `take_view_changed`.
     has_view_changed: bool,
 }
@@ -37,7 +37,7 @@ struct KnownTopic {
 /// A metadata change, with the hash of the changed topic before and after.
 pub(super) struct DetectedChange {
     pub change: Change,
-    pub hash: Option<(i64, i64)>,
+    pub old_and_new_topic_hash: Option<(i64, i64)>,
 }
 
 impl KnownTopics {
@@ -67,7 +67,7 @@ impl KnownTopics {
     }
 
     /// The last known state of all topics and brokers.
-    pub(super) fn observed(&self) -> Observation {
+    pub(super) fn topic_and_broker_states(&self) -> Observation {
         let topics = self.by_name.iter().map(|(name, topic)| (name.clone(), topic.state.clone())).collect();
         Observation { topics, brokers: self.brokers.clone() }
     }
@@ -78,8 +78,8 @@ impl KnownTopics {
     }
 
     /// The topics whose hashes were recomputed or removed since the last call.
-    pub(super) fn take_rehashed(&mut self) -> BTreeSet<Name> {
-        std::mem::take(&mut self.rehashed)
+    pub(super) fn take_topics_with_recomputed_hash(&mut self) -> BTreeSet<Name> {
+        std::mem::take(&mut self.topics_with_recomputed_hash)
     }
 
     /// Topics that have a replica on this broker.
@@ -111,7 +111,7 @@ impl KnownTopics {
 
     /// Returns the metadata changes that result after lagtop has corrected its guess about the racks or registration of
     /// offline brokers. `before` holds the brokers as they were before the correction.
-    pub(super) fn changes_after_correction(&mut self, before: Brokers) -> Vec<DetectedChange> {
+    pub(super) fn changes_from_corrected_brokers(&mut self, before: Brokers) -> Vec<DetectedChange> {
         self.detect_changes(before, Vec::new())
     }
 
@@ -123,7 +123,7 @@ impl KnownTopics {
                 (Presence::Present, Some(id)) => Some(Arc::new(topic_state_of(id, topic))),
                 (Presence::Gone, _) => None,
                 (Presence::Denied, _) => {
-                    self.rehashed.extend(self.by_name.remove(name).map(|_| name.clone()));
+                    self.topics_with_recomputed_hash.extend(self.by_name.remove(name).map(|_| name.clone()));
                     self.hashes.remove(name);
                     continue;
                 }
@@ -169,7 +169,7 @@ impl KnownTopics {
                 Change::Topic { topic, .. } if change.effect() != Effect::KeepsHash => hashes.get(topic),
                 _ => None,
             };
-            DetectedChange { hash: hash.map(|hash| (hash.start, hash.end)), change }
+            DetectedChange { old_and_new_topic_hash: hash.map(|hash| (hash.start, hash.end)), change }
         };
         found.into_iter().map(with_hash).collect()
     }
@@ -187,7 +187,7 @@ impl KnownTopics {
         };
         view.changed = known.as_ref().and_then(|known| known.view.changed.clone());
         let previous_hash = if was == view.hash { known.and_then(|known| known.previous_hash) } else { was };
-        self.rehashed.insert(name.clone());
+        self.topics_with_recomputed_hash.insert(name.clone());
         self.has_view_changed = true;
         self.by_name.insert(name, KnownTopic { state, view: Arc::new(view), previous_hash });
     }

@@ -20,13 +20,13 @@ pub fn what_if(view: &View, edits: &[Edit]) -> Result<Foresight, EditError> {
 /// The view's groups that read topics, each in the form that a prediction of metadata changes takes as input.
 pub fn readers(view: &View) -> impl Iterator<Item = Reader> {
     let groups = view.groups.iter().filter(|group| !matches!(group.kind, GroupKind::Other(_)));
-    groups.map(|group| reader_of(group))
+    groups.map(|group| prediction_input_for_group(group))
 }
 
 /// Collects what is needed to predict how a metadata change affects one group: the state of the brokers and of the
 /// group's topics, and the group's subscription.
 pub fn around(view: &View, group: &GroupView) -> (Observation, Reader) {
-    let reader = reader_of(group);
+    let reader = prediction_input_for_group(group);
     let topics = view.observed.topics.iter().filter(|(name, _)| reader.topics.contains(*name));
     let topics = topics.map(|(name, state)| (name.clone(), state.clone())).collect();
     (Observation { topics, brokers: view.observed.brokers.clone() }, reader)
@@ -39,12 +39,12 @@ pub fn examples(view: &View, group: &GroupView) -> Vec<(Edit, Impact)> {
         let mut foresight = foresee(&observed, [reader.clone()], std::slice::from_ref(&edit)).ok()?;
         Some((edit, foresight.groups.pop()?.impact))
     };
-    typical_edits(&observed).into_iter().filter_map(answer).collect()
+    example_metadata_edits(&observed).into_iter().filter_map(answer).collect()
 }
 
 /// Typical metadata changes for the first topic: one more partition, another leader, a broker in another rack, and an
 /// unregistered broker.
-fn typical_edits(observed: &Observation) -> Vec<Edit> {
+fn example_metadata_edits(observed: &Observation) -> Vec<Edit> {
     let Some((topic, state)) = observed.topics.iter().find_map(|(name, state)| Some((name, state.as_ref()?))) else {
         return Vec::new();
     };
@@ -60,12 +60,12 @@ fn typical_edits(observed: &Observation) -> Vec<Edit> {
     edits
 }
 
-fn reader_of(group: &GroupView) -> Reader {
+fn prediction_input_for_group(group: &GroupView) -> Reader {
     let known = match group.kind {
         GroupKind::Streams => !matches!(group.metadata.state, HashState::NotKnown(_)),
         _ => group.member_summaries().all(|member| member.subscription.is_some()),
     };
-    let regexes = group.member_summaries().filter_map(|member| member.regex.cloned());
+    let regexes = group.member_summaries().filter_map(|member| member.subscription_regex.cloned());
     let regexes: BTreeSet<Name> = regexes.filter(|regex| !regex.is_empty()).collect();
     Reader {
         group: group.id.clone(),

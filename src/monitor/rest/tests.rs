@@ -68,7 +68,7 @@ fn figures(group: &GroupView) -> String {
 /// Checks that every poll shows what a monitor shows that always rebuilds. Returns in how many of the last 150 polls
 /// the group was rebuilt.
 fn rebuilds(facts: impl Fn(i64) -> Facts) -> usize {
-    let mut monitors = [Monitor::default(), Monitor::default().packing()];
+    let mut monitors = [Monitor::default(), Monitor::default().with_packed_groups()];
     let (mut before, mut rebuilds) = (None, 0);
     for second in (0..600).step_by(2) {
         let views = monitors.each_mut().map(|monitor| {
@@ -79,8 +79,8 @@ fn rebuilds(facts: impl Fn(i64) -> Facts) -> usize {
             figures(monitor.view().group(&"g".into()).unwrap())
         });
         assert_eq!(views[1], views[0], "at {second} s");
-        let rest = monitors[1].group_memories[&Name::new("g")].rest.as_ref();
-        rebuilds += usize::from(second >= 300 && rest.is_none_or(|rest| rest.began == At(second * 1000)));
+        let rest = monitors[1].group_memories[&Name::new("g")].inactive_group_offsets.as_ref();
+        rebuilds += usize::from(second >= 300 && rest.is_none_or(|rest| rest.last_rebuilt_at == At(second * 1000)));
         before = Some(facts(second));
     }
     rebuilds
@@ -105,7 +105,7 @@ fn a_job_that_rested_learns_its_whole_absence() {
         let commit = 100 + if is_running { second } else { 20 };
         Facts { ends: [100 + second; 2], commit, has_member: is_running, ..Facts::default() }
     };
-    let peaks = [Monitor::default(), Monitor::default().packing()].map(|mut monitor| {
+    let peaks = [Monitor::default(), Monitor::default().with_packed_groups()].map(|mut monitor| {
         monitor.fold(Frame::Hello(Hello::default()));
         for second in (0..640).step_by(2) {
             monitor.fold(frame(second, facts(second), (second > 0).then(|| facts(second - 2))));

@@ -206,7 +206,7 @@ fn a_critical_group_that_vanishes_is_reported_for_a_day_or_until_it_returns() {
     let without_group = |monitor: &mut Monitor, later: i64| {
         let body = Snapshot { groups: BTreeMap::new(), ..simulation.snapshot(true, 1000) };
         monitor.fold(Frame::Full(Stamped { at: At(1000 * (simulation.seconds() + later)), body }));
-        monitor.vanished()
+        monitor.vanished_critical_groups()
     };
     let new_process = |state| {
         let mut monitor = Monitor::default().resuming_from_saved_states(vec![state], false);
@@ -220,7 +220,7 @@ fn a_critical_group_that_vanishes_is_reported_for_a_day_or_until_it_returns() {
     assert_eq!(without_group(&mut next, 23 * 60 * MINUTE), group);
     assert_eq!(without_group(&mut next, 25 * 60 * MINUTE), []);
     watching.poll(&simulation, true);
-    assert_eq!(watching.monitor.vanished(), []);
+    assert_eq!(watching.monitor.vanished_critical_groups(), []);
 
     let mut healthy = small_group(0);
     healthy.watch(15 * MINUTE);

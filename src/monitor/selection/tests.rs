@@ -140,7 +140,7 @@ fn an_incident_stays_open_while_its_group_is_not_watched() {
     run.select("sorter").poll(5);
     assert_eq!((run.events("unwatched"), run.events("deleted")), (vec!["ledger".to_owned()], vec![]));
     let view = run.monitor.view();
-    assert!(view.groups.len() == 1 && view.problems.is_empty() && run.monitor.vanished().is_empty());
+    assert!(view.groups.len() == 1 && view.problems.is_empty() && run.monitor.vanished_critical_groups().is_empty());
     assert!(run.monitor.saved_state().unwrap().groups[&Name::new("ledger")].incident.is_some());
 
     run.now += 29 * 60 * MINUTE;
@@ -154,7 +154,7 @@ fn a_group_that_is_missing_when_all_are_selected_is_gone() {
     let mut run = Run::start(Monitor::default(), ALL);
     run.poll(20).select("sorter").poll(2).total = 2;
     run.select("retired sorter").poll(2);
-    assert_eq!(run.monitor.vanished(), [Name::new("ledger")]);
+    assert_eq!(run.monitor.vanished_critical_groups(), [Name::new("ledger")]);
 }
 
 #[test]
@@ -182,7 +182,7 @@ fn an_added_group_continues_its_saved_incident_and_a_dropped_one_has_not_vanishe
 
     let mut dropping = Run::start(Monitor::default().resuming_from_saved_states(vec![saved], true), ALL);
     dropping.now = 2 * DAY;
-    assert_eq!(dropping.select("sorter").poll(3).monitor.vanished(), []);
+    assert_eq!(dropping.select("sorter").poll(3).monitor.vanished_critical_groups(), []);
     assert!(dropping.select(ALL).poll(3).is_critical("ledger"));
 }
 
@@ -195,7 +195,7 @@ fn without_an_announcement_only_another_process_can_have_left_a_group_out() {
             run.fold(Frame::Interrupted(Stamped { at: At(run.now), body: "the collector ended".into() }));
         }
         run.restart("sorter").poll(2);
-        (run.events("unwatched").len(), run.monitor.vanished().len())
+        (run.events("unwatched").len(), run.monitor.vanished_critical_groups().len())
     };
     assert_eq!([outcome(false, 3), outcome(false, 2), outcome(true, 3)], [(1, 0), (0, 1), (0, 1)]);
 }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::partition_limits::{PartitionLimit, SpeedHistory, may_have_backlog};
+use super::partition_limits::{PartitionSpeedLimit, SpeedHistory, may_have_backlog};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::stack::Stack;
@@ -16,18 +16,18 @@ use crate::view::GroupView;
 
 /// How often lagtop tries to identify a group's client library from its assignment. Each try is costly, because it runs
 /// the assignors of all known libraries.
-const CLIENT_DETECTION_INTERVAL: Duration = Duration::from_secs(15);
+const LIBRARY_DETECTION_INTERVAL: Duration = Duration::from_secs(15);
 
 /// What lagtop knows about a group's consumers in one poll: their client library, speed limits and missed forecasts.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Consumers {
+pub(crate) struct ConsumerFacts {
     /// The client library that the user named: with `--assume-client`, in a group's rule, or in the application's
     /// configuration file.
-    pub named: Option<Stack>,
+    pub configured_library: Option<Stack>,
     /// The client library, as inferred from the way the group's partitions are assigned.
-    inferred_client: Option<Client>,
+    inferred_library: Option<Client>,
     /// The partitions whose consume rate is capped whichever member owns them, each with its cap.
-    pub limits: Option<Arc<[PartitionLimit]>>,
+    pub partition_speed_limits: Option<Arc<[PartitionSpeedLimit]>>,
     missed_forecast: Option<Arc<MissedForecast>>,
 }
 
@@ -36,36 +36,37 @@ pub(crate) struct Consumers {
 pub(crate) struct ConsumerObservations {
     /// The client library, as inferred from the way the group's partitions were assigned. It is remembered because a
     /// later assignment, such as one partition for each member, may fit every library.
-    inferred_client: Option<Client>,
-    backlog: Option<Box<BacklogHistory>>,
+    inferred_library: Option<Client>,
+    backlog_history: Option<Box<BacklogHistory>>,
 }
 
 /// The partition consume rates and past forecasts that lagtop tracks only while a group has a backlog.
 #[derive(Debug, Clone, Default)]
 struct BacklogHistory {
-    client_checked_at: Option<At>,
-    speeds: SpeedHistory,
-    forecasts: ForecastTracker,
+    library_detection_tried_at: Option<At>,
+    partition_speeds: SpeedHistory,
+    forecast_tracker: ForecastTracker,
 }
 
 impl ConsumerObservations {
     /// Learns from a group that was just assessed, and stores the client library and the partition limits in its view.
     pub(crate) fn observe(&mut self, group: &mut GroupView, now: At) {
-        group.lazy_advice.consumers.inferred_client = self.inferred_client;
+        group.lazy_advice.consumers.inferred_library = self.inferred_library;
         if !group.partitions.iter().any(may_have_backlog) {
-            self.backlog = None;
+            self.backlog_history = None;
         }
         let Some(basis) = group.basis.as_ref().filter(|basis| basis.has_backlog()) else { return };
-        let backlog = self.backlog.get_or_insert_default();
-        if backlog.client_checked_at.is_none_or(|at| now.since(at) >= CLIENT_DETECTION_INTERVAL) {
-            backlog.client_checked_at = Some(now);
-            if group.configured_or_client_id_stack().client == Client::Unknown {
-                let model = basis.model(self.inferred_client.unwrap_or_default());
-                self.inferred_client = if model.fits { model.revealed_client() } else { None };
-                group.lazy_advice.consumers.inferred_client = self.inferred_client;
+        let backlog = self.backlog_history.get_or_insert_default();
+        if backlog.library_detection_tried_at.is_none_or(|at| now.since(at) >= LIBRARY_DETECTION_INTERVAL) {
+            backlog.library_detection_tried_at = Some(now);
+            if group.library_from_config_or_client_ids().client == Client::Unknown {
+                let model = basis.client_library_to_simulate(self.inferred_library.unwrap_or_default());
+                self.inferred_library = if model.fits { model.revealed_client() } else { None };
+                group.lazy_advice.consumers.inferred_library = self.inferred_library;
             }
         }
-        group.lazy_advice.consumers.limits = Some(backlog.speeds.observe(group, group.client()));
+        group.lazy_advice.consumers.partition_speed_limits =
+            Some(backlog.partition_speeds.observe(group, group.client_library()));
     }
 
     /// Checks whether the group's last scale-out or assignor switch worked as forecast, and stores a failed forecast in
@@ -77,21 +78,21 @@ impl ConsumerObservations {
         figures: Option<&StablePlanInputs>,
         now: Wall,
     ) {
-        if let Some(backlog) = &mut self.backlog {
-            group.lazy_advice.consumers.missed_forecast = backlog.forecasts.observe(group, figures, now);
+        if let Some(backlog) = &mut self.backlog_history {
+            group.lazy_advice.consumers.missed_forecast = backlog.forecast_tracker.observe(group, figures, now);
         }
     }
 }
 
 impl GroupView {
     /// The assignor that the group uses, if lagtop implements that assignor.
-    pub(crate) fn own_assignor(&self) -> Option<Assignor> {
-        self.basis.as_ref()?.own_assignor()
+    pub(crate) fn current_assignor(&self) -> Option<Assignor> {
+        self.basis.as_ref()?.current_assignor()
     }
 
     /// The client library and framework of the group's members, or of its last members while the group is empty.
-    pub(crate) fn stack(&self) -> Stack {
-        match (self.configured_or_client_id_stack(), self.lazy_advice.consumers.inferred_client) {
+    pub(crate) fn library_and_framework(&self) -> Stack {
+        match (self.library_from_config_or_client_ids(), self.lazy_advice.consumers.inferred_library) {
             (Stack { client: Client::Unknown, .. }, Some(inferred_client)) => Stack::plain(inferred_client),
             (stated, _) => stated,
         }
@@ -99,8 +100,8 @@ impl GroupView {
 
     /// The client library and framework according to the configuration or the client ids, without regard to the
     /// assignment.
-    fn configured_or_client_id_stack(&self) -> Stack {
-        if let Some(named) = self.lazy_advice.consumers.named {
+    fn library_from_config_or_client_ids(&self) -> Stack {
+        if let Some(named) = self.lazy_advice.consumers.configured_library {
             return named;
         }
         let departures = if self.members.is_empty() { &self.rebalances.list[..] } else { &[] };
@@ -110,8 +111,8 @@ impl GroupView {
         Stack::of_group(current.chain(former), self.assignor.as_ref())
     }
 
-    pub(crate) fn client(&self) -> Client {
-        self.stack().client
+    pub(crate) fn client_library(&self) -> Client {
+        self.library_and_framework().client
     }
 
     /// The forecast that the group's last change of assignor or member count failed to meet, if any.
@@ -120,14 +121,14 @@ impl GroupView {
     }
 
     /// Whether the group's last change added members, and the throughput did not rise as forecast.
-    pub(crate) fn has_scaled_in_vain(&self) -> bool {
-        self.missed_forecast().is_some_and(|broken| broken.has_scaled_in_vain)
+    pub(crate) fn was_last_scale_out_ineffective(&self) -> bool {
+        self.missed_forecast().is_some_and(|broken| broken.was_scale_out_ineffective)
     }
 
     /// The group's client library, assignor and kind of membership, which decide the instructions for switching
     /// assignors.
-    pub(crate) fn setup(&self) -> Setup {
-        let stack @ Stack { client, runtime } = self.stack();
-        self.basis.as_ref().map_or(Setup { client, runtime, ..Setup::default() }, |basis| basis.setup(stack))
+    pub(crate) fn consumer_setup(&self) -> Setup {
+        let stack @ Stack { client, runtime } = self.library_and_framework();
+        self.basis.as_ref().map_or(Setup { client, runtime, ..Setup::default() }, |basis| basis.consumer_setup(stack))
     }
 }

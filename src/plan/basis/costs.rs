@@ -9,12 +9,12 @@ use crate::plan::Basis;
 use crate::plan::forecast::Pace;
 
 /// The factor by which a member's speed may differ from the median before lagtop tries a separate cost for each topic.
-const MAX_SPEED_RATIO_WITH_EQUAL_COSTS: f64 = 1.5;
+const SPEED_RATIO_TO_TRY_TOPIC_COSTS: f64 = 1.5;
 /// Estimated processing costs per topic are accepted only if they predict every member's speed within this factor.
-const MAX_SPEED_RATIO_WITH_TOPIC_COSTS: f64 = 1.25;
+const MAX_ERROR_FACTOR_OF_COST_FIT: f64 = 1.25;
 /// Candidates for the largest fraction of its time that a caught-up member is busy. The estimate of each topic's
 /// processing cost tries them in order, and uses the first that explains all members' consume rates.
-const UTILIZATIONS_WITHOUT_BACKLOG: [f64; 2] = [0.5, 1.0];
+const CAUGHT_UP_UTILIZATIONS_TO_TRY: [f64; 2] = [0.5, 1.0];
 const COST_FIT_ITERATIONS: usize = 100;
 /// The cap on the estimated processing cost of a record, as a multiple of the cheapest topic's. Beyond that, the cheap
 /// records are as good as free.
@@ -22,24 +22,24 @@ const MAX_TOPIC_COST_RATIO: f64 = 1000.0;
 
 /// The records per second that a member reads, by topic.
 struct MemberThroughput {
-    rates: Vec<(usize, f64)>,
+    consume_rates_by_topic: Vec<(usize, f64)>,
     /// The member was measured under a backlog, so the rates add up to its capacity.
     is_saturated: bool,
 }
 
 impl MemberThroughput {
     /// The sum of the member's rates, each weighted by the cost of a record of its topic.
-    fn weighted_rate(&self, costs: &[f64]) -> f64 {
-        self.rates.iter().map(|(topic, rate)| rate * costs[*topic]).sum()
+    fn cost_weighted_consume_rate(&self, costs: &[f64]) -> f64 {
+        self.consume_rates_by_topic.iter().map(|(topic, rate)| rate * costs[*topic]).sum()
     }
 
     /// The natural logarithm of the member's measured speed divided by the speed that `costs` predict. `costs` has the
     /// seconds per record of each topic. `busy` is the largest fraction of its time that a caught-up member works.
-    fn log_speed_error(&self, costs: &[f64], busy: f64) -> f64 {
+    fn ln_actual_over_predicted_speed(&self, costs: &[f64], busy: f64) -> f64 {
         if self.is_saturated {
-            self.weighted_rate(costs).ln()
+            self.cost_weighted_consume_rate(costs).ln()
         } else {
-            (self.weighted_rate(costs) / busy).ln().max(0.0)
+            (self.cost_weighted_consume_rate(costs) / busy).ln().max(0.0)
         }
     }
 }
@@ -47,27 +47,32 @@ impl MemberThroughput {
 impl Basis {
     /// The processing cost of a record of each topic, as a multiple of the cheapest. `None` if nothing shows that they
     /// differ.
-    pub(crate) fn topic_costs(&self) -> Option<Vec<f64>> {
+    pub(crate) fn relative_record_cost_by_topic(&self) -> Option<Vec<f64>> {
         let typical = self.pace.typical().filter(|typical| *typical > 0.0 && self.input.topics.len() > 1)?;
         let members: Vec<MemberThroughput> =
-            self.input.members.iter().filter_map(|member| self.throughput(member)).collect();
+            self.input.members.iter().filter_map(|member| self.member_throughput(member)).collect();
         let worst = |costs: &[f64], busy| {
-            members.iter().map(|member| member.log_speed_error(costs, busy).abs()).fold(0.0, f64::max).exp()
+            members
+                .iter()
+                .map(|member| member.ln_actual_over_predicted_speed(costs, busy).abs())
+                .fold(0.0, f64::max)
+                .exp()
         };
         let equal = vec![1.0 / typical; self.input.topics.len()];
-        if worst(&equal, 1.0) <= MAX_SPEED_RATIO_WITH_EQUAL_COSTS {
+        if worst(&equal, 1.0) <= SPEED_RATIO_TO_TRY_TOPIC_COSTS {
             return None;
         }
-        let mut fitted =
-            UTILIZATIONS_WITHOUT_BACKLOG.into_iter().map(|busy| (fit_topic_costs(&members, equal.clone(), busy), busy));
-        let (costs, _) = fitted.find(|(costs, busy)| worst(costs, *busy) <= MAX_SPEED_RATIO_WITH_TOPIC_COSTS)?;
+        let mut fitted = CAUGHT_UP_UTILIZATIONS_TO_TRY
+            .into_iter()
+            .map(|busy| (fit_topic_costs(&members, equal.clone(), busy), busy));
+        let (costs, _) = fitted.find(|(costs, busy)| worst(costs, *busy) <= MAX_ERROR_FACTOR_OF_COST_FIT)?;
         let cheapest = costs.iter().copied().fold(f64::INFINITY, f64::min);
         Some(costs.into_iter().map(|cost| (cost / cheapest).min(MAX_TOPIC_COST_RATIO)).collect())
     }
 
     /// The group's rates, backlogs and capacities, with each record weighted by its topic's processing cost. `costs`
     /// has one factor per topic, which is 1 for the cheapest topic.
-    pub(in crate::plan) fn cost_weighted_pace(&self, costs: &[f64]) -> Pace {
+    pub(in crate::plan) fn rates_weighted_by_topic_cost(&self, costs: &[f64]) -> Pace {
         let mut pace = self.pace.clone();
         for ((written, backlog), cost) in pace.written.iter_mut().zip(&mut pace.backlog).zip(costs) {
             written.iter_mut().flatten().for_each(|rate| *rate *= cost);
@@ -76,8 +81,9 @@ impl Basis {
             }
         }
         for member in &self.input.members {
-            if let Some((capacity, throughput)) = pace.capacity.get_mut(&member.id).zip(self.throughput(member)) {
-                *capacity = throughput.weighted_rate(costs);
+            if let Some((capacity, throughput)) = pace.capacity.get_mut(&member.id).zip(self.member_throughput(member))
+            {
+                *capacity = throughput.cost_weighted_consume_rate(costs);
             }
         }
         pace
@@ -85,7 +91,7 @@ impl Basis {
 
     /// The rates at which a member reads each topic. `None` if the member reads nothing, or has a backlog but no
     /// measured capacity.
-    fn throughput(&self, member: &MemberInput) -> Option<MemberThroughput> {
+    fn member_throughput(&self, member: &MemberInput) -> Option<MemberThroughput> {
         let rates = |of: &dyn Fn(TopicPartition) -> Option<f64>| {
             let rates =
                 member.owned.iter().filter_map(|tp| Some((tp.topic as usize, of(*tp).filter(|rate| *rate > 0.0)?)));
@@ -93,8 +99,8 @@ impl Basis {
         };
         let written = || rates(&|tp| self.pace.written(tp));
         let Some(capacity) = self.pace.capacity.get(&member.id) else {
-            self.pace.keeps_up_with(&member.owned).filter(|input| *input > 0.0)?;
-            return Some(MemberThroughput { rates: written()?, is_saturated: false });
+            self.pace.capacity_proven_by_keeping_up(&member.owned).filter(|input| *input > 0.0)?;
+            return Some(MemberThroughput { consume_rates_by_topic: written()?, is_saturated: false });
         };
         let consumed = |tp: TopicPartition| *self.pace.consumed.get(tp.topic as usize)?.get(tp.partition as usize)?;
         let has_capacity = *capacity > 0.0;
@@ -106,7 +112,7 @@ impl Basis {
         for (_, rate) in &mut rates {
             *rate *= scale;
         }
-        Some(MemberThroughput { rates, is_saturated: true })
+        Some(MemberThroughput { consume_rates_by_topic: rates, is_saturated: true })
     }
 }
 
@@ -116,12 +122,13 @@ fn fit_topic_costs(members: &[MemberThroughput], mut costs: Vec<f64>, busy: f64)
     for _ in 0..COST_FIT_ITERATIONS {
         let mut corrections = vec![(0.0, 0.0); costs.len()];
         for member in members {
-            let (weighted_rate, log_speed_error) = (member.weighted_rate(&costs), member.log_speed_error(&costs, busy));
+            let (weighted_rate, log_speed_error) =
+                (member.cost_weighted_consume_rate(&costs), member.ln_actual_over_predicted_speed(&costs, busy));
             let constrains_costs = member.is_saturated || log_speed_error > 0.0;
             if !constrains_costs {
                 continue;
             }
-            for (topic, rate) in &member.rates {
+            for (topic, rate) in &member.consume_rates_by_topic {
                 let share = rate * costs[*topic] / weighted_rate;
                 corrections[*topic].0 += share * log_speed_error;
                 corrections[*topic].1 += share;

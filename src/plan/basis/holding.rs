@@ -5,13 +5,13 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::partition_limits::PartitionLimit;
+use super::partition_limits::PartitionSpeedLimit;
 use crate::model::At;
 use crate::plan::forecast::Pace;
-use crate::plan::options::change::Choice;
-use crate::plan::options::pools::required_rate;
-use crate::plan::options::review::RatedReview;
-use crate::plan::{Basis, Held, Terms};
+use crate::plan::options::change::AssignorAndScaleOut;
+use crate::plan::options::pools::consume_rate_to_drain_within;
+use crate::plan::options::review::SearchResultWithForecasts;
+use crate::plan::{Basis, OptionRatingSettings, OptionSearchResult};
 use crate::view::GroupView;
 
 /// The shortest time for which the rates and backlogs behind a plan are kept before newer ones may replace them.
@@ -20,7 +20,7 @@ const MIN_PLAN_REFRESH_INTERVAL: Duration = Duration::from_secs(15);
 const MAX_PLAN_INPUT_AGE: Duration = Duration::from_secs(300);
 /// A plan is recomputed once a member capacity, a required consume rate or a partition's speed limit has changed by
 /// more than this fraction.
-const MAX_RELATIVE_RATE_DRIFT: f64 = 0.15;
+const RELATIVE_RATE_CHANGE_TO_REPLAN: f64 = 0.15;
 /// In how many consecutive rate samples another option must be the best before it replaces the recommended option.
 /// These samples span a minute.
 const SAMPLES_TO_CHANGE_ADVICE: usize = 3;
@@ -28,19 +28,19 @@ const SAMPLES_TO_CHANGE_ADVICE: usize = 3;
 const RATE_SAMPLE_INTERVAL: Duration = Duration::from_secs(30);
 /// The extra fraction of member capacity that an option must leave unused before it may replace the recommended option.
 /// This keeps a briefly favourable rate from changing the advice.
-const SPARE_CAPACITY_TO_CHANGE_ADVICE: f64 = 0.03;
+const CAPACITY_MARGIN_TO_CHANGE_ADVICE: f64 = 0.03;
 
 /// Groups with at least this many partitions cache the forecasts of their options across polls, because each forecast
 /// takes milliseconds. Smaller groups recompute them in every poll.
-const LARGE_GROUP_PARTITIONS: usize = 200;
+const MIN_PARTITIONS_TO_CACHE_OPTIONS: usize = 200;
 
 /// A snapshot of a group's rates and backlogs, used to check whether the recommended option is still the best.
 #[derive(Debug)]
 struct RateSample {
-    pace: Pace,
-    at: At,
+    rates_and_backlogs: Pace,
+    sampled_at: At,
     /// The best assignor switch or scale-out at this sample's rates, if it clears the lag within `--drain-within`.
-    best_timely_choice: OnceLock<Option<Choice>>,
+    best_change_draining_in_time: OnceLock<Option<AssignorAndScaleOut>>,
 }
 
 /// A group's members, lags, rates and partition speed limits in one poll, with the lazily computed search for changes
@@ -48,60 +48,78 @@ struct RateSample {
 #[derive(Debug)]
 struct PlanInputs {
     basis: Arc<Basis>,
-    limits: Arc<[PartitionLimit]>,
-    at: At,
-    review: OnceLock<Arc<Held>>,
+    partition_speed_limits: Arc<[PartitionSpeedLimit]>,
+    polled_at: At,
+    option_search: OnceLock<Arc<OptionSearchResult>>,
 }
 
 /// The rates and backlogs that a group's plans are made from. They are kept across polls so that plans stay stable.
 #[derive(Debug, Clone)]
 pub(crate) struct StablePlanInputs {
     /// The rates and backlogs that the recommendation normally comes from. They are kept for up to five minutes.
-    baseline: Arc<PlanInputs>,
+    baseline_inputs: Arc<PlanInputs>,
     /// Newer rates and backlogs, used when the latest poll contradicts the recommendation that follows from `baseline`.
-    recent: Arc<PlanInputs>,
+    recent_inputs: Arc<PlanInputs>,
     /// Periodic samples of the group's rates since `baseline` was taken, oldest first. All are kept, so that a replaced
     /// recommendation does not come back.
-    samples: Vec<Arc<RateSample>>,
-    pub(in crate::plan) terms: Terms,
+    rate_samples: Vec<Arc<RateSample>>,
+    pub(in crate::plan) rating_settings: OptionRatingSettings,
     /// The options of a group with many partitions, with their forecasts. Cached until the plan inputs change.
-    cached_options: Option<Arc<OnceLock<Arc<RatedReview>>>>,
+    cached_options: Option<Arc<OnceLock<Arc<SearchResultWithForecasts>>>>,
 }
 
 impl StablePlanInputs {
     /// Returns the plan inputs to use after a poll, and stores them in `group` too. The previous inputs `held` are kept
     /// unless they are outdated. `within` is the time in which the lag should be gone.
-    pub(crate) fn after(held: Option<Self>, group: &mut GroupView, now: At, within: Duration) -> Option<Self> {
+    pub(crate) fn keep_or_renew_after_poll(
+        held: Option<Self>,
+        group: &mut GroupView,
+        now: At,
+        within: Duration,
+    ) -> Option<Self> {
         let has_metrics = group.metrics.is_some();
-        let is_planned = |basis: &&Arc<Basis>| basis.is_planned_by_rate() && !basis.assigns_tasks() && has_metrics;
+        let is_planned = |basis: &&Arc<Basis>| basis.can_plan_by_rates() && !basis.assigns_tasks() && has_metrics;
         let Some(basis) = group.basis.as_ref().filter(is_planned) else {
-            return held.filter(|held| now.since(held.baseline.at) < MAX_PLAN_INPUT_AGE);
+            return held.filter(|held| now.since(held.baseline_inputs.polled_at) < MAX_PLAN_INPUT_AGE);
         };
-        let limits = group.lazy_advice.consumers.limits.clone().unwrap_or_default();
+        let limits = group.lazy_advice.consumers.partition_speed_limits.clone().unwrap_or_default();
         let figures_at = |basis: Arc<Basis>, at: At| {
-            Arc::new(PlanInputs { basis, limits: Arc::clone(&limits), at, review: OnceLock::new() })
+            Arc::new(PlanInputs {
+                basis,
+                partition_speed_limits: Arc::clone(&limits),
+                polled_at: at,
+                option_search: OnceLock::new(),
+            })
         };
         let figures = |basis| figures_at(basis, now);
         let newest = || figures(Arc::clone(basis));
-        let client = group.client();
-        let fits = |held: &Self| held.terms.client == client && held.baseline.basis.has_same_assignment_as(basis);
+        let client = group.client_library();
+        let fits = |held: &Self| {
+            held.rating_settings.client_library == client && held.baseline_inputs.basis.has_same_assignment_as(basis)
+        };
         // A partition limit that appears or ends makes every forecast wrong, so the figures are renewed at once.
-        let is_limited_alike = |held: &Self| held.recent.limits.is_empty() == limits.is_empty();
+        let is_limited_alike = |held: &Self| held.recent_inputs.partition_speed_limits.is_empty() == limits.is_empty();
         let mut cached_options = None;
         let (baseline, recent, mut samples) = match held.filter(fits) {
-            Some(held) if now.since(held.recent.at) < MIN_PLAN_REFRESH_INTERVAL && is_limited_alike(&held) => {
+            Some(held)
+                if now.since(held.recent_inputs.polled_at) < MIN_PLAN_REFRESH_INTERVAL && is_limited_alike(&held) =>
+            {
                 cached_options = held.cached_options;
-                (held.baseline, held.recent, held.samples)
+                (held.baseline_inputs, held.recent_inputs, held.rate_samples)
             }
-            Some(held) if held.baseline.basis.has_similar_rates_to(basis, within) => {
-                if now.since(held.baseline.at) >= MAX_PLAN_INPUT_AGE {
-                    (figures(basis.with_mean_write_rates(&held.samples).into()), newest(), Vec::new())
-                } else if are_limits_similar(&held.baseline.limits, &limits) {
-                    (held.baseline, newest(), held.samples)
+            Some(held) if held.baseline_inputs.basis.has_similar_rates_to(basis, within) => {
+                if now.since(held.baseline_inputs.polled_at) >= MAX_PLAN_INPUT_AGE {
+                    (figures(basis.with_mean_write_rates(&held.rate_samples).into()), newest(), Vec::new())
+                } else if are_limits_similar(&held.baseline_inputs.partition_speed_limits, &limits) {
+                    (held.baseline_inputs, newest(), held.rate_samples)
                 } else {
                     // Changed limits do not make the baseline rates wrong. Limits change just after a rebalance, when
                     // the newest rates are least reliable.
-                    (figures_at(Arc::clone(&held.baseline.basis), held.baseline.at), newest(), Vec::new())
+                    (
+                        figures_at(Arc::clone(&held.baseline_inputs.basis), held.baseline_inputs.polled_at),
+                        newest(),
+                        Vec::new(),
+                    )
                 }
             }
             _ => {
@@ -109,78 +127,106 @@ impl StablePlanInputs {
                 (Arc::clone(&figures), figures, Vec::new())
             }
         };
-        if now.since(samples.last().map_or(baseline.at, |last| last.at)) >= RATE_SAMPLE_INTERVAL {
+        if now.since(samples.last().map_or(baseline.polled_at, |last| last.sampled_at)) >= RATE_SAMPLE_INTERVAL {
             samples.push(Arc::new(RateSample {
-                pace: basis.pace.clone(),
-                at: now,
-                best_timely_choice: OnceLock::new(),
+                rates_and_backlogs: basis.pace.clone(),
+                sampled_at: now,
+                best_change_draining_in_time: OnceLock::new(),
             }));
             cached_options = None;
         }
-        let is_large = basis.pace.backlog.iter().map(Vec::len).sum::<usize>() >= LARGE_GROUP_PARTITIONS;
+        let is_large = basis.pace.backlog.iter().map(Vec::len).sum::<usize>() >= MIN_PARTITIONS_TO_CACHE_OPTIONS;
         let cached_options = is_large.then(|| cached_options.unwrap_or_default());
-        let held = Self { baseline, recent, samples, terms: Terms { client, within }, cached_options };
-        group.lazy_plan.set_figures(held.clone());
+        let held = Self {
+            baseline_inputs: baseline,
+            recent_inputs: recent,
+            rate_samples: samples,
+            rating_settings: OptionRatingSettings { client_library: client, drain_within: within },
+            cached_options,
+        };
+        group.lazy_plan.set_plan_inputs(held.clone());
         Some(held)
     }
 
     /// The changes that could reduce the group's lag, each with its forecast. `newest` is the group in the latest poll.
-    pub(in crate::plan) fn review(&self, newest: &Basis) -> Arc<RatedReview> {
+    pub(in crate::plan) fn options_with_forecasts(&self, newest: &Basis) -> Arc<SearchResultWithForecasts> {
         match &self.cached_options {
-            Some(cached_options) => {
-                Arc::clone(cached_options.get_or_init(|| self.first_valid_review(&self.recent.basis).into()))
-            }
-            None => self.first_valid_review(newest).into(),
+            Some(cached_options) => Arc::clone(
+                cached_options.get_or_init(|| self.reuse_or_redo_option_search(&self.recent_inputs.basis).into()),
+            ),
+            None => self.reuse_or_redo_option_search(newest).into(),
         }
     }
 
     /// Reuses a cached search for options if its recommendation still works for `newest`, the group in the latest poll.
     /// Otherwise searches again.
-    fn first_valid_review(&self, newest: &Basis) -> RatedReview {
+    fn reuse_or_redo_option_search(&self, newest: &Basis) -> SearchResultWithForecasts {
         let review_of = |figures: &PlanInputs| {
-            let review = || figures.basis.review_with_limits(self.terms, &figures.limits).into();
-            Arc::clone(figures.review.get_or_init(review))
+            let review = || {
+                figures
+                    .basis
+                    .search_options_with_speed_limits(self.rating_settings, &figures.partition_speed_limits)
+                    .into()
+            };
+            Arc::clone(figures.option_search.get_or_init(review))
         };
-        let with_better_recommendation = self.with_better_recommendation(&review_of(&self.baseline)).map(Arc::new);
-        let reviews =
-            with_better_recommendation.into_iter().chain([&*self.baseline, &*self.recent].into_iter().map(review_of));
-        let rate = |held: Arc<Held>| RatedReview { options: newest.forecast_options(&held, self.terms), held };
-        let borne_out = reviews.map(rate).find(|review| review.is_recommendation_valid(newest, self.terms.within));
-        let own_review = || rate(newest.review_with_limits(self.terms, &self.recent.limits).into());
-        let RatedReview { held, options } = borne_out.unwrap_or_else(own_review);
-        RatedReview { held, options: options.with_approximate_flags(newest, self.terms.client) }
+        let with_better_recommendation =
+            self.with_better_recommendation(&review_of(&self.baseline_inputs)).map(Arc::new);
+        let reviews = with_better_recommendation
+            .into_iter()
+            .chain([&*self.baseline_inputs, &*self.recent_inputs].into_iter().map(review_of));
+        let rate = |held: Arc<OptionSearchResult>| SearchResultWithForecasts {
+            options: newest.forecast_options(&held, self.rating_settings),
+            search_result: held,
+        };
+        let borne_out =
+            reviews.map(rate).find(|review| review.is_recommendation_valid(newest, self.rating_settings.drain_within));
+        let own_review = || {
+            rate(
+                newest
+                    .search_options_with_speed_limits(self.rating_settings, &self.recent_inputs.partition_speed_limits)
+                    .into(),
+            )
+        };
+        let SearchResultWithForecasts { search_result: held, options } = borne_out.unwrap_or_else(own_review);
+        SearchResultWithForecasts {
+            search_result: held,
+            options: options.with_approximate_flags(newest, self.rating_settings.client_library),
+        }
     }
 
     /// Returns a copy of the search result `baseline` that recommends another option, if that option cleared the lag in
     /// time in several consecutive rate samples. It must be cheaper than the old one, unless the old one is too slow.
-    fn with_better_recommendation(&self, baseline: &Held) -> Option<Held> {
+    fn with_better_recommendation(&self, baseline: &OptionSearchResult) -> Option<OptionSearchResult> {
         let recommended = baseline.choices.first()?;
         let cure_at = |sample: &Arc<RateSample>| {
-            *sample.best_timely_choice.get_or_init(|| {
-                let mut basis = Basis { pace: sample.pace.clone(), ..Basis::clone(&self.baseline.basis) };
+            *sample.best_change_draining_in_time.get_or_init(|| {
+                let mut basis =
+                    Basis { pace: sample.rates_and_backlogs.clone(), ..Basis::clone(&self.baseline_inputs.basis) };
                 basis
                     .pace
                     .capacity
                     .values_mut()
-                    .for_each(|capacity| *capacity *= 1.0 - SPARE_CAPACITY_TO_CHANGE_ADVICE);
-                basis.best_choice_if_in_time(baseline, self.terms)
+                    .for_each(|capacity| *capacity *= 1.0 - CAPACITY_MARGIN_TO_CHANGE_ADVICE);
+                basis.best_change_draining_in_time(baseline, self.rating_settings)
             })
         };
-        let lasting = self.samples.windows(SAMPLES_TO_CHANGE_ADVICE).filter_map(|run| {
+        let lasting = self.rate_samples.windows(SAMPLES_TO_CHANGE_ADVICE).filter_map(|run| {
             let cure = cure_at(&run[0])?;
             run.iter().all(|sample| cure_at(sample) == Some(cure)).then_some(cure)
         });
-        let cheapest = lasting.min_by_key(|cure| cure.cost())?;
-        (cheapest.cost() < recommended.cost() || !baseline.is_in_time).then(|| baseline.recommending(cheapest))
+        let cheapest = lasting.min_by_key(|cure| cure.effort_sort_key())?;
+        (cheapest.effort_sort_key() < recommended.effort_sort_key() || !baseline.is_in_time)
+            .then(|| baseline.with_recommendation(cheapest))
     }
 }
 
 /// Whether two lists have about the same speed limits for the same partitions, and agree on which were observed.
-fn are_limits_similar(before: &[PartitionLimit], now: &[PartitionLimit]) -> bool {
+fn are_limits_similar(before: &[PartitionSpeedLimit], now: &[PartitionSpeedLimit]) -> bool {
     before.len() == now.len()
         && before.iter().zip(now).all(|(before, now)| {
             (before.partition, before.is_seen) == (now.partition, now.is_seen)
-                && (now.per_second - before.per_second).abs() <= MAX_RELATIVE_RATE_DRIFT * before.per_second
+                && (now.per_second - before.per_second).abs() <= RELATIVE_RATE_CHANGE_TO_REPLAN * before.per_second
         })
 }
 
@@ -190,7 +236,7 @@ impl Basis {
     fn with_mean_write_rates(&self, samples: &[Arc<RateSample>]) -> Self {
         let mut mean = self.clone();
         for (polls, sample) in (2..).zip(samples) {
-            for pair in mean.pace.written.iter_mut().flatten().zip(sample.pace.written.iter().flatten()) {
+            for pair in mean.pace.written.iter_mut().flatten().zip(sample.rates_and_backlogs.written.iter().flatten()) {
                 if let (Some(mean), Some(rate)) = pair {
                     *mean += (rate - *mean) / f64::from(polls);
                 }
@@ -215,19 +261,20 @@ impl Basis {
     /// about the same consume rates to clear the lag in the time `within`.
     fn has_similar_rates_to(&self, other: &Self, within: Duration) -> bool {
         let [capacity, other_capacity] = [self, other].map(|basis| basis.pace.typical().unwrap_or(0.0));
-        let is_close = |before: f64, now: f64, scale: f64| (now - before).abs() <= MAX_RELATIVE_RATE_DRIFT * scale;
-        let total = self.required_rates(within).sum();
+        let is_close =
+            |before: f64, now: f64, scale: f64| (now - before).abs() <= RELATIVE_RATE_CHANGE_TO_REPLAN * scale;
+        let total = self.consume_rates_to_drain_within(within).sum();
         is_close(capacity, other_capacity, capacity)
-            && is_close(total, other.required_rates(within).sum(), total)
+            && is_close(total, other.consume_rates_to_drain_within(within).sum(), total)
             && self
-                .required_rates(within)
-                .zip(other.required_rates(within))
+                .consume_rates_to_drain_within(within)
+                .zip(other.consume_rates_to_drain_within(within))
                 .all(|(before, now)| is_close(before, now, capacity.max(before)))
     }
 
     /// For each partition, the records per second that must be read to clear its backlog in the time `within`.
-    fn required_rates(&self, within: Duration) -> impl Iterator<Item = f64> {
+    fn consume_rates_to_drain_within(&self, within: Duration) -> impl Iterator<Item = f64> {
         let partitions = self.pace.written.iter().flatten().zip(self.pace.backlog.iter().flatten());
-        partitions.map(move |(input, backlog)| required_rate(*input, *backlog, within))
+        partitions.map(move |(input, backlog)| consume_rate_to_drain_within(*input, *backlog, within))
     }
 }

@@ -39,11 +39,11 @@ pub struct Facts<'a> {
 impl Basis {
     /// Builds the input of a plan from the observations of a group.
     pub fn of(facts: &Facts<'_>) -> Self {
-        Self::of_flat(&FlatGroup::new(facts.kind.clone(), facts.description.clone()), facts)
+        Self::from_flat_group(&FlatGroup::new(facts.kind.clone(), facts.description.clone()), facts)
     }
 
     /// Builds the input of a plan. The members' assignments come from `group`, and everything else from `facts`.
-    pub(crate) fn of_flat(group: &FlatGroup, facts: &Facts<'_>) -> Self {
+    pub(crate) fn from_flat_group(group: &FlatGroup, facts: &Facts<'_>) -> Self {
         let mut basis = Self {
             protocol: match facts.kind {
                 GroupKind::Classic => Some(Protocol::Classic),
@@ -56,7 +56,7 @@ impl Basis {
             pace: Pace { capacity: facts.capacity.clone(), rebalance: facts.rebalance, ..Pace::default() },
             uncommitted: Vec::new(),
             reset: facts.reset,
-            assumptions: assumptions(facts),
+            assumptions: assumption_sentences(facts),
         };
         let topic_indexes = basis.add_topics(facts);
         basis.add_consumption_rates(facts, &topic_indexes);
@@ -78,7 +78,8 @@ impl Basis {
         pace.backlog.reserve_exact(topics);
         for partition in facts.partitions {
             let at = *topic_indexes.entry(&partition.topic).or_insert_with(|| {
-                let topic = topic_input(&partition.topic, facts.snapshot.topics.get(&partition.topic), brokers, input);
+                let topic =
+                    topic_for_assignor(&partition.topic, facts.snapshot.topics.get(&partition.topic), brokers, input);
                 pace.written.push(vec![None; topic.lags.len()]);
                 pace.backlog.push(vec![0; topic.lags.len()]);
                 input.topics.push(topic);
@@ -107,7 +108,7 @@ impl Basis {
         topic_indexes
     }
 
-    /// Adds the consumption rate of each partition. Only [`Self::topic_costs`] needs these rates, so a group with one
+    /// Adds the consumption rate of each partition. Only [`Self::relative_record_cost_by_topic`] needs these rates, so a group with one
     /// topic or without a measured capacity gets none.
     fn add_consumption_rates(&mut self, facts: &Facts<'_>, topic_indexes: &BTreeMap<&Name, u32>) {
         if topic_indexes.len() < 2 || facts.capacity.is_empty() {
@@ -167,7 +168,7 @@ impl Basis {
     }
 }
 
-fn assumptions(facts: &Facts<'_>) -> Vec<String> {
+fn assumption_sentences(facts: &Facts<'_>) -> Vec<String> {
     let mut assumptions = Vec::new();
     let guessed = |partition: &&PartitionView| {
         !matches!(partition.lag, PartitionLag::NoCommit { .. } | PartitionLag::TopicGone | PartitionLag::PartitionGone)
@@ -193,7 +194,12 @@ fn assumptions(facts: &Facts<'_>) -> Vec<String> {
 
 /// Converts a topic to the form that assignors take. `cluster` supplies the brokers' racks, and is given only if
 /// members have racks. The rack names are registered in `input`.
-fn topic_input(name: &Name, topic: Option<&Topic>, cluster: Option<&Cluster>, input: &mut GroupInput) -> TopicInput {
+fn topic_for_assignor(
+    name: &Name,
+    topic: Option<&Topic>,
+    cluster: Option<&Cluster>,
+    input: &mut GroupInput,
+) -> TopicInput {
     let partitions = topic.map(|topic| topic.partitions.len() as u32).filter(|count| *count > 0);
     let racks = cluster.zip(topic).map(|(cluster, topic)| {
         let rack = |broker: &i32| cluster.brokers.get(broker)?.rack.clone();

@@ -10,29 +10,36 @@ use crate::model::figures::plural;
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Drawbacks {
     /// The id and load of the most overloaded member, if every partition of a topic received the same traffic.
-    overloaded: Option<(Name, f64)>,
-    out_of_rack: usize,
+    member_overloaded_by_even_traffic: Option<(Name, f64)>,
+    partitions_moved_out_of_rack: usize,
 }
 
 impl Drawbacks {
     pub(in crate::plan) fn of(solver: &Solver<'_>, plan: &Solution<'_>) -> Self {
-        Self { overloaded: overloaded_by_even_traffic(solver, plan), out_of_rack: out_of_rack(plan) }
+        Self {
+            member_overloaded_by_even_traffic: member_overloaded_by_even_traffic(solver, plan),
+            partitions_moved_out_of_rack: partitions_moved_out_of_rack(plan),
+        }
     }
 
     /// Describes each drawback in a sentence that begins in lower case. `name_of` maps a member id to its display name.
     pub(crate) fn sentences(&self, name_of: &dyn Fn(&Name) -> Name) -> Vec<String> {
-        let overload = self.overloaded.as_ref().map(|(id, load)| {
+        let overload = self.member_overloaded_by_even_traffic.as_ref().map(|(id, load)| {
             format!("if the traffic evens out, the plan puts {} at {:.0}%", name_of(id), 100.0 * load)
         });
-        let racks = (self.out_of_rack > 0)
-            .then(|| format!("the plan moves {} out of the reader's rack", plural(self.out_of_rack, "partition")));
+        let racks = (self.partitions_moved_out_of_rack > 0).then(|| {
+            format!(
+                "the plan moves {} out of the reader's rack",
+                plural(self.partitions_moved_out_of_rack, "partition")
+            )
+        });
         overload.into_iter().chain(racks).collect()
     }
 }
 
 /// How many partitions have a replica in their consumer's rack now (KIP-392), but would not under the plan.
-pub(in crate::plan) fn out_of_rack(plan: &Solution<'_>) -> usize {
-    let group = &*plan.asked;
+pub(in crate::plan) fn partitions_moved_out_of_rack(plan: &Solution<'_>) -> usize {
+    let group = &*plan.what_if_group;
     let is_local = |member: u32, tp: TopicPartition| {
         let racks = group.topics[tp.topic as usize].racks.get(tp.partition as usize)?;
         Some(racks.contains(&group.members[member as usize].rack?))
@@ -46,15 +53,20 @@ pub(in crate::plan) fn out_of_rack(plan: &Solution<'_>) -> usize {
     plan.moves.voluntary.iter().filter(leaves_rack).count()
 }
 
-fn overloaded_by_even_traffic(solver: &Solver<'_>, plan: &Solution<'_>) -> Option<(Name, f64)> {
+fn member_overloaded_by_even_traffic(solver: &Solver<'_>, plan: &Solution<'_>) -> Option<(Name, f64)> {
     // Only a plan by rates gives up even partition counts.
-    if !plan.is_by_rate || plan.moves.count() == 0 {
+    if !plan.is_planned_by_rates || plan.moves.count() == 0 {
         return None;
     }
-    let topics = solver.pace.written.iter().zip(&plan.asked.topics);
+    let topics = solver.cost_weighted_rates.written.iter().zip(&plan.what_if_group.topics);
     let means: Vec<f64> =
         topics.map(|(rates, topic)| rates.iter().flatten().sum::<f64>() / f64::from(topic.count().max(1))).collect();
-    let members = plan.asked.members.iter().zip(&plan.assignment.members).zip(solver.pace.capacities(&plan.asked));
+    let members = plan
+        .what_if_group
+        .members
+        .iter()
+        .zip(&plan.assignment.members)
+        .zip(solver.cost_weighted_rates.member_capacities(&plan.what_if_group));
     let loads = members.filter_map(|((member, assigned), capacity)| {
         let input: f64 = assigned.iter().filter_map(|tp| means.get(tp.topic as usize)).sum();
         Some((&member.id, input / capacity.filter(|capacity| *capacity > 0.0)?))

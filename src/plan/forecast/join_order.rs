@@ -10,7 +10,7 @@ use crate::model::Name;
 const EXTRA_JOIN_ORDERS_TRIED: u64 = 4;
 /// The work budget for simulating new members that join one by one: the number of rebalances times the group size.
 /// Beyond about 50 members, new members join in batches to stay within it.
-const MAX_SIMULATED_MEMBER_REBALANCES: usize = 2500;
+const MAX_SIMULATED_JOINS_TIMES_MEMBERS: usize = 2500;
 
 /// The assignments that result from different join orders. The first `present` members of `grown` are already in the
 /// group, and the others join one by one. Empty if the order does not matter to the assignor.
@@ -33,7 +33,7 @@ fn assignment_after_joins(grown: &GroupInput, present: usize, assignor: Assignor
     };
     let (mut group, newcomers) = (grown.clone(), &grown.members[present..]);
     group.members.truncate(present);
-    let rebalances = (MAX_SIMULATED_MEMBER_REBALANCES / grown.members.len()).max(2);
+    let rebalances = (MAX_SIMULATED_JOINS_TIMES_MEMBERS / grown.members.len()).max(2);
     for batch in newcomers.chunks(newcomers.len().div_ceil(rebalances)) {
         group.members.extend(batch.iter().map(with_other_id));
         let assignment = assignor.assign(&group).ok()?;

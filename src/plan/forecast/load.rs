@@ -21,26 +21,26 @@ pub(crate) type DrainRange = (Duration, Duration);
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct MemberLoad {
     /// The produce rate of the member's partitions divided by its capacity. Above 1, the member's lag grows.
-    pub ratio: f64,
+    pub produce_rate_over_capacity: f64,
     /// The member's capacity was not measured, but assumed from other members.
-    pub is_assumed: bool,
+    pub is_capacity_assumed: bool,
 }
 
 /// The load of each member of a group, by member index. Empty if the rates are not known.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Loads {
-    members: Vec<Option<MemberLoad>>,
-    highest: Option<(usize, MemberLoad)>,
+pub(crate) struct MemberLoads {
+    load_by_member: Vec<Option<MemberLoad>>,
+    most_loaded_member: Option<(usize, MemberLoad)>,
 }
 
-impl Loads {
-    pub(crate) fn of(&self, member: usize) -> Option<MemberLoad> {
-        *self.members.get(member)?
+impl MemberLoads {
+    pub(crate) fn load_of_member(&self, member: usize) -> Option<MemberLoad> {
+        *self.load_by_member.get(member)?
     }
 
     /// The index of the most loaded member, and its load.
-    pub(crate) fn highest(&self) -> Option<(usize, MemberLoad)> {
-        self.highest
+    pub(crate) fn most_loaded_member(&self) -> Option<(usize, MemberLoad)> {
+        self.most_loaded_member
     }
 
     /// The shortest and the longest likely drain time of a plan whose members have these loads. A member drains with
@@ -51,28 +51,33 @@ impl Loads {
         let of_member = |(member, load): (&PlannedMember, &Option<MemberLoad>)| {
             let (Drain::In(time), Some(load)) = (member.drain.drain, load) else { return None };
             let (slower, faster) =
-                if load.is_assumed { ASSUMED_CAPACITY_FACTOR_RANGE } else { MEASURED_CAPACITY_FACTOR_RANGE };
+                if load.is_capacity_assumed { ASSUMED_CAPACITY_FACTOR_RANGE } else { MEASURED_CAPACITY_FACTOR_RANGE };
             let at = |capacity: f64| {
-                let seconds = time.as_secs_f64() * (1.0 - load.ratio) / (capacity - load.ratio);
+                let seconds = time.as_secs_f64() * (1.0 - load.produce_rate_over_capacity)
+                    / (capacity - load.produce_rate_over_capacity);
                 Duration::try_from_secs_f64(seconds).map_or(Duration::MAX, |time| time.saturating_add(pause))
             };
             Some((at(faster), at(slower)))
         };
-        plan.members.iter().zip(&self.members).filter_map(of_member).reduce(|a, b| (a.0.max(b.0), a.1.max(b.1)))
+        plan.members.iter().zip(&self.load_by_member).filter_map(of_member).reduce(|a, b| (a.0.max(b.0), a.1.max(b.1)))
     }
 }
 
-impl FromIterator<Option<MemberLoad>> for Loads {
+impl FromIterator<Option<MemberLoad>> for MemberLoads {
     fn from_iter<I: IntoIterator<Item = Option<MemberLoad>>>(loads: I) -> Self {
         let members: Vec<_> = loads.into_iter().collect();
         let known = members.iter().enumerate().filter_map(|(member, load)| Some((member, (*load)?)));
-        Self { highest: known.max_by(|(_, a), (_, b)| a.ratio.total_cmp(&b.ratio)), members }
+        Self {
+            most_loaded_member: known
+                .max_by(|(_, a), (_, b)| a.produce_rate_over_capacity.total_cmp(&b.produce_rate_over_capacity)),
+            load_by_member: members,
+        }
     }
 }
 
 impl Basis {
     /// The load of each member under the current assignment.
-    pub(in crate::plan) fn loads(&self) -> Loads {
+    pub(in crate::plan) fn current_member_loads(&self) -> MemberLoads {
         self.member_loads(&self.pace, &self.input, &self.current()).into_iter().map(Some).collect()
     }
 
@@ -87,9 +92,12 @@ impl Basis {
         let load = |((member, assigned), capacity): ((&MemberInput, &Vec<TopicPartition>), Option<f64>)| {
             let input: f64 = assigned.iter().filter_map(|tp| pace.written(*tp)).sum();
             let ratio = (input / capacity.filter(|capacity| *capacity > 0.0)?).max(0.0);
-            Some(MemberLoad { ratio, is_assumed: !pace.capacity.contains_key(&member.id) })
+            Some(MemberLoad {
+                produce_rate_over_capacity: ratio,
+                is_capacity_assumed: !pace.capacity.contains_key(&member.id),
+            })
         };
-        let loads = group.members.iter().zip(&assignment.members).zip(pace.capacities(group)).map(load);
+        let loads = group.members.iter().zip(&assignment.members).zip(pace.member_capacities(group)).map(load);
         let is_known = pace.none.is_none() && self.knows_all_write_rates();
         if is_known { loads.collect::<Option<_>>().unwrap_or_default() } else { Vec::new() }
     }
@@ -97,6 +105,11 @@ impl Basis {
 
 impl fmt::Display for MemberLoad {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{:.0}%", if self.is_assumed { "~" } else { "" }, 100.0 * self.ratio.abs())
+        write!(
+            f,
+            "{}{:.0}%",
+            if self.is_capacity_assumed { "~" } else { "" },
+            100.0 * self.produce_rate_over_capacity.abs()
+        )
     }
 }

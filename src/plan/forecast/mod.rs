@@ -74,14 +74,17 @@ impl Pace {
     }
 
     /// The capacity of each member in records per second, measured or assumed; `None` if no member was measured.
-    pub(crate) fn capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
-        self.capacities_assuming(group, median)
+    pub(crate) fn member_capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
+        self.measured_or_estimated_capacities(group, median)
     }
 
     /// The capacity of each member in records per second, with a pessimistic guess, below the median, for unmeasured
     /// ones.
-    pub(crate) fn cautious_capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
-        self.capacities_assuming(group, |measured| {
+    pub(crate) fn pessimistic_member_capacities<'a>(
+        &'a self,
+        group: &'a GroupInput,
+    ) -> impl Iterator<Item = Option<f64>> + 'a {
+        self.measured_or_estimated_capacities(group, |measured| {
             let slowest = measured.iter().copied().fold(f64::INFINITY, f64::min);
             median(measured).map(|median| {
                 slowest.min(UNMEASURED_SPEED_SHARE_BOUNDS.1 * median).max(UNMEASURED_SPEED_SHARE_BOUNDS.0 * median)
@@ -91,25 +94,25 @@ impl Pace {
 
     /// The capacity of each member in records per second. For an unmeasured member, `assume` estimates it from the
     /// measured capacities, preferably those of members with the same subscription.
-    fn capacities_assuming<'a>(
+    fn measured_or_estimated_capacities<'a>(
         &'a self,
         group: &'a GroupInput,
         assume: fn(Vec<f64>) -> Option<f64>,
     ) -> impl Iterator<Item = Option<f64>> + 'a {
         // Computed lazily: this runs for each option in each poll, and usually all members are measured.
-        let by_pool = LazyCell::new(move || self.assumed_capacity_by_pool(group, assume));
+        let by_pool = LazyCell::new(move || self.assumed_capacity_by_subscription(group, assume));
         let of_group = LazyCell::new(move || assume(self.capacity.values().copied().collect()));
         group.members.iter().map(move |member| {
             let of_pool = || if by_pool.is_empty() { None } else { by_pool.get(&member.pool()) };
             let capacity = self.capacity.get(&member.id).or_else(of_pool).copied().or_else(|| *of_group)?;
             // A member that keeps up all the time must have some spare capacity.
-            Some(capacity.max(self.keeps_up_with(&member.owned).unwrap_or(0.0) / (USABLE - 1e-6)))
+            Some(capacity.max(self.capacity_proven_by_keeping_up(&member.owned).unwrap_or(0.0) / (USABLE - 1e-6)))
         })
     }
 
     /// For each subscription, the capacity that `assume` estimates from the measured members with that subscription.
     /// Empty if all members have the same subscription.
-    fn assumed_capacity_by_pool(
+    fn assumed_capacity_by_subscription(
         &self,
         group: &GroupInput,
         assume: fn(Vec<f64>) -> Option<f64>,
@@ -126,11 +129,13 @@ impl Pace {
     /// The forecast for `group` under the assignment `plan`, which moves `moves` partitions.
     pub fn forecast(&self, group: &GroupInput, plan: &Assignment, moves: usize) -> Forecast {
         let pause = if moves > 0 { self.rebalance.unwrap_or_default() } else { Duration::ZERO };
-        let mut forecast = Forecast { unheld: self.first_unassigned_backlog(group, plan), ..Forecast::default() };
-        for ((member, assigned), capacity) in group.members.iter().zip(&plan.members).zip(self.capacities(group)) {
+        let mut forecast =
+            Forecast { unheld: self.unassigned_partition_with_backlog(group, plan), ..Forecast::default() };
+        for ((member, assigned), capacity) in group.members.iter().zip(&plan.members).zip(self.member_capacities(group))
+        {
             let own = self.capacity.get(&member.id).copied();
             forecast.measured += usize::from(own.is_some());
-            let drain = self.drain(assigned, capacity, pause);
+            let drain = self.member_drain_time(assigned, capacity, pause);
             let assumed = own.is_none() && matches!(drain, Drain::In(_) | Drain::Never);
             forecast.members.push(MemberForecast { drain, assumed });
         }
@@ -166,7 +171,7 @@ impl Pace {
 
     /// A lower bound on the capacity of the member that owns these partitions: their total produce rate, or 0 if any of
     /// them has a backlog.
-    pub(crate) fn keeps_up_with(&self, owned: &[TopicPartition]) -> Option<f64> {
+    pub(crate) fn capacity_proven_by_keeping_up(&self, owned: &[TopicPartition]) -> Option<f64> {
         if owned.iter().any(|tp| self.backlog(*tp) > 0) {
             return Some(0.0);
         }
@@ -175,13 +180,13 @@ impl Pace {
 
     /// The time that a member needs to clear the lag of the `assigned` partitions at `capacity` records per second. It
     /// is counted from the end of a rebalance of length `pause`, during which the lag grows.
-    fn drain(&self, assigned: &[TopicPartition], capacity: Option<f64>, pause: Duration) -> Drain {
+    fn member_drain_time(&self, assigned: &[TopicPartition], capacity: Option<f64>, pause: Duration) -> Drain {
         let backlog = assigned.iter().map(|tp| u128::from(self.backlog(*tp))).sum::<u128>();
         let rates = capacity
             .and_then(|capacity| Some((capacity, assigned.iter().map(|tp| self.written(*tp)).sum::<Option<f64>>()?)));
         match rates {
             Some((capacity, written)) if backlog > 0 || written > capacity => {
-                Drain::of(backlog as f64 + written * pause.as_secs_f64(), capacity, written)
+                Drain::from_backlog_and_rates(backlog as f64 + written * pause.as_secs_f64(), capacity, written)
             }
             None if backlog > 0 => Drain::Unknown,
             _ => Drain::Done,
@@ -189,7 +194,7 @@ impl Pace {
     }
 
     /// The first partition with a backlog that a member subscribes to but the plan does not assign.
-    fn first_unassigned_backlog(&self, group: &GroupInput, plan: &Assignment) -> Option<TopicPartition> {
+    fn unassigned_partition_with_backlog(&self, group: &GroupInput, plan: &Assignment) -> Option<TopicPartition> {
         // Most groups have no backlog. For the others this runs for each option in each poll, so a set would cost too
         // much.
         let is_assigned = LazyCell::new(|| {

@@ -12,11 +12,11 @@ pub const AHEAD: [Duration; 2] = [Duration::from_secs(600), Duration::from_secs(
 
 /// The backlog and the rates from which one member's future lag is projected.
 struct MemberRates {
-    backlog: f64,
+    backlog_records: f64,
     /// The records per second that are written to the member's partitions.
-    written: f64,
+    produce_rate: f64,
     /// The records per second that the member can read.
-    capacity: f64,
+    max_consume_rate: f64,
 }
 
 impl Pace {
@@ -28,28 +28,32 @@ impl Pace {
             Some(_) => [None; 2],
             // Members without a backlog keep up. Most groups of a cluster are like this.
             None if moves == 0 && nothing() => [Some(Outlook::default()); 2],
-            None => self.loads(group, plan).map_or([None; 2], |(loads, assumed)| {
+            None => self.member_rates_for_projection(group, plan).map_or([None; 2], |(loads, assumed)| {
                 let pause = if moves > 0 { self.rebalance.unwrap_or_default() } else { Duration::ZERO };
-                AHEAD.map(|ahead| Some(Outlook::of(&loads, assumed, ahead, pause)))
+                AHEAD.map(|ahead| Some(Outlook::from_projected_member_lags(&loads, assumed, ahead, pause)))
             }),
         }
     }
 
     /// Returns each member's backlog and rates under `plan`, and a flag that is true if any capacity is an estimate. A
     /// member that keeps up gets zeros.
-    fn loads(&self, group: &GroupInput, plan: &Assignment) -> Option<(Vec<MemberRates>, bool)> {
+    fn member_rates_for_projection(&self, group: &GroupInput, plan: &Assignment) -> Option<(Vec<MemberRates>, bool)> {
         let typical = self.typical();
         let (mut loads, mut assumed) = (Vec::with_capacity(plan.members.len()), false);
         for (member, assigned) in group.members.iter().zip(&plan.members) {
             let (backlog, written) = (self.total_backlog(assigned), self.total_write_rate(assigned)?);
-            let keeps_up = self.keeps_up_with(&member.owned)?;
+            let keeps_up = self.capacity_proven_by_keeping_up(&member.owned)?;
             if backlog <= 0.0 && written <= keeps_up * 1.001 {
-                loads.push(MemberRates { backlog: 0.0, written: 0.0, capacity: 0.0 });
+                loads.push(MemberRates { backlog_records: 0.0, produce_rate: 0.0, max_consume_rate: 0.0 });
                 continue;
             }
             let own = self.capacity.get(&member.id).copied();
             assumed |= own.is_none();
-            loads.push(MemberRates { backlog, written, capacity: own.or(typical)?.max(keeps_up) });
+            loads.push(MemberRates {
+                backlog_records: backlog,
+                produce_rate: written,
+                max_consume_rate: own.or(typical)?.max(keeps_up),
+            });
         }
         Some((loads, assumed))
     }
@@ -66,9 +70,13 @@ impl Pace {
 impl Outlook {
     /// Projects the members' lags into the future by the duration `ahead`. Consumption first stops for a rebalance of
     /// length `pause`. `assumed` says that some member's capacity is an estimate.
-    fn of(loads: &[MemberRates], assumed: bool, ahead: Duration, pause: Duration) -> Self {
+    fn from_projected_member_lags(loads: &[MemberRates], assumed: bool, ahead: Duration, pause: Duration) -> Self {
         let (time, reading) = (ahead.as_secs_f64(), ahead.saturating_sub(pause).as_secs_f64());
-        let lags = || loads.iter().map(|load| (load.backlog + load.written * time - load.capacity * reading).max(0.0));
+        let lags = || {
+            loads.iter().map(|load| {
+                (load.backlog_records + load.produce_rate * time - load.max_consume_rate * reading).max(0.0)
+            })
+        };
         let largest = lags().fold(0.0, f64::max);
         let mean = lags().sum::<f64>() / loads.len().max(1) as f64;
         Self { largest_lag: largest.round() as u128, over_mean: (mean >= 1.0).then(|| largest / mean), assumed }

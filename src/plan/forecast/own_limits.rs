@@ -5,14 +5,14 @@ use crate::assign::TopicPartition;
 use crate::assign::client::Client;
 use crate::evidence::{Drain, MemberForecast};
 use crate::plan::Basis;
-use crate::plan::basis::partition_limits::PartitionLimit;
+use crate::plan::basis::partition_limits::PartitionSpeedLimit;
 use crate::plan::options::cure::longest_drain;
 use crate::tuning::{RELATIVE_RATE_NOISE, SLOW_MEMBER_SPEED_RATIO};
 
 impl Basis {
     /// Whether a member only seems slow because it has fewer busy partitions than its peers. With one handler for each
     /// partition, a member that reads 5/s from one is as fast as a peer that reads 15/s from three.
-    pub(crate) fn is_as_fast_per_partition_as_peers(&self, member: usize, limits: &[PartitionLimit]) -> bool {
+    pub(crate) fn is_as_fast_per_partition_as_peers(&self, member: usize, limits: &[PartitionSpeedLimit]) -> bool {
         let limit = |tp: &TopicPartition| {
             let index = limits.binary_search_by_key(tp, |limit| limit.partition).ok()?;
             Some(limits[index].per_second)
@@ -33,32 +33,37 @@ impl Basis {
 
 impl Solver<'_> {
     /// The records per second at which a partition is read at most, whoever owns it.
-    fn own_limit(&self, partition: TopicPartition) -> Option<f64> {
-        let index = self.limits.binary_search_by_key(&partition, |limit| limit.partition).ok()?;
-        Some(self.limits[index].per_second)
+    fn partition_speed_limit(&self, partition: TopicPartition) -> Option<f64> {
+        let index = self.partition_speed_limits.binary_search_by_key(&partition, |limit| limit.partition).ok()?;
+        Some(self.partition_speed_limits[index].per_second)
     }
 
     /// A partition's speed limit, multiplied by the relative processing cost of its topic, like all rates of the
     /// solver.
     pub(super) fn cost_weighted_speed_limit(&self, partition: TopicPartition) -> Option<f64> {
-        let cost = self.costs.as_ref().and_then(|costs| costs.get(partition.topic as usize));
-        Some(self.own_limit(partition)? * cost.unwrap_or(&1.0))
+        let cost = self.record_cost_by_topic.as_ref().and_then(|costs| costs.get(partition.topic as usize));
+        Some(self.partition_speed_limit(partition)? * cost.unwrap_or(&1.0))
     }
 
     /// Lengthens the drain times in `solved`, so that no member catches up sooner than its limited partitions can.
     pub(super) fn apply_partition_limits(&self, solved: &mut Solution<'_>) {
-        if self.limits.is_empty() {
+        if self.partition_speed_limits.is_empty() {
             return;
         }
         let pace = &self.basis.pace;
         let own_drain = |partition: &TopicPartition| {
             let (backlog, input) = (pace.backlog(*partition), pace.written(*partition)?);
-            (backlog > 0).then_some(Drain::of(backlog as f64, self.own_limit(*partition)?, input))
+            (backlog > 0).then_some(Drain::from_backlog_and_rates(
+                backlog as f64,
+                self.partition_speed_limit(*partition)?,
+                input,
+            ))
         };
         let forecast = &mut solved.forecast;
-        let members = solved.assignment.members.iter().zip(self.pace.capacities(&solved.asked));
+        let members =
+            solved.assignment.members.iter().zip(self.cost_weighted_rates.member_capacities(&solved.what_if_group));
         for (member, (partitions, capacity)) in members.enumerate() {
-            if self.is_at_partition_limit(partitions, capacity) {
+            if self.is_behind_only_by_speed_limit(partitions, capacity) {
                 solved.members_at_partition_limit.push(member);
             }
             let drain = longest_drain(partitions.iter().filter_map(own_drain));
@@ -74,16 +79,19 @@ impl Solver<'_> {
 
     /// Whether a member is behind only because of a partition's speed limit. Its other partitions are then not late,
     /// although the member as a whole receives more than it reads.
-    fn is_at_partition_limit(&self, partitions: &[TopicPartition], capacity: Option<f64>) -> bool {
-        if !partitions.iter().any(|tp| self.pace.backlog(*tp) > 0 && self.own_limit(*tp).is_some()) {
+    fn is_behind_only_by_speed_limit(&self, partitions: &[TopicPartition], capacity: Option<f64>) -> bool {
+        if !partitions
+            .iter()
+            .any(|tp| self.cost_weighted_rates.backlog(*tp) > 0 && self.partition_speed_limit(*tp).is_some())
+        {
             return false;
         }
         // sarama's quiet partitions wait for the fetches of a busy neighbour, and catch up at once when that is cured.
-        if self.client == Some(Client::Sarama) {
+        if self.client_library == Some(Client::Sarama) {
             return true;
         }
         let readable = |partition: &TopicPartition| {
-            self.pace
+            self.cost_weighted_rates
                 .written(*partition)
                 .unwrap_or(0.0)
                 .min(self.cost_weighted_speed_limit(*partition).unwrap_or(f64::INFINITY))

@@ -18,7 +18,7 @@ pub struct Pauses {
 impl Basis {
     /// How many partitions stop being consumed during a switch to `assignor` that moves `moves` partitions. `None` if
     /// nothing moves, or if lagtop does not know how the group's assignor works.
-    pub(in crate::plan) fn pauses(&self, assignor: Assignor, moves: usize) -> Option<Pauses> {
+    pub(in crate::plan) fn partition_pauses_for_switch(&self, assignor: Assignor, moves: usize) -> Option<Pauses> {
         let of: usize = self.input.members.iter().map(|member| member.owned.len()).sum();
         if moves == 0 || of == 0 {
             return None;
@@ -39,7 +39,7 @@ impl Basis {
 
 impl Pauses {
     /// Describes the pauses in a sentence for the notes of a plan.
-    pub(in crate::plan) fn words(self) -> String {
+    pub(in crate::plan) fn to_sentence(self) -> String {
         let Self { partitions, of, rebalances } = self;
         match rebalances {
             1 if partitions >= of => format!("all {} pause during the rebalance", plural(of, "partition")),

@@ -13,12 +13,12 @@ use crate::assign::metrics::Metrics;
 use crate::assign::moves::Moves;
 use crate::assign::{Assignment, Assignor, GroupInput, Protocol, TopicPartition, what_if};
 use crate::evidence::Drain;
-use crate::plan::basis::partition_limits::PartitionLimit;
-use crate::plan::options::change::Choice;
+use crate::plan::basis::partition_limits::PartitionSpeedLimit;
+use crate::plan::options::change::AssignorAndScaleOut;
 use crate::plan::options::cure::{hot_partitions, longest_drain};
 use crate::plan::options::needed::added_members;
 use crate::plan::options::pools::with_more_members;
-use crate::plan::{Basis, Held, PoolGrowth, Question, QuestionError, Terms};
+use crate::plan::{Basis, OptionRatingSettings, OptionSearchResult, Question, QuestionError, SubscriptionScaleOut};
 use crate::tuning::DRAIN_WITHIN;
 
 /// Runs assignors on one group, and forecasts the drain time of each resulting assignment.
@@ -26,47 +26,47 @@ use crate::tuning::DRAIN_WITHIN;
 pub(in crate::plan) struct Solver<'a> {
     pub basis: &'a Basis,
     /// The group's rates and backlogs, weighted by each topic's processing cost per record if those costs differ.
-    pub pace: Cow<'a, Pace>,
+    pub cost_weighted_rates: Cow<'a, Pace>,
     /// The processing cost of a record of each topic, as a multiple of the cheapest; `None` if all cost the same.
-    pub costs: Option<Vec<f64>>,
+    pub record_cost_by_topic: Option<Vec<f64>>,
     /// The time in which the lag should be gone.
-    pub within: Duration,
+    pub drain_within: Duration,
     /// The cached result of an earlier search for options. Its assignments are reused instead of running an assignor
     /// again.
-    held: Option<&'a Held>,
+    cached_search: Option<&'a OptionSearchResult>,
     /// The group has a backlog and known rates, so plans balance rates and not only lags.
-    pub is_by_rate: bool,
+    pub can_plan_by_rates: bool,
     /// The partitions whose consume rate is capped whichever member owns them, sorted by partition.
-    pub limits: &'a [PartitionLimit],
+    pub partition_speed_limits: &'a [PartitionSpeedLimit],
     /// The group's client library. If `None`, it is inferred from the member ids.
-    pub client: Option<Client>,
-    model: OnceCell<ClientModel>,
-    hot: OnceCell<Vec<HotPartition>>,
-    currently_growing_partitions: OnceCell<Vec<TopicPartition>>,
+    pub client_library: Option<Client>,
+    simulated_client_library: OnceCell<ClientModel>,
+    cached_hot_partitions: OnceCell<Vec<HotPartition>>,
+    partitions_with_growing_lag_now: OnceCell<Vec<TopicPartition>>,
 }
 
 /// The assignment that an assignor produced for a group, with its moves and its forecast.
 pub(in crate::plan) struct Solution<'a> {
     /// The group after the what-if question's changes to its members and partitions.
-    pub asked: Cow<'a, GroupInput>,
+    pub what_if_group: Cow<'a, GroupInput>,
     pub assignment: Assignment,
-    pub frontier: Vec<FrontierPoint>,
+    pub largest_lag_by_move_count: Vec<FrontierPoint>,
     pub moves: Moves,
     pub forecast: Forecast,
     /// The assignment is a lag-balanced plan that was made from rates, not only from lags.
-    pub is_by_rate: bool,
+    pub is_planned_by_rates: bool,
     /// How many new members each subscription gets. Empty if all members have one subscription.
-    pub pools: Vec<PoolGrowth>,
+    pub scale_outs_by_subscription: Vec<SubscriptionScaleOut>,
     /// The indexes of the members that are behind only because of partition speed limits, sorted.
     pub members_at_partition_limit: Vec<usize>,
 }
 
 impl Solution<'_> {
     pub(in crate::plan) fn is_unchanged(&self) -> bool {
-        matches!(self.asked, Cow::Borrowed(_)) && self.moves == Moves::default()
+        matches!(self.what_if_group, Cow::Borrowed(_)) && self.moves == Moves::default()
     }
 
-    pub(in crate::plan) fn drain(&self) -> Drain {
+    pub(in crate::plan) fn group_drain_time(&self) -> Drain {
         self.forecast.group.drain
     }
 }
@@ -74,7 +74,7 @@ impl Solution<'_> {
 impl Basis {
     /// Whether plans can be made from rates: the group has a backlog, makes progress, and has known produce rates and a
     /// measured capacity.
-    pub(crate) fn is_planned_by_rate(&self) -> bool {
+    pub(crate) fn can_plan_by_rates(&self) -> bool {
         self.pace.none.is_none()
             && self.pace.typical() > Some(0.0)
             && self.has_backlog()
@@ -101,7 +101,7 @@ impl Basis {
     fn group_for_question(
         &self,
         question: &Question,
-        pools: &[PoolGrowth],
+        pools: &[SubscriptionScaleOut],
     ) -> Result<Cow<'_, GroupInput>, QuestionError> {
         if self.assigns_tasks() {
             return Err(QuestionError::Tasks);
@@ -126,41 +126,56 @@ impl Basis {
 }
 
 impl<'a> Solver<'a> {
-    pub(in crate::plan) fn new(basis: &'a Basis, held: Option<&'a Held>) -> Self {
-        let is_by_rate = basis.is_planned_by_rate();
-        let costs = is_by_rate.then(|| basis.topic_costs()).flatten();
-        let pace =
-            costs.as_ref().map_or(Cow::Borrowed(&basis.pace), |costs| Cow::Owned(basis.cost_weighted_pace(costs)));
+    pub(in crate::plan) fn new(basis: &'a Basis, held: Option<&'a OptionSearchResult>) -> Self {
+        let is_by_rate = basis.can_plan_by_rates();
+        let costs = is_by_rate.then(|| basis.relative_record_cost_by_topic()).flatten();
+        let pace = costs
+            .as_ref()
+            .map_or(Cow::Borrowed(&basis.pace), |costs| Cow::Owned(basis.rates_weighted_by_topic_cost(costs)));
         let within = held.and_then(|held| held.within).unwrap_or(DRAIN_WITHIN);
         let held = if is_by_rate { held } else { None };
         let limits = held.map_or(&[][..], |held| &held.limits);
         let (client, model, hot, currently_growing_partitions) = Default::default();
-        Self { basis, pace, costs, within, held, is_by_rate, limits, client, model, hot, currently_growing_partitions }
+        Self {
+            basis,
+            cost_weighted_rates: pace,
+            record_cost_by_topic: costs,
+            drain_within: within,
+            cached_search: held,
+            can_plan_by_rates: is_by_rate,
+            partition_speed_limits: limits,
+            client_library: client,
+            simulated_client_library: model,
+            cached_hot_partitions: hot,
+            partitions_with_growing_lag_now: currently_growing_partitions,
+        }
     }
 
-    pub(in crate::plan) fn draining_within(self, within: Duration) -> Self {
-        Self { within, ..self }
+    pub(in crate::plan) fn with_drain_time_target(self, within: Duration) -> Self {
+        Self { drain_within: within, ..self }
     }
 
-    pub(in crate::plan) fn for_client(self, client: Client) -> Self {
-        Self { client: Some(client), ..self }
+    pub(in crate::plan) fn with_client_library(self, client: Client) -> Self {
+        Self { client_library: Some(client), ..self }
     }
 
-    pub(in crate::plan) fn with_terms(self, terms: Terms) -> Self {
-        self.draining_within(terms.within).for_client(terms.client)
+    pub(in crate::plan) fn with_rating_settings(self, terms: OptionRatingSettings) -> Self {
+        self.with_drain_time_target(terms.drain_within).with_client_library(terms.client_library)
     }
 
     /// The client library whose implementation of range and round robin the forecasts imitate.
-    pub(in crate::plan) fn model(&self) -> ClientModel {
-        *self.model.get_or_init(|| self.basis.model(self.client.unwrap_or_else(|| self.basis.client())))
+    pub(in crate::plan) fn simulated_client_library(&self) -> ClientModel {
+        *self.simulated_client_library.get_or_init(|| {
+            self.basis.client_library_to_simulate(self.client_library.unwrap_or_else(|| self.basis.client_library()))
+        })
     }
 
     /// The hot partitions, which no member can drain in time and which plans isolate, sorted.
     pub(in crate::plan) fn hot_partitions(&self) -> &[HotPartition] {
-        self.hot.get_or_init(|| {
+        self.cached_hot_partitions.get_or_init(|| {
             let own_limit = |partition| self.cost_weighted_speed_limit(partition);
-            if self.is_by_rate {
-                hot_partitions(&self.basis.input, &self.pace, own_limit, self.within)
+            if self.can_plan_by_rates {
+                hot_partitions(&self.basis.input, &self.cost_weighted_rates, own_limit, self.drain_within)
             } else {
                 Vec::new()
             }
@@ -168,8 +183,8 @@ impl<'a> Solver<'a> {
     }
 
     /// The partitions that never catch up if nothing changes, sorted.
-    pub(in crate::plan) fn currently_growing_partitions(&self) -> &[TopicPartition] {
-        self.currently_growing_partitions.get_or_init(|| self.growing_partitions(&self.current_solution()))
+    pub(in crate::plan) fn partitions_with_growing_lag_now(&self) -> &[TopicPartition] {
+        self.partitions_with_growing_lag_now.get_or_init(|| self.partitions_with_growing_lag(&self.current_solution()))
     }
 
     /// The current assignment with its forecast.
@@ -178,42 +193,50 @@ impl<'a> Solver<'a> {
     }
 
     pub(in crate::plan) fn solve(&self, question: &Question) -> Result<Solution<'a>, QuestionError> {
-        let held = self.held.and_then(|held| held.pools(question)).map(<[PoolGrowth]>::to_vec);
+        let held = self.cached_search.and_then(|held| held.pools(question)).map(<[SubscriptionScaleOut]>::to_vec);
         let pools =
             held.unwrap_or_else(|| self.distribute_new_members(question.members.max(0).unsigned_abs() as usize));
-        self.solve_with_pools(question, pools)
+        self.solve_with_subscription_scale_outs(question, pools)
     }
 
     /// Runs an assignor on the group after a scale-out. `pools` says how many new members each subscription gets.
     pub(in crate::plan) fn solve_with_new_members(
         &self,
         assignor: Assignor,
-        pools: Vec<PoolGrowth>,
+        pools: Vec<SubscriptionScaleOut>,
     ) -> Result<Solution<'a>, QuestionError> {
-        let question = Choice { assignor, more_members: added_members(&pools) }.question();
-        self.solve_with_pools(&question, if self.basis.input.has_several_pools() { pools } else { Vec::new() })
+        let question = AssignorAndScaleOut { assignor, more_members: added_members(&pools) }.to_what_if_question();
+        self.solve_with_subscription_scale_outs(
+            &question,
+            if self.basis.input.has_several_pools() { pools } else { Vec::new() },
+        )
     }
 
-    fn solve_with_pools(&self, question: &Question, pools: Vec<PoolGrowth>) -> Result<Solution<'a>, QuestionError> {
+    fn solve_with_subscription_scale_outs(
+        &self,
+        question: &Question,
+        pools: Vec<SubscriptionScaleOut>,
+    ) -> Result<Solution<'a>, QuestionError> {
         let solved = self.run_assignor(question, self.basis.group_for_question(question, &pools)?)?;
-        Ok(Solution { pools, ..solved })
+        Ok(Solution { scale_outs_by_subscription: pools, ..solved })
     }
 
     fn run_assignor(&self, question: &Question, asked: Cow<'a, GroupInput>) -> Result<Solution<'a>, QuestionError> {
         if question.assignor != Assignor::LagBalanced {
-            let held = self.held.and_then(|held| held.built_in_assignment(question));
-            let assignment = held.map_or_else(|| assign(&asked, question.assignor, self.model().client), Ok)?;
+            let held = self.cached_search.and_then(|held| held.built_in_assignment(question));
+            let assignment =
+                held.map_or_else(|| assign(&asked, question.assignor, self.simulated_client_library().client), Ok)?;
             return Ok(self.forecast_assignment(asked, assignment));
         }
-        if !self.is_by_rate {
+        if !self.can_plan_by_rates {
             return Ok(self.plan_by_lag(asked, question.max_moves));
         }
-        let mut solved = match self.held.and_then(|held| held.assignment(question)) {
+        let mut solved = match self.cached_search.and_then(|held| held.lag_balanced_assignment(question)) {
             Some(held) => self.forecast_assignment(asked, held),
             None => self.plan_by_rate(asked, question.max_moves),
         };
-        solved.is_by_rate = true;
-        solved.frontier = frontier(&solved);
+        solved.is_planned_by_rates = true;
+        solved.largest_lag_by_move_count = largest_lag_by_move_count(&solved);
         Ok(solved)
     }
 
@@ -226,24 +249,25 @@ impl<'a> Solver<'a> {
         let moves = Moves::between(&asked, &assignment);
         let (frontier, forecast, pools, members_at_partition_limit) = Default::default();
         let mut solved = Solution {
-            asked,
+            what_if_group: asked,
             assignment,
-            frontier,
+            largest_lag_by_move_count: frontier,
             moves,
             forecast,
-            is_by_rate: false,
-            pools,
+            is_planned_by_rates: false,
+            scale_outs_by_subscription: pools,
             members_at_partition_limit,
         };
-        solved.forecast = self.pace_for(&solved).forecast(&solved.asked, &solved.assignment, solved.moves.count());
+        solved.forecast =
+            self.rates_for_solution(&solved).forecast(&solved.what_if_group, &solved.assignment, solved.moves.count());
         self.apply_partition_limits(&mut solved);
         solved
     }
 
     /// The rates for forecasting the assignment `solved`. They are weighted by each topic's processing cost, except for
     /// the current assignment, on which the members' capacities were measured.
-    pub(in crate::plan) fn pace_for(&self, solved: &Solution<'_>) -> &Pace {
-        if solved.is_unchanged() { &self.basis.pace } else { &self.pace }
+    pub(in crate::plan) fn rates_for_solution(&self, solved: &Solution<'_>) -> &Pace {
+        if solved.is_unchanged() { &self.basis.pace } else { &self.cost_weighted_rates }
     }
 
     /// Makes a lag-balanced plan from the lags alone, for a group without a backlog or without known rates.
@@ -253,15 +277,17 @@ impl<'a> Solver<'a> {
         let mut weighed = Cow::Borrowed(&*asked);
         if is_in_flight {
             let current = self.forecast_assignment(asked.clone(), Assignment::current(&asked));
-            let (frontier, is_whole) =
-                (frontier(&current), current.assignment.len() == self.basis.subscribed_partition_count());
+            let (frontier, is_whole) = (
+                largest_lag_by_move_count(&current),
+                current.assignment.len() == self.basis.subscribed_partition_count(),
+            );
             // Most groups of a cluster are like this, and need no search.
             if matches!(asked, Cow::Borrowed(_))
                 && is_whole
                 && frontier[0].even
                 && self.basis.owns_only_subscribed_topics()
             {
-                return Solution { frontier, ..current };
+                return Solution { largest_lag_by_move_count: frontier, ..current };
             }
             weighed.to_mut().topics.iter_mut().for_each(|topic| topic.lags.clear());
         }
@@ -269,16 +295,17 @@ impl<'a> Solver<'a> {
         let mut solved = self.forecast_assignment(asked, plan.assignment);
         let forced = solved.moves.forced.len() as u32;
         let points = plan.frontier.into_iter().map(|point| FrontierPoint { moves: point.moves + forced, ..point });
-        solved.frontier = if is_in_flight { frontier(&solved) } else { points.collect() };
+        solved.largest_lag_by_move_count =
+            if is_in_flight { largest_lag_by_move_count(&solved) } else { points.collect() };
         solved
     }
 
     /// Makes a lag-balanced plan from the produce rates, backlogs and capacities.
     fn plan_by_rate(&self, asked: Cow<'a, GroupInput>, max_moves: Option<u32>) -> Solution<'a> {
-        let pause = self.pace.rebalance.unwrap_or_default().as_secs_f64();
+        let pause = self.cost_weighted_rates.rebalance.unwrap_or_default().as_secs_f64();
         let demand = |tp| {
-            let input = self.pace.written(tp).unwrap_or(0.0).max(0.0);
-            Demand { input, backlog: self.pace.backlog(tp) as f64 + input * pause }
+            let input = self.cost_weighted_rates.written(tp).unwrap_or(0.0).max(0.0);
+            Demand { input, backlog: self.cost_weighted_rates.backlog(tp) as f64 + input * pause }
         };
         let known = |capacity: Option<f64>| capacity.unwrap_or(0.0).max(0.0);
         let plan = |capacities: &[f64]| {
@@ -288,14 +315,14 @@ impl<'a> Solver<'a> {
                     demand: &demand,
                     capacities,
                     hot: self.hot_partitions(),
-                    spreads_topics: self.costs.is_none(),
-                    drain_within: self.within.as_secs_f64() - pause,
+                    spreads_topics: self.record_cost_by_topic.is_none(),
+                    drain_within: self.drain_within.as_secs_f64() - pause,
                 },
                 max_moves,
             )
         };
-        let likely: Vec<f64> = self.pace.capacities(&asked).map(known).collect();
-        let cautious: Vec<f64> = self.pace.cautious_capacities(&asked).map(known).collect();
+        let likely: Vec<f64> = self.cost_weighted_rates.member_capacities(&asked).map(known).collect();
+        let cautious: Vec<f64> = self.cost_weighted_rates.pessimistic_member_capacities(&asked).map(known).collect();
         let safe = (cautious != likely).then(|| plan(&cautious)).filter(|(_, outcome)| *outcome == Outcome::Drains);
         let (assignment, outcome) = safe.unwrap_or_else(|| plan(&likely));
         let planned = self.forecast_assignment(asked.clone(), assignment);
@@ -307,8 +334,11 @@ impl<'a> Solver<'a> {
         let unchanged = Some(current).filter(|current| current.len() == planned.assignment.len());
         let unchanged = unchanged.map(|current| self.forecast_assignment(asked, current));
         let is_no_slower = |now: &Solution<'_>| {
-            let (curable_now, curable_then) = (self.cure(now).curable, self.cure(&planned).curable);
-            matches!((now.drain(), planned.drain()), (Drain::In(now), Drain::In(then)) if now <= then)
+            let (curable_now, curable_then) = (
+                self.recovery_forecast(now).drain_except_hot_partitions,
+                self.recovery_forecast(&planned).drain_except_hot_partitions,
+            );
+            matches!((now.group_drain_time(), planned.group_drain_time()), (Drain::In(now), Drain::In(then)) if now <= then)
                 && longest_drain([curable_now, curable_then].into_iter()) == curable_then
         };
         unchanged.filter(is_no_slower).unwrap_or(planned)
@@ -316,9 +346,9 @@ impl<'a> Solver<'a> {
 }
 
 /// The largest member lag for at most two move counts: no moves, and all the moves of the plan `solved`.
-fn frontier(solved: &Solution<'_>) -> Vec<FrontierPoint> {
+fn largest_lag_by_move_count(solved: &Solution<'_>) -> Vec<FrontierPoint> {
     let point = |assignment: &Assignment, moves: usize| {
-        let Metrics { largest_lag, loads, .. } = Metrics::of(&solved.asked, assignment);
+        let Metrics { largest_lag, loads, .. } = Metrics::of(&solved.what_if_group, assignment);
         let counts = || loads.iter().map(|load| load.partitions);
         FrontierPoint {
             moves: moves as u32,
@@ -328,7 +358,7 @@ fn frontier(solved: &Solution<'_>) -> Vec<FrontierPoint> {
     };
     let Moves { voluntary, forced, taken, .. } = &solved.moves;
     let may_stay = !voluntary.is_empty() && forced.is_empty() && taken.is_empty();
-    let now = may_stay.then(|| point(&Assignment::current(&solved.asked), 0));
+    let now = may_stay.then(|| point(&Assignment::current(&solved.what_if_group), 0));
     now.into_iter().chain([point(&solved.assignment, solved.moves.count())]).collect()
 }
 

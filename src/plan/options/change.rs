@@ -34,14 +34,14 @@ pub(crate) enum PlannedChange {
 
 /// An assignor and a number of members to add. Saved plans store changes in this form.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::plan) struct Choice {
+pub(in crate::plan) struct AssignorAndScaleOut {
     pub assignor: Assignor,
     pub more_members: usize,
 }
 
 /// Why a group cannot make a change, or why the change would not work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Obstacle {
+pub(crate) enum ChangeObstacle {
     /// The change needs a client-side assignor, but the group's protocol assigns on the broker.
     BrokerAssigns,
     /// The group's client library does not have the assignor.
@@ -56,18 +56,18 @@ pub(crate) enum Obstacle {
     ScaleOutDidNotHelp,
 }
 
-impl Choice {
+impl AssignorAndScaleOut {
     pub(super) fn switch_to(assignor: Assignor) -> Self {
         Self { assignor, more_members: 0 }
     }
 
-    pub(in crate::plan) fn question(self) -> Question {
+    pub(in crate::plan) fn to_what_if_question(self) -> Question {
         Question { members: i32::try_from(self.more_members).unwrap_or(i32::MAX), ..Question::of(self.assignor) }
     }
 
     /// A sort key for the effort of a change. A built-in assignor is cheaper than a custom class, and both are cheaper
     /// than another member.
-    pub(in crate::plan) fn cost(self) -> impl Ord {
+    pub(in crate::plan) fn effort_sort_key(self) -> impl Ord {
         (self.more_members, !self.assignor.is_built_in())
     }
 }
@@ -77,20 +77,24 @@ impl Basis {
     /// group that already uses `lag-balanced` can get a new plan.
     pub(super) fn other_assignors(&self) -> Vec<Assignor> {
         let Some(protocol) = self.protocol else { return Vec::new() };
-        let is_other = |other: &Assignor| other.protocols().contains(&protocol) && self.own_assignor() != Some(*other);
+        let is_other =
+            |other: &Assignor| other.protocols().contains(&protocol) && self.current_assignor() != Some(*other);
         PREDICTABLE_ASSIGNORS.into_iter().filter(is_other).chain([Assignor::LagBalanced]).collect()
     }
 
     /// The assignor that forecasts use if only the number of members changes. `None` if the group uses `lag-balanced`,
     /// because more members then need a new plan.
     pub(super) fn assignor_for_scale_out(&self) -> Option<Assignor> {
-        let own = self.own_assignor();
+        let own = self.current_assignor();
         (own != Some(Assignor::LagBalanced)).then(|| own.unwrap_or_default())
     }
 
     /// Converts an assignor and a number of added members to the change that the user sees: a plain scale-out if the
     /// assignor stays, and otherwise a switch of the assignor.
-    pub(in crate::plan) fn change(&self, Choice { assignor, more_members }: Choice) -> PlannedChange {
+    pub(in crate::plan) fn to_planned_change(
+        &self,
+        AssignorAndScaleOut { assignor, more_members }: AssignorAndScaleOut,
+    ) -> PlannedChange {
         if more_members > 0 && self.assignor_for_scale_out() == Some(assignor) {
             PlannedChange::Members(self.input.members.len() + more_members)
         } else {
@@ -100,10 +104,10 @@ impl Basis {
 
     /// The assignor and the added members that a change amounts to. `None` for changes that are neither a switch nor a
     /// scale-out.
-    pub(super) fn choice(&self, change: &PlannedChange) -> Option<Choice> {
+    pub(super) fn to_assignor_and_scale_out(&self, change: &PlannedChange) -> Option<AssignorAndScaleOut> {
         match *change {
-            PlannedChange::Assignor(assignor, more_members) => Some(Choice { assignor, more_members }),
-            PlannedChange::Members(members) => Some(Choice {
+            PlannedChange::Assignor(assignor, more_members) => Some(AssignorAndScaleOut { assignor, more_members }),
+            PlannedChange::Members(members) => Some(AssignorAndScaleOut {
                 assignor: self.assignor_for_scale_out()?,
                 more_members: members.checked_sub(self.input.members.len())?,
             }),
@@ -112,24 +116,28 @@ impl Basis {
     }
 
     /// The reason why a group that uses the library `client` cannot switch to `assignor`. `None` if it can switch.
-    pub(in crate::plan) fn obstacle(&self, assignor: Assignor, client: Client) -> Option<Obstacle> {
+    pub(in crate::plan) fn obstacle_to_assignor_switch(
+        &self,
+        assignor: Assignor,
+        client: Client,
+    ) -> Option<ChangeObstacle> {
         if !assignor.is_built_in() && self.protocol != Some(Protocol::Classic) {
-            Some(Obstacle::BrokerAssigns)
+            Some(ChangeObstacle::BrokerAssigns)
         } else if self.unknown_assignor().is_some() {
-            Some(Obstacle::CustomAssignor)
+            Some(ChangeObstacle::CustomAssignor)
         } else if client.setting(assignor).is_none() {
-            Some(Obstacle::NotInClient(client))
+            Some(ChangeObstacle::NotInClient(client))
         } else {
-            client.may_fail(assignor, &self.input).then_some(Obstacle::FailsInClient(client))
+            client.may_fail(assignor, &self.input).then_some(ChangeObstacle::FailsInClient(client))
         }
     }
 }
 
 impl PlannedChange {
     /// The what-if question for this change, if the change switches the assignor.
-    pub(crate) fn reassignment(&self) -> Option<Question> {
+    pub(crate) fn question_for_assignor_switch(&self) -> Option<Question> {
         let Self::Assignor(assignor, more_members) = *self else { return None };
-        Some(Choice { assignor, more_members }.question())
+        Some(AssignorAndScaleOut { assignor, more_members }.to_what_if_question())
     }
 
     /// Whether the change stops or replaces a single slow member.
@@ -138,12 +146,12 @@ impl PlannedChange {
     }
 
     /// Whether the change needs one of the custom Java assignors in examples/.
-    pub(crate) fn needs_java(&self) -> bool {
+    pub(crate) fn needs_custom_java_assignor(&self) -> bool {
         matches!(self, Self::Assignor(assignor, _) if !assignor.is_built_in())
     }
 
     /// The name of this kind of change in JSON output.
-    pub(crate) fn name(&self) -> &'static str {
+    pub(crate) fn json_name(&self) -> &'static str {
         match self {
             Self::Leave => "none",
             Self::Assignor(..) => "assignor",
@@ -155,7 +163,11 @@ impl PlannedChange {
 
     /// The instruction for the user, if the change switches the assignor. `plan_command` returns the command line that
     /// prints the plan for a given number of added members.
-    pub(crate) fn instruction(&self, setup: Setup, plan_command: impl Fn(usize) -> Option<String>) -> Option<String> {
+    pub(crate) fn assignor_switch_instruction(
+        &self,
+        setup: Setup,
+        plan_command: impl Fn(usize) -> Option<String>,
+    ) -> Option<String> {
         let Self::Assignor(assignor, more_members) = *self else { return None };
         let setting = setup.instruction(assignor)?;
         let setting = match assignor {
@@ -184,7 +196,7 @@ impl fmt::Display for PlannedChange {
     }
 }
 
-impl fmt::Display for Obstacle {
+impl fmt::Display for ChangeObstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::BrokerAssigns => f.write_str("not possible: the broker assigns"),

@@ -8,7 +8,7 @@
 
 use std::time::Duration;
 
-use super::MAX_WORTHWHILE_DRAIN_RATIO;
+use super::WORTHWHILE_NEW_TO_OLD_DRAIN_RATIO;
 use crate::assign::by_rate::{HotPartition, USABLE};
 use crate::assign::{GroupInput, TopicPartition};
 use crate::evidence::{Drain, MemberForecast};
@@ -20,54 +20,54 @@ use crate::tuning::HOT_PARTITION_INPUT_FACTOR;
 
 /// A partition that drains too slowly counts as hot (in need of a member of its own) only if its drain time is at least
 /// this multiple of the next slowest partition's.
-const MIN_HOT_DRAIN_TIME_RATIO: f64 = 2.0;
+const DRAIN_TIME_RATIO_TO_COUNT_AS_HOT: f64 = 2.0;
 
 /// The forecast of which late partitions catch up under an assignment, and how soon.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct Cure {
+pub(crate) struct RecoveryForecast {
     /// The time until all partitions have caught up, except hot ones, which no member can drain in time. Without a hot
     /// partition, this is the group's drain time.
-    pub curable: Drain,
+    pub drain_except_hot_partitions: Drain,
     /// Set if only some late partitions catch up. `None` if all of them catch up together, or none does.
-    pub partial: Option<PartialRecovery>,
+    pub partial_recovery: Option<PartialRecovery>,
 }
 
 /// A forecast in which some late partitions catch up, and others never do or take much longer.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct PartialRecovery {
     /// The number of partitions that have a backlog now, or are on an overloaded member.
-    pub late: usize,
+    pub late_partition_count: usize,
     /// The number of late partitions that catch up.
-    pub cured: usize,
+    pub recovering_partition_count: usize,
     /// The time until the last of the recovering partitions has caught up.
-    pub time: MemberForecast,
-    pub remainder: RemainingPartitions,
+    pub catch_up_time: MemberForecast,
+    pub partitions_staying_behind: PartitionsStayingBehind,
 }
 
 /// The partitions that stay behind under an assignment that lets others catch up.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct RemainingPartitions {
+pub(crate) struct PartitionsStayingBehind {
     /// The topic of the busiest partition that stays behind.
-    pub topic: Name,
+    pub busiest_partition_topic: Name,
     /// The number of the busiest partition that stays behind, within `topic`.
-    pub partition: u32,
+    pub busiest_partition_number: u32,
     /// How many partitions stay behind.
-    pub partitions: usize,
+    pub partition_count: usize,
     /// How many of the partitions that stay behind would catch up under the current assignment.
-    pub harmed: usize,
-    pub fate: Fate,
+    pub count_made_late_by_plan: usize,
+    pub lag_forecast: RemainingLagForecast,
 }
 
 /// What becomes of the partitions that stay behind: they drain after a long time, or their lag grows.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) enum Fate {
+pub(crate) enum RemainingLagForecast {
     Takes(Duration),
-    Grows { per_second: f64, limit: Limit },
+    Grows { per_second: f64, limit: LagGrowthCause },
 }
 
 /// Why the lag of the busiest partition that stays behind keeps growing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Limit {
+pub(crate) enum LagGrowthCause {
     /// The partition's owner is overloaded, which another assignment or more members could change.
     Member,
     /// No member can keep up with the partition, which receives much more than the other partitions of its topic.
@@ -86,14 +86,14 @@ pub(in crate::plan) fn hot_partitions(
     within: Duration,
 ) -> Vec<HotPartition> {
     let mut alone = Vec::new();
-    for (topic, fastest) in (0..).zip(fastest_subscribers(group, pace)) {
+    for (topic, fastest) in (0..).zip(max_subscriber_capacity_by_topic(group, pace)) {
         let Some(fastest) = fastest else { continue };
         for partition in (0..group.topics[topic as usize].count()).map(|partition| TopicPartition { topic, partition })
         {
             let (backlog, input) = (pace.backlog(partition), pace.written(partition).unwrap_or(0.0));
             if backlog > 0 {
                 let speed = own_limit(partition).map_or(fastest, |limit| limit.min(fastest));
-                let seconds = match Drain::of(backlog as f64, speed, input) {
+                let seconds = match Drain::from_backlog_and_rates(backlog as f64, speed, input) {
                     Drain::In(time) => time.as_secs_f64(),
                     _ => f64::INFINITY,
                 };
@@ -105,7 +105,7 @@ pub(in crate::plan) fn hot_partitions(
     let hopeless = alone.partition_point(|hot| hot.seconds.is_infinite());
     let ends_hot_ones = |count: &usize| {
         let (last, next) = (alone[count - 1].seconds, alone.get(*count).map_or(0.0, |next| next.seconds));
-        last > within.as_secs_f64() && last >= MIN_HOT_DRAIN_TIME_RATIO * next
+        last > within.as_secs_f64() && last >= DRAIN_TIME_RATIO_TO_COUNT_AS_HOT * next
     };
     // Each hot partition needs a member of its own, and the other partitions need at least one member too.
     let most = alone.len().min(group.members.len().saturating_sub(1));
@@ -115,9 +115,9 @@ pub(in crate::plan) fn hot_partitions(
 }
 
 /// For each topic, the capacity of the fastest member that subscribes to it.
-fn fastest_subscribers(group: &GroupInput, pace: &Pace) -> Vec<Option<f64>> {
+fn max_subscriber_capacity_by_topic(group: &GroupInput, pace: &Pace) -> Vec<Option<f64>> {
     let mut fastest = vec![None; group.topics.len()];
-    for (member, capacity) in group.members.iter().zip(pace.capacities(group)) {
+    for (member, capacity) in group.members.iter().zip(pace.member_capacities(group)) {
         for topic in &member.topics {
             if capacity > fastest[*topic as usize] {
                 fastest[*topic as usize] = capacity;
@@ -149,25 +149,27 @@ impl Solver<'_> {
         &'p self,
         partitions: &'p [TopicPartition],
     ) -> impl Iterator<Item = TopicPartition> + Clone + 'p {
-        let is_active = |tp: &TopicPartition| self.pace.backlog(*tp) > 0 || self.pace.written(*tp) > Some(0.0);
+        let is_active = |tp: &TopicPartition| {
+            self.cost_weighted_rates.backlog(*tp) > 0 || self.cost_weighted_rates.written(*tp) > Some(0.0)
+        };
         partitions.iter().copied().filter(is_active)
     }
 
     /// The partitions that fall behind when this member does: all its active ones, or only those with a backlog if
     /// per-partition speed limits are all that slows the member.
-    fn partitions_late_with_member<'s>(
+    fn partitions_affected_by_member_lag<'s>(
         &'s self,
         solved: &'s Solution<'_>,
         member: usize,
     ) -> impl Iterator<Item = TopicPartition> + Clone + 's {
         let shares_fate = solved.members_at_partition_limit.binary_search(&member).is_err();
         self.active_partitions(&solved.assignment.members[member])
-            .filter(move |tp| shares_fate || self.pace.backlog(*tp) > 0)
+            .filter(move |tp| shares_fate || self.cost_weighted_rates.backlog(*tp) > 0)
     }
 
     /// Whether no other assignment could do more for a member's partitions: the member has just one hot partition, or
     /// only partitions that never catch up, or is slowed only by partition limits.
-    fn is_beyond_reassignment(&self, solved: &Solution<'_>, member: usize) -> bool {
+    fn is_reassignment_futile_for_member(&self, solved: &Solution<'_>, member: usize) -> bool {
         if solved.members_at_partition_limit.binary_search(&member).is_ok() {
             return true;
         }
@@ -184,12 +186,12 @@ impl Solver<'_> {
 
     /// For each member, the time until its partitions have caught up, including the rebalance. A member that no
     /// assignment could help counts as done.
-    pub(in crate::plan) fn member_drains_without_hot<'s>(
+    pub(in crate::plan) fn member_drains_except_hot_partitions<'s>(
         &'s self,
         solved: &'s Solution<'_>,
     ) -> impl Iterator<Item = Drain> + 's {
         solved.forecast.members.iter().enumerate().map(|(member, forecast)| {
-            if self.is_beyond_reassignment(solved, member) {
+            if self.is_reassignment_futile_for_member(solved, member) {
                 Drain::Done
             } else {
                 self.plus_rebalance_time(solved, forecast.drain)
@@ -199,7 +201,7 @@ impl Solver<'_> {
 
     /// Adds the duration of a rebalance to a drain time, if the assignment moves any partition.
     fn plus_rebalance_time(&self, solved: &Solution<'_>, drain: Drain) -> Drain {
-        match (drain, self.pace.rebalance) {
+        match (drain, self.cost_weighted_rates.rebalance) {
             (Drain::In(time), Some(pause)) if solved.moves.count() > 0 => Drain::In(time.saturating_add(pause)),
             _ => drain,
         }
@@ -208,50 +210,54 @@ impl Solver<'_> {
     /// For each member, whether the produce rate of its partitions leaves 5 % of its capacity spare. Also true if the
     /// capacity is unknown, or if no assignment could help the member.
     pub(super) fn headroom_by_member<'s>(&'s self, solved: &'s Solution<'_>) -> impl Iterator<Item = bool> + 's {
-        let pace = self.pace_for(solved);
-        let members = solved.assignment.members.iter().zip(pace.capacities(&solved.asked));
+        let pace = self.rates_for_solution(solved);
+        let members = solved.assignment.members.iter().zip(pace.member_capacities(&solved.what_if_group));
         members.enumerate().map(move |(member, (partitions, capacity))| {
             let input: f64 = partitions.iter().filter_map(|tp| pace.written(*tp)).sum();
             capacity.is_none_or(|capacity| input <= USABLE * capacity + 1e-9)
-                || self.is_beyond_reassignment(solved, member)
+                || self.is_reassignment_futile_for_member(solved, member)
         })
     }
 
-    pub(in crate::plan) fn has_headroom(&self, solved: &Solution<'_>) -> bool {
+    pub(in crate::plan) fn do_all_members_have_headroom(&self, solved: &Solution<'_>) -> bool {
         self.headroom_by_member(solved).all(|has_headroom| has_headroom)
     }
 
     /// The partitions that never catch up under an assignment, sorted.
-    pub(in crate::plan) fn growing_partitions(&self, solved: &Solution<'_>) -> Vec<TopicPartition> {
+    pub(in crate::plan) fn partitions_with_growing_lag(&self, solved: &Solution<'_>) -> Vec<TopicPartition> {
         let overloaded =
             solved.forecast.members.iter().enumerate().filter(|(_, forecast)| forecast.drain == Drain::Never);
         let mut growing: Vec<_> =
-            overloaded.flat_map(|(member, _)| self.partitions_late_with_member(solved, member)).collect();
+            overloaded.flat_map(|(member, _)| self.partitions_affected_by_member_lag(solved, member)).collect();
         growing.sort_unstable();
         growing
     }
 
     /// Works out which late partitions catch up under an assignment, and when.
-    pub(in crate::plan) fn cure(&self, solved: &Solution<'_>) -> Cure {
-        let whole = solved.drain();
+    pub(in crate::plan) fn recovery_forecast(&self, solved: &Solution<'_>) -> RecoveryForecast {
+        let whole = solved.group_drain_time();
         let may_have_parts =
             whole == Drain::Never || (matches!(whole, Drain::In(_)) && !self.hot_partitions().is_empty());
         // A partition without an owner is in no member's forecast.
-        if !may_have_parts || !self.is_by_rate || solved.forecast.unheld.is_some() {
-            return Cure { curable: whole, partial: None };
+        if !may_have_parts || !self.can_plan_by_rates || solved.forecast.unheld.is_some() {
+            return RecoveryForecast { drain_except_hot_partitions: whole, partial_recovery: None };
         }
-        Cure { curable: longest_drain(self.member_drains_without_hot(solved)), partial: self.partial_cure(solved) }
+        RecoveryForecast {
+            drain_except_hot_partitions: longest_drain(self.member_drains_except_hot_partitions(solved)),
+            partial_recovery: self.partial_recovery(solved),
+        }
     }
 
-    fn partial_cure(&self, solved: &Solution<'_>) -> Option<PartialRecovery> {
+    fn partial_recovery(&self, solved: &Solution<'_>) -> Option<PartialRecovery> {
         let is_growing_now =
-            |partition: &TopicPartition| self.currently_growing_partitions().binary_search(partition).is_ok();
-        let is_late = |partition: &TopicPartition| self.pace.backlog(*partition) > 0 || is_growing_now(partition);
+            |partition: &TopicPartition| self.partitions_with_growing_lag_now().binary_search(partition).is_ok();
+        let is_late =
+            |partition: &TopicPartition| self.cost_weighted_rates.backlog(*partition) > 0 || is_growing_now(partition);
         let (mut cured, mut time) = (0, MemberForecast { drain: Drain::Done, assumed: false });
         let mut behind = Vec::new();
         for (member, partitions) in solved.assignment.members.iter().enumerate() {
             let forecast = solved.forecast.members[member];
-            if forecast.drain == Drain::Never || self.is_beyond_reassignment(solved, member) {
+            if forecast.drain == Drain::Never || self.is_reassignment_futile_for_member(solved, member) {
                 behind.push(member);
             } else {
                 cured += self.active_partitions(partitions).filter(is_late).count();
@@ -262,42 +268,47 @@ impl Solver<'_> {
         if cured == 0 {
             return None;
         }
-        let remaining = behind.iter().flat_map(|member| self.partitions_late_with_member(solved, *member));
-        let input = |partition: &TopicPartition| self.pace.written(*partition).unwrap_or(0.0);
+        let remaining = behind.iter().flat_map(|member| self.partitions_affected_by_member_lag(solved, *member));
+        let input = |partition: &TopicPartition| self.cost_weighted_rates.written(*partition).unwrap_or(0.0);
         let busiest = remaining.clone().max_by(|a, b| {
             self.can_never_drain(*a).cmp(&self.can_never_drain(*b)).then(input(a).total_cmp(&input(b)))
         })?;
-        let fate = match solved.drain() {
+        let fate = match solved.group_drain_time() {
             Drain::In(whole) if time.drain == Drain::In(whole) => return None,
-            Drain::In(whole) => Fate::Takes(whole),
-            _ => Fate::Grows {
+            Drain::In(whole) => RemainingLagForecast::Takes(whole),
+            _ => RemainingLagForecast::Grows {
                 per_second: self.excess_write_rate(solved, &behind, busiest),
                 limit: self.growth_cause(busiest),
             },
         };
-        let growing = self.growing_partitions(solved);
+        let growing = self.partitions_with_growing_lag(solved);
         let harmed = growing.iter().filter(|partition| !is_growing_now(partition) && !self.is_hot(**partition)).count();
-        let remainder = RemainingPartitions {
-            topic: solved.asked.topics[busiest.topic as usize].name.clone(),
-            partition: busiest.partition,
-            partitions: if growing.is_empty() { remaining.clone().count() } else { growing.len() },
-            harmed,
-            fate,
+        let remainder = PartitionsStayingBehind {
+            busiest_partition_topic: solved.what_if_group.topics[busiest.topic as usize].name.clone(),
+            busiest_partition_number: busiest.partition,
+            partition_count: if growing.is_empty() { remaining.clone().count() } else { growing.len() },
+            count_made_late_by_plan: harmed,
+            lag_forecast: fate,
         };
-        Some(PartialRecovery { late: cured + remaining.filter(is_late).count(), cured, time, remainder })
+        Some(PartialRecovery {
+            late_partition_count: cured + remaining.filter(is_late).count(),
+            recovering_partition_count: cured,
+            catch_up_time: time,
+            partitions_staying_behind: remainder,
+        })
     }
 
     /// By how many records per second the produce rate of `members` exceeds their capacity. If topics differ in
     /// processing cost, the result is in records of the topic of the partition `busiest`.
     fn excess_write_rate(&self, solved: &Solution<'_>, members: &[usize], busiest: TopicPartition) -> f64 {
-        let pace = self.pace_for(solved);
-        let capacities: Vec<Option<f64>> = pace.capacities(&solved.asked).collect();
+        let pace = self.rates_for_solution(solved);
+        let capacities: Vec<Option<f64>> = pace.member_capacities(&solved.what_if_group).collect();
         let excess = |member: &usize| {
             let input: f64 = solved.assignment.members[*member].iter().filter_map(|tp| pace.written(*tp)).sum();
             (input - capacities[*member].unwrap_or(input)).max(0.0)
         };
         // A weighted pace counts records of the cheapest topic.
-        let cost = match &self.costs {
+        let cost = match &self.record_cost_by_topic {
             Some(costs) if !solved.is_unchanged() => costs[busiest.topic as usize],
             _ => 1.0,
         };
@@ -305,15 +316,15 @@ impl Solver<'_> {
     }
 
     /// Why the lag of a partition keeps growing.
-    fn growth_cause(&self, partition: TopicPartition) -> Limit {
+    fn growth_cause(&self, partition: TopicPartition) -> LagGrowthCause {
         if !self.can_never_drain(partition) {
-            return Limit::Member;
+            return LagGrowthCause::Member;
         }
-        let inputs = &self.pace.written[partition.topic as usize];
-        let input = self.pace.written(partition).unwrap_or(0.0);
+        let inputs = &self.cost_weighted_rates.written[partition.topic as usize];
+        let input = self.cost_weighted_rates.written(partition).unwrap_or(0.0);
         let others = inputs.iter().flatten().sum::<f64>() - input;
         let stands_out = inputs.len() > 1 && input * (inputs.len() - 1) as f64 > HOT_PARTITION_INPUT_FACTOR * others;
-        if stands_out { Limit::HotKeys } else { Limit::TooFewPartitions }
+        if stands_out { LagGrowthCause::HotKeys } else { LagGrowthCause::TooFewPartitions }
     }
 }
 
@@ -333,25 +344,30 @@ pub(super) fn drains_within(drain: Drain, within: Duration) -> bool {
     drain == Drain::Done || matches!(drain, Drain::In(time) if time <= within)
 }
 
-impl Cure {
+impl RecoveryForecast {
     /// Whether the partitions that catch up justify a rebalance, even if the group as a whole drains no sooner. `now`
     /// is the forecast for the current assignment, and `currently_growing_partitions` counts the partitions that never
     /// catch up under it. `within` is the time in which the lag should be gone.
-    pub(in crate::plan) fn is_partial_gain_worthwhile(
+    pub(in crate::plan) fn is_partial_recovery_worthwhile(
         &self,
         now: &Self,
         currently_growing_partitions: usize,
         within: Duration,
     ) -> bool {
-        let Some(partial) = &self.partial else { return false };
-        match (now.curable, self.curable) {
+        let Some(partial) = &self.partial_recovery else { return false };
+        match (now.drain_except_hot_partitions, self.drain_except_hot_partitions) {
             (now, _) if drains_within(now, within) => false,
-            (Drain::In(now), Drain::In(then)) => then <= within || then < now.mul_f64(MAX_WORTHWHILE_DRAIN_RATIO),
+            (Drain::In(now), Drain::In(then)) => {
+                then <= within || then < now.mul_f64(WORTHWHILE_NEW_TO_OLD_DRAIN_RATIO)
+            }
             (Drain::In(_) | Drain::Never, Drain::Done) | (Drain::Never, Drain::In(_)) => true,
             // An assignor that is blind to load cures some partitions by luck, and makes as many others late.
             (Drain::Never, Drain::Never) => {
-                let RemainingPartitions { partitions, harmed, .. } = partial.remainder;
-                harmed == 0 && partitions < currently_growing_partitions && drains_within(partial.time.drain, within)
+                let PartitionsStayingBehind { partition_count: partitions, count_made_late_by_plan: harmed, .. } =
+                    partial.partitions_staying_behind;
+                harmed == 0
+                    && partitions < currently_growing_partitions
+                    && drains_within(partial.catch_up_time.drain, within)
             }
             _ => false,
         }
@@ -361,24 +377,36 @@ impl Cure {
 impl PartialRecovery {
     /// Describes the partitions that catch up, such as `7 of 8 late partitions catch up in 9m`.
     pub(crate) fn describe_partitions_catching_up(&self) -> String {
-        let verb = if self.cured == 1 { "catches" } else { "catch" };
-        format!("{} of {} {verb} up in {}", self.cured, plural(self.late, "late partition"), self.time)
+        let verb = if self.recovering_partition_count == 1 { "catches" } else { "catch" };
+        format!(
+            "{} of {} {verb} up in {}",
+            self.recovering_partition_count,
+            plural(self.late_partition_count, "late partition"),
+            self.catch_up_time
+        )
     }
 }
 
-impl RemainingPartitions {
+impl PartitionsStayingBehind {
     /// Names the partitions that stay behind, such as `orders-41` or `orders-41 and 3 more`.
     pub(crate) fn names(&self) -> String {
-        format!("{}-{}{}", self.topic, self.partition, and_more(self.partitions - 1))
+        format!(
+            "{}-{}{}",
+            self.busiest_partition_topic,
+            self.busiest_partition_number,
+            and_more(self.partition_count - 1)
+        )
     }
 
     /// Describes what becomes of the partitions that stay behind, such as `still grows by 12/s`.
     pub(crate) fn describe_outcome(&self) -> String {
-        let ending = if self.partitions == 1 { "s" } else { "" };
-        match self.fate {
-            Fate::Takes(time) => format!("take{ending} {}", Drain::In(time)),
-            Fate::Grows { per_second, .. } if self.harmed > 0 => format!("grow{ending} by {}", rate(per_second)),
-            Fate::Grows { per_second, .. } => format!("still grow{ending} by {}", rate(per_second)),
+        let ending = if self.partition_count == 1 { "s" } else { "" };
+        match self.lag_forecast {
+            RemainingLagForecast::Takes(time) => format!("take{ending} {}", Drain::In(time)),
+            RemainingLagForecast::Grows { per_second, .. } if self.count_made_late_by_plan > 0 => {
+                format!("grow{ending} by {}", rate(per_second))
+            }
+            RemainingLagForecast::Grows { per_second, .. } => format!("still grow{ending} by {}", rate(per_second)),
         }
     }
 }
@@ -389,8 +417,8 @@ impl std::fmt::Display for PartialRecovery {
             f,
             "{}; {} {}",
             self.describe_partitions_catching_up(),
-            self.remainder.names(),
-            self.remainder.describe_outcome()
+            self.partitions_staying_behind.names(),
+            self.partitions_staying_behind.describe_outcome()
         )
     }
 }

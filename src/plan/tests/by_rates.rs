@@ -24,11 +24,11 @@ pub(super) fn group(members: usize, partitions: &[(f64, u64)]) -> Basis {
 
 #[test]
 fn a_member_with_fewer_busy_handlers_is_not_slow() {
-    use crate::plan::basis::partition_limits::PartitionLimit;
+    use crate::plan::basis::partition_limits::PartitionSpeedLimit;
 
     let basis = group(2, &[(7.0, 500), (0.0, 0), (7.0, 500), (7.0, 500)]);
     let limits = |own| {
-        [(0, own), (2, 5.0), (3, 5.0)].map(|(number, per_second)| PartitionLimit {
+        [(0, own), (2, 5.0), (3, 5.0)].map(|(number, per_second)| PartitionSpeedLimit {
             partition: tp(0, number),
             per_second,
             is_seen: false,
@@ -105,11 +105,11 @@ fn expensive_topics_are_split_if_the_throughput_shows_their_cost() {
 #[test]
 fn topics_cost_the_same_unless_something_shows_otherwise() {
     let basis = with_small_topics(9.5, 0.7);
-    assert_eq!(basis.topic_costs(), None);
+    assert_eq!(basis.relative_record_cost_by_topic(), None);
     // A slow member reads the same mix as the others.
     let mut slow = with_small_topics(5.0, 0.5);
     slow.input.members[0].owned.truncate(2);
-    assert_eq!(slow.topic_costs(), None);
+    assert_eq!(slow.relative_record_cost_by_topic(), None);
     let mut roomy = basis;
     roomy.pace.written[0][4..].fill(Some(1.0));
     assert!(says(&plan(&roomy).assumptions, "records of all topics cost the same"));

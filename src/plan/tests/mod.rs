@@ -48,8 +48,8 @@ fn without_rates(protocol: Protocol) -> Basis {
     basis
 }
 
-fn terms(client: Client) -> Terms {
-    Terms { client, within: Duration::from_secs(1800) }
+fn terms(client: Client) -> OptionRatingSettings {
+    OptionRatingSettings { client_library: client, drain_within: Duration::from_secs(1800) }
 }
 
 fn asked(assignor: Assignor) -> Question {
@@ -242,7 +242,7 @@ fn a_plan_says_what_pauses_on_the_way() {
     let pauses = |protocol, own: &str, assignor| {
         let plan = Basis { assignor: Some(own.into()), ..basis(protocol) }.answer(&asked(assignor)).unwrap().plan;
         let pauses = plan.pauses?;
-        assert!(plan.notes.iter().any(|note| *note == pauses.words()), "{:?}", plan.notes);
+        assert!(plan.notes.iter().any(|note| *note == pauses.to_sentence()), "{:?}", plan.notes);
         Some((pauses.partitions == plan.moves, pauses.partitions, pauses.rebalances))
     };
     let by_lag = Assignor::LagBalanced;
@@ -254,11 +254,11 @@ fn a_plan_says_what_pauses_on_the_way() {
 }
 
 fn changes(basis: &Basis, client: Client) -> Vec<PlannedChange> {
-    let mut options = basis.options(&basis.review(terms(client)), terms(client));
-    if let Some(slow) = basis.slow_member(&CapacityErrors::new()) {
-        options = options.with_slow_member(basis, &slow);
+    let mut options = basis.options(&basis.search_options(terms(client)), terms(client));
+    if let Some(slow) = basis.slow_member(&CapacityErrorMargins::new()) {
+        options = options.with_slow_member_options(basis, &slow);
     }
-    options.helpful().map(|option| option.change.clone()).collect()
+    options.helpful_options_best_first().map(|option| option.change.clone()).collect()
 }
 
 #[test]
@@ -277,7 +277,7 @@ fn options_are_what_the_client_and_the_protocol_have() {
 fn round_robin_is_not_offered_where_it_would_fail_in_kafka_python() {
     let mut basis = basis(Protocol::Classic);
     basis.input.members[2].topics.clear();
-    let obstacle = |version| basis.obstacle(Assignor::RoundRobin, Client::KafkaPython { version });
+    let obstacle = |version| basis.obstacle_to_assignor_switch(Assignor::RoundRobin, Client::KafkaPython { version });
     assert_eq!(obstacle((2, 2)), None);
     assert_eq!(obstacle((2, 3)).unwrap().to_string(), "fails in kafka-python if subscriptions differ");
 }
@@ -308,7 +308,8 @@ fn a_slow_member_is_stopped_only_if_the_others_have_room() {
 fn no_option_blames_a_member_that_one_more_commit_would_clear() {
     let mut basis = basis(Protocol::Classic);
     basis.pace.capacity = ["m0", "m1", "m2"].map(Name::new).into_iter().zip([7.0, 12.0, 12.0]).collect();
-    let is_blamed = |error| basis.slow_member(&[("m0".into(), error)].into()).is_some_and(|slow| slow.member == 0);
+    let is_blamed =
+        |error| basis.slow_member(&[("m0".into(), error)].into()).is_some_and(|slow| slow.member_index == 0);
     assert_eq!([1.0, 4.0].map(is_blamed), [true, false]);
 }
 

@@ -5,11 +5,13 @@ use super::*;
 use crate::evidence::MemberForecast;
 
 fn options(basis: &Basis, client: Client) -> Options {
-    basis.options(&basis.review(terms(client)), terms(client))
+    basis.options(&basis.search_options(terms(client)), terms(client))
 }
 
 fn recommendation(basis: &Basis, client: Client) -> String {
-    options(basis, client).recommended().map_or_else(String::new, |row| format!("{}: {}", row.label(), row.effect()))
+    options(basis, client)
+        .recommended()
+        .map_or_else(String::new, |row| format!("{}: {}", row.label(), row.describe_effect()))
 }
 
 /// Each pool has a topic of its own, and is a [`group`] whose members have this capacity.
@@ -51,8 +53,8 @@ fn a_row_says_what_it_cures_and_what_remains() {
 #[test]
 fn an_assignor_that_makes_other_partitions_late_does_not_help() {
     let options = options(&with_hot_partition(112.0), Client::Java);
-    let round_robin = options.row(&PlannedChange::Assignor(Assignor::RoundRobin, 0)).unwrap();
-    assert_eq!(round_robin.effect(), "3 of 4 late partitions catch up in ~30s; t-0 and 1 more grow by 22/s");
+    let round_robin = options.option_for_change(&PlannedChange::Assignor(Assignor::RoundRobin, 0)).unwrap();
+    assert_eq!(round_robin.describe_effect(), "3 of 4 late partitions catch up in ~30s; t-0 and 1 more grow by 22/s");
     assert_eq!(round_robin.outcome, Outcome::NoGain);
 }
 
@@ -67,12 +69,12 @@ fn each_pool_is_sized_by_its_own_input_and_capacity() {
     let basis = pools(&[(group(2, &[(50.0, 1000); 60]), 1400.0), (group(2, &[(5.0, 1000); 12]), 10.0)]);
     assert!(recommendation(&basis, Client::Librdkafka).starts_with("3 members for t0, 12 for t1: drains in"));
     // The same question gets the same pools, also from a saved review.
-    let saved = serde_json::to_value(basis.review(terms(Client::Java))).unwrap();
-    let held: Held = serde_json::from_value(saved).unwrap();
+    let saved = serde_json::to_value(basis.search_options(terms(Client::Java))).unwrap();
+    let held: OptionSearchResult = serde_json::from_value(saved).unwrap();
     let question = Question { members: 11, ..asked(Assignor::Range) };
-    assert!(held.fits(&basis) && !held.fits(&group(4, &[(1.0, 1); 12])));
+    assert!(held.is_valid_for(&basis) && !held.is_valid_for(&group(4, &[(1.0, 1); 12])));
     assert!(matches!(
-        basis.answer_with_cached_review(&question, Some(&held), Client::Java).unwrap().plan.drains.group.drain,
+        basis.answer_reusing_cached_plans(&question, Some(&held), Client::Java).unwrap().plan.drains.group.drain,
         Drain::In(_)
     ));
 }
@@ -85,9 +87,9 @@ fn a_hopeless_pool_keeps_no_other_from_its_cure() {
     let skewed = (group(2, &[(70.0, 600), (60.0, 600), (5.0, 0), (5.0, 0)]), 100.0);
     let basis = pools(&[(group(2, &[(80.0, 1000); 4]), 100.0), skewed]);
     let options = options(&basis, Client::Java);
-    let plan = options.row(&PlannedChange::Assignor(Assignor::LagBalanced, 0)).unwrap();
+    let plan = options.option_for_change(&PlannedChange::Assignor(Assignor::LagBalanced, 0)).unwrap();
     assert_eq!(plan.outcome, Outcome::HelpsSomePartitions);
-    assert_eq!(plan.effect(), "2 of 6 late partitions catch up in 24s; t0-3 and 3 more still grow by 120/s");
+    assert_eq!(plan.describe_effect(), "2 of 6 late partitions catch up in 24s; t0-3 and 3 more still grow by 120/s");
 }
 
 #[test]
@@ -136,7 +138,7 @@ fn a_cheaper_row_that_is_late_may_take_twice_as_long_as_the_best() {
         let rows =
             [row(PlannedChange::Assignor(Assignor::RoundRobin, 0), minutes), row(PlannedChange::Members(12), 31)];
         let rows = std::iter::once(PlanOption::default()).chain(rows).collect();
-        Options::of_rows(rows, Duration::from_secs(1800)).recommended().unwrap().label()
+        Options::from_rated_options(rows, Duration::from_secs(1800)).recommended().unwrap().label()
     };
     assert_eq!([62, 63, 660].map(recommended), ["roundrobin assignor", "12 members", "12 members"]);
 }
@@ -144,5 +146,5 @@ fn a_cheaper_row_that_is_late_may_take_twice_as_long_as_the_best() {
 #[test]
 fn screens_leave_out_an_assignor_that_moves_nothing() {
     let options = options(&group(2, &[(120.0, 3000); 2]), Client::Java);
-    assert_eq!((options.rows().len(), options.shown().count()), (3, 1));
+    assert_eq!((options.all_options().len(), options.options_to_display().count()), (3, 1));
 }

@@ -31,22 +31,30 @@ fn a_group_that_follows_a_plan_needs_a_new_one_for_more_members() {
 }
 
 /// The plan and the recommendation after each of these polls, which are 15 s apart.
-fn held(polls: impl Iterator<Item = Basis>) -> Vec<Held> {
+fn held(polls: impl Iterator<Item = Basis>) -> Vec<OptionSearchResult> {
     let mut figures = None;
     let after = |(poll, basis): (i64, Basis)| {
         let metrics = Some(basis.now().metrics);
         let mut group = GroupView { metrics, basis: Some(basis.into()), ..GroupView::default() };
-        figures = StablePlanInputs::after(figures.take(), &mut group, At(15_000 * poll), terms(Client::Java).within);
-        group.held().unwrap().clone()
+        figures = StablePlanInputs::keep_or_renew_after_poll(
+            figures.take(),
+            &mut group,
+            At(15_000 * poll),
+            terms(Client::Java).drain_within,
+        );
+        group.cached_option_search().unwrap().clone()
     };
     (0..).zip(polls).map(after).collect()
 }
 
 /// How often the plan and the recommendation change.
-fn changes_of(reviews: &[Held]) -> [usize; 2] {
-    let count = |differs: fn(&[Held]) -> bool| reviews.windows(2).filter(|pair| differs(pair)).count();
+fn changes_of(reviews: &[OptionSearchResult]) -> [usize; 2] {
+    let count = |differs: fn(&[OptionSearchResult]) -> bool| reviews.windows(2).filter(|pair| differs(pair)).count();
     [
-        count(|pair| pair[0].assignment(&Question::default()) != pair[1].assignment(&Question::default())),
+        count(|pair| {
+            pair[0].lag_balanced_assignment(&Question::default())
+                != pair[1].lag_balanced_assignment(&Question::default())
+        }),
         count(|pair| pair[0].choices.first() != pair[1].choices.first()),
     ]
 }
@@ -59,7 +67,7 @@ fn noise_changes_the_plan_and_the_recommendation_once_in_five_minutes_at_most() 
     for basis in &mut polls {
         basis.pace.written.iter_mut().flatten().flatten().for_each(|rate| *rate *= noise.next().unwrap());
     }
-    let fresh = changes_of(&polls.iter().map(|basis| basis.review(terms(Client::Java))).collect::<Vec<_>>());
+    let fresh = changes_of(&polls.iter().map(|basis| basis.search_options(terms(Client::Java))).collect::<Vec<_>>());
     let held = changes_of(&held(polls.into_iter()));
     assert!(
         fresh.iter().all(|changes| *changes > 15) && held.iter().all(|changes| *changes <= 2),
@@ -70,7 +78,7 @@ fn noise_changes_the_plan_and_the_recommendation_once_in_five_minutes_at_most() 
 #[test]
 fn a_plan_is_replaced_when_a_partition_gets_busy() {
     let basis = skewed([60.0, 38.0, 27.0], 5.0);
-    let plan = basis.review(terms(Client::Java)).assignment(&Question::default()).unwrap();
+    let plan = basis.search_options(terms(Client::Java)).lag_balanced_assignment(&Question::default()).unwrap();
     let beside = plan.members.iter().find(|held| held.contains(&tp(0, 1))).unwrap().last().unwrap().partition;
     assert!(beside > 2);
     let new_plans = [10.0, 40.0].map(|input| {
@@ -103,9 +111,13 @@ fn the_rows_of_a_large_group_are_forecast_only_when_its_figures_are_renewed() {
                     basis: Some(basis.clone().into()),
                     ..GroupView::default()
                 };
-                figures =
-                    StablePlanInputs::after(figures.take(), &mut group, At(2000 * poll), terms(Client::Java).within);
-                figures.as_ref().unwrap().review(&basis)
+                figures = StablePlanInputs::keep_or_renew_after_poll(
+                    figures.take(),
+                    &mut group,
+                    At(2000 * poll),
+                    terms(Client::Java).drain_within,
+                );
+                figures.as_ref().unwrap().options_with_forecasts(&basis)
             })
             .collect();
         lists.windows(2).filter(|pair| std::sync::Arc::ptr_eq(&pair[0], &pair[1])).count()
@@ -117,10 +129,10 @@ fn the_rows_of_a_large_group_are_forecast_only_when_its_figures_are_renewed() {
 fn the_list_has_the_rows_that_do_not_help_and_those_that_the_client_lacks() {
     let rows = |basis: &Basis| {
         let terms = terms(Client::Librdkafka);
-        let options = basis.options(&basis.review(terms), terms);
+        let options = basis.options(&basis.search_options(terms), terms);
         let describe =
-            |row: &PlanOption| format!("{}: {}, {}", row.label(), row.outcome.name(), row.obstacle.is_none());
-        options.rows().iter().map(describe).collect::<Vec<_>>().join("; ")
+            |row: &PlanOption| format!("{}: {}, {}", row.label(), row.outcome.json_name(), row.obstacle.is_none());
+        options.all_options().iter().map(describe).collect::<Vec<_>>().join("; ")
     };
     assert_eq!(
         rows(&group(2, &[(80.0, 3000), (80.0, 3000), (10.0, 0), (10.0, 0)])),

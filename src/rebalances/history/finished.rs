@@ -14,16 +14,16 @@ use crate::rebalances::{
 pub(crate) const MAX_REBALANCES: usize = 500;
 /// The most entries (joined members, departed members and partition moves) that are kept across all rebalances of a
 /// group. Beyond this limit, older rebalances keep only their counts.
-const MAX_LISTED_DETAILS: usize = 20_000;
+const MAX_KEPT_MEMBER_AND_MOVE_ENTRIES: usize = 20_000;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct FinishedRebalances {
     /// The rebalances that are kept, oldest first.
     pub list: VecDeque<Arc<Rebalance>>,
     /// The number of entries (joined members, departed members and partition moves) across all kept rebalances.
-    listed_details: usize,
+    member_and_move_entry_count: usize,
     /// The number of all rebalances, including those that are no longer listed.
-    pub total: usize,
+    pub count_including_dropped: usize,
 }
 
 impl FinishedRebalances {
@@ -34,20 +34,24 @@ impl FinishedRebalances {
         }
         // A reader that comes back repeats what polls have counted meanwhile.
         while let Some(polled) = self.list.back().filter(|last| last.log.is_none() && rebalance.log.is_some()) {
-            (self.total, self.listed_details) = (self.total - 1, self.listed_details - polled.listed_detail_count());
+            (self.count_including_dropped, self.member_and_move_entry_count) = (
+                self.count_including_dropped - 1,
+                self.member_and_move_entry_count - polled.member_and_move_entry_count(),
+            );
             self.list.pop_back();
         }
         if self.list.len() == MAX_REBALANCES {
-            self.listed_details -= self.list.pop_front().map_or(0, |oldest| oldest.listed_detail_count());
+            self.member_and_move_entry_count -=
+                self.list.pop_front().map_or(0, |oldest| oldest.member_and_move_entry_count());
         }
-        self.total += 1;
-        self.listed_details += rebalance.listed_detail_count();
-        for old in self.list.iter_mut().filter(|old| old.listed_detail_count() > 0) {
-            if self.listed_details <= MAX_LISTED_DETAILS {
+        self.count_including_dropped += 1;
+        self.member_and_move_entry_count += rebalance.member_and_move_entry_count();
+        for old in self.list.iter_mut().filter(|old| old.member_and_move_entry_count() > 0) {
+            if self.member_and_move_entry_count <= MAX_KEPT_MEMBER_AND_MOVE_ENTRIES {
                 break;
             }
-            self.listed_details -= old.listed_detail_count();
-            Arc::make_mut(old).drop_lists();
+            self.member_and_move_entry_count -= old.member_and_move_entry_count();
+            Arc::make_mut(old).drop_member_and_move_lists();
         }
         rebalance.causes.shrink_to_fit();
         rebalance.moves.iter_mut().for_each(|moves| moves.list.shrink_to_fit());
@@ -57,7 +61,7 @@ impl FinishedRebalances {
     }
 
     /// Infers again why members left, now that the brokers' session timeout is known.
-    pub(super) fn set_defaults(
+    pub(super) fn apply_broker_defaults(
         &mut self,
         group: &Name,
         kind: &GroupKind,
@@ -66,7 +70,7 @@ impl FinishedRebalances {
     ) {
         for rebalance in &mut self.list {
             let mut changed = Rebalance::clone(rebalance);
-            if update_departures(&mut changed.gone.list, &mut changed.causes, |_, why| {
+            if update_departure_evidence(&mut changed.gone.list, &mut changed.causes, |_, why| {
                 why.apply_broker_defaults(defaults, kind)
             }) {
                 *rebalance = Arc::new(changed);
@@ -78,7 +82,7 @@ impl FinishedRebalances {
 
 /// Calls a closure to update the evidence for why each member left, both in the list of departed members and in the
 /// rebalance's causes. Returns whether any evidence changed.
-pub(super) fn update_departures(
+pub(super) fn update_departure_evidence(
     gone: &mut [DepartedMember],
     causes: &mut [Cause],
     mut update: impl FnMut(&MemberIdentity, &mut DepartureEvidence) -> bool,

@@ -44,13 +44,13 @@ pub(in crate::rebalances) struct TrackedMember {
     pub session_timeout_ms: Option<i32>,
     pub epoch: Option<MemberEpoch>,
     /// Whether the member has finished reconciling: it neither has to revoke partitions nor waits for any.
-    pub settled: bool,
+    pub has_reconciled: bool,
     /// The member epoch at which a static member went away, if the member is away.
-    pub epoch_before_absence: Option<MemberEpoch>,
+    pub epoch_before_static_leave: Option<MemberEpoch>,
     /// The member's partitions; `None` if they cannot be decoded.
     pub assigned: Option<PartitionTable>,
     /// The number of partitions that the member owns in topics that are left out of the polled assignment.
-    pub omitted_partitions: usize,
+    pub partition_count_in_omitted_topics: usize,
 }
 
 /// All partitions that a member owns. A topic of which only the id is known gets the name `topic id AbC…`, which no
@@ -69,7 +69,7 @@ impl From<FlatMember<'_>> for TrackedMember {
             who: Arc::new(member.outline.into()),
             subscription: member.outline.subscription.clone(),
             assigned: member.assignment.cloned(),
-            omitted_partitions: member.outline.others(),
+            partition_count_in_omitted_topics: member.outline.others(),
             ..Self::default()
         }
     }
@@ -106,7 +106,7 @@ impl TrackedMember {
 
     /// The topics that the member added to its subscription and those that it removed; `None` if nothing changed. If
     /// its regex changed, the lists include the new and the old pattern.
-    pub(super) fn subscription_change(&self, now: &Self) -> Option<(Vec<Name>, Vec<Name>)> {
+    pub(super) fn added_and_removed_topics(&self, now: &Self) -> Option<(Vec<Name>, Vec<Name>)> {
         let (was, is) = match (&self.subscription, &now.subscription) {
             (Some(was), Some(is)) if was != is => (&**was, &**is),
             _ => (&[][..], &[][..]),
@@ -127,14 +127,14 @@ impl TrackedMember {
 
     /// Whether the member has reached the group epoch `epoch` and has finished reconciling. A static member that is
     /// away counts with the epoch at which it went away.
-    pub(super) fn is_settled(&self, epoch: Option<i32>) -> bool {
+    pub(super) fn has_reconciled_at_epoch(&self, epoch: Option<i32>) -> bool {
         let away = self.epoch == Some(MemberEpoch::AWAY);
         let member_epoch = match (away, epoch) {
-            (true, Some(_)) => self.epoch_before_absence,
+            (true, Some(_)) => self.epoch_before_static_leave,
             (true, None) => None,
             (false, _) => self.epoch,
         };
-        member_epoch == epoch.map(MemberEpoch) && self.settled
+        member_epoch == epoch.map(MemberEpoch) && self.has_reconciled
     }
 
     pub(in crate::rebalances) fn partition_count(&self) -> usize {
@@ -149,45 +149,45 @@ impl TrackedMember {
 /// All topics that the members subscribe to.
 #[derive(Debug, Clone, Default)]
 pub(in crate::rebalances) struct SubscribedTopics {
-    subscribers: BTreeMap<Name, usize>,
+    subscriber_counts: BTreeMap<Name, usize>,
     /// The number of members whose topics are not known, because they subscribe by regex or no record shows their
     /// subscription.
     members_with_unknown_topics: usize,
     /// Whether a topic got its first subscriber or lost its last one since the last bump of the group epoch.
-    changed: bool,
+    has_topic_set_changed: bool,
 }
 
 impl SubscribedTopics {
     pub(in crate::rebalances) fn add(&mut self, member: &TrackedMember) {
         for topic in member.subscription.iter().flatten() {
-            let subscribers = self.subscribers.entry(topic.clone()).or_default();
+            let subscribers = self.subscriber_counts.entry(topic.clone()).or_default();
             *subscribers += 1;
-            self.changed |= *subscribers == 1;
+            self.has_topic_set_changed |= *subscribers == 1;
         }
-        self.members_with_unknown_topics += usize::from(has_unknown_topics(member));
+        self.members_with_unknown_topics += usize::from(has_unknown_subscription(member));
     }
 
     pub(in crate::rebalances) fn remove(&mut self, member: &TrackedMember) {
         for topic in member.subscription.iter().flatten() {
-            if let Some(subscribers) = self.subscribers.get_mut(topic) {
+            if let Some(subscribers) = self.subscriber_counts.get_mut(topic) {
                 *subscribers = subscribers.saturating_sub(1);
                 if *subscribers == 0 {
-                    self.subscribers.remove(topic);
-                    self.changed = true;
+                    self.subscriber_counts.remove(topic);
+                    self.has_topic_set_changed = true;
                 }
             }
         }
         self.members_with_unknown_topics =
-            self.members_with_unknown_topics.saturating_sub(usize::from(has_unknown_topics(member)));
+            self.members_with_unknown_topics.saturating_sub(usize::from(has_unknown_subscription(member)));
     }
 
     /// Returns whether the set of subscribed topics changed since the last call, and whether all subscribed topics are
     /// known.
-    pub(super) fn take_changed(&mut self) -> (bool, bool) {
-        (std::mem::take(&mut self.changed), self.members_with_unknown_topics == 0)
+    pub(super) fn take_changed_and_complete_flags(&mut self) -> (bool, bool) {
+        (std::mem::take(&mut self.has_topic_set_changed), self.members_with_unknown_topics == 0)
     }
 }
 
-fn has_unknown_topics(member: &TrackedMember) -> bool {
+fn has_unknown_subscription(member: &TrackedMember) -> bool {
     member.subscription.is_none() || member.regex.as_ref().is_some_and(|regex| !regex.is_empty())
 }

@@ -35,76 +35,80 @@ use finished::FinishedRebalances;
 use group::GroupHistory;
 
 /// The most events that are kept in the combined event list of all groups.
-const MAX_FEED_EVENTS: usize = 1000;
+const MAX_KEPT_EVENTS_OF_ALL_GROUPS: usize = 1000;
 /// The most deleted groups whose history is kept, in case a group with the same name appears.
 const MAX_DELETED_GROUPS: usize = 1000;
 
 /// The sort key of an event in the combined event list of all groups: its time, its position in `__consumer_offsets`,
 /// its kind, its group, and the member or topic that it is about. Different coordinators have different clocks, so this
 /// order is only for display.
-type EventOrder = (Wall, Option<(i32, i64)>, u8, Name, Option<Name>);
+type EventSortKey = (Wall, Option<(i32, i64)>, u8, Name, Option<Name>);
 
 /// The rebalances and other events of all groups.
 #[derive(Debug, Clone, Default)]
 pub struct History {
     /// The newest offset that lagtop has read in each partition of `__consumer_offsets`.
-    read_offsets: BTreeMap<i32, i64>,
+    last_read_offset_by_partition: BTreeMap<i32, i64>,
     /// The time and offset of the latest event in each partition of `__consumer_offsets`.
-    latest_events: BTreeMap<i32, (Wall, i64)>,
+    latest_event_by_partition: BTreeMap<i32, (Wall, i64)>,
     /// For each partition of `__consumer_offsets` that was truncated, the highest offset that lagtop had read before.
     offsets_before_truncation: BTreeMap<i32, i64>,
     /// Whether the set of watched groups has changed. A newly watched group may then have unread events below
-    /// `read_offsets`.
-    has_selection_changed: bool,
+    /// `last_read_offset_by_partition`.
+    has_group_selection_changed: bool,
     groups: HashMap<Name, Box<GroupHistory>>,
-    defaults: GroupDefaults,
+    broker_defaults: GroupDefaults,
     /// The session timeouts of groups with their own configuration, in milliseconds.
-    session_timeouts: BTreeMap<Name, i32>,
-    feed: BTreeMap<EventOrder, Arc<GroupEvent>>,
+    session_timeout_ms_by_group: BTreeMap<Name, i32>,
+    feed: BTreeMap<EventSortKey, Arc<GroupEvent>>,
     /// The number of old events that were dropped from the combined event list of all groups to limit its size.
-    dropped_feed_events: usize,
+    dropped_old_event_count: usize,
     /// Groups with changes since the last call of [`Self::take_changed`].
-    changed: BTreeSet<Name>,
+    changed_groups: BTreeSet<Name>,
     /// The events of all groups, newest first, cached at the last call of [`Self::feed`].
-    cached_feed: Arc<Vec<Arc<GroupEvent>>>,
-    is_cached_feed_stale: bool,
+    cached_events_of_all_groups: Arc<Vec<Arc<GroupEvent>>>,
+    is_event_cache_stale: bool,
 }
 
 impl History {
     /// Moves one group's history out of another [`History`] into this one. Call this if the other has seen more of the
     /// group.
-    pub(crate) fn take_over(&mut self, group: &Name, other: &mut Self) {
+    pub(crate) fn move_group_history_from(&mut self, group: &Name, other: &mut Self) {
         self.groups.extend(other.groups.remove_entry(group));
-        self.changed.insert(group.clone());
+        self.changed_groups.insert(group.clone());
     }
 
     /// Sets the group settings from the brokers' configuration.
     pub fn set_defaults(&mut self, defaults: GroupDefaults) {
-        if self.defaults == defaults {
+        if self.broker_defaults == defaults {
             return;
         }
-        self.defaults = defaults;
+        self.broker_defaults = defaults;
         let mut out = Vec::new();
         for (name, group) in &mut self.groups {
-            group.set_defaults(name, with_group_session_timeout(defaults, self.session_timeouts.get(name)), &mut out);
+            group.set_broker_defaults(
+                name,
+                with_group_session_timeout(defaults, self.session_timeout_ms_by_group.get(name)),
+                &mut out,
+            );
         }
-        self.add_to_feed(out);
+        self.add_to_events_of_all_groups(out);
     }
 
     /// Sets the session timeout from a group's own configuration, in milliseconds. This timeout overrides the brokers'
     /// default.
     pub fn set_session_timeout(&mut self, group: &Name, own: Option<i32>) {
         let before = match own {
-            Some(own) => self.session_timeouts.insert(group.clone(), own),
-            None => self.session_timeouts.remove(group),
+            Some(own) => self.session_timeout_ms_by_group.insert(group.clone(), own),
+            None => self.session_timeout_ms_by_group.remove(group),
         };
         if before == own {
             return;
         }
         let Some(known) = self.groups.get_mut(group) else { return };
         let mut out = Vec::new();
-        known.set_defaults(group, with_group_session_timeout(self.defaults, own.as_ref()), &mut out);
-        self.add_to_feed(out);
+        known.set_broker_defaults(group, with_group_session_timeout(self.broker_defaults, own.as_ref()), &mut out);
+        self.add_to_events_of_all_groups(out);
     }
 
     /// Adds an event from `__consumer_offsets`. A repeated event is ignored, because a restarted collector sends its
@@ -114,60 +118,64 @@ impl History {
             return;
         }
         let (partition, offset) = event.log;
-        if self.is_new_in_partition(event)
-            && let Some(newest) = self.read_offsets.insert(partition, offset).filter(|newest| offset <= *newest)
+        if self.is_unseen_in_offsets_partition(event)
+            && let Some(newest) =
+                self.last_read_offset_by_partition.insert(partition, offset).filter(|newest| offset <= *newest)
         {
             let before_truncation = self.offsets_before_truncation.entry(partition).or_insert(newest);
             *before_truncation = newest.max(*before_truncation);
             self.mark_truncated_events_missing(partition);
         }
-        let latest = self.latest_events.entry(partition).or_insert((event.wall, offset));
+        let latest = self.latest_event_by_partition.entry(partition).or_insert((event.wall, offset));
         *latest = (event.wall, offset).max(*latest);
-        let defaults = with_group_session_timeout(self.defaults, self.session_timeouts.get(&event.group));
+        let defaults =
+            with_group_session_timeout(self.broker_defaults, self.session_timeout_ms_by_group.get(&event.group));
         let group = self.groups.entry(event.group.clone()).or_default();
-        if !group.polled.finished.list.is_empty() {
+        if !group.polled.finished_rebalances.list.is_empty() {
             // From here on the log covers the group, and replaces what polls saw.
-            group.polled.finished = FinishedRebalances::default();
+            group.polled.finished_rebalances = FinishedRebalances::default();
             let polled = |line: &GroupEvent| {
                 line.log.is_none() && line.group == event.group && matches!(line.what, GroupEventKind::Rebalance(_))
             };
             self.feed.retain(|_, line| !polled(line));
-            self.is_cached_feed_stale = true;
+            self.is_event_cache_stale = true;
         }
-        group.defaults = defaults;
+        group.broker_defaults = defaults;
         let mut out = Vec::new();
         group.apply_event(event, seen, &mut out);
-        self.changed.insert(event.group.clone());
-        self.add_to_feed(out);
+        self.changed_groups.insert(event.group.clone());
+        self.add_to_events_of_all_groups(out);
     }
 
     /// Whether the history has not seen this event yet.
     pub fn is_news(&self, event: &Event) -> bool {
         // Its partition may have been read for other groups while this one was not selected.
-        let is_next =
-            |group: &GroupHistory| group.log_offset < Some(event.log.1) && group.newest_event_at <= Some(event.wall);
-        self.is_new_in_partition(event)
-            || (self.has_selection_changed && self.groups.get(&event.group).is_none_or(|group| is_next(group)))
+        let is_next = |group: &GroupHistory| {
+            group.last_event_offset < Some(event.log.1) && group.newest_event_at <= Some(event.wall)
+        };
+        self.is_unseen_in_offsets_partition(event)
+            || (self.has_group_selection_changed && self.groups.get(&event.group).is_none_or(|group| is_next(group)))
     }
 
     /// Records that the set of watched groups has changed, so that older events of newly watched groups are accepted.
-    pub(crate) fn reselect(&mut self) {
-        self.has_selection_changed = true;
+    pub(crate) fn mark_group_selection_changed(&mut self) {
+        self.has_group_selection_changed = true;
     }
 
     /// Records that a group's events up to `until` are missing, because the group was not watched for a time.
-    pub(crate) fn skipped_while_deselected(&mut self, name: &Name, until: Wall) {
+    pub(crate) fn record_gap_while_unwatched(&mut self, name: &Name, until: Wall) {
         if let Some(group) = self.groups.get_mut(name) {
-            group.gap = Some((HistoryGap::Skipped, until));
-            self.changed.insert(name.clone());
+            group.missing_events_until = Some((HistoryGap::Skipped, until));
+            self.changed_groups.insert(name.clone());
         }
     }
 
     /// Whether an event is new in its partition of `__consumer_offsets`. After a truncation, an offset that was read
     /// before can have a new event. Such an event is new if it is later than all others of its partition.
-    fn is_new_in_partition(&self, event: &Event) -> bool {
+    fn is_unseen_in_offsets_partition(&self, event: &Event) -> bool {
         let (partition, offset) = event.log;
-        let Some((newest, (wall, at))) = self.read_offsets.get(&partition).zip(self.latest_events.get(&partition))
+        let Some((newest, (wall, at))) =
+            self.last_read_offset_by_partition.get(&partition).zip(self.latest_event_by_partition.get(&partition))
         else {
             return true;
         };
@@ -186,7 +194,7 @@ impl History {
     /// Records that a partition of `__consumer_offsets` was truncated at `offset`. The records from there on are lost,
     /// and new records take their offsets.
     pub fn cut(&mut self, partition: i32, offset: i64) {
-        let Some(newest) = self.read_offsets.get_mut(&partition) else { return };
+        let Some(newest) = self.last_read_offset_by_partition.get_mut(&partition) else { return };
         *newest = (*newest).min(offset - 1);
         self.offsets_before_truncation.remove(&partition);
         self.mark_truncated_events_missing(partition);
@@ -201,14 +209,16 @@ impl History {
     /// Marks the events of a truncated partition of `__consumer_offsets` as missing, up to the latest event that was
     /// read.
     fn mark_truncated_events_missing(&mut self, partition: i32) {
-        let until = self.latest_events.get(&partition).map(|(wall, _)| *wall).unwrap_or_default();
+        let until = self.latest_event_by_partition.get(&partition).map(|(wall, _)| *wall).unwrap_or_default();
         self.mark_events_missing(partition, HistoryGap::Cut, until);
     }
 
     fn mark_events_missing(&mut self, partition: i32, why: HistoryGap, until: Wall) {
-        for (name, group) in self.groups.iter_mut().filter(|(_, group)| group.log_partition == Some(partition)) {
+        for (name, group) in
+            self.groups.iter_mut().filter(|(_, group)| group.offsets_topic_partition == Some(partition))
+        {
             group.mark_events_missing(why, until);
-            self.changed.insert(name.clone());
+            self.changed_groups.insert(name.clone());
         }
     }
 
@@ -216,30 +226,31 @@ impl History {
     pub fn dropped(&mut self, groups: &[Name], newest: Wall) {
         for name in groups {
             self.groups.entry(name.clone()).or_default().mark_events_missing(HistoryGap::Dropped, newest);
-            self.changed.insert(name.clone());
+            self.changed_groups.insert(name.clone());
         }
     }
 
     /// Adds what one poll showed of a group. Polls measure the duration of classic rebalances, and are the only source
     /// of rebalances if `__consumer_offsets` cannot be read.
     pub fn poll(&mut self, poll: &Poll<'_>) {
-        self.poll_with_assignments(poll, &Arc::new(FlatGroup::new(poll.kind.clone(), poll.description.clone())));
+        self.apply_poll_with_assignments(poll, &Arc::new(FlatGroup::new(poll.kind.clone(), poll.description.clone())));
     }
 
     /// Adds what one poll showed of a group, like [`Self::poll`]. The members' assignments come from the argument
     /// `described`, so the poll itself may omit them.
-    pub(crate) fn poll_with_assignments(&mut self, poll: &Poll<'_>, described: &Arc<FlatGroup>) {
+    pub(crate) fn apply_poll_with_assignments(&mut self, poll: &Poll<'_>, described: &Arc<FlatGroup>) {
         let group = self.groups.entry(poll.group.clone()).or_default();
-        group.defaults = with_group_session_timeout(self.defaults, self.session_timeouts.get(poll.group));
+        group.broker_defaults =
+            with_group_session_timeout(self.broker_defaults, self.session_timeout_ms_by_group.get(poll.group));
         let mut out = Vec::new();
-        group.poll(poll, described, &mut out);
-        self.add_to_feed(out);
+        group.apply_poll(poll, described, &mut out);
+        self.add_to_events_of_all_groups(out);
     }
 
     /// Records how fast a group consumes while it is stable, to estimate the cost of its next rebalance.
     pub fn pace(&mut self, name: &Name, pace: Pace) {
         if let Some(group) = self.groups.get_mut(name) {
-            group.pace = Some(pace);
+            group.last_stable_rates = Some(pace);
         }
     }
 
@@ -250,7 +261,12 @@ impl History {
             && self.groups.get(name).is_some_and(|group| group.first_event_at.is_none())
         {
             self.groups.remove(name);
-            self.add_to_feed(vec![GroupEvent { group: name.clone(), wall, log: None, what: GroupEventKind::Deleted }]);
+            self.add_to_events_of_all_groups(vec![GroupEvent {
+                group: name.clone(),
+                wall,
+                log: None,
+                what: GroupEventKind::Deleted,
+            }]);
         }
     }
 
@@ -259,8 +275,8 @@ impl History {
     pub fn add(&mut self, line: GroupEvent) {
         let group = self.groups.entry(line.group.clone()).or_default();
         let mut out = Vec::new();
-        group.add_other_event(line, &mut out);
-        self.add_to_feed(out);
+        group.push_non_rebalance_event(line, &mut out);
+        self.add_to_events_of_all_groups(out);
     }
 
     /// Adds an event that says that lagtop reads another cluster from now on.
@@ -272,7 +288,7 @@ impl History {
     /// Adds an event to the combined event list of all groups, but to no group's history. This is for events about the
     /// cluster, or about a group that is not watched.
     pub(crate) fn add_cluster_event(&mut self, event: GroupEvent) {
-        self.add_to_feed(vec![event]);
+        self.add_to_events_of_all_groups(vec![event]);
     }
 
     /// Limits the histories of deleted groups to the newest 1,000. The closure `there` says whether a group still
@@ -290,10 +306,10 @@ impl History {
         }
     }
 
-    fn add_to_feed(&mut self, lines: Vec<GroupEvent>) {
+    fn add_to_events_of_all_groups(&mut self, lines: Vec<GroupEvent>) {
         for line in lines {
-            self.is_cached_feed_stale = true;
-            self.changed.insert(line.group.clone());
+            self.is_event_cache_stale = true;
+            self.changed_groups.insert(line.group.clone());
             // An event must get the same sort key as the one that it replaces.
             let (tag, who) = match &line.what {
                 GroupEventKind::Rebalance(_) => (1, None),
@@ -309,29 +325,29 @@ impl History {
                 GroupEventKind::Skipped { .. } => (10, None),
             };
             self.feed.insert((line.wall, line.log, tag, line.group.clone(), who), Arc::new(line));
-            if self.feed.len() > MAX_FEED_EVENTS {
+            if self.feed.len() > MAX_KEPT_EVENTS_OF_ALL_GROUPS {
                 self.feed.pop_first();
-                self.dropped_feed_events += 1;
+                self.dropped_old_event_count += 1;
             }
         }
     }
 
     /// The events of all groups, newest first, at most 1000.
     pub fn feed(&mut self) -> Arc<Vec<Arc<GroupEvent>>> {
-        if std::mem::take(&mut self.is_cached_feed_stale) {
-            self.cached_feed = Arc::new(self.feed.values().rev().cloned().collect());
+        if std::mem::take(&mut self.is_event_cache_stale) {
+            self.cached_events_of_all_groups = Arc::new(self.feed.values().rev().cloned().collect());
         }
-        Arc::clone(&self.cached_feed)
+        Arc::clone(&self.cached_events_of_all_groups)
     }
 
     /// The number of old events that were dropped from the combined event list of all groups to limit its size.
     pub fn forgotten(&self) -> usize {
-        self.dropped_feed_events
+        self.dropped_old_event_count
     }
 
     /// Returns the groups whose history changed since the last call.
     pub fn take_changed(&mut self) -> BTreeSet<Name> {
-        std::mem::take(&mut self.changed)
+        std::mem::take(&mut self.changed_groups)
     }
 }
 

@@ -14,7 +14,7 @@ const MAX_DURATION_UNCERTAINTY: Duration = Duration::from_secs(30);
 pub(super) struct ObservedRebalance {
     /// The latest time before the rebalance at which the group is certain to have been stable; `None` if the poll
     /// before did not see the group stable.
-    pub stable_until: Option<At>,
+    pub last_seen_stable_at: Option<At>,
     /// When lagtop received the first answer that showed the group rebalancing.
     pub first_seen_at: At,
     /// When lagtop sent the last request that showed the group rebalancing.
@@ -26,10 +26,10 @@ pub(super) struct ObservedRebalance {
 impl ObservedRebalance {
     /// Estimates how long the rebalance took. `end` is a time by which the rebalance was over, `known` is a lower bound
     /// of its duration, and `longest` is an upper bound.
-    pub(super) fn took(&self, end: At, known: Duration, longest: Option<Duration>) -> Took {
+    pub(super) fn estimate_duration(&self, end: At, known: Duration, longest: Option<Duration>) -> Took {
         let end = self.stable_again_at.map_or(end, |ended| ended.min(end));
         let least = self.last_seen_at.since(self.first_seen_at).min(longest.unwrap_or(Duration::MAX)).max(known);
-        let most = self.stable_until.map(|before| end.since(before)).into_iter().chain(longest).min();
+        let most = self.last_seen_stable_at.map(|before| end.since(before)).into_iter().chain(longest).min();
         let most = most.filter(|most| *most >= least);
         match most {
             Some(most) if most.saturating_sub(least) <= MAX_DURATION_UNCERTAINTY => {

@@ -8,18 +8,18 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::draft::RebalanceDraft;
+use super::draft::PendingRebalance;
 use super::finished::{FinishedRebalances, rebalance_event};
 use super::group::GroupHistory;
 use super::members::{MembersById, TrackedMember, find_same_member, have_same_members, restarted_static_members};
 use super::observed::ObservedRebalance;
 use super::polled_state::{Committed, PolledCommits};
-use super::transition::Transition;
+use super::transition::AssignmentTransition;
 use crate::model::{
     At, Departure, Description, Event, FlatGroup, GroupDefaults, GroupKind, GroupState, LogGap, Member, MemberEpoch,
     Name, PartitionTable, Wall,
 };
-use crate::rebalances::cause::{DepartureTime, MAX_CLEAN_DEPARTURE_DELAY};
+use crate::rebalances::cause::{DepartureTime, MAX_COMMIT_TO_CLEAN_LEAVE_TIME};
 use crate::rebalances::moves::UnassignedPartitions;
 use crate::rebalances::{
     Cause, CauseKind, Certainty, DepartedMember, DepartureEvidence, GroupEvent, GroupEventKind, MemberIdentity, ReadAt,
@@ -51,16 +51,16 @@ pub struct Poll<'a> {
 }
 
 /// How far apart a record and a poll may be in time, and still be taken to show the same rebalance.
-const MAX_RECORD_TO_POLL_GAP: Duration = Duration::from_secs(30);
+const MAX_GAP_TO_MATCH_RECORD_AND_POLL: Duration = Duration::from_secs(30);
 /// How long after a rebalance lagtop may notice the changed subscription that caused it. The librdkafka client reads
 /// the subscriptions of classic members only rarely.
-const MAX_SUBSCRIPTION_DELAY: Duration = Duration::from_secs(120);
+const MAX_DELAY_TO_SEE_NEW_SUBSCRIPTION: Duration = Duration::from_secs(120);
 
 /// What polls have shown of one group.
 #[derive(Debug, Clone, Default)]
 pub(super) struct PollHistory {
     /// When lagtop sent the last poll of the group, and whether the group was rebalancing then.
-    last_poll: Option<(At, bool)>,
+    last_poll_at_and_was_rebalancing: Option<(At, bool)>,
     observed_rebalance: Option<ObservedRebalance>,
     /// A snapshot of the group from the last poll that found it stable.
     last_stable: Option<StableSnapshot>,
@@ -71,9 +71,9 @@ pub(super) struct PollHistory {
     /// When lagtop first polled the group.
     pub(super) first_poll_at: Option<Wall>,
     /// Rebalances derived from polls.
-    pub(super) finished: FinishedRebalances,
+    pub(super) finished_rebalances: FinishedRebalances,
     /// Whether more than one rebalance may have passed between two polls.
-    may_have_missed: bool,
+    may_have_missed_rebalances: bool,
 }
 
 /// A group as a poll saw it while the group was Stable or Empty.
@@ -87,7 +87,7 @@ struct StableSnapshot {
     assignor: Option<Name>,
     members: Arc<FlatGroup>,
     /// The instance ids of the static members that were away (member epoch −2) in the last poll that listed them.
-    absent_instances: BTreeSet<Name>,
+    absent_static_instance_ids: BTreeSet<Name>,
 }
 
 /// What the state in a poll says about rebalances.
@@ -112,25 +112,25 @@ impl PollHistory {
         seen: ReadAt,
     ) -> Took {
         let sync = joined_at.map_or(Duration::ZERO, |joined| event.wall.since(joined));
-        let close = |wall: Wall| wall.since(event.wall).max(event.wall.since(wall)) <= MAX_RECORD_TO_POLL_GAP;
+        let close = |wall: Wall| wall.since(event.wall).max(event.wall.since(wall)) <= MAX_GAP_TO_MATCH_RECORD_AND_POLL;
         if !seen.wall.is_some_and(close) {
             return Took::AtLeast(sync);
         }
         let Some(observed) = self.observed_rebalance.take() else { return Took::AtLeast(sync) };
-        if observed.stable_again_at.is_some_and(|ended| seen.at.since(ended) > MAX_RECORD_TO_POLL_GAP) {
+        if observed.stable_again_at.is_some_and(|ended| seen.at.since(ended) > MAX_GAP_TO_MATCH_RECORD_AND_POLL) {
             return Took::AtLeast(sync);
         }
         // The group was at rest when the record was written, which was after this time. The next rebalance may have
         // begun since.
-        self.last_poll = Some((observed.last_seen_at, false));
-        observed.took(seen.at, sync, before.map(|before| event.wall.since(before)))
+        self.last_poll_at_and_was_rebalancing = Some((observed.last_seen_at, false));
+        observed.estimate_duration(seen.at, sync, before.map(|before| event.wall.since(before)))
     }
 
     /// When a poll first saw the ongoing rebalance, and whether the rebalance may have begun before polling did; `None`
     /// if the group is not rebalancing.
     pub(super) fn rebalancing_since(&self) -> Option<(At, bool)> {
         let observed = self.observed_rebalance.filter(|observed| observed.stable_again_at.is_none())?;
-        Some((observed.first_seen_at, observed.stable_until.is_none()))
+        Some((observed.first_seen_at, observed.last_seen_stable_at.is_none()))
     }
 
     fn observe_state(&mut self, poll: &Poll<'_>) -> PolledGroupState {
@@ -142,9 +142,9 @@ impl PollHistory {
             GroupState::Stable | GroupState::Empty => false,
             GroupState::Unknown | GroupState::NotReady | GroupState::Dead => return PolledGroupState::Inconclusive,
         };
-        let before = self.last_poll.filter(|(_, rebalancing)| !rebalancing).map(|(at, _)| at);
+        let before = self.last_poll_at_and_was_rebalancing.filter(|(_, rebalancing)| !rebalancing).map(|(at, _)| at);
         let before = before.map(|at| poll.unchanged_until.map_or(at, |until| until.max(at)).min(poll.at));
-        self.last_poll = Some((poll.asked, rebalancing));
+        self.last_poll_at_and_was_rebalancing = Some((poll.asked, rebalancing));
         match &mut self.observed_rebalance {
             Some(observed) if observed.stable_again_at.is_none() => {
                 if rebalancing {
@@ -156,7 +156,7 @@ impl PollHistory {
             }
             _ if rebalancing => {
                 self.observed_rebalance = Some(ObservedRebalance {
-                    stable_until: before,
+                    last_seen_stable_at: before,
                     first_seen_at: poll.at,
                     last_seen_at: poll.asked,
                     stable_again_at: None,
@@ -171,7 +171,7 @@ impl PollHistory {
 impl GroupHistory {
     /// Applies a poll to the group's history, and appends the resulting user-visible events to `out`. `described` has
     /// the members and their assignments.
-    pub(in crate::rebalances) fn poll(
+    pub(in crate::rebalances) fn apply_poll(
         &mut self,
         poll: &Poll<'_>,
         described: &Arc<FlatGroup>,
@@ -181,7 +181,7 @@ impl GroupHistory {
         self.polled.first_poll_at.get_or_insert(poll.wall);
         let commits = self.polled.update_commits(poll);
         if let Some(stable) = &mut self.polled.last_stable {
-            stable.update_absent_instances(&poll.description.members);
+            stable.update_absent_static_members(&poll.description.members);
         }
         let observed = match self.polled.observe_state(poll) {
             PolledGroupState::Inconclusive => return,
@@ -199,7 +199,7 @@ impl GroupHistory {
             && have_same_members(&stable.members, described)
         {
             (stable.at, stable.commits, stable.members) = (poll.at, commits, members);
-            polled.may_have_missed |= epoch.is_none();
+            polled.may_have_missed_rebalances |= epoch.is_none();
             if poll.alone {
                 polled.observed_rebalance = None;
             }
@@ -211,12 +211,13 @@ impl GroupHistory {
             commits,
             assignor: assignor.clone(),
             members,
-            absent_instances: BTreeSet::new(),
+            absent_static_instance_ids: BTreeSet::new(),
         };
         let before = polled.last_stable.replace(now.clone());
         let known = self.polled.kind.replace(poll.kind.clone());
         if let Some(before) = &before {
-            self.polled.may_have_missed |= before.bumps_until(&now).is_none_or(|bumps| bumps > u32::from(poll.alone));
+            self.polled.may_have_missed_rebalances |=
+                before.epoch_bumps_until(&now).is_none_or(|bumps| bumps > u32::from(poll.alone));
         }
         if !poll.alone {
             return;
@@ -226,15 +227,15 @@ impl GroupHistory {
         let changed_type = known.filter(|known| known != poll.kind && real(known) && real(poll.kind));
         let same_type = changed_type.is_none();
         if let Some(from) = changed_type {
-            self.add_other_event(side(GroupEventKind::TypeChanged { from, to: poll.kind.clone() }), out);
+            self.push_non_rebalance_event(side(GroupEventKind::TypeChanged { from, to: poll.kind.clone() }), out);
         }
         if let Some(before) = before {
-            self.derive_rebalance(poll, (&before, &now), observed, same_type, out);
+            self.record_rebalance_between_polls(poll, (&before, &now), observed, same_type, out);
         }
     }
 
     /// Records the rebalance, if there was one, between two polls that saw the group stable.
-    fn derive_rebalance(
+    fn record_rebalance_between_polls(
         &mut self,
         poll: &Poll<'_>,
         (before, now): (&StableSnapshot, &StableSnapshot),
@@ -244,25 +245,26 @@ impl GroupHistory {
     ) {
         let side = |what| GroupEvent { group: poll.group.clone(), wall: poll.wall, log: None, what };
         let (former, members) = (before.members_by_id(), now.members_by_id());
-        let mut draft = before.draft_member_changes(&former, &members, poll, &self.defaults);
+        let mut draft = before.collect_joins_and_departures(&former, &members, poll, &self.broker_defaults);
         let former_assignor = if same_type { before.assignor.as_ref() } else { None };
-        draft.compare_assignors(former_assignor, now.assignor.as_ref(), poll.wall);
+        draft.add_cause_if_assignor_changed(former_assignor, now.assignor.as_ref(), poll.wall);
         for [_, member] in restarted_static_members(&former, &members) {
-            self.add_other_event(side(GroupEventKind::StaticRestarted(Some(Arc::clone(&member.who)))), out);
-            draft.add_side_event(CauseKind::StaticBack(Arc::clone(&member.who)), poll.wall);
+            self.push_non_rebalance_event(side(GroupEventKind::StaticRestarted(Some(Arc::clone(&member.who)))), out);
+            draft.add_non_triggering_event(CauseKind::StaticBack(Arc::clone(&member.who)), poll.wall);
         }
-        let transition = Transition::new(&former, &members, now.assignor.as_ref(), &mut self.polled.unassigned);
+        let transition =
+            AssignmentTransition::new(&former, &members, now.assignor.as_ref(), &mut self.polled.unassigned);
         let has_static = former.values().chain(members.values()).any(|member| member.who.instance_id.is_some());
         let changed = transition.moves.as_ref().is_some_and(|moves| moves.moved + moves.taken + moves.dropped > 0);
         // A KIP-848 group is also not Stable while a static member is away, although it does not rebalance then.
         let away = *poll.kind == GroupKind::Consumer && has_static;
-        let bumps = before.bumps_until(now);
+        let bumps = before.epoch_bumps_until(now);
         let changed = changed || bumps.is_some_and(|bumps| bumps > 0);
         let is_only_absence = away && !changed && draft.causes.is_empty();
         let observed = if is_only_absence { None } else { observed };
         let alone = observed.is_none() && !changed && draft.causes.is_empty();
         for (was, is) in members.values().filter_map(|member| Some((find_same_member(&member.who, &former)?, member))) {
-            draft.compare_subscriptions(was, is, poll.wall);
+            draft.add_cause_if_subscription_changed(was, is, poll.wall);
         }
         self.polled.observed_rebalance = None;
         if alone && (draft.causes.is_empty() || self.polled.merge_into_last_rebalance(&draft, poll, out)) {
@@ -271,7 +273,7 @@ impl GroupHistory {
         transition.add_causes(&mut draft, poll.wall);
         // It is not known for how long the static member was away.
         let took = match observed {
-            Some(observed) if !away => observed.took(poll.at, Duration::ZERO, None),
+            Some(observed) if !away => observed.estimate_duration(poll.at, Duration::ZERO, None),
             _ => Took::default(),
         };
         if members.is_empty() {
@@ -288,10 +290,10 @@ impl GroupHistory {
             ..draft.finish(poll.wall, took, transition.moves)
         };
         let read = ReadAt { at: poll.at, wall: Some(poll.wall) };
-        rebalance.cost = transition.members.cost(&rebalance, poll.kind, read, self.pace);
+        rebalance.cost = transition.members.rebalance_cost(&rebalance, poll.kind, read, self.last_stable_rates);
         // If the log has stopped covering the group, polls continue its history.
         let continues_log = self.first_event_at.is_some() && poll.description.log_gap == Some(LogGap::Failed);
-        let finished = if continues_log { &mut self.finished } else { &mut self.polled.finished };
+        let finished = if continues_log { &mut self.finished_rebalances } else { &mut self.polled.finished_rebalances };
         finished.push(poll.group, rebalance, out);
     }
 
@@ -313,8 +315,8 @@ impl GroupHistory {
 
 impl PollHistory {
     /// Whether the group epochs prove that polls saw every rebalance.
-    pub(super) fn is_exact(&self) -> bool {
-        !self.may_have_missed && self.last_stable.as_ref().is_some_and(|stable| stable.epoch.is_some())
+    pub(super) fn has_seen_every_rebalance(&self) -> bool {
+        !self.may_have_missed_rebalances && self.last_stable.as_ref().is_some_and(|stable| stable.epoch.is_some())
     }
 
     fn update_commits(&mut self, poll: &Poll<'_>) -> Option<Arc<PolledCommits>> {
@@ -331,11 +333,15 @@ impl PollHistory {
     /// Returns false, and does nothing, unless a rebalance ended recently.
     fn merge_into_last_rebalance(
         &mut self,
-        draft: &RebalanceDraft,
+        draft: &PendingRebalance,
         poll: &Poll<'_>,
         out: &mut Vec<GroupEvent>,
     ) -> bool {
-        let last = self.finished.list.back_mut().filter(|last| poll.wall.since(last.ended) <= MAX_SUBSCRIPTION_DELAY);
+        let last = self
+            .finished_rebalances
+            .list
+            .back_mut()
+            .filter(|last| poll.wall.since(last.ended) <= MAX_DELAY_TO_SEE_NEW_SUBSCRIPTION);
         let Some(last) = last else { return false };
         let causes = &mut Arc::make_mut(last).causes;
         causes.retain(|cause| cause.kind != CauseKind::Untold);
@@ -351,41 +357,47 @@ impl StableSnapshot {
     }
 
     /// By how much the group epoch rose from this poll to the `later` one; `None` unless both polls showed an epoch.
-    fn bumps_until(&self, later: &Self) -> Option<u32> {
+    fn epoch_bumps_until(&self, later: &Self) -> Option<u32> {
         u32::try_from(later.epoch?.checked_sub(self.epoch?)?).ok()
     }
 
-    fn update_absent_instances(&mut self, members: &[Member]) {
+    fn update_absent_static_members(&mut self, members: &[Member]) {
         for member in members {
             let Some(instance) = &member.instance_id else { continue };
             if member.log.as_ref().is_none_or(|log| log.epoch != Some(MemberEpoch::AWAY)) {
-                self.absent_instances.remove(instance);
+                self.absent_static_instance_ids.remove(instance);
             } else if self.members.outline.members.iter().any(|known| known.instance_id.as_ref() == Some(instance)) {
-                self.absent_instances.insert(instance.clone());
+                self.absent_static_instance_ids.insert(instance.clone());
             }
         }
     }
 
     /// Collects the members that left and joined since this snapshot into a pending rebalance. `former` has the members
     /// of this snapshot, and `members` has the current ones.
-    fn draft_member_changes(
+    fn collect_joins_and_departures(
         &self,
         former: &MembersById,
         members: &MembersById,
         poll: &Poll<'_>,
         defaults: &GroupDefaults,
-    ) -> RebalanceDraft {
-        let mut draft = RebalanceDraft::default();
+    ) -> PendingRebalance {
+        let mut draft = PendingRebalance::default();
         let gone: Vec<_> = former.values().filter(|member| find_same_member(&member.who, members).is_none()).collect();
         let held_up = gone.len() > 1 && *poll.kind != GroupKind::Consumer;
         for member in gone {
             let (departure, error) = self.reconstruct_departure(member, poll);
             let left = DepartureTime { wall: poll.wall, uncertainty: error, left_with_others: held_up };
-            let was_away =
-                member.who.instance_id.as_ref().is_some_and(|instance| self.absent_instances.contains(instance));
-            let assigned =
-                member.assigned.as_ref().map(|assigned| assigned.partition_count() + member.omitted_partitions);
-            let why = DepartureEvidence::of(&departure, left, assigned, was_away, (defaults, Some(poll.kind)));
+            let was_away = member
+                .who
+                .instance_id
+                .as_ref()
+                .is_some_and(|instance| self.absent_static_instance_ids.contains(instance));
+            let assigned = member
+                .assigned
+                .as_ref()
+                .map(|assigned| assigned.partition_count() + member.partition_count_in_omitted_topics);
+            let why =
+                DepartureEvidence::from_departure(&departure, left, assigned, was_away, (defaults, Some(poll.kind)));
             draft.add_departed(DepartedMember { who: Arc::clone(&member.who), why }, poll.wall);
         }
         for member in members.values().filter(|member| find_same_member(&member.who, former).is_none()) {
@@ -398,14 +410,14 @@ impl StableSnapshot {
     /// member's last commit may be overestimated, because polls show only between which two polls a commit was made.
     fn reconstruct_departure(&self, member: &TrackedMember, poll: &Poll<'_>) -> (Departure, Duration) {
         // After a longer gap it is not known well enough when the member left.
-        let soon = poll.at.since(self.at) <= MAX_CLEAN_DEPARTURE_DELAY;
+        let soon = poll.at.since(self.at) <= MAX_COMMIT_TO_CLEAN_LEAVE_TIME;
         let (mut departure, mut newest) = (Departure::default(), None);
         for (topic, partitions) in member.assigned.iter().flat_map(PartitionTable::iter) {
             for commit in partitions.iter().filter_map(|partition| self.commits.as_ref()?.get(topic, *partition)) {
                 if soon {
-                    departure.last_commit = departure.last_commit.max(commit.previous_seen_at);
+                    departure.last_commit = departure.last_commit.max(commit.previous_offset_last_seen_at);
                 }
-                departure.lag_waiting = departure.lag_waiting.max(commit.lag_waiting);
+                departure.lag_waiting = departure.lag_waiting.max(commit.has_lag);
                 newest = newest.max(commit.first_seen_at);
             }
         }

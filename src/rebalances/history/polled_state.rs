@@ -21,8 +21,8 @@ pub(super) struct PolledCommit {
     /// offset is committed again.
     pub first_seen_at: Option<Wall>,
     /// When a poll last saw the previous offset. The commit was made after this time.
-    pub previous_seen_at: Option<Wall>,
-    pub lag_waiting: Option<bool>,
+    pub previous_offset_last_seen_at: Option<Wall>,
+    pub has_lag: Option<bool>,
 }
 
 /// All committed offsets of a group in one poll.
@@ -37,10 +37,16 @@ impl PolledCommits {
     pub(super) fn new(commits: &[Committed<'_>], read_at: Wall, previous: Option<&Self>) -> Self {
         let commit = |&Committed { topic, partition, offset, lag_waiting }: &Committed<'_>| {
             let (first_seen_at, previous_seen_at) = match previous.and_then(|previous| previous.get(topic, partition)) {
-                Some(before) if before.offset == offset => (before.first_seen_at, before.previous_seen_at),
+                Some(before) if before.offset == offset => (before.first_seen_at, before.previous_offset_last_seen_at),
                 _ => previous.map(|previous| (read_at, previous.read_at)).unzip(),
             };
-            PolledCommit { partition, offset, first_seen_at, previous_seen_at, lag_waiting }
+            PolledCommit {
+                partition,
+                offset,
+                first_seen_at,
+                previous_offset_last_seen_at: previous_seen_at,
+                has_lag: lag_waiting,
+            }
         };
         let mut sorted = commits.to_vec();
         sorted.sort_unstable_by_key(|commit| (commit.topic, commit.partition));

@@ -103,44 +103,45 @@ impl History {
         let newest = if by_log { group.newest_event_at } else { None };
         let now = asked.wall.max(newest).unwrap_or_default();
         let ahead = asked.wall.zip(newest).map(|(wall, newest)| newest.since(wall));
-        let &FinishedRebalances { ref list, total, .. } = if by_log { &group.finished } else { &group.polled.finished };
-        let ongoing = if asked.at_rest { None } else { group.ongoing(asked.at, now) };
+        let &FinishedRebalances { ref list, count_including_dropped: total, .. } =
+            if by_log { &group.finished_rebalances } else { &group.polled.finished_rebalances };
+        let ongoing = if asked.at_rest { None } else { group.ongoing_rebalance(asked.at, now) };
         let lasting = ongoing.as_ref().map(|ongoing| now.minus(ongoing.lasting));
         let mut frequency =
             Frequency::of(list.iter().map(|rebalance| &**rebalance), lasting, now, since.unwrap_or(now), asked.storm);
         let recent = list.iter().rev().take_while(|rebalance| now.since(rebalance.began) < asked.storm.window).count();
-        let PlannedRebalances { excused, restart } =
+        let PlannedRebalances { count_exempt_from_storm: excused, restart } =
             PlannedRebalances::find_in(list.range(list.len() - recent..).map(|rebalance| &**rebalance));
         frequency.storm =
             frequency.storm.map(|count| count.saturating_sub(excused)).filter(|count| *count >= asked.storm.count);
-        let from_the_beginning = by_log && (group.covers_creation || asked.reach == Reach::Whole);
+        let from_the_beginning = by_log && (group.covers_group_creation || asked.reach == Reach::Whole);
         let reaches_back = from_the_beginning || since.is_some_and(|since| now.since(since) >= HOUR);
-        let missing = if by_log { group.gap } else { None };
+        let missing = if by_log { group.missing_events_until } else { None };
         let missing_lately = missing.is_some_and(|(_, until)| now.since(until) < HOUR);
         let overflown =
             list.len() == MAX_REBALANCES && list.front().is_some_and(|oldest| now.since(oldest.began) < HOUR);
         Summary {
             evidence: if by_log { Evidence::Log } else { Evidence::Admin },
             frequency,
-            cost: HourlyCost::of(list.iter().map(|rebalance| &**rebalance), now),
+            cost: HourlyCost::sum_over_last_hour(list.iter().map(|rebalance| &**rebalance), now),
             restart,
-            lower_bound: !(by_log || group.polled.is_exact())
+            lower_bound: !(by_log || group.polled.has_seen_every_rebalance())
                 || asked.gap
                 || !reaches_back
                 || overflown
                 || missing_lately,
             total,
             total_lower_bound: if by_log {
-                !group.covers_creation || missing.is_some() || list.back().is_some_and(|last| last.log.is_none())
+                !group.covers_group_creation || missing.is_some() || list.back().is_some_and(|last| last.log.is_none())
             } else {
-                !group.polled.is_exact()
+                !group.polled.has_seen_every_rebalance()
             },
             missing: missing.map(|(why, _)| why),
             since,
             clock_ahead: ahead.filter(|ahead| *ahead >= MIN_REPORTED_CLOCK_SKEW),
             ongoing,
             list: reuse_if_unchanged(&before.list, list.iter().rev()),
-            side: reuse_if_unchanged(&before.side, group.other_events.iter().rev()),
+            side: reuse_if_unchanged(&before.side, group.non_rebalance_events.iter().rev()),
         }
     }
 }
@@ -157,20 +158,20 @@ fn reuse_if_unchanged<'a, T: 'a>(
 
 impl GroupHistory {
     /// The rebalance that is under way; `None` if the group is not rebalancing.
-    fn ongoing(&self, at: At, now: Wall) -> Option<Ongoing> {
-        if let Some(begun) = self.draft.start {
+    fn ongoing_rebalance(&self, at: At, now: Wall) -> Option<Ongoing> {
+        if let Some(begun) = self.pending_rebalance.start {
             return Some(Ongoing {
                 began: Some(begun.wall),
                 lasting: now.since(begun.wall),
-                at_least: !self.members_known,
-                from: Some(begun.from),
+                at_least: !self.knows_all_members,
+                from: Some(begun.previous_group_epoch),
                 to: self.epoch,
-                bumps: self.draft.bumps,
-                causes: self.draft.causes.clone(),
-                beside: self.draft.beside.clone(),
-                joined: self.draft.joined.clone(),
-                gone: self.draft.gone.clone(),
-                waits_for: self.waits_for(),
+                bumps: self.pending_rebalance.epoch_bumps,
+                causes: self.pending_rebalance.causes.clone(),
+                beside: self.pending_rebalance.non_triggering_events.clone(),
+                joined: self.pending_rebalance.joined.clone(),
+                gone: self.pending_rebalance.departed.clone(),
+                waits_for: self.unreconciled_members(),
             });
         }
         let (first, at_least) = self.polled.rebalancing_since()?;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::draft::RebalanceDraft;
+use super::draft::PendingRebalance;
 use super::members::{MembersById, TrackedMember};
 use crate::assign::client::is_cooperative;
 use crate::model::{Name, PartitionTable, Wall};
@@ -10,14 +10,14 @@ use crate::rebalances::cost::MembersBeforeAndAfter;
 use crate::rebalances::moves::{self, GroupAssignment, MemberAssignment, TopicCoverage, UnassignedPartitions};
 use crate::rebalances::{CauseKind, Certainty, Moves};
 
-pub(super) struct Transition<'a> {
+pub(super) struct AssignmentTransition<'a> {
     pub members: MembersBeforeAndAfter<'a>,
     pub moves: Option<Moves>,
     /// How many partitions of each topic the group covered before the rebalance and after it.
-    topic_coverage: [BTreeMap<Name, TopicCoverage>; 2],
+    topic_coverage_before_and_after: [BTreeMap<Name, TopicCoverage>; 2],
 }
 
-impl<'a> Transition<'a> {
+impl<'a> AssignmentTransition<'a> {
     /// Compares the assignments before and after a rebalance, and updates `unassigned` with the partitions that were
     /// revoked or assigned again. `assignor` is the name of the assignor that made the new assignment.
     pub(super) fn new(
@@ -31,41 +31,45 @@ impl<'a> Transition<'a> {
             before: before.values().map(|member| (&*member.who, member.assigned.as_ref())).collect(),
             after: now.values().collect(),
             assignor,
-            second_round: assignor.is_some_and(is_cooperative)
-                && (unassigned.awaits_rejoin || unassigned.is_any_reassigned(assigned(now))),
-            generation: None,
+            is_second_cooperative_round: assignor.is_some_and(is_cooperative)
+                && (unassigned.awaits_second_cooperative_round || unassigned.is_any_reassigned(assigned(now))),
+            generation_before: None,
         };
         let was = moves::topic_coverage(assigned(before), unassigned);
         let group_assignment = GroupAssignment::Exclusive(now.values().map(TrackedMember::partition_count).sum());
-        let moves = moves::between(
+        let moves = moves::moves_between(
             &changed_assignments(before, now),
             &changed_assignments(now, before),
             &group_assignment,
             unassigned,
         );
-        unassigned.awaits_rejoin =
-            !unassigned.is_empty() && before.values().any(|member| must_revoke(member, now, unassigned));
-        Self { members, moves, topic_coverage: [was, moves::topic_coverage(assigned(now), unassigned)] }
+        unassigned.awaits_second_cooperative_round = !unassigned.is_empty()
+            && before.values().any(|member| needs_second_cooperative_round(member, now, unassigned));
+        Self {
+            members,
+            moves,
+            topic_coverage_before_and_after: [was, moves::topic_coverage(assigned(now), unassigned)],
+        }
     }
 
     /// Adds the rebalance causes that only the assignments show: added partitions, and a second cooperative round. Call
     /// this after adding the causes that concern members, because a different number of assigned partitions counts as a
     /// likely cause only if there is no other cause.
-    pub(super) fn add_causes(&self, draft: &mut RebalanceDraft, wall: Wall) {
-        let ([before, now], has_no_other_cause) = (&self.topic_coverage, draft.causes.is_empty());
+    pub(super) fn add_causes(&self, draft: &mut PendingRebalance, wall: Wall) {
+        let ([before, now], has_no_other_cause) = (&self.topic_coverage_before_and_after, draft.causes.is_empty());
         for (topic, was, is) in before.iter().filter_map(|(topic, was)| Some((topic.clone(), was, now.get(topic)?))) {
-            if let Some((from, to)) = was.added_partitions(*is) {
+            if let Some((from, to)) = was.partition_counts_if_grown(*is) {
                 draft.add_cause(CauseKind::Partitions { topic, from, to }, Certainty::Certain, wall);
-            } else if has_no_other_cause && was.count != is.count {
+            } else if has_no_other_cause && was.partition_count != is.partition_count {
                 draft.add_cause(
-                    CauseKind::Partitions { topic, from: was.count, to: is.count },
+                    CauseKind::Partitions { topic, from: was.partition_count, to: is.partition_count },
                     Certainty::Likely,
                     wall,
                 );
             }
         }
         // This is a cause even if there are others, since partitions that were given up must be assigned again.
-        if self.members.second_round {
+        if self.members.is_second_cooperative_round {
             draft.add_cause(CauseKind::SecondRound, Certainty::Likely, wall);
         }
     }
@@ -73,7 +77,11 @@ impl<'a> Transition<'a> {
 
 /// Whether a member has lost a partition of a topic to which it still subscribes, so that a second round must follow. A
 /// member revokes the partitions of other topics before it joins, which needs no further round.
-fn must_revoke(before: &TrackedMember, now: &MembersById, unassigned: &UnassignedPartitions) -> bool {
+fn needs_second_cooperative_round(
+    before: &TrackedMember,
+    now: &MembersById,
+    unassigned: &UnassignedPartitions,
+) -> bool {
     let Some(subscribed) = now.get(&before.who.id).and_then(|member| member.subscription.as_ref()) else {
         return false;
     };

@@ -122,7 +122,7 @@ fn a_member_that_is_back_at_once_does_not_run_a_job() {
             [joined, Rebalance { gone, emptied: true, ..from_to(went, went) }]
         });
         // The last member is still there.
-        restart::PlannedRebalances::find_in(runs.collect::<Vec<_>>()[..7].iter()).excused
+        restart::PlannedRebalances::find_in(runs.collect::<Vec<_>>()[..7].iter()).count_exempt_from_storm
     };
     assert_eq!((excused(60_000), excused(5000)), (6, 0));
 }

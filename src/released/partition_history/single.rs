@@ -25,7 +25,7 @@ pub(super) struct SinglePartition {
 impl SinglePartition {
     fn flush(&mut self, lag: u64) {
         if let Some((time, commit)) = self.pending.take() {
-            self.progress.commit(time, &[Offsets { commit, end: commit.saturating_add_unsigned(lag) }]);
+            self.progress.observe_commit(time, &[Offsets { commit, end: commit.saturating_add_unsigned(lag) }]);
         }
     }
 }
@@ -47,8 +47,15 @@ impl PartitionHistory {
         if last.is_none_or(|last| last.offset < commit.offset) {
             let at = commit.recorded.map_or(commit.seen, |wall| At(wall.0));
             let commits = commit.since.map_or(1, |since| since.count);
-            single.pending =
-                Some((CommitTime { at, error: Duration::ZERO, commits, waited: Duration::MAX }, commit.offset));
+            single.pending = Some((
+                CommitTime {
+                    at,
+                    time_uncertainty: Duration::ZERO,
+                    commits_since_last_seen: commits,
+                    longest_record_wait: Duration::MAX,
+                },
+                commit.offset,
+            ));
         }
     }
 
@@ -83,16 +90,16 @@ impl PartitionHistory {
     #[deprecated(note = "use `PartitionView::rates`")]
     pub fn consumed(&self) -> Option<Rate> {
         let (progress, pause) = (self.progress(), self.unmoved_for(self.single.as_ref()?.seen));
-        if pause > progress.late_after().unwrap_or_default().max(AT_REST) {
-            return Some(Rate::of(0, pause));
+        if pause > progress.next_commit_late_after().unwrap_or_default().max(AT_REST) {
+            return Some(Rate::from_records_in_window(0, pause));
         }
-        progress.partition(0).map(|estimate| estimate.consumed)
+        progress.partition_rates(0).map(|estimate| estimate.consume_rate)
     }
 
     /// The most records that can be in flight between two commits; `None` if there are too few commits yet.
     #[deprecated(note = "use `PartitionView::rates`")]
     pub fn two_steps(&self) -> Option<u64> {
-        self.progress().partition(0).map(|estimate| estimate.two_steps)
+        self.progress().partition_rates(0).map(|estimate| estimate.records_in_two_commits)
     }
 
     /// Whether a lag is only in flight between two commits, so that the group is not behind.

@@ -84,14 +84,16 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
 
 /// The list of options, if the group needed one of them.
 fn options(incident: &Incident, moment: &Moment) -> Option<Table> {
-    let options = moment.group.options();
+    let options = moment.group.plan_options();
     let recommended = options.recommended().filter(|option| option.helps() && !option.change.targets_slow_member())?;
     let row = |option: &PlanOption| {
         let mark = if option == recommended { " (recommended)" } else { "" };
-        [option.label() + mark, option.effect(), plan::effort(option, moment.group.setup())].map(Cell::from).into()
+        [option.label() + mark, option.describe_effect(), plan::effort(option, moment.group.consumer_setup())]
+            .map(Cell::from)
+            .into()
     };
     let head = [format!("OPTION AT {}", incident.time(moment.at)), "FORECAST".to_owned(), "WHAT IT TAKES".to_owned()];
-    Some(Table { head: head.map(Title::Text).into(), rows: options.shown().map(row).collect() })
+    Some(Table { head: head.map(Title::Text).into(), rows: options.options_to_display().map(row).collect() })
 }
 
 /// Whether another moment shows more than the worst one: other owners, or a lag of another time.

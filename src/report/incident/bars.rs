@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use crate::look::Look;
 use crate::model::figures::count;
-use crate::plan::{Bars, Measure, Side};
+use crate::plan::{AssignmentBarChart, AssignmentSide, BarQuantity};
 use crate::report::document::{Figure, escape_html};
 use crate::view::GroupView;
 use crate::wording::plan;
@@ -23,11 +23,14 @@ const CHARACTER_WIDTH: f64 = 7.0;
 /// `None` unless the plan would have helped at that time.
 pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figure> {
     let plan = shown_plan(group)?;
-    let bars = Bars { group, has_plan: true };
+    let bars = AssignmentBarChart { group, shows_plan: true };
     let is_unchanged =
         |member: usize| plan.members.get(member).is_none_or(|planned| planned.gained + planned.lost == 0);
     let mut members: Vec<usize> = (0..group.members.len()).collect();
-    members.sort_by(|a, b| bars.value(*b, Side::Current).total_cmp(&bars.value(*a, Side::Current)));
+    members.sort_by(|a, b| {
+        bars.member_load_or_lag(*b, AssignmentSide::Current)
+            .total_cmp(&bars.member_load_or_lag(*a, AssignmentSide::Current))
+    });
     members.sort_by_key(|member| is_unchanged(*member));
     members.truncate(MAX_MEMBERS);
 
@@ -42,12 +45,12 @@ pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figur
     }
     let halves = [
         (
-            Side::Current,
+            AssignmentSide::Current,
             NAME_WIDTH,
-            format!("{} at {time}", bars.measure().title()),
+            format!("{} at {time}", bars.bar_quantity().title()),
             plan::outcome_now(group).unwrap_or_default(),
         ),
-        (Side::Planned, NAME_WIDTH + HALF_WIDTH, plan::title_then(group, plan, bars.measure()), outcome),
+        (AssignmentSide::Planned, NAME_WIDTH + HALF_WIDTH, plan::title_then(group, plan, bars.bar_quantity()), outcome),
     ];
     for (side, left, title, outcome) in halves {
         label(&mut svg, (left, 0), "mark", &title);
@@ -64,11 +67,11 @@ pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figur
     Some(Figure { svg: svg + "</svg>\n", words })
 }
 
-fn bar(svg: &mut String, (left, row): (f64, usize), bars: Bars<'_>, member: usize, side: Side) {
-    let value = bars.value(member, side);
-    let length = BAR_WIDTH * (value / bars.scale()).min(1.0);
-    let (class, figure) = match bars.loads(side).and_then(|loads| loads.of(member)) {
-        Some(load) if bars.measure() == Measure::Load => {
+fn bar(svg: &mut String, (left, row): (f64, usize), bars: AssignmentBarChart<'_>, member: usize, side: AssignmentSide) {
+    let value = bars.member_load_or_lag(member, side);
+    let length = BAR_WIDTH * (value / bars.value_at_full_width()).min(1.0);
+    let (class, figure) = match bars.member_loads(side).and_then(|loads| loads.load_of_member(member)) {
+        Some(load) if bars.bar_quantity() == BarQuantity::Load => {
             (if value > 1.0 { "critical" } else { "ok" }, load.to_string())
         }
         _ => ("unknown", count(value as u128)),
@@ -77,17 +80,22 @@ fn bar(svg: &mut String, (left, row): (f64, usize), bars: Bars<'_>, member: usiz
     rectangle(svg, (left, row), length, class);
     let mut x = left;
     for segment in bars.segments(member, side) {
-        let (width, name) = (segment.share * length, segment.label());
+        let (width, name) = (segment.fraction_of_bar * length, segment.label());
         if width >= 2.0 {
-            rectangle(svg, (x, row), width, &format!("{} segment", if segment.moves { "note" } else { class }));
+            rectangle(
+                svg,
+                (x, row),
+                width,
+                &format!("{} segment", if segment.is_moved_by_plan { "note" } else { class }),
+            );
         }
         if width >= CHARACTER_WIDTH * (name.len() + 1) as f64 {
             label(svg, (x + CHARACTER_WIDTH / 2.0, row), "verdict", &name);
         }
         x += width;
     }
-    if bars.measure() == Measure::Load {
-        let (x, top) = (left + BAR_WIDTH / bars.scale(), ROW_HEIGHT * row);
+    if bars.bar_quantity() == BarQuantity::Load {
+        let (x, top) = (left + BAR_WIDTH / bars.value_at_full_width(), ROW_HEIGHT * row);
         let _ = writeln!(svg, "<path class=\"event\" d=\"M{x:.1} {top}v{ROW_HEIGHT}\"/>");
     }
     label(svg, (left + BAR_WIDTH + CHARACTER_WIDTH, row), "", &figure);

@@ -34,13 +34,13 @@ pub(super) fn keep(spans: &mut Vec<CauseSpan>, monitor: &Monitor, view: &View) {
     for shown in view.shared_causes() {
         let confirmed = match shown.fault {
             Fault::AnotherCluster { .. } => view.switched.as_ref().map(|switched| (switched.at, &shown)),
-            _ => monitor.shared_causes().confirmed_causes().find(|(_, cause)| shown.continues(cause)),
+            _ => monitor.shared_causes().confirmed_causes().find(|(_, cause)| shown.is_same_fault_as(cause)),
         };
         let Some((first_seen, cause)) = confirmed else { continue };
         let mut new = CauseSpan { cause: Arc::clone(cause), first_seen, until: view.now };
         // The monitor loses sight of a cause while brokers are away, and then finds it with the same beginning.
         let began = new.began();
-        for same in spans.extract_if(.., |span| began <= span.until && cause.continues(&span.cause)) {
+        for same in spans.extract_if(.., |span| began <= span.until && cause.is_same_fault_as(&span.cause)) {
             new.first_seen = new.first_seen.min(same.first_seen);
         }
         spans.push(new);
@@ -50,19 +50,20 @@ pub(super) fn keep(spans: &mut Vec<CauseSpan>, monitor: &Monitor, view: &View) {
 impl Incident {
     /// The longest outages, and the causes that harmed the most groups, in the order of time.
     pub(super) fn shared_causes(&self) -> Vec<Part> {
-        let mut outages: Vec<&Outage> = self.outages.iter().filter(|it| it.until >= self.wall(self.from)).collect();
+        let mut outages: Vec<&Outage> =
+            self.outages.iter().filter(|it| it.ended_or_last_seen_at >= self.wall(self.from)).collect();
         outages.sort_by_key(|outage| Reverse(outage.lasted()));
         let mut spans: Vec<&CauseSpan> = self.causes.iter().collect();
-        spans.sort_by_key(|span| Reverse(span.cause.groups));
+        spans.sort_by_key(|span| Reverse(span.cause.affected_group_count));
         let left_out = [(outages.len(), "shorter outage"), (spans.len(), "smaller shared cause")];
 
         let started = self.last.started.unwrap_or_default();
         let outages = outages.iter().take(MAX_LISTED).map(|outage| {
-            let until = if outage.is_over { started.when(outage.until) } else { self.last.now };
+            let until = if outage.is_over { started.when(outage.ended_or_last_seen_at) } else { self.last.now };
             (started.when(outage.began), until, "Outage", outage.to_string())
         });
         let spans = spans.iter().take(MAX_LISTED);
-        let spans = spans.map(|span| (span.began(), span.until, "Shared cause", span.cause.words(Tense::Past)));
+        let spans = spans.map(|span| (span.began(), span.until, "Shared cause", span.cause.describe(Tense::Past)));
         let mut all: Vec<_> = outages.chain(spans).collect();
         all.sort_by_key(|(began, ..)| *began);
         let item = |(began, until, kind, words): (At, At, &str, String)| {

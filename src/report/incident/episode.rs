@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::story::Moment;
 use super::trouble::Trouble;
 use crate::cause::lag_rise::{LagRise, RiseCause};
-use crate::cause::what_changed::Observation;
+use crate::cause::what_changed::TimelineEvent;
 use crate::evidence::SkipCause;
 use crate::model::{At, Wall};
 use crate::rank::{Severity, Verdict};
@@ -44,7 +44,7 @@ pub(super) struct Episode {
     /// `None` if it was over before lagtop watched.
     pub last: Option<Moment>,
     /// What changed, as last listed. The moment in which an incident ends has no list any more.
-    pub changes: Vec<Observation>,
+    pub changes: Vec<TimelineEvent>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -110,7 +110,7 @@ impl Episode {
         let cause = |episode: &Self| episode.typical().and_then(|moment| moment.group.shared_cause().cloned());
         self.began <= other.until()
             && other.began <= self.until()
-            && cause(self).zip(cause(other)).is_some_and(|(own, other)| own.continues(&other))
+            && cause(self).zip(cause(other)).is_some_and(|(own, other)| own.is_same_fault_as(&other))
     }
 
     fn new(incident: &Incident, first: VerdictSpan) -> Self {
@@ -159,16 +159,15 @@ impl Episode {
         let skips: Vec<_> = news.filter(|event| matches!(event.what, GroupEventKind::Skipped { .. })).collect();
         self.skips.extend(skips.into_iter().rev().cloned());
         if let Some(rise) = &group.lag_rise
-            && self
-                .rise
-                .as_ref()
-                .is_none_or(|known| rise.records >= known.records || rise.began < known.began.plus(known.lasted))
+            && self.rise.as_ref().is_none_or(|known| {
+                rise.lag_increase_records >= known.lag_increase_records || rise.began < known.began.plus(known.lasted)
+            })
             && (rise.cause != RiseCause::Deficit || self.rise.as_ref().is_none_or(|known| known.cause == rise.cause))
         {
             self.rise = Some(rise.clone());
         }
-        if let Some(changed) = group.what_changed() {
-            self.changes.clone_from(&changed.list);
+        if let Some(changed) = group.incident_timeline() {
+            self.changes.clone_from(&changed.events);
         }
         self.last = Some(moment.clone());
     }
@@ -308,7 +307,12 @@ mod tests {
         let (mut incidents, mut episodes) = (Incidents::default(), Episodes::new(Wall(0)));
         for (minute, (severity, verdict)) in verdicts {
             let now = At(minute * 60_000);
-            incidents.record(&Judgement { verdict, severity, ..Judgement::default() }, TimeLag::None, now, KEEP);
+            incidents.record_group_verdict(
+                &Judgement { verdict, severity, ..Judgement::default() },
+                TimeLag::None,
+                now,
+                KEEP,
+            );
             episodes.follow(&incidents.list().unwrap_or_default(), now);
         }
         episodes.finish(At(0));

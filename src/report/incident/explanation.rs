@@ -5,7 +5,7 @@ use super::Incident;
 use super::episode::Episode;
 use super::rebalances;
 use super::story::{Moment, Story};
-use crate::cause::Provenance;
+use crate::cause::CauseProvenance;
 use crate::cause::lag_rise::RiseCause;
 use crate::model::Wall;
 use crate::rank::Verdict;
@@ -34,7 +34,7 @@ impl Incident {
                 RiseCause::Outage(outage) => Some(outage.began),
                 _ => Some(rise.began),
             };
-            let rise = PastCause { words: rise.describe_with(clock).trim_end_matches('.').to_owned(), at };
+            let rise = PastCause { words: rise.describe_with_time_format(clock).trim_end_matches('.').to_owned(), at };
             self.precedes(&rise, episode).then_some(rise)
         });
         let causes: Vec<PastCause> = match (diagnosis, rise) {
@@ -64,7 +64,10 @@ impl Incident {
             Verdict::Rewound => Some(format!("Its commits moved back in {}", place()?)),
             Verdict::Rebalancing => rebalances::sentence(self, story, episode),
             // lagtop has looked for a cause in vain, so the rise of the lag must not pass for one.
-            _ if group.cause().is_some_and(|cause| cause.provenance() == Some(Provenance::Unknown)) => {
+            _ if group
+                .root_cause_advice()
+                .is_some_and(|cause| cause.cause_provenance() == Some(CauseProvenance::Unknown)) =>
+            {
                 Some(NO_CAUSE.to_owned())
             }
             _ => None,

@@ -97,9 +97,9 @@ impl Story {
         if group.lived_since != self.lived_since {
             self.lived_since = group.lived_since;
             self.lag.begin_with(monitor.lags(&self.id));
-            let flows = monitor.flows(&self.id);
-            self.input.begin_with(flows.iter().map(|(at, flow)| (*at, scaled(flow.input))));
-            self.output.begin_with(flows.iter().map(|(at, flow)| (*at, scaled(flow.output))));
+            let flows = monitor.produce_and_consume_rate_history(&self.id);
+            self.input.begin_with(flows.iter().map(|(at, flow)| (*at, scaled(flow.produce_rate))));
+            self.output.begin_with(flows.iter().map(|(at, flow)| (*at, scaled(flow.consume_rate))));
             if self.past.is_none() {
                 let verdicts = group.incidents().iter().flat_map(|incident| &incident.verdicts);
                 let spans = verdicts.map(|it| Span { at: it.at, verdict: it.verdict, severity: it.severity });

@@ -116,7 +116,7 @@ impl Incident {
     fn fix<'a>(&self, episode: &Episode, after: &'a Moment) -> Option<&'a Change> {
         let just_before = self.wall(episode.turned.minus(MAX_CHANGE_TO_INCIDENT_DELAY))..=self.wall(episode.turned);
         let changes = after.group.changes.iter().filter(|it| it.ended > self.wall(episode.began) && it.members.1 > 0);
-        changes.rev().find(|change| change.has_helped() || just_before.contains(&change.began))
+        changes.rev().find(|change| change.has_raised_consume_rate() || just_before.contains(&change.began))
     }
 }
 

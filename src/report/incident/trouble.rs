@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 
 use super::story::Moment;
 use crate::cause::remedies::settling::AWAIT_EFFECT;
-use crate::cause::remedies::waiting::HANDOVER;
+use crate::cause::remedies::waiting::PARTITION_HANDOVER;
 use crate::rank::Severity;
 
 /// Each sample keeps a view of the group, and its advice takes several plans to compute.
@@ -65,7 +65,7 @@ impl Trouble {
             let same = || advised().filter(|other| remedy(other) == remedy(moment));
             // A moment at which lagtop only waits for a change to settle explains nothing, however many there are.
             (
-                ![Some(AWAIT_EFFECT.name), Some(HANDOVER.name)].contains(&remedy(moment)),
+                ![Some(AWAIT_EFFECT.name), Some(PARTITION_HANDOVER.name)].contains(&remedy(moment)),
                 same().count(),
                 same().filter(|other| other.group.members.len() == moment.group.members.len()).count(),
             )

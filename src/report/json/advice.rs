@@ -4,7 +4,7 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use crate::cause::lag_rise::LagRise;
-use crate::cause::what_changed::Observation;
+use crate::cause::what_changed::TimelineEvent;
 use crate::cause::{Advice, Figure, Setting};
 use crate::model::calendar::rfc3339;
 use crate::model::{Name, millis};
@@ -43,7 +43,7 @@ struct SettingRow {
 pub(super) fn row(advice: &Advice) -> AdviceRow {
     let figure = |(name, figure): &(&'static str, Figure)| {
         let value = match figure {
-            Figure::Count(count) => crate::verdict::number(*count),
+            Figure::Count(count) => crate::verdict::u128_to_json(*count),
             Figure::Rate(rate) => json!(rounded(*rate)),
             Figure::Name(name) => json!(name),
         };
@@ -53,7 +53,7 @@ pub(super) fn row(advice: &Advice) -> AdviceRow {
         remedy: advice.remedy,
         text: advice.text().to_owned(),
         settings: advice.found.settings.iter().map(setting).collect(),
-        configuration: advice.configuration().map(str::to_owned),
+        configuration: advice.suggested_config_lines().map(str::to_owned),
         check_command: advice.check_command().map(str::to_owned),
         command: advice.command().map(str::to_owned),
         source: advice.source,
@@ -83,17 +83,17 @@ pub(super) struct LagRiseRow {
 }
 
 pub(super) fn lag_rise(rise: &LagRise) -> LagRiseRow {
-    let (event_at, event) = rise.event.clone().unzip();
+    let (event_at, event) = rise.coinciding_event.clone().unzip();
     LagRiseRow {
         cause: rise.cause.name(),
-        text: rise.describe_with(|wall| rfc3339(wall).unwrap_or_default()),
+        text: rise.describe_with_time_format(|wall| rfc3339(wall).unwrap_or_default()),
         began: rfc3339(rise.began),
         lasted_ms: millis(rise.lasted),
-        records: rise.records,
-        input_before: rise.before.map(|flow| rounded(flow.input)),
-        output_before: rise.before.map(|flow| rounded(flow.output)),
-        input: rounded(rise.during.input),
-        output: rounded(rise.during.output),
+        records: rise.lag_increase_records,
+        input_before: rise.rates_before.map(|flow| rounded(flow.produce_rate)),
+        output_before: rise.rates_before.map(|flow| rounded(flow.consume_rate)),
+        input: rounded(rise.rates_during.produce_rate),
+        output: rounded(rise.rates_during.consume_rate),
         event,
         event_at: event_at.and_then(rfc3339),
     }
@@ -133,6 +133,6 @@ pub(super) struct ObservationRow {
     explains: bool,
 }
 
-pub(super) fn observation(Observation { at, what, .. }: &Observation, explains: bool) -> ObservationRow {
+pub(super) fn observation(TimelineEvent { at, kind: what, .. }: &TimelineEvent, explains: bool) -> ObservationRow {
     ObservationRow { at: rfc3339(*at), kind: what.name(), text: what.to_string(), explains }
 }

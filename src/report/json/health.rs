@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 use crate::assessment::GrantedExcuse;
 use crate::evidence::{Direction, Thresholds, TimeLag};
 use crate::model::{At, Name, NoPast, millis, rfc3339};
-use crate::verdict::{Finding, Incident, Judgement, Reason, number};
+use crate::verdict::{Finding, Incident, Judgement, Reason, u128_to_json};
 use crate::view::{GroupView, PartitionView, View};
 
 #[derive(Debug, Serialize)]
@@ -63,13 +63,13 @@ struct ExcuseRow {
 }
 
 fn excuse(granted: &GrantedExcuse, group: &GroupView, view: &View) -> ExcuseRow {
-    let shown = group.partitions.get(granted.partition);
+    let shown = group.partitions.get(granted.earliest_expiring_partition);
     ExcuseRow {
-        excuse: granted.claim.excuse.names().0,
+        excuse: granted.earliest_expiring_excuse.excuse.json_name_and_label().0,
         text: granted.to_string(),
-        records: number(granted.waiting.records),
-        time_lag: time_lag(granted.waiting.age),
-        until: granted.claim.deadline.and_then(|deadline| rfc3339(view.wall(deadline)?)),
+        records: u128_to_json(granted.unread_records.records),
+        time_lag: time_lag(granted.unread_records.oldest_record_age),
+        until: granted.earliest_expiring_excuse.deadline.and_then(|deadline| rfc3339(view.wall(deadline)?)),
         topic: shown.map(|partition| partition.topic.clone()),
         partition: shown.map(|partition| partition.partition),
     }
@@ -198,7 +198,7 @@ pub fn basis(group: &GroupView, view: &View) -> BasisRow {
         since: since.and_then(time),
         since_or_earlier: or_earlier.unwrap_or(false),
         incidents: group.incidents().iter().map(|it| incident(it, view)).collect(),
-        excuses: group.excuses().iter().map(|granted| excuse(granted, group, view)).collect(),
+        excuses: group.lateness_excuses().iter().map(|granted| excuse(granted, group, view)).collect(),
         history: HistoryRow { since: group.lived_since.and_then(time), not_used },
         thresholds: thresholds(group),
     }
@@ -222,7 +222,7 @@ fn reason(finding: &Finding, group: &GroupView) -> ReasonRow {
 fn figures(reason: &Reason, group: &GroupView) -> Map<String, Value> {
     let Value::Object(mut figures) = reason.figures() else { return Map::new() };
     if let Reason::Remark(remark) = reason
-        && let Some(index) = remark.member()
+        && let Some(index) = remark.member_index()
     {
         figures.insert("member".to_owned(), json!(group.members.get(index).map(|member| &member.id)));
     }
@@ -231,7 +231,7 @@ fn figures(reason: &Reason, group: &GroupView) -> Map<String, Value> {
 
 /// How long something is behind.
 pub fn time_lag(lag: TimeLag) -> TimeLagRow {
-    let (state, ms, error_ms) = lag.parts();
+    let (state, ms, error_ms) = lag.state_millis_and_error();
     TimeLagRow { state, ms, error_ms }
 }
 

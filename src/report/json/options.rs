@@ -6,7 +6,7 @@ use super::plans::{self, DrainRow};
 use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::model::Name;
-use crate::plan::{Fate, Options, PartialRecovery, PlanOption, PlannedChange, rounded};
+use crate::plan::{Options, PartialRecovery, PlanOption, PlannedChange, RemainingLagForecast, rounded};
 use crate::view::GroupView;
 use crate::wording::plan::effort;
 
@@ -53,19 +53,19 @@ struct PartialRow {
 
 impl PartialRow {
     fn of(partial: &PartialRecovery) -> Self {
-        let remainder = &partial.remainder;
+        let remainder = &partial.partitions_staying_behind;
         Self {
             text: partial.to_string(),
-            late: partial.late,
-            cured: partial.cured,
-            drains: plans::drain(partial.time),
-            remaining: remainder.partitions,
-            harmed: remainder.harmed,
-            topic: remainder.topic.clone(),
-            partition: remainder.partition,
-            growth: match remainder.fate {
-                Fate::Grows { per_second, .. } => Some(rounded(per_second)),
-                Fate::Takes(_) => None,
+            late: partial.late_partition_count,
+            cured: partial.recovering_partition_count,
+            drains: plans::drain(partial.catch_up_time),
+            remaining: remainder.partition_count,
+            harmed: remainder.count_made_late_by_plan,
+            topic: remainder.busiest_partition_topic.clone(),
+            partition: remainder.busiest_partition_number,
+            growth: match remainder.lag_forecast {
+                RemainingLagForecast::Grows { per_second, .. } => Some(rounded(per_second)),
+                RemainingLagForecast::Takes(_) => None,
             },
         }
     }
@@ -88,34 +88,41 @@ impl OptionRow {
         let usable = option.obstacle.is_none();
         let to_set = if usable { assignor } else { None };
         let setting = to_set.and_then(|assignor| setup.client.setting(assignor));
-        let pools = option.pools.iter();
+        let pools = option.scale_outs_by_subscription.iter();
         Self {
-            change: option.change.name(),
+            change: option.change.json_name(),
             assignor: assignor.map(Assignor::name),
-            members: (option.more_members > 0).then_some(members_now + option.more_members),
+            members: (option.added_members > 0).then_some(members_now + option.added_members),
             member,
             property: setting.map(|(name, _)| format!("{}{name}", setup.prefix())),
             value: to_set
                 .filter(|assignor| setup.client.knows_value(*assignor))
                 .and_then(|assignor| setup.value(assignor)),
             drains: plans::drain(option.drain),
-            partial: option.cure.partial.as_ref().map(PartialRow::of),
-            largest_lag: option.largest_lag,
-            moves: option.moves,
-            out_of_rack: option.out_of_rack,
-            approximate: option.approximate,
-            outcome: option.outcome.name(),
+            partial: option.recovery_forecast.partial_recovery.as_ref().map(PartialRow::of),
+            largest_lag: option.largest_member_lag,
+            moves: option.moved_partition_count,
+            out_of_rack: option.partitions_moved_out_of_rack,
+            approximate: option.is_forecast_approximate,
+            outcome: option.outcome.json_name(),
             usable,
             recommended: Some(option) == list.recommended(),
             takes: effort(option, setup),
             pools: pools
-                .map(|pool| PoolRow { topics: pool.topics.clone(), members_now: pool.members, members: pool.target() })
+                .map(|pool| PoolRow {
+                    topics: pool.topics.clone(),
+                    members_now: pool.members,
+                    members: pool.target_member_count(),
+                })
                 .collect(),
         }
     }
 }
 
 pub(super) fn of_group(group: &GroupView) -> Vec<OptionRow> {
-    let list = group.options();
-    list.rows().iter().map(|option| OptionRow::of(option, list, group.setup(), group.members_now())).collect()
+    let list = group.plan_options();
+    list.all_options()
+        .iter()
+        .map(|option| OptionRow::of(option, list, group.consumer_setup(), group.members_now()))
+        .collect()
 }

@@ -468,7 +468,7 @@ pub(super) fn figures(what: &GroupEventKind) -> Map<String, Value> {
         GroupEventKind::TopicLeft { topic } => json!({ "topic": topic }),
         _ if what.is_unwatched() => Value::Null,
         GroupEventKind::Metadata { subject, .. } => match what.shared_cause() {
-            Some(cause) => json!({ "cause": cause.name, "ended": cause.has_ended }),
+            Some(cause) => json!({ "cause": cause.cause_name, "ended": cause.has_ended }),
             None => json!({ "subject": subject }),
         },
         GroupEventKind::OtherCluster { from, to } => json!({ "from": from, "to": to }),

@@ -19,12 +19,13 @@ pub(crate) struct SharedCauseRow {
 
 pub(crate) fn rows(view: &View) -> Vec<SharedCauseRow> {
     let row = |cause: &SharedCause| {
-        let groups = view.groups.iter().filter(|group| group.shared_cause().is_some_and(|it| it.continues(cause)));
+        let groups =
+            view.groups.iter().filter(|group| group.shared_cause().is_some_and(|it| it.is_same_fault_as(cause)));
         SharedCauseRow {
-            cause: cause.name(),
-            subject: Some(cause.subject()).filter(|subject| !subject.is_empty()),
+            cause: cause.kind_name(),
+            subject: Some(cause.culprit_name()).filter(|subject| !subject.is_empty()),
             text: cause.to_string(),
-            action: cause.action(),
+            action: cause.advised_action(),
             began: cause.began.and_then(|at| rfc3339(view.wall(at)?)),
             groups: groups.map(|group| group.id.clone()).collect(),
         }

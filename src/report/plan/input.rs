@@ -18,7 +18,7 @@ use crate::metadata::changes::Observation;
 use crate::metadata::what_if::Reader;
 use crate::model::{Name, millis};
 use crate::plan::forecast::Pace;
-use crate::plan::{Basis, CapacityErrors, Held, Options};
+use crate::plan::{Basis, CapacityErrorMargins, OptionSearchResult, Options};
 use crate::report::hash::Input as Metadata;
 
 /// A group at one moment, with everything that a plan for it needs.
@@ -177,9 +177,9 @@ fn latest() -> String {
 #[derive(Debug, Clone)]
 pub(crate) struct MemberDetails {
     pub names: MemberNames,
-    pub capacity_errors: CapacityErrors,
+    pub capacity_errors: CapacityErrorMargins,
     /// The plans and the recommendation that a screen shows for the group.
-    pub held: Option<Held>,
+    pub held: Option<OptionSearchResult>,
     /// What answers the diagnosis of a group that was observed in trouble. A file has only speeds to go by.
     pub options: Option<Options>,
     /// What the members run, if more than their ids shows it. Those of KIP-848 and static members have no client id.
@@ -192,7 +192,7 @@ impl MemberDetails {
     pub(crate) fn from_ids(members: &[MemberInput]) -> Self {
         Self {
             names: MemberNames::from_ids(members),
-            capacity_errors: CapacityErrors::new(),
+            capacity_errors: CapacityErrorMargins::new(),
             held: None,
             options: None,
             stack: None,
@@ -296,12 +296,12 @@ impl Saved {
         let names: Option<_> = rows.clone().map(|row| Some((row.member.clone(), row.name.clone()?))).collect();
         let capacity_errors = rows.filter_map(|row| Some((row.member.clone(), row.capacity_error?))).collect();
         let held = input.held.as_ref().filter(|held| held.figures == input.digest());
-        let held = held.and_then(|held| Held::deserialize(&held.choice).ok());
+        let held = held.and_then(|held| OptionSearchResult::deserialize(&held.choice).ok());
         let is_start_unknown = input.start_unknown;
         // A later release may know more clients.
         let stack = input.client.as_ref().and_then(|name| name.parse().ok());
         let saved = Self::from_input(input)?;
-        let held = held.filter(|held| held.fits(&saved.basis));
+        let held = held.filter(|held| held.is_valid_for(&saved.basis));
         let names = names.map_or_else(|| MemberNames::from_ids(&saved.basis.input.members), MemberNames);
         Ok((saved, MemberDetails { names, capacity_errors, held, options: None, stack, is_start_unknown }))
     }
@@ -309,7 +309,7 @@ impl Saved {
     /// The group if it starts at earliest and at latest, for one whose start is unknown.
     pub(crate) fn by_start(&self) -> [Self; 2] {
         [Reset::Earliest, Reset::Latest]
-            .map(|reset| Self { basis: self.basis.clone().starting_at(reset), ..self.clone() })
+            .map(|reset| Self { basis: self.basis.clone().with_known_offset_reset(reset), ..self.clone() })
     }
 
     fn from_input(input: Input) -> Result<Self, InputError> {
@@ -320,7 +320,7 @@ impl Saved {
             .map_err(|_| InputError::Reset(Name::new(&input.assume_reset)))?;
         let mut uncommitted = Vec::new();
         let mut group = GroupInput::default();
-        let none = input.no_drain.as_deref().map(NoDrain::named);
+        let none = input.no_drain.as_deref().map(NoDrain::from_json_name);
         let mut pace = Pace { rebalance: input.rebalance_ms.map(Duration::from_millis), none, ..Pace::default() };
         let mut places: HashMap<Name, u32> = HashMap::new();
         let partitions: usize = input.topics.iter().filter_map(|topic| topic.lag.as_ref()).map(Vec::len).sum();

@@ -10,11 +10,13 @@ mod text;
 
 use crate::assign::TopicPartition;
 use crate::assign::switch::Setup;
-use crate::cause::plan_command;
+use crate::cause::lagtop_plan_command;
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{Foreseen, foresee};
 use crate::model::{Name, name};
-use crate::plan::{Answer, Answered, Options, PlanOption, PlanView, PlannedChange, Question, QuestionError, Terms};
+use crate::plan::{
+    Answer, Answered, OptionRatingSettings, Options, PlanOption, PlanView, PlannedChange, Question, QuestionError,
+};
 
 pub(crate) use input::MemberDetails;
 pub use input::{InputError, Saved};
@@ -75,11 +77,13 @@ impl<'a> PlanReport<'a> {
         question: &Question,
     ) -> Result<Self, QuestionError> {
         let basis = &saved.basis;
-        let setup = basis.setup(basis.with_revealed_client(members.stack.unwrap_or_else(|| basis.stack())));
-        let terms = Terms { client: setup.client, within: crate::monitor::DRAIN_WITHIN };
+        let setup = basis.consumer_setup(
+            basis.infer_library_if_unknown(members.stack.unwrap_or_else(|| basis.library_and_framework())),
+        );
+        let terms = OptionRatingSettings { client_library: setup.client, drain_within: crate::monitor::DRAIN_WITHIN };
         // The answer and the list must have the same plan, and add their members to the same pools.
-        let held = members.held.clone().unwrap_or_else(|| basis.review(terms));
-        let mut answer = basis.answer_with_cached_review(question, Some(&held), setup.client)?;
+        let held = members.held.clone().unwrap_or_else(|| basis.search_options(terms));
+        let mut answer = basis.answer_reusing_cached_plans(question, Some(&held), setup.client)?;
         answer.plan.notes.extend(answer.drawbacks.sentences(&|id| members.names.name(id).clone()));
         let by_itself = saved.metadata.as_ref().and_then(|(observation, reader)| {
             let count = |(topic, count): &(Name, u32)| Edit::Partitions {
@@ -92,7 +96,7 @@ impl<'a> PlanReport<'a> {
         let options = members.options.clone().unwrap_or_else(|| {
             let options = basis.options(&held, terms);
             match basis.slow_member(&members.capacity_errors) {
-                Some(slow) => options.with_slow_member(basis, &slow),
+                Some(slow) => options.with_slow_member_options(basis, &slow),
                 None => options,
             }
         });
@@ -116,7 +120,9 @@ impl<'a> PlanReport<'a> {
     }
 
     fn instruction(&self, change: &PlannedChange) -> Option<String> {
-        change.instruction(self.setup, |more_members| plan_command(None, &self.saved.group, more_members))
+        change.assignor_switch_instruction(self.setup, |more_members| {
+            lagtop_plan_command(None, &self.saved.group, more_members)
+        })
     }
 
     /// A change, with the short name of the member that it is about.
@@ -131,7 +137,7 @@ impl<'a> PlanReport<'a> {
     /// A change with its effect and its setting.
     fn option(&self, option: &PlanOption) -> String {
         let setting = self.instruction(&option.change).map(|setting| format!("; set {setting}"));
-        format!("{}: {}{}", self.label(option), option.effect(), setting.unwrap_or_default())
+        format!("{}: {}{}", self.label(option), option.describe_effect(), setting.unwrap_or_default())
     }
 
     /// The report as text.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::assign::MemberInput;
 use crate::assign::client::without_uuid;
 use crate::model::Name;
-use crate::rebalances::member_name::{NameParts, unique_forms};
+use crate::rebalances::member_name::{NameParts, shortest_unique_name_forms};
 
 /// Names by member id.
 #[derive(Debug, Clone, Default)]
@@ -20,7 +20,7 @@ impl MemberNames {
         let parts = members.iter().zip(&clients);
         let parts: Vec<_> =
             parts.map(|(it, client)| NameParts::new(&it.id, it.instance_id.as_ref(), client, &host)).collect();
-        let names = parts.iter().zip(unique_forms(&parts)).map(|(parts, form)| parts.name(form));
+        let names = parts.iter().zip(shortest_unique_name_forms(&parts)).map(|(parts, form)| parts.display_name(form));
         Self(members.iter().map(|member| member.id.clone()).zip(names).collect())
     }
 

@@ -27,9 +27,9 @@ impl PlanReport<'_> {
             }
             _ => "only classic groups can follow a plan; the broker assigns this one".to_owned(),
         };
-        Some(match self.options.helpful().next() {
+        Some(match self.options.helpful_options_best_first().next() {
             Some(best) => format!("{why}. The best that it can do: {}", self.option(best)),
-            None if self.options.rows().is_empty() => why,
+            None if self.options.all_options().is_empty() => why,
             None => format!("{why}. No other change is known to help"),
         })
     }
@@ -37,8 +37,8 @@ impl PlanReport<'_> {
     pub(crate) fn why_no_properties(&self) -> Option<String> {
         // Client ids only suggest a library. Where the member ids leave Java possible, the plan is printed with a warning.
         let basis = &self.saved.basis;
-        let may_follow_plan =
-            basis.protocol == Some(Protocol::Classic) && basis.client().setting(Assignor::LagBalanced).is_some();
+        let may_follow_plan = basis.protocol == Some(Protocol::Classic)
+            && basis.client_library().setting(Assignor::LagBalanced).is_some();
         if may_follow_plan || self.has_other_settings() { None } else { self.obstacle() }
     }
 
@@ -55,7 +55,7 @@ impl PlanReport<'_> {
         if asked.is_built_in() {
             return (asked.protocols().contains(&protocol) && self.setup.value(asked).is_some()).then_some(asked);
         }
-        self.options.helpful().find_map(|option| match option.change {
+        self.options.helpful_options_best_first().find_map(|option| match option.change {
             PlannedChange::Assignor(assignor, more) if usize::try_from(question.members) == Ok(more) => Some(assignor),
             _ => None,
         })
@@ -85,7 +85,7 @@ impl PlanReport<'_> {
                 "The best option for {}: {} ({}).",
                 self.saved.group,
                 self.label(best),
-                best.effect()
+                best.describe_effect()
             )));
         }
         let built_in = self.built_in();
@@ -134,7 +134,7 @@ impl PlanReport<'_> {
             plan: self.plan(),
             drain_range: self.answer.drain_range(),
             owners,
-            partial: self.answer.partial.as_ref(),
+            partial: self.answer.partial_recovery.as_ref(),
             drawbacks: self.answer.drawbacks.sentences(&name_of),
             name_of: &name_of,
         })

@@ -157,17 +157,17 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
     let then = plan.members.iter().map(|member| report.members.names.name(&member.id)).collect::<Vec<_>>();
     let now = drains(page, &report.now.drains, &now);
     let moves = plural(plan.moves, "move");
-    let sentence = if let Some(partial) = &report.answer.partial {
+    let sentence = if let Some(partial) = &report.answer.partial_recovery {
         format!("Drains now: {now}. With {} and {moves}: {}.", plan.assignor, page.text(&partial.to_string()))
     } else {
         let then = report.answer.drain_range().map_or_else(|| drains(page, &plan.drains, &then), likely_time);
         format!("Drains now: {now}. With {}: {then}, {moves}.", plan.assignor)
     };
     page.line(&sentence);
-    let own = basis.own_assignor().filter(|own| *own != plan.assignor && plan.question.members != 0);
+    let own = basis.current_assignor().filter(|own| *own != plan.assignor && plan.question.members != 0);
     let unswitched = own.and_then(|assignor| {
         let question = Question { assignor, max_moves: None, ..plan.question.clone() };
-        basis.answer_with_cached_review(&question, report.members.held.as_ref(), report.setup.client).ok()
+        basis.answer_reusing_cached_plans(&question, report.members.held.as_ref(), report.setup.client).ok()
     });
     if let Some((alone, members)) =
         unswitched.map(|answer| answer.plan).zip(crate::wording::plan::members(&plan.question))
@@ -206,11 +206,11 @@ fn members(page: &mut Page, report: &PlanReport<'_>) {
         row
     };
     let is_bystander = |(place, planned): &(usize, &PlannedMember)| {
-        now.members.get(*place).is_some_and(|now| planned.is_bystander(*now))
+        now.members.get(*place).is_some_and(|now| planned.is_unaffected_by_plan(*now))
     };
     let mut members: Vec<(usize, &PlannedMember)> = report.plan().members.iter().enumerate().collect();
     members.sort_by_key(|member| (!member.1.moves_backlog, is_bystander(member)));
-    let others = report.plan().folded(members.iter().filter(|member| is_bystander(member)).count());
+    let others = report.plan().collapsed_member_count(members.iter().filter(|member| is_bystander(member)).count());
     let folds = others > 0 && !report.with_statistics;
     let mut rows: Vec<Vec<String>> = members.into_iter().filter(|it| !(folds && is_bystander(it))).map(row).collect();
     rows.extend(folds.then(|| vec![format!("{others} more, no backlog")]));
@@ -311,26 +311,33 @@ fn how(report: &PlanReport<'_>) -> String {
 /// The list of options, and how to carry out those that help.
 fn options(page: &mut Page, report: &PlanReport<'_>) {
     let options = &report.options;
-    if options.rows().is_empty() {
+    if options.all_options().is_empty() {
         return;
     }
     page.title("Options, the cheapest first");
     let row = |option: &PlanOption| {
         let mark = if Some(option) == options.recommended() { " (recommended)" } else { "" };
-        let cells =
-            [report.label(option) + mark, option.effect(), option.moves.to_string(), effort(option, report.setup)];
+        let cells = [
+            report.label(option) + mark,
+            option.describe_effect(),
+            option.moved_partition_count.to_string(),
+            effort(option, report.setup),
+        ];
         cells.iter().map(|cell| page.text(cell)).collect()
     };
-    let rows = options.rows().iter().map(row).collect();
+    let rows = options.all_options().iter().map(row).collect();
     page.table(&[Text("OPTION"), Text("FORECAST"), Figures("MOVES"), Text("WHAT IT TAKES")], rows);
     let setting =
         |option: &PlanOption| Some(format!("{}: set {}", option.label(), report.instruction(&option.change)?));
     let steps = |option: &PlanOption| -> Vec<String> {
-        let pools =
-            option.pools_omitted_from_label().iter().map(|pool| format!("{}: scale {}", option.label(), pool.step()));
+        let pools = option
+            .scale_outs_omitted_from_label()
+            .iter()
+            .map(|pool| format!("{}: scale {}", option.label(), pool.describe_scale_out()));
         setting(option).into_iter().chain(pools).collect()
     };
-    let settings: Vec<String> = options.helpful().flat_map(steps).map(|line| page.text(&line)).collect();
+    let settings: Vec<String> =
+        options.helpful_options_best_first().flat_map(steps).map(|line| page.text(&line)).collect();
     if !settings.is_empty() {
         page.line("");
     }

@@ -70,9 +70,9 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
     let cures =
         rules_out_plans + count(&["hot_partition", "slow_member"]) + count(&["more_members", "skewed_lag"]).min(1);
     let waits = count(&["draining", "await_effect", "handover", "waits_on_purpose"]);
-    let first_option = group.options().helpful().next().map(|option| &option.change);
-    let has_forecast = group.options().helpful().any(|option| option.is_by_rate);
-    let (marked, recommended) = (group.highlighted_option(), group.options().recommended());
+    let first_option = group.plan_options().helpful_options_best_first().next().map(|option| &option.change);
+    let has_forecast = group.plan_options().helpful_options_best_first().any(|option| option.is_based_on_rates);
+    let (marked, recommended) = (group.highlighted_option(), group.plan_options().recommended());
     let grows = said.what.contains("grow") || said.what.contains("further behind");
     let drains_soon = matches!(drain, Drain::In(time) if time <= crate::monitor::DRAIN_WITHIN);
     // A steady level is rounded, and is no age of this moment.
@@ -81,11 +81,15 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
         .split_once(" behind")
         .and_then(|(before, _)| before.rsplit(' ').next())
         .filter(|word| word.starts_with(|first: char| first.is_ascii_digit()) && !said.what.contains("teadily"));
-    let explaining =
-        group.what_changed().into_iter().flat_map(|changed| &changed.list).filter(|seen| group.is_explained_by(seen));
+    let explaining = group
+        .incident_timeline()
+        .into_iter()
+        .flat_map(|changed| &changed.events)
+        .filter(|seen| group.is_explained_by(seen));
     // The step may be to wait for a rollout, while the cause is still the one before it.
-    let is_caused_by =
-        |remedies: &[&str]| count(remedies) > 0 || group.cause().is_some_and(|cause| remedies.contains(&cause.remedy));
+    let is_caused_by = |remedies: &[&str]| {
+        count(remedies) > 0 || group.root_cause_advice().is_some_and(|cause| remedies.contains(&cause.remedy))
+    };
     let is_answered = |kind| {
         is_caused_by(match kind {
             "burst" | "input_up" => {
@@ -108,7 +112,7 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
             "its title and its row have different ages",
         ),
         (
-            explaining.clone().count() > 1 || !explaining.map(|seen| seen.what.name()).all(is_answered),
+            explaining.clone().count() > 1 || !explaining.map(|seen| seen.kind.name()).all(is_answered),
             "another change explains it",
         ),
         (severity == Severity::Ok && grows, "it looks fine, and grows"),

@@ -84,7 +84,11 @@ fn of_group(state: &State, group: &GroupView, look: &Look) -> Vec<Entry> {
     let mut entries = if state.is_fresh_group(group) { detail_advice::first_step(group, look) } else { Vec::new() };
     entries.extend([Entry::title("Group"), Entry::new("id", group.id.to_string())]);
     entries.extend(
-        group.ownership().into_iter().flat_map(Ownership::fields).map(|(key, it)| Entry::new(key, it.to_string())),
+        group
+            .ownership()
+            .into_iter()
+            .flat_map(Ownership::labeled_owner_and_runbook)
+            .map(|(key, it)| Entry::new(key, it.to_string())),
     );
     let summary = group_summary::summary(group, state.is_fresh_group(group), state.wall(), look);
     entries.extend(summary.fields().map(|(label, text)| Entry::new(label.to_lowercase(), text)));

@@ -28,22 +28,22 @@ pub(super) fn first_step(group: &GroupView, look: &Look) -> Vec<Entry> {
 /// How to make a change. For the plan on screen, that is no command: `lagtop plan` would make a new one.
 pub(super) fn instruction(group: &GroupView, change: &PlannedChange) -> Option<String> {
     match plan_properties::applicable(group) {
-        Some(plan) if change.reassignment().as_ref() == Some(&plan.question) => Some(
+        Some(plan) if change.question_for_assignor_switch().as_ref() == Some(&plan.question) => Some(
             "the properties that y copies on the Assignment tab, for lagtop's examples/planned-assignor".to_owned(),
         ),
-        _ => group.instruction(change),
+        _ => group.instruction_to_apply(change),
     }
 }
 
 /// What changed around the group's open incident.
 pub(super) fn what_changed(group: &GroupView, now: Option<Wall>, look: &Look) -> Vec<Entry> {
-    let Some(changed) = group.what_changed() else { return Vec::new() };
+    let Some(changed) = group.incident_timeline() else { return Vec::new() };
     let mut entries = vec![Entry::title("What changed")];
-    entries.extend(changed.list.iter().map(|observation| {
+    entries.extend(changed.events.iter().map(|observation| {
         let label = if group.is_explained_by(observation) { "explains it" } else { "seen" };
         Entry::new(label, advice::observation(observation, Tense::Present, now, look))
     }));
-    if changed.list.is_empty() {
+    if changed.events.is_empty() {
         entries.push(Entry::new("seen", "nothing"));
     }
     entries
@@ -61,26 +61,31 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
             advice.found.settings.iter().map(|setting| Entry::new(format!("  {}", setting.name), value(setting))),
         );
         entries.extend(advice.check_command().map(|command| Entry::new("  check first", command)));
-        let is_shown_plan =
-            advice.row().is_some_and(PlannedChange::needs_java) && plan_properties::applicable(group).is_some();
+        let is_shown_plan = advice.advised_option().is_some_and(PlannedChange::needs_custom_java_assignor)
+            && plan_properties::applicable(group).is_some();
         entries.extend(advice.command().filter(|_| !is_shown_plan).map(|command| Entry::new("  command", command)));
-        let lines = advice.configuration().into_iter().flat_map(str::lines).enumerate();
+        let lines = advice.suggested_config_lines().into_iter().flat_map(str::lines).enumerate();
         entries.extend(lines.map(|(index, line)| Entry::new(if index == 0 { "  config.toml" } else { " " }, line)));
         entries.push(Entry::new("  source", advice.source));
     }
-    let (options, advised) = (group.options(), group.options().recommended());
-    if !options.rows().is_empty() {
+    let (options, advised) = (group.plan_options(), group.plan_options().recommended());
+    if !options.all_options().is_empty() {
         entries.push(Entry::title("Options, the cheapest first"));
     }
-    for option in options.shown() {
+    for option in options.options_to_display() {
         let label = if Some(option) == advised { "recommended" } else { "option" };
-        entries.push(Entry::new(label, format!("{}: {}", option.label(), option.effect())));
+        entries.push(Entry::new(label, format!("{}: {}", option.label(), option.describe_effect())));
         if option.helps() {
             let label = if option.obstacle.is_some() { "  but" } else { "  takes" };
-            entries.push(Entry::new(label, plan::effort(option, group.setup())));
+            entries.push(Entry::new(label, plan::effort(option, group.consumer_setup())));
         }
         if option.is_advisable() {
-            entries.extend(option.pools_omitted_from_label().iter().map(|pool| Entry::new("  scale", pool.step())));
+            entries.extend(
+                option
+                    .scale_outs_omitted_from_label()
+                    .iter()
+                    .map(|pool| Entry::new("  scale", pool.describe_scale_out())),
+            );
             entries.extend(instruction(group, &option.change).map(|setting| Entry::new("  set", setting)));
         }
     }

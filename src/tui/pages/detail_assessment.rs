@@ -1,8 +1,8 @@
 //! The steps that led to a group's severity, with their figures. They say why it is OK as well as why it is critical.
 
-use crate::assessment::{Ground, Lateness, Trend};
-use crate::cause::Provenance;
-use crate::evidence::Limit;
+use crate::assessment::{BacklogTrend, Lateness, SeverityReason};
+use crate::cause::CauseProvenance;
+use crate::evidence::TimeLagLimit;
 use crate::look::Look;
 use crate::model::At;
 use crate::tui::pages::Entry;
@@ -26,45 +26,45 @@ pub(super) fn of_group(group: &GroupView, view: &View, look: &Look) -> Vec<Entry
 /// Why a group with late records is no warning, and until when. Or why its drain excuses it no longer.
 fn excuses(group: &GroupView, view: &View, look: &Look) -> Vec<String> {
     let time = |at: At| look.zone.time(view.wall(at).unwrap_or_default(), view.wall(view.now));
-    let granted = group.excuses().iter().filter_map(|granted| {
-        let place = group.partitions.get(granted.partition)?.name();
-        let end = match granted.claim.deadline {
+    let granted = group.lateness_excuses().iter().filter_map(|granted| {
+        let place = group.partitions.get(granted.earliest_expiring_partition)?.name();
+        let end = match granted.earliest_expiring_excuse.deadline {
             Some(deadline) => format!("at {} at the latest", time(deadline)),
             None => "when a consumer returns".to_owned(),
         };
-        Some(format!("{place}: {}. That ends {end}", granted.claim.excuse.evidence()))
+        Some(format!("{place}: {}. That ends {end}", granted.earliest_expiring_excuse.excuse.describe_evidence()))
     });
-    let overdue = group.assessment().overdue_drain.map(time);
+    let overdue = group.severity_assessment().missed_drain_deadline.map(time);
     let overdue =
         overdue.map(|due| format!("none for a drain: one was due at {due}, and the backlog has had no new low"));
     granted.chain(overdue).collect()
 }
 
 fn cause(group: &GroupView) -> Option<String> {
-    let cause = group.cause()?;
-    let how = match cause.provenance()? {
-        Provenance::Shared => "shared with other groups",
-        Provenance::Observed => "observed",
-        Provenance::Inferred => "inferred from offsets and speeds",
-        Provenance::Unknown => "unknown",
+    let cause = group.root_cause_advice()?;
+    let how = match cause.cause_provenance()? {
+        CauseProvenance::Shared => "shared with other groups",
+        CauseProvenance::Observed => "observed",
+        CauseProvenance::Inferred => "inferred from offsets and speeds",
+        CauseProvenance::Unknown => "unknown",
     };
     Some(format!("{how} (remedy {})", cause.remedy))
 }
 
 fn limit(group: &GroupView) -> String {
-    let (limit, thresholds) = (group.assessment().limit, group.thresholds);
+    let (limit, thresholds) = (group.severity_assessment().time_lag_limit, group.thresholds);
     let source = match limit {
-        Limit::General(_) => "the general --time-lag".to_owned(),
-        Limit::Own(_) => "the group's own, which nothing raises".to_owned(),
-        Limit::Raised(raised) => format!("raised from {} because {raised}", duration(thresholds.time_lag)),
+        TimeLagLimit::General(_) => "the general --time-lag".to_owned(),
+        TimeLagLimit::Own(_) => "the group's own, which nothing raises".to_owned(),
+        TimeLagLimit::Raised(raised) => format!("raised from {} because {raised}", duration(thresholds.time_lag)),
     };
     let records = thresholds.lag.map(|lag| format!("; and {lag} records in a partition")).unwrap_or_default();
-    format!("{}, {source}{records}", duration(limit.time()))
+    format!("{}, {source}{records}", duration(limit.max_time_lag()))
 }
 
 fn lateness(group: &GroupView, look: &Look) -> String {
-    let assessment = group.assessment();
-    let Some(row) = assessment.partition.and_then(|index| group.partitions.get(index)) else {
+    let assessment = group.severity_assessment();
+    let Some(row) = assessment.most_late_partition.and_then(|index| group.partitions.get(index)) else {
         return "not known: no partition is known".to_owned();
     };
     let place = row.name();
@@ -77,11 +77,11 @@ fn lateness(group: &GroupView, look: &Look) -> String {
         Lateness::OnTime => format!("no: {age}"),
         Lateness::Unknown => format!("not known: {age}"),
         Lateness::Estimated => format!("probably: {age}, and its lag took longer than the limit to arrive"),
-        Lateness::Late(Trend::Draining) => format!("yes: {age}, and the backlog drains"),
-        Lateness::Late(Trend::Steady) => format!("yes: {age}, and that age is steady"),
-        Lateness::Late(Trend::Undecided) => format!("yes: {age}, with no clear trend"),
-        Lateness::Late(Trend::Growing) => format!("yes: {age}, and the backlog has grown"),
-        Lateness::Late(Trend::Stopped) => format!("yes: {age}, and its commit does not move"),
+        Lateness::Late(BacklogTrend::Draining) => format!("yes: {age}, and the backlog drains"),
+        Lateness::Late(BacklogTrend::Steady) => format!("yes: {age}, and that age is steady"),
+        Lateness::Late(BacklogTrend::Undecided) => format!("yes: {age}, with no clear trend"),
+        Lateness::Late(BacklogTrend::Growing) => format!("yes: {age}, and the backlog has grown"),
+        Lateness::Late(BacklogTrend::Stopped) => format!("yes: {age}, and its commit does not move"),
     };
     match (group.rates.consumed, group.rates.written) {
         (read @ Some(_), input @ Some(_)) => {
@@ -92,8 +92,8 @@ fn lateness(group: &GroupView, look: &Look) -> String {
 }
 
 fn ground(group: &GroupView) -> String {
-    match group.assessment().ground {
-        Ground::Finding => {
+    match group.severity_assessment().severity_reason {
+        SeverityReason::Finding => {
             // A remark does not lead, but it makes a note of a group that is OK.
             let judgement = &group.judgement;
             let gravest = judgement.reasons.iter().find(|finding| finding.severity == judgement.severity);
@@ -102,28 +102,32 @@ fn ground(group: &GroupView) -> String {
                 |finding| format!("{} (rule {})", finding.reason, finding.reason.rule()),
             )
         }
-        Ground::OpenIncident(lasting) => {
+        SeverityReason::OpenIncident(lasting) => {
             format!("it cannot be judged now, and its incident has been open for {}", duration(lasting))
         }
-        Ground::Silence(silence) => {
-            let at_least = if silence.at_least { "at least " } else { "" };
+        SeverityReason::Silence(silence) => {
+            let at_least = if silence.is_lower_bound { "at least " } else { "" };
             format!(
                 "no input for {at_least}{}; its max-silence is {}",
-                duration(silence.lasting),
+                duration(silence.duration),
                 duration(silence.max_silence)
             )
         }
-        Ground::OwnLimit => "it is beyond its own limit, and not known to be on time within --drain-within".to_owned(),
-        Ground::NoTrend => "nothing shows yet that the backlog drains".to_owned(),
-        Ground::SlowDrain(within) => format!("it catches up, but is not known to be done within {}", duration(within)),
-        Ground::Unexcused(_) => "records are late, and nothing excuses that".to_owned(),
-        Ground::Unrecovered(_) => format!(
+        SeverityReason::OwnLimit => {
+            "it is beyond its own limit, and not known to be on time within --drain-within".to_owned()
+        }
+        SeverityReason::NoTrend => "nothing shows yet that the backlog drains".to_owned(),
+        SeverityReason::SlowDrain(within) => {
+            format!("it catches up, but is not known to be done within {}", duration(within))
+        }
+        SeverityReason::Unexcused(_) => "records are late, and nothing excuses that".to_owned(),
+        SeverityReason::Unrecovered(_) => format!(
             "it was late a moment ago, and must stay on time for {} or get below half its limit",
             duration(RECOVERS_AFTER)
         ),
-        Ground::Uncommitted => "it has no members, and a partition without a commit has records".to_owned(),
-        Ground::Starved => "a topic is under min.insync.replicas, so its lag says nothing".to_owned(),
-        Ground::InputStopped(lasting) => format!("a busy topic has had no input for {}", duration(lasting)),
-        Ground::FallingBehind => "it receives more than it can read, so it will be late".to_owned(),
+        SeverityReason::Uncommitted => "it has no members, and a partition without a commit has records".to_owned(),
+        SeverityReason::Starved => "a topic is under min.insync.replicas, so its lag says nothing".to_owned(),
+        SeverityReason::InputStopped(lasting) => format!("a busy topic has had no input for {}", duration(lasting)),
+        SeverityReason::FallingBehind => "it receives more than it can read, so it will be late".to_owned(),
     }
 }

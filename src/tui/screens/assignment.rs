@@ -7,7 +7,7 @@ use ratatui::style::Style;
 use crate::evidence::Drain;
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::plan::{Bars, Measure, PlanView, PlannedMember};
+use crate::plan::{AssignmentBarChart, BarQuantity, PlanView, PlannedMember};
 use crate::rank::Severity;
 use crate::table::Priority::{Essential, Optional};
 use crate::table::Table;
@@ -35,8 +35,8 @@ pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Me
         (None, _) => &[],
         // Without bars, only the figures say what moves.
         (Some(_), _) if usize::from(state.size.0) < WITH_WORD => &[("moves", Essential(5))],
-        (Some(_), Measure::Load) => &[("planned-lag", Optional(0))],
-        (Some(_), Measure::Lag) => &[("load", Optional(0)), ("planned-load", Optional(0))],
+        (Some(_), BarQuantity::Load) => &[("planned-lag", Optional(0))],
+        (Some(_), BarQuantity::Lag) => &[("load", Optional(0)), ("planned-load", Optional(0))],
     };
     table
 }
@@ -103,8 +103,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     }
 }
 
-fn measure(state: &State, group: &GroupView) -> Measure {
-    Bars { group, has_plan: state.drawn_plan(group).is_some() }.measure()
+fn measure(state: &State, group: &GroupView) -> BarQuantity {
+    AssignmentBarChart { group, shows_plan: state.drawn_plan(group).is_some() }.bar_quantity()
 }
 
 /// The style of a forecast: only one that never ends is a reason to act.

@@ -23,7 +23,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         return;
     }
     let (look, muted) = (canvas.look, canvas.look.style(Role::Muted));
-    let lags: Vec<Option<u64>> = group.lag_curve().collect();
+    let lags: Vec<Option<u64>> = group.lag_chart_points().collect();
     let now = state.view.wall(state.view.now).unwrap_or_default();
     let rates = group.rates.written.zip(group.rates.consumed).filter(|_| state.is_fresh_group(group));
     let rates = rates.map(|(input, output)| format!("in {}/s, out {}/s", rate(Some(input)), rate(Some(output))));

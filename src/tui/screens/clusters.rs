@@ -17,7 +17,7 @@ use crate::tui::keymap::Command;
 use crate::tui::layout::{self, ClusterAreas};
 use crate::tui::state::State;
 use crate::tui::state::clusters::{Clusters, Condition};
-use crate::view::Counts;
+use crate::view::GroupHealthCounts;
 use crate::wording::figures::plural;
 use crate::wording::group_summary;
 
@@ -112,7 +112,7 @@ fn table(canvas: &mut Canvas<'_>, areas: &ClusterAreas, clusters: &Clusters) {
         let state = &clusters.states[*index];
         let counts = state
             .current_counts()
-            .map(|Counts { critical, warning, unknown, ok, .. }| [critical, warning, unknown, ok]);
+            .map(|GroupHealthCounts { critical, warning, unknown, ok, .. }| [critical, warning, unknown, ok]);
         let count = |column: usize| match counts.map(|counts| counts[column]) {
             None => Line::styled("?", look.style(Role::Unknown)),
             Some(0) => Line::styled("0", muted),

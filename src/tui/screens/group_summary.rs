@@ -51,7 +51,7 @@ fn facts(group: &GroupView, room: usize) -> String {
     let besides = Some(verdict::besides(&group.totals)).filter(|words| !words.is_empty());
     let gap = group.log_gap.map(|gap| detail_log::gap_word(gap).to_owned());
     let facts: Vec<String> = [
-        group.owner().map(|owner| format!("owner {owner}")),
+        group.owning_team().map(|owner| format!("owner {owner}")),
         Some(group.kind.to_string()),
         Some(group.state.to_string()),
         gap,

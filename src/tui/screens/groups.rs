@@ -14,7 +14,7 @@ use crate::tui::state::columns::Table;
 use crate::tui::state::filter::Field;
 use crate::tui::state::{Focus, Freshness, State};
 use crate::tui::widgets::table::Listed;
-use crate::view::{Counts, GroupView, NO_GROUPS, TallyPart};
+use crate::view::{GroupHealthCounts, GroupView, NO_GROUPS, TallyPart};
 use crate::wording::figures::plural;
 use crate::wording::selection::{NO_READERS, suggestion};
 
@@ -58,7 +58,8 @@ fn title(state: &State) -> String {
 /// That the groups which do not fit are fine, if that is so.
 fn rest(state: &State, table: &Listed<'_, Groups>) -> Option<String> {
     let (counts, hidden) = (state.counts, state.groups.len() - table.rows.len());
-    let shown: Counts = table.rows.iter().map(|it| TallyPart::of(it.row.group)).collect::<Vec<_>>().iter().collect();
+    let shown: GroupHealthCounts =
+        table.rows.iter().map(|it| TallyPart::of(it.row.group)).collect::<Vec<_>>().iter().collect();
     let shows_all_trouble =
         (shown.critical, shown.warning, shown.unknown) == (counts.critical, counts.warning, counts.unknown);
     let verb = if hidden == 1 { "is" } else { "are" };

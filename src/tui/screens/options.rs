@@ -45,8 +45,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
             _ => (" ", muted),
         };
         let name = format!("{mark} {}", look.text(&name(option, group)));
-        let moves = if has_titles { option.moves.to_string() } else { plural(option.moves, "move") };
-        ([name, drain_time(option), moves, plan::effort(option, group.setup())], style)
+        let moves = if has_titles {
+            option.moved_partition_count.to_string()
+        } else {
+            plural(option.moved_partition_count, "move")
+        };
+        ([name, drain_time(option), moves, plan::effort(option, group.consumer_setup())], style)
     });
     let rows: Vec<_> = titles.into_iter().chain(rows).collect();
     let [name_width, time_width, moves_width] = [0, 1, 2].map(|column| {
@@ -67,7 +71,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
 /// The options that get a row, in their order. The marked one and the plan's are the last to go.
 fn fitting<'a>(all: &[&'a PlanOption], marked: Option<&PlanOption>, rows: usize) -> Vec<&'a PlanOption> {
     let mut kept: Vec<(usize, &PlanOption)> = all.iter().copied().enumerate().collect();
-    kept.sort_by_key(|(_, option)| (Some(*option) != marked, !option.change.needs_java(), !option.is_advisable()));
+    kept.sort_by_key(|(_, option)| {
+        (Some(*option) != marked, !option.change.needs_custom_java_assignor(), !option.is_advisable())
+    });
     kept.truncate(rows);
     kept.sort_by_key(|(index, _)| *index);
     kept.into_iter().map(|(_, option)| option).collect()
@@ -77,16 +83,16 @@ fn name(option: &PlanOption, group: &GroupView) -> String {
     match &option.change {
         PlannedChange::Assignor(assignor, 0) => assignor.to_string(),
         PlannedChange::Assignor(assignor, more) => format!("{assignor} +{more}"),
-        PlannedChange::Without(member) => format!("stop {}", group.name_by_id(member)),
-        PlannedChange::Replace(member) => format!("replace {}", group.name_by_id(member)),
+        PlannedChange::Without(member) => format!("stop {}", group.member_name_by_id(member)),
+        PlannedChange::Replace(member) => format!("replace {}", group.member_name_by_id(member)),
         PlannedChange::Leave | PlannedChange::Members(_) => option.label(),
     }
 }
 
 fn drain_time(option: &PlanOption) -> String {
     // A row that cures some partitions by making others late never drains, and says only that.
-    if let Some(partial) = &option.cure.partial
-        && partial.remainder.harmed == 0
+    if let Some(partial) = &option.recovery_forecast.partial_recovery
+        && partial.partitions_staying_behind.count_made_late_by_plan == 0
     {
         return format!("{} in {}", plan::cured_share(partial), plan::cure_time(partial));
     }

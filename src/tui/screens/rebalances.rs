@@ -128,12 +128,14 @@ fn unfolded(
     let fitted = |one| cause::fitted(group, std::slice::from_ref(one), &[], usize::from(room.saturating_sub(8)), look);
     let line = match detail {
         EventLine::Waits(waiting) => {
-            labelled("waits", Role::Warn, &event::waiting(waiting, &group.name_of(&waiting.who)))
+            labelled("waits", Role::Warn, &event::waiting(waiting, &group.short_member_name(&waiting.who)))
         }
         EventLine::Cause(cause) => labelled("cause", Role::Muted, &fitted(*cause)),
         EventLine::Beside(cause) => labelled("also", Role::Muted, &fitted(*cause)),
-        EventLine::Joined(who) => labelled("joined", Role::Ok, &group.name_of(who).safe()),
-        EventLine::Left(gone) => labelled("left", Role::Warn, &format!("{} ({})", group.name_of(&gone.who), gone.why)),
+        EventLine::Joined(who) => labelled("joined", Role::Ok, &group.short_member_name(who).safe()),
+        EventLine::Left(gone) => {
+            labelled("left", Role::Warn, &format!("{} ({})", group.short_member_name(&gone.who), gone.why))
+        }
         EventLine::Note(note) => Line::styled(head(note, usize::from(room)), look.style(Role::Muted)),
         EventLine::Moved(moved) => {
             let gap = names.saturating_sub(text::width(partition)) + 2;

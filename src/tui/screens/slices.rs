@@ -14,18 +14,18 @@ use crate::tui::screens::{groups, tally};
 use crate::tui::state::searched::field_of;
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::table::Listed;
-use crate::view::{Breakdown, Dimension, Slice};
+use crate::view::{Breakdown, BreakdownKey, Slice};
 use crate::wording::breakdown::{concentration, noun};
 use crate::wording::figures::{capital, plural};
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown: Dimension) {
+pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown: BreakdownKey) {
     let (areas, table) = (layout::of_list(state, area), table(state, breakdown));
     let (slices, list) = &state.slices;
     let [tally, sentence] = Layout::vertical([Length(1), Fill(1)]).areas(areas.above);
     tally::draw(canvas, tally, state);
     let totals = Label(tally::totals(state), canvas.look.style(Role::Muted));
     let again = match breakdown {
-        Dimension::Hosts if state.has_owners() => {
+        BreakdownKey::Hosts if state.has_owners() => {
             format!(" ({} again: owners)", state.keymap.key(Command::By(Breakdown::Hosts)))
         }
         _ => String::new(),
@@ -53,7 +53,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown
     }
 }
 
-pub(super) fn table(state: &State, breakdown: Dimension) -> Listed<'_, Slices> {
+pub(super) fn table(state: &State, breakdown: BreakdownKey) -> Listed<'_, Slices> {
     let (slices, list) = &state.slices;
     let row = |index: usize| Some(SliceRow::in_view(slices.get(index)?, breakdown, &state.view));
     let rows = list.visible().filter_map(|(_, index, selected)| Some((row(index)?, state.is_fresh(), selected)));
@@ -72,15 +72,15 @@ pub(super) fn groups(state: &State) -> Listed<'_, Groups> {
 }
 
 /// The title above the groups of a slice: `orders: 3 groups`, `broker 2, kafka-2:9092, rack b: 12 groups`.
-fn heading(state: &State, breakdown: Dimension, slice: &Slice) -> String {
+fn heading(state: &State, breakdown: BreakdownKey, slice: &Slice) -> String {
     let name = state.look.full(&slice.name);
     let mut words = match breakdown {
-        Dimension::Brokers => format!("broker {name}"),
-        Dimension::Owners if name.is_empty() => "No owner".to_owned(),
+        BreakdownKey::Brokers => format!("broker {name}"),
+        BreakdownKey::Owners if name.is_empty() => "No owner".to_owned(),
         _ => name.into_owned(),
     };
     let node = slice.name.raw().parse().ok().and_then(|id: i32| state.view.cluster.nodes.get(&id));
-    if let Some(node) = node.filter(|_| breakdown == Dimension::Brokers) {
+    if let Some(node) = node.filter(|_| breakdown == BreakdownKey::Brokers) {
         words = format!("{words}, {}:{}", state.look.full(&node.host), node.port);
         if let Some(rack) = &node.rack {
             words = format!("{words}, rack {}", state.look.full(rack));

@@ -8,7 +8,7 @@ use crate::look::theme::Role;
 use crate::tui::canvas::Canvas;
 use crate::tui::keymap::Command;
 use crate::tui::state::State;
-use crate::view::Counts;
+use crate::view::GroupHealthCounts;
 use crate::wording::figures::{count, plural, rate_sum};
 use crate::wording::hash_changes;
 
@@ -27,7 +27,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         (counts.ok, format!("{} ok", counts.ok), Role::Ok),
         (state.tally.dormant, format!("{} dormant", state.tally.dormant), Role::Muted),
     ];
-    let was = (!is_fresh && counts != Counts::default()).then(|| Span::styled("was: ", canvas.look.style(Role::Muted)));
+    let was = (!is_fresh && counts != GroupHealthCounts::default())
+        .then(|| Span::styled("was: ", canvas.look.style(Role::Muted)));
     let mut left: Line<'_> = severities
         .into_iter()
         .filter(|(count, ..)| *count > 0)
@@ -59,7 +60,7 @@ fn notes(state: &State, is_short: bool) -> Vec<(String, Style)> {
         (failures, _) => Some((plural(failures, "problem") + &hint, Role::Warn)),
     };
     let history = state.log_percent().map(|percent| (format!("reading history {percent:>2} %"), Role::Text));
-    let (idle, storms) = (state.counts.idle_members, state.counts.storms);
+    let (idle, storms) = (state.counts.idle_members, state.counts.groups_in_rebalance_storm);
     let changed: Vec<bool> = state.groups_with_metadata_news().map(hash_changes::is_hashed).collect();
     // A classic group has no hash.
     let change = if changed.contains(&false) { "topic change" } else { "hash change" };

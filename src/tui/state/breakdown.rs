@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use crate::tui::state::{Screen, State};
-use crate::view::{Dimension, GroupView, Slice, View};
+use crate::view::{BreakdownKey, GroupView, Slice, View};
 
 /// The most partitions that are added up while a key waits.
 const INLINE_PARTITIONS: usize = 5000;
@@ -21,27 +21,27 @@ pub(in crate::tui) enum Summing {
 
 /// A breakdown, and the groups that its rows refer to.
 pub(in crate::tui) struct Summed {
-    breakdown: Dimension,
+    breakdown: BreakdownKey,
     slices: Vec<Slice>,
     groups: Vec<Arc<GroupView>>,
 }
 
 impl State {
     /// What the rows of the open breakdown stand for.
-    pub(in crate::tui) fn dimension(&self) -> Option<Dimension> {
+    pub(in crate::tui) fn dimension(&self) -> Option<BreakdownKey> {
         let Screen::By(breakdown) = *self.screen() else { return None };
         Some(match breakdown.into() {
-            Dimension::Hosts if self.is_by_owner => Dimension::Owners,
+            BreakdownKey::Hosts if self.is_by_owner => BreakdownKey::Owners,
             dimension => dimension,
         })
     }
 
     pub(in crate::tui) fn shows_owners(&self) -> bool {
-        self.dimension() == Some(Dimension::Owners)
+        self.dimension() == Some(BreakdownKey::Owners)
     }
 
     pub(in crate::tui) fn has_owners(&self) -> bool {
-        self.view.groups.iter().any(|group| group.owner().is_some())
+        self.view.groups.iter().any(|group| group.owning_team().is_some())
     }
 
     fn sums_inline(&self) -> bool {
@@ -80,7 +80,7 @@ impl State {
             && self.slices.0.is_empty()
             && self.sums_inline()
         {
-            self.slices.0 = self.view.slices(breakdown);
+            self.slices.0 = self.view.breakdown_rows(breakdown);
             self.set_summing(Summing::Done);
         }
     }
@@ -90,7 +90,7 @@ impl State {
         let (Some(breakdown), Summing::Due) = (self.dimension(), self.summing) else { return None };
         self.summing = Summing::Running;
         let view = self.view.clone();
-        Some(move || Summed { breakdown, slices: view.slices(breakdown), groups: view.groups })
+        Some(move || Summed { breakdown, slices: view.breakdown_rows(breakdown), groups: view.groups })
     }
 
     pub(in crate::tui) fn take_summed(&mut self, Summed { breakdown, mut slices, groups }: Summed) {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::model::Name;
 use crate::rank::Severity;
 use crate::tui::state::{Freshness, State};
-use crate::view::{Counts, GroupView};
+use crate::view::{GroupHealthCounts, GroupView};
 
 #[derive(Debug)]
 pub(in crate::tui) struct Clusters {
@@ -65,7 +65,7 @@ pub(in crate::tui) enum Overview {
 
 impl State {
     /// The counts of its groups, unless they are old or were never read.
-    pub(in crate::tui) fn current_counts(&self) -> Option<Counts> {
+    pub(in crate::tui) fn current_counts(&self) -> Option<GroupHealthCounts> {
         (self.is_fresh() && self.cluster_problem().is_none() && self.view.listing.is_some()).then_some(self.counts)
     }
 

@@ -113,7 +113,7 @@ impl State {
 
     /// Whether the banner is about something that harms the groups on screen, or hides them.
     pub(in crate::tui) fn is_banner_critical(&self) -> bool {
-        self.outage().is_some() || self.shared_causes.first().is_some_and(|cause| cause.groups > 0)
+        self.outage().is_some() || self.shared_causes.first().is_some_and(|cause| cause.affected_group_count > 0)
     }
 
     /// Why nothing on screen can be trusted.
@@ -146,10 +146,10 @@ impl State {
     fn cluster_news(&self) -> Option<String> {
         let slow = self.view.problems.iter().find(|problem| problem.missing == Missing::TimelyAnswers);
         let delayed = slow.map(|slow| format!("DELAYED {}.", slow.cause));
-        let is_shared = self.shared_causes.first().is_some_and(|cause| cause.groups > 0);
+        let is_shared = self.shared_causes.first().is_some_and(|cause| cause.affected_group_count > 0);
         let label = if is_shared { "SHARED CAUSE" } else { "WARNING" };
         let shared = headline(&self.shared_causes).map(|cause| format!("{label} {cause}"));
-        let unmatched = self.view.unmatched_patterns().map(|problem| format!("NOT WATCHED {problem}"));
+        let unmatched = self.view.unmatched_group_patterns_problem().map(|problem| format!("NOT WATCHED {problem}"));
         [shared, delayed, unmatched].into_iter().flatten().reduce(|first, second| format!("{first} {second}"))
     }
 }

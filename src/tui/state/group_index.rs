@@ -35,7 +35,7 @@ impl Known {
             found: filter.finds_in(&**group, || None, &|accepts| notes::any(group, accepts)),
             texts: OnceCell::new(),
             tally: TallyPart::of(group),
-            metadata_news: group.metadata_news(),
+            metadata_news: group.newest_metadata_change_number(),
             observed_at: group.observed_at(),
         }
     }
@@ -185,7 +185,7 @@ impl GroupIndex {
         self.known.iter().map(|known| &known.tally).collect()
     }
 
-    /// [`GroupView::metadata_news`] of each group of the view.
+    /// [`GroupView::newest_metadata_change_number`] of each group of the view.
     pub(crate) fn metadata_news(&self) -> impl Iterator<Item = Option<u64>> {
         self.known.iter().map(|known| known.metadata_news)
     }

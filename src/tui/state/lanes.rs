@@ -27,7 +27,7 @@ pub(in crate::tui) fn lanes(group: &GroupView, from: Wall, now: Wall) -> Vec<(Na
     let mut lane_by_id: BTreeMap<&Name, Name> = BTreeMap::new();
     for rebalance in of_last_hour(&group.rebalances) {
         for who in &rebalance.joined.list {
-            let name = lane_by_id.remove(&who.id).unwrap_or_else(|| group.name_of(who));
+            let name = lane_by_id.remove(&who.id).unwrap_or_else(|| group.short_member_name(who));
             successors.entry((&who.client_id, &who.host)).or_default().push(name.clone());
             let lane = lanes.entry(name).or_default();
             lane.memberships.extend(lane.until.take().map(|until| (rebalance.ended, until)));
@@ -39,7 +39,7 @@ pub(in crate::tui) fn lanes(group: &GroupView, from: Wall, now: Wall) -> Vec<(Na
                 .get_mut(&(&who.client_id, &who.host))
                 .filter(|_| who.instance_id.is_none())
                 .and_then(Vec::pop);
-            let name = successor.unwrap_or_else(|| group.name_of(who));
+            let name = successor.unwrap_or_else(|| group.short_member_name(who));
             lane_by_id.insert(&who.id, name.clone());
             let lane = lanes.entry(name).or_default();
             lane.until.get_or_insert(rebalance.began);

@@ -61,7 +61,7 @@ use crate::tui::state::palette::Palette;
 use crate::tui::state::travel::Travel;
 use crate::tui::state::what_if::Asked;
 use crate::tui::state::widths::Widths;
-use crate::view::{Breakdown, Counts, CountsBeforeStale, GroupView, Slice, Tally, View};
+use crate::view::{Breakdown, GroupHealthCounts, GroupView, LastKnownHealthCounts, Slice, Tally, View};
 
 pub(crate) use crate::tui::state::freshness::Freshness;
 pub(crate) use crate::tui::state::tab::Tab;
@@ -129,8 +129,8 @@ pub struct State {
     pub view: View,
     /// The totals of all groups in the view.
     pub tally: Tally,
-    pub(in crate::tui) counts: Counts,
-    pub(in crate::tui) fresh_counts: CountsBeforeStale,
+    pub(in crate::tui) counts: GroupHealthCounts,
+    pub(in crate::tui) fresh_counts: LastKnownHealthCounts,
     /// Those of the last whole view. Groups of the next one arrive ahead of it.
     pub(in crate::tui) shared_causes: Vec<Arc<SharedCause>>,
     /// The newest view while the screen is paused.
@@ -252,8 +252,8 @@ impl State {
         Self {
             view: View::default(),
             tally: Tally::default(),
-            counts: Counts::default(),
-            fresh_counts: CountsBeforeStale::default(),
+            counts: GroupHealthCounts::default(),
+            fresh_counts: LastKnownHealthCounts::default(),
             shared_causes: Vec::new(),
             waiting: None,
             paused: false,
@@ -343,7 +343,7 @@ impl State {
 
     /// Whether the group's metadata changed in a way that matters, and the user has not looked at the change yet.
     pub fn has_metadata_news(&self, group: &GroupView) -> bool {
-        group.metadata_news() > self.seen_metadata.get(&group.id).copied()
+        group.newest_metadata_change_number() > self.seen_metadata.get(&group.id).copied()
     }
 
     /// The number of groups with such news.
@@ -360,7 +360,10 @@ impl State {
             Some(Page::Metadata(None)) => self.view.groups.iter().collect(),
             _ => return,
         };
-        let seen: Vec<_> = groups.iter().filter_map(|group| Some((group.id.clone(), group.metadata_news()?))).collect();
+        let seen: Vec<_> = groups
+            .iter()
+            .filter_map(|group| Some((group.id.clone(), group.newest_metadata_change_number()?)))
+            .collect();
         self.seen_metadata.extend(seen);
     }
 

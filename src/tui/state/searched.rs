@@ -8,7 +8,7 @@ use crate::rebalances::{DepartedMember, MemberIdentity};
 use crate::table::members::MemberRow;
 use crate::table::partitions::PartitionRow;
 use crate::tui::state::filter::{Field, Searched};
-use crate::view::{Dimension, GroupView, Slice};
+use crate::view::{BreakdownKey, GroupView, Slice};
 use crate::wording::event::{self, Event};
 use crate::wording::member;
 
@@ -17,12 +17,12 @@ const IDLE: &str = "idle";
 const STORM: &str = "storm";
 
 /// The field that has the names of a breakdown's rows.
-pub(crate) fn field_of(breakdown: Dimension) -> Field {
+pub(crate) fn field_of(breakdown: BreakdownKey) -> Field {
     match breakdown {
-        Dimension::Topics => Field::Topic,
-        Dimension::Hosts => Field::Host,
-        Dimension::Brokers => Field::Broker,
-        Dimension::Owners => Field::Words,
+        BreakdownKey::Topics => Field::Topic,
+        BreakdownKey::Hosts => Field::Host,
+        BreakdownKey::Brokers => Field::Broker,
+        BreakdownKey::Owners => Field::Words,
     }
 }
 
@@ -31,7 +31,9 @@ impl Searched for GroupView {
         match field {
             Field::Group => is(&self.id.safe()),
             Field::Topic => self.topic_summaries().iter().any(|topic| is(&topic.name.safe())),
-            Field::Broker => self.coordinator.iter().chain(&self.leaders()).any(|id| is(&id.to_string())),
+            Field::Broker => {
+                self.coordinator.iter().chain(&self.distinct_leader_broker_ids()).any(|id| is(&id.to_string()))
+            }
             Field::Host => self.member_summaries().any(|member| is_host(member.host, is)),
             Field::Client => self.member_summaries().any(|member| is_name(member.client_id, is)),
             Field::Member => self
@@ -43,7 +45,7 @@ impl Searched for GroupView {
             Field::Type => is(&kind(&self.kind)),
             Field::Idle => self.idle > 0 && is(IDLE),
             Field::Storm => self.rebalances.frequency.storm.is_some() && is(STORM),
-            Field::Words => self.owner().is_some_and(|owner| is_name(owner, is)),
+            Field::Words => self.owning_team().is_some_and(|owner| is_name(owner, is)),
         }
     }
 
@@ -93,13 +95,13 @@ impl Searched for PartitionRow<'_> {
     }
 }
 
-impl Searched for (Dimension, &Slice) {
+impl Searched for (BreakdownKey, &Slice) {
     fn has(&self, field: Field, is: &dyn Fn(&str) -> bool) -> bool {
         let (breakdown, slice) = self;
         match field {
             Field::Verdict => is(slice.worst.1.word()),
             // A word looks for the number of a broker, too.
-            Field::Words => matches!(breakdown, Dimension::Brokers | Dimension::Owners) && is(&slice.name.safe()),
+            Field::Words => matches!(breakdown, BreakdownKey::Brokers | BreakdownKey::Owners) && is(&slice.name.safe()),
             field => field == field_of(*breakdown) && is(&slice.name.safe()),
         }
     }

@@ -19,7 +19,8 @@ impl State {
 
     /// Whether any group has idle members, a storm of rebalances, or a change of its topics.
     pub(in crate::tui) fn has_highlights(&self) -> bool {
-        self.counts.idle_members + self.counts.storms > 0 || self.groups_with_metadata_news().next().is_some()
+        self.counts.idle_members + self.counts.groups_in_rebalance_storm > 0
+            || self.groups_with_metadata_news().next().is_some()
     }
 
     /// Moves the cursor to the next such group, or to the one before.

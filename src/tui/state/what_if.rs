@@ -49,7 +49,7 @@ impl State {
 
     /// The same, unless Do is about another option, or the plan would not help.
     fn offered_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
-        self.drawn_plan(group).filter(|_| group.offers_plan())
+        self.drawn_plan(group).filter(|_| group.should_offer_plan_for_copying())
     }
 
     /// The rows of Options. The left half has the forecast for leaving the group alone, so that is a row only if Do means it.
@@ -57,12 +57,15 @@ impl State {
         if !self.is_fresh_group(group) || (is_quiet(group) && shown_plan(group).is_none()) {
             return Vec::new();
         }
-        let (options, marked) = (group.options(), group.highlighted_option());
-        if !options.shown().any(|option| option.is_by_rate && option.change != plan::PlannedChange::Leave) {
+        let (options, marked) = (group.plan_options(), group.highlighted_option());
+        if !options
+            .options_to_display()
+            .any(|option| option.is_based_on_rates && option.change != plan::PlannedChange::Leave)
+        {
             return Vec::new();
         }
         options
-            .shown()
+            .options_to_display()
             .filter(|option| option.change != plan::PlannedChange::Leave || Some(*option) == marked)
             .collect()
     }
@@ -131,7 +134,7 @@ impl State {
         asked.is_due = false;
         let (question, group) = (asked.question.clone(), Arc::clone(self.asked_group()?));
         Some(move || {
-            group.prepare();
+            group.precompute_plans_and_advice();
             let answer = what_if(&group, &question);
             Answered(question, group.id.clone(), answer)
         })
@@ -190,7 +193,7 @@ impl State {
         let was_chosen = self.asked.as_ref().is_some_and(|asked| asked.is_assignor_chosen);
         let changes_members = matches!(change, Change::More | Change::Fewer);
         if changes_members && self.asked.is_none() {
-            question = Question::of(group.own_assignor().unwrap_or(plan.assignor));
+            question = Question::of(group.current_assignor().unwrap_or(plan.assignor));
         }
         let shows_balanced = self.offered_plan(group).is_some_and(|_| question.assignor == Assignor::LagBalanced);
         match change {

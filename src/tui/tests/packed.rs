@@ -14,7 +14,7 @@ use crate::view::GroupView;
 /// No group rests: the tests of `monitor::rest` cover that.
 fn fold(monitors: &mut [Monitor; 2], frame: &Frame) {
     for monitor in monitors {
-        monitor.set_on_screen(&monitor.view().groups.iter().map(|group| group.id.clone()).collect::<Vec<_>>());
+        monitor.set_groups_on_screen(&monitor.view().groups.iter().map(|group| group.id.clone()).collect::<Vec<_>>());
         monitor.fold(frame.clone());
     }
 }
@@ -22,7 +22,7 @@ fn fold(monitors: &mut [Monitor; 2], frame: &Frame) {
 /// The views of a scene from a plain and from a packing monitor.
 fn views(scene: &str, lasts: Duration) -> impl Iterator<Item = [View; 2]> {
     let options = Options { scenario: scene.parse().unwrap(), history: Duration::ZERO, ..Options::default() };
-    let mut monitors = [Monitor::default(), Monitor::default().packing()];
+    let mut monitors = [Monitor::default(), Monitor::default().with_packed_groups()];
     let mut frames = vec![Frames::hello(options.started)];
     let mut demo = Frames::new(options);
     (0..lasts.as_secs()).step_by(10).map(move |second| {
@@ -64,7 +64,7 @@ fn every_poll_of_a_recording_has_the_same_figures_and_rows() {
     for name in names {
         let path = format!("{}/tests/data/recordings/{name}.lagtop", env!("CARGO_MANIFEST_DIR"));
         let mut stream = Stream::open(std::fs::File::open(path).unwrap()).unwrap();
-        let (mut monitors, mut compared) = ([Monitor::default(), Monitor::default().packing()], 0);
+        let (mut monitors, mut compared) = ([Monitor::default(), Monitor::default().with_packed_groups()], 0);
         while let Some(frame) = stream.next_frame().unwrap() {
             fold(&mut monitors, &frame);
             let [plain, packed] = monitors.each_ref().map(Monitor::view);

@@ -47,7 +47,7 @@ fn poll(second: i64, count: i32, input: i64) -> Frame {
 }
 
 fn view_of(partitions: i32, input: i64) -> View {
-    let mut monitor = Monitor::default().packing();
+    let mut monitor = Monitor::default().with_packed_groups();
     monitor.fold(Frame::Hello(Hello::default()));
     (0..240).step_by(5).for_each(|second| monitor.fold(poll(second, partitions, input)));
     monitor.view()

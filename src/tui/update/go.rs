@@ -10,7 +10,7 @@ use crate::tui::state::palette::{Palette, term};
 use crate::tui::state::{Focus, Page, Pane, Screen, State, Tab};
 use crate::tui::update::arrange;
 use crate::tui::update::command::run;
-use crate::view::{Breakdown, Dimension};
+use crate::view::{Breakdown, BreakdownKey};
 use crate::wording::breakdown::noun;
 
 pub(super) fn show(state: &mut State, page: Option<Page>) {
@@ -175,7 +175,8 @@ fn open_slice(state: &mut State) {
 
 /// Opens a breakdown. The key of the hosts goes on to the owners, if there are any.
 pub(super) fn open_breakdown(state: &mut State, breakdown: Breakdown) {
-    let is_next = breakdown == Breakdown::Hosts && state.dimension() == Some(Dimension::Hosts) && state.page.is_none();
+    let is_next =
+        breakdown == Breakdown::Hosts && state.dimension() == Some(BreakdownKey::Hosts) && state.page.is_none();
     let is_by_owner = is_next && state.has_owners();
     if is_by_owner != state.is_by_owner {
         state.screens.pop_if(|screen| matches!(screen, Screen::By(_)));

@@ -8,19 +8,19 @@ use std::time::Duration;
 
 use super::{Finding, Judgement, Position, Reason, Silence, Unresolved};
 use crate::evidence::learned::saved::{SavedGroup, SavedIncident};
-use crate::evidence::{OnTimeSoon, PartitionEvidence, Recovery, TimeLag};
+use crate::evidence::{CatchUpForecast, PartitionEvidence, Recovery, TimeLag};
 use crate::model::{At, Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER, PATIENCE};
 pub(crate) use spell::Timeliness;
-use spell::{DrainPromise, LatePeriod};
+use spell::{BacklogDrainDeadline, OverTimeLagLimitPeriod};
 
 /// The most incidents that are kept for one group.
-const MAX_INCIDENTS: usize = 16;
+const MAX_KEPT_INCIDENTS_PER_GROUP: usize = 16;
 /// The most changes of the verdict that one incident keeps.
 const MAX_VERDICTS_PER_INCIDENT: usize = 64;
 /// The cap on the number of stuck committed offsets that are listed for one incident.
-const MAX_STUCK_OFFSETS: usize = 16;
+const MAX_KEPT_STUCK_OFFSETS_PER_INCIDENT: usize = 16;
 
 /// A period in which a group was in trouble. The period lasts until the group has caught up.
 #[derive(Debug, Clone, PartialEq)]
@@ -83,7 +83,7 @@ pub struct StuckOffset {
 }
 
 /// A partition with its evidence and the verdict that the rules gave it.
-pub(crate) struct Judged<'a> {
+pub(crate) struct JudgedPartition<'a> {
     pub topic: &'a Name,
     pub partition: i32,
     pub commit: Option<i64>,
@@ -100,24 +100,24 @@ struct TroubledPartition {
     commit: Option<i64>,
     verdict: Verdict,
     severity: Severity,
-    since: At,
+    in_trouble_since: At,
     /// Whether the consumer was found to be stuck, or in a crash loop, at this partition's committed offset.
     is_stuck: bool,
     /// Whether this partition had the oldest unread record when its owner stopped. A member that blocks at one record
     /// stops all its partitions, and may read the other partitions for a moment after a restart.
-    had_oldest_record_at_stop: bool,
+    had_oldest_unread_when_owner_stopped: bool,
 }
 
 /// A group's incidents, and the partitions that have not recovered yet.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Incidents {
     /// The partitions that have not recovered, sorted by topic and partition number.
-    partitions: Vec<TroubledPartition>,
+    unrecovered_partitions: Vec<TroubledPartition>,
     /// The group's incidents, oldest first; `None` if there are none.
     list: Option<Arc<Vec<Incident>>>,
     was_seen_healthy: bool,
-    backlog: BacklogProgress,
-    pub spell: LatePeriod,
+    backlog_progress: BacklogProgress,
+    pub late_period: OverTimeLagLimitPeriod,
 }
 
 /// Whether the lag that built up in the group's latest incident is still there, is draining, or has been cleared.
@@ -136,7 +136,7 @@ enum BacklogProgress {
 
 impl Incidents {
     /// Restores the open incident from a state file. `started` is the wall-clock time at which the frame stream began.
-    pub(crate) fn resume(saved: &SavedGroup, started: Wall) -> Option<Self> {
+    pub(crate) fn restore_from_saved(saved: &SavedGroup, started: Wall) -> Option<Self> {
         let SavedIncident { began, or_earlier, worst, latest: (severity, verdict), since, relapsed, drain } =
             saved.incident?;
         let began = started.when(began);
@@ -148,9 +148,9 @@ impl Incidents {
                 commit: partition.commit,
                 verdict,
                 severity,
-                since: began,
+                in_trouble_since: began,
                 is_stuck: verdict == Verdict::Stalled,
-                had_oldest_record_at_stop: rank == 0,
+                had_oldest_unread_when_owner_stopped: rank == 0,
             })
         });
         let mut partitions: Vec<TroubledPartition> = troubled.collect();
@@ -158,14 +158,21 @@ impl Incidents {
         let verdicts = vec![VerdictSpan { at: started.when(since), verdict, severity }];
         let incident = Incident { began, or_earlier, ended: None, severity: worst, verdicts, stuck: Vec::new() };
         let backlog = if relapsed { BacklogProgress::Relapsed } else { BacklogProgress::Open };
-        let mut spell = LatePeriod::default();
-        spell.promise = drain.map(|(due, lowest_backlog)| DrainPromise { due: started.when(due), lowest_backlog });
-        Some(Self { partitions, list: Some(Arc::new(vec![incident])), was_seen_healthy: false, backlog, spell })
+        let mut spell = OverTimeLagLimitPeriod::default();
+        spell.deadline =
+            drain.map(|(due, lowest_backlog)| BacklogDrainDeadline { due: started.when(due), lowest_backlog });
+        Some(Self {
+            unrecovered_partitions: partitions,
+            list: Some(Arc::new(vec![incident])),
+            was_seen_healthy: false,
+            backlog_progress: backlog,
+            late_period: spell,
+        })
     }
 
     /// The open incident in the form that the state file stores; `None` if no incident is open.
-    pub(crate) fn save(&self, started: Wall) -> Option<SavedIncident> {
-        let open = self.open()?;
+    pub(crate) fn open_incident_to_save(&self, started: Wall) -> Option<SavedIncident> {
+        let open = self.open_incident()?;
         let latest = open.verdicts.last()?;
         Some(SavedIncident {
             began: started.at(open.began),
@@ -173,21 +180,24 @@ impl Incidents {
             worst: open.severity,
             latest: (latest.severity, latest.verdict),
             since: started.at(latest.at),
-            relapsed: self.backlog == BacklogProgress::Relapsed,
-            drain: self.spell.promise.map(|promise| (started.at(promise.due), promise.lowest_backlog)),
+            relapsed: self.backlog_progress == BacklogProgress::Relapsed,
+            drain: self.late_period.deadline.map(|promise| (started.at(promise.due), promise.lowest_backlog)),
         })
     }
 
     /// The severity and verdict that a partition has not recovered from; `None` if the partition is not in trouble.
-    pub(crate) fn unresolved_trouble_of(&self, topic: &Name, partition: i32) -> Option<(Severity, Verdict)> {
-        let index = self.partitions.binary_search_by(|open| (&open.topic, open.partition).cmp(&(topic, partition)));
-        index.ok().map(|index| (self.partitions[index].severity, self.partitions[index].verdict))
+    pub(crate) fn unrecovered_verdict_of(&self, topic: &Name, partition: i32) -> Option<(Severity, Verdict)> {
+        let index =
+            self.unrecovered_partitions.binary_search_by(|open| (&open.topic, open.partition).cmp(&(topic, partition)));
+        index
+            .ok()
+            .map(|index| (self.unrecovered_partitions[index].severity, self.unrecovered_partitions[index].verdict))
     }
 
     /// Whether a partition of this topic was critical, and has not recovered.
     pub(crate) fn has_critical_partition_in(&self, topic: &Name) -> bool {
-        let from = self.partitions.partition_point(|open| open.topic < *topic);
-        self.partitions[from..]
+        let from = self.unrecovered_partitions.partition_point(|open| open.topic < *topic);
+        self.unrecovered_partitions[from..]
             .iter()
             .take_while(|open| open.topic == *topic)
             .any(|open| open.severity == Severity::Critical)
@@ -211,39 +221,41 @@ impl Incidents {
     /// Updates the list of partitions that have had a warning or a critical verdict and have not recovered. The given
     /// partitions must be sorted by topic and number. For each one that looks better now without evidence of recovery,
     /// returns its index and the verdict that it must keep.
-    pub(crate) fn review_partitions<'a>(
+    pub(crate) fn update_troubled_partitions<'a>(
         &mut self,
-        partitions: impl Iterator<Item = Judged<'a>>,
+        partitions: impl Iterator<Item = JudgedPartition<'a>>,
         now: At,
     ) -> Vec<(usize, Unresolved)> {
-        let (before, mut carried) = (std::mem::take(&mut self.partitions), Vec::new());
-        self.partitions.reserve_exact(before.len());
+        let (before, mut carried) = (std::mem::take(&mut self.unrecovered_partitions), Vec::new());
+        self.unrecovered_partitions.reserve_exact(before.len());
         let mut oldest_silent = None;
         for (index, judged) in partitions.enumerate() {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
             let open = found.ok().map(|index| &before[index]);
-            if let Some((open, unresolved)) =
-                open.and_then(|open| Some((open, open.unresolved(&judged, self.backlog, now)?)))
+            if let Some((open, unresolved)) = open
+                .and_then(|open| Some((open, open.verdict_kept_until_recovery(&judged, self.backlog_progress, now)?)))
             {
                 let verdict = if unresolved.verdict == Verdict::Unknown { open.verdict } else { unresolved.verdict };
-                self.partitions.push(TroubledPartition { verdict, ..open.clone() });
+                self.unrecovered_partitions.push(TroubledPartition { verdict, ..open.clone() });
                 carried.push((index, unresolved));
-            } else if let Some(finding) = judged.judgement.reasons.iter().find(|finding| is_lasting_trouble(finding)) {
+            } else if let Some(finding) =
+                judged.judgement.reasons.iter().find(|finding| persists_until_recovery(finding))
+            {
                 if matches!(finding.reason, Reason::Silence(_)) {
-                    oldest_silent =
-                        oldest_silent.max(Some((judged.evidence.time_lag.at_least(), self.partitions.len())));
+                    oldest_silent = oldest_silent
+                        .max(Some((judged.evidence.time_lag.at_least(), self.unrecovered_partitions.len())));
                 }
-                self.partitions.push(TroubledPartition {
+                self.unrecovered_partitions.push(TroubledPartition {
                     verdict: finding.verdict.min(Verdict::Lagging),
                     severity: finding.severity,
-                    since: open.map_or(now, |open| open.since),
+                    in_trouble_since: open.map_or(now, |open| open.in_trouble_since),
                     is_stuck: matches!(
                         finding.reason,
                         Reason::Silence(Silence::Stuck { .. } | Silence::CrashLoop { .. })
                     ),
-                    had_oldest_record_at_stop: open
-                        .is_some_and(|open| open.had_oldest_record_at_stop && open.commit == judged.commit),
+                    had_oldest_unread_when_owner_stopped: open
+                        .is_some_and(|open| open.had_oldest_unread_when_owner_stopped && open.commit == judged.commit),
                     topic: judged.topic.clone(),
                     partition: judged.partition,
                     commit: judged.commit,
@@ -251,31 +263,32 @@ impl Incidents {
             }
         }
         if let Some((_, index)) = oldest_silent {
-            self.partitions[index].had_oldest_record_at_stop = true;
+            self.unrecovered_partitions[index].had_oldest_unread_when_owner_stopped = true;
         }
-        self.partitions.shrink_to_fit();
+        self.unrecovered_partitions.shrink_to_fit();
         carried
     }
 
     /// The worst severity that any partition has not recovered from. `is_unread` says that lagtop lacks current offsets
     /// for the group. The last severity of the open incident then counts too, because it may concern the whole group,
     /// as a rebalance storm does.
-    pub(crate) fn unresolved_severity(&self, is_unread: bool) -> Option<Severity> {
+    pub(crate) fn worst_unrecovered_severity(&self, is_unread: bool) -> Option<Severity> {
         // A broker that restarts may show no leader in one poll, and nothing in the next. That is no trouble
         // of the group.
         let is_established = |open: &&Incident| {
             open.began < At::default() || open.verdicts.iter().any(|span| span.verdict != Verdict::Unknown)
         };
-        let latest = self.open().filter(is_established).and_then(|open| open.verdicts.last()).map(|span| span.severity);
+        let latest =
+            self.open_incident().filter(is_established).and_then(|open| open.verdicts.last()).map(|span| span.severity);
         let of_whole = latest.filter(|severity| is_unread && *severity <= Severity::Warn);
-        self.partitions.iter().map(|open| open.severity).chain(of_whole).min()
+        self.unrecovered_partitions.iter().map(|open| open.severity).chain(of_whole).min()
     }
 
     /// The open incident, if the group exceeded its time-lag limit a moment ago and has not proven its recovery yet.
     /// `None` if the group has since stayed within the limit, or its last verdict was CATCHING UP.
-    pub(crate) fn awaiting_recovery(&self) -> Option<&Incident> {
-        let was_draining = self.open()?.verdicts.last()?.verdict == Verdict::CatchingUp;
-        if was_draining || self.spell.has_recovered() { None } else { self.open() }
+    pub(crate) fn incident_awaiting_recovery(&self) -> Option<&Incident> {
+        let was_draining = self.open_incident()?.verdicts.last()?.verdict == Verdict::CatchingUp;
+        if was_draining || self.late_period.has_recovered() { None } else { self.open_incident() }
     }
 
     /// Records that the group could not be judged for a moment. The next incident may have begun during that gap.
@@ -283,13 +296,13 @@ impl Incidents {
         self.was_seen_healthy = false;
     }
 
-    pub(crate) fn open(&self) -> Option<&Incident> {
+    pub(crate) fn open_incident(&self) -> Option<&Incident> {
         self.list.as_ref()?.last().filter(|incident| incident.ended.is_none())
     }
 
     /// Records the group's final verdict of a poll, which may open, extend or close an incident. `age` is the age of
     /// the group's oldest unread record, and `keep` is how long closed incidents are retained.
-    pub(crate) fn record(&mut self, judgement: &Judgement, age: TimeLag, now: At, keep: Duration) {
+    pub(crate) fn record_group_verdict(&mut self, judgement: &Judgement, age: TimeLag, now: At, keep: Duration) {
         let span = VerdictSpan { at: now, verdict: judgement.verdict, severity: judgement.severity };
         let is_fine = span.ends_incident();
         let is_expired = |incident: &Incident| incident.ended.is_some_and(|ended| now.since(ended) > keep);
@@ -299,37 +312,37 @@ impl Incidents {
         let or_earlier = !self.was_seen_healthy;
         self.was_seen_healthy |= is_fine;
         self.update_backlog_progress(span, age);
-        if self.open().is_none() {
+        if self.open_incident().is_none() {
             if span.severity > Severity::Warn {
                 return;
             }
             let list = Arc::make_mut(self.list.get_or_insert_default());
             // An age that swings around the limit is one incident. So is a job whose runs only get back below
             // its limit.
-            let is_same_backlog = self.backlog != BacklogProgress::Cleared;
+            let is_same_backlog = self.backlog_progress != BacklogProgress::Cleared;
             if !is_same_backlog {
-                self.backlog = BacklogProgress::Open;
+                self.backlog_progress = BacklogProgress::Open;
             }
             if let Some(last) =
                 list.last_mut().filter(|last| is_same_backlog || last.ended >= Some(now.minus(INCIDENT_REOPEN_WINDOW)))
             {
                 last.ended = None;
             } else {
-                self.backlog = BacklogProgress::Open;
-                list.drain(..(list.len() + 1).saturating_sub(MAX_INCIDENTS));
+                self.backlog_progress = BacklogProgress::Open;
+                list.drain(..(list.len() + 1).saturating_sub(MAX_KEPT_INCIDENTS_PER_GROUP));
                 let (verdicts, stuck) = Default::default();
                 list.push(Incident { began: now, or_earlier, ended: None, severity: span.severity, verdicts, stuck });
             }
         }
-        let Some(open) = self.open() else { return };
-        let stuck = self.partitions.iter().filter(|partition| partition.is_stuck).filter_map(|partition| {
+        let Some(open) = self.open_incident() else { return };
+        let stuck = self.unrecovered_partitions.iter().filter(|partition| partition.is_stuck).filter_map(|partition| {
             Some(StuckOffset {
                 topic: partition.topic.clone(),
                 partition: partition.partition,
                 offset: partition.commit?,
             })
         });
-        let room = MAX_STUCK_OFFSETS - open.stuck.len();
+        let room = MAX_KEPT_STUCK_OFFSETS_PER_INCIDENT - open.stuck.len();
         let stuck: Vec<StuckOffset> = stuck.filter(|offset| !open.stuck.contains(offset)).take(room).collect();
         let is_new =
             open.verdicts.last().is_none_or(|last| (last.verdict, last.severity) != (span.verdict, span.severity));
@@ -348,12 +361,12 @@ impl Incidents {
 
     fn update_backlog_progress(&mut self, span: VerdictSpan, age: TimeLag) {
         // A deployment also leaves a group without members, but not for minutes.
-        let latest = self.open().and_then(|open| open.verdicts.last());
+        let latest = self.open_incident().and_then(|open| open.verdicts.last());
         let has_stopped_again = latest.is_some_and(|latest| {
             (latest.severity, latest.verdict) == (Severity::Critical, Verdict::Stopped)
                 && span.at.since(latest.at) >= PATIENCE
         });
-        self.backlog = match self.backlog {
+        self.backlog_progress = match self.backlog_progress {
             _ if span.ends_incident() && age.is_at_most(COMPLETE) => BacklogProgress::Cleared,
             BacklogProgress::Open if span.verdict == Verdict::CatchingUp => BacklogProgress::Draining,
             BacklogProgress::Draining if has_stopped_again => BacklogProgress::Relapsed,
@@ -362,7 +375,7 @@ impl Incidents {
     }
 
     /// Forgets all verdicts at or after the given time, so that the group can be judged again from that time.
-    pub(crate) fn rewind(&mut self, at: At) {
+    pub(crate) fn forget_verdicts_since(&mut self, at: At) {
         let Some(list) = self.list.as_mut().map(Arc::make_mut) else { return };
         list.retain(|incident| incident.began < at);
         if let Some(last) = list.last_mut() {
@@ -374,7 +387,7 @@ impl Incidents {
 
 /// Whether a finding describes a problem that persists until the partition recovers. Skipped records do not count,
 /// because the jump of the committed offset is already over when lagtop sees it.
-fn is_lasting_trouble(finding: &Finding) -> bool {
+fn persists_until_recovery(finding: &Finding) -> bool {
     finding.severity <= Severity::Warn
         && match finding.verdict {
             Verdict::Stalled | Verdict::Stopped => true,
@@ -387,32 +400,41 @@ fn is_lasting_trouble(finding: &Finding) -> bool {
 impl TroubledPartition {
     /// The earlier verdict and severity that this partition must keep, because its new verdict is milder without
     /// evidence of recovery; `None` if the new verdict applies. The mere passing of time never counts as a recovery.
-    fn unresolved(&self, judged: &Judged<'_>, backlog: BacklogProgress, now: At) -> Option<Unresolved> {
+    fn verdict_kept_until_recovery(
+        &self,
+        judged: &JudgedPartition<'_>,
+        backlog: BacklogProgress,
+        now: At,
+    ) -> Option<Unresolved> {
         let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
         // A stop ends with the owner's first commit, and a record that is or may be stuck with its own.
-        let awaits_turn = evidence.signs.in_turn && !self.is_stuck && !self.had_oldest_record_at_stop;
+        let awaits_turn = evidence.signs.in_turn && !self.is_stuck && !self.had_oldest_unread_when_owner_stopped;
         let stands_still = self.verdict < Verdict::Lagging && !has_moved && !awaits_turn;
         let has_turned = match self.severity {
             Severity::Critical => evidence.recovery != Recovery::None && backlog != BacklogProgress::Relapsed,
             _ => new.verdict == Verdict::CatchingUp,
         };
         // Beyond the user's own limit, it is no recovery that a backlog has turned or is steady.
-        let is_strict = evidence.limit.is_own() && self.severity == Severity::Critical;
-        let has_recovered = has_turned && (!is_strict || evidence.on_time_soon == OnTimeSoon::Surely);
+        let is_strict = evidence.time_lag_limit.is_group_specific() && self.severity == Severity::Critical;
+        let has_recovered = has_turned && (!is_strict || evidence.catch_up_forecast == CatchUpForecast::Surely);
         // A limit that lagtop learns in the middle of a stop must not end its page. It may end a mere warning.
         let is_limit_trusted = !is_strict && (has_moved || self.severity != Severity::Critical);
         let verdict = match new.verdict {
             _ if new.severity < self.severity => return None,
-            _ if new.is_unread() => Verdict::Unknown,
-            _ if !new.may_be_late(is_limit_trusted) || (has_recovered && !stands_still) => return None,
+            _ if new.lacks_current_offsets() => Verdict::Unknown,
+            _ if !new.may_exceed_time_lag_limit(is_limit_trusted) || (has_recovered && !stands_still) => return None,
             Verdict::Stalled | Verdict::Stopped | Verdict::Rewound => new.verdict,
             Verdict::Rebalancing if new.severity == self.severity => new.verdict,
             _ if stands_still => self.verdict,
             Verdict::CatchingUp if has_turned => new.verdict,
             _ => Verdict::Lagging,
         };
-        let unresolved =
-            Unresolved { verdict, severity: self.severity, lasting: now.since(self.since), time: evidence.time_lag };
+        let unresolved = Unresolved {
+            verdict,
+            severity: self.severity,
+            lasting: now.since(self.in_trouble_since),
+            time: evidence.time_lag,
+        };
         ((self.severity, verdict) != new.rank()).then_some(unresolved)
     }
 }

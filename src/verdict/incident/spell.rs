@@ -19,7 +19,7 @@ pub(crate) enum Timeliness {
 /// The deadline by which a group that exceeds its time-lag limit must have drained its backlog. Until then, lagtop
 /// tolerates the excess.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct DrainPromise {
+pub(super) struct BacklogDrainDeadline {
     pub due: At,
     /// The lowest backlog, in records, since the first deadline was set.
     pub lowest_backlog: u64,
@@ -27,17 +27,17 @@ pub(super) struct DrainPromise {
 
 /// The period from when a group first exceeds its time-lag limit until the group has recovered.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct LatePeriod {
+pub(crate) struct OverTimeLagLimitPeriod {
     /// The time of the last poll in which the group exceeded its time-lag limit, or may still have exceeded it; `None`
     /// once the group has recovered.
     last_late_at: Option<At>,
-    pub(super) promise: Option<DrainPromise>,
+    pub(super) deadline: Option<BacklogDrainDeadline>,
 }
 
-impl LatePeriod {
+impl OverTimeLagLimitPeriod {
     /// Records whether the group was within its time-lag limit in a poll. A time lag just under the limit counts as a
     /// recovery only after a minute, because a single commit can briefly bring any group under the limit.
-    pub(crate) fn follow(&mut self, timeliness: Timeliness, now: At) {
+    pub(crate) fn record_timeliness(&mut self, timeliness: Timeliness, now: At) {
         match timeliness {
             Timeliness::Late => self.last_late_at = Some(now),
             Timeliness::Unknown => self.last_late_at = self.last_late_at.and(Some(now)),
@@ -54,7 +54,7 @@ impl LatePeriod {
     /// that a new deadline allows. After a missed deadline, the group gets a new one only if its backlog is at a new
     /// low, so a backlog that merely dips with the produce rate gets no extension.
     pub(crate) fn drain_deadline(self, backlog: Option<u64>, within: Duration, now: At) -> At {
-        match self.promise {
+        match self.deadline {
             Some(promise) if now <= promise.due || backlog.is_none_or(|backlog| backlog >= promise.lowest_backlog) => {
                 promise.due
             }
@@ -66,9 +66,10 @@ impl LatePeriod {
     /// is set if the group's time lag was tolerated in that poll because the backlog was draining.
     pub(crate) fn update_drain_deadline(&mut self, backlog: Option<u64>, promised: Option<At>) {
         let lowest_backlog =
-            self.promise.map(|promise| promise.lowest_backlog).into_iter().chain(backlog).min().unwrap_or(u64::MAX);
-        self.promise =
-            promised.or(self.promise.map(|promise| promise.due)).map(|due| DrainPromise { due, lowest_backlog });
+            self.deadline.map(|promise| promise.lowest_backlog).into_iter().chain(backlog).min().unwrap_or(u64::MAX);
+        self.deadline = promised
+            .or(self.deadline.map(|promise| promise.due))
+            .map(|due| BacklogDrainDeadline { due, lowest_backlog });
     }
 }
 
@@ -78,9 +79,9 @@ mod tests {
 
     #[test]
     fn a_broken_promise_is_renewed_only_at_a_new_low_or_after_a_recovery() {
-        let (minute, mut spell) = (|minute: i64| At(60_000 * minute), LatePeriod::default());
+        let (minute, mut spell) = (|minute: i64| At(60_000 * minute), OverTimeLagLimitPeriod::default());
         let mut deadline = |(now, backlog, timeliness)| {
-            spell.follow(timeliness, minute(now));
+            spell.record_timeliness(timeliness, minute(now));
             let deadline = spell.drain_deadline(Some(backlog), Duration::from_secs(1800), minute(now));
             spell.update_drain_deadline(Some(backlog), (timeliness == Timeliness::Late).then_some(deadline));
             deadline.0 / 60_000

@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::evidence::{AgeTrend, Away, Direction, Limit, PartitionLag, Thresholds, TimeLag};
+use crate::evidence::{AgeTrend, Away, Direction, PartitionLag, Thresholds, TimeLag, TimeLagLimit};
 use crate::model::figures::{count, duration};
 use crate::model::millis;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{AGE_MARGIN, SHORTEST};
 use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Finding, PartitionSigns, Records, number};
+use crate::verdict::{Finding, PartitionSigns, Records, u128_to_json};
 
 declare! {
     CAUGHT_UP = "caught_up", "OK",
@@ -45,7 +45,7 @@ declare! {
 }
 
 /// A partition that was watched for less than this time is described as having only one sample.
-const SINGLE_SAMPLE_SPAN: Duration = Duration::from_secs(1);
+const MAX_WATCH_TIME_SHOWN_AS_ONE_SAMPLE: Duration = Duration::from_secs(1);
 
 /// How far behind a partition is. `estimate` is the lag divided by the write rate, and is set only if the time lag is
 /// not known exactly. The estimate is not an age, because the records may have come in one burst.
@@ -104,18 +104,18 @@ pub enum Distance {
     },
 }
 
-pub(in crate::verdict) fn caught_up() -> Finding {
+pub(in crate::verdict) fn caught_up_finding() -> Finding {
     Finding::new(Severity::Ok, Verdict::Ok, Distance::CaughtUp)
 }
 
 /// Judges the age and size of the backlog of a partition that has a consumer and a lag.
-pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Finding {
+pub(in crate::verdict) fn judge_partition_lag(signs: &PartitionSigns) -> Finding {
     let Thresholds { lag: most, time_lag: longest, .. } = signs.thresholds;
-    let (lag, time, direction) = (signs.unread_records(), signs.time_lag, signs.deciding_trend());
+    let (lag, time, direction) = (signs.unread_records(), signs.time_lag, signs.owner_or_partition_lag_trend());
     let rising = direction == Direction::Rising;
     let has_grown = signs.commit.age_trend.map_or(rising, |trend| trend == AgeTrend::Growing);
-    let (growing, estimate) = (has_grown && rising, signs.age_estimated_from_input());
-    let severity = if has_grown && signs.is_over_limit() { Severity::Critical } else { Severity::Warn };
+    let (growing, estimate) = (has_grown && rising, signs.time_lag_estimated_from_produce_rate());
+    let severity = if has_grown && signs.exceeds_lag_or_time_lag_limit() { Severity::Critical } else { Severity::Warn };
     // Retention alone also makes a lag fall, so the commit must move. A share group may finish records while its start
     // stays.
     let goes_on = signs.commit.moves || signs.commit.owner_moves || matches!(signs.lag, PartitionLag::Backlog(_));
@@ -128,7 +128,7 @@ pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Finding {
     if let Some(threshold) = signs.in_flight {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::InFlight { lag, threshold: threshold.into() });
     }
-    if signs.is_late() || estimate > Some(longest) {
+    if signs.exceeds_time_lag_limit() || estimate > Some(longest) {
         // No consumer could commit during an outage. Only the time since then shows whether this one lags.
         let seen = |away: &Away| time.at_least().map(|time| time.saturating_sub(away.time)).max(estimate);
         let excused = signs.commit.away.filter(|away| seen(away) <= Some(longest));
@@ -138,15 +138,17 @@ pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Finding {
                 Finding::new(Severity::Warn, Verdict::Lagging, Distance::Steady { level, threshold: longest })
             }
             // A lower bound within the learned limit does not prove that the true age is within that limit.
-            (Some(AgeTrend::Usual(peak)), _) if !Limit::is_within_usual_absence(peak, estimate.unwrap_or_default()) => {
-                watched_shortly(signs.commit.watched)
+            (Some(AgeTrend::Usual(peak)), _)
+                if !TimeLagLimit::is_normal_gap_between_job_runs(peak, estimate.unwrap_or_default()) =>
+            {
+                watched_too_briefly_finding(signs.commit.watched)
             }
             (Some(AgeTrend::Usual(peak)), _) => {
                 Finding::new(Severity::Note, Verdict::Ok, Distance::UsualPeak { time, peak })
             }
             _ if falling => catching_up(),
-            (_, Some(away)) => watched_shortly(away.since),
-            _ if signs.commit.watched < SHORTEST || awaits_trend => no_trend(signs),
+            (_, Some(away)) => watched_too_briefly_finding(away.since),
+            _ if signs.commit.watched < SHORTEST || awaits_trend => unknown_lag_trend_finding(signs),
             (_, None) => {
                 let reason = Distance::Behind { time, estimate, threshold: longest, growing };
                 Finding::new(severity, Verdict::Lagging, reason)
@@ -158,15 +160,15 @@ pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Finding {
     if has_seen_progress || matches!(time, TimeLag::Known { .. }) {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::Within { time, estimate, threshold: longest });
     }
-    watched_shortly(signs.commit.watched)
+    watched_too_briefly_finding(signs.commit.watched)
 }
 
-pub(super) fn no_trend(signs: &PartitionSigns) -> Finding {
+pub(super) fn unknown_lag_trend_finding(signs: &PartitionSigns) -> Finding {
     let (time, threshold, watched) = (signs.time_lag, signs.thresholds.time_lag, signs.commit.watched);
     Finding::new(Severity::Warn, Verdict::Unknown, Distance::NoTrend { time, threshold, watched })
 }
 
-pub(in crate::verdict) fn watched_shortly(watched: Duration) -> Finding {
+pub(in crate::verdict) fn watched_too_briefly_finding(watched: Duration) -> Finding {
     Finding::new(Severity::Unknown, Verdict::Unknown, Distance::WatchedShortly { watched })
 }
 
@@ -190,34 +192,34 @@ impl Explains for Distance {
         match *self {
             Self::Behind { time, estimate, threshold, growing } => {
                 json!({
-                    "time_lag": time.figures(),
+                    "time_lag": time.to_json(),
                     "estimate_ms": estimate.map(millis),
                     "threshold_ms": millis(threshold),
                     "growing": growing,
                 })
             }
             Self::BehindBy { lag, threshold, growing } => {
-                lag.add_to_json(json!({ "threshold": number(threshold), "growing": growing }))
+                lag.add_to_json(json!({ "threshold": u128_to_json(threshold), "growing": growing }))
             }
             Self::CatchingUp { time, estimate } => {
-                json!({ "time_lag": time.figures(), "estimate_ms": estimate.map(millis) })
+                json!({ "time_lag": time.to_json(), "estimate_ms": estimate.map(millis) })
             }
-            Self::InFlight { lag, threshold } => lag.add_to_json(json!({ "threshold": number(threshold) })),
+            Self::InFlight { lag, threshold } => lag.add_to_json(json!({ "threshold": u128_to_json(threshold) })),
             Self::Within { time, estimate, threshold } => {
                 json!({
-                    "time_lag": time.figures(),
+                    "time_lag": time.to_json(),
                     "estimate_ms": estimate.map(millis),
                     "threshold_ms": millis(threshold),
                 })
             }
             Self::NoTrend { time, threshold, watched } => {
-                json!({ "time_lag": time.figures(), "threshold_ms": millis(threshold), "watched_ms": millis(watched) })
+                json!({ "time_lag": time.to_json(), "threshold_ms": millis(threshold), "watched_ms": millis(watched) })
             }
             Self::WatchedShortly { watched } => json!({ "watched_ms": millis(watched) }),
             Self::Steady { level, threshold } => {
                 json!({ "level_ms": millis(level), "threshold_ms": millis(threshold) })
             }
-            Self::UsualPeak { time, peak } => json!({ "time_lag": time.figures(), "peak_ms": millis(peak) }),
+            Self::UsualPeak { time, peak } => json!({ "time_lag": time.to_json(), "peak_ms": millis(peak) }),
             Self::CaughtUp => Value::Null,
         }
     }
@@ -241,13 +243,17 @@ impl Explains for Distance {
     }
 
     fn after_verdict(&self) -> String {
-        if let Self::CatchingUp { time, estimate } = *self { describe_age(time, estimate) } else { self.to_string() }
+        if let Self::CatchingUp { time, estimate } = *self {
+            describe_time_lag(time, estimate)
+        } else {
+            self.to_string()
+        }
     }
 }
 
 /// Describes a time lag as `12m behind` or `more than 4.0s behind`. `estimate` is the lag divided by the produce rate.
 /// If it is more than twice the time lag, the text adds it, as in `with 40m of input unread`.
-pub(in crate::verdict) fn describe_age(time: TimeLag, estimate: Option<Duration>) -> String {
+pub(in crate::verdict) fn describe_time_lag(time: TimeLag, estimate: Option<Duration>) -> String {
     let age = match time {
         TimeLag::Known { time, .. } => format!("{} behind", duration(time)),
         TimeLag::MoreThan(time) => format!("more than {} behind", duration(time)),
@@ -260,7 +266,7 @@ pub(in crate::verdict) fn describe_age(time: TimeLag, estimate: Option<Duration>
 }
 
 /// Rounds an age to the nearest 10 s, because finer digits are only noise.
-fn round_age(age: Duration) -> Duration {
+fn round_time_lag_for_display(age: Duration) -> Duration {
     let step = AGE_MARGIN.as_secs();
     Duration::from_secs((age.as_secs() + step / 2) / step * step)
 }
@@ -270,7 +276,7 @@ impl fmt::Display for Distance {
         let towards = |growing: bool| if growing { ", and growing" } else { "" };
         match *self {
             Self::Behind { time, estimate, growing, .. } => {
-                write!(f, "{}{}", describe_age(time, estimate), towards(growing))
+                write!(f, "{}{}", describe_time_lag(time, estimate), towards(growing))
             }
             Self::BehindBy { lag, threshold, growing } => {
                 write!(f, "{lag} records behind, more than {}{}", count(threshold), towards(growing))
@@ -279,22 +285,24 @@ impl fmt::Display for Distance {
             Self::CaughtUp => f.write_str("caught up"),
             Self::InFlight { lag, .. } => write!(f, "{lag} in flight"),
             Self::Within { time: time @ TimeLag::Known { .. }, threshold, .. } => {
-                write!(f, "{}, within its {} limit", describe_age(time, None), duration(threshold))
+                write!(f, "{}, within its {} limit", describe_time_lag(time, None), duration(threshold))
             }
             Self::Within { time, threshold, .. } => {
-                write!(f, "{}, probably within its {} limit", describe_age(time, None), duration(threshold))
+                write!(f, "{}, probably within its {} limit", describe_time_lag(time, None), duration(threshold))
             }
-            Self::Steady { level, .. } => write!(f, "steadily {} behind", duration(round_age(level))),
+            Self::Steady { level, .. } => write!(f, "steadily {} behind", duration(round_time_lag_for_display(level))),
             Self::UsualPeak { time, peak } => {
                 write!(
                     f,
                     "{}; peaks of {} are usual for this group",
-                    describe_age(time, None),
-                    duration(round_age(peak))
+                    describe_time_lag(time, None),
+                    duration(round_time_lag_for_display(peak))
                 )
             }
-            Self::NoTrend { time, .. } => write!(f, "{}; no trend yet", describe_age(time, None)),
-            Self::WatchedShortly { watched } if watched < SINGLE_SAMPLE_SPAN => f.write_str("one sample; no trend yet"),
+            Self::NoTrend { time, .. } => write!(f, "{}; no trend yet", describe_time_lag(time, None)),
+            Self::WatchedShortly { watched } if watched < MAX_WATCH_TIME_SHOWN_AS_ONE_SAMPLE => {
+                f.write_str("one sample; no trend yet")
+            }
             Self::WatchedShortly { watched } => {
                 write!(f, "{} of data; no trend yet", duration(watched))
             }

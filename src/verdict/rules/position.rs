@@ -12,7 +12,7 @@ use crate::rank::{Severity, Verdict};
 use crate::tuning::NEAR_LOSS;
 use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Finding, PartitionSigns, Records, number};
+use crate::verdict::{Finding, PartitionSigns, Records, u128_to_json};
 
 declare! {
     PAST_END = "past_end", "STALLED, warn",
@@ -51,7 +51,7 @@ pub enum Position {
     Skipped { records: Records, cause: SkipCause, ago: Duration },
 }
 
-pub(in crate::verdict) fn find_past_end(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_commit_past_log_end(signs: &PartitionSigns) -> Option<Finding> {
     let PartitionLag::PastEnd { by } = signs.lag else { return None };
     Some(Finding::new(Severity::Warn, Verdict::Stalled, Position::PastEnd { by: by.into() }))
 }
@@ -64,7 +64,7 @@ pub(in crate::verdict) fn find_lost_records(signs: &PartitionSigns) -> Option<Fi
     Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::Lost { records: lost.into() }))
 }
 
-pub(in crate::verdict) fn find_imminent_loss(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_imminent_retention_loss(signs: &PartitionSigns) -> Option<Finding> {
     let time = signs.commit.time_to_loss.filter(|time| *time < NEAR_LOSS)?;
     if signs.control_record || u128::from(signs.without_records) >= signs.unread_records().count {
         return None;
@@ -72,7 +72,7 @@ pub(in crate::verdict) fn find_imminent_loss(signs: &PartitionSigns) -> Option<F
     Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::NearLoss { time }))
 }
 
-pub(in crate::verdict) fn find_rewind(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_commit_rewind(signs: &PartitionSigns) -> Option<Finding> {
     let Rewound { from, to, at } = signs.commit.rewound?;
     let reason = Position::Rewound { from, to, ago: signs.now.since(at) };
     Some(Finding::new(Severity::Warn, Verdict::Rewound, reason))
@@ -103,13 +103,13 @@ impl Explains for Position {
 
     fn figures(&self) -> Value {
         match *self {
-            Self::PastEnd { by } => json!({ "by": number(by) }),
-            Self::Lost { records } => json!({ "records": number(records.count) }),
+            Self::PastEnd { by } => json!({ "by": u128_to_json(by) }),
+            Self::Lost { records } => json!({ "records": u128_to_json(records.count) }),
             Self::MaybeLost => Value::Null,
             Self::NearLoss { time } => json!({ "time_to_loss_ms": millis(time) }),
             Self::Rewound { from, to, ago } => json!({ "from": from, "to": to, "ago_ms": millis(ago) }),
             Self::Skipped { records, cause, ago } => {
-                json!({ "records": number(records.count), "cause": cause.name(), "ago_ms": millis(ago) })
+                json!({ "records": u128_to_json(records.count), "cause": cause.name(), "ago_ms": millis(ago) })
             }
         }
     }

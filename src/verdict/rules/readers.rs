@@ -58,7 +58,7 @@ pub enum Readers {
 }
 
 /// Reports a group that is a scheduled job and has no members between two runs; `None` for any other group.
-pub(in crate::verdict) fn find_between_runs(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_scheduled_job_between_runs(signs: &PartitionSigns) -> Option<Finding> {
     if !matches!(signs.owner, Owner::NoMembers { .. }) {
         return None;
     }
@@ -67,7 +67,7 @@ pub(in crate::verdict) fn find_between_runs(signs: &PartitionSigns) -> Option<Fi
 }
 
 /// Reports unread records in a group that nobody uses any more; `None` if the group is in use.
-pub(in crate::verdict) fn find_dormant(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_dormant_group(signs: &PartitionSigns) -> Option<Finding> {
     let unused_for = match signs.commit.dormancy? {
         Dormancy::Unused(time) => Some(time),
         Dormancy::Throwaway => None,
@@ -93,14 +93,14 @@ pub(in crate::verdict) fn find_missing_consumer(
         Reason::Distance(Distance::Within { .. } | Distance::InFlight { .. }) => Severity::Note,
         Reason::Distance(Distance::WatchedShortly { .. }) if !has_read => Severity::Note,
         Reason::Distance(Distance::WatchedShortly { .. }) => Severity::Warn,
-        _ if is_recent && signs.is_over_limit() => Severity::Critical,
+        _ if is_recent && signs.exceeds_lag_or_time_lag_limit() => Severity::Critical,
         _ => Severity::Warn,
     };
     let (growing, at_most_warn) = (commit.arrives, severity.max(Severity::Warn));
     let (severity, reason) = match signs.owner {
         // A consumer that assigns itself shows only by its commits, and those may be rare.
         Owner::NoMembers { ever: false } if growing && commit.watched <= commit.patience => {
-            return Some(distance::watched_shortly(commit.watched));
+            return Some(distance::watched_too_briefly_finding(commit.watched));
         }
         Owner::NoMembers { .. } if has_read => (severity, Readers::NoMembers { lag, growing }),
         Owner::NoMembers { .. } => (at_most_warn, Readers::NoMembers { lag, growing }),
@@ -132,7 +132,7 @@ pub(in crate::verdict) fn find_unassigned_without_lag(signs: &PartitionSigns) ->
 }
 
 /// The finding for a standalone consumer, which commits for the group without being a member.
-pub(in crate::verdict) fn find_standalone(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_standalone_consumer(signs: &PartitionSigns) -> Option<Finding> {
     let alone = matches!(signs.owner, Owner::NoMembers { .. });
     alone.then(|| Finding::new(Severity::Ok, Verdict::Ok, Readers::Standalone))
 }

@@ -33,21 +33,26 @@ pub enum Rebalancing {
     Storm { count: usize, window: Duration },
 }
 
-pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_long_rebalance(signs: &PartitionSigns) -> Option<Finding> {
     let (lasting, at_least) = signs.rebalancing?;
     // A rebalance that was under way at the first poll may be much older than lagtop has seen. A routine one is over
     // within seconds, so the time for which the commit has stood still shows its age.
-    let is_older = at_least && lasting >= SHORTEST && signs.is_late() && !signs.commit.moves;
+    let is_older = at_least && lasting >= SHORTEST && signs.exceeds_time_lag_limit() && !signs.commit.moves;
     if lasting <= LONG_REBALANCE && !is_older {
         return None;
     }
     let blocked_for = if is_older { lasting.max(signs.commit.silent) } else { lasting };
-    let severity =
-        if blocked_for > signs.thresholds.time_lag && signs.is_late() { Severity::Critical } else { Severity::Warn };
+    let severity = if blocked_for > signs.thresholds.time_lag && signs.exceeds_time_lag_limit() {
+        Severity::Critical
+    } else {
+        Severity::Warn
+    };
     Some(Finding::new(severity, Verdict::Rebalancing, Rebalancing::Ongoing { lasting, at_least }))
 }
 
-pub(in crate::verdict) fn find_in_group(signs: &GroupSigns) -> impl Iterator<Item = Finding> + use<> {
+pub(in crate::verdict) fn find_ongoing_rebalance_and_storm(
+    signs: &GroupSigns,
+) -> impl Iterator<Item = Finding> + use<> {
     let ongoing = signs.rebalancing.map(|(lasting, at_least)| Rebalancing::Ongoing { lasting, at_least });
     let storm = signs.storm.map(|(count, window)| Rebalancing::Storm { count, window });
     ongoing.into_iter().chain(storm).map(|reason| {

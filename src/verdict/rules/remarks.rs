@@ -91,7 +91,7 @@ pub(crate) enum RemarkContent {
 
 impl Remark {
     /// The index of the member that the remark is about; `None` if the remark is not about one member.
-    pub(crate) fn member(self) -> Option<usize> {
+    pub(crate) fn member_index(self) -> Option<usize> {
         match self.content() {
             RemarkContent::QuietMembers { first: member, .. } | RemarkContent::Uneven { member, .. } => Some(member),
             RemarkContent::OwnersUnknown { .. }
@@ -102,7 +102,7 @@ impl Remark {
     }
 }
 
-pub(in crate::verdict) fn find_in_group(signs: &GroupSigns) -> impl Iterator<Item = Remark> + use<> {
+pub(in crate::verdict) fn remarks_on_group(signs: &GroupSigns) -> impl Iterator<Item = Remark> + use<> {
     let GroupSigns { members, idle, nothing_arrives, most, largest, owned, problems, undecodable, .. } = *signs;
     // Twice a fair share, and more than one above it.
     let fair = owned.div_ceil(members.max(1));

@@ -50,7 +50,7 @@ pub enum Silence {
 
 /// Whether a partition's commit is overdue: records have waited for longer than a commit may take, and the commit has
 /// stood still for nearly all of that time.
-pub(super) fn is_overdue(signs: &PartitionSigns) -> bool {
+pub(super) fn is_commit_overdue(signs: &PartitionSigns) -> bool {
     let commit = &signs.commit;
     let age_counts = signs.in_flight.is_none() && commit.away.is_none();
     let waited = match signs.time_lag.at_least() {
@@ -69,15 +69,15 @@ pub(in crate::verdict) fn find_unread_last_record(signs: &PartitionSigns) -> Opt
     let commit = &signs.commit;
     let unread = commit.record_found && signs.unread_records().count == 1 && signs.in_flight.is_none();
     let (severity, verdict) =
-        if is_overdue(signs) { (Severity::Warn, Verdict::Stalled) } else { (Severity::Note, Verdict::Ok) };
+        if is_commit_overdue(signs) { (Severity::Warn, Verdict::Stalled) } else { (Severity::Note, Verdict::Ok) };
     let reason = Silence::LastRecord { silent: commit.silent };
     (unread && signs.owner == Owner::Member).then(|| Finding::new(severity, verdict, reason))
 }
 
-pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_overdue_commit(signs: &PartitionSigns) -> Option<Finding> {
     let (silent, patience) = (signs.commit.silent, signs.commit.patience);
     // During a rebalance, only a commit that was passed over shows anything.
-    if !is_overdue(signs) || (signs.rebalancing.is_some() && !signs.commit.owner_moves) {
+    if !is_commit_overdue(signs) || (signs.rebalancing.is_some() && !signs.commit.owner_moves) {
         return None;
     }
     let (verdict, reason) = if signs.commit.owner_moves {

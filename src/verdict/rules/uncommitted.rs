@@ -9,7 +9,7 @@ use crate::rank::{Severity, Verdict};
 use crate::tuning::COMPLETE;
 use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare, distance, readers, silence};
-use crate::verdict::{Finding, Owner, PartitionSigns, Records, number};
+use crate::verdict::{Finding, Owner, PartitionSigns, Records, u128_to_json};
 
 declare! {
     NEVER_CONSUMED = "never_consumed", "STALLED, critical",
@@ -43,7 +43,7 @@ pub enum Uncommitted {
     },
 }
 
-pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_missing_commit(signs: &PartitionSigns) -> Option<Finding> {
     Some(match signs.lag {
         PartitionLag::NotInitialised { held } => {
             let reason = Uncommitted::NotInitialised { held: held.map(Into::into) };
@@ -57,7 +57,7 @@ pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Fi
 fn judge_without_commit(signs: &PartitionSigns, held: Option<Records>) -> Finding {
     let (commit, threshold) = (&signs.commit, signs.thresholds.time_lag);
     if let (Owner::Nobody { subscribed: true }, Some(held)) = (signs.owner, held)
-        && let Some(finding) = readers::find_missing_consumer(signs, held, &distance::find_in_partition(signs))
+        && let Some(finding) = readers::find_missing_consumer(signs, held, &distance::judge_partition_lag(signs))
     {
         return finding;
     }
@@ -66,16 +66,16 @@ fn judge_without_commit(signs: &PartitionSigns, held: Option<Records>) -> Findin
     }
     let is_old = signs.time_lag.at_least().is_some_and(|time| time > threshold);
     match (signs.owner, held) {
-        (Owner::Member, Some(held)) if is_old && silence::is_overdue(signs) => {
+        (Owner::Member, Some(held)) if is_old && silence::is_commit_overdue(signs) => {
             Finding::new(Severity::Critical, Verdict::Stalled, Uncommitted::NeverConsumed { held })
         }
         // The owner's other partitions show how a partition is doing that waits its turn.
-        (Owner::Member, _) if is_old && !commit.in_turn => distance::no_trend(signs),
+        (Owner::Member, _) if is_old && !commit.in_turn => distance::unknown_lag_trend_finding(signs),
         (Owner::Member, _) if commit.arrives && commit.watched < COMPLETE && !commit.in_turn => {
-            distance::watched_shortly(commit.watched)
+            distance::watched_too_briefly_finding(commit.watched)
         }
         (Owner::NoMembers { .. }, Some(held)) if is_old && commit.dormancy.is_none() && commit.run_period.is_none() => {
-            let nobody = readers::find_missing_consumer(signs, held, &distance::find_in_partition(signs));
+            let nobody = readers::find_missing_consumer(signs, held, &distance::judge_partition_lag(signs));
             nobody.unwrap_or(Finding::new(Severity::Note, Verdict::Unknown, Uncommitted::NoCommit { held: Some(held) }))
         }
         _ => Finding::new(Severity::Note, Verdict::Unknown, Uncommitted::NoCommit { held }),
@@ -95,9 +95,9 @@ impl Explains for Uncommitted {
     fn figures(&self) -> Value {
         match *self {
             Self::NoCommit { held } | Self::NotInitialised { held } => {
-                json!({ "held": held.map(|held| number(held.count)) })
+                json!({ "held": held.map(|held| u128_to_json(held.count)) })
             }
-            Self::NeverConsumed { held } => json!({ "held": number(held.count) }),
+            Self::NeverConsumed { held } => json!({ "held": u128_to_json(held.count) }),
             Self::CommitsNothing => Value::Null,
         }
     }

@@ -71,7 +71,7 @@ pub enum Hidden {
     More,
 }
 
-pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_unavailable_offsets(signs: &PartitionSigns) -> Option<Finding> {
     let (severity, reason) = match signs.lag {
         PartitionLag::Unknown => (Severity::Unknown, Unread::NotRead),
         PartitionLag::Stale { since, .. } => (Severity::Unknown, Unread::Stale { since: signs.now.since(since) }),
@@ -81,7 +81,7 @@ pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Fi
     Some(Finding::new(severity, Verdict::Unknown, reason))
 }
 
-pub(in crate::verdict) fn find_in_group(signs: &GroupSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_unavailable_group_data(signs: &GroupSigns) -> Option<Finding> {
     let reason = match signs {
         GroupSigns { needs_log: true, .. } => Unread::NeedsLog,
         GroupSigns { described: false, .. } => Unread::NotRead,

@@ -10,7 +10,7 @@ use crate::rank::{Severity, Verdict};
 use crate::tuning::LONG_TRANSACTION;
 use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Finding, PartitionSigns, Records, number};
+use crate::verdict::{Finding, PartitionSigns, Records, u128_to_json};
 
 declare! {
     CONTROL_RECORD = "control_record", "OK",
@@ -37,7 +37,7 @@ pub enum Unreadable {
 
 /// Reports a lag that may contain no record that a consumer could read, because it consists of transaction markers,
 /// aborted records or an open transaction.
-pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_lag_without_readable_records(signs: &PartitionSigns) -> Option<Finding> {
     if signs.control_record {
         return Some(Finding::new(Severity::Ok, Verdict::Ok, Unreadable::ControlRecord));
     }
@@ -86,7 +86,7 @@ impl Explains for Unreadable {
     fn figures(&self) -> Value {
         match *self {
             Self::OpenTransaction { to_end, open_for } => {
-                json!({ "to_end": number(to_end.count), "open_for": open_for.figures() })
+                json!({ "to_end": u128_to_json(to_end.count), "open_for": open_for.to_json() })
             }
             Self::NoRecords { lag } => lag.add_to_json(json!({})),
             Self::ControlRecord => Value::Null,

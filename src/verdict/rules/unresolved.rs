@@ -33,7 +33,7 @@ pub struct Unresolved {
 impl Judgement {
     /// Whether lagtop lacks current offsets for this judgement: they are stale or were not read, or a partition has no
     /// leader.
-    pub(crate) fn is_unread(&self) -> bool {
+    pub(crate) fn lacks_current_offsets(&self) -> bool {
         let is_unread = |finding: &Finding| {
             matches!(finding.reason, Reason::Unread(Unread::Stale { .. } | Unread::NotRead | Unread::NoLeader))
         };
@@ -42,7 +42,7 @@ impl Judgement {
 
     /// Whether the time lag exceeds its limit, or might do so. With `trusts_learned_limit`, a time lag that is steady,
     /// or usual for this group, counts as within the limit.
-    pub(crate) fn may_be_late(&self, trusts_learned_limit: bool) -> bool {
+    pub(crate) fn may_exceed_time_lag_limit(&self, trusts_learned_limit: bool) -> bool {
         self.reasons.iter().any(|finding| match finding.reason {
             Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. }) => false,
             Reason::Distance(Distance::Within { time, .. }) => !matches!(time, TimeLag::Known { .. }),
@@ -55,7 +55,7 @@ impl Judgement {
 
     /// Replaces the verdict and severity with those of an earlier problem that has not ended, and makes that problem
     /// the deciding reason.
-    pub(crate) fn carry(&mut self, unresolved: Unresolved) {
+    pub(crate) fn override_with_unresolved_verdict(&mut self, unresolved: Unresolved) {
         (self.verdict, self.severity) = (unresolved.verdict, unresolved.severity);
         self.reasons.insert(0, Finding::new(self.severity, self.verdict, unresolved));
     }
@@ -67,7 +67,7 @@ impl Explains for Unresolved {
     }
 
     fn figures(&self) -> Value {
-        json!({ "lasting_ms": millis(self.lasting), "time_lag": self.time.figures() })
+        json!({ "lasting_ms": millis(self.lasting), "time_lag": self.time.to_json() })
     }
 
     fn problem_size(&self) -> u128 {
@@ -79,7 +79,9 @@ impl fmt::Display for Unresolved {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.verdict, self.time) {
             (Verdict::Unknown, _) => write!(f, "cannot be read; in trouble for {}", duration(self.lasting)),
-            (_, TimeLag::Known { .. }) => write!(f, "{}; not recovered yet", distance::describe_age(self.time, None)),
+            (_, TimeLag::Known { .. }) => {
+                write!(f, "{}; not recovered yet", distance::describe_time_lag(self.time, None))
+            }
             _ => write!(f, "in trouble for {}; not recovered yet", duration(self.lasting)),
         }
     }

@@ -30,7 +30,7 @@ pub enum Unused {
     Abandoned,
 }
 
-pub(in crate::verdict) fn find_in_partition(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::verdict) fn find_unused_partition(signs: &PartitionSigns) -> Option<Finding> {
     let (severity, reason) = match signs.lag {
         PartitionLag::NoCommit { held: Some(0) } | PartitionLag::NotInitialised { held: Some(0) } => {
             (Severity::Ok, Unused::Nothing)

@@ -413,7 +413,7 @@ fn a_members_verdict_is_that_of_what_it_holds() {
 fn where_rights_may_hide_something_nothing_is_ok_or_empty() {
     let (lag, ok) = (
         PartitionLag::Known(0),
-        Judgement::of(vec![Finding::new(Severity::Ok, Verdict::Ok, Reason::from(Distance::CaughtUp))], 1.0),
+        Judgement::from_findings(vec![Finding::new(Severity::Ok, Verdict::Ok, Reason::from(Distance::CaughtUp))], 1.0),
     );
     let (behind, late) = (
         PartitionLag::Known(9),
@@ -423,7 +423,7 @@ fn where_rights_may_hide_something_nothing_is_ok_or_empty() {
             Reason::from(Readers::NoMembers { lag: 9.into(), growing: true }),
         ),
     );
-    let late = Judgement::of(vec![late], 1.0);
+    let late = Judgement::from_findings(vec![late], 1.0);
     let signs = |hidden| GroupSigns { described: true, reads_partitions: true, hidden, ..GroupSigns::default() };
     for hidden in [Hidden::Commits, Hidden::Topics(1), Hidden::Group, Hidden::Shares, Hidden::More] {
         for partitions in [Vec::new(), vec![(0, &lag, &ok)]] {

@@ -11,7 +11,7 @@ pub(crate) const TOPIC_DELETED_TEXT: &str = "deleted";
 impl GroupView {
     /// The group's rebalances that a metadata change caused, each with that cause, newest first. This is a fallback,
     /// and is empty if lagtop saw a change for this group directly in the cluster's metadata.
-    pub(crate) fn inferred_metadata_changes(&self) -> impl Iterator<Item = (&Rebalance, &Cause)> {
+    pub(crate) fn rebalances_caused_by_metadata(&self) -> impl Iterator<Item = (&Rebalance, &Cause)> {
         let rebalances = if self.metadata.newest().is_none() { &self.rebalances.list[..] } else { &[] };
         rebalances.iter().filter_map(|rebalance| {
             // Added partitions are the better cause to show, because that cause names the topic.
@@ -45,9 +45,9 @@ impl GroupView {
 
     /// The sequence number of the newest metadata change that affects the group. Returns 0 if lagtop saw no such change
     /// directly, but a rebalance in the last hour had one as its cause.
-    pub(crate) fn metadata_news(&self) -> Option<u64> {
+    pub(crate) fn newest_metadata_change_number(&self) -> Option<u64> {
         self.metadata.newest().or_else(|| {
-            let (rebalance, _) = self.inferred_metadata_changes().next()?;
+            let (rebalance, _) = self.rebalances_caused_by_metadata().next()?;
             let oldest_of_hour = self.rebalances.list.iter().take(self.rebalances.frequency.per_hour).next_back()?;
             (rebalance.began >= oldest_of_hour.began).then_some(0)
         })

@@ -14,9 +14,9 @@ pub(crate) struct GroupLayout {
     /// partition.
     pub topics: Box<[TopicLayout]>,
     /// The number of the group's topics on which lagtop lacks the DESCRIBE permission.
-    pub denied_topic_count: usize,
+    pub unauthorized_topic_count: usize,
     /// The topics that the members subscribe to; `None` if there are no members, or if a subscription is not known.
-    pub subscribed: Option<TopicSet>,
+    pub subscribed_topics: Option<TopicSet>,
     pub membership: Membership,
     /// Whether every partition is assigned to at most one member.
     pub has_no_double_assignment: bool,
@@ -29,7 +29,7 @@ pub(crate) struct TopicLayout {
     pub is_compacted: bool,
     /// The topic's `retention.ms`; `None` unless the topic is known to delete records by age.
     pub retention: Option<Duration>,
-    pub subscribed: Option<bool>,
+    pub has_subscriber: Option<bool>,
     /// The partitions that exist, and any others that the group's commits or assignments name, sorted by number.
     pub partitions: Box<[PartitionLayout]>,
 }

@@ -1,7 +1,7 @@
 //! Packed groups. A packed [`GroupView`] has its totals and its verdict, but stores its partitions in one compact
 //! array, and builds its members and its plan input only on demand.
 //!
-//! Only a monitor made with [`crate::monitor::Monitor::packing`] packs groups. The fields `members`, `partitions` and
+//! Only a monitor made with [`crate::monitor::Monitor::with_packed_groups`] packs groups. The fields `members`, `partitions` and
 //! `basis` are then empty, and [`GroupView::unpacked`] and [`super::View::group`] return the complete view.
 //!
 //! With thousands of groups, most time goes into reading and allocating memory, which packing avoids. A packed group
@@ -22,7 +22,7 @@ use crate::model::{At, FlatGroup, Name, Snapshot, TopicSet};
 use crate::verdict::JudgementContext;
 use layout::GroupLayout;
 use row::PackedRow;
-use update::RowUpdate;
+use update::PartitionRowsUpdate;
 
 /// The most partitions that a group may have to be stored in compact (packed) form. Unpacking a larger group would
 /// delay the response to a key press.
@@ -34,23 +34,23 @@ pub struct PackedRows {
     rows: Arc<[PackedRow]>,
     /// The newer offsets and rates to apply to `rows` when they are unpacked. Set only for an inactive group, which the
     /// monitor updates without rebuilding it.
-    update: Option<RowUpdate>,
+    update_since_packing: Option<PartitionRowsUpdate>,
     topics: Box<[TopicSummary]>,
     end_offsets_read_at: Option<At>,
     pub(crate) unpack_inputs: UnpackInputs,
     /// The complete view of the group, cached on first use.
-    pub(crate) unpacked: OnceLock<Arc<GroupView>>,
+    pub(crate) cached_unpacked_view: OnceLock<Arc<GroupView>>,
 }
 
 /// The data, besides the packed rows, that is needed to rebuild the complete view of a group.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct UnpackInputs {
-    pub group: Arc<FlatGroup>,
+    pub group_description: Arc<FlatGroup>,
     pub layout: Arc<GroupLayout>,
     /// A snapshot that contains only the cluster's brokers and topics.
     pub metadata: Arc<Snapshot>,
-    pub speeds: Vec<Speed>,
-    pub judged_at: JudgementContext,
+    pub member_throughputs: Vec<Speed>,
+    pub judgement_context: JudgementContext,
 }
 
 /// A member's identity and subscription, which filters and metadata predictions read without unpacking the group.
@@ -61,28 +61,28 @@ pub(crate) struct MemberSummary<'a> {
     pub host: &'a Name,
     pub rack: Option<&'a Name>,
     pub subscription: Option<&'a TopicSet>,
-    pub regex: Option<&'a Name>,
+    pub subscription_regex: Option<&'a Name>,
 }
 
 /// A topic of a group, and the number of the group's partitions in that topic.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct TopicSummary {
     pub name: Name,
-    pub partitions: usize,
+    pub partition_count: usize,
 }
 
 impl PackedRows {
-    pub(crate) fn partitions(&self) -> Vec<PartitionView> {
+    pub(crate) fn unpack_partitions(&self) -> Vec<PartitionView> {
         let rows = self.rows.iter().zip(self.unpack_inputs.layout.partitions());
         let mut partitions = Vec::with_capacity(self.rows.len());
         partitions.extend(rows.map(|(row, (topic, partition))| row.unpack(topic, partition)));
-        self.update.iter().for_each(|update| update.apply(&mut partitions));
+        self.update_since_packing.iter().for_each(|update| update.apply(&mut partitions));
         partitions
     }
 
     /// Drops the cached complete view. Call this whenever another field of the group changes.
     pub(crate) fn drop_cached_unpacked_view(&mut self) {
-        self.unpacked.take();
+        self.cached_unpacked_view.take();
     }
 }
 
@@ -92,27 +92,28 @@ impl GroupView {
     pub(crate) fn pack(&mut self, unpack_inputs: UnpackInputs) {
         self.packed = Some(Box::new(PackedRows {
             rows: self.partitions.iter().map(PackedRow::of).collect(),
-            update: None,
+            update_since_packing: None,
             topics: self.topic_summaries().into(),
             end_offsets_read_at: self.end_offsets_read_at(),
             unpack_inputs,
-            unpacked: OnceLock::new(),
+            cached_unpacked_view: OnceLock::new(),
         }));
         (self.members, self.partitions, self.basis) = Default::default();
     }
 
     /// Stores newer offsets for the rows of a packed group. Does nothing if the group is not packed.
-    pub(crate) fn update_rows(&mut self, mut update: RowUpdate) {
+    pub(crate) fn update_packed_partitions(&mut self, mut update: PartitionRowsUpdate) {
         let Some(packed) = &mut self.packed else { return };
         packed.end_offsets_read_at = update.topics.iter().map(|logs| logs.read_at).max();
-        update.elapsed += packed.update.as_ref().map(|earlier| earlier.elapsed).unwrap_or_default();
-        packed.update = Some(update);
+        update.time_since_rows_built +=
+            packed.update_since_packing.as_ref().map(|earlier| earlier.time_since_rows_built).unwrap_or_default();
+        packed.update_since_packing = Some(update);
         packed.drop_cached_unpacked_view();
     }
 
     /// The group's partition rows. If the group is stored in compact (packed) form, the rows lack their verdicts.
     pub(crate) fn partition_rows_without_verdicts(&self) -> Cow<'_, [PartitionView]> {
-        self.packed.as_ref().map_or(Cow::Borrowed(&self.partitions), |packed| packed.partitions().into())
+        self.packed.as_ref().map_or(Cow::Borrowed(&self.partitions), |packed| packed.unpack_partitions().into())
     }
 
     pub(crate) fn member_summaries(&self) -> impl Iterator<Item = MemberSummary<'_>> {
@@ -126,18 +127,21 @@ impl GroupView {
                     host: &member.host,
                     rack: member.rack.as_ref(),
                     subscription: member.subscription.as_ref(),
-                    regex: member.log.as_ref().and_then(|log| log.regex.as_ref()),
+                    subscription_regex: member.log.as_ref().and_then(|log| log.regex.as_ref()),
                 })
             };
         }
-        let described = self.packed.iter().flat_map(|packed| &packed.unpack_inputs.group.outline.members);
+        let described = self.packed.iter().flat_map(|packed| &packed.unpack_inputs.group_description.outline.members);
         summaries!(self.members.iter()).chain(summaries!(described))
     }
 
     /// Whether the assignment of every member is known.
     pub(crate) fn knows_assignments(&self) -> bool {
         self.members.iter().all(|member| member.partitions.is_some())
-            && self.packed.as_ref().is_none_or(|packed| packed.unpack_inputs.judged_at.membership.knows_assignments)
+            && self
+                .packed
+                .as_ref()
+                .is_none_or(|packed| packed.unpack_inputs.judgement_context.membership.knows_all_assignments)
     }
 
     /// The group's topics with their partition counts, sorted by name.
@@ -148,7 +152,7 @@ impl GroupView {
         let summaries = self
             .partitions
             .chunk_by(|a, b| a.topic == b.topic)
-            .map(|rows| TopicSummary { name: rows[0].topic.clone(), partitions: rows.len() });
+            .map(|rows| TopicSummary { name: rows[0].topic.clone(), partition_count: rows.len() });
         summaries.collect()
     }
 
@@ -167,7 +171,7 @@ impl GroupView {
     }
 
     /// The sorted, distinct ids of the brokers that lead the group's partitions.
-    pub(crate) fn leaders(&self) -> Vec<i32> {
+    pub(crate) fn distinct_leader_broker_ids(&self) -> Vec<i32> {
         self.partition_leaders().collect::<BTreeSet<_>>().into_iter().collect()
     }
 

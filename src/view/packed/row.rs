@@ -141,7 +141,7 @@ impl PackedRow {
             end_at: Some(end_at),
             open_for: TimeLag::None,
             owner: partition.owner(),
-            subscribed: topic.subscribed,
+            subscribed: topic.has_subscriber,
             leader: partition.leader,
             ..PartitionView::default()
         };

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use super::*;
-use crate::evidence::learned::{Learned, SavedGroup};
+use crate::evidence::learned::{LearnedBehavior, SavedGroup};
 
 const MINUTE: Duration = Duration::from_secs(60);
 
@@ -11,16 +11,22 @@ fn minute(minute: u32) -> Wall {
 
 fn watched(kind: WaitKind, from: u32, until: u32) -> Wait {
     let peak = (until - from) * MINUTE;
-    Wait { kind, began: minute(from), peak, silence: Duration::ZERO, watched: peak }
+    Wait {
+        kind,
+        began: minute(from),
+        peak_time_lag: peak,
+        longest_time_without_commit: Duration::ZERO,
+        observed_duration: peak,
+    }
 }
 
 /// Adds a wait that ends at a minute, and returns the usual one of its kind in minutes.
 fn add(history: &mut WaitHistory, wait: Wait, until: u32) -> Option<u64> {
-    history.expire(minute(until));
+    history.forget_expired_waits(minute(until));
     history.observe(Some(wait), false, MINUTE, wait.began);
-    history.came_back(wait, MINUTE, minute(until));
+    history.learn_from_ended_wait(wait, MINUTE, minute(until));
     history.observe(None, true, MINUTE, minute(until));
-    history.usual(wait.kind).map(|usual| usual.as_secs() / 60)
+    history.usual_wait_length(wait.kind).map(|usual| usual.as_secs() / 60)
 }
 
 fn run(history: &mut WaitHistory, minutes: std::ops::Range<u32>) {
@@ -33,7 +39,7 @@ fn it_is_the_second_highest_of_a_week() {
     let waits = [(0, 30), (5, 31), (100, 110), (200, 290), (300, 305), (10_200, 10_202)];
     let usual = waits.map(|(from, until)| add(&mut history, watched(WaitKind::Backlog, from, until), until));
     assert_eq!(usual, [None, None, Some(10), Some(30), Some(30), Some(5)]);
-    assert_eq!([WaitKind::Pause, WaitKind::Absence].map(|kind| history.usual(kind)), [None; 2]);
+    assert_eq!([WaitKind::Pause, WaitKind::Absence].map(|kind| history.usual_wait_length(kind)), [None; 2]);
 }
 
 #[test]
@@ -52,7 +58,7 @@ fn the_highest_stay_however_many_waits_follow() {
 
 /// The usual absence of a job that has come back after each of these times, in minutes.
 fn after_absences(lengths: impl IntoIterator<Item = u32>) -> Option<u64> {
-    with_absences(lengths).usual(WaitKind::Absence).map(|usual| usual.as_secs() / 60)
+    with_absences(lengths).usual_wait_length(WaitKind::Absence).map(|usual| usual.as_secs() / 60)
 }
 
 fn with_absences(lengths: impl IntoIterator<Item = u32>) -> WaitHistory {
@@ -66,7 +72,7 @@ fn with_absences(lengths: impl IntoIterator<Item = u32>) -> WaitHistory {
 
 /// The lengths of its daily rests in minutes, each once.
 fn rests(history: &WaitHistory) -> Vec<u64> {
-    let lengths = history.daily_rests().into_iter().map(|rest| rest.length().as_secs() / 60);
+    let lengths = history.daily_downtimes().into_iter().map(|rest| rest.length().as_secs() / 60);
     lengths.collect::<BTreeSet<_>>().into_iter().collect()
 }
 
@@ -74,20 +80,21 @@ fn rests(history: &WaitHistory) -> Vec<u64> {
 fn two_outages_of_an_hourly_job_teach_nothing_and_two_nights_only_a_rest() {
     for (runs_between, expected) in [(0, vec![]), (3, vec![]), (22, vec![]), (16, vec![479])] {
         let history = with_absences([vec![59; 6], vec![479], vec![59; runs_between], vec![479, 59]].concat());
-        assert_eq!((history.usual(WaitKind::Absence), rests(&history)), (Some(59 * MINUTE), expected));
+        assert_eq!((history.usual_wait_length(WaitKind::Absence), rests(&history)), (Some(59 * MINUTE), expected));
     }
 }
 
 #[test]
 fn a_job_may_rest_twice_a_day_and_a_restart_keeps_the_hours() {
     let day = [vec![59; 6], vec![179], vec![59; 7], vec![479]].concat();
-    let mut learned = Learned { waits: with_absences([day.repeat(4), vec![59; 5]].concat()), ..Default::default() };
+    let mut learned =
+        LearnedBehavior { waits: with_absences([day.repeat(4), vec![59; 5]].concat()), ..Default::default() };
     assert_eq!(rests(&learned.waits), [179, 479]);
 
     // A long drain ends a wait well after its peak.
     learned.waits.waits.iter_mut().for_each(|wait| wait.ended = wait.ended.plus(100 * MINUTE));
     let file = serde_json::to_string(&SavedGroup::new(&learned, None, minute(6060))).unwrap();
-    let restarted = Learned::from(serde_json::from_str::<SavedGroup>(&file).unwrap());
+    let restarted = LearnedBehavior::from(serde_json::from_str::<SavedGroup>(&file).unwrap());
     assert!(restarted.waits.off_schedule_waits().eq(learned.waits.off_schedule_waits()));
 }
 
@@ -98,7 +105,7 @@ fn two_outages_are_not_usual_for_a_group_that_reads_each_batch_at_once() {
         let [_, usual] = [0, 1440].map(|day| {
             for now in (1..=hourly_batches).map(|batch| minute(day + 60 * batch)) {
                 history.observe(None, true, MINUTE, now);
-                history.observe_prompt_read(now);
+                history.observe_on_time_commit(now);
             }
             add(&mut history, watched(WaitKind::Absence, day + 600, day + 720), day + 720)
         });
@@ -110,22 +117,23 @@ fn two_outages_are_not_usual_for_a_group_that_reads_each_batch_at_once() {
 #[test]
 fn the_period_of_its_input_excuses_no_absence() {
     let period = Some(240 * MINUTE);
-    let mut learned = Learned { run_period: period, ..Default::default() };
+    let mut learned = LearnedBehavior { time_between_job_runs: period, ..Default::default() };
     let usual = [0, 240, 480].map(|now| {
         learned.waits.observe(None, true, MINUTE, minute(now));
-        learned.waits.observe_prompt_read(minute(now));
-        learned.usual(WaitKind::Absence)
+        learned.waits.observe_on_time_commit(minute(now));
+        learned.usual_wait_length(WaitKind::Absence)
     });
     assert_eq!(usual, [period, period, None]);
     let outage = watched(WaitKind::Absence, 720, 730);
     learned.waits.observe(Some(outage), false, MINUTE, minute(730));
-    assert_eq!(learned.usual(WaitKind::Absence), None);
+    assert_eq!(learned.usual_wait_length(WaitKind::Absence), None);
 
     let file = serde_json::to_string(&SavedGroup::new(&learned, None, minute(730))).unwrap();
-    let restarted = Learned { run_period: period, ..serde_json::from_str::<SavedGroup>(&file).unwrap().into() };
-    let mut replayed = Learned { run_period: period, ..Default::default() };
-    replayed.adopt(learned);
-    assert_eq!([restarted, replayed].map(|later| later.usual(WaitKind::Absence)), [None; 2]);
+    let restarted =
+        LearnedBehavior { time_between_job_runs: period, ..serde_json::from_str::<SavedGroup>(&file).unwrap().into() };
+    let mut replayed = LearnedBehavior { time_between_job_runs: period, ..Default::default() };
+    replayed.adopt_pauses_and_waits_from(learned);
+    assert_eq!([restarted, replayed].map(|later| later.usual_wait_length(WaitKind::Absence)), [None; 2]);
 }
 
 #[test]
@@ -162,15 +170,15 @@ fn a_schedule_ends_when_the_group_runs_for_longer_than_it_stopped() {
     let usual = [0, 60].map(|from| add(&mut history, watched(WaitKind::Absence, from, from + 40), from + 40));
     assert_eq!(usual, [None, Some(40)]);
     run(&mut history, 100..135);
-    assert_eq!(history.usual(WaitKind::Absence), Some(40 * MINUTE));
+    assert_eq!(history.usual_wait_length(WaitKind::Absence), Some(40 * MINUTE));
     run(&mut history, 135..145);
-    assert_eq!(history.usual(WaitKind::Absence), None);
+    assert_eq!(history.usual_wait_length(WaitKind::Absence), None);
 }
 
 #[test]
 fn time_that_was_not_watched_teaches_nothing() {
     let mut history = WaitHistory::default();
-    let half_watched = |from| Wait { watched: 9 * MINUTE, ..watched(WaitKind::Absence, from, from + 500) };
+    let half_watched = |from| Wait { observed_duration: 9 * MINUTE, ..watched(WaitKind::Absence, from, from + 500) };
     assert_eq!([0, 1000].map(|from| add(&mut history, half_watched(from), from + 500)), [None, Some(10)]);
 }
 
@@ -178,7 +186,7 @@ fn time_that_was_not_watched_teaches_nothing() {
 fn one_outage_counts_once_although_short_waits_end_between_its_partitions() {
     let mut history = WaitHistory::default();
     for (began, ended) in [(0, 15), (16, 18), (0, 19)] {
-        history.came_back(watched(WaitKind::Backlog, began, ended), MINUTE, minute(ended));
+        history.learn_from_ended_wait(watched(WaitKind::Backlog, began, ended), MINUTE, minute(ended));
     }
-    assert_eq!(history.usual(WaitKind::Backlog), None);
+    assert_eq!(history.usual_wait_length(WaitKind::Backlog), None);
 }

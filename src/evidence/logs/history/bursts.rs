@@ -6,9 +6,9 @@ use crate::tuning::{MAX_LULL_INPUT_FACTOR, MIN_BURST_INPUT_FACTOR, NOISE_STANDAR
 
 /// The mean produce rate, in records per second, between the starts of the last two bursts. `ends` holds log end
 /// offsets, oldest first. `None` after a single burst, and once the next burst is a whole cycle overdue.
-pub(super) fn mean_input_of_last_cycle(ends: &[(At, i64)]) -> Option<f64> {
+pub(super) fn produce_rate_over_last_burst_cycle(ends: &[(At, i64)]) -> Option<f64> {
     let rate = |(from, before): (At, i64), (until, after): (At, i64)| {
-        Rate::of(after.saturating_sub(before), until.since(from)).per_second
+        Rate::from_records_in_window(after.saturating_sub(before), until.since(from)).per_second
     };
     let newest = *ends.last()?;
     let mean = rate(ends[0], newest);
@@ -36,7 +36,7 @@ mod tests {
     /// The input per cycle after an hour in which so many records arrive in each minute.
     fn per_cycle(input: impl Fn(i64) -> i64) -> Option<f64> {
         let ends = (0..=60).map(|minute| (At(60_000 * minute), (0..minute).map(&input).sum()));
-        mean_input_of_last_cycle(&ends.collect::<Vec<_>>())
+        produce_rate_over_last_burst_cycle(&ends.collect::<Vec<_>>())
     }
 
     #[test]

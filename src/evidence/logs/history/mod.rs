@@ -15,15 +15,15 @@ const MAX_END_SAMPLES: usize = 128;
 const MAX_START_SAMPLES: usize = 24;
 /// A time lag counts as exact if it is at least this many times the gap between the two log end samples around its
 /// record. Otherwise it is only a lower bound, unless the gap is a normal poll interval.
-const MAX_SAMPLE_GAP_DIVISOR: u32 = 4;
+const MIN_TIME_LAG_TO_SAMPLE_GAP_RATIO: u32 = 4;
 /// How far back lagtop searches for recurring bursts of produced records. Two bursts half an hour apart always fit.
 const BURST_LOOKBACK: Duration = Duration::from_secs(3900);
 
 /// The start, end and last stable offsets of one partition's log over time.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LogHistory {
-    ends: Samples,
-    starts: Samples,
+    end_offsets: Samples,
+    start_offsets: Samples,
     /// When the last stable offset was read, its value, and whether it stayed unchanged below the log end for two
     /// polls.
     stable: Option<(At, i64, bool)>,
@@ -41,29 +41,29 @@ impl LogHistory {
 
     /// The time of the oldest sample of the log end offset.
     pub fn known_since(&self) -> Option<At> {
-        self.ends.oldest().map(|(at, _)| at)
+        self.end_offsets.oldest().map(|(at, _)| at)
     }
 
     /// Where the log ended at a time, interpolated between two samples; `None` before the first.
     pub fn end_at(&self, at: At) -> Option<i64> {
-        self.ends.backwards(at, Duration::ZERO).next().flatten().map(|end| end as i64)
+        self.end_offsets.interpolate_backwards(at, Duration::ZERO).next().flatten().map(|end| end as i64)
     }
 
     /// Adds the log end offset (high watermark) that was read at `at`. An offset below the previous one means that the
     /// log was replaced, so the history starts over.
     pub fn end(&mut self, at: At, end: i64, keep: Duration) {
-        match self.ends.newest() {
+        match self.end_offsets.newest() {
             Some((_, last)) if end < last => self.renewed(),
             Some((last, _)) if at <= last => return,
             _ => {}
         }
-        self.ends.push(at, end, keep, MAX_END_SAMPLES);
+        self.end_offsets.push(at, end, keep, MAX_END_SAMPLES);
     }
 
     /// Adds log end offsets from before lagtop started, or from an outage. `past` is oldest first. Offsets that lagtop
     /// has polled take precedence: each past offset is clamped between its polled neighbours.
     pub fn recall(&mut self, past: &[(At, i64)], keep: Duration) {
-        let read: Vec<(At, i64)> = std::mem::take(&mut self.ends).iter().collect();
+        let read: Vec<(At, i64)> = std::mem::take(&mut self.end_offsets).iter().collect();
         let Some((newest, _)) = read.last().copied() else { return };
         let mut all: BTreeMap<At, i64> = past.iter().copied().filter(|(at, _)| *at < newest).collect();
         for (at, end) in &mut all {
@@ -75,19 +75,19 @@ impl LogHistory {
         }
         all.extend(read);
         for (at, end) in all {
-            self.ends.push(at, end, keep, MAX_END_SAMPLES);
+            self.end_offsets.push(at, end, keep, MAX_END_SAMPLES);
         }
     }
 
     /// Drops the samples of the log end before `at`, because they came from record timestamps that are wrong.
     pub(crate) fn forget_before(&mut self, at: At) {
-        self.ends.forget_before(at);
+        self.end_offsets.forget_before(at);
     }
 
     /// Adds the log start offset that was read at the time `at`. `keep` is how long samples are retained.
     pub fn start(&mut self, at: At, start: i64, keep: Duration) {
-        if self.starts.newest().is_none_or(|(last, _)| at > last) {
-            self.starts.push(at, start, keep, MAX_START_SAMPLES);
+        if self.start_offsets.newest().is_none_or(|(last, _)| at > last) {
+            self.start_offsets.push(at, start, keep, MAX_START_SAMPLES);
         }
     }
 
@@ -105,7 +105,7 @@ impl LogHistory {
     /// The number of records between the last stable offset and the newest log end, which an open transaction holds
     /// back. It is 0 if the last stable offset is stale, meaning older than the duration `fresh`.
     pub fn open_transaction(&self, fresh: Duration) -> u64 {
-        let (Some((at, stable, true)), Some((read, end))) = (self.stable, self.ends.newest()) else { return 0 };
+        let (Some((at, stable, true)), Some((read, end))) = (self.stable, self.end_offsets.newest()) else { return 0 };
         if read.since(at) > fresh { 0 } else { u64::try_from(end.saturating_sub(stable)).unwrap_or(0) }
     }
 
@@ -116,8 +116,8 @@ impl LogHistory {
 
     /// Clears the history, because the log was replaced by a new log of the same name.
     pub fn renewed(&mut self) {
-        self.ends.clear();
-        self.starts.clear();
+        self.end_offsets.clear();
+        self.start_offsets.clear();
         self.stable = None;
         self.generation += 1;
     }
@@ -130,7 +130,7 @@ impl LogHistory {
     /// Whether the log end offset grew in the period of length `window` that ends at `now`.
     pub fn grew_within(&self, window: Duration, now: At) -> bool {
         // Ends ascend, so the first sample with the newest end shows when it last moved.
-        let mut samples = self.ends.iter().rev();
+        let mut samples = self.end_offsets.iter().rev();
         let Some((mut moved, newest)) = samples.next() else { return false };
         for (at, end) in samples {
             if end < newest {
@@ -143,70 +143,70 @@ impl LogHistory {
 
     /// How fast records are written, over at least `window`; `None` if the history is shorter.
     pub fn produced(&self, window: Duration) -> Option<Rate> {
-        let (now, end) = self.ends.newest()?;
+        let (now, end) = self.end_offsets.newest()?;
         let from = now.minus(window.max(SHORTEST));
-        let (then, before) = self.ends.iter().rev().find(|(at, _)| *at <= from)?;
+        let (then, before) = self.end_offsets.iter().rev().find(|(at, _)| *at <= from)?;
         // A log that stands still keeps only its first and last sample. Hours of that must not dilute the input after
         // it.
-        let has_resumed =
-            end > before && self.ends.samples_from_value(before).next().is_some_and(|(last, _)| last >= from);
-        Some(Rate::of(end - before, now.since(if has_resumed { from } else { then })))
+        let has_resumed = end > before
+            && self.end_offsets.samples_since_last_at_or_below(before).next().is_some_and(|(last, _)| last >= from);
+        Some(Rate::from_records_in_window(end - before, now.since(if has_resumed { from } else { then })))
     }
 
     /// The time lag of the offset `commit`: how long ago the log end passed it, interpolated between two samples. This
     /// is a lower bound if the offset is below the oldest sample, or was written during an outage. `interval` is the
     /// longest normal gap between samples.
     pub fn time_lag(&self, commit: i64, now: At, interval: Duration) -> TimeLag {
-        match self.ends.newest() {
+        match self.end_offsets.newest() {
             Some((_, end)) if end <= commit => TimeLag::None,
-            _ => self.written(commit).map_or(TimeLag::Unknown, |written| written.time_lag(now, interval)),
+            _ => self.write_time_of(commit).map_or(TimeLag::Unknown, |written| written.time_lag(now, interval)),
         }
     }
 
     /// When the record at `offset` was written; `None` if the log has not reached it.
-    pub(crate) fn written(&self, offset: i64) -> Option<Written> {
-        let mut samples = self.ends.samples_from_value(offset);
+    pub(crate) fn write_time_of(&self, offset: i64) -> Option<RecordWriteTime> {
+        let mut samples = self.end_offsets.samples_since_last_at_or_below(offset);
         let (first, first_end) = samples.next()?;
         if first_end > offset {
-            return Some(Written { earliest: None, estimate: first, latest: first });
+            return Some(RecordWriteTime { earliest: None, estimate: first, latest: first });
         }
         let (latest, end) = samples.next()?;
         let part = end.abs_diff(offset) as f64 / end.abs_diff(first_end) as f64;
         let estimate = latest.minus(latest.since(first).mul_f64(part.clamp(0.0, 1.0)));
-        Some(Written { earliest: Some(first), estimate, latest })
+        Some(RecordWriteTime { earliest: Some(first), estimate, latest })
     }
 
     /// Whether the log end offset grew in the period of length `window` that ends at `now`. Unlike in
     /// [`Self::grew_within`], that period may end in the past.
-    pub(crate) fn grew_before(&self, window: Duration, now: At) -> bool {
-        if self.ends.newest().is_none_or(|(newest, _)| newest <= now) {
+    pub(crate) fn grew_in_window_ending_at(&self, window: Duration, now: At) -> bool {
+        if self.end_offsets.newest().is_none_or(|(newest, _)| newest <= now) {
             return self.grew_within(window, now);
         }
-        self.end_at(now) > self.end_at(now.minus(window)).or(self.ends.oldest().map(|(_, end)| end))
+        self.end_at(now) > self.end_at(now.minus(window)).or(self.end_offsets.oldest().map(|(_, end)| end))
     }
 
     /// The produce rate in the period of length `window` that ends at `now`. Unlike in [`Self::produced`], that period
     /// may end in the past.
-    pub(crate) fn input_rate_before(&self, window: Duration, now: At) -> Option<Rate> {
-        if self.ends.newest()?.0 <= now {
+    pub(crate) fn produce_rate_in_window_ending_at(&self, window: Duration, now: At) -> Option<Rate> {
+        if self.end_offsets.newest()?.0 <= now {
             return self.produced(window);
         }
-        Some(Rate::of(self.end_at(now)? - self.end_at(now.minus(window))?, window))
+        Some(Rate::from_records_in_window(self.end_at(now)? - self.end_at(now.minus(window))?, window))
     }
 
     /// The mean produce rate, in records per second, between the last two bursts; `None` unless bursts still recur.
-    pub(crate) fn input_rate_per_burst_cycle(&self, now: At) -> Option<f64> {
-        let recent = self.ends.iter().filter(|(at, _)| *at <= now && now.since(*at) <= BURST_LOOKBACK);
-        bursts::mean_input_of_last_cycle(&recent.collect::<Vec<_>>())
+    pub(crate) fn produce_rate_over_last_burst_cycle(&self, now: At) -> Option<f64> {
+        let recent = self.end_offsets.iter().filter(|(at, _)| *at <= now && now.since(*at) <= BURST_LOOKBACK);
+        bursts::produce_rate_over_last_burst_cycle(&recent.collect::<Vec<_>>())
     }
 
     /// How long until retention deletes the record at the group's committed offset, if the log start keeps its speed.
     /// `pace` is the group's consume rate in records per second. `None` if the log start has moved less than twice, is
     /// slower than the group, or has already passed the offset.
     pub fn time_to_loss(&self, commit: i64, pace: f64) -> Option<Duration> {
-        let ((first, from), (last, to)) = (self.starts.oldest()?, self.starts.newest()?);
+        let ((first, from), (last, to)) = (self.start_offsets.oldest()?, self.start_offsets.newest()?);
         // Retention deletes whole segments, so a single step gives no speed.
-        let steps = self.starts.iter().zip(self.starts.iter().skip(1)).filter(|(a, b)| a.1 < b.1).count();
+        let steps = self.start_offsets.iter().zip(self.start_offsets.iter().skip(1)).filter(|(a, b)| a.1 < b.1).count();
         if steps < 2 || commit < to {
             return None;
         }
@@ -218,7 +218,7 @@ impl LogHistory {
 
 /// When a record was written: between two samples of the log end offset.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Written {
+pub(crate) struct RecordWriteTime {
     /// The earliest time at which the record can have been written; `None` if the record is older than the first
     /// sample.
     pub earliest: Option<At>,
@@ -226,24 +226,24 @@ pub(crate) struct Written {
     pub latest: At,
 }
 
-impl Written {
+impl RecordWriteTime {
     /// The time between the two samples around the record; zero if the record is older than the first sample.
-    pub(crate) fn gap(self) -> Duration {
+    pub(crate) fn uncertainty(self) -> Duration {
         self.earliest.map_or(Duration::ZERO, |earliest| self.latest.since(earliest))
     }
 
     /// The record's age; only a lower bound if it was written while lagtop could not read the log. `interval` is the
     /// longest normal gap between two samples of the log end.
     pub(crate) fn time_lag(self, now: At, interval: Duration) -> TimeLag {
-        let (time, error) = (now.since(self.estimate), self.gap());
-        if self.earliest.is_none() || error > interval.max(time / MAX_SAMPLE_GAP_DIVISOR) {
-            return self.at_least(now);
+        let (time, error) = (now.since(self.estimate), self.uncertainty());
+        if self.earliest.is_none() || error > interval.max(time / MIN_TIME_LAG_TO_SAMPLE_GAP_RATIO) {
+            return self.time_lag_lower_bound(now);
         }
         TimeLag::Known { time, error }
     }
 
     /// The lower bound of the record's age, or `Unknown` if that bound is below a second.
-    pub(crate) fn at_least(self, now: At) -> TimeLag {
+    pub(crate) fn time_lag_lower_bound(self, now: At) -> TimeLag {
         let age = now.since(self.latest);
         if age < Duration::from_secs(1) { TimeLag::Unknown } else { TimeLag::MoreThan(age) }
     }
@@ -311,7 +311,7 @@ mod tests {
         // The last two contradict what was read: they are later than 0, or above the end that was read then.
         log.recall(&[(At(-60_000), 400), (At(-20_000), 800), (At(-1000), 1007), (At(5000), 2000)], HOUR);
         assert_eq!(
-            log.ends.iter().map(|(at, end)| (at.0, end)).collect::<Vec<_>>(),
+            log.end_offsets.iter().map(|(at, end)| (at.0, end)).collect::<Vec<_>>(),
             [(-60_000, 400), (-20_000, 800), (-1000, 1000), (0, 1000), (2000, 1002)]
         );
         assert_eq!(log.time_lag(600, At(2000), HOUR), known(42.0, 40));

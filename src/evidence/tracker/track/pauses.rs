@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::PartitionReading;
-use super::ages::{AgeLevel, RecordAge};
+use super::ages::{RecordAge, TimeLagPlateau};
 use crate::evidence::tracker::PollContext;
 use crate::evidence::tracker::consumer::ConsumerState;
 use crate::evidence::{Direction, TimeLag};
@@ -14,17 +14,17 @@ use crate::tuning::{
 impl PartitionReading<'_> {
     /// Whether late records may be committed but not yet processed. Java's KIP-848 client commits on a background
     /// thread, often right after `poll` has returned up to 500 records.
-    pub(in crate::evidence::tracker) fn may_be_ahead_of_work(
+    pub(in crate::evidence::tracker) fn may_have_committed_unprocessed(
         &self,
         owner: &ConsumerState<'_>,
         context: &PollContext<'_>,
     ) -> bool {
-        let (group, lead) = (context.poll, owner.max_records_committed_ahead());
+        let (group, lead) = (context.poll, owner.max_committed_unprocessed_records());
         if lead == 0 {
             return false;
         }
-        let Some(offset) = self.offset else { return false };
-        let first_in_batch = self.log.written(offset.saturating_sub_unsigned(lead));
+        let Some(offset) = self.committed_offset else { return false };
+        let first_in_batch = self.log.write_time_of(offset.saturating_sub_unsigned(lead));
         first_in_batch.is_some_and(|written| group.now.since(written.estimate) > group.thresholds.time_lag)
     }
 
@@ -35,69 +35,77 @@ impl PartitionReading<'_> {
         owner: &ConsumerState<'_>,
         context: &PollContext<'_>,
     ) -> Option<Duration> {
-        let advance = self.advance?;
-        let may_be_ahead = self.may_be_ahead_of_work(owner, context);
+        let advance = self.commit_advance?;
+        let may_be_ahead = self.may_have_committed_unprocessed(owner, context);
         let (group, track) = (context.poll, &mut *self.track);
         let since_commit = group.now.since(advance.time.at);
-        track.age_left_by_commit = match (self.time_lag, self.age) {
+        track.time_lag_seconds_after_commit = match (self.time_lag, self.oldest_unread_record_age) {
             (TimeLag::None, _) => Some(0.0),
-            (_, Some(age)) if self.log.written(self.offset?)?.earliest.is_some() => {
+            (_, Some(age)) if self.log.write_time_of(self.committed_offset?)?.earliest.is_some() => {
                 Some(age.time.saturating_sub(since_commit).as_secs_f32())
             }
-            _ => self.control_record.then_some(0.0),
+            _ => self.lag_may_be_transaction_marker.then_some(0.0),
         };
-        if let Some(written) = self.log.written(advance.from) {
+        if let Some(written) = self.log.write_time_of(advance.previous_offset) {
             // A moment of the past has many commits. The last of them shows the wait.
-            let covers_several_commits = advance.time.commits > 1;
-            let wait = match self.age {
+            let covers_several_commits = advance.time.commits_since_last_seen > 1;
+            let wait = match self.oldest_unread_record_age {
                 Some(age) if covers_several_commits => {
-                    RecordAge { time: age.time.saturating_sub(since_commit) + advance.pause, ..age }
+                    RecordAge { time: age.time.saturating_sub(since_commit) + advance.preceding_commit_pause, ..age }
                 }
-                None if covers_several_commits => RecordAge::new(advance.pause, Duration::ZERO),
-                _ => RecordAge::new(advance.time.at.since(written.estimate), written.gap()),
+                None if covers_several_commits => {
+                    RecordAge::from_age_and_sample_gap(advance.preceding_commit_pause, Duration::ZERO)
+                }
+                _ => RecordAge::from_age_and_sample_gap(advance.time.at.since(written.estimate), written.uncertainty()),
             };
-            if track.trouble.ages.is_some() || wait.time > 2 * AGE_MARGIN {
-                let ages = &mut track.trouble.to_mut().ages;
+            if track.lagging_or_unassigned_state.time_lag_plateau.is_some() || wait.time > 2 * AGE_MARGIN {
+                let ages = &mut track.lagging_or_unassigned_state.to_mut().time_lag_plateau;
                 // A lower bound grows with the time watched. Beyond the threshold, that would pass for a rising age.
                 let is_old_bound = written.earliest.is_none() && wait.time > group.thresholds.time_lag;
                 if !advance.has_moved_before || is_old_bound {
-                    *ages = Some(AgeLevel::starting_at(wait, group.now));
+                    *ages = Some(TimeLagPlateau::starting_at(wait, group.now));
                 }
-                let ages = ages.get_or_insert(AgeLevel::starting_at(RecordAge::default(), group.now));
-                ages.record_age(wait, advance.pause, group.now);
+                let ages = ages.get_or_insert(TimeLagPlateau::starting_at(RecordAge::default(), group.now));
+                ages.observe_committed_record_age(wait, advance.preceding_commit_pause, group.now);
             }
         }
         // Waiting for its turn is no pause of the consumer.
-        let in_turn = track.trouble.backlog.is_next_to_be_read();
-        let pause =
-            if in_turn { advance.pause.min(owner.pause_before_poll + MIN_OVERTAKING_LEAD) } else { advance.pause };
+        let in_turn = track.lagging_or_unassigned_state.backlog.is_next_to_be_read();
+        let pause = if in_turn {
+            advance.preceding_commit_pause.min(owner.commit_pause_before_this_poll + MIN_OVERTAKING_LEAD)
+        } else {
+            advance.preceding_commit_pause
+        };
         // Nor is the time in which it was away. Otherwise a nightly job would be allowed to hang for a day.
-        let pause = advance.owned_since_absence_for.map_or(pause, |present| pause.min(present));
+        let pause = advance.time_since_assigned_again.map_or(pause, |present| pause.min(present));
         // A part of a pause shows no more than that pauses can be long.
         if !advance.is_pause_fully_observed && pause < MIN_RARE_COMMIT_INTERVAL {
             return None;
         }
         // While an owner begins to fall behind, each partition still catches up in its turn.
-        let waited_shortly = advance.pause > 2 * owner.pause_before_poll && advance.pause <= group.thresholds.time_lag;
-        if waited_shortly && owner.trend == Some(Direction::Rising) {
-            track.age_left_by_commit = None;
+        let waited_shortly = advance.preceding_commit_pause > 2 * owner.commit_pause_before_this_poll
+            && advance.preceding_commit_pause <= group.thresholds.time_lag;
+        if waited_shortly && owner.lag_trend == Some(Direction::Rising) {
+            track.time_lag_seconds_after_commit = None;
         }
-        if !track.had_caught_up(pause, group.thresholds.time_lag) {
+        if !track.last_commit_caught_up(pause, group.thresholds.time_lag) {
             // One commit does not show a rhythm.
-            track.recent_pauses = track.recent_pauses.or(advance.has_moved_before.then_some([0.0; 2]));
+            track.recent_commit_pause_seconds =
+                track.recent_commit_pause_seconds.or(advance.has_moved_before.then_some([0.0; 2]));
             return None;
         }
-        let before = track.recent_pauses.map(|[last, before]| Duration::from_secs_f32(last.max(before)));
-        track.recent_pauses = Some([pause.as_secs_f32(), track.recent_pauses.unwrap_or_default()[0]]);
+        let before = track.recent_commit_pause_seconds.map(|[last, before]| Duration::from_secs_f32(last.max(before)));
+        track.recent_commit_pause_seconds =
+            Some([pause.as_secs_f32(), track.recent_commit_pause_seconds.unwrap_or_default()[0]]);
         // An overloaded consumer that commits each batch ahead reaches the end of its log, too. But its batches, and so
         // its pauses, get longer each time, while those of a sink stay the same.
         if may_be_ahead && before.is_some_and(|before| pause > before.mul_f64(COMMIT_PAUSE_TOLERANCE_FACTOR)) {
-            track.age_left_by_commit = None;
+            track.time_lag_seconds_after_commit = None;
             return None;
         }
         // One long pause among short ones was a fault.
         let counted_pauses = before.map_or(pause, |before| pause.min(2 * before));
-        track.counted_pauses = [counted_pauses.as_secs_f32(), track.counted_pauses[0]];
+        track.capped_commit_pause_seconds = [counted_pauses.as_secs_f32(), track.capped_commit_pause_seconds[0]];
         Some(if before.is_some() {
             counted_pauses
         } else {

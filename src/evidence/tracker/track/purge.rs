@@ -32,7 +32,7 @@ impl PurgeEvidence {
         }
     }
 
-    pub(crate) fn follows_commit(self) -> bool {
+    pub(crate) fn log_start_follows_commit(self) -> bool {
         self.is_repartition_by_name || self.purge_score > 0
     }
 }

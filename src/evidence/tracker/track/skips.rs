@@ -19,26 +19,27 @@ impl PartitionReading<'_> {
         peak_throughput: f64,
         context: &PollContext<'_>,
     ) {
-        let was_expired = self.track.trouble.is_commit_expired;
+        let was_expired = self.track.lagging_or_unassigned_state.is_commit_expired;
         let is_expired = matches!(self.lag, PartitionLag::Expired { lost: 2.., .. });
         if is_expired != was_expired && self.lag.records().is_some() {
-            self.track.trouble.to_mut().is_commit_expired = is_expired;
+            self.track.lagging_or_unassigned_state.to_mut().is_commit_expired = is_expired;
         }
-        let Some((advance, offset)) = self.advance.zip(self.offset) else { return };
-        let (step, lag) = (offset.abs_diff(advance.from), self.records());
-        let elapsed = advance.time.waited.as_secs_f64().max(1.0);
-        let reading_for = match advance.owned_since_absence_for {
-            Some(owned_for) if advance.is_first => owned_for.as_secs_f64().max(1.0),
+        let Some((advance, offset)) = self.commit_advance.zip(self.committed_offset) else { return };
+        let (step, lag) = (offset.abs_diff(advance.previous_offset), self.lag_in_records());
+        let elapsed = advance.time.longest_record_wait.as_secs_f64().max(1.0);
+        let reading_for = match advance.time_since_assigned_again {
+            Some(owned_for) if advance.is_first_commit => owned_for.as_secs_f64().max(1.0),
             _ => elapsed,
         };
         let read = throughput.unwrap_or(0.0) * reading_for;
-        let pace = self.track.trouble.last_commit_rate.map(|pace| pace.max(peak_throughput));
+        let pace =
+            self.track.lagging_or_unassigned_state.consume_rate_at_last_commit.map(|pace| pace.max(peak_throughput));
         let cause = if was_expired && step as f64 > MIN_SKIP_STEP_FACTOR * read {
             Some(SkipCause::Retention)
         } else if self.is_offset_reset(advance, context) {
             Some(SkipCause::Reset)
         } else {
-            let leapt = if advance.is_first && advance.owned_since_absence_for.is_some() {
+            let leapt = if advance.is_first_commit && advance.time_since_assigned_again.is_some() {
                 // Added partitions wait for a rebalance. With `auto.offset.reset=latest`, their first owner then begins
                 // at the end. Its other partitions show how fast it has ever been.
                 step as f64 > MIN_SKIP_STEP_FACTOR * throughput.unwrap_or(0.0).max(peak_throughput) * reading_for
@@ -48,7 +49,7 @@ impl PartitionReading<'_> {
             };
             // The offsets of a compacted log have holes.
             let was_old = || {
-                self.log.written(advance.from).is_some_and(|written| {
+                self.log.write_time_of(advance.previous_offset).is_some_and(|written| {
                     context.commits_read_at.since(written.latest) > context.poll.thresholds.time_lag
                 })
             };
@@ -56,8 +57,8 @@ impl PartitionReading<'_> {
         };
         // Nobody knows when a new owner began to read.
         let pace = (lag > step && cause.is_none() && !advance.is_new_owner).then_some(step as f64 / elapsed);
-        if pace.is_some() || self.track.trouble.last_commit_rate.is_some() {
-            self.track.trouble.to_mut().last_commit_rate = pace;
+        if pace.is_some() || self.track.lagging_or_unassigned_state.consume_rate_at_last_commit.is_some() {
+            self.track.lagging_or_unassigned_state.to_mut().consume_rate_at_last_commit = pace;
         }
         if let Some(cause) = cause {
             let records = if cause == SkipCause::Reset { step } else { step.saturating_sub(read as u64) };
@@ -73,7 +74,7 @@ impl PartitionReading<'_> {
         unread: &Range<i64>,
         context: &PollContext<'_>,
     ) {
-        let Some(offset) = self.offset.filter(|offset| *offset >= unread.end) else { return };
+        let Some(offset) = self.committed_offset.filter(|offset| *offset >= unread.end) else { return };
         let start = self.poll.facts.start.unwrap_or(unread.start);
         if offset.abs_diff(start) >= MIN_LEAP_RECORDS {
             self.record_skip(offset.abs_diff(unread.start), SkipCause::Reset, context);
@@ -81,7 +82,7 @@ impl PartitionReading<'_> {
     }
 
     fn record_skip(&mut self, records: u64, cause: SkipCause, context: &PollContext<'_>) {
-        (self.skipped, self.advance, self.is_discontinuous) = (records, None, true);
+        (self.skipped_records, self.commit_advance, self.has_offset_discontinuity) = (records, None, true);
         let anomalies = self.track.anomalies.to_mut();
         let records = records.saturating_add(anomalies.skip.map_or(0, |earlier| earlier.records));
         anomalies.skip = Some(Skip { records, cause, at: context.commits_read_at });
@@ -93,14 +94,14 @@ impl PartitionReading<'_> {
         let unseen = context.commits_read_at.since(context.previous_read_at.unwrap_or(context.commits_read_at));
         let sees_every_run = group.description.evidence == Evidence::Log || unseen <= MIN_JOB_RUN_TIME;
         // Otherwise this may be the first commit that lagtop sees of a consumer that assigns itself.
-        let had_stopped = track.owner.is_some() || advance.pause > MAX_ASSUMED_COMMIT_INTERVAL;
-        track.advances_while_unassigned() == 1
+        let had_stopped = track.owner.is_some() || advance.preceding_commit_pause > MAX_ASSUMED_COMMIT_INTERVAL;
+        track.commit_count_while_unassigned() == 1
             && group.kind.is_consumer()
             && group.description.members.is_empty()
             && !group.description.simple
             && had_stopped
             && sees_every_run
             // The last commit of a member may arrive a poll later than the news that it has left.
-            && group.since_rebalance().is_none_or(|ago| ago > unseen + unseen.min(MIN_JOB_RUN_TIME))
+            && group.time_since_rebalance().is_none_or(|ago| ago > unseen + unseen.min(MIN_JOB_RUN_TIME))
     }
 }

@@ -1,91 +1,91 @@
-//! What a track remembers only while something is wrong. In a large incident every partition has a [`TroubleState`],
+//! What a track remembers only while something is wrong. In a large incident every partition has a [`LaggingOrUnassignedState`],
 //! but few have [`CommitAnomalies`].
 
 use std::ops::Deref;
 use std::time::Duration;
 
-use super::ages::AgeLevel;
+use super::ages::TimeLagPlateau;
 use crate::evidence::learned::Wait;
 use crate::evidence::tracker::backlog::BacklogState;
-use crate::evidence::tracker::course::BacklogMarks;
+use crate::evidence::tracker::course::BacklogExtremes;
 use crate::evidence::tracker::{Rewound, Skip};
 use crate::model::At;
 
 /// The extra state of a partition that is behind, or has no owner.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(in crate::evidence::tracker) struct TroubleState {
+pub(in crate::evidence::tracker) struct LaggingOrUnassignedState {
     /// Whether the commit was below the log start offset in the last poll.
     pub is_commit_expired: bool,
     /// The records per second by which the last commit advanced, if that commit left a backlog.
-    pub last_commit_rate: Option<f64>,
+    pub consume_rate_at_last_commit: Option<f64>,
     /// Since when the partition has been unassigned, and how often its commit has advanced since.
-    pub unassigned: Option<(At, u8)>,
-    pub ages: Option<AgeLevel>,
+    pub unassigned_since_and_commit_count: Option<(At, u8)>,
+    pub time_lag_plateau: Option<TimeLagPlateau>,
     pub backlog: BacklogState,
-    pub marks: Option<BacklogMarks>,
+    pub backlog_extremes: Option<BacklogExtremes>,
     /// The partition's ongoing period of high time lag, from when it exceeds the limit until its consumer has caught
     /// up.
-    pub wait: Option<Wait>,
+    pub open_wait: Option<Wait>,
 }
 
-impl HasEmptyValue for TroubleState {
+impl HasEmptyValue for LaggingOrUnassignedState {
     const EMPTY: &'static Self = &Self {
         is_commit_expired: false,
-        last_commit_rate: None,
-        unassigned: None,
-        ages: None,
+        consume_rate_at_last_commit: None,
+        unassigned_since_and_commit_count: None,
+        time_lag_plateau: None,
         backlog: BacklogState::NONE,
-        marks: None,
-        wait: None,
+        backlog_extremes: None,
+        open_wait: None,
     };
 }
 
 /// The unusual events in a partition's commit history, such as a change of owner, a rewind or an outage.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(in crate::evidence::tracker) struct CommitAnomalies {
-    pub handover: Option<Handover>,
+    pub owner_changes: Option<OwnerChanges>,
     /// When an open transaction last kept this commit from advancing.
     pub blocked_by_transaction_at: Option<At>,
-    pub(in crate::evidence::tracker) past_end: Option<PastEnd>,
+    pub(in crate::evidence::tracker) past_end: Option<CommitPastLogEnd>,
     pub rewound: Option<Rewound>,
     pub skip: Option<Skip>,
     /// When the last outage ended, and how long it was.
     pub last_outage: Option<(At, Duration)>,
     /// The log end offset when lagtop first saw the partition without a commit. A consumer should have read all later
     /// records.
-    pub uncommitted_from: Option<i64>,
+    pub log_end_when_seen_without_commit: Option<i64>,
 }
 
 impl HasEmptyValue for CommitAnomalies {
     const EMPTY: &'static Self = &Self {
-        handover: None,
+        owner_changes: None,
         blocked_by_transaction_at: None,
         past_end: None,
         rewound: None,
         skip: None,
         last_outage: None,
-        uncommitted_from: None,
+        log_end_when_seen_without_commit: None,
     };
 }
 
 /// The new owners of a partition since its commit last moved.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(in crate::evidence::tracker) struct Handover {
+pub(in crate::evidence::tracker) struct OwnerChanges {
     pub first_owner_at: At,
     pub last_owner_at: At,
     pub owner_count: u8,
     /// Whether the partition was unassigned for a while before the first new owner, as between two runs of a job.
     pub follows_unassigned_time: bool,
     /// Whether the commit was already stuck under the previous owner.
-    pub was_stuck: bool,
+    pub was_stuck_under_previous_owner: bool,
 }
 
 /// A commit that is past the end of its log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::evidence::tracker) struct PastEnd {
+pub(in crate::evidence::tracker) struct CommitPastLogEnd {
     pub commit: i64,
     /// When lagtop first read a log end offset that was below the commit.
-    pub end_read: At,
+    pub log_end_read_at: At,
     /// Whether the commit also exceeded a log end offset that was read later. That rules out a race between the two
     /// reads.
     pub confirmed: bool,

@@ -15,7 +15,7 @@ use crate::view::{GroupView, PartitionView};
 
 /// Compares every group after every frame. Returns how often one was at rest.
 fn compare(subject: &str, frames: impl Iterator<Item = Frame>) -> usize {
-    let (mut plain, mut fast, mut rests) = (Monitor::default(), Monitor::default().packing(), 0);
+    let (mut plain, mut fast, mut rests) = (Monitor::default(), Monitor::default().with_packed_groups(), 0);
     for frame in frames {
         plain.fold(frame.clone());
         fast.fold(frame);
@@ -31,7 +31,7 @@ fn compare(subject: &str, frames: impl Iterator<Item = Frame>) -> usize {
                 let unpacked = PackedRow::of(row).unpack(topic, partition);
                 assert_eq!(PartitionView { judgement: row.judgement.clone(), ..unpacked }, *row, "{subject}");
             }
-            rests += usize::from(fast.group_memories[&group.id].rest.is_some());
+            rests += usize::from(fast.group_memories[&group.id].inactive_group_offsets.is_some());
         }
     }
     rests
