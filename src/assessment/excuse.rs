@@ -1,8 +1,8 @@
 //! Excuses: the reasons why a partition with late records may be rated below a warning. This file grants every excuse,
 //! from the partition's evidence. No rule can grant one, so a rule that overlooks late records cannot make a group OK.
 //!
-//! Each excuse has a deadline, which [`ExcuseWithDeadline::is_valid_at`] enforces. Late records are at least a warning, and an
-//! excuse only removes that minimum. It never lowers the severity of a finding.
+//! Each excuse has a deadline, which [`ExcuseWithDeadline::is_valid_at`] enforces. Late records are at least a warning,
+//! and an excuse only removes that minimum. It never lowers the severity of a finding.
 
 use std::fmt;
 use std::mem::discriminant;

@@ -16,9 +16,9 @@
 //!
 //! The oldest unread record of orders-3 is 5 minutes old. The default limit is 1 minute, so the partition is late.
 //! Its consumer is catching up, and the rules rate that below a warning. If the backlog will be gone in 10 minutes,
-//! which is within the default `--drain-within` of 30 minutes, the partition gets [`LatenessExcuse::Drain`] with a deadline
-//! 30 minutes from now. If the backlog needs 45 minutes, or outlasts the deadline, the partition has no excuse, and the
-//! group is a warning on the ground [`SeverityReason::SlowDrain`].
+//! which is within the default `--drain-within` of 30 minutes, the partition gets [`LatenessExcuse::Drain`] with a
+//! deadline 30 minutes from now. If the backlog needs 45 minutes, or outlasts the deadline, the partition has no
+//! excuse, and the group is a warning on the ground [`SeverityReason::SlowDrain`].
 
 pub(crate) mod drain_times;
 mod excuse;
@@ -163,7 +163,8 @@ impl GroupView {
     }
 }
 
-/// Decides a group's severity and verdict, and stores them in the view. [`findings::prepare_and_judge_partitions`] must have run first.
+/// Decides a group's severity and verdict, and stores them in the view. [`findings::prepare_and_judge_partitions`] must
+/// have run first.
 pub(crate) fn assess(
     group: &mut GroupView,
     evidence: &[PartitionEvidence],

@@ -77,7 +77,7 @@ pub struct Remedy {
     /// The remedy's section of the manual, in Markdown: when it applies, how to follow it, and which numbers and
     /// settings it reports.
     #[cfg(test)]
-    manual_section: &'static str,
+    docs: &'static str,
 }
 
 /// The kind of data that a remedy needs. This decides how long lagtop must have watched the group first.

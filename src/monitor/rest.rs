@@ -1,7 +1,8 @@
 //! Groups at rest: they have no members, their commits do not move, and their verdict is settled. Large clusters have
 //! thousands. While such a group is packed and off screen, a poll updates only its lags, ages, write rates and times.
 //!
-//! Any other change ends the rest, and so does [`INACTIVE_GROUP_REBUILD_INTERVAL`], because verdicts also depend on time.
+//! Any other change ends the rest, and so does [`INACTIVE_GROUP_REBUILD_INTERVAL`], because verdicts also depend on
+//! time.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -69,7 +69,7 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    manual_section: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, \
+    docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, \
            perhaps with more members. lagtop advises no further members until the last scale-out is measured. \
            Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, `nearest_largest_lag` \
            (under the best built-in assignor), `cured` and `late` (partitions, if it cures a part). Settings: \
@@ -136,7 +136,7 @@ pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::REBALANCING]),
     #[cfg(test)]
-    manual_section: "There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling restart \
+    docs: "There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling restart \
            adds the cooperative assignor to the list, and a second removes the old one. Java clients since 3.0 list \
            both by default and need only the second. librdkafka and kafka-python cannot list both, so all their \
            members must stop first. Figures: `assignor`, `rebalances`, `members`, `paused`, `cooperative_paused`. \
@@ -189,7 +189,7 @@ pub(crate) const SMALL_TOPICS_LEAVE_MEMBERS_IDLE: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    manual_section: "Range leaves members idle that another assignor would use. Do not follow this if the application joins \
+    docs: "Range leaves members idle that another assignor would use. Do not follow this if the application joins \
            topics by partition number, which needs range. Figures: `assignor`, `idle`, `members`, `partitions`. \
            Settings: `partition.assignment.strategy`, `group.remote.assignor`.",
 };

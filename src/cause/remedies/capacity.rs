@@ -23,7 +23,7 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    manual_section: "Members receive more than they read, and no cheaper [option](#options) clears the lag within \
+    docs: "Members receive more than they read, and no cheaper [option](#options) clears the lag within \
            `--drain-within`. lagtop simulates each number of members with the group's own assignor. A new member gets \
            the median capacity of its pool, and the numbers count only the pools that are behind. Without capacities, \
            it advises at most twice the members, which shows whether the group scales. lagtop does not advise more \

@@ -53,7 +53,7 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
         &rules::UNRESOLVED,
     ]),
     #[cfg(test)]
-    manual_section: "Members exceeded their poll interval in the last hour, or the broker removed them because they did not \
+    docs: "Members exceeded their poll interval in the last hour, or the broker removed them because they did not \
            join a rebalance within that interval. lagtop names this cause until no member has been evicted for three \
            times the longest batch, and for at least 90 s. After three or more evictions, the advice disappears once \
            that calm also exceeds three times the longest gap between them. A single departure does not count if it \
@@ -152,7 +152,7 @@ pub(crate) const LONG_BATCH: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::SILENT, &rules::STUCK, &rules::REPEATS, &rules::UNRESOLVED]),
     #[cfg(test)]
-    manual_section: "Members were evicted for slow polls, their poll interval was raised, and the new interval has not yet \
+    docs: "Members were evicted for slow polls, their poll interval was raised, and the new interval has not yet \
            passed since the last commit or rebalance. The members may still be working on a batch. Figures: \
            `longest_ms`, `limit_ms`.",
 };
@@ -228,7 +228,7 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
-    manual_section: "Members lost their session in at least two rebalances of the last hour, and were back within 5 min. Until \
+    docs: "Members lost their session in at least two rebalances of the last hour, and were back within 5 min. Until \
            a silent member's session ends, nobody reads its partitions. Crashes look the same, so the advice names \
            them as the alternative. A session that was lost with a broker does not count. If three members in a row \
            lost their session while their successors joined, the application does not close its consumer. Figures: \
@@ -377,7 +377,7 @@ pub(crate) const RESTARTS: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
-    manual_section: "At least two members shut down in the last hour, and were back within 5 min. A static member would keep \
+    docs: "At least two members shut down in the last hour, and were back within 5 min. A static member would keep \
            its partitions until its session ends. The remedy does not apply to a single stop of the whole group, a \
            job that had finished, a crash loop, restarts during a backlog, a group that is scaled down in steps, or \
            Kafka Connect. Figures: `restarts`, `longest_ms`. Settings: `group.instance.id`, `session.timeout.ms`, \

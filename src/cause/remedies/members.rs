@@ -26,7 +26,7 @@ pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::IDLE, &rules::STORM]),
     #[cfg(test)]
-    manual_section: "There are more members than partitions or tasks, and the subscriptions are known. The remedy does not \
+    docs: "There are more members than partitions or tasks, and the subscriptions are known. The remedy does not \
            apply to Kafka Streams on the classic protocol, where an idle member may hold a standby task. If \
            subscriptions differ, the advice counts one pool and names its topics; it is not given for listeners of \
            retry topics, or while the group is behind. Spare members take over at once when another one fails. Kafka \
@@ -122,7 +122,7 @@ pub(crate) const NEW_TOPICS: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::STORM]),
     #[cfg(test)]
-    manual_section: "Most rebalances of a storm follow a change of the group's topics, as under a pattern subscription, and no \
+    docs: "Most rebalances of a storm follow a change of the group's topics, as under a pattern subscription, and no \
            member has left. Figures: `rebalances`.",
 };
 
@@ -165,7 +165,7 @@ pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::NO_OWNER, &rules::NOT_SUBSCRIBED, &rules::REWOUND, &rules::STORM]),
     #[cfg(test)]
-    manual_section: "Two members subscribe to no common topic, and run on different hosts or leave partitions without an owner: \
+    docs: "Two members subscribe to no common topic, and run on different hosts or leave partitions without an owner: \
            one application may have a listener for each topic. Or commits moved back three times in 10 min, away from \
            any rebalance. Figures: `topic`, `other_topic`, `rewinds`.",
 };

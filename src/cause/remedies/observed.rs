@@ -21,7 +21,7 @@ pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: SLOWNESS_AND_REBALANCE_RULES,
     #[cfg(test)]
-    manual_section: "The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its \
+    docs: "The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its \
            throughput fell while its coordinator or a leader of its partitions took seconds to answer lagtop. Or it \
            stopped or rebalanced while the whole cluster was unreachable, less than 3 min ago, and has not settled \
            since. Figures: `broker`, `outage_ms`.",
@@ -81,7 +81,7 @@ pub(crate) const BLOCKED_REBALANCE: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: SLOWNESS_AND_REBALANCE_RULES,
     #[cfg(test)]
-    manual_section: "A classic group has been rebalancing for more than 30 s. Its coordinator waits for every member to join \
+    docs: "A classic group has been rebalancing for more than 30 s. Its coordinator waits for every member to join \
            again, and a member does that only when it polls. No API shows which one is missing. Figures: \
            `lasting_ms`.",
 };

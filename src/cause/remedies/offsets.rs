@@ -28,7 +28,7 @@ pub(crate) const STUCK_RECORD: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::CRASH_LOOP, &rules::REPEATS, &rules::STUCK, &rules::SILENT]),
     #[cfg(test)]
-    manual_section: "A running consumer does not get past an offset, or successive owners stop there. The commit is where the \
+    docs: "A running consumer does not get past an offset, or successive owners stop there. The commit is where the \
            failing batch begins, so the bad record may be a later one: take its offset from the consumer's log. If \
            several partitions stand still, up to three are named. No reset is offered for several partitions, or if \
            the member may hang. A quiet partition of a Connect sink may be buffering instead, and a consumer that \
@@ -165,7 +165,7 @@ pub(crate) const PARTITION_LEFT_BEHIND: Remedy = Remedy {
     // Owners that keep failing soon make a storm, and their commit becomes overdue. The cause is still the same.
     addressed_rules: AddressedRules::Slowness(&[&rules::SILENT, &rules::STORM, &rules::UNRESOLVED]),
     #[cfg(test)]
-    manual_section: "The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its \
+    docs: "The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its \
            owner's other partitions. That owner has time to spare, and could read all its input. The remedy also \
            applies if three new owners have not moved the commit. A stuck record is only suspected, so no reset is \
            offered. Figures: `cause`, `topic`, `partition`, `offset`.",
@@ -244,7 +244,7 @@ pub(crate) const COMMIT_PAST_LOG_END: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::PAST_END]),
     #[cfg(test)]
-    manual_section: "A commit is past the end of its log. A reset needs a stopped group. Figures: `partitions`, `held` (the \
+    docs: "A commit is past the end of its log. A reset needs a stopped group. Figures: `partitions`, `held` (the \
            records in the log). Settings: `auto.offset.reset`.",
 };
 
@@ -288,7 +288,7 @@ pub(crate) const COMMITS_NOTHING: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Only(&[&rules::COMMITS_NOTHING]),
     #[cfg(test)]
-    manual_section: "Records arrive, and the group has members but no commit, although lagtop has known it for 3 min. A console \
+    docs: "Records arrive, and the group has members but no commit, although lagtop has known it for 3 min. A console \
            consumer without `--group` gets this at once. Figures: `partitions`. Settings: `enable.auto.commit`.",
 };
 
@@ -319,7 +319,7 @@ pub(crate) const FIRST_COMMIT: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Only(&[&rules::NO_COMMIT]),
     #[cfg(test)]
-    manual_section: "Some partitions with records and an owner have no commit, although lagtop has known the group for 3 min. \
+    docs: "Some partitions with records and an owner have no commit, although lagtop has known the group for 3 min. \
            Figures: `partitions`, `held`. Settings: `auto.offset.reset`.",
 };
 
@@ -359,7 +359,7 @@ pub(crate) const NOT_SUBSCRIBED: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Only(&[&rules::ABANDONED]),
     #[cfg(test)]
-    manual_section: "A topic is `abandoned`: it has had no subscriber and no commit for `abandoned-after`. Figures: \
+    docs: "A topic is `abandoned`: it has had no subscriber and no commit for `abandoned-after`. Figures: \
            `partitions`, and the unread `records`.",
 };
 
@@ -387,7 +387,7 @@ pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::SKIPPED]),
     #[cfg(test)]
-    manual_section: "A commit leapt over records in the last 5 min. Figures: `topic`, `partition`, `records`. Settings: \
+    docs: "A commit leapt over records in the last 5 min. Figures: `topic`, `partition`, `records`. Settings: \
            `retention.ms`, `auto.offset.reset`.",
 };
 

@@ -30,7 +30,7 @@ pub(crate) const NO_LEADER: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::NO_LEADER]),
     #[cfg(test)]
-    manual_section: "A partition has no leader. Figures: `partitions`.",
+    docs: "A partition has no leader. Figures: `partitions`.",
 };
 
 pub(in crate::cause) fn no_leader(case: &Case<'_>) -> Option<Found> {
@@ -46,7 +46,7 @@ pub(crate) const HOT_PARTITION: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    manual_section: "One partition has at least a fifth of the lag, and receives more than any member can read. Its input is \
+    docs: "One partition has at least a fifth of the lag, and receives more than any member can read. Its input is \
            also more than 1.5 times the mean of the topic's other partitions. No assignment and no number of members \
            cures that partition. If an [option](#options) cures other late partitions, that is the first step, with \
            the figures and settings of `skewed_lag` or `more_members`. A partition is also hot if it receives more \
@@ -139,7 +139,7 @@ pub(crate) const RETENTION: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    manual_section: "Retention reaches unread records within 15 min, or has deleted some. That comes first, whatever the \
+    docs: "Retention reaches unread records within 15 min, or has deleted some. That comes first, whatever the \
            verdict. Figures: `topic`, `partition`, `consumed`, `needed` (the records per second that would save \
            them), `time_to_loss_ms`. Settings: `retention.ms` and `retention.bytes`, if they have a limit, with \
            values that keep everything until the lag is gone.",
@@ -242,7 +242,7 @@ pub(crate) const OPEN_TRANSACTION: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::OPEN_TRANSACTION]),
     #[cfg(test)]
-    manual_section: "A transaction has been open for longer than `--time-lag`. The coordinator ends it after the producer's \
+    docs: "A transaction has been open for longer than `--time-lag`. The coordinator ends it after the producer's \
            timeout, by default 15 min at most. Until then, the advised command only shows the producer. After 15 min, \
            the advised command aborts the transaction, which loses its records. Run that command only if \
            `find-hanging` lists the transaction. Figures: `topic`, `partition`, `open_ms`, `start_offset`. Settings: \

@@ -11,7 +11,7 @@ pub(crate) const NO_INPUT: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::NO_INPUT]),
     #[cfg(test)]
-    manual_section: "A topic that was busy receives nothing, or the group has had no input for longer than its `max-silence`. \
+    docs: "A topic that was busy receives nothing, or the group has had no input for longer than its `max-silence`. \
            Figures: `topic`, `before` (records per second), if lagtop saw the input stop.",
 };
 

@@ -24,7 +24,7 @@ pub(crate) const RESTORING_STATE_STORES: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    manual_section: "A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. \
+    docs: "A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. \
            It may be restoring its state stores or warming up, and a restart could make it start over. The remedy \
            does not apply if three owners have stopped at the same offset, or if the commit was already stuck before \
            the member started. Figures: `partitions`.",
@@ -82,7 +82,7 @@ pub(crate) const SHARED_INSTANCE_ID: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    manual_section: "One static member was replaced four times in 15 min, and is still being replaced. Two processes with the \
+    docs: "One static member was replaced four times in 15 min, and is still being replaced. Two processes with the \
            same instance id fence each other in this way. The remedy does not apply if a commit has stood still since \
            the first replacement, because that points to a bad record. Figures: `instance_id`, `restarts`. Settings: \
            `group.instance.id`.",

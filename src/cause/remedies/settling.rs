@@ -158,11 +158,12 @@ pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    manual_section: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, \
+    docs: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, \
            less than 5 min ago, and the throughput since is not known yet. After a change of the assignor, lagtop \
            waits the full 5 min if the group reads more than it receives. New members without partitions do not count \
            as a change. Or the group is still in a rebalance storm, but the timeout that its members had missed was \
-           raised, and none has left since. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the change).",
+           raised, and none has left since. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted \
+           the change).",
 };
 
 pub(in crate::cause) fn advise_waiting_for_commits(case: &Case<'_>) -> Option<Found> {

@@ -14,7 +14,7 @@ pub(crate) const SHARED_CAUSE: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    manual_section: "The group has a [shared cause](shared-causes.md). This remedy comes first, whatever the verdict. If \
+    docs: "The group has a [shared cause](shared-causes.md). This remedy comes first, whatever the verdict. If \
            brokers are at fault or many groups have stopped, no change to the consumers is advised. If the shared \
            cause is only inferred, lagtop also names the member or offset that stands still, but offers no restart or \
            reset. Figures: `shared_cause`, `subject`, `groups`.",

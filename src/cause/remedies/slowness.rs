@@ -33,7 +33,7 @@ pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    manual_section: "All members were replaced within 15 min before the incident, or they were replaced while the lag was \
+    docs: "All members were replaced within 15 min before the incident, or they were replaced while the lag was \
            growing and the throughput then fell clearly. The remedy does not apply if the new members have been \
            faster at some time, or if the throughput rose with the input. lagtop advises a rollback only if the \
            throughput fell. If nothing shows that the replacement was a deployment, lagtop asks you to check that \
@@ -96,7 +96,7 @@ pub(crate) const SHARED_BOTTLENECK: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    manual_section: "Several members got slower together, or a new member is as slow as the one that it replaced. The remedy \
+    docs: "Several members got slower together, or a new member is as slow as the one that it replaced. The remedy \
            also applies if the number of members grew by a third or more, but the throughput grew by less than a \
            third as much despite a backlog. For example, twice the members read only 20 % more. Figures: \
            `members_before`, `members`, `output_before`, `output`.",
@@ -169,7 +169,7 @@ pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    manual_section: "A member is slow because of one partition. Either its commits show that this partition's records take \
+    docs: "A member is slow because of one partition. Either its commits show that this partition's records take \
            twice as long as the others, or the partition's former owner was just as slow. The remedy also applies if \
            the owners of one topic are all behind and slow, and the other members keep up. Figures: `topic`, \
            `partition`, `capacity`.",
@@ -229,7 +229,7 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    manual_section: "One member is much slower than its peers, and has not just replaced another member. Look at its host \
+    docs: "One member is much slower than its peers, and has not just replaced another member. Look at its host \
            first. Stop it without a replacement only if the others have capacity to spare. Figures: `member`, \
            `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
 };

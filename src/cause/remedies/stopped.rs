@@ -29,7 +29,7 @@ pub(crate) const FETCH_QUOTA: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::STUCK, &rules::REPEATS]),
     #[cfg(test)]
-    manual_section: "At least three partitions, and a third of all, stand still although their owners are alive and other \
+    docs: "At least three partitions, and a third of all, stand still although their owners are alive and other \
            partitions advance. No single member explains the pattern. A broker that throttles a client serves only \
            some fetches. The client's metric `fetch-throttle-time-max` shows whether the cause is throttling or stuck \
            records. No reset is offered. Figures: `partitions`, `topic`, `partition`, `offset`.",
@@ -80,7 +80,7 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::SILENT]),
     #[cfg(test)]
-    manual_section: "Members are in the group, and commit nothing although records wait. A single silent member either hangs or \
+    docs: "Members are in the group, and commit nothing although records wait. A single silent member either hangs or \
            is stuck at a record. Several silent members probably wait for the same dependency. If they keep \
            rejoining, they probably fail at a record. A restart is advised once, and not in the first minute of a new \
            owner. Figures: `cause`, `members`, `member`, `host`. Settings: `time-lag`, if it may be a sink.",
@@ -182,7 +182,7 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(NO_READER_RULES),
     #[cfg(test)]
-    manual_section: "Records have waited too long in partitions without an owner: the group has no members, no member \
+    docs: "Records have waited too long in partitions without an owner: the group has no members, no member \
            subscribes to their topic any more, or the assignor left them out. If the partitions have no commit, the \
            advice warns that their first owner may skip records. If the members have not discovered the partitions \
            after 5 min, the advice is to make them rejoin; kafka-go members get that advice at once. A quick restart \

@@ -33,7 +33,7 @@ pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    manual_section: "The severity is warn or critical, and nothing points to one cause. The advice says what lagtop saw, and \
+    docs: "The severity is warn or critical, and nothing points to one cause. The advice says what lagtop saw, and \
            where to look next. For example, it names a host whose members leave again within seconds, or the record \
            locks of a share group. Figures: `cause`, `member`.",
 };

@@ -24,7 +24,7 @@ pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    manual_section: "The age of the unread records is steady in a whole topic, or the group's [framework](#frameworks) waits by \
+    docs: "The age of the unread records is steady in a whole topic, or the group's [framework](#frameworks) waits by \
            design. A steady age does not count if the group was fine until its lag rose, or if it reads less than it \
            receives. The advice has the configuration that accepts this age. A group that reads exactly as much as it \
            receives looks the same. If you add members and the age stays the same, the delay is probably intended. \
@@ -91,7 +91,7 @@ pub(crate) const PARTITION_HANDOVER: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Slowness(&[&rules::STUCK]),
     #[cfg(test)]
-    manual_section: "Members have joined a KIP-848 group, and wait for partitions whose owners still commit. An owner gives up \
+    docs: "Members have joined a KIP-848 group, and wait for partitions whose owners still commit. An owner gives up \
            a partition between two batches, and its successor commits a batch later. Figures: `joined`, `lasting_ms`.",
 };
 
@@ -111,7 +111,7 @@ pub(crate) const BACKLOG_DRAINING: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    manual_section: "The severity is still warn or critical, but the backlog drains within `--drain-within`, or has begun to \
+    docs: "The severity is still warn or critical, but the backlog drains within `--drain-within`, or has begun to \
            drain. While a member is still slow, this remedy applies only if the verdict is CATCHING UP. Figures: \
            `drain_ms`.",
 };

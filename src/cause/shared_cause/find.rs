@@ -163,8 +163,9 @@ impl<'a> CauseSearch<'a> {
             .collect()
     }
 
-    /// The groups that have no cause yet, satisfy the predicate, and got into trouble at most [`MAX_DELAY_FROM_FAULT_TO_TROUBLE`] after
-    /// the first group in `wave`. A wave is a set of groups whose trouble began together.
+    /// The groups that have no cause yet, satisfy the predicate, and got into trouble at most
+    /// [`MAX_DELAY_FROM_FAULT_TO_TROUBLE`] after the first group in `wave`. A wave is a set of groups whose trouble
+    /// began together.
     fn unexplained_groups_starting_with(
         &self,
         wave: &[TroubledGroup<'a>],

@@ -226,7 +226,7 @@ impl Scene {
     #[track_caller]
     fn says(&self, remedy: &str) -> Option<String> {
         let given = self.advice().into_iter().find(|advice| advice.remedy == remedy)?;
-        let row = REMEDIES.iter().find(|known| known.name == remedy)?.manual_section;
+        let row = REMEDIES.iter().find(|known| known.name == remedy)?.docs;
         let settings = if self.context.client == Client::Java { &given.found.settings[..] } else { &[] };
         let named = settings.iter().map(|setting| setting.name);
         for name in given.found.figures.iter().map(|(name, _)| *name).filter(|name| *name != "alternative").chain(named)
@@ -258,7 +258,7 @@ fn assert_parses(advice: &Advice) {
 fn the_manual_has_a_section_for_each_remedy() {
     let section = |remedy: &Remedy| {
         // The advice itself names its settings and its source.
-        let when = remedy.manual_section.split(" Settings: ").next().unwrap_or_default();
+        let when = remedy.docs.split(" Settings: ").next().unwrap_or_default();
         format!("### `{}`\n\n{when}\n", remedy.name)
     };
     crate::generated_docs::assert_generated("advice.md", &REMEDIES.iter().map(section).collect::<Vec<_>>().join("\n"));

@@ -31,8 +31,8 @@ const MAX_TIMELINE_EVENTS: usize = 8;
 /// How long a broker failover takes to show. A frozen broker is fenced after 9 s, its clients give up after 30 to 45 s,
 /// and lagtop notices both a poll later.
 pub(crate) const BROKER_FAILOVER_DURATION: Duration = Duration::from_secs(60);
-/// How long a group may take to recover once the brokers are back. Members rejoin within [`BROKER_FAILOVER_DURATION`], and their
-/// rates take two more minutes to measure.
+/// How long a group may take to recover once the brokers are back. Members rejoin within [`BROKER_FAILOVER_DURATION`],
+/// and their rates take two more minutes to measure.
 pub(crate) const MAX_GROUP_RECOVERY_AFTER_OUTAGE: Duration = Duration::from_secs(180);
 /// A broker that is slow for less than this time may just have paused for garbage collection.
 const MAX_BROKER_GC_PAUSE: Duration = Duration::from_secs(30);

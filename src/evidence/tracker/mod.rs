@@ -106,8 +106,8 @@ struct PollContext<'a> {
     commits_read_at: At,
     /// When the commits were last known to be current, as of the previous poll.
     previous_read_at: Option<At>,
-    /// How long, up to the previous poll, the group was idle and [`Tracker::confirm_commits_unchanged`] only noted that its commits were
-    /// unchanged.
+    /// How long, up to the previous poll, the group was idle and [`Tracker::confirm_commits_unchanged`] only noted that
+    /// its commits were unchanged.
     time_covered_by_idle_polls: Duration,
     /// The length of the outage just before this poll, in which lagtop could not read the commits.
     outage_before_poll: Option<Duration>,

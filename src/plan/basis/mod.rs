@@ -108,8 +108,8 @@ impl Basis {
         topic_indexes
     }
 
-    /// Adds the consumption rate of each partition. Only [`Self::relative_record_cost_by_topic`] needs these rates, so a group with one
-    /// topic or without a measured capacity gets none.
+    /// Adds the consumption rate of each partition. Only [`Self::relative_record_cost_by_topic`] needs these rates, so
+    /// a group with one topic or without a measured capacity gets none.
     fn add_consumption_rates(&mut self, facts: &Facts<'_>, topic_indexes: &BTreeMap<&Name, u32>) {
         if topic_indexes.len() < 2 || facts.capacity.is_empty() {
             return;

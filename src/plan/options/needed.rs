@@ -56,8 +56,9 @@ pub(super) struct GroupSizing {
     pub drains_in_time: bool,
 }
 
-/// The search for the fewest members that one subscription needs to reach a goal. It tries [`MEMBER_COUNTS_TRIED_ONE_BY_ONE`]
-/// consecutive sizes, then doubles its step until a size is enough, and then bisects.
+/// The search for the fewest members that one subscription needs to reach a goal. It tries
+/// [`MEMBER_COUNTS_TRIED_ONE_BY_ONE`] consecutive sizes, then doubles its step until a size is enough, and then
+/// bisects.
 struct MemberCountSearch {
     goal: MemberCountGoal,
     /// The largest member count that is known to be too small.

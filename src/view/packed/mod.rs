@@ -1,8 +1,9 @@
 //! Packed groups. A packed [`GroupView`] has its totals and its verdict, but stores its partitions in one compact
 //! array, and builds its members and its plan input only on demand.
 //!
-//! Only a monitor made with [`crate::monitor::Monitor::with_packed_groups`] packs groups. The fields `members`, `partitions` and
-//! `basis` are then empty, and [`GroupView::unpacked`] and [`super::View::group`] return the complete view.
+//! Only a monitor made with [`crate::monitor::Monitor::with_packed_groups`] packs groups. The fields `members`,
+//! `partitions` and `basis` are then empty, and [`GroupView::unpacked`] and [`super::View::group`] return the complete
+//! view.
 //!
 //! With thousands of groups, most time goes into reading and allocating memory, which packing avoids. A packed group
 //! has the same type as a complete one, because `State::view` and `GroupView::packed` are released items.

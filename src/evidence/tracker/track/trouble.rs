@@ -1,5 +1,5 @@
-//! What a track remembers only while something is wrong. In a large incident every partition has a [`LaggingOrUnassignedState`],
-//! but few have [`CommitAnomalies`].
+//! What a track remembers only while something is wrong. In a large incident every partition has a
+//! [`LaggingOrUnassignedState`], but few have [`CommitAnomalies`].
 
 use std::ops::Deref;
 use std::time::Duration;
