@@ -294,7 +294,10 @@ pub(in crate::cause) fn advise_wait_after_timeout_raised(case: &Case<'_>) -> Opt
     let (session, poll_interval) = (case.session_timeout(), case.rebalance_timeout());
     let had_shorter_session = |gone: &DepartedMember| was_timeout_raised(gone.why.session_timeout, session);
     let had_shorter_interval = |gone: &DepartedMember| was_timeout_raised(gone.why.rebalance_timeout, poll_interval);
-    let newest_departures = &case.rebalances.list.iter().find(|rebalance| rebalance.gone.count > 0)?.gone.list;
+    // Departures that have left the storm's window do not explain the rebalances that are still in it.
+    let mut in_window =
+        case.rebalances.list.iter().take_while(|rebalance| case.now.since(rebalance.ended) <= case.storm.window);
+    let newest_departures = &in_window.find(|rebalance| rebalance.gone.count > 0)?.gone.list;
     let lost_sessions = absences_fixable_by_longer_session(case, DepartureCause::Crashed).len();
     let slow_polls = case.member_absences.iter().filter(|absence| absence.is_slow_poll_eviction).count();
     let (departures, timeout) = if lost_sessions >= 2 && newest_departures.iter().all(had_shorter_session) {
