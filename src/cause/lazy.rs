@@ -252,7 +252,7 @@ impl GroupView {
         if self.is_plan_requested() {
             let is_asked =
                 |option: &&PlanOption| self.what_if_question_for(option).as_ref() == Some(&self.lazy_plan.question);
-            return self.plan_options().all_options().iter().find(is_asked);
+            return self.plan_options().all_rows().iter().find(is_asked);
         }
         self.plan_options().option_for_change(self.advised_change()?)
     }

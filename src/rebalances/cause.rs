@@ -422,7 +422,7 @@ impl fmt::Display for DepartureEvidence {
             DepartureCause::Left => f.write_str("probably closed by its application")?,
             DepartureCause::Crashed => f.write_str("probably crashed or lost its connection")?,
             DepartureCause::SlowPoll if self.was_evicted_at_rebalance_timeout() => {
-                f.write_str("removed at the rebalance timeout")?
+                f.write_str("removed at the rebalance timeout")?;
             }
             DepartureCause::SlowPoll => f.write_str("probably exceeded max.poll.interval.ms")?,
             DepartureCause::CrashedOrSlowPoll => f.write_str("probably crashed or exceeded max.poll.interval.ms")?,

@@ -6,7 +6,7 @@ use crate::rebalances::GroupEventKind;
 use crate::view::GroupView;
 use crate::wording::{advice, cause, rebalance};
 
-pub(crate) struct Change {
+pub(crate) struct RecentChange {
     pub at: Wall,
     pub words: String,
     /// It is the change that explains the group's trouble.
@@ -18,11 +18,11 @@ const CAUSE_WIDTH: usize = 70;
 
 /// At most `limit` changes, oldest first. In trouble, they are those around the incident. Otherwise they are the
 /// rebalances and the changes of topics within the last hour.
-pub(crate) fn recent(group: &GroupView, limit: usize, now: Wall, look: &Look) -> Vec<Change> {
-    let mut changes: Vec<Change> = match group.incident_timeline() {
+pub(crate) fn recent(group: &GroupView, limit: usize, now: Wall, look: &Look) -> Vec<RecentChange> {
+    let mut changes: Vec<RecentChange> = match group.incident_timeline() {
         Some(changed) if !changed.events.is_empty() => {
             let all = changed.events.iter();
-            all.map(|it| Change {
+            all.map(|it| RecentChange {
                 at: it.at,
                 words: advice::observed(&it.kind, look),
                 explains: group.is_explained_by(it),
@@ -35,7 +35,7 @@ pub(crate) fn recent(group: &GroupView, limit: usize, now: Wall, look: &Look) ->
             let recent = group.rebalances.side.iter().take_while(|event| now.since(event.wall).as_secs() < 3600);
             let topics = recent.filter(|event| matches!(event.what, GroupEventKind::Metadata { .. })).take(limit);
             let all = rebalances.chain(topics.map(|event| (event.wall, event.what.to_string())));
-            all.map(|(at, words)| Change { at, words, explains: false }).collect()
+            all.map(|(at, words)| RecentChange { at, words, explains: false }).collect()
         }
     };
     changes.sort_by_key(|change| std::cmp::Reverse((change.explains, change.at)));

@@ -196,7 +196,7 @@ pub(crate) fn why_not(group: &GroupView) -> Option<String> {
     let options = group.plan_options();
     match options.best_assignor_switch() {
         Some(better) => Some(format!("the {} would help", better.label())),
-        None if options.all_options().is_empty() => None,
+        None if options.all_rows().is_empty() => None,
         None => Some("no other assignment would help".to_owned()),
     }
 }

@@ -62,7 +62,7 @@ pub(in crate::cause) fn more_members(case: &Case<'_>) -> Option<Found> {
         None => return None,
     };
     let is_out_of_reach = |option: &&PlanOption| option.obstacle.is_some() && option.outcome == Outcome::InTime;
-    let found = match case.forecast.plan_options.all_options().iter().find(is_out_of_reach) {
+    let found = match case.forecast.plan_options.all_rows().iter().find(is_out_of_reach) {
         Some(balanced) if case.forecast.drain_time == Drain::Never => found.with_appended_sentence(&format!(
             "The load is uneven: balanced, its present members would clear the lag in {}, but this group cannot use \
              that assignment.",

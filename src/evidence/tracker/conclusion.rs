@@ -18,7 +18,7 @@ use crate::tuning::{
 /// backlog.
 struct LagTrends {
     partition_lag: Direction,
-    owner_total_lag: Option<Direction>,
+    owner_backlog: Option<Direction>,
     time_lag: Option<AgeTrend>,
 }
 
@@ -46,7 +46,7 @@ pub(super) fn partition_evidence(
     reading.track.lagging_or_unassigned_state.update_if_present(|_| ());
 
     let signs = CommitSigns {
-        owner_trend: trends.owner_total_lag,
+        owner_trend: trends.owner_backlog,
         age_trend: trends.time_lag,
         crash_loop: if rates.in_flight {
             None
@@ -126,7 +126,7 @@ fn observe_backlog(
         (rates.slowest, rates.slowest_before) =
             backlog.record_owner_throughput(&member.id, owner.saturated_throughput());
     }
-    LagTrends { partition_lag: own, owner_total_lag: Some(of_owner), time_lag: Some(of_age) }
+    LagTrends { partition_lag: own, owner_backlog: Some(of_owner), time_lag: Some(of_age) }
 }
 
 /// Clears the backlog state of a partition that has no backlog in this poll. If the lag is unknown, the state stays.
@@ -134,7 +134,7 @@ fn clear_backlog(reading: &mut PartitionReading<'_>, context: &PollContext<'_>) 
     let is_known = reading.committed_offset.is_some();
     if is_known {
         reading.track.lagging_or_unassigned_state.update_if_present(|trouble| {
-            (trouble.backlog, trouble.time_lag_plateau) = (trouble.backlog.with_only_starvation_state(), None)
+            (trouble.backlog, trouble.time_lag_plateau) = (trouble.backlog.with_only_starvation_state(), None);
         });
     }
     let own = if is_known && time_partition_was_observed(reading, context) >= SHORTEST {
@@ -142,7 +142,7 @@ fn clear_backlog(reading: &mut PartitionReading<'_>, context: &PollContext<'_>) 
     } else {
         Direction::Unknown
     };
-    LagTrends { partition_lag: own, owner_total_lag: None, time_lag: None }
+    LagTrends { partition_lag: own, owner_backlog: None, time_lag: None }
 }
 
 fn time_partition_was_observed(reading: &PartitionReading<'_>, context: &PollContext<'_>) -> Duration {

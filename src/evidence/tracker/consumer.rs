@@ -346,7 +346,7 @@ impl ConsumerTracker {
         let cycle_end = if complete { time } else { None };
         match cycle_end {
             Some(time) if continues => {
-                self.progress.observe_commit(CommitTime { commits_since_last_seen: commits, ..time }, &offsets)
+                self.progress.observe_commit(CommitTime { commits_since_last_seen: commits, ..time }, &offsets);
             }
             None if continues => {}
             time => self.progress.restart_sampling(at, time.is_some(), &offsets),

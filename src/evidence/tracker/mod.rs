@@ -415,7 +415,7 @@ fn observe_partitions<'a>(
                 Some((log, track)) => readings.push(track.observe(index, partition, log, context)),
                 None => {
                     evidence[index].lag =
-                        PartitionLag::of(&partition.facts, context.poll.now, context.poll.max_fresh_age)
+                        PartitionLag::of(&partition.facts, context.poll.now, context.poll.max_fresh_age);
                 }
             }
             index += 1;

@@ -74,7 +74,7 @@ pub(crate) struct PlanOption {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Options {
     /// The options, cheapest first. The first option is to leave the group as it is.
-    all_options: Vec<PlanOption>,
+    all_rows: Vec<PlanOption>,
     /// The change to recommend ahead of all others, provided that it is forecast to reduce the lag.
     preferred_change: Option<PlannedChange>,
     /// The `--drain-within` setting against which the options were rated.
@@ -108,20 +108,20 @@ fn rank_helpful_options<'a>(rows: impl Iterator<Item = &'a PlanOption>, within: 
 impl Options {
     /// Builds the list from options that are already rated. The first option must be to leave the group as it is.
     pub(crate) fn from_rated_options(rows: Vec<PlanOption>, within: Duration) -> Self {
-        Self { all_options: rows, preferred_change: None, drain_within: within }
+        Self { all_rows: rows, preferred_change: None, drain_within: within }
     }
 
-    pub(crate) fn all_options(&self) -> &[PlanOption] {
-        &self.all_options
+    pub(crate) fn all_rows(&self) -> &[PlanOption] {
+        &self.all_rows
     }
 
     pub(crate) fn option_for_change(&self, change: &PlannedChange) -> Option<&PlanOption> {
-        self.all_options.iter().find(|row| row.change == *change)
+        self.all_rows.iter().find(|row| row.change == *change)
     }
 
     /// The options to display. A switch of the assignor that would move no partition is left out.
     pub(crate) fn options_to_display(&self) -> impl Iterator<Item = &PlanOption> {
-        self.all_options.iter().filter(|row| {
+        self.all_rows.iter().filter(|row| {
             row.moved_partition_count > 0 || row.helps() || !matches!(row.change, PlannedChange::Assignor(_, 0))
         })
     }
@@ -129,7 +129,7 @@ impl Options {
     /// The changes that the group can make and that would help, the best first.
     pub(crate) fn helpful_options_best_first(&self) -> impl Iterator<Item = &PlanOption> {
         let mut helpful =
-            rank_helpful_options(self.all_options.iter().filter(|row| row.obstacle.is_none()), self.drain_within);
+            rank_helpful_options(self.all_rows.iter().filter(|row| row.obstacle.is_none()), self.drain_within);
         helpful.sort_by_key(|row| Some(&row.change) != self.preferred_change.as_ref());
         helpful.into_iter()
     }
@@ -137,7 +137,7 @@ impl Options {
     /// The option to recommend, which may be to leave the group as it is. `None` if the group is late and nothing
     /// helps.
     pub(crate) fn recommended(&self) -> Option<&PlanOption> {
-        let leave = self.all_options.first()?;
+        let leave = self.all_rows.first()?;
         let is_left_alone = match &self.preferred_change {
             Some(PlannedChange::Leave) => true,
             Some(change) if change.targets_slow_member() => false,
@@ -158,14 +158,14 @@ impl Options {
 
     /// The best option that only switches the assignor, even if an obstacle keeps the group from using it.
     pub(crate) fn best_assignor_switch(&self) -> Option<&PlanOption> {
-        let switches = self.all_options.iter().filter(|row| matches!(row.change, PlannedChange::Assignor(_, 0)));
+        let switches = self.all_rows.iter().filter(|row| matches!(row.change, PlannedChange::Assignor(_, 0)));
         rank_helpful_options(switches, self.drain_within).into_iter().next()
     }
 
     /// Rules out every option that adds members. This is for a group whose last scale-out did not help, because the
     /// same flawed forecast would promise a gain for any larger number.
     pub(crate) fn without_scale_outs(mut self) -> Self {
-        for row in self.all_options.iter_mut().filter(|row| row.added_members > 0) {
+        for row in self.all_rows.iter_mut().filter(|row| row.added_members > 0) {
             row.obstacle.get_or_insert(ChangeObstacle::ScaleOutDidNotHelp);
         }
         self
@@ -174,16 +174,16 @@ impl Options {
     /// Adds the options to replace or stop a slow member, and prefers the replacement. If the other members keep up,
     /// all other changes are ruled out.
     pub(crate) fn with_slow_member_options(mut self, basis: &Basis, slow: &SlowMember) -> Self {
-        if self.all_options.is_empty() {
+        if self.all_rows.is_empty() {
             return self;
         }
         if slow.peers_keep_up {
-            for row in &mut self.all_options[1..] {
+            for row in &mut self.all_rows[1..] {
                 row.obstacle.get_or_insert(ChangeObstacle::SlowMember);
             }
         }
-        self.all_options.splice(1..1, basis.slow_member_options(slow));
-        self.preferred_change = Some(self.all_options[1].change.clone());
+        self.all_rows.splice(1..1, basis.slow_member_options(slow));
+        self.preferred_change = Some(self.all_rows[1].change.clone());
         self
     }
 
@@ -193,12 +193,12 @@ impl Options {
         let more_members = members.saturating_sub(basis.input.members.len());
         let Some(assignor) = basis.assignor_for_scale_out() else { return self };
         if more_members > 0
-            && !self.all_options.is_empty()
+            && !self.all_rows.is_empty()
             && self.option_for_change(&PlannedChange::Members(members)).is_none()
         {
             let held = OptionSearchResult::default();
             let comparison = OptionRater::of(basis, &held, terms);
-            self.all_options.extend(
+            self.all_rows.extend(
                 comparison
                     .and_then(|comparison| comparison.rate_option(AssignorAndScaleOut { assignor, more_members })),
             );
@@ -210,7 +210,7 @@ impl Options {
     /// so it is done only for a list that is displayed.
     pub(super) fn with_approximate_flags(mut self, basis: &Basis, client: Client) -> Self {
         let model = basis.client_library_to_simulate(client);
-        for row in &mut self.all_options {
+        for row in &mut self.all_rows {
             if let Some(choice) = basis.to_assignor_and_scale_out(&row.change) {
                 row.is_forecast_approximate = basis.why_plan_is_approximate(choice.assignor, model).is_some();
             }
@@ -233,7 +233,7 @@ impl Basis {
         let choices = self.other_assignors().into_iter().map(AssignorAndScaleOut::switch_to).chain(held.scale_outs());
         let changes: Vec<PlanOption> = choices.filter_map(|choice| comparison.rate_option(choice)).collect();
         Options {
-            all_options: std::iter::once(comparison.no_change_option).chain(changes).collect(),
+            all_rows: std::iter::once(comparison.no_change_option).chain(changes).collect(),
             preferred_change: held.choices.first().map(|choice| self.to_planned_change(*choice)),
             drain_within: terms.drain_within,
         }

@@ -146,5 +146,5 @@ fn a_cheaper_row_that_is_late_may_take_twice_as_long_as_the_best() {
 #[test]
 fn screens_leave_out_an_assignor_that_moves_nothing() {
     let options = options(&group(2, &[(120.0, 3000); 2]), Client::Java);
-    assert_eq!((options.all_options().len(), options.options_to_display().count()), (3, 1));
+    assert_eq!((options.all_rows().len(), options.options_to_display().count()), (3, 1));
 }

@@ -132,7 +132,7 @@ fn the_list_has_the_rows_that_do_not_help_and_those_that_the_client_lacks() {
         let options = basis.options(&basis.search_options(terms), terms);
         let describe =
             |row: &PlanOption| format!("{}: {}, {}", row.label(), row.outcome.json_name(), row.obstacle.is_none());
-        options.all_options().iter().map(describe).collect::<Vec<_>>().join("; ")
+        options.all_rows().iter().map(describe).collect::<Vec<_>>().join("; ")
     };
     assert_eq!(
         rows(&group(2, &[(80.0, 3000), (80.0, 3000), (10.0, 0), (10.0, 0)])),

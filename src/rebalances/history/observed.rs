@@ -20,14 +20,14 @@ pub(super) struct ObservedRebalance {
     /// When lagtop sent the last request that showed the group rebalancing.
     pub last_seen_at: At,
     /// When lagtop received the first answer that showed the group stable again.
-    pub stable_again_at: Option<At>,
+    pub stable_again_since: Option<At>,
 }
 
 impl ObservedRebalance {
     /// Estimates how long the rebalance took. `end` is a time by which the rebalance was over, `known` is a lower bound
     /// of its duration, and `longest` is an upper bound.
     pub(super) fn estimate_duration(&self, end: At, known: Duration, longest: Option<Duration>) -> Took {
-        let end = self.stable_again_at.map_or(end, |ended| ended.min(end));
+        let end = self.stable_again_since.map_or(end, |ended| ended.min(end));
         let least = self.last_seen_at.since(self.first_seen_at).min(longest.unwrap_or(Duration::MAX)).max(known);
         let most = self.last_seen_stable_at.map(|before| end.since(before)).into_iter().chain(longest).min();
         let most = most.filter(|most| *most >= least);

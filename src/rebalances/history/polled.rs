@@ -117,7 +117,7 @@ impl PollHistory {
             return Took::AtLeast(sync);
         }
         let Some(observed) = self.observed_rebalance.take() else { return Took::AtLeast(sync) };
-        if observed.stable_again_at.is_some_and(|ended| seen.at.since(ended) > MAX_GAP_TO_MATCH_RECORD_AND_POLL) {
+        if observed.stable_again_since.is_some_and(|ended| seen.at.since(ended) > MAX_GAP_TO_MATCH_RECORD_AND_POLL) {
             return Took::AtLeast(sync);
         }
         // The group was at rest when the record was written, which was after this time. The next rebalance may have
@@ -129,7 +129,7 @@ impl PollHistory {
     /// When a poll first saw the ongoing rebalance, and whether the rebalance may have begun before polling did; `None`
     /// if the group is not rebalancing.
     pub(super) fn rebalancing_since(&self) -> Option<(At, bool)> {
-        let observed = self.observed_rebalance.filter(|observed| observed.stable_again_at.is_none())?;
+        let observed = self.observed_rebalance.filter(|observed| observed.stable_again_since.is_none())?;
         Some((observed.first_seen_at, observed.last_seen_stable_at.is_none()))
     }
 
@@ -146,12 +146,12 @@ impl PollHistory {
         let before = before.map(|at| poll.unchanged_until.map_or(at, |until| until.max(at)).min(poll.at));
         self.last_poll_at_and_was_rebalancing = Some((poll.asked, rebalancing));
         match &mut self.observed_rebalance {
-            Some(observed) if observed.stable_again_at.is_none() => {
+            Some(observed) if observed.stable_again_since.is_none() => {
                 if rebalancing {
                     observed.last_seen_at = observed.last_seen_at.max(poll.asked);
                     return PolledGroupState::Inconclusive;
                 }
-                observed.stable_again_at = Some(poll.at);
+                observed.stable_again_since = Some(poll.at);
                 PolledGroupState::RebalanceEnded(*observed)
             }
             _ if rebalancing => {
@@ -159,7 +159,7 @@ impl PollHistory {
                     last_seen_stable_at: before,
                     first_seen_at: poll.at,
                     last_seen_at: poll.asked,
-                    stable_again_at: None,
+                    stable_again_since: None,
                 });
                 PolledGroupState::Inconclusive
             }

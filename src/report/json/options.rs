@@ -121,7 +121,7 @@ impl OptionRow {
 
 pub(super) fn of_group(group: &GroupView) -> Vec<OptionRow> {
     let list = group.plan_options();
-    list.all_options()
+    list.all_rows()
         .iter()
         .map(|option| OptionRow::of(option, list, group.consumer_setup(), group.members_now()))
         .collect()

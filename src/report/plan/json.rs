@@ -134,7 +134,7 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             .listed_way(report.plan(), &report.options, report.setup.client)
             .map(|way| plans::way_from(&way, report.setup)),
         options: report.options.helpful_options_best_first().map(row).collect(),
-        all_options: report.options.all_options().iter().map(row).collect(),
+        all_options: report.options.all_rows().iter().map(row).collect(),
         by_itself: report.by_itself.as_ref().map(GroupRow::of),
         by_start: report
             .by_start

@@ -29,7 +29,7 @@ impl PlanReport<'_> {
         };
         Some(match self.options.helpful_options_best_first().next() {
             Some(best) => format!("{why}. The best that it can do: {}", self.option(best)),
-            None if self.options.all_options().is_empty() => why,
+            None if self.options.all_rows().is_empty() => why,
             None => format!("{why}. No other change is known to help"),
         })
     }

@@ -311,7 +311,7 @@ fn how(report: &PlanReport<'_>) -> String {
 /// The list of options, and how to carry out those that help.
 fn options(page: &mut Page, report: &PlanReport<'_>) {
     let options = &report.options;
-    if options.all_options().is_empty() {
+    if options.all_rows().is_empty() {
         return;
     }
     page.title("Options, the cheapest first");
@@ -325,7 +325,7 @@ fn options(page: &mut Page, report: &PlanReport<'_>) {
         ];
         cells.iter().map(|cell| page.text(cell)).collect()
     };
-    let rows = options.all_options().iter().map(row).collect();
+    let rows = options.all_rows().iter().map(row).collect();
     page.table(&[Text("OPTION"), Text("FORECAST"), Figures("MOVES"), Text("WHAT IT TAKES")], rows);
     let setting =
         |option: &PlanOption| Some(format!("{}: set {}", option.label(), report.instruction(&option.change)?));

@@ -69,7 +69,7 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
         entries.push(Entry::new("  source", advice.source));
     }
     let (options, advised) = (group.plan_options(), group.plan_options().recommended());
-    if !options.all_options().is_empty() {
+    if !options.all_rows().is_empty() {
         entries.push(Entry::title("Options, the cheapest first"));
     }
     for option in options.options_to_display() {

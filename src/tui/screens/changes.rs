@@ -8,7 +8,7 @@ use crate::look::theme::Role;
 use crate::tui::canvas::{BOLD, Canvas, Panel};
 use crate::tui::state::State;
 use crate::view::GroupView;
-use crate::wording::changes::{Change, recent};
+use crate::wording::changes::{RecentChange, recent};
 
 /// More marks would hide the chart.
 const MAX_LISTED: usize = 9;
@@ -16,12 +16,12 @@ const MAX_LISTED: usize = 9;
 const INDENT: u16 = 10;
 
 /// The changes that have room in the panel.
-pub(super) fn listed(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView) -> Vec<Change> {
+pub(super) fn listed(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView) -> Vec<RecentChange> {
     let rows = usize::from(canvas.frames.inner(area).height).min(MAX_LISTED);
     state.wall().filter(|_| rows > 0).map(|now| recent(group, rows, now, canvas.look)).unwrap_or_default()
 }
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, changes: &[Change]) {
+pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, changes: &[RecentChange]) {
     let (look, muted) = (canvas.look, canvas.look.style(Role::Muted));
     let inner = Panel::titled("What changed").draw(canvas, area);
 

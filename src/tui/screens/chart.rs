@@ -11,14 +11,14 @@ use crate::view::GroupView;
 
 use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::tui::state::State;
-use crate::wording::changes::Change;
+use crate::wording::changes::RecentChange;
 use crate::wording::figures::{count, rate, round_time};
 use crate::wording::verdict;
 
 /// The width of the scale, with a gap.
 const SCALE: u16 = 6;
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView, changes: &[Change]) {
+pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView, changes: &[RecentChange]) {
     if area.is_empty() {
         return;
     }

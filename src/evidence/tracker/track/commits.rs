@@ -40,7 +40,7 @@ impl PartitionTrack {
         let returned = self.anomalies.owner_changes.filter(|handover| handover.follows_unassigned_time);
         let owned_since_absence_for = returned.map(|handover| commit.seen.since(handover.first_owner_at));
         self.anomalies.update_if_present(|anomalies| {
-            (anomalies.owner_changes, anomalies.blocked_by_transaction_at) = (None, None)
+            (anomalies.owner_changes, anomalies.blocked_by_transaction_at) = (None, None);
         });
         if commit.offset < from {
             // A share group's start offset is only a lower bound while it is not known which records above it are done.
