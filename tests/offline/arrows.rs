@@ -225,7 +225,9 @@ fn pure_rooms_have_no_clock_environment_randomness_or_io() {
     for room in pure {
         let folder = src.join(room.place);
         let files = if folder.is_dir() { files(&folder) } else { vec![folder.with_extension("rs")] };
-        for file in files.iter().filter(|file| !file.ends_with("tests.rs")) {
+        let has_only_tests =
+            |file: &Path| file.strip_prefix(&src).unwrap().iter().any(|part| part == "tests" || part == "tests.rs");
+        for file in files.iter().filter(|file| !has_only_tests(file)) {
             let text = fs::read_to_string(file).unwrap();
             let code = without_test_modules(&text);
             for word in ["Instant::now", "SystemTime::now", "std::env", "std::fs", "std::io", "std::net", "rand::"] {
