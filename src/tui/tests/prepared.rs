@@ -79,7 +79,7 @@ fn sorting_by_gain_makes_plans_elsewhere() {
     deferred.go("sy");
     inline.go("sy");
     let plans = format!("{:?}", deferred.state.view.groups[1].lazy_plan);
-    assert!(plans.contains("made: OnceLock(<uninit>)"), "{plans}");
+    assert!(plans.contains("cached_plan: OnceLock(<uninit>)"), "{plans}");
     assert_eq!([first(&deferred), first(&inline)], ["even", "g"]);
 
     let work = deferred.state.begin_ranking().unwrap();
