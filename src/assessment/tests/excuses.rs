@@ -1,6 +1,8 @@
 //! What keeps a group with late records below a warning, and what ends that.
 
 use super::*;
+use crate::evidence::Reset;
+use crate::evidence::limits::rule_book::RuleBook;
 
 fn excuses(group: &GroupView) -> Vec<String> {
     group
@@ -79,6 +81,41 @@ fn what_arrives_in_a_partition_without_a_commit_is_counted_and_not_excused_for_l
     assert_eq!(group.severity_assessment().records_without_commit.map(|waiting| waiting.records), Some(980));
     let advice = group.advice()[0].text();
     assert!(advice.contains("Check whether its consumers are assigned t-1"), "{advice}");
+}
+
+/// A member reads 100/s of a backlog in partition 0, which receives 10/s, and has not reached partition 1. That one
+/// holds `held` records, and receives `per_second` more. The scene ends before those new records are late.
+fn with_unreached_partition(held: i64, per_second: i64, reset: Option<Reset>) -> GroupView {
+    let mut scene = Scene::new(&[&[0, 1]]);
+    let mut rules = RuleBook::default();
+    rules.has_default_auto_offset_reset = reset.is_some();
+    let preferences = Preferences { reset: reset.unwrap_or_default(), ..Preferences::default() };
+    scene.monitor = Monitor::with_rules(preferences, rules.into());
+    (scene.ends, scene.commits) = (vec![9000, held], vec![Some(1000), None]);
+    scene.for_seconds(50, |scene, _| {
+        scene.ends[0] += 2 * 10;
+        scene.ends[1] += 2 * per_second;
+        scene.commits[0] = scene.commits[0].map(|commit| commit + 2 * 100);
+    })
+}
+
+#[test]
+fn a_drain_is_not_excused_if_a_partition_without_a_commit_prevents_it() {
+    let overloaded = with_unreached_partition(1000, 120, None);
+    assert_eq!((excuses(&overloaded), verdict(&overloaded)), (vec![], (Verdict::Lagging, Severity::Warn)));
+    for reset in [None, Some(Reset::Earliest)] {
+        let slow = with_unreached_partition(500_000, 10, reset);
+        assert_eq!((excuses(&slow), verdict(&slow)), (vec![], (Verdict::CatchingUp, Severity::Warn)), "{reset:?}");
+    }
+}
+
+#[test]
+fn a_drain_is_excused_if_it_has_time_for_the_partitions_without_a_commit() {
+    for (held, per_second, reset) in [(1000, 10, None), (0, 0, None), (500_000, 10, Some(Reset::Latest))] {
+        let group = with_unreached_partition(held, per_second, reset);
+        let expected = (vec!["Drain".to_owned()], (Verdict::CatchingUp, Severity::Note));
+        assert_eq!((excuses(&group), verdict(&group)), expected, "{held} records");
+    }
 }
 
 #[test]

@@ -277,6 +277,14 @@ impl ConsumerProgress {
         self.rate_window.map(|window| window.lag_trend())
     }
 
+    /// The trend of the consumer's total lag, if it also receives `unsampled_produce_rate` records per second in
+    /// partitions that are not in the samples; `None` if there are too few commits.
+    pub(crate) fn lag_trend_including(&self, unsampled_produce_rate: f64) -> Option<Direction> {
+        let mut window = self.rate_window?;
+        window.produce_rate += unsampled_produce_rate;
+        Some(window.lag_trend())
+    }
+
     /// The uncertainty of the rate at which the consumer's lag changes, as a fraction of that rate.
     pub(crate) fn relative_error_of_lag_change_rate(&self) -> Option<f64> {
         self.rate_window.map(|window| {

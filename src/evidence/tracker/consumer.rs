@@ -86,6 +86,9 @@ pub(super) struct ConsumerState<'a> {
     pub time_since_non_member_commit: Option<Duration>,
     /// The trend of the consumer's total lag; `None` if its commits do not show a trend.
     pub lag_trend: Option<Direction>,
+    /// The records per second that arrive in the member's partitions without a commit. `progress` samples commits, so
+    /// its rates lack them.
+    pub produce_rate_without_commit: f64,
     /// Whether records wait, and the consumer has not committed for longer than it usually takes.
     pub is_stalled: bool,
     /// A shorter window for measuring produce rates, set if the normal window includes a burst of records that is over.
@@ -193,6 +196,11 @@ impl ConsumerTracker {
                 .sum()
         };
         let input_window_after_burst = progress.lag_trend_after_produce_burst(|| input(span));
+        let produce_rate_without_commit: f64 = readings
+            .iter()
+            .filter(|reading| reading.is_assigned_without_commit())
+            .filter_map(|reading| Some(reading.produce_rate_from_log_history(context)?.per_second))
+            .sum();
         let is_within = |late: Option<Duration>| late.is_some_and(|late| time_without_advance <= late);
         let trend = match input_window_after_burst {
             _ if !is_within(late_after) => None,
@@ -208,7 +216,7 @@ impl ConsumerTracker {
                 let trend = if has_slowed { Direction::Unknown } else { Direction::Falling };
                 Some(if input(time_without_advance) > progress.throughput() { Direction::Flat } else { trend })
             }
-            None => progress.lag_trend(),
+            None => progress.lag_trend_including(produce_rate_without_commit),
         };
         let waited = readings.iter().map(|reading| reading.track.stalled_for(seen)).max().unwrap_or_default();
         let is_stalled = waited.min(time_without_advance)
@@ -258,6 +266,7 @@ impl ConsumerTracker {
                 .filter_map(since_last_advance)
                 .min(),
             lag_trend: trend,
+            produce_rate_without_commit,
             is_stalled,
             produce_rate_window_after_burst: input_window_after_burst.map(|_| span),
             keeps_up_with_producers: keeps_up,

@@ -65,13 +65,13 @@ pub(super) fn update_backlog_direction(
         .filter_map(|reading| reading.committed_offset.and(reading.track.lagging_or_unassigned_state.backlog_extremes))
         .map(|marks| marks.direction)
         .min();
-    let net_drain_rate = net_drain_rate(assigned, evidence);
+    let net_drain_rate = net_drain_rate(assigned, evidence).map(|rate| rate - owner.produce_rate_without_commit);
     // Only a backlog that falls has a forecast, and the search for bursts is too costly for all others.
     let falls = |reading: &PartitionReading<'_>| evidence[reading.index].signs.owner_trend == Some(Direction::Falling);
     let has_forecast = course == Some(BacklogDirection::Draining) || assigned.iter().any(falls);
     let extra_input_from_bursts =
         if has_forecast { extra_produce_rate_from_bursts(assigned, evidence, context.poll.now) } else { 0.0 };
-    let records: f64 = assigned.iter().map(|reading| reading.lag_in_records() as f64).sum();
+    let records: f64 = assigned.iter().map(|reading| reading.records_to_read(context) as f64).sum();
     let drains_in = net_drain_rate.and_then(|net_drain_rate| {
         Duration::try_from_secs_f64(records / (net_drain_rate - extra_input_from_bursts)).ok()
     });
@@ -162,7 +162,7 @@ fn update_backlog_extremes(
         .iter_mut()
         .filter(|reading| reading.committed_offset.is_some() && !evidence[reading.index].awaits_transaction)
         .map(|reading| {
-            let records = reading.unread_records_produced_by(at, now);
+            let records = reading.unread_records_produced_by(at, context);
             (
                 reading
                     .track
@@ -252,9 +252,9 @@ fn forecast_catch_up(
     for reading in assigned {
         let rates = &evidence[reading.index].rates;
         let input = rates.written.unwrap_or_default().per_second;
-        let by_age = reading.unread_records_produced_by(now.minus(limit.saturating_sub(within)), now) as f64
+        let by_age = reading.unread_records_produced_by(now.minus(limit.saturating_sub(within)), context) as f64
             + input * arrivals_due;
-        let unread_by_then = reading.lag_in_records() as f64 + input * within.as_secs_f64();
+        let unread_by_then = reading.records_to_read(context) as f64 + input * within.as_secs_f64();
         due += context.poll.thresholds.lag.map_or(by_age, |most| by_age.max(unread_by_then - most as f64));
         read += rates.consumed.unwrap_or_default().per_second * within.as_secs_f64();
     }
@@ -267,7 +267,7 @@ fn forecast_catch_up(
     }
 }
 
-/// The records per second that the consumer reads beyond its input; `None` without rates.
+/// The records per second that the consumer reads beyond its input, in partitions with a commit; `None` without rates.
 fn net_drain_rate(assigned: &[PartitionReading<'_>], evidence: &[PartitionEvidence]) -> Option<f64> {
     let rates = assigned.iter().map(|reading| &evidence[reading.index].rates);
     rates
@@ -276,10 +276,11 @@ fn net_drain_rate(assigned: &[PartitionReading<'_>], evidence: &[PartitionEviden
 }
 
 impl PartitionReading<'_> {
-    /// The partition's lag without the records that were written after `at`.
-    fn unread_records_produced_by(&self, at: At, now: At) -> u64 {
+    /// The records to read in this partition, without those that were written after `at`.
+    fn unread_records_produced_by(&self, at: At, context: &PollContext<'_>) -> u64 {
+        let now = context.poll.now;
         let later = self.log.end_at(now).zip(self.log.end_at(at)).map_or(0, |(now, then)| now.saturating_sub(then));
-        self.lag_in_records().saturating_sub(later.try_into().unwrap_or(0))
+        self.records_to_read(context).saturating_sub(later.try_into().unwrap_or(0))
     }
 
     /// Whether the partition's last commit caught up, leaving only recently written records.

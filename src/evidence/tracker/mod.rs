@@ -41,9 +41,9 @@ use std::time::Duration;
 
 pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause};
 
-use super::PartitionLag;
 use super::freshness::Looks;
 use super::learned::{LearnedBehavior, Wait, WaitKind};
+use super::{PartitionLag, Reset};
 use crate::model::{At, GroupKind, Member, Name, Wall};
 use crate::rebalances::membership;
 use crate::tuning::{MAX_RECONNECT_TIME, SHORTEST, THROUGHPUT_DROP_RATIO};
@@ -121,6 +121,8 @@ struct PollContext<'a> {
     wait_open_before_restart: Option<(Wait, At)>,
     has_ever_committed_log_end: bool,
     group_has_ever_committed: bool,
+    /// False only if the group is known to skip the old records of a partition without a commit.
+    may_start_at_oldest_record: bool,
     /// When the last rebalance ended.
     rebalanced_at: Option<At>,
 }
@@ -254,6 +256,10 @@ impl Tracker {
             }),
             has_ever_committed_log_end: self.learned.has_ever_committed_log_end,
             group_has_ever_committed: self.has_committed,
+            may_start_at_oldest_record: match poll.configured_reset {
+                Some(reset) => reset == Reset::Earliest,
+                None => self.start_position != StartPosition::Newest,
+            },
             rebalanced_at: poll.time_since_rebalance().map(|ago| poll.now.minus(ago)),
         }
     }

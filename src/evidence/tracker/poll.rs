@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, Recovery, TimeLagLimit};
-use crate::evidence::{Direction, LogHistory, PartitionFacts, PartitionLag, Thresholds, TimeLag};
+use crate::evidence::{Direction, LogHistory, PartitionFacts, PartitionLag, Reset, Thresholds, TimeLag};
 use crate::model::{At, Description, GroupKind, Name, Wall};
 use crate::rebalances::Rebalance;
 
@@ -47,6 +47,8 @@ pub(crate) struct GroupPoll<'a> {
     /// How long a rewind or an outage is remembered.
     pub history_retention: Duration,
     pub allowed_drain_time: Duration,
+    /// The group's `auto.offset.reset`, if the user gave it.
+    pub configured_reset: Option<Reset>,
 }
 
 impl GroupPoll<'_> {

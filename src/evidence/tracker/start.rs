@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use super::PartitionPoll;
 use super::track::PartitionReading;
+use super::{PartitionPoll, PollContext};
 use crate::evidence::progress::ConsumerProgress;
 use crate::evidence::{PartitionLag, Reset};
 use crate::model::At;
@@ -79,6 +79,25 @@ impl StartPosition {
         }
         // That it reads old records does not mean here that it began at the oldest.
         if self == Self::Newest { self } else { Self::Unknown }
+    }
+}
+
+impl PartitionReading<'_> {
+    /// Whether a member owns this partition, and has not committed in it yet.
+    pub(super) fn is_assigned_without_commit(&self) -> bool {
+        self.poll.owner_member_index.is_some() && matches!(self.lag, PartitionLag::NoCommit { .. })
+    }
+
+    /// The records that a forecast must expect the consumer to read. That is the lag, unless a member has yet to commit
+    /// in this partition. Then it is the whole log, or only the new records if the group is known to skip the old ones.
+    pub(super) fn records_to_read(&self, context: &PollContext<'_>) -> u64 {
+        if !self.is_assigned_without_commit() {
+            return self.lag_in_records();
+        }
+        match self.lag {
+            PartitionLag::NoCommit { held: Some(held) } if context.may_start_at_oldest_record => held,
+            _ => self.unread_records_without_commit,
+        }
     }
 }
 

@@ -226,6 +226,7 @@ pub(crate) fn gather_evidence(
         may_count_as_abandoned: &|topic| settings.is_abandoned_after_configured || !is_missed(topic),
         history_retention: preferences.keep,
         allowed_drain_time: preferences.drain_within,
+        configured_reset: context.configured_reset(id),
     };
     memory.evidence_tracker.observe(&poll, partitions)
 }

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::assessment::AssessmentContext;
-use crate::evidence::Between;
 use crate::evidence::limits::rule_book::RuleBook;
 use crate::evidence::logs::LogHistories;
+use crate::evidence::{Between, Reset};
 use crate::model::{At, Name, Snapshot, Wall};
 use crate::monitor::preferences::Preferences;
 
@@ -49,6 +49,17 @@ impl<'a> GroupBuildContext<'a> {
             drain_within: preferences.drain_within,
             rules,
             partition_logs: logs,
+        }
+    }
+
+    /// The `auto.offset.reset` that the user gave for this group, or else for all groups. `None` if there is none, or
+    /// if the group resets by duration.
+    pub(in crate::monitor) fn configured_reset(&self, group: &Name) -> Option<Reset> {
+        let settings = self.rules.settings_for_group(group);
+        let has_default = self.rules.has_default_auto_offset_reset || self.preferences.reset != Reset::default();
+        match (settings.auto_offset_reset, settings.auto_offset_reset_duration) {
+            (None, None) if has_default => Some(self.preferences.reset),
+            (reset, _) => reset,
         }
     }
 

@@ -20,7 +20,7 @@ use super::facts::GroupFacts;
 use super::memory::GroupMemory;
 use crate::assessment::{self, drain_times, findings};
 use crate::cause::lag_rise;
-use crate::evidence::{LagTotals, MemberForecast, Reset, Speed, StartPosition, TimeLag};
+use crate::evidence::{LagTotals, MemberForecast, Speed, StartPosition, TimeLag};
 use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 use crate::plan::{Answered, Basis, Facts, Question};
 use crate::rank::Verdict;
@@ -63,16 +63,13 @@ pub(super) fn build_group_view(
     let settings = rules.settings_for_group(id);
     let (description, layout) = (&group.members_and_assignments.outline, group.layout(cluster_state));
     let evidence = adapters::gather_evidence(memory, (id, group), &polled.partition_polls, &rebalances, context);
-    let start = match (settings.auto_offset_reset, settings.auto_offset_reset_duration) {
+    let start = match (context.configured_reset(id), settings.auto_offset_reset_duration) {
         (Some(reset), _) => StartPosition::Given(reset),
         (None, Some(duration)) => memory.evidence_tracker.start_position.resolve_reset_by_duration(
             duration,
             &polled.partition_polls,
             evidence.rebalanced_at.unwrap_or(context.now),
         ),
-        (None, None) if rules.has_default_auto_offset_reset || preferences.reset != Reset::default() => {
-            StartPosition::Given(preferences.reset)
-        }
         (None, None) => memory.evidence_tracker.start_position,
     };
     let partitions = polled.into_rows(&evidence.partitions);
