@@ -20,8 +20,8 @@ use crate::evidence::{Direction, Drain, NoDrain, Tracker};
 use crate::model::{Name, Topic, Wall};
 use crate::plan::basis::consumers::ConsumerFacts;
 use crate::plan::{
-    Needed, OptionRatingSettings, Options, Outcome, PlanOption, PlannedChange, Question, is_gain_worth_a_rebalance,
-    view_with_recommended_plan,
+    AssignmentBarChart, Needed, OptionRatingSettings, Options, Outcome, PlanOption, PlannedChange, Question,
+    is_gain_worth_a_rebalance, view_with_recommended_plan,
 };
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::DepartureCause;
@@ -232,6 +232,11 @@ impl GroupView {
         let is_ruled_out_by_cause =
             self.advice().iter().any(Advice::rules_out_reassignment) && !self.has_measured_load_skew();
         is_in_storm || self.has_cause_outside_consumers() || is_ruled_out_by_cause
+    }
+
+    /// The bars of the current assignment and, with `shows_plan`, those of the plan.
+    pub(crate) fn bar_chart(&self, shows_plan: bool) -> AssignmentBarChart<'_> {
+        AssignmentBarChart { group: self, shows_plan, is_plan_ruled_out: shows_plan && self.is_plan_ruled_out() }
     }
 
     /// The parameters for a what-if simulation, such as the assignor and the added members, that shows the effect of

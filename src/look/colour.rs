@@ -43,6 +43,35 @@ pub(crate) fn fitted(colour: Color, depth: Depth) -> Option<Color> {
     }
 }
 
+/// The components of a colour, or `None` for the terminal's default.
+pub(super) fn rgb(colour: Color) -> Option<[u8; 3]> {
+    match colour {
+        Color::Rgb(red, green, blue) => Some([red, green, blue]),
+        Color::Indexed(index) => Some(indexed(index)),
+        basic => ANSI.iter().find(|(known, _)| *known == basic).map(|(_, rgb)| *rgb),
+    }
+}
+
+/// Whether the perceived brightness is in the upper half, with the weights of ITU-R BT.601.
+pub(super) fn is_light(colour: [u8; 3]) -> bool {
+    let [red, green, blue] = colour.map(u32::from);
+    (299 * red + 587 * green + 114 * blue) / 1000 > 127
+}
+
+/// The contrast ratio of WCAG 2, from 1 to 21.
+pub(super) fn contrast(one: [u8; 3], other: [u8; 3]) -> f64 {
+    let (one, other) = (luminance(one), luminance(other));
+    (one.max(other) + 0.05) / (one.min(other) + 0.05)
+}
+
+fn luminance([red, green, blue]: [u8; 3]) -> f64 {
+    let linear = |component: u8| {
+        let share = f64::from(component) / 255.0;
+        if share <= 0.040_45 { share / 12.92 } else { ((share + 0.055) / 1.055).powf(2.4) }
+    };
+    0.2126 * linear(red) + 0.7152 * linear(green) + 0.0722 * linear(blue)
+}
+
 /// The position of a component in the 6 × 6 × 6 colour cube.
 fn level(component: u8) -> u8 {
     match component {

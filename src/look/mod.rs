@@ -3,6 +3,7 @@
 pub(crate) mod bar;
 pub(crate) mod colour;
 pub(crate) mod names;
+pub(crate) mod shades;
 pub(crate) mod text;
 pub(crate) mod theme;
 
@@ -10,6 +11,7 @@ use std::borrow::Cow;
 
 use ratatui::style::Style;
 
+use crate::look::shades::Blocks;
 use crate::look::theme::{Role, Theme};
 use crate::model::name::safe;
 use crate::model::{Name, Zone};
@@ -114,10 +116,20 @@ impl Look {
         if self.charset == Charset::Ascii { ascii } else { unicode }
     }
 
+    /// Marks the time of an event, in a chart and on the timeline.
+    pub(crate) fn event_mark(&self) -> &'static str {
+        self.sign("◆", "o")
+    }
+
     /// Whether colour alone tells a critical verdict from a warning.
     pub(crate) fn has_colours(&self) -> bool {
         let colours = |role| (self.style(role).fg, self.style(role).bg);
         colours(Role::Critical) != colours(Role::Warn)
+    }
+
+    /// The shades of a bar in the colour of a role, or `None` if its partitions have brackets.
+    pub(crate) fn blocks(&self, role: Role) -> Option<Blocks> {
+        if self.charset == Charset::Ascii { None } else { self.theme.blocks(role) }
     }
 
     /// An untrusted name in at most `max` cells: escaped, and shortened in the middle.

@@ -6,7 +6,8 @@ use std::str::FromStr;
 
 use ratatui::style::{Color, Modifier, Style};
 
-use crate::look::colour::{self, Depth};
+use crate::look::colour::{self, Depth, is_light};
+use crate::look::shades::{self, Blocks};
 use crate::model::nearest::did_you_mean;
 
 /// What a thing on the screen means. The theme decides how it looks.
@@ -76,6 +77,10 @@ pub struct Theme {
     depth: Depth,
     /// Made for a light background.
     light: bool,
+    /// It is `ansi16` or based on it, so blocks have only the basic colours too.
+    has_basic_colours: bool,
+    /// Partitions have brackets, although there are colours.
+    has_brackets: bool,
     styles: [Style; ROLES.len()],
 }
 
@@ -170,18 +175,48 @@ impl Theme {
         self.styles[ROLES.len() - 1]
     }
 
+    /// The shades of a bar in the colour of a role. `None` if partitions need brackets, because the colours would not show
+    /// which of them move.
+    pub(crate) fn blocks(&self, role: Role) -> Option<Blocks> {
+        let depth = if self.has_basic_colours { Depth::Ansi16 } else { self.depth };
+        let shades = |style| shades::of(style, depth, self.light);
+        // The background of plain text is that of the whole screen.
+        let of_role = |role| shades(if role == Role::Text { Style::new() } else { self.style(role) });
+        let moving = shades(self.highlight());
+        let is_ambiguous = [Role::Text, Role::Ok, Role::Warn, Role::Critical].map(of_role).contains(&moving);
+        if self.has_brackets || is_ambiguous {
+            return None;
+        }
+        Some(Blocks { staying: of_role(role), moving, faint: shades::faint(depth, self.light) })
+    }
+
+    /// The same theme for a screen that becomes plain text, where blocks of colour would vanish.
+    #[must_use]
+    pub(crate) fn with_brackets(&self) -> Self {
+        Self { has_brackets: true, ..self.clone() }
+    }
+
     /// Text in the nearest colour that the terminal can show.
     pub(crate) fn coloured(&self, colour: Color) -> Style {
         Style { fg: colour::fitted(colour, self.depth), ..Style::new() }
     }
 
     fn plain() -> Self {
-        Self { name: "mono".to_owned(), depth: Depth::True, light: false, styles: [Style::new(); ROLES.len()] }
+        Self {
+            name: "mono".to_owned(),
+            depth: Depth::True,
+            light: false,
+            has_basic_colours: false,
+            has_brackets: false,
+            styles: [Style::new(); ROLES.len()],
+        }
     }
 
     fn embedded(name: &str) -> Option<Self> {
         let theme = EMBEDDED.iter().find(|theme| theme.name == name)?;
-        Self { name: name.to_owned(), ..Self::plain() }.overridden(theme.source).ok()
+        Self { name: name.to_owned(), has_basic_colours: name == "ansi16", ..Self::plain() }
+            .overridden(theme.source)
+            .ok()
     }
 
     /// Parses a theme file. Its roles override those of its base theme.
@@ -232,12 +267,6 @@ impl Theme {
     }
 }
 
-/// Whether the perceived brightness is in the upper half, with the weights of ITU-R BT.601.
-fn is_light(colour: [u8; 3]) -> bool {
-    let [red, green, blue] = colour.map(u32::from);
-    (299 * red + 587 * green + 114 * blue) / 1000 > 127
-}
-
 /// The style that words such as `bold red on black` describe. Fails with the first unknown word.
 fn style(words: &str) -> Result<Style, String> {
     let mut style = Style::new();
@@ -284,15 +313,6 @@ mod tests {
         }
     }
 
-    /// Relative luminance (WCAG 2).
-    fn luminance([red, green, blue]: [u8; 3]) -> f64 {
-        let linear = |component: u8| {
-            let share = f64::from(component) / 255.0;
-            if share <= 0.040_45 { share / 12.92 } else { ((share + 0.055) / 1.055).powf(2.4) }
-        };
-        0.2126 * linear(red) + 0.7152 * linear(green) + 0.0722 * linear(blue)
-    }
-
     fn rgb(colour: Option<Color>) -> Option<[u8; 3]> {
         match colour? {
             Color::Rgb(red, green, blue) => Some([red, green, blue]),
@@ -312,14 +332,8 @@ mod tests {
                 continue;
             };
             for (role, style) in ROLES.iter().zip(&theme.styles).filter(|(role, _)| **role != "border") {
-                let text = rgb(theme.style(Role::Text).fg).unwrap_or(if luminance(background) > 0.5 {
-                    [0; 3]
-                } else {
-                    [255; 3]
-                });
-                let (front, back) = (rgb(style.fg).unwrap_or(text), rgb(style.bg).unwrap_or(background));
-                let (front, back) = (luminance(front), luminance(back));
-                let contrast = (front.max(back) + 0.05) / (front.min(back) + 0.05);
+                let text = rgb(theme.style(Role::Text).fg).unwrap_or([if is_light(background) { 0 } else { 255 }; 3]);
+                let contrast = colour::contrast(rgb(style.fg).unwrap_or(text), rgb(style.bg).unwrap_or(background));
                 assert!(contrast >= 4.5, "{name}: {role} has a contrast of {contrast:.1}");
                 assert!(
                     !style.add_modifier.contains(Modifier::DIM),

@@ -45,6 +45,9 @@ pub(crate) struct AssignmentBarChart<'a> {
     pub group: &'a GroupView,
     /// Whether the plan is drawn beside the current assignment.
     pub shows_plan: bool,
+    /// Whether the drawn plan would not cure the cause. Planned loads take the members' speeds as they are, so they
+    /// would promise a cure.
+    pub is_plan_ruled_out: bool,
 }
 
 /// The letter that abbreviates a topic in partition labels, such as the `p` of payments in `p3`.
@@ -75,7 +78,7 @@ impl<'a> AssignmentBarChart<'a> {
     pub(crate) fn member_loads(self, side: AssignmentSide) -> Option<&'a MemberLoads> {
         match side {
             AssignmentSide::Current => Some(self.group.current_member_loads()),
-            AssignmentSide::Planned if self.shows_plan => self.group.planned_loads(),
+            AssignmentSide::Planned if self.shows_plan && !self.is_plan_ruled_out => self.group.planned_loads(),
             AssignmentSide::Planned => None,
         }
     }
@@ -91,7 +94,7 @@ impl<'a> AssignmentBarChart<'a> {
     /// Chooses what the bar lengths show: load (produce rate ÷ capacity) if any member is overloaded, and otherwise
     /// lag. An overloaded member never catches up, whatever its lag.
     pub(crate) fn bar_quantity(self) -> BarQuantity {
-        if self.highest_load() > 1.0 { BarQuantity::Load } else { BarQuantity::Lag }
+        if self.highest_load() > 1.0 && !self.is_plan_ruled_out { BarQuantity::Load } else { BarQuantity::Lag }
     }
 
     /// The load or lag at which a bar fills the whole width.

@@ -11,12 +11,27 @@ pub(crate) struct Offer {
     pub position: usize,
     pub priority: Priority,
     pub least: usize,
+    /// The width that shows its highlights. It lies between `least` and `wanted`.
+    pub for_highlights: usize,
     pub wanted: usize,
     pub is_right: bool,
     /// It has words, which are cut below `wanted`.
     pub has_words: bool,
     /// The room beyond its least width that no optional column may take.
     pub reserved: usize,
+}
+
+impl Offer {
+    /// The room beyond its least width that a later column must leave to this one.
+    fn reserved_from(&self, later: &Self) -> usize {
+        let for_highlights = self.for_highlights - self.least;
+        match (self.priority, later.priority) {
+            (Priority::Optional(_), _) => 0,
+            (_, Priority::Optional(_)) => self.reserved.max(for_highlights),
+            (_, Priority::AfterHighlights) => for_highlights,
+            _ => 0,
+        }
+    }
 }
 
 /// A column that is shown. `x` counts from the left edge of the table.
@@ -50,9 +65,8 @@ fn take(fixed: &[Offer], rest: &[Offer], width: usize, gap: usize, is_first_page
     shown.sort_by_key(|offer| offer.position);
     for offer in rest {
         // On later pages, the user has asked for the other columns.
-        let gives_way = matches!(offer.priority, Priority::Optional(_)) && is_first_page;
-        let needs_room = |it: &&Offer| gives_way && !matches!(it.priority, Priority::Optional(_));
-        let reserved: usize = shown.iter().filter(needs_room).map(|offer| offer.reserved).sum();
+        let reserved: usize =
+            if is_first_page { shown.iter().map(|other| other.reserved_from(offer)).sum() } else { 0 };
         let index = shown.partition_point(|other| other.position < offer.position);
         shown.insert(index, *offer);
         if span(&shown, gap) + reserved > width {
@@ -63,17 +77,29 @@ fn take(fixed: &[Offer], rest: &[Offer], width: usize, gap: usize, is_first_page
     shown
 }
 
-/// Gives the spare width to the name, then to other words, and then equally to the other columns that want more.
+/// Highlights get the spare width first. Then the name and other words share it until they have their reserves. The rest
+/// goes to the name, then to other words, and then equally to the other columns that want more.
 fn grow(shown: &mut [Offer], width: usize, gap: usize) {
     let mut spare = width.saturating_sub(span(shown, gap));
-    let turns: [fn(&Offer) -> bool; 3] = [|it| it.priority == Priority::Name, |it| it.has_words, |_| true];
-    for is_its_turn in turns {
-        let grows = |offer: &Offer| offer.least < offer.wanted && is_its_turn(offer);
-        while let Some(share) =
-            spare.checked_div(shown.iter().filter(|offer| grows(offer)).count()).filter(|it| *it > 0)
-        {
-            for offer in shown.iter_mut().filter(|offer| grows(offer)) {
-                let more = share.min(offer.wanted - offer.least);
+    // The width up to which a column grows in each turn.
+    let turns: [fn(&Offer) -> usize; 5] = [
+        |offer| offer.for_highlights,
+        |offer| match offer.priority {
+            Priority::Name => offer.wanted,
+            _ if offer.has_words => offer.least + offer.reserved,
+            _ => 0,
+        },
+        |offer| if offer.priority == Priority::Name { offer.wanted } else { 0 },
+        |offer| if offer.has_words { offer.wanted } else { 0 },
+        |offer| offer.wanted,
+    ];
+    for limits in turns.map(|limit| shown.iter().map(limit).collect::<Vec<_>>()) {
+        let mut growing: Vec<(usize, &mut Offer)> = limits.into_iter().zip(shown.iter_mut()).collect();
+        loop {
+            growing.retain(|(limit, offer)| offer.least < *limit);
+            let Some(portion @ 1..) = spare.checked_div(growing.len()) else { break };
+            for (limit, offer) in &mut growing {
+                let more = portion.min(*limit - offer.least);
                 (offer.least, spare) = (offer.least + more, spare - more);
             }
         }
@@ -109,6 +135,7 @@ mod tests {
             position: index,
             priority,
             least,
+            for_highlights: least,
             wanted,
             is_right: false,
             has_words: true,
@@ -121,7 +148,7 @@ mod tests {
     #[test]
     fn the_name_gives_way_to_essential_columns_only() {
         assert_eq!(shown(80, 0), [(0, 5), (1, 30), (2, 9), (3, 6), (4, 8)]);
-        assert_eq!(shown(49, 0), [(0, 5), (1, 30), (3, 6), (4, 5)]);
+        assert_eq!(shown(49, 0), [(0, 5), (1, 27), (3, 6), (4, 8)]);
         assert_eq!(shown(47, 0), [(0, 5), (1, 30), (3, 6)]);
         assert_eq!(shown(30, 0), [(0, 5), (1, 17), (3, 6)]);
         assert_eq!(shown(8, 0), [(0, 5), (1, 2)]);
@@ -129,8 +156,8 @@ mod tests {
 
     #[test]
     fn later_pages_have_the_columns_that_do_not_fit() {
-        assert_eq!(shown(47, 1), [(0, 5), (1, 26), (2, 9), (4, 4)]);
-        assert_eq!(shown(30, 1), [(0, 5), (1, 19), (4, 4)]);
+        assert_eq!(shown(47, 1), [(0, 5), (1, 22), (2, 9), (4, 8)]);
+        assert_eq!(shown(30, 1), [(0, 5), (1, 15), (4, 8)]);
         assert_eq!(shown(30, 2), [(0, 5), (1, 14), (2, 9)]);
         assert_eq!(shown(30, 3), shown(30, 0));
     }

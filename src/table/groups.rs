@@ -7,7 +7,7 @@ use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table, notes};
-use crate::evidence::Drain;
+use crate::evidence::{Drain, LagTotals, TimeLag};
 use crate::look::bar::spark;
 use crate::look::theme::Role;
 use crate::model::{GroupState, Name, Probe};
@@ -16,6 +16,7 @@ use crate::rank::Verdict;
 use crate::tuning::FREQUENT_REBALANCES_PER_HOUR;
 use crate::view::GroupView;
 use crate::wording::figures::{drain, duration, plural, rate, ratio, round_time};
+use crate::wording::plan::advised_wait;
 use crate::wording::plan_effect::{self, PlanEffect, has_lag_to_balance};
 use crate::wording::verdict::{self, is_quiet};
 use crate::wording::{group_summary, rebalance};
@@ -36,6 +37,33 @@ pub struct GroupRow<'a> {
     pub(crate) has_metadata_news: bool,
     /// It disappeared at most this long ago.
     pub(crate) gone_for: Option<Duration>,
+    /// The row shows only this part of the group's lag.
+    pub(crate) in_topic: Option<TopicLag>,
+}
+
+/// The lag of a group in one of its topics.
+#[derive(Clone, Copy)]
+pub(crate) struct TopicLag {
+    totals: LagTotals,
+    time_lag: TimeLag,
+}
+
+impl TopicLag {
+    /// `None` if the group reads no other topic.
+    pub(crate) fn of(group: &GroupView, topic: &Name) -> Option<Self> {
+        let all = group.partition_rows_without_verdicts();
+        let own: Vec<_> = all.iter().filter(|partition| partition.topic == *topic).collect();
+        if own.len() == all.len() {
+            return None;
+        }
+        let mut totals = LagTotals::default();
+        for partition in &own {
+            totals.add(&partition.lag);
+            totals.doubt(partition.doubtful);
+        }
+        let known = own.iter().filter(|partition| partition.lag.records().is_some());
+        Some(Self { totals, time_lag: TimeLag::longest(known.map(|partition| partition.time_lag)) })
+    }
 }
 
 impl<'a> GroupRow<'a> {
@@ -45,7 +73,13 @@ impl<'a> GroupRow<'a> {
             is_marked: false,
             has_metadata_news: group.newest_metadata_change_number().is_some(),
             gone_for: None,
+            in_topic: None,
         }
+    }
+
+    /// A figure of the whole group, which would not agree with its lag in one topic.
+    fn of_whole<T: Into<Cell>>(self, cell: impl FnOnce() -> T) -> Cell {
+        when(self.in_topic.is_none(), cell)
     }
 }
 
@@ -66,7 +100,7 @@ impl Table for Groups {
             .down('c', |it| SortKey::number(it.group.standing.since().map(|(at, _)| -i128::from(at.0))))
             .width(6)
             .only(Medium::Screen),
-        C::new("group", "GROUP", RowName, name).up('g', |it| SortKey::text(&it.group.id)),
+        C::new("group", "GROUP", RowName, name).up('g', |it| SortKey::text(&it.group.id)).shrinks_to(20),
         C::new("owner", "OWNER", Optional(1), |it, cx| {
             it.group.owning_team().map(|owner| cx.name(owner)).unwrap_or_default()
         })
@@ -78,26 +112,26 @@ impl Table for Groups {
         C::new("state", "STATE", Optional(9), state).up('t', |it| SortKey::text(&Name::new(it.group.state.name()))),
         C::new("lag", "LAG", Essential(0), lag).down('l', |it| SortKey::number(it.group.shown_lag())).figures(6),
         C::new("behind", "BEHIND", Essential(1), behind).down('b', |it| SortKey::time(it.group.time_lag)).figures(7),
-        C::new("trend", "10 MIN", Essential(3), trend)
+        C::new("trend", "10 MIN", Essential(3), |it, cx| it.of_whole(|| trend(it, cx)))
             .down('m', |it| {
                 let ends = it.group.trend.first().zip(it.group.trend.last());
                 SortKey::number(ends.map(|(first, last)| i128::from(*last) - i128::from(*first)))
             })
             .width(12)
-            .shrinks_to(7)
+            .shrinks_to(6)
             .only(Medium::Screen),
         C::new("not-in-lag", "NOT IN LAG", Optional(8), not_in_lag)
             .down('n', |it| SortKey::count(it.group.totals.exceptions().iter().map(|(_, count)| *count).sum()))
             .shrinks_to(12),
-        C::new("drains", "DRAINS", Optional(2), drains)
+        C::new("drains", "DRAINS", Optional(2), |it, cx| it.of_whole(|| drains(it, cx)))
             .down('d', |it| it.group.drains.map_or_else(SortKey::default, |drains| SortKey::drain(drains.group)))
-            .figures(7)
+            .figures(6)
             .only(Medium::Screen),
-        C::new("in", "IN/s", Optional(6), |it, _| rate(it.group.rates.written).into())
+        C::new("in", "IN/s", Optional(6), |it, _| it.of_whole(|| rate(it.group.rates.written)))
             .down('i', |it| SortKey::rate(it.group.rates.written))
             .figures(5)
             .only(Medium::Screen),
-        C::new("out", "OUT/s", Optional(7), |it, _| rate(it.group.rates.consumed).into())
+        C::new("out", "OUT/s", Optional(7), |it, _| it.of_whole(|| rate(it.group.rates.consumed)))
             .down('o', |it| SortKey::rate(it.group.rates.consumed))
             .figures(5)
             .only(Medium::Screen),
@@ -128,7 +162,8 @@ impl Table for Groups {
             .down(' ', |it| {
                 SortKey::count(usize::from(it.group.rebalances.frequency.storm.is_some())).then(Some(it.group.idle))
             })
-            .shrinks_to(notes::LEAST_WIDTH),
+            .shrinks_to(notes::LEAST_WIDTH)
+            .with_highlights(notes::width_for_highlights),
         C::new("why", "WHY", Essential(4), why).sentences(0).only(Medium::Print),
     ];
 }
@@ -167,7 +202,10 @@ fn state(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     }
 }
 
-fn lag(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn lag(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    if let Some(TopicLag { totals, .. }) = in_topic {
+        return cx.lag(&totals, totals.behind());
+    }
     let is_unread = group.shown_lag().is_none() && !group.progress_read && group.commits_at.is_none();
     if is_unread && group.kind.reads_partitions() {
         return cx.muted(if cx.is_print { "?" } else { "? " });
@@ -192,7 +230,10 @@ pub(crate) fn quiet_scale(group: &GroupView) -> u64 {
 }
 
 /// How long the group is behind. This is exact if lagtop read the records at the commits.
-fn behind(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn behind(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    if let Some(TopicLag { totals, time_lag }) = in_topic {
+        return cx.behind(time_lag, totals.behind().is_some());
+    }
     let Some(probes) = group.probes.as_ref().filter(|_| cx.is_print) else {
         return cx.behind(group.time_lag, group.totals.behind().is_some());
     };
@@ -206,11 +247,12 @@ fn behind(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     }))
 }
 
-fn not_in_lag(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
-    let lost = (group.totals.lost > 0).then(|| format!("{} records lost", cx.count(group.totals.lost)));
-    let parts = group.totals.exceptions().into_iter().map(|(state, count)| format!("{count} {state}"));
+fn not_in_lag(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let totals = in_topic.map_or(group.totals, |in_topic| in_topic.totals);
+    let lost = (totals.lost > 0).then(|| format!("{} records lost", cx.count(totals.lost)));
+    let parts = totals.exceptions().into_iter().map(|(state, count)| format!("{count} {state}"));
     cx.paint(
-        if group.totals.lost > 0 { Role::Critical } else { Role::Text },
+        if totals.lost > 0 { Role::Critical } else { Role::Text },
         parts.chain(lost).collect::<Vec<_>>().join(", "),
     )
 }
@@ -224,6 +266,9 @@ fn drains(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
             cx.muted("-")
         };
     };
+    if let Some(time) = advised_wait(group) {
+        return format!("~{}", round_time(time)).into();
+    }
     let role = match drains.group.drain {
         Drain::Never if group.is_falling_behind() => return "grows".into(),
         Drain::Never if is_quiet(group) => return cx.muted("-"),
@@ -276,6 +321,9 @@ fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
         let why = verdict::needs(&group.kind).or_else(|| group.no_plan());
         return cx.muted(why.filter(|_| cx.is_print).unwrap_or("-"));
     };
+    if !cx.is_fresh {
+        return cx.muted("?");
+    }
     if !cx.is_print {
         // The panel below has the drain time.
         return match effect {

@@ -9,20 +9,20 @@ use super::partition_bar::PartitionBar;
 use super::partitions::backlog;
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table};
-use crate::look::Look;
 use crate::look::theme::Role;
+use crate::look::{Look, text};
 use crate::model::GroupKind;
 use crate::plan::{AssignmentBarChart, AssignmentSide, BarQuantity, MemberChange, MemberLoad, PlanView, PlannedMember};
 use crate::rank::{Severity, Verdict};
 use crate::view::{GroupView, MemberView};
 use crate::wording::plan_effect::{is_bystander, shown_plan};
 use crate::wording::verdict::ShownVerdict;
-use crate::wording::{member, plan, verdict};
+use crate::wording::{member, verdict};
 
 /// The greatest and the least width of a bar.
 const BAR: (usize, usize) = (48, 10);
 /// The numbers of the partitions need this much more than the least width.
-const BAR_RESERVED: usize = 20;
+const BAR_RESERVED: usize = 18;
 /// Below this, every load would read 0 %.
 const MIN_SHOWN_LOAD: f64 = 0.005;
 /// The column between the current assignment and the plan.
@@ -39,11 +39,13 @@ pub struct MemberRow<'a> {
     pub(crate) index: usize,
     /// The plan on the right.
     pub(crate) plan: Option<&'a PlanView>,
+    /// Its row on screen.
+    pub(crate) row: usize,
 }
 
 impl<'a> MemberRow<'a> {
     pub(crate) fn at(group: &'a GroupView, index: usize) -> Option<Self> {
-        Some(Self { group, member: group.members.get(index)?, index, plan: shown_plan(group) })
+        Some(Self { group, member: group.members.get(index)?, index, plan: shown_plan(group), row: 0 })
     }
 
     /// The members, in the order of their names.
@@ -108,7 +110,7 @@ impl<'a> MemberRow<'a> {
     }
 
     fn bars(self) -> AssignmentBarChart<'a> {
-        AssignmentBarChart { group: self.group, shows_plan: self.plan.is_some() }
+        self.group.bar_chart(self.plan.is_some())
     }
 
     fn load(self) -> Option<MemberLoad> {
@@ -116,7 +118,7 @@ impl<'a> MemberRow<'a> {
     }
 
     fn planned_load(self) -> Option<MemberLoad> {
-        self.planned().and(self.group.planned_loads())?.load_of_member(self.index)
+        self.planned().and(self.bars().member_loads(AssignmentSide::Planned))?.load_of_member(self.index)
     }
 
     /// The colour of a member that cannot keep up. That is at least worth a look.
@@ -139,6 +141,11 @@ impl<'a> MemberRow<'a> {
             length: value / scale,
             capacity: (bars.bar_quantity() == BarQuantity::Load).then(|| 1.0 / scale),
             style: cx.look.style(role),
+            // Old figures are dim, which a block of colour cannot be.
+            blocks: if cx.is_fresh { cx.look.blocks(role) } else { None },
+            row: self.row,
+            // A member whose partitions receive nothing is as good as idle.
+            remark: (side == AssignmentSide::Current && self.member.is_quiet()).then_some("no writes"),
         };
         bar.draw(cx.room, cx.look)
     }
@@ -170,17 +177,19 @@ impl Table for Members {
         })
         .up('h', |it| SortKey::text(&member::host(it.member)))
         .shrinks_to(15),
-        C::new("bar", "", Essential(2), |it, cx| when(it.has_bars(cx), || it.now(|| current_bar(it, cx))))
-            .titled(|it, cx| plan::legend(it.bars(), cx.room.min(BAR.0 - 1), cx.look).into())
-            .width(BAR.0)
-            .shrinks_to(BAR.1)
-            .reserving(BAR_RESERVED)
-            .only(Medium::Screen),
+        C::new("bar", "", Essential(2), |it, cx| {
+            when(it.has_bars(cx), || it.now(|| it.bar(AssignmentSide::Current, lag_role(it), cx)))
+        })
+        .titled(|it, cx| current_title(it, cx).into())
+        .width(BAR.0)
+        .shrinks_to(BAR.1)
+        .reserving(BAR_RESERVED)
+        .only(Medium::Screen),
         C::new("load", "LOAD", Essential(4), |it, cx| load(it, it.load(), cx))
             .down(' ', |it| SortKey::figure(it.load().map(|load| load.produce_rate_over_capacity)))
             .figures(5)
             .only(Medium::Screen),
-        C::new("partitions", "PARTITIONS", Optional(3), |it, _| it.now(|| or_dash(it.held())))
+        C::new("partitions", "PARTITIONS", Optional(4), |it, _| it.now(|| or_dash(it.held())))
             .titled(|_, cx| if cx.is_print { "PART" } else { "PARTITIONS" }.into())
             .down('p', |it| SortKey::number(it.held()))
             .figures(3),
@@ -201,14 +210,18 @@ impl Table for Members {
         .down('l', |it| SortKey::number(Some(it.lag())))
         .initially(by_relevance)
         .figures(7),
-        C::new("behind", "BEHIND", Optional(1), |it, cx| {
+        C::new("behind", "BEHIND", Optional(2), |it, cx| {
             it.now(|| cx.behind(it.member.time_lag, it.group.kind != GroupKind::Share && it.member.totals.has_known()))
         })
         .down('b', |it| SortKey::time(it.member.time_lag))
         .figures(7),
         // The room for the frames of both halves.
         C::new(DIVIDER, "", Essential(1), |it, _| when(it.planned().is_some(), || "  ")).only(Medium::Screen),
-        C::new("planned-bar", "* moves", Essential(3), |it, cx| {
+        C::new("planned-member", "MEMBER", Optional(0), |it, cx| {
+            when(it.planned().is_some(), || cx.name(&it.member.name()))
+        })
+        .only(Medium::Screen),
+        C::new("planned-bar", "PLANNED PARTITIONS", Essential(3), |it, cx| {
             it.then(|plan| match plan.partitions {
                 _ if !it.has_bars(cx) => Cell::default(),
                 0 => cx.highlighted("IDLE"),
@@ -216,6 +229,7 @@ impl Table for Members {
                 _ => it.bar(AssignmentSide::Planned, lag_role(it), cx),
             })
         })
+        .titled(|_, cx| fitting_title("PLANNED PARTITIONS".to_owned(), "PLANNED".to_owned(), cx).into())
         .width(BAR.0)
         .shrinks_to(BAR.1)
         .reserving(BAR_RESERVED)
@@ -224,7 +238,7 @@ impl Table for Members {
             .down(' ', |it| SortKey::figure(it.planned_load().map(|load| load.produce_rate_over_capacity)))
             .figures(5)
             .only(Medium::Screen),
-        C::new("planned-partitions", "PARTITIONS", Optional(4), |it, _| it.then(|plan| plan.partitions.to_string()))
+        C::new("planned-partitions", "PARTITIONS", Optional(5), |it, _| it.then(|plan| plan.partitions.to_string()))
             .down('t', |it| SortKey::number(it.planned().map(|plan| plan.partitions)))
             .figures(3)
             .only(Medium::Screen),
@@ -232,7 +246,7 @@ impl Table for Members {
             .down('a', |it| SortKey::number(it.planned().map(|plan| plan.lag)))
             .figures(6)
             .only(Medium::Screen),
-        C::new("moves", "MOVES", Optional(2), moves)
+        C::new("moves", "MOVES", Optional(3), moves)
             .down('o', |it| SortKey::number(it.planned().map(|plan| plan.gained + plan.lost)))
             .only(Medium::Screen),
         C::new("client", "CLIENT ID", Optional(7), |it, cx| {
@@ -269,14 +283,18 @@ fn state(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
     })
 }
 
-/// A member whose partitions receive nothing is as good as idle. Its bar has no length, so it has room to say that.
-fn current_bar(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
-    const NO_WRITES: &str = " no writes";
-    let bar = |room| row.bar(AssignmentSide::Current, lag_role(row), &cx.with_room(room));
-    match cx.room.checked_sub(NO_WRITES.len()) {
-        Some(room @ 5..) if row.member.is_quiet() => bar(room).then(cx.muted(NO_WRITES)),
-        _ => bar(cx.room),
-    }
+/// The title of the current bars names the topic. Several topics have a legend instead.
+fn current_title(row: MemberRow<'_>, cx: &Context<'_>) -> String {
+    let [only] = row.bars().topics_for_legend()[..] else {
+        return fitting_title("CURRENT PARTITIONS".to_owned(), "CURRENT".to_owned(), cx);
+    };
+    let short = cx.look.names([&only.topic], cx.room.min(BAR.0 - 1)).concat();
+    fitting_title(format!("PARTITIONS OF {}", cx.look.full(&only.topic)), short, cx)
+}
+
+/// A title must not widen its bar, since both halves have one scale.
+fn fitting_title(long: String, short: String, cx: &Context<'_>) -> String {
+    if text::width(&long) <= cx.room.min(BAR.0 - 1) { long } else { short }
 }
 
 fn lag_role(row: MemberRow<'_>) -> Role {

@@ -50,11 +50,14 @@ pub(crate) enum Priority {
     /// The same for the name of the row. It is shortened for essential columns only.
     Name,
     Essential(u8),
+    /// It is essential unless it would hide a highlight in another column.
+    AfterHighlights,
     Optional(u8),
 }
 
 type CellOf<T> = for<'a> fn(<T as Table>::Row<'a>, &Context<'_>) -> Cell;
 type KeyOf<T> = for<'a> fn(<T as Table>::Row<'a>) -> SortKey;
+type WidthOf<T> = for<'a> fn(<T as Table>::Row<'a>, &Context<'_>) -> usize;
 type TitleOf<T> = for<'a> fn(<T as Table>::Row<'a>, &Context<'_>) -> Cow<'static, str>;
 
 /// A column. It is left out while all of its cells are empty.
@@ -75,6 +78,8 @@ pub struct Column<T: Table> {
     /// The least and the greatest width on screen. The least keeps columns from jumping while figures change.
     widths: (usize, usize),
     shrinks_to: Option<usize>,
+    /// The width that a row's cell needs to show its highlights.
+    highlight_width_of: Option<WidthOf<T>>,
     /// The room beyond its least width that no optional column may take.
     reserved: usize,
     pub(crate) medium: Medium,
@@ -102,6 +107,7 @@ impl<T: Table> Column<T> {
             is_right: false,
             widths: (0, NAME_WIDTHS.0),
             shrinks_to: if matches!(priority, Priority::Name) { Some(NAME_WIDTHS.1) } else { None },
+            highlight_width_of: None,
             reserved: if matches!(priority, Priority::Name) { NAME_WIDTHS.0 } else { RESERVED_FOR_WORDS },
             medium: Medium::Both,
         }
@@ -138,6 +144,10 @@ impl<T: Table> Column<T> {
         Self { shrinks_to: Some(width), ..self }
     }
 
+    const fn with_highlights(self, width: WidthOf<T>) -> Self {
+        Self { highlight_width_of: Some(width), ..self }
+    }
+
     /// Sentences, which take the room that is left, but at least this width.
     const fn sentences(self, width: usize) -> Self {
         Self { widths: (0, SENTENCE_WIDTH), ..self.shrinks_to(width) }
@@ -160,16 +170,23 @@ impl<T: Table> Column<T> {
         self.title_of.zip(rows.first()).map_or(self.title.into(), |(title, first)| title(first.row, context))
     }
 
-    /// The width that the cells of these rows need on screen, or 0 if all are empty.
-    pub(crate) fn needed(&self, rows: &[Shown<'_, T>], context: &Context<'_>) -> usize {
+    /// The widths that the cells of these rows need on screen.
+    pub(crate) fn needed(&self, rows: &[Shown<'_, T>], context: &Context<'_>) -> NeededWidth {
         let (least, most) = self.widths;
         let mut widths = rows.iter().map(|shown| self.cell_of(shown, context, most).width()).filter(|width| *width > 0);
         let widest = if least == most { widths.next() } else { widths.max() };
-        widest.map_or(0, |widest| widest.clamp(least, most))
+        let highlight_width = |shown: &Shown<'_, T>| {
+            Some(self.highlight_width_of?(shown.row, &Context { is_fresh: shown.is_fresh, ..*context }))
+        };
+        NeededWidth {
+            full: widest.map_or(0, |widest| widest.clamp(least, most)),
+            for_highlights: rows.iter().filter_map(highlight_width).max().unwrap_or(0),
+        }
     }
 
-    /// What the column at `index` asks for, if its cells and its title need `width`.
-    pub(crate) fn offer(&self, index: usize, width: usize, context: &Context<'_>) -> Offer {
+    /// What the column at `index` asks for, given what its cells and its title need.
+    pub(crate) fn offer(&self, index: usize, needed: NeededWidth, context: &Context<'_>) -> Offer {
+        let width = needed.full;
         let share = context.width / if self.priority == Priority::Name { 3 } else { 2 };
         let least = self.shrinks_to.map_or(width, |least| least.min(share).min(width));
         let (priority, is_right, has_words) = (self.priority, self.is_right, self.widths.0 < self.widths.1);
@@ -178,6 +195,7 @@ impl<T: Table> Column<T> {
             position: index,
             priority,
             least,
+            for_highlights: needed.for_highlights.clamp(least, width),
             wanted: width,
             reserved: self.reserved.min(width - least),
             is_right,
@@ -197,6 +215,22 @@ impl<T: Table> Column<T> {
     }
 }
 
+/// The room that the cells of a column need.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct NeededWidth {
+    /// With this width, no cell is shortened. It is 0 if all cells are empty.
+    pub full: usize,
+    /// With this width, the cells still show their highlights.
+    pub for_highlights: usize,
+}
+
+impl NeededWidth {
+    /// Enough room for both.
+    pub(crate) fn max(self, other: Self) -> Self {
+        Self { full: self.full.max(other.full), for_highlights: self.for_highlights.max(other.for_highlights) }
+    }
+}
+
 /// A row, and whether its figures are current.
 pub(crate) struct Shown<'a, T: Table> {
     pub row: T::Row<'a>,
@@ -208,9 +242,9 @@ pub(crate) fn names<T: Table>() -> Vec<&'static str> {
     T::COLUMNS.iter().filter(|column| column.is_sortable()).map(|column| column.name).collect()
 }
 
-/// The width of a title with the mark of the sorted column. Without a title, there is no mark.
-pub(crate) fn title_width(title: &str) -> usize {
-    if title.is_empty() { 0 } else { text::width(title) + 1 }
+/// The width of a title, with the mark of the sorted column. Without a title, there is no mark.
+pub(crate) fn title_width(title: &str, is_sorted: bool) -> usize {
+    text::width(title) + usize::from(is_sorted && !title.is_empty())
 }
 
 #[cfg(test)]

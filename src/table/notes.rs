@@ -11,13 +11,16 @@ use crate::cause::remedies::capacity::MORE_MEMBERS;
 use crate::cause::{SKEWED_LAG, SupportingFactKind};
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::rank::Severity;
+use crate::model::Problem;
+use crate::rank::{Severity, Verdict};
 use crate::view::GroupView;
 use crate::wording::figures::{count, duration, round_time};
 use crate::wording::{hash_changes, metadata, rebalance};
 
 /// Room for two short notes.
 pub(super) const LEAST_WIDTH: usize = 18;
+/// Room for two long notes. A row with more would take the room of other columns from all rows.
+const MOST_WIDTH_FOR_HIGHLIGHTS: usize = 32;
 
 /// The cause that a remedy answers. Those with `?` are inferred from speeds.
 const CAUSES: [(&str, &str); 23] = [
@@ -50,39 +53,93 @@ const UNEVEN_LAG: &str = "uneven lag";
 const TOO_FEW_PARTITIONS: &str = "too few partitions";
 const LAG_GROWS: &str = "lag grows";
 const NO_INPUT: &str = "no input";
+const OLD_DATA: &str = "old data";
+const MISSING_ACL: &str = "missing ACL";
+
+/// The words for a rule whose name would be a riddle. Other rules are named as they are, such as `no leader`.
+const REASONS: [(&str, &str); 20] = [
+    ("usual_peak", "usual wait"),
+    ("no_trend", "no trend yet"),
+    ("watched_shortly", "too little data"),
+    ("unresolved", "no recovery seen"),
+    ("silent", "commit overdue"),
+    ("no_members", "no consumer"),
+    ("commits_nothing", "no commits seen"),
+    ("no_commit", "no commit yet"),
+    ("not_initialised", "not read yet"),
+    ("maybe_lost", "1 offset expired"),
+    ("skipped", "skipped a record"),
+    ("idle", "idle members"),
+    ("storm", "many rebalances"),
+    ("nothing_arrives", "some get no input"),
+    ("uneven", "uneven partitions"),
+    ("problems", "partly unreadable"),
+    ("stale", OLD_DATA),
+    ("no_offsets", "commits no offsets"),
+    ("needs_log", MISSING_ACL),
+    ("hidden", MISSING_ACL),
+];
 
 struct Note {
     style: Style,
-    full: String,
-    short: String,
+    /// The longest first.
+    wordings: Vec<String>,
 }
 
 impl Note {
     fn new(style: Style, words: impl Into<String>) -> Self {
-        let full = words.into();
-        Self { style, short: full.clone(), full }
+        Self { style, wordings: vec![words.into()] }
     }
 }
 
 /// As many whole notes as fit, in their short forms if that saves one.
 pub(super) fn cell(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
-    let mut notes = notes(row, cx);
-    let width = |notes: &[Note]| notes.iter().map(|note| text::width(&note.full) + 2).sum::<usize>().saturating_sub(2);
-    for index in (0..notes.len()).rev() {
-        if width(&notes) > cx.room {
-            notes[index].full = std::mem::take(&mut notes[index].short);
+    let notes = notes(row, cx);
+    let showing = |count: usize| {
+        let (shown, hidden) = notes.split_at(count);
+        // A highlight without room leaves its colour in the row, so that the user opens the group.
+        if !hidden.iter().any(|note| note.style == cx.look.theme.highlight()) {
+            return within(shown, cx.room);
+        }
+        let ellipsis = cx.look.text("…");
+        let signs = [format!(", {} more", hidden.len()), format!(", {ellipsis}"), ellipsis.into_owned()];
+        signs
+            .into_iter()
+            .find_map(|sign| Some(within(shown, cx.room.checked_sub(text::width(&sign))?)?.then(cx.highlighted(sign))))
+    };
+    let first = || Some(Cell::from(notes.first()?.wordings.last()?.clone()).styled(notes[0].style));
+    (1..=notes.len()).rev().find_map(showing).or_else(first).unwrap_or_default()
+}
+
+/// The width at which the row shows its highlights, and the notes before them.
+pub(super) fn width_for_highlights(row: GroupRow<'_>, cx: &Context<'_>) -> usize {
+    let notes = notes(row, cx);
+    let highlights = (0..notes.len()).filter(|index| notes[*index].style == cx.look.theme.highlight());
+    let widths = highlights.map(|last| joined_width(notes[..=last].iter().filter_map(|note| note.wordings.last())));
+    widths.filter(|width| *width <= MOST_WIDTH_FOR_HIGHLIGHTS).max().unwrap_or(0)
+}
+
+/// The width of these notes with commas between them.
+fn joined_width<'a>(wordings: impl Iterator<Item = &'a String>) -> usize {
+    wordings.map(|words| text::width(words) + ", ".len()).sum::<usize>().saturating_sub(", ".len())
+}
+
+/// All of these notes in at most `room` cells. The last ones are shortened first.
+fn within(notes: &[Note], room: usize) -> Option<Cell> {
+    let mut chosen: Vec<&String> = notes.iter().map(|note| &note.wordings[0]).collect();
+    let width = |chosen: &[&String]| joined_width(chosen.iter().copied());
+    for brevity in 1..notes.iter().map(|note| note.wordings.len()).max()? {
+        for (index, note) in notes.iter().enumerate().rev() {
+            if width(&chosen) > room {
+                chosen[index] = note.wordings.get(brevity).unwrap_or(chosen[index]);
+            }
         }
     }
-    let (highlight, mut hidden) = (cx.look.theme.highlight(), Vec::new());
-    while notes.len() > 1 && width(&notes) > cx.room {
-        hidden.extend(notes.pop());
+    if width(&chosen) > room {
+        return None;
     }
-    // A highlight without room leaves its colour in the row, so that the user opens the group.
-    let more = format!(" +{}", hidden.len());
-    let shows_more = hidden.iter().any(|note| note.style == highlight) && width(&notes) + more.len() <= cx.room;
-    let cells = notes.into_iter().map(|note| Cell::from(note.full).styled(note.style));
-    let cell = cells.reduce(|all, next| all.then(", ").then(next)).unwrap_or_default();
-    if shows_more { cell.then(cx.highlighted(more)) } else { cell }
+    let cells = notes.iter().zip(chosen).map(|(note, words)| Cell::from(words.clone()).styled(note.style));
+    cells.reduce(|all, next| all.then(", ").then(next))
 }
 
 /// The most important first. A narrow column has room for one or two.
@@ -90,7 +147,14 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'
     let (plain, highlight) = (cx.look.style(Role::Text), cx.look.theme.highlight());
     let lost = lost(group).filter(|_| !cx.is_print);
     let lost = lost.map(|lost| Note::new(cx.look.style(Role::Critical), format!("lost {}", count(lost))));
-    let storm = rebalance::storm(group, cx.look).map(|storm| Note::new(highlight, storm));
+    let storm = rebalance::storm(group, cx.look).map(|(count, time)| {
+        let mut wordings = vec![format!("{count} rebalances in {time}"), format!("{count} rebalances/{time}")];
+        // Only another highlight is worth more than the period.
+        if group.idle > 0 || has_metadata_news {
+            wordings.push(format!("{count} rebalances"));
+        }
+        Note { style: highlight, wordings }
+    });
     let idle = (group.idle > 0).then(|| Note::new(highlight, format!("{} idle", group.idle)));
     let hash = has_metadata_news.then(|| hash_note(group, cx));
     let cause =
@@ -98,11 +162,37 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'
     let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(plain, LAG_GROWS));
     let silence = group.severity_assessment().reported_time_without_new_records().map(|time| Note {
         style: if is_in_trouble(group) { cx.look.style(Role::Warn) } else { plain },
-        full: format!("{NO_INPUT} for {}", round_time(time)),
-        short: NO_INPUT.to_owned(),
+        wordings: vec![format!("{NO_INPUT} for {}", round_time(time)), NO_INPUT.to_owned()],
     });
     let excuse = if cx.is_print { None } else { excuse_note(group, plain) };
-    [lost, storm, cause, silence, idle, hash, grows, excuse].into_iter().flatten().collect()
+    // In print, the column WHY has the reason.
+    let reason = if cx.is_print || cause.is_some() { None } else { reason(group).map(|words| Note::new(plain, words)) };
+    // The verdict of a row with old data is UNKNOWN, whatever it was.
+    let old = (!cx.is_fresh).then(|| Note::new(plain, OLD_DATA));
+    let reason = if old.is_some() { None } else { reason };
+    [old, lost, storm, idle, cause, silence, hash, reason, grows, excuse].into_iter().flatten().collect()
+}
+
+/// Why a group is UNKNOWN, or OK but not green, unless another note says that.
+fn reason(group: &GroupView) -> Option<String> {
+    let judgement = &group.judgement;
+    let is_explained =
+        group.severity_assessment().reported_time_without_new_records().is_some() || noted_excuse(group).is_some();
+    let has_other_note = group.idle > 0 || group.rebalance_count_in_storm().is_some() || group.is_falling_behind();
+    let finding = match judgement.verdict {
+        _ if is_explained => None,
+        Verdict::Unknown => judgement.lead(),
+        Verdict::Ok if judgement.severity != Severity::Ok && !has_other_note => {
+            judgement.reasons.iter().find(|finding| finding.severity == judgement.severity).or(judgement.lead())
+        }
+        _ => None,
+    };
+    let rule = finding?.reason.rule();
+    if matches!(rule, "not_read" | "problems") && group.problems.iter().any(Problem::is_access_gap) {
+        return Some(MISSING_ACL.to_owned());
+    }
+    let words = REASONS.iter().find(|(name, _)| *name == rule);
+    Some(words.map_or_else(|| rule.replace('_', " "), |(_, words)| (*words).to_owned()))
 }
 
 /// The excuse that a row names. For a drain, the verdict and the drain time say it all.
@@ -121,7 +211,7 @@ fn excuse_note(group: &GroupView, style: Style) -> Option<Note> {
     }
     let records = count(waiting.records);
     let lasting = waiting.oldest_record_age.at_least().map(|age| format!(" {}", duration(age))).unwrap_or_default();
-    Some(Note { style, full: format!("{why}: {records} wait{lasting}"), short: format!("{why} {records}") })
+    Some(Note { style, wordings: vec![format!("{why}: {records} wait{lasting}"), format!("{why} {records}")] })
 }
 
 /// Whether a filter accepts the words of one of the notes. It has fields of its own for idle members and storms.
@@ -133,6 +223,7 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
         || (group.severity_assessment().reported_time_without_new_records().is_some() && accepts(NO_INPUT))
         || noted_excuse(group)
             .is_some_and(|granted| accepts(granted.earliest_expiring_excuse.excuse.json_name_and_label().1))
+        || reason(group).is_some_and(|words| accepts(&words))
         || (group.newest_metadata_change_number().is_some() && accepts(metadata_change(group)))
         || (is_in_trouble(group) && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
 }
@@ -153,7 +244,9 @@ fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {
     let what = metadata_change(group);
     let time = metadata::last_change_time(group).filter(|_| !cx.is_print);
     let time = time.map(|wall| format!(" {}", cx.look.zone.minute(wall, cx.view.wall(cx.now)))).unwrap_or_default();
-    Note { style: cx.look.theme.highlight(), full: format!("{what}{time}"), short: what.to_owned() }
+    let mut wordings = vec![format!("{what}{time}"), what.to_owned()];
+    wordings.extend(hash_changes::is_hashed(group).then(|| "new hash".to_owned()));
+    Note { style: cx.look.theme.highlight(), wordings }
 }
 
 fn cause(group: &GroupView) -> Option<&'static str> {
@@ -181,6 +274,14 @@ fn cause(group: &GroupView) -> Option<&'static str> {
 mod tests {
     use super::*;
     use crate::released::advice::REMEDIES;
+
+    #[test]
+    fn each_reason_belongs_to_a_rule_and_fits() {
+        let manual = include_str!("../../docs/reference/health-rules.md");
+        for (rule, words) in REASONS {
+            assert!(manual.contains(&format!("| `{rule}` |")) && words.len() <= LEAST_WIDTH, "{rule}");
+        }
+    }
 
     #[test]
     fn each_cause_belongs_to_a_remedy_and_fits() {

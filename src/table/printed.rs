@@ -111,6 +111,7 @@ impl Printed {
                 position: index,
                 priority,
                 least,
+                for_highlights: least,
                 wanted,
                 is_right,
                 reserved: wanted - least,

@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use crate::assign::Assignor;
 use crate::assign::switch::Setup;
-use crate::evidence::{Drain, MemberForecast};
+use crate::evidence::{Drain, MemberForecast, NoDrain};
 use crate::look::{Look, text};
 use crate::plan::{
     AssignmentBarChart, BarQuantity, Fit, PartialRecovery, PlanOption, PlanView, PlannedChange, Question,
 };
 use crate::rank::Verdict;
 use crate::view::GroupView;
-use crate::wording::figures::{likely_time, plural, round_time};
+use crate::wording::figures::{and_more, likely_time, plural, round_time};
 use crate::wording::plan_effect::is_blocked;
 use crate::wording::verdict;
 
@@ -40,8 +40,24 @@ pub(crate) fn outcome_now(group: &GroupView) -> Option<String> {
         _ if is_blocked(group) => None,
         // The verdict beside it is OK.
         _ if group.is_falling_behind() => Some("its lag grows".to_owned()),
-        _ => Some(outcome(drains.group, group.drain_range)),
+        _ => Some(match advised_wait(group) {
+            Some(time) => format!("about {} if the rates hold", round_time(time)),
+            None => outcome(drains.group, group.drain_range),
+        }),
     }
+}
+
+/// The drain time that the Do line promises although the trend is too flat to confirm it. Other panels must not deny it.
+pub(crate) fn advised_wait(group: &GroupView) -> Option<Duration> {
+    if group.drains?.group.drain != Drain::None(NoDrain::Uncertain) || verdict::is_quiet(group) {
+        return None;
+    }
+    let Drain::In(time) = group.drain_at_present_rates() else { return None };
+    let is_advised = group
+        .advice()
+        .iter()
+        .any(|advice| advice.advised_option() == Some(&PlannedChange::Leave) && advice.figure("drain_ms").is_some());
+    is_advised.then_some(time)
 }
 
 /// The moves of the plan that is shown, and when it drains the lag.
@@ -102,32 +118,38 @@ pub(crate) fn title_then(group: &GroupView, plan: &PlanView, measure: BarQuantit
     }
 }
 
-/// What the numbers in the bars are partitions of, in at most `room` cells: `orders`, or `o: orders, r: refunds`.
-pub(crate) fn legend(bars: AssignmentBarChart<'_>, room: usize, look: &Look) -> String {
-    const MAX_NAMED_TOPICS: usize = 4;
-    const MIN_NAME_WIDTH: usize = 8;
+/// What the letters in the bars stand for, in at most `room` cells: `o = orders, r = refunds`. `None` with one topic.
+pub(crate) fn legend(bars: AssignmentBarChart<'_>, room: usize, look: &Look) -> Option<String> {
+    const TITLE: &str = "Topics: ";
+    const MAX_NAMED_TOPICS: usize = 12;
+    /// It is better to name fewer topics than to cut their names below this.
+    const MIN_NAME_WIDTH: usize = 18;
     let topics = bars.topics_for_legend();
-    if let [only] = topics[..] {
-        return look.names([&only.topic], room).concat();
+    if topics.len() < 2 {
+        return None;
     }
     let naming = |count: usize| {
-        let more = if count < topics.len() { format!(" +{}", topics.len() - count) } else { String::new() };
-        let name_width = ((room + ", ".len()).saturating_sub(more.len()) / count).saturating_sub("a: , ".len());
-        // All topics are shortened together, so that what they have in common goes first.
-        let names =
-            look.names(topics.iter().take(MAX_NAMED_TOPICS).map(|topic| &topic.topic), name_width.max(MIN_NAME_WIDTH));
-        let entries = topics.iter().zip(names).take(count).map(|(topic, name)| format!("{}: {name}", topic.letter));
-        entries.collect::<Vec<_>>().join(", ") + &more
+        let mut listed = topics[..count].to_vec();
+        listed.sort_by_key(|topic| (topic.letter.len(), &topic.letter));
+        let more = and_more(topics.len() - count);
+        let line = |width: usize| {
+            let names = look.names(listed.iter().map(|topic| &topic.topic), width);
+            let entries = listed.iter().zip(names).map(|(topic, name)| format!("{} = {name}", topic.letter));
+            format!("{TITLE}{}{more}", entries.collect::<Vec<_>>().join(", "))
+        };
+        let share = room.saturating_sub(TITLE.len() + more.len()) / count;
+        let share = share.saturating_sub("aa = ,".len());
+        [line(room), line(if count == 1 { share } else { share.max(MIN_NAME_WIDTH) })]
     };
-    text::first_fitting((1..=topics.len().min(MAX_NAMED_TOPICS)).rev().map(naming), room)
+    Some(text::first_fitting((1..=topics.len().min(MAX_NAMED_TOPICS)).rev().flat_map(naming), room))
 }
 
 /// Why the group cannot have this plan, or may get another one than lagtop predicts.
 pub(crate) fn caveat(group: &GroupView, plan: &PlanView) -> Option<&'static str> {
     match group.client_library().setting(plan.assignor) {
-        _ if plan.fit == Fit::NotThisProtocol => Some("not in this protocol"),
+        _ if plan.fit == Fit::NotThisProtocol => Some("this group cannot use it"),
         None if !plan.assignor.is_built_in() => Some("Java clients only"),
-        None => Some("not in this client"),
+        None => Some("its client lacks it"),
         Some(_) => plan.approximate.then_some("approximate"),
     }
 }

@@ -83,10 +83,10 @@ pub(crate) fn per_hour(group: &GroupView, look: &Look) -> String {
     format!("{}{}", at_least(known.lower_bound, look), known.frequency.per_hour)
 }
 
-/// Such as `storm 9/5m`.
-pub(crate) fn storm(group: &GroupView, look: &Look) -> Option<String> {
+/// The number of rebalances in a storm, such as `9` or `≥9`, and the time in which they came.
+pub(crate) fn storm(group: &GroupView, look: &Look) -> Option<(String, String)> {
     let bound = at_least(group.rebalances.lower_bound, look);
-    Some(format!("storm {bound}{}/{}", group.rebalance_count_in_storm()?, duration(group.storm.window)))
+    Some((format!("{bound}{}", group.rebalance_count_in_storm()?), duration(group.storm.window)))
 }
 
 /// How far back the group's history goes, and where it comes from.

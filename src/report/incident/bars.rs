@@ -12,7 +12,7 @@ use crate::wording::plan_effect::shown_plan;
 
 const MAX_MEMBERS: usize = 8;
 const NAME_CHARACTERS: usize = 24;
-const LEGEND_CHARACTERS: usize = 100;
+const LEGEND_CHARACTERS: usize = 90;
 /// Sizes in pixels.
 const NAME_WIDTH: f64 = 180.0;
 const BAR_WIDTH: f64 = 330.0;
@@ -23,7 +23,7 @@ const CHARACTER_WIDTH: f64 = 7.0;
 /// `None` unless the plan would have helped at that time.
 pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figure> {
     let plan = shown_plan(group)?;
-    let bars = AssignmentBarChart { group, shows_plan: true };
+    let bars = group.bar_chart(true);
     let is_unchanged =
         |member: usize| plan.members.get(member).is_none_or(|planned| planned.gained + planned.lost == 0);
     let mut members: Vec<usize> = (0..group.members.len()).collect();
@@ -62,7 +62,11 @@ pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figur
     if members.len() < group.members.len() {
         label(&mut svg, (0.0, members.len() + 1), "", &format!("{} more", group.members.len() - members.len()));
     }
-    let legend = format!("Partitions of {}; * moves", plan::legend(bars, LEGEND_CHARACTERS, look));
+    let topics = plan::legend(bars, LEGEND_CHARACTERS, look).unwrap_or_else(|| {
+        let topic = look.names(bars.topics_for_legend().iter().map(|only| &only.topic), LEGEND_CHARACTERS);
+        format!("Partitions of {}", topic.concat())
+    });
+    let legend = format!("{topics}; those with * move");
     label(&mut svg, (NAME_WIDTH, members.len() + 2), "", &legend);
     Some(Figure { svg: svg + "</svg>\n", words })
 }

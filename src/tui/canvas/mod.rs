@@ -97,7 +97,15 @@ impl<'a> Canvas<'a> {
             self.put(margin, area.y, 1, self.look.glyphs().selected, self.look.style(Role::Accent));
         }
         match selection.bg {
-            Some(background) => self.style(area, Style::new().bg(background)),
+            Some(background) => {
+                let screen = self.look.style(Role::Text).bg.unwrap_or_default();
+                for at in area.intersection(self.buffer.area).positions() {
+                    // The blocks of a bar have backgrounds of their own.
+                    if self.buffer[at].bg == screen {
+                        self.buffer[at].set_bg(background);
+                    }
+                }
+            }
             None => self.style(name, selection.add_modifier(Modifier::REVERSED)),
         }
     }

@@ -81,6 +81,16 @@ impl Panel {
         Self { title: Label(title.into(), BOLD), ..Self::default() }
     }
 
+    /// Puts a label into a free corner on the right, or gives it back if none has room.
+    pub(crate) fn add(&mut self, label: Label, room: usize) -> Option<Label> {
+        let edges = [(&self.title, &mut self.top_right), (&self.footer, &mut self.bottom_right)];
+        match edges.into_iter().find(|(left, right)| right.0.is_empty() && both_fit(&left.0, &label.0, room)) {
+            Some((_, corner)) => *corner = label,
+            None => return Some(label),
+        }
+        None
+    }
+
     /// Draws the frame, and returns the room in it.
     pub(crate) fn draw(self, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
         let (look, frames) = (canvas.look, canvas.frames);
@@ -93,7 +103,7 @@ impl Panel {
         };
         let edge = |Label(left, left_style): Label, Label(right, right_style): Label| {
             let (left, right) = (look.text(&left), look.text(&right));
-            let fits = text::width(&left) + LABEL_PADDING + 1 + text::width(&right) <= room;
+            let fits = both_fit(&left, &right, room);
             let left = (!left.is_empty()).then(|| line(&text::head(&left, room, look.glyphs().ellipsis), left_style));
             left.into_iter().chain((fits && !right.is_empty()).then(|| line(&right, right_style).right_aligned()))
         };
@@ -108,6 +118,11 @@ impl Panel {
         canvas.widget(block, area);
         frames.inner(area)
     }
+}
+
+/// Whether two labels have room on one edge.
+fn both_fit(left: &str, right: &str, room: usize) -> bool {
+    text::width(left) + LABEL_PADDING + 1 + text::width(right) <= room
 }
 
 impl Canvas<'_> {

@@ -4,8 +4,9 @@ use ratatui::layout::Constraint::{Fill, Length, Percentage};
 use ratatui::layout::{Layout, Rect};
 
 use super::{indented, rows};
+use crate::table::groups::WITH_WORD;
 use crate::tui::canvas::Frames;
-use crate::tui::pages::summary::needed_rows;
+use crate::tui::pages::summary::{may_be_cut, needed_rows};
 use crate::tui::state::{State, Tab};
 use crate::view::GroupView;
 
@@ -30,6 +31,8 @@ pub(in crate::tui) struct GroupAreas {
     pub tabs: Rect,
     /// Both assignments.
     pub members: Rect,
+    /// The topics that the letters in their bars stand for.
+    pub legend: Rect,
     pub options: Rect,
     pub moves: Rect,
     pub changes: Rect,
@@ -87,13 +90,19 @@ fn halves(area: Rect) -> [Rect; 2] {
 
 /// The least height of the summary's panel. A smaller screen than 80x24 cuts sentences instead.
 pub(super) fn summary_height(state: &State, group: &GroupView, panel: Rect) -> u16 {
-    let is_small = state.size.0 < 80 || state.size.1 < 24;
-    if is_small { 0 } else { rows(needed_rows(state, group, panel)) + Frames::at(state.size).rows() }
+    if may_be_cut(state) { 0 } else { rows(needed_rows(state, group, panel)) + Frames::at(state.size).rows() }
 }
 
-/// The least height of the two assignments.
+/// With several topics, the bars have letters, and those have a legend.
+pub(super) fn legend_height(state: &State, group: &GroupView) -> u16 {
+    let has_bars = usize::from(state.size.0) >= WITH_WORD || state.drawn_plan(group).is_none();
+    let topics = [group.partitions.first(), group.partitions.last()].map(|partition| Some(&partition?.topic));
+    u16::from(has_bars && !group.members.is_empty() && topics[0] != topics[1])
+}
+
+/// The least height of the two assignments, with their legend.
 pub(super) fn members_height(state: &State, group: &GroupView) -> u16 {
-    rows(group.members.len()).min(MIN_MEMBER_ROWS) + 1 + Frames::at(state.size).rows()
+    rows(group.members.len()).min(MIN_MEMBER_ROWS) + 1 + Frames::at(state.size).rows() + legend_height(state, group)
 }
 
 /// The least height of Options, and that with all rows and their titles. Both are 0 without options.
@@ -147,7 +156,8 @@ fn assignment(state: &State, group: &GroupView, mut areas: GroupAreas, area: Rec
         return areas;
     }
     let members = group.members.len();
-    let wanted = if members == 0 { 0 } else { rows(members) + 1 + frames.rows() };
+    let legend = legend_height(state, group);
+    let wanted = if members == 0 { 0 } else { rows(members) + 1 + frames.rows() + legend };
     let moves = shown_plan(group).map_or(0, |plan| plan.moves);
     let (has_moves, move_rows) = (moves > 0, rows(moves) + frames.rows());
     let [_, whole] = options_heights(state, group);
@@ -159,6 +169,10 @@ fn assignment(state: &State, group: &GroupView, mut areas: GroupAreas, area: Rec
     let height = wanted.min(room - for_moves);
     let mut rest;
     [areas.members, rest] = split(area, if height > 0 && room - height < smallest { room } else { height });
+    if areas.members.height > smallest {
+        let [members, legend] = split(areas.members, areas.members.height - legend);
+        (areas.members, areas.legend) = (members, indented(legend));
+    }
     [areas.options, rest] = split(rest, for_options);
 
     let has_partitions = !group.partitions.is_empty();

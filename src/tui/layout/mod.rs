@@ -126,7 +126,12 @@ fn list_of_groups(state: &State, body: Rect, tally: u16) -> ListAreas {
     let summary = group::summary_height(state, group, both);
     // A tall screen keeps some members, even if hundreds of groups are in trouble.
     let below = (both.height / 3).max(SUMMARY_ONLY).max(summary);
-    let mut table = usual.table.height.max(for_trouble).min(both.height.saturating_sub(below));
+    // Where the members are short of rows, their legend takes a row from a list that scrolls anyway.
+    let is_tight = usual.below.height <= summary + group::members_height(state, group);
+    let scrolls = usual.table.height < height_for(state.groups.len());
+    let for_legend = if is_tight && scrolls { group::legend_height(state, group) } else { 0 };
+    let mut table =
+        usual.table.height.saturating_sub(for_legend).max(for_trouble).min(both.height.saturating_sub(below));
     if shown_plan(group).is_some() && summary > 0 {
         // A third row is for a sentence that wraps beside the chart.
         let summary = summary + u16::from(both.width >= group::WIDE);
@@ -246,9 +251,9 @@ mod tests {
             let of_tabs = Tab::ALL.map(|tab| of_tab(&state, group, tab, body));
             for areas in of_tabs.into_iter().chain([below_list(&state, of_list(&state, body).below)]) {
                 let GroupAreas { summary, chart, tabs, members, moves, changes, topics, partitions, .. } = areas;
-                let GroupAreas { causes, lanes, rebalances, page, outlook, options, .. } = areas;
+                let GroupAreas { causes, lanes, rebalances, page, outlook, options, legend, .. } = areas;
                 let all = [summary, chart, tabs, members, moves, changes, topics, partitions];
-                let all = all.into_iter().chain([causes, lanes, rebalances, page, outlook, options]);
+                let all = all.into_iter().chain([causes, lanes, rebalances, page, outlook, options, legend]);
                 let all: Vec<Rect> = all.filter(|area| !area.is_empty()).collect();
                 for (index, area) in all.iter().enumerate() {
                     assert_eq!(area.intersection(body), *area, "{size:?} {areas:?}");

@@ -1,28 +1,14 @@
-//! Detail pages of groups, members, partitions and problems: keys and values, with full names and full figures.
+//! Detail pages of members, partitions and problems: keys and values, with full names and full figures.
 
-use crate::assign::metrics::Metrics;
-use crate::evidence::DrainView;
 use crate::evidence::PartitionRates;
-use crate::evidence::limits::rule_book::Ownership;
 use crate::look::Look;
-use crate::model::{At, Evidence, GroupKind, Name};
-use crate::plan::{AHEAD, Fit, PlanView, PlannedChange};
-use crate::tui::pages::Entry;
-use crate::tui::pages::detail_advice;
-use crate::tui::pages::detail_assessment;
-use crate::tui::pages::detail_event;
-use crate::tui::pages::detail_log;
-use crate::tui::pages::detail_metadata;
-use crate::tui::pages::detail_verdict;
+use crate::model::{GroupKind, Name};
+use crate::tui::pages::{Entry, detail_advice, detail_event, detail_group, detail_log, detail_plan, detail_verdict};
 use crate::tui::state::event_rows;
 use crate::tui::state::{Page, State};
 use crate::view::{GroupView, MemberView, PartitionView, Rates};
-use crate::wording::figures::{
-    drain_range, duration, likely_time, outlook, plural, rate as rate_words, ratio, variation,
-};
-use crate::wording::group_summary;
+use crate::wording::figures::{drain_range, duration, rate as rate_words};
 use crate::wording::member;
-use crate::wording::rebalance;
 use crate::wording::verdict::{self, lag_words};
 
 /// The entries of a page.
@@ -31,7 +17,7 @@ pub(super) fn entries(state: &State, page: &Page) -> Vec<Entry> {
     let gone = || vec![Entry::text("No longer listed.")];
     match page {
         Page::Help | Page::Log | Page::Metadata(_) | Page::WhatIf => Vec::new(),
-        Page::Group(id) => state.group(id).map_or_else(gone, |group| of_group(state, group, look)),
+        Page::Group(id) => state.group(id).map_or_else(gone, |group| detail_group::entries(state, group)),
         Page::Member(id, member) => {
             let group = state.group(id);
             let place = group.and_then(|group| group.members.iter().position(|known| known.id == *member));
@@ -67,160 +53,12 @@ pub(super) fn entries(state: &State, page: &Page) -> Vec<Entry> {
     }
 }
 
-fn age(state: &State, at: Option<At>) -> String {
-    at.map_or_else(|| "never".to_owned(), |at| format!("{} ago", duration(state.since(at))))
-}
-
 fn or_unknown(name: Option<&Name>) -> String {
     name.map_or_else(|| "unknown".to_owned(), ToString::to_string)
 }
 
-fn of_group(state: &State, group: &GroupView, look: &Look) -> Vec<Entry> {
-    let evidence = match group.evidence {
-        Evidence::Admin => "admin calls",
-        Evidence::Log => "the coordinator log",
-    };
-    let coordinator = group.coordinator.map_or_else(|| "unknown".to_owned(), |id| format!("broker {id}"));
-    let mut entries = if state.is_fresh_group(group) { detail_advice::first_step(group, look) } else { Vec::new() };
-    entries.extend([Entry::title("Group"), Entry::new("id", group.id.to_string())]);
-    entries.extend(
-        group
-            .ownership()
-            .into_iter()
-            .flat_map(Ownership::labeled_owner_and_runbook)
-            .map(|(key, it)| Entry::new(key, it.to_string())),
-    );
-    let summary = group_summary::summary(group, state.is_fresh_group(group), state.wall(), look);
-    entries.extend(summary.fields().map(|(label, text)| Entry::new(label.to_lowercase(), text)));
-    entries.extend(detail_advice::what_changed(group, state.wall(), look));
-    // Old figures must not read as an answer.
-    if state.is_fresh_group(group) {
-        entries.extend(detail_assessment::of_group(group, &state.view, look));
-    }
-    entries.extend(detail_verdict::of_judgement(group, &group.judgement, state.is_fresh_group(group), look));
-    entries.extend(detail_verdict::of_incidents(group, state.view.now));
-    entries.extend(detail_verdict::of_history(group, state.view.now));
-    entries.push(detail_verdict::of_thresholds(group));
-    entries.push(detail_verdict::of_storm(group));
-    entries.extend(detail_advice::of_group(group, look));
-    entries.extend([
-        Entry::title("Facts"),
-        Entry::new("type", group.kind.to_string()),
-        Entry::new("state", group.state.to_string()),
-        Entry::new("assignor", or_unknown(group.assignor.as_ref())),
-        Entry::new("coordinator", coordinator),
-        Entry::new("known from", evidence),
-        Entry::new("history", rebalance::since(&group.rebalances, state.wall(), &state.look.zone)),
-        Entry::new("members read", age(state, state.view.described_at(group))),
-        Entry::new("commits read", age(state, state.view.commits_at(group))),
-        Entry::new("members", format!("{}, {} idle", group.members_now(), group.idle)),
-    ]);
-    if group.last_generation {
-        let words = "those of the last generation; the log does not show yet who joins now";
-        entries.push(Entry::new("members shown", words));
-    }
-    if let Some(needs) = verdict::needs(&group.kind) {
-        entries.push(Entry::new("to see more", needs));
-    }
-    entries.extend(detail_log::of_group(state, group));
-    if group.kind.reads_partitions() {
-        entries.extend(of_lag(group, look));
-    }
-    if let Some(metrics) = &group.metrics {
-        entries.push(Entry::title("Assignment now"));
-        entries.extend(of_metrics(metrics));
-        entries.extend(group.drains.iter().flat_map(|drains| of_drains(group, drains)));
-        entries.extend(group.drain_range.map(of_drain_range));
-    }
-    if let Some(plan) = group.plan() {
-        entries.extend(of_plan(group, plan));
-    }
-    entries.extend(detail_metadata::of_group(state, group));
-    if let Some(configs) = &group.configs {
-        entries.push(Entry::title("Configuration"));
-        entries.extend(configs.iter().map(|(key, value)| Entry::new(look.name(key, 60), look.name(value, 60))));
-    }
-    if !group.problems.is_empty() {
-        entries.push(Entry::title("Problems"));
-        entries.extend(group.problems.iter().map(|problem| Entry::new("", problem.to_string())));
-    }
-    entries
-}
-
-/// The group's lag, and the partitions that it does not include.
-fn of_lag(group: &GroupView, look: &Look) -> Vec<Entry> {
-    let mut entries = vec![Entry::title("Lag")];
-    let totals = &group.totals;
-    let lag = format!("{}{}", verdict::bound(totals, look), totals.lag);
-    let lag = if totals.has_known() { lag } else { "unknown".to_owned() };
-    entries.push(Entry::new("total", lag));
-    if totals.doubtful > 0 {
-        let doubtful =
-            format!("{} records may not exist: transaction markers, compaction, a slow broker", totals.doubtful);
-        entries.push(Entry::new("uncertain", doubtful));
-    }
-    entries.push(detail_verdict::of_time_lag(group.time_lag));
-    if totals.shared > 0 {
-        entries.push(Entry::new("backlog", format!("{} records not acknowledged yet", totals.backlog)));
-    }
-    let known = totals.known + totals.shared;
-    entries.push(Entry::new("partitions", format!("{known} of {} known", group.partitions.len())));
-    let others = totals.exceptions();
-    entries.extend(others.into_iter().map(|(state, count)| Entry::new(state, plural(count, "partition"))));
-    if totals.lost > 0 {
-        entries.push(Entry::new("lost", format!("{} records, deleted before they were read", totals.lost)));
-    }
-    entries
-}
-
-/// The planned assignment: its metrics, how to get there, and what the plan assumes.
-fn of_plan(group: &GroupView, plan: &PlanView) -> Vec<Entry> {
-    let mut entries = vec![Entry::title(format!("Assignment under {}", plan.assignor))];
-    entries.extend(of_metrics(&plan.metrics));
-    entries.extend(of_drains(group, &plan.drains));
-    entries.extend(group.planned_drain_range().map(|range| Entry::new("likely", likely_time(range))));
-    entries.push(Entry::new("moves", plan.moves.to_string()));
-    let points = plan.frontier.iter().map(|point| format!("{}: {}", point.moves, point.largest_lag));
-    let points: Vec<String> = points.collect();
-    if points.len() > 1 {
-        entries.push(Entry::new("largest lag by moves", points.join(", ")));
-    }
-    entries.push(Entry::new("availability", plan.fit.words()));
-    let change = PlannedChange::Assignor(plan.assignor, plan.question.members.max(0).unsigned_abs() as usize);
-    let setting = detail_advice::instruction(group, &change).filter(|_| plan.fit != Fit::NotThisProtocol);
-    entries.extend(setting.map(|setting| Entry::new("set", setting)));
-    entries.extend(plan.notes.iter().map(|note| Entry::new("note", note.clone())));
-    entries.extend(of_assumptions(plan));
-    entries
-}
-
-fn of_metrics(metrics: &Metrics) -> Vec<Entry> {
-    vec![
-        Entry::new("largest member lag", metrics.largest_lag.to_string()),
-        Entry::new("max/mean", ratio(metrics.lag_over_mean)),
-        Entry::new("variation (cv)", variation(metrics.lag_variation)),
-        Entry::new("idle members", metrics.idle.to_string()),
-        Entry::new("lower bound", format!("{}: no assignment can do better", metrics.lower_bound)),
-    ]
-}
-
 fn of_drain_range(range: (std::time::Duration, std::time::Duration)) -> Entry {
     Entry::new("drain range", drain_range(range))
-}
-
-/// The time until the lag is gone, what the forecast is based on, and how even the lags are until then.
-fn of_drains(group: &GroupView, drains: &DrainView) -> Vec<Entry> {
-    let mut words = vec![drains.group.to_string()];
-    let called = |place| member::label_at(group, Some(place)).map_or_else(String::new, |label| label.to_string());
-    words.extend(drains.why(called));
-    words.push(format!("capacity of {} of {} members measured", drains.measured, drains.of));
-    words.extend(drains.rebalance.map(|time| format!("includes {} for the rebalance", duration(time))));
-    let mut entries = vec![Entry::new("drains", words.join("; "))];
-    for (time, later) in AHEAD.into_iter().zip(drains.ahead) {
-        let later = later.map_or_else(|| "unknown".to_owned(), outlook);
-        entries.push(Entry::new(format!("largest in {}", duration(time)), later));
-    }
-    entries
 }
 
 /// The rates, with the time over which they were measured.
@@ -230,10 +68,6 @@ fn of_rates(rates: Rates) -> [Entry; 2] {
         Some(per) => format!("{} records per second, over {}", rate_words(rate), duration(per.window)),
     };
     [Entry::new("written", words(rates.written)), Entry::new("consumed", words(rates.consumed))]
-}
-
-fn of_assumptions(plan: &PlanView) -> impl Iterator<Item = Entry> {
-    plan.assumptions.iter().map(|assumption| Entry::new("assumes", assumption.clone()))
 }
 
 fn of_member(state: &State, group: &GroupView, place: usize, look: &Look) -> Vec<Entry> {
@@ -267,7 +101,7 @@ fn of_member(state: &State, group: &GroupView, place: usize, look: &Look) -> Vec
         return entries;
     }
     entries.extend(detail_verdict::of_judgement(group, &member.judgement, state.is_fresh_group(group), look));
-    entries.extend(detail_advice::of_group(group, look));
+    entries.extend(detail_advice::of_group(group, &[], look));
     entries.push(Entry::title("Now"));
     entries.extend(held(state, group, member, look));
     if let Some((plan, planned)) = group.plan().and_then(|plan| Some((plan, plan.members.get(place)?))) {
@@ -289,7 +123,7 @@ fn of_member(state: &State, group: &GroupView, place: usize, look: &Look) -> Vec
         if planned.lost > 0 {
             entries.push(Entry::new("gives away", format!("{}: {}", planned.lost, changed(false).join(", "))));
         }
-        entries.extend(of_assumptions(plan));
+        entries.extend(detail_plan::of_assumptions(plan));
     }
     entries
 }
@@ -375,6 +209,6 @@ fn of_partition(state: &State, group: &GroupView, place: usize, look: &Look) -> 
     entries.push(detail_verdict::of_thresholds(group));
     entries.push(detail_verdict::of_time_lag(partition.time_lag));
     entries.extend(detail_verdict::of_signs(partition, state.view.now));
-    entries.extend(detail_advice::of_group(group, look));
+    entries.extend(detail_advice::of_group(group, &[], look));
     entries
 }

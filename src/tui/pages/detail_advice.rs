@@ -9,20 +9,13 @@ use crate::view::GroupView;
 use crate::wording::{advice, plan, plan_properties};
 
 /// The start of a group's page.
-pub(super) fn first_step(group: &GroupView, look: &Look) -> Vec<Entry> {
-    let commands = advice::commands(group);
-    if commands.is_empty() {
-        return Vec::new();
-    }
-    let mut entries = vec![Entry::title("Next step (y copies it)")];
-    entries.extend(commands.into_iter().map(|(label, text)| match label {
+pub(super) fn first_step(group: &GroupView) -> Vec<Entry> {
+    let entries = advice::commands(group).into_iter().map(|(label, text)| match label {
         // They read like the file that they go into.
         advice::PROPERTY => Entry::text(text),
         _ => Entry::new(label, text),
-    }));
-    let first = group.advice().first().filter(|_| !group.is_plan_requested());
-    entries.extend(first.map(|first| Entry::new("because", advice::sentence(first, look))));
-    entries
+    });
+    Entry::section("Next step (y copies it)", entries.collect())
 }
 
 /// How to make a change. For the plan on screen, that is no command: `lagtop plan` would make a new one.
@@ -38,58 +31,61 @@ pub(super) fn instruction(group: &GroupView, change: &PlannedChange) -> Option<S
 /// What changed around the group's open incident.
 pub(super) fn what_changed(group: &GroupView, now: Option<Wall>, look: &Look) -> Vec<Entry> {
     let Some(changed) = group.incident_timeline() else { return Vec::new() };
-    let mut entries = vec![Entry::title("What changed")];
-    entries.extend(changed.events.iter().map(|observation| {
+    let entries = changed.events.iter().map(|observation| {
         let label = if group.is_explained_by(observation) { "explains it" } else { "seen" };
         Entry::new(label, advice::observation(observation, Tense::Present, now, look))
-    }));
-    if changed.events.is_empty() {
-        entries.push(Entry::new("seen", "nothing"));
-    }
-    entries
+    });
+    Entry::section("What changed", entries.collect())
 }
 
-/// What would help the group.
-pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
+/// What would help the group, without the commands and settings that `next_step` has already.
+pub(super) fn of_group(group: &GroupView, next_step: &[Entry], look: &Look) -> Vec<Entry> {
+    let is_new = |words: &str| {
+        !next_step.iter().any(|entry| matches!(entry, Entry::Text(line) | Entry::Pair(_, line) if line.contains(words)))
+    };
     let mut entries = Vec::new();
     for advice in group.advice() {
-        if entries.is_empty() {
-            entries.push(Entry::title("What would help the group"));
-        }
         entries.push(Entry::new(advice.remedy, advice::sentence(advice, look)));
-        entries.extend(
-            advice.found.settings.iter().map(|setting| Entry::new(format!("  {}", setting.name), value(setting))),
-        );
-        entries.extend(advice.check_command().map(|command| Entry::new("  check first", command)));
+        let settings =
+            advice.found.settings.iter().filter(|setting| setting.value.as_ref().is_none_or(|value| is_new(value)));
+        entries.extend(settings.map(|setting| Entry::new(format!("  {}", setting.name), value(setting))));
         let is_shown_plan = advice.advised_option().is_some_and(PlannedChange::needs_custom_java_assignor)
             && plan_properties::applicable(group).is_some();
-        entries.extend(advice.command().filter(|_| !is_shown_plan).map(|command| Entry::new("  command", command)));
-        let lines = advice.suggested_config_lines().into_iter().flat_map(str::lines).enumerate();
+        let command = if is_shown_plan { None } else { advice.command() };
+        for (label, command) in [("  check first", advice.check_command()), ("  command", command)] {
+            entries.extend(command.filter(|command| is_new(command)).map(|command| Entry::new(label, command)));
+        }
+        let configuration = advice.suggested_config_lines().filter(|lines| lines.lines().any(is_new));
+        let lines = configuration.into_iter().flat_map(str::lines).enumerate();
         entries.extend(lines.map(|(index, line)| Entry::new(if index == 0 { "  config.toml" } else { " " }, line)));
         entries.push(Entry::new("  source", advice.source));
     }
-    let (options, advised) = (group.plan_options(), group.plan_options().recommended());
-    if !options.all_rows().is_empty() {
-        entries.push(Entry::title("Options, the cheapest first"));
-    }
-    for option in options.options_to_display() {
-        let label = if Some(option) == advised { "recommended" } else { "option" };
-        entries.push(Entry::new(label, format!("{}: {}", option.label(), option.describe_effect())));
-        if option.helps() {
-            let label = if option.obstacle.is_some() { "  but" } else { "  takes" };
-            entries.push(Entry::new(label, plan::effort(option, group.consumer_setup())));
+    let has_properties = next_step.iter().any(|entry| matches!(entry, Entry::Text(_)));
+    [Entry::section("What would help the group", entries), options(group, has_properties)].concat()
+}
+
+/// With `has_properties`, the page already has the settings of the marked option.
+fn options(group: &GroupView, has_properties: bool) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    for option in group.plan_options().options_to_display() {
+        let label = if Some(option) == group.plan_options().recommended() { "recommended" } else { "option" };
+        let effort = match option.obstacle {
+            _ if !option.helps() => String::new(),
+            Some(obstacle) => format!("; {obstacle}"),
+            None => format!("; takes {}", plan::effort(option, group.consumer_setup())),
+        };
+        entries.push(Entry::new(label, format!("{}: {}{effort}", option.label(), option.describe_effect())));
+        if !option.is_advisable() {
+            continue;
         }
-        if option.is_advisable() {
-            entries.extend(
-                option
-                    .scale_outs_omitted_from_label()
-                    .iter()
-                    .map(|pool| Entry::new("  scale", pool.describe_scale_out())),
-            );
+        entries.extend(
+            option.scale_outs_omitted_from_label().iter().map(|pool| Entry::new("  scale", pool.describe_scale_out())),
+        );
+        if !has_properties || Some(option) != group.highlighted_option() {
             entries.extend(instruction(group, &option.change).map(|setting| Entry::new("  set", setting)));
         }
     }
-    entries
+    Entry::section("Options, the cheapest first", entries)
 }
 
 /// The value that would help, and the current one.

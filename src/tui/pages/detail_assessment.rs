@@ -13,7 +13,7 @@ use crate::wording::verdict;
 
 pub(super) fn of_group(group: &GroupView, view: &View, look: &Look) -> Vec<Entry> {
     let mut steps = vec![
-        Entry::title("Assessment"),
+        Entry::title(format!("Assessment: {}", group.judgement.verdict)),
         Entry::new("1 limit", limit(group)),
         Entry::new("2 late", lateness(group, look)),
     ];

@@ -92,35 +92,26 @@ pub(crate) fn of_group(state: &State, group: &GroupView) -> Vec<Entry> {
         let all = group.members.len();
         entries.push(Entry::new("protocols", format!("{classic} of {all} members still speak the classic protocol")));
     }
-    entries.push(Entry::title("Coordinator log"));
-    if let Some(gap) = group.log_gap {
-        entries.push(Entry::new("of this group", gap_sentence(gap)));
-    }
+    let mut read: Vec<String> = group.log_gap.map(|gap| gap_sentence(gap).to_owned()).into_iter().collect();
     match &view.log {
-        Some(log) => entries.extend(of_log(log)),
-        None => entries.push(Entry::new("read", format!("no: {}", unread(view)))),
+        Some(log) => read.extend(of_log(log)),
+        None => read.push(format!("not read: {}", unread(view))),
     }
+    entries.push(Entry::new("coordinator log", read.join("; ")));
     entries
 }
 
-fn of_log(log: &LogProgress) -> Vec<Entry> {
-    let mut entries =
-        vec![Entry::new("read to its end", format!("{} of {} partitions", log.caught_up, log.partitions))];
+fn of_log(log: &LogProgress) -> Vec<String> {
+    let mut facts = vec![format!("{} of {} partitions read to the end", log.caught_up, log.partitions)];
     if !log.held.is_empty() {
         let held: Vec<String> = log.held.iter().map(ToString::to_string).collect();
-        let held = held.join(", ");
-        entries.push(Entry::new("held", format!("by open transactions, in partitions {held}")));
+        facts.push(format!("open transactions hold partitions {}", held.join(", ")));
     }
-    let reach = match back(log) {
-        None => "the whole log, except compacted records".to_owned(),
-        Some(back) => format!("the {back}; skipped {} older offsets", log.skipped),
-    };
-    entries.push(Entry::new("history", reach));
-    let mut records = vec![format!("{} read", log.read), format!("{} skipped", log.dropped)];
-    let odd = [(log.unknown, "of an unknown type or version"), (log.damaged, "damaged")];
-    records.extend(odd.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} {what}")));
-    entries.push(Entry::new("records", records.join(", ")));
-    entries
+    facts.extend(back(log).map(|back| format!("only the {back}, without {} older offsets", log.skipped)));
+    let odd = [(log.dropped, "skipped"), (log.unknown, "of an unknown type or version"), (log.damaged, "damaged")];
+    let odd = odd.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!(", {count} {what}"));
+    facts.push(format!("{} records read{}", log.read, odd.collect::<String>()));
+    facts
 }
 
 fn speaks_classic(member: &MemberView) -> bool {

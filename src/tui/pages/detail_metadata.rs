@@ -1,11 +1,11 @@
-//! Details of a group's metadata (KIP-1101): the computed hash beside the stored one, the topics behind it, and each change.
+//! Details of a group's metadata (KIP-1101): the computed hash beside the stored one, warnings about racks, and each change.
 
 use crate::model::{Name, Presence, print_id};
 use crate::tui::pages::Entry;
 use crate::tui::state::State;
 use crate::view::{Consequence, Explanation, GroupView, HashState, MetadataChange, Outcome, TopicMetadata};
 use crate::wording::figures::{and_more, duration, plural};
-use crate::wording::hash_changes::hash;
+use crate::wording::hash_changes::{hash, is_hashed};
 
 /// The most partitions or brokers that a warning names.
 const NAMED: usize = 8;
@@ -15,8 +15,8 @@ pub(super) fn of_group(state: &State, group: &GroupView) -> Vec<Entry> {
     if metadata.topics.is_empty() {
         return Vec::new();
     }
-    let mut entries = vec![Entry::title("Topics and their hashes"), Entry::new("group hash", comparison(state, group))];
-    entries.extend(metadata.topics.iter().map(|topic| of_topic(state, topic)));
+    let mut entries: Vec<Entry> =
+        comparison(state, group).map(|words| Entry::new("group hash", words)).into_iter().collect();
     entries.extend(
         metadata.topics.iter().flat_map(|topic| rack_warnings(topic)).map(|warning| Entry::new("racks", warning)),
     );
@@ -28,15 +28,17 @@ pub(super) fn of_group(state: &State, group: &GroupView) -> Vec<Entry> {
         );
         Entry::new("racks", words)
     }));
-    entries.extend(metadata.changes.iter().map(|outcome| change(state, outcome)));
-    entries
+    entries.extend(metadata.changes.iter().map(|outcome| change(state, group, outcome)));
+    Entry::section("Topics", entries)
 }
 
-/// A topic with all that goes into its hash.
-pub(super) fn of_topic(state: &State, topic: &TopicMetadata) -> Entry {
+/// A topic with all that goes into its hash, if the group has one.
+pub(super) fn of_topic(state: &State, group: &GroupView, topic: &TopicMetadata) -> Entry {
     let mut words = vec![plural(topic.partitions, "partition"), format!("replicas: {}", where_it_is(state, topic))];
     words.extend(topic.id.map(|id| format!("id {}", print_id(id))));
-    words.extend(topic.hash.map(|value| format!("hash {}", hash(value))));
+    if is_hashed(group) {
+        words.extend(topic.hash.map(|value| format!("hash {}", hash(value))));
+    }
     if topic.presence == Presence::Gone {
         words = vec![if topic.changed.is_some() { "deleted" } else { "deleted, or never created" }.to_owned()];
     }
@@ -67,28 +69,29 @@ fn rack_warnings(topic: &TopicMetadata) -> Vec<String> {
 }
 
 /// What changed, the topic's hash before and after, and what the group made of it.
-fn change(state: &State, Outcome { change, consequence }: &Outcome) -> Entry {
+fn change(state: &State, group: &GroupView, Outcome { change, consequence }: &Outcome) -> Entry {
     let time =
         change.wall.map_or_else(|| duration(state.since(change.at)), |wall| state.look.zone.time(wall, state.wall()));
+    let hashes = if is_hashed(group) { change.hash } else { None };
     let hashes =
-        change.hash.map(|(before, after)| format!("hash {} {} {}", hash(before), state.look.glyphs().to, hash(after)));
+        hashes.map(|(before, after)| format!("hash {} {} {}", hash(before), state.look.glyphs().to, hash(after)));
     let words =
         [Some(format!("{}: {}", change.what.subject(), change.what)), hashes, became(state, *consequence, change)];
     Entry::new(time, words.into_iter().flatten().collect::<Vec<_>>().join("; "))
 }
 
-/// The comparison of the computed hash with the stored one, in words.
-fn comparison(state: &State, group: &GroupView) -> String {
+/// The comparison of the computed hash with the stored one, in words. `None` for a group without a hash.
+fn comparison(state: &State, group: &GroupView) -> Option<String> {
     let metadata = &*group.metadata;
     let [computed, stored] =
         [metadata.computed, metadata.stored].map(|value| value.map_or_else(|| "-".to_owned(), hash));
     let epoch = metadata.epoch.map_or_else(String::new, |epoch| format!(" in epoch {epoch}"));
     let figures = match metadata.state {
-        HashState::NotUsed => return "none: classic clients rejoin when they see a new partition count".to_owned(),
-        HashState::Equal => return format!("{stored}, as stored{epoch} and as computed"),
+        HashState::NotUsed => return None,
+        HashState::Equal => return Some(format!("{stored}, as stored{epoch} and as computed")),
         _ => format!("stored {stored}{epoch}, computed {computed}"),
     };
-    doubt(state, group).into_iter().fold(figures, |figures, doubt| format!("{figures}. {doubt}"))
+    Some(doubt(state, group).into_iter().fold(figures, |figures, doubt| format!("{figures}. {doubt}")))
 }
 
 /// Why the hash that lagtop computes is not known to be the coordinator's.

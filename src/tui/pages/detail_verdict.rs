@@ -19,26 +19,40 @@ pub(super) fn of_judgement(group: &GroupView, judgement: &Judgement, fresh: bool
         format!("{}: old data; was {}", Verdict::Unknown, judgement.verdict)
     };
     let mut entries = vec![Entry::title("Verdict"), Entry::new("verdict", verdict)];
-    let found = |finding: &Finding| Entry::new(format!("  {}", finding.reason.rule()), found(group, finding, look));
-    entries.extend(judgement.reasons.iter().map(found));
-    let percent = (judgement.completeness * 100.0).floor();
-    let evidence = if judgement.completeness < 1.0 {
-        format!("{percent:.0} %, complete after {} of data", duration(COMPLETE))
-    } else {
-        "complete".to_owned()
-    };
-    entries.push(Entry::new("evidence", evidence));
+    entries.extend(judgement.reasons.iter().map(|finding| of_finding(group, finding, look)));
+    entries.push(of_evidence(judgement));
     entries
 }
 
+/// The findings of a group that are not OK, and whether evidence is missing.
+pub(super) fn of_concerns(group: &GroupView, look: &Look) -> Vec<Entry> {
+    let concerns = group.judgement.reasons.iter().filter(|finding| finding.severity != Severity::Ok);
+    let mut entries: Vec<Entry> = concerns.map(|finding| of_finding(group, finding, look)).collect();
+    if group.judgement.completeness < 1.0 {
+        entries.push(of_evidence(&group.judgement));
+    }
+    entries
+}
+
+fn of_evidence(judgement: &Judgement) -> Entry {
+    if judgement.completeness >= 1.0 {
+        return Entry::new("evidence", "complete");
+    }
+    let percent = (judgement.completeness * 100.0).floor();
+    Entry::new("evidence", format!("{percent:.0} %, complete after {} of data", duration(COMPLETE)))
+}
+
 /// A finding in words: `STALLED (critical), payments-3 and 4 more: no commit for 6m although there is a backlog`.
-fn found(group: &GroupView, finding: &Finding, look: &Look) -> String {
+fn of_finding(group: &GroupView, finding: &Finding, look: &Look) -> Entry {
     let more = and_more(finding.count.saturating_sub(1));
     let place =
         group_summary::partition(group, finding, look).map_or_else(String::new, |place| format!(", {place}{more}"));
     let reason =
         group_summary::reason_with_member(group, &finding.reason, look).unwrap_or_else(|| finding.reason.to_string());
-    format!("{}{place}: {reason}", rated(finding.verdict, finding.severity))
+    Entry::new(
+        format!("  {}", finding.reason.rule()),
+        format!("{}{place}: {reason}", rated(finding.verdict, finding.severity)),
+    )
 }
 
 /// A verdict, with its severity unless that says the same.
@@ -49,10 +63,11 @@ fn rated(verdict: Verdict, severity: Severity) -> String {
     }
 }
 
-/// The number of rebalances that count as a storm.
-pub(super) fn of_storm(group: &GroupView) -> Entry {
+/// The number of rebalances that count as a storm, for a group that has one.
+pub(super) fn of_storm(group: &GroupView) -> Option<Entry> {
+    group.rebalance_count_in_storm()?;
     let rebalances = plural(group.storm.count, "rebalance");
-    Entry::new("a storm is", format!("{rebalances} within {}", duration(group.storm.window)))
+    Some(Entry::new("a storm is", format!("{rebalances} within {}", duration(group.storm.window))))
 }
 
 /// The thresholds beyond which the group is lagging.

@@ -4,8 +4,10 @@ mod detail;
 mod detail_advice;
 mod detail_assessment;
 mod detail_event;
+mod detail_group;
 pub(super) mod detail_log;
 mod detail_metadata;
+mod detail_plan;
 mod detail_verdict;
 pub(super) mod summary;
 mod topic_hash;
@@ -39,6 +41,11 @@ impl Entry {
 
     pub(super) fn text(text: impl Into<String>) -> Self {
         Self::Text(text.into())
+    }
+
+    /// Entries below a title, or nothing if there are none.
+    pub(super) fn section(title: &str, entries: Vec<Self>) -> Vec<Self> {
+        if entries.is_empty() { entries } else { [vec![Self::title(title)], entries].concat() }
     }
 }
 
@@ -93,10 +100,10 @@ const LEGEND: &[(&str, &str)] = &[
         "LOAD",
         "a member's input divided by its capacity; above the mark of 100 %, its lag grows; ~ assumes the capacity",
     ),
-    ("0==1*== +3", "a member's partitions: * moves under the plan, +3 counts the rest; a letter stands for a topic"),
+    ("[0==][1*=] +3", "a member's partitions; * or the highlight: the plan moves it; +3 counts the rest"),
     ("tight", "an option that leaves a member less than 5 % of its capacity to spare"),
     ("idle", "members without partitions"),
-    ("storm 9/5m", "9 rebalances within 5 minutes, which is too many (--storm)"),
+    ("storm", "too many rebalances in a short time (--storm)"),
     ("hash changed", "the hash of a topic changed (KIP-1101), which rebalances the group; m says why"),
     ("slow member?", "a cause with ? is inferred from speeds"),
 ];
@@ -151,8 +158,7 @@ fn help(state: &State) -> Vec<Entry> {
         let line = |(keys, binding): (&[Key], &Binding)| {
             Entry::new(keys.iter().map(ToString::to_string).collect::<Vec<_>>().join("  "), binding.help)
         };
-        let lines: Vec<Entry> = shown.map(line).collect();
-        if lines.is_empty() { lines } else { [vec![Entry::title(title)], lines].concat() }
+        Entry::section(title, shown.map(line).collect())
     };
     let mut entries = keys(here.name(), &|binding| !everywhere(binding) && binding.hint.1.contains(&here));
     entries.truncate(1 + PANEL_KEYS);

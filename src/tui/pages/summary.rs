@@ -39,6 +39,10 @@ impl FittedSummary {
             };
         }
         let is_on_details = matches!(state.tab(), Some((Tab::Details, _)));
+        // That page lists all further facts.
+        if is_on_details {
+            summary.also.clear();
+        }
         Self {
             title: title(look, Frames::at(state.size).label_room(panel), group, &summary.what),
             summary,
@@ -60,6 +64,11 @@ impl FittedSummary {
             _ => String::new(),
         }
     }
+}
+
+/// Whether the screen is too small to give What, Why and Do all the rows that they need.
+pub(in crate::tui) fn may_be_cut(state: &State) -> bool {
+    state.size.0 < 80 || state.size.1 < 24
 }
 
 /// The rows that What, Why and Do take in a panel of this width.

@@ -33,6 +33,6 @@ fn topics(state: &State, group: &GroupView) -> Vec<Entry> {
     };
     let mut entries = vec![Entry::title(title)];
     entries.extend(remark.map(|remark| Entry::text(format!("{remark}."))));
-    entries.extend(metadata.topics.iter().map(|topic| detail_metadata::of_topic(state, topic)));
+    entries.extend(metadata.topics.iter().map(|topic| detail_metadata::of_topic(state, group, topic)));
     entries
 }

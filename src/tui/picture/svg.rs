@@ -114,7 +114,18 @@ fn style(from: usize, to: usize, all: usize) -> String {
 /// A line of a screen.
 fn line(buffer: &Buffer, y: u16, paper: &Paper) -> String {
     let mut out = String::new();
-    for run in &runs(buffer, y) {
+    let runs = runs(buffer, y);
+    // A rectangle for each word would leave thin seams in a block of colour.
+    for same in runs.chunk_by(|a, b| colours(a.style, paper).1 == colours(b.style, paper).1) {
+        let Some(background) = colours(same[0].style, paper).1 else { continue };
+        let (x, y) = (f32::from(same[0].x) * CELL.0, f32::from(y) * CELL.1);
+        let (width, height) = (f32::from(same.iter().map(|run| run.cells).sum::<u16>()) * CELL.0, CELL.1);
+        let _ = writeln!(
+            out,
+            "<rect x=\"{x:.1}\" y=\"{y:.1}\" width=\"{width:.1}\" height=\"{height}\" fill=\"{background}\"/>"
+        );
+    }
+    for run in &runs {
         draw(&mut out, run, paper);
     }
     out
@@ -145,23 +156,22 @@ fn runs(buffer: &Buffer, y: u16) -> Vec<Run<'_>> {
     runs
 }
 
+/// The colour of a cell's text, and its background unless that is the paper's.
+fn colours(cell: &Cell, paper: &Paper) -> (String, Option<String>) {
+    let text = colour(cell.fg, paper).unwrap_or_else(|| paper.foreground.to_owned());
+    let background = colour(cell.bg, paper);
+    if cell.modifier.contains(Modifier::REVERSED) {
+        return (background.unwrap_or_else(|| paper.background.to_owned()), Some(text));
+    }
+    (text, background)
+}
+
 fn draw(out: &mut String, run: &Run<'_>, paper: &Paper) {
-    let (mut fg, mut bg) = (colour(run.style.fg, paper), colour(run.style.bg, paper));
-    if run.style.modifier.contains(Modifier::REVERSED) {
-        let ground = bg.take().unwrap_or_else(|| paper.background.to_owned());
-        bg = Some(fg.take().unwrap_or_else(|| paper.foreground.to_owned()));
-        fg = Some(ground);
-    }
-    let (x, y) = (f32::from(run.x) * CELL.0, f32::from(run.y) * CELL.1);
-    let (width, height) = (f32::from(run.cells) * CELL.0, CELL.1);
-    if let Some(bg) = bg {
-        let _ =
-            writeln!(out, "<rect x=\"{x:.1}\" y=\"{y:.1}\" width=\"{width:.1}\" height=\"{height}\" fill=\"{bg}\"/>");
-    }
     if run.text.trim().is_empty() {
         return;
     }
-    let fill = fg.unwrap_or_else(|| paper.foreground.to_owned());
+    let (x, y, width) = (f32::from(run.x) * CELL.0, f32::from(run.y) * CELL.1, f32::from(run.cells) * CELL.0);
+    let (fill, _) = colours(run.style, paper);
     let dim = if run.style.modifier.contains(Modifier::DIM) { " fill-opacity=\"0.62\"" } else { "" };
     let shapes = shapes(run.style.symbol());
     if !shapes.is_empty() {

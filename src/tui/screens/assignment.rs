@@ -7,7 +7,7 @@ use ratatui::style::Style;
 use crate::evidence::Drain;
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::plan::{AssignmentBarChart, BarQuantity, PlanView, PlannedMember};
+use crate::plan::{BarQuantity, PlanView, PlannedMember};
 use crate::rank::Severity;
 use crate::table::Priority::{Essential, Optional};
 use crate::table::Table;
@@ -25,8 +25,8 @@ use crate::wording::{plan, verdict};
 pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Members> {
     let is_fresh = state.is_fresh_group(group);
     let (rows, plan) = (state.members.visible(), state.drawn_plan(group));
-    let rows = rows.filter_map(|(_, index, selected)| {
-        Some((MemberRow { plan, ..MemberRow::at(group, index)? }, is_fresh, selected))
+    let rows = rows.enumerate().filter_map(|(row, (_, index, selected))| {
+        Some((MemberRow { plan, row, ..MemberRow::at(group, index)? }, is_fresh, selected))
     });
     let mut table = Listed::new(state, rows).of_list(Focus::Members, state.member_sort, None);
     table.subject = format!("{} {}", group.id, plan.is_some());
@@ -35,8 +35,8 @@ pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Me
         (None, _) => &[],
         // Without bars, only the figures say what moves.
         (Some(_), _) if usize::from(state.size.0) < WITH_WORD => &[("moves", Essential(5))],
-        (Some(_), BarQuantity::Load) => &[("planned-lag", Optional(0))],
-        (Some(_), BarQuantity::Lag) => &[("load", Optional(0)), ("planned-load", Optional(0))],
+        (Some(_), BarQuantity::Load) => &[("planned-lag", Optional(1))],
+        (Some(_), BarQuantity::Lag) => &[("load", Optional(1)), ("planned-load", Optional(1))],
     };
     table
 }
@@ -92,19 +92,42 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
             _ => Label(format!("{hidden} more"), canvas.look.style(Role::Muted)),
         };
     }
-    now.draw(canvas, left);
     if let Some((plan, x)) = plan {
         let right = Rect { x: x + 1, width: area.right().saturating_sub(x + 1), ..area };
-        Panel { has_focus, ..planned(canvas, right, state, group, plan) }.draw(canvas, right);
+        let mut then = Panel { has_focus, ..planned(canvas, right, state, group, plan) };
+        let has_marked_moves = plan.moves > 0 && usize::from(state.size.0) >= WITH_WORD && is_fresh;
+        // The rows show how many members there are, but nothing else explains the highlight.
+        if has_marked_moves && let Some(key) = then.add(key_of_moves(canvas), canvas.frames.label_room(right)) {
+            now.top_right = key;
+        }
+        then.draw(canvas, right);
     }
+    now.draw(canvas, left);
     canvas.scrollbar(area, window.start, window.len(), state.members.len());
     if state.members.is_empty() {
         canvas.paragraph(inner, &state.members.filter.nothing("member"), canvas.look.style(Role::Muted));
     }
 }
 
+/// Draws the line that says which topic each letter in the bars stands for.
+pub(super) fn draw_legend(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView) {
+    if area.is_empty() {
+        return;
+    }
+    let legend = plan::legend(group.bar_chart(false), area.width.into(), canvas.look);
+    canvas.put(area.x, area.y, area.width, &legend.unwrap_or_default(), Style::new());
+}
+
+/// How the bars mark a partition that moves.
+fn key_of_moves(canvas: &Canvas<'_>) -> Label {
+    match canvas.look.blocks(Role::Text) {
+        Some(blocks) => Label("moved".to_owned(), blocks.moving[1]),
+        None => Label("* moved".to_owned(), canvas.look.theme.highlight()),
+    }
+}
+
 fn measure(state: &State, group: &GroupView) -> BarQuantity {
-    AssignmentBarChart { group, shows_plan: state.drawn_plan(group).is_some() }.bar_quantity()
+    group.bar_chart(state.drawn_plan(group).is_some()).bar_quantity()
 }
 
 /// The style of a forecast: only one that never ends is a reason to act.

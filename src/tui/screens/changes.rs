@@ -1,4 +1,4 @@
-//! What changed for a group. The letters are the marks in its chart.
+//! What changed for a group. It names the time of each mark in the chart.
 
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -12,8 +12,8 @@ use crate::wording::changes::{RecentChange, recent};
 
 /// More marks would hide the chart.
 const MAX_LISTED: usize = 9;
-/// The width of `A  03:04  `.
-const INDENT: u16 = 10;
+/// The width of `◆ 03:04  `.
+const INDENT: u16 = 9;
 
 /// The changes that have room in the panel.
 pub(super) fn listed(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView) -> Vec<RecentChange> {
@@ -28,10 +28,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, changes: 
     let width = inner.width.saturating_sub(INDENT);
     // Each change has a row. Those that are left go to the first ones that need more.
     let (mut y, mut spare) = (inner.y, usize::from(inner.height).saturating_sub(changes.len()));
-    for (mark, change) in ('A'..).zip(changes) {
+    for change in changes {
         let more = text::wrap(&look.text(&change.words), width.into()).len().saturating_sub(1).min(spare);
         let (height, time) = (1 + more as u16, look.zone.minute(change.at, state.wall()));
-        canvas.put(inner.x, y, inner.width, &format!("{mark}  {time}"), muted);
+        let x = canvas.put(inner.x, y, inner.width, look.event_mark(), Style::new());
+        canvas.put(x + 1, y, inner.right().saturating_sub(x + 1), &time, muted);
         let style = if change.explains { BOLD } else { Style::new() };
         canvas.paragraph(Rect { x: inner.x + INDENT, y, width, height }, &change.words, style);
         (y, spare) = (y + height, spare - more);

@@ -2,6 +2,7 @@
 
 use ratatui::layout::Constraint::{Fill, Length};
 use ratatui::layout::{Layout, Rect};
+use ratatui::style::Style;
 use ratatui::symbols::Marker;
 use ratatui::widgets::{Axis, Chart, Dataset, GraphType};
 
@@ -9,7 +10,7 @@ use crate::look::Charset;
 use crate::look::theme::Role;
 use crate::view::GroupView;
 
-use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
+use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::state::State;
 use crate::wording::changes::RecentChange;
 use crate::wording::figures::{count, rate, round_time};
@@ -60,12 +61,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     for (index, _) in lags.iter().enumerate().filter(|(_, lag)| lag.is_none()) {
         canvas.put(column(index as f64 / last), plot.bottom() - 1, 1, "?", look.style(Role::Unknown));
     }
-    // Digits would read as a part of the scale.
-    for (mark, change) in ('A'..).zip(changes) {
+    for change in changes {
         let share = 1.0 - now.since(change.at).as_secs_f64() / group.trend_span.as_secs_f64();
         if share >= 0.0 {
             // The line is seldom at the top when a change comes.
-            canvas.put(column(share), plot.y, 1, &mark.to_string(), BOLD);
+            canvas.put(column(share), plot.y, 1, look.event_mark(), Style::reset().patch(look.style(Role::Text)));
         }
     }
 }

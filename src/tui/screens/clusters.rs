@@ -142,7 +142,7 @@ fn selected(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     }
     let all = state.index.order().iter().filter_map(|place| state.view.groups.get(*place));
     let rows = all.take(usize::from(inner.height)).map(|group| (listed(group), false));
-    groups::table_of(state, rows).draw(canvas, inner);
+    groups::table_of(state, rows).with_own_widths().draw(canvas, inner);
 }
 
 fn hints(canvas: &mut Canvas<'_>, area: Rect, state: &State) {

@@ -6,7 +6,7 @@ use ratatui::style::Style;
 
 use crate::look::theme::Role;
 use crate::table::Priority;
-use crate::table::groups::{GroupRow, Groups, listed};
+use crate::table::groups::{GroupRow, Groups, PLAN_COLUMN, listed};
 use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::layout;
 use crate::tui::screens::{group, start, tally};
@@ -18,8 +18,16 @@ use crate::view::{GroupHealthCounts, GroupView, NO_GROUPS, TallyPart};
 use crate::wording::figures::plural;
 use crate::wording::selection::{NO_READERS, suggestion};
 
-/// The least width at which the rebalances of the last hour go before other figures.
-const WITH_REBALANCES: u16 = 120;
+/// From this width on, names and the trend give way to the main figures.
+const WITH_MAIN_FIGURES: u16 = 120;
+/// The priorities from that width on. The first column is a main figure only if some group has rebalanced.
+static MAIN_FIGURES: [(&str, Priority); 5] = [
+    ("rebalances", Priority::Essential(4)),
+    (PLAN_COLUMN, Priority::Essential(5)),
+    ("members", Priority::Essential(6)),
+    ("drains", Priority::Essential(7)),
+    ("trend", Priority::AfterHighlights),
+];
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let areas = layout::of_list(state, area);
@@ -82,9 +90,9 @@ pub(super) fn table_of<'a>(
     };
     let mut table = Listed::new(state, groups.map(row)).of_list(Focus::Groups, state.group_sort, Some(Table::Groups));
     table.field = Some(Field::Group);
-    if state.size.0 >= WITH_REBALANCES && state.view.groups.iter().any(|group| group.rebalances.frequency.per_hour > 0)
-    {
-        table.priorities = &[("rebalances", Priority::Essential(4))];
+    if state.size.0 >= WITH_MAIN_FIGURES {
+        let has_rebalances = state.view.groups.iter().any(|group| group.rebalances.frequency.per_hour > 0);
+        table.priorities = &MAIN_FIGURES[usize::from(!has_rebalances)..];
     }
     table
 }

@@ -5,7 +5,7 @@ use ratatui::layout::{Layout, Rect};
 use ratatui::style::Style;
 
 use crate::look::theme::Role;
-use crate::table::groups::Groups;
+use crate::table::groups::{Groups, TopicLag};
 use crate::table::slices::{SliceRow, Slices};
 use crate::tui::canvas::{BOLD, Canvas, Frames, Label, Panel};
 use crate::tui::keymap::Command;
@@ -67,11 +67,18 @@ pub(super) fn groups(state: &State) -> Listed<'_, Groups> {
     let below = layout::of_list(state, layout::frame(state).body).below;
     let rows = usize::from(Frames::at(state.size).inner(below).height.saturating_sub(1));
     let mut table = groups::table_of(state, state.slice_groups().take(rows).map(|group| (group, false)));
+    if let Some(topic) = state.selected_slice()
+        && state.dimension() == Some(BreakdownKey::Topics)
+    {
+        for shown in &mut table.rows {
+            shown.row.in_topic = TopicLag::of(shown.row.group, &topic.name);
+        }
+    }
     table.subject = format!("{:?}", state.table());
     table
 }
 
-/// The title above the groups of a slice: `orders: 3 groups`, `broker 2, kafka-2:9092, rack b: 12 groups`.
+/// The title above the groups of a slice: `broker 2, kafka-2:9092, rack b: 12 groups`.
 fn heading(state: &State, breakdown: BreakdownKey, slice: &Slice) -> String {
     let name = state.look.full(&slice.name);
     let mut words = match breakdown {
@@ -86,5 +93,6 @@ fn heading(state: &State, breakdown: BreakdownKey, slice: &Slice) -> String {
             words = format!("{words}, rack {}", state.look.full(rack));
         }
     }
-    format!("{words}: {}", plural(slice.groups.len(), "group"))
+    let scope = if breakdown == BreakdownKey::Topics { ", with the lag in this topic" } else { "" };
+    format!("{words}: {}{scope}", plural(slice.groups.len(), "group"))
 }

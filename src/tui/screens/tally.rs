@@ -66,7 +66,7 @@ fn notes(state: &State, is_short: bool) -> Vec<(String, Style)> {
     let change = if changed.contains(&false) { "topic change" } else { "hash change" };
     let highlights = [
         (idle, if is_short { format!("{idle} idle") } else { plural(idle, "idle member") }),
-        (storms, plural(storms, "storm")),
+        (storms, plural(storms, if is_short { "storm" } else { "rebalance storm" })),
         (changed.len(), plural(changed.len(), change)),
     ];
     let highlights =

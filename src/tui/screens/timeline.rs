@@ -1,5 +1,5 @@
-//! The row of the past: the verdicts of the selected group over time, its events (`R` rebalance, `M` metadata, `E` other),
-//! gaps, and which moment is on screen.
+//! The row of the past: the verdicts of the selected group over time, a mark for each event, gaps, and which moment is on
+//! screen.
 
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
@@ -16,6 +16,9 @@ use crate::tui::state::travel::Shown;
 use crate::wording::figures::duration;
 use crate::wording::verdict::ShownVerdict;
 
+/// The least width with room to say what the marks are.
+const WITH_LEGEND: u16 = 60;
+
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let timeline = &state.travel.timeline;
     let (Some((first, last)), Some(started)) = (timeline.range, state.view.started) else { return };
@@ -26,6 +29,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let muted = look.style(Role::Muted);
     let now = Some(started.at(state.view.now));
     let [begins, ends] = [first, last].map(|at| look.zone.minute(started.at(at), now));
+    let ends = if area.width >= WITH_LEGEND { format!("{ends}  {} event", look.event_mark()) } else { ends };
     let x = canvas.put(area.x, area.y, area.width, &begins, muted) + 1;
     canvas.put_right(area.x, area.y, area.width, &ends, muted);
     let width = area.right().saturating_sub(x + text::width(&ends) as u16 + 1);
@@ -33,7 +37,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let scale = Scale { first, last, width };
     let here = scale.cell(state.view.now);
     for (cell, (symbol, style)) in cells(timeline, group, &scale, look).into_iter().enumerate() {
-        let is_event = symbol.chars().all(|c| c.is_ascii_alphabetic());
+        let is_event = symbol == look.event_mark();
         let (symbol, style) = match cell == here {
             true if is_event => (symbol, style.add_modifier(Modifier::REVERSED)),
             true => (look.glyphs().descending, Style::new().add_modifier(Modifier::BOLD)),
@@ -77,7 +81,7 @@ impl Scale {
     }
 }
 
-/// The worst verdict in the time of each cell, or the letter of an event in it.
+/// The worst verdict in the time of each cell, or the mark of an event in it.
 fn cells(timeline: &Timeline, group: Option<&Name>, scale: &Scale, look: &Look) -> Vec<(&'static str, Style)> {
     let mut worst: Vec<Option<Span>> = vec![None; usize::from(scale.width)];
     let spans = group.map_or(&[][..], |group| timeline.verdicts(group));
@@ -110,15 +114,11 @@ fn cells(timeline: &Timeline, group: Option<&Name>, scale: &Scale, look: &Look) 
         }
     }
     for mark in timeline.marks(group) {
-        let letter = match mark.kind {
-            MarkKind::Rebalance => "R",
-            MarkKind::Metadata => "M",
-            MarkKind::Other => "E",
-            // The bars show it.
-            MarkKind::Verdict => continue,
-        };
-        if let Some(cell) = cells.get_mut(scale.cell(mark.at)) {
-            cell.0 = letter;
+        // The bars show a change of the verdict.
+        if mark.kind != MarkKind::Verdict
+            && let Some(cell) = cells.get_mut(scale.cell(mark.at))
+        {
+            cell.0 = look.event_mark();
         }
     }
     cells

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::table::NeededWidth;
 use crate::tui::state::columns::Table;
 
 /// The widths that the rows of each table have needed so far.
@@ -15,18 +16,18 @@ pub(crate) struct Measured {
     pub table: &'static str,
     /// What decides which rows these are, and the size of the screen.
     pub rows: ((u16, u16), Option<Table>, String),
-    pub widths: Vec<usize>,
+    pub widths: Vec<NeededWidth>,
 }
 
 impl Widths {
     pub(crate) fn take(&mut self, mut measured: Measured) {
         if let Some(kept) = self.0.get(measured.table).filter(|kept| kept.rows == measured.rows) {
-            measured.widths.iter_mut().zip(&kept.widths).for_each(|(width, kept)| *width = *kept.max(width));
+            measured.widths.iter_mut().zip(&kept.widths).for_each(|(width, kept)| *width = kept.max(*width));
         }
         self.0.insert(measured.table, measured);
     }
 
-    pub(crate) fn of(&self, table: &str) -> &[usize] {
+    pub(crate) fn of(&self, table: &str) -> &[NeededWidth] {
         self.0.get(table).map_or(&[], |kept| &kept.widths)
     }
 }

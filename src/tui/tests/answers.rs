@@ -37,6 +37,9 @@ fn fault_of(bench: &Bench) -> Option<&'static str> {
     if group.would_gain() && !crate::wording::verdict::is_quiet(group) && !is_plan_drawn {
         return Some("a plan that would help is not drawn");
     }
+    if action.contains("the backlog drains in") && within(areas.members).contains("noforecastyet") {
+        return Some("Do has a drain time, and the assignment has none");
+    }
     match state.drawn_plan(group) {
         Some(_) if group.is_plan_ruled_out() => Some("a plan is drawn that the cause rules out"),
         Some(plan) if action.starts_with("Move ") && !action.starts_with(&format!("Move {} ", plan.moves)) => {

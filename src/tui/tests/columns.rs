@@ -65,7 +65,7 @@ fn every_table_is_sorted_by_every_column() {
 
 #[test]
 fn a_click_on_a_title_sorts() {
-    let mut bench = Bench::new((120, 30));
+    let mut bench = Bench::new((160, 30));
     let (column, row) = bench.find("GROUP");
     let click = |bench: &mut Bench| bench.act(Action::Mouse(Mouse::Click { column, row }));
     click(&mut bench);

@@ -167,7 +167,8 @@ fn a_storm_is_a_warning() {
     let (_, y) = bench.find("billing");
     assert!(bench.lines()[usize::from(y)].starts_with("REBALANCING"));
     assert!(
-        bench.lines()[usize::from(y)].contains("storm 5/5m") && bench.text().contains("rebalances this hour, the last")
+        bench.lines()[usize::from(y)].contains("5 rebalances in 5m")
+            && bench.text().contains("rebalances this hour, the last")
     );
 }
 

@@ -1,5 +1,7 @@
 //! The two assignments and the three highlights, on recordings of real clients.
 
+use std::sync::LazyLock;
+
 use super::*;
 use crate::monitor::Monitor;
 use crate::recording::Stream;
@@ -17,14 +19,23 @@ fn recorded(recording: &str, time: &str, group: &str, size: (u16, u16)) -> Bench
     bench
 }
 
+/// The same for the recording with real names, which is long and therefore read only once.
+pub(super) fn with_real_names(group: &str, size: (u16, u16)) -> Bench {
+    static VIEW: LazyLock<View> =
+        LazyLock::new(|| recorded("many-groups/real-names", "05:12:35", "", (80, 24)).state.view);
+    let mut bench = Bench::with(VIEW.clone(), size);
+    bench.select(group);
+    bench
+}
+
 impl Bench {
-    fn select(&mut self, group: &str) {
+    pub(super) fn select(&mut self, group: &str) {
         self.state.groups.select_key(&Name::new(group));
         self.later(0);
     }
 
     #[track_caller]
-    fn assert_shows(&self, texts: &[&str]) {
+    pub(super) fn assert_shows(&self, texts: &[&str]) {
         let screen = self.screen().join("\n");
         for text in texts {
             assert!(screen.contains(text), "{text:?} is missing:\n{screen}");
@@ -32,6 +43,7 @@ impl Bench {
     }
 
     fn is_highlighted(&self, words: &str) -> bool {
+        self.assert_shows(&[words]);
         let mut lines = (0..).zip(self.screen());
         let at = lines.find_map(|(y, line)| Some((text::width(&line[..line.find(words)?]) as u16, y)));
         Some(self.buffer()[at.unwrap()].fg) == self.state.look.theme.highlight().fg
@@ -66,7 +78,7 @@ fn the_list_draws_the_plan_beside_another_step_and_a_and_y_follow_the_options() 
 fn highlights_have_their_colour_and_are_found_by_tab_and_by_the_filter() {
     let mut bench = recorded("assignment/python-skew", "11:31:40", "click-app", (120, 36));
     bench.assert_shows(&["REBAL/h", "Load if lag-balanced", "not possible with librdkafka"]);
-    for words in ["1 idle member", "1 storm", "storm 1", "1 idle,", "hash changed"] {
+    for words in ["1 idle member", "1 rebalance storm", "15 rebalances", "topic changed", "1 idle,", "new hash"] {
         assert!(bench.is_highlighted(words), "{words}");
     }
     let visited = [Key::Tab, Key::Tab, Key::Tab, Key::Tab, Key::BackTab].map(|key| {
@@ -81,7 +93,7 @@ fn highlights_have_their_colour_and_are_found_by_tab_and_by_the_filter() {
     }
     bench.act(Action::Resize(80, 24));
     bench.go(":sort skew\n");
-    bench.assert_shows(&["SKEW▼", "/5m"]);
+    bench.assert_shows(&["SKEW▼", " rebalances"]);
 }
 
 #[test]
@@ -130,7 +142,7 @@ fn a_sort_mark_means_that_the_rows_are_in_that_order() {
 
 #[test]
 fn y_copies_no_plan_while_another_row_is_marked() {
-    let mut bench = recorded("many-groups/real-names", "05:12:35", "prod.search.catalog-indexer.v4", (120, 40));
+    let mut bench = with_real_names("prod.search.catalog-indexer.v4", (120, 40));
     bench.assert_shows(&["▶ leave it", "if lag-balanced"]);
     assert!(!bench.text().contains("roundrobin  "), "it would move nothing: {}", bench.text());
     assert!(!bench.copy().contains("lagtop.plan."));

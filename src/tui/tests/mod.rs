@@ -1,6 +1,7 @@
 //! Tests of the screens, as text and with their most important styles.
 
 pub(crate) mod answers;
+mod bars;
 mod breakdowns;
 mod clusters;
 mod columns;
@@ -12,6 +13,7 @@ mod keys;
 mod metadata;
 mod mission;
 mod packed;
+mod plain_words;
 mod prepared;
 mod real_names;
 mod selection;
@@ -63,7 +65,8 @@ impl Bench {
 
     fn with(view: View, size: (u16, u16)) -> Self {
         let look = Look {
-            theme: Theme::load("default", Depth::Ansi16).unwrap(),
+            // Snapshots are text, in which only brackets show the bars.
+            theme: Theme::load("default", Depth::Ansi16).unwrap().with_brackets(),
             charset: Charset::Unicode,
             zone: Zone::default(),
         };

@@ -17,7 +17,7 @@ static VIEW: LazyLock<View> = LazyLock::new(|| {
     view
 });
 
-fn bench(size: (u16, u16)) -> Bench {
+pub(super) fn bench(size: (u16, u16)) -> Bench {
     Bench::with(VIEW.clone(), size)
 }
 
@@ -39,14 +39,14 @@ fn names_come_before_optional_columns_and_never_look_alike() {
         let names: BTreeSet<String> = lines[4..10].iter().map(name).collect();
         assert_eq!(names.len(), 6, "{}", bench.text());
         let is_whole = VIEW.groups.iter().all(|group| names.contains(group.id.raw()));
-        assert!(is_whole || !lines[3].contains("MEMBERS"), "{}", bench.text());
+        assert!(is_whole || !lines[3].contains("SINCE"), "{}", bench.text());
     }
 }
 
 #[test]
 fn the_three_highlights_show_at_80_columns() {
     let table = bench((80, 24)).lines()[4..10].join("\n");
-    assert!(table.contains("3 idle") && table.contains("/5m +1"), "{table}");
+    assert!(table.contains("3 idle") && table.contains(" rebalances/5m") && table.contains(", …"), "{table}");
 }
 
 #[test]

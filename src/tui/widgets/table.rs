@@ -8,7 +8,7 @@ use crate::look::text;
 use crate::look::theme::Role;
 use crate::table::fit::{Offer, Placed, fit};
 use crate::table::sorting::Sort;
-use crate::table::{Cell, Context, Medium, Priority, Shown, Table, title_width};
+use crate::table::{Cell, Context, Medium, NeededWidth, Priority, Shown, Table, title_width};
 use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::keymap::Command;
 use crate::tui::state::filter::Field;
@@ -36,6 +36,8 @@ pub(crate) struct Listed<'a, T: Table> {
     pub field: Option<Field>,
     /// The columns that matter more or less than usual for these rows.
     pub priorities: &'static [(&'static str, Priority)],
+    /// The widths of rows that the state has not measured.
+    widths: Option<Vec<NeededWidth>>,
 }
 
 /// What is done in the same way to every table.
@@ -65,6 +67,7 @@ impl<'a, T: Table> Listed<'a, T> {
             subject: String::new(),
             field: None,
             priorities: &[],
+            widths: None,
         }
     }
 
@@ -72,16 +75,24 @@ impl<'a, T: Table> Listed<'a, T> {
         Self { list: Some(list), sort: Some(sort), choice, ..self }
     }
 
+    /// For a table with other rows than the list whose widths the state keeps.
+    pub(crate) fn with_own_widths(self) -> Self {
+        Self { widths: Some(self.measure().widths), ..self }
+    }
+
     fn context(&self) -> Context<'a> {
         Context::new(&self.state.look, &self.state.view, self.state.stream_now(), usize::from(self.state.size.0))
     }
 
     fn offers(&self) -> Vec<Offer> {
-        let (own, context, kept) = (&self.state.columns, self.context(), self.state.widths.of(T::NAME));
+        let (own, context) = (&self.state.columns, self.context());
+        let kept = self.widths.as_deref().unwrap_or_else(|| self.state.widths.of(T::NAME));
         let chosen = self.choice.and_then(|table| own.of(table));
         let offer = |index: usize| {
-            let (column, needed) = (&T::COLUMNS[index], kept.get(index).copied().unwrap_or(0));
-            let offer = column.offer(index, needed.max(title_width(&column.title(&self.rows, &context))), &context);
+            let (column, needed) = (&T::COLUMNS[index], kept.get(index).copied().unwrap_or_default());
+            let title =
+                title_width(&column.title(&self.rows, &context), self.sort.is_some_and(|sort| sort.by == index));
+            let offer = column.offer(index, NeededWidth { full: needed.full.max(title), ..needed }, &context);
             // An order that the user has chosen cannot be read without its column.
             let is_sorted = self.sort.is_some_and(|sort| sort != Sort::default() && sort.by == index);
             let (position, priority) = if let Some(chosen) = chosen {
@@ -90,7 +101,7 @@ impl<'a, T: Table> Listed<'a, T> {
                 (position, Priority::Essential(position as u8))
             } else {
                 let is_hidden = self.choice.is_some_and(|table| own.hides(table, column.name));
-                if !is_sorted && (needed == 0 || column.medium == Medium::OnRequest || is_hidden) {
+                if !is_sorted && (needed.full == 0 || column.medium == Medium::OnRequest || is_hidden) {
                     return None;
                 }
                 let changed = self.priorities.iter().find(|(name, _)| *name == column.name);
@@ -203,8 +214,10 @@ impl<'a, T: Table> Listed<'a, T> {
 impl<T: Table> AnyTable for Listed<'_, T> {
     fn measure(&self) -> Measured {
         let context = self.context();
-        let needed =
-            T::COLUMNS.iter().map(|it| if it.medium == Medium::Print { 0 } else { it.needed(&self.rows, &context) });
+        let needed = T::COLUMNS.iter().map(|column| match column.medium {
+            Medium::Print => NeededWidth::default(),
+            _ => column.needed(&self.rows, &context),
+        });
         let filter = if self.has_focus() { self.state.filter().text() } else { "" };
         let rows = (self.state.size, self.choice, format!("{}\n{filter}", self.subject));
         Measured { table: T::NAME, rows, widths: needed.collect() }
