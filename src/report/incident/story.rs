@@ -153,21 +153,25 @@ impl Story {
         self.episodes.worst().and_then(|episode| episode.typical()).unwrap_or(&self.last)
     }
 
+    /// The moments whose views have the rebalances that a review lists, oldest first. A view only has the latest.
+    fn moments_with_rebalances(&self) -> impl DoubleEndedIterator<Item = &Moment> {
+        let ending = self.episodes.worst().and_then(|episode| episode.last.as_ref());
+        [self.typical()].into_iter().chain(ending).chain([&self.last])
+    }
+
     /// A view that knows what led to a rebalance, such as an outage. The typical one is preferred, because the rest of the
     /// review names members as that view does.
     pub(super) fn view_after(&self, rebalance: &Rebalance) -> &GroupView {
-        let ending = self.episodes.worst().and_then(|episode| episode.last.as_ref());
-        let mut views = [self.typical()].into_iter().chain(ending).map(|moment| &moment.group);
+        let mut views = self.moments_with_rebalances().map(|moment| &moment.group);
         views
             .find(|view| view.rebalances.list.iter().any(|known| known.began == rebalance.began))
             .unwrap_or(&self.last.group)
     }
 
-    /// Its latest rebalances and those of its worst episode, oldest first. A view only has the latest.
+    /// Its latest rebalances and those of its worst episode, oldest first.
     pub(super) fn rebalances(&self) -> Vec<&Rebalance> {
-        let ending = self.episodes.worst().and_then(|episode| episode.last.as_ref());
         let mut all: Vec<&Rebalance> = Vec::new();
-        for moment in [&self.last].into_iter().chain(ending).chain([self.typical()]) {
+        for moment in self.moments_with_rebalances().rev() {
             let oldest = all.last().map(|rebalance| rebalance.began);
             let list = moment.group.rebalances.list.iter().map(|rebalance| &**rebalance);
             all.extend(list.filter(|rebalance| oldest.is_none_or(|oldest| rebalance.began < oldest)));
