@@ -34,10 +34,11 @@ const MAIN_FLAGS: [(&str, &str); 8] = [
 ];
 
 /// The flags that `--help` only names, because a first look needs none of them.
-const RARE_FLAGS: [&str; 19] = [
+const RARE_FLAGS: [&str; 20] = [
     "advice",
     "assume-client",
     "assume-reset",
+    "bell",
     "color",
     "drain-within",
     "history",

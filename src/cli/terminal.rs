@@ -36,6 +36,7 @@ pub(super) fn show(
     start: impl FnOnce() -> Source,
     deck: Deck,
     monitor: (StateFile, Monitor),
+    has_bell: bool,
     options: tui::Options,
 ) -> anyhow::Result<ExitCode> {
     let runtime = runtime()?;
@@ -43,7 +44,7 @@ pub(super) fn show(
         let _inside = runtime.enter();
         start()
     };
-    let watched = tui::Watched::only(source, deck, monitor, &options);
+    let watched = tui::Watched { has_bell, ..tui::Watched::only(source, deck, monitor, &options) };
     finish(runtime, vec![watched], None, options)
 }
 
@@ -66,6 +67,7 @@ pub(super) fn show_several(
                 profile: Some((name, settings.screen.profile_color)),
                 interval_ms: millis(settings.interval()),
                 selects_topics: settings.selects_topics(),
+                has_bell: settings.provenance.has_bell,
                 ..tui::Watched::only(start(), deck, monitor, &options)
             },
             Err(cause) => {

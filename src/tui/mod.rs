@@ -8,6 +8,7 @@
 //! | `screens`, `layout`, `widgets` | what draws the state, without changing it |
 //! | `picture` | a drawn screen as an SVG |
 //! | `canvas` | draws text, widgets and the frames of panels, clipped to the screen |
+//! | `attention` | the text of the terminal's title, and when its bell rings |
 //! | `options` | what the dashboard is started with |
 //! | `worker` | the thread that folds frames into views |
 //! | `terminal`, `run` | the only part with I/O: environment, guard, signals, keys, output, loop |
@@ -15,6 +16,7 @@
 //! [`View`]: crate::view::View
 //! [`Source`]: crate::source::Source
 
+mod attention;
 mod canvas;
 mod keymap;
 mod layout;

@@ -98,6 +98,8 @@ pub(crate) struct Watched {
     pub interval_ms: u64,
     pub selects_topics: bool,
     pub reselection: Option<super::Reselection>,
+    /// Whether the bell rings when one of its groups becomes critical.
+    pub has_bell: bool,
 }
 
 impl Watched {
@@ -111,6 +113,17 @@ impl Watched {
         let Options { label, profile, interval_ms, selects_topics, .. } = options;
         let (label, profile, interval_ms, selects_topics) =
             (label.clone(), profile.clone(), *interval_ms, *selects_topics);
-        Self { source, deck, monitor, state_file, label, profile, interval_ms, selects_topics, reselection: None }
+        Self {
+            source,
+            deck,
+            monitor,
+            state_file,
+            label,
+            profile,
+            interval_ms,
+            selects_topics,
+            reselection: None,
+            has_bell: false,
+        }
     }
 }

@@ -27,6 +27,7 @@ use crate::monitor::Monitor;
 use crate::playback::Deck;
 use crate::source::Source;
 use crate::state_file::StateFile;
+use crate::tui::attention::{self, Bell};
 use crate::tui::keymap::{Command, SavedAs};
 use crate::tui::options::{Exit, Options, Watched};
 use crate::tui::picture;
@@ -36,9 +37,10 @@ use crate::tui::state::breakdown::Summing;
 use crate::tui::state::clusters::Clusters;
 use crate::tui::state::copying::Copied;
 use crate::tui::state::travel::Travel;
+use crate::tui::terminal::environment::Environment;
 use crate::tui::terminal::guard::{Guard, PanicHook};
 use crate::tui::terminal::input::{self, Typed};
-use crate::tui::terminal::output::{BACKGROUND, Output, Tty, clipboard};
+use crate::tui::terminal::output::{BACKGROUND, BELL, Output, Tty, clipboard};
 use crate::tui::terminal::signals::{SignalWatch, TerminalEvent};
 use crate::tui::terminal::tmux;
 use crate::tui::update::clusters::update_all;
@@ -72,6 +74,10 @@ pub(crate) async fn run_all(
     let keys = keys(options.keys_from_tty).context("cannot open the terminal for keys")?;
     let screen = || -> io::Result<File> { Ok(File::from(rustix::io::dup(rustix::stdio::stdout())?)) };
     let guard = Guard::new(rustix::io::dup(&keys)?, screen()?, options.mouse);
+    let has_title = Environment::read(options.keys_from_tty).ignores_unknown_sequences();
+    if has_title {
+        guard.save_title();
+    }
     let hook = PanicHook::install(&guard);
     let (tell_happenings, happenings) = mpsc::unbounded_channel();
     let (tell_keys, pressed) = mpsc::unbounded_channel();
@@ -80,8 +86,18 @@ pub(crate) async fn run_all(
     input::start(keys, tell_keys)?;
     let look = Look { theme: options.theme, charset: options.charset, zone: options.zone };
     let (mut states, mut links) = (Vec::new(), Vec::new());
-    for Watched { source, deck, monitor, state_file, label, profile, interval_ms, selects_topics, reselection } in
-        watched
+    for Watched {
+        source,
+        deck,
+        monitor,
+        state_file,
+        label,
+        profile,
+        interval_ms,
+        selects_topics,
+        reselection,
+        has_bell,
+    } in watched
     {
         states.push(State {
             message: options.note.clone().map(|note| (note, NOTE)),
@@ -98,7 +114,8 @@ pub(crate) async fn run_all(
             ..State::new(look.clone(), label, interval_ms, size())
         });
         let orders = source.orders.clone();
-        links.push(Link { orders, orders_lost: Vec::new(), worker: Worker::start(source, deck, monitor, state_file)? });
+        let worker = Worker::start(source, deck, monitor, state_file)?;
+        links.push(Link { orders, orders_lost: Vec::new(), worker, bell: has_bell.then(Bell::default) });
     }
     let mut dashboard = Dashboard {
         clusters: Clusters::new(states, overview),
@@ -108,6 +125,7 @@ pub(crate) async fn run_all(
         clock: Clock::start(),
         journal: options.journal,
         resumed: false,
+        has_title,
         background_until: options.ask_background.map(|within| Instant::now() + within),
     };
     let result = dashboard.run(happenings, pressed).await;
@@ -146,6 +164,8 @@ struct Link {
     orders: mpsc::Sender<Order>,
     /// Orders that the source had no room for.
     orders_lost: Vec<Order>,
+    /// `None` unless the user wants a bell for this cluster.
+    bell: Option<Bell>,
 }
 
 impl Link {
@@ -186,6 +206,8 @@ struct Dashboard {
     background_until: Option<Instant>,
     /// The dashboard suspended itself and is back. The SIGCONT that follows needs no reaction.
     resumed: bool,
+    /// Whether the terminal can be sent a title.
+    has_title: bool,
 }
 
 /// What the loop does next.
@@ -290,6 +312,9 @@ impl Dashboard {
 
     fn draw(&mut self) -> io::Result<()> {
         let clusters = &self.clusters;
+        if self.has_title {
+            self.output.set_title(attention::title(clusters))?;
+        }
         self.output.frame(clusters.state().size, |buffer| draw(clusters, buffer)).map(|_| ())
     }
 
@@ -330,6 +355,12 @@ impl Dashboard {
         // A setting is wrong. The shell is the place to say so, next to what was typed. Among several, its row says it.
         if view.listing.is_none() && matches!(view.feed, Feed::Failed { .. }) && self.clusters.title.is_none() {
             return Ok(Next::End(Exit::Failed));
+        }
+        // The bell follows the source and not the screen, so it also rings while that is paused or in the past.
+        if let Some(bell) = &mut self.links[index].bell
+            && bell.observe(&view, self.clusters.states[index].selects_topics)
+        {
+            self.output.send(BELL)?;
         }
         self.act_on(index, Action::View(view), Next::DrawLater)
     }

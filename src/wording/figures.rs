@@ -47,17 +47,36 @@ pub(crate) fn drain_range((low, high): (Duration, Duration)) -> String {
     format!("{} to {}", Drain::In(low), Drain::In(high))
 }
 
+/// How much the range of a forecast allows to say.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Precision {
+    About,
+    Range,
+    LowerBound,
+}
+
+impl Precision {
+    pub(super) fn of((low, high): (Duration, Duration)) -> Self {
+        let (low, high) = (low.as_secs_f64(), high.as_secs_f64());
+        // "About" allows for a quarter to either side.
+        if high <= 1.6 * low {
+            Self::About
+        } else if high < 5.0 * low {
+            Self::Range
+        } else {
+            Self::LowerBound
+        }
+    }
+}
+
 /// A likely time with no more precision than its range allows: `about 6m`, `4m to 9m`, or `20m or more`.
 pub(crate) fn likely_time((low, high): (Duration, Duration)) -> String {
-    // "About" allows for a quarter to either side.
-    if high.as_secs_f64() <= 1.6 * low.as_secs_f64() {
-        return format!("about {}", round_time(low + high.saturating_sub(low) / 2));
-    }
     let (from, to) = (round_time(low), round_time(high));
-    match high.as_secs_f64() / low.as_secs_f64() {
+    match Precision::of((low, high)) {
+        Precision::About => format!("about {}", round_time(low + high.saturating_sub(low) / 2)),
         _ if from == to => format!("about {from}"),
-        ..5.0 => format!("{from} to {to}"),
-        _ => format!("{from} or more"),
+        Precision::Range => format!("{from} to {to}"),
+        Precision::LowerBound => format!("{from} or more"),
     }
 }
 

@@ -2,9 +2,11 @@
 
 pub(crate) mod advice;
 pub(crate) mod breakdown;
+pub(crate) mod briefing;
 pub(crate) mod cause;
 pub(crate) mod changes;
 pub(crate) mod cost;
+pub(crate) mod deadlines;
 pub(crate) mod event;
 pub(crate) mod figures;
 pub(crate) mod group_summary;

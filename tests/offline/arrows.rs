@@ -17,9 +17,10 @@ const TUI_ARROWS: &[(&str, &[&str])] = &[
     ("update", &["screens", "layout", "state", "keymap"]),
     ("picture", &["update", "screens", "state", "keymap"]),
     ("terminal", &["keymap"]),
+    ("attention", &["state"]),
     ("worker", &[]),
     ("options", &["state", "keymap"]),
-    ("run", &["options", "worker", "terminal", "picture", "update", "screens", "state", "keymap"]),
+    ("run", &["attention", "options", "worker", "terminal", "picture", "update", "screens", "state", "keymap"]),
 ];
 
 /// Files whose released types hold what later stages find, so that they may name those stages.

@@ -207,12 +207,16 @@ const HIGHLIGHTS: [(&str, &str); 11] = [
     ("reports is so slow", "Retention deletes"),
     ("ledger-export is not slow", "open txn"),
     ("payroll is UNKNOWN", "Needs DESCRIBE on topic salaries"),
-    ("That was the tour", "VERDICT"),
+    ("That was the tour", "Load if lag-balanced"),
 ];
 
 /// The same at 80x24.
-const SMALL_HIGHLIGHTS: [(&str, &str); 3] =
-    [("billing is worst", "lag-balanced"), ("checkout was scaled", "IDLE"), ("fraud-check rebalances", "storm")];
+const SMALL_HIGHLIGHTS: [(&str, &str); 4] = [
+    ("billing is worst", "lag-balanced"),
+    ("checkout was scaled", "IDLE"),
+    ("fraud-check rebalances", "storm"),
+    ("That was the tour", "Load if lag-balanced"),
+];
 
 #[test]
 #[ignore = "long: plays whole scenes"]

@@ -30,6 +30,21 @@ fn groups_appear_keys_work_and_q_restores() {
 }
 
 #[test]
+fn the_title_has_the_counts_and_the_bell_rings_only_if_asked_for() {
+    for (flag, rings) in [("--bell", true), ("--bell=false", false)] {
+        let mut terminal = Terminal::start(&["demo", "-g", "billing", flag], SMALL, &[]);
+        terminal.shows("1 critical");
+        terminal.press("q");
+        terminal.ended();
+        terminal.restored();
+        let written = terminal.written().replace("\x1b]11;?\x07", "");
+        let (before, after) = written.split_once("\x1b[22;2t").expect("the title is saved");
+        assert!(!before.contains("\x1b]2;") && after.contains("\x1b]2;SIMULATED: 1 critical"), "{written:?}");
+        assert_eq!(written.contains('\x07'), rings, "{flag}");
+    }
+}
+
+#[test]
 fn sizes_change_and_nothing_breaks() {
     let mut terminal = Terminal::start(&["demo"], SMALL, &[]);
     terminal.shows("billing");

@@ -47,6 +47,7 @@ pub(in crate::cli) fn run(
         let source = source.map_err(|cause| anyhow::anyhow!("{cause}"))?;
         let deck = deck(&Recording { keep_frames: KEPT, ..Recording::default() }, settings.blank_monitor())?;
         let watched = tui::Watched::only(source, deck, (StateFile::default(), monitor(settings)), &options);
+        let watched = tui::Watched { has_bell: settings.provenance.has_bell, ..watched };
         return finish(runtime, vec![watched], None, options);
     }
     let names: Vec<_> = settings.files.iter().map(|file| safe(&file.to_string_lossy()).into_owned()).collect();
@@ -72,7 +73,7 @@ pub(in crate::cli) fn run(
         tracing::warn!("{warning}");
     }
     let options = tui::Options { replay: true, note: damage.into_iter().next().or(options.note), ..options };
-    show(Source::silent, deck, (StateFile::default(), settings.blank_monitor()), options)
+    show(Source::silent, deck, (StateFile::default(), settings.blank_monitor()), false, options)
 }
 
 /// A replay goes back and forth, so it has no state at its end to write.

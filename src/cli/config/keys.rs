@@ -83,6 +83,7 @@ pub(in crate::cli) const KEYS: &[Key] = &[
     Key::new("profile-color", "a colour such as \"red\"", |text| checked(parse::colour(text))),
     Key::switch("ascii"),
     Key::switch("mouse"),
+    Key::switch("bell"),
     Key::switch("utc"),
     Key::new("keep-frames", TIME, |text| checked(parse::wait(text))),
 ];

@@ -159,7 +159,9 @@ fn complete(mut line: CommandLine<'_>, mut config: Config, environment: Environm
     config.provenance.is_default_timeout = !line.has("timeout");
     config.provenance.has_reset = line.has("assume_reset");
     let matches = line.parse()?;
-    record_origins(&line, innermost(line.root, &matches).1, &mut config.provenance);
+    let command_matches = innermost(line.root, &matches).1;
+    record_origins(&line, command_matches, &mut config.provenance);
+    config.provenance.has_bell = matches!(command_matches.try_get_one::<bool>("bell"), Ok(Some(true)));
     let mut args = Args::from_arg_matches(&matches)?;
     args.open = matches.subcommand_matches("replay").and_then(|replay| replay.get_one("open").cloned());
     // The variable is set for all commands.

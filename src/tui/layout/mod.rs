@@ -72,7 +72,7 @@ pub(super) fn frame(state: &State) -> Frame {
     let text_width = usize::from(width.saturating_sub(2));
     let banner = state.banner().map_or(0, |banner| rows(text::wrap(&banner, text_width).len().min(3)));
     let timeline = u16::from(state.travel.moment.is_some() && height >= WITH_TIMELINE);
-    let caption = if state.caption().is_some() && height >= WITH_CAPTION { CAPTION } else { 0 };
+    let caption = if state.is_on_captioned_screen() && height >= WITH_CAPTION { CAPTION } else { 0 };
     let parts = [Length(1), Length(banner.min(height / 4)), Fill(1), Length(caption), Length(timeline), Length(1)];
     let [header, banner, body, caption, timeline, footer] =
         Layout::vertical(parts).areas(Rect::new(0, 0, width, height));

@@ -4,7 +4,8 @@ use crate::evidence::limits::rule_book::Ownership;
 use crate::look::Look;
 use crate::model::{At, Evidence};
 use crate::tui::pages::{
-    Entry, detail_advice, detail_assessment, detail_log, detail_metadata, detail_plan, detail_verdict, summary,
+    Entry, detail_advice, detail_assessment, detail_deadlines, detail_log, detail_metadata, detail_plan,
+    detail_verdict, summary,
 };
 use crate::tui::state::State;
 use crate::view::GroupView;
@@ -47,8 +48,8 @@ fn beyond_summary(state: &State, group: &GroupView) -> Vec<Entry> {
         "Also" => !is_advice(text),
         _ => summary::may_be_cut(state),
     };
-    let entries = said.fields().filter(is_missing).map(|(label, text)| Entry::new(label.to_lowercase(), text));
-    Entry::section("Worth knowing", entries.collect())
+    let facts = said.fields().filter(is_missing).map(|(label, text)| Entry::new(label.to_lowercase(), text));
+    Entry::section("Worth knowing", facts.chain(detail_deadlines::of_group(state, group)).collect())
 }
 
 fn facts(state: &State, group: &GroupView) -> Vec<Entry> {

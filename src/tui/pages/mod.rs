@@ -3,6 +3,7 @@
 mod detail;
 mod detail_advice;
 mod detail_assessment;
+mod detail_deadlines;
 mod detail_event;
 mod detail_group;
 pub(super) mod detail_log;

@@ -23,7 +23,7 @@ use crate::tui::state::{Pane, State};
 use crate::tui::update::{Action, update};
 use crate::view::View;
 use crate::wording::group_summary::summary;
-use crate::wording::{shared_cause, verdict};
+use crate::wording::{briefing, shared_cause, verdict};
 pub use svg::svg;
 
 /// A screen to draw, and how to draw it.
@@ -156,10 +156,10 @@ pub fn markdown(buffer: &Buffer) -> String {
     fenced(&plain(buffer))
 }
 
-/// The same for an incident channel. It begins with shared causes, the time, the cluster, and the summary of the group
-/// on screen.
+/// The same for an incident channel. It begins with three lines for a manager. Shared causes, the time, the cluster, and
+/// the summary of the group on screen follow.
 pub(super) fn for_channel(state: &State, buffer: &Buffer) -> String {
-    let (look, mut head) = (&state.look, String::new());
+    let (look, mut head) = (&state.look, for_manager(state));
     for cause in shared_cause::lines(&state.shared_causes).iter().filter(|_| state.is_fresh()) {
         let _ = writeln!(head, "shared cause: {}", look.text(cause));
     }
@@ -182,6 +182,18 @@ pub(super) fn for_channel(state: &State, buffer: &Buffer) -> String {
         }
     }
     fenced(&format!("{head}\n{}", plain(buffer)))
+}
+
+/// The impact and the outlook of the group on screen, or else of the worst one, and how many groups are in trouble.
+fn for_manager(state: &State) -> String {
+    let scope = briefing::scope(state.current_counts(), state.lacks_groups());
+    let Some(group) = state.shown_group().or_else(|| state.worst_group()) else {
+        return format!("Scope    {scope}\n\n");
+    };
+    let is_fresh = state.is_fresh_group(group);
+    let impact = briefing::impact(group, is_fresh);
+    let outlook = briefing::outlook(group, is_fresh, state.view.wall(state.view.now), &state.look.zone);
+    format!("Impact   {impact}\nOutlook  {outlook}\nScope    {scope}\n\n")
 }
 
 fn fenced(text: &str) -> String {

@@ -69,6 +69,11 @@ impl Environment {
             lang: variable("LANG"),
         }
     }
+
+    /// The Linux console and hardware terminals print escape sequences that they do not know.
+    pub(in crate::tui) fn ignores_unknown_sequences(&self) -> bool {
+        !["linux", "vt"].iter().any(|kind| self.term.as_deref().unwrap_or_default().starts_with(kind))
+    }
 }
 
 /// Decides whether the dashboard can run here, and with which colours and characters.
@@ -86,9 +91,7 @@ pub fn check_terminal(environment: &Environment, wish: ColourWish) -> Result<Ter
     }
     let depth = depth(environment, wish);
     let theme = if depth == Depth::None { "mono" } else { AUTO };
-    // The Linux console prints escape sequences that it does not know.
-    let can_be_asked =
-        !["linux", "vt"].iter().any(|kind| environment.term.as_deref().unwrap_or_default().starts_with(kind));
+    let can_be_asked = environment.ignores_unknown_sequences();
     Ok(TerminalFacts { depth, charset: charset(environment), theme, can_be_asked })
 }
 

@@ -16,6 +16,8 @@ enum Step {
     /// Bracketed paste: the terminal marks pasted text.
     Paste,
     Mouse,
+    /// The terminal saves its title on a stack (XTWINOPS), so that the dashboard can set another.
+    Title,
 }
 
 impl Step {
@@ -25,6 +27,7 @@ impl Step {
             Self::Hidden => b"\x1b[?25l",
             Self::Paste => b"\x1b[?2004h",
             Self::Mouse => b"\x1b[?1000h\x1b[?1006h",
+            Self::Title => b"\x1b[22;2t",
         }
     }
 
@@ -34,6 +37,8 @@ impl Step {
             Self::Hidden => b"\x1b[?25h",
             Self::Paste => b"\x1b[?2004l",
             Self::Mouse => b"\x1b[?1006l\x1b[?1000l",
+            // A terminal without the stack would keep showing old counts, so the title is emptied first.
+            Self::Title => b"\x1b]2;\x1b\\\x1b[23;2t",
         }
     }
 }
@@ -47,6 +52,7 @@ struct Steps {
     keys: OwnedFd,
     screen: File,
     mouse: bool,
+    saves_title: bool,
     /// The settings before raw mode.
     saved: Option<Termios>,
     done: Vec<Step>,
@@ -62,8 +68,13 @@ impl Guard {
     /// A guard that has not changed anything yet. `keys` is the terminal that keys come from, `screen` the one to draw
     /// on.
     pub(crate) fn new(keys: OwnedFd, screen: File, mouse: bool) -> Self {
-        let steps = Steps { keys, screen, mouse, saved: None, done: Vec::new() };
+        let steps = Steps { keys, screen, mouse, saves_title: false, saved: None, done: Vec::new() };
         Self { steps: Arc::new(Mutex::new(steps)) }
+    }
+
+    /// Makes [`Self::enter`] save the terminal's title, and [`Self::restore`] bring it back.
+    pub(crate) fn save_title(&self) {
+        self.steps().saves_title = true;
     }
 
     fn steps(&self) -> MutexGuard<'_, Steps> {
@@ -111,7 +122,13 @@ impl Steps {
             raw.make_raw();
             tcsetattr(self.keys.as_fd(), OptionalActions::Now, &raw)?;
         }
-        let steps = [Some(Step::Alternate), Some(Step::Hidden), Some(Step::Paste), self.mouse.then_some(Step::Mouse)];
+        let steps = [
+            Some(Step::Alternate),
+            Some(Step::Hidden),
+            Some(Step::Paste),
+            self.mouse.then_some(Step::Mouse),
+            self.saves_title.then_some(Step::Title),
+        ];
         for step in steps.into_iter().flatten() {
             // Recorded first, because a write that fails halfway may still have had its effect.
             self.done.push(step);

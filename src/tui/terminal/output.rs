@@ -11,12 +11,15 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use rustix::event::{PollFd, PollFlags, poll};
 
+use crate::model::name::safe;
+
 /// Terminals that support it show a frame longer than this all at once (DEC private mode 2026).
 const SYNCHRONIZED: usize = 1024;
 const BEGIN: &[u8] = b"\x1b[?2026h";
 const END: &[u8] = b"\x1b[?2026l";
 /// Asks the terminal for its background colour (OSC 11). Terminals that do not know the question do not answer.
 pub(crate) const BACKGROUND: &[u8] = b"\x1b]11;?\x07";
+pub(crate) const BELL: &[u8] = b"\x07";
 const CLEAR: &[u8] = b"\x1b[0m\x1b[2J";
 /// crossterm ends each frame with these and then resets everything anyway.
 const NEEDLESS: &[u8] = b"\x1b[39m\x1b[49m\x1b[59m";
@@ -31,6 +34,8 @@ pub(crate) struct Output<W> {
     next: Buffer,
     /// The content of the screen is unknown, so the next frame has to redraw all of it.
     unknown: bool,
+    /// The title as last set. `None` if the terminal may show another.
+    title: Option<String>,
 }
 
 impl<W: Write> Output<W> {
@@ -39,12 +44,23 @@ impl<W: Write> Output<W> {
         // (Byron/dua-cli#238). The theme has no colours in that case, so crossterm need not know about NO_COLOR.
         ratatui::crossterm::style::force_color_output(true);
         let empty = Buffer::empty(Rect::default());
-        Self { writer, bytes: Vec::new(), shown: empty.clone(), next: empty, unknown: true }
+        Self { writer, bytes: Vec::new(), shown: empty.clone(), next: empty, unknown: true, title: None }
     }
 
     /// Makes the next frame redraw the whole screen, because something else has changed it.
     pub(crate) fn forget(&mut self) {
         self.unknown = true;
+        self.title = None;
+    }
+
+    /// Sets the terminal's title (OSC 2), unless it has that title already.
+    pub(crate) fn set_title(&mut self, title: String) -> io::Result<()> {
+        if self.title.as_ref() != Some(&title) {
+            // A control character in a name would end the sequence, and the terminal would obey what follows.
+            self.send(format!("\x1b]2;{}\x1b\\", safe(&title)).as_bytes())?;
+            self.title = Some(title);
+        }
+        Ok(())
     }
 
     /// Draws a frame of this size. Returns the number of bytes written, which is 0 if nothing has changed.
@@ -194,6 +210,21 @@ mod tests {
         let after_clear = &before[CLEAR.len()..];
         assert!(after_clear.contains("\x1b[7m") && after_clear.contains("\x1b[1m"), "{written:?}");
         assert!(!after_clear.contains("\x1b[m") && !after_clear.contains("\x1b[0m"), "{written:?}");
+    }
+
+    #[test]
+    fn a_title_is_escaped_and_sent_once_until_the_screen_is_lost() {
+        let mut output = Output::new(Log::default());
+        let hostile = "a\x07\x1b]0;b\u{9c}";
+        output.set_title(hostile.to_owned()).unwrap();
+        output.set_title(hostile.to_owned()).unwrap();
+        assert_eq!(output.writer.0.len(), 1);
+        let written = String::from_utf8(output.writer.0[0].clone()).unwrap();
+        let title = written.strip_prefix("\x1b]2;").unwrap().strip_suffix("\x1b\\").unwrap();
+        assert!(title.contains("]0;b") && !title.contains(char::is_control), "{title:?}");
+        output.forget();
+        output.set_title(hostile.to_owned()).unwrap();
+        assert_eq!(output.writer.0.len(), 2);
     }
 
     #[test]

@@ -9,7 +9,7 @@ use crate::tui::state::clusters::Clusters;
 use crate::tui::update::clusters::update_all;
 
 /// A healthy cluster, one that refuses the login, and one in trouble.
-fn clusters(size: (u16, u16)) -> Clusters {
+pub(super) fn clusters(size: (u16, u16)) -> Clusters {
     let mut healthy = incident::view();
     healthy.groups.retain(|group| group.id.raw() == "audit");
     let refused = View { feed: Feed::Failed { cause: Name::new("the password is wrong") }, ..View::default() };

@@ -74,12 +74,12 @@ fn hosts_say_whether_the_trouble_is_on_one() {
 }
 
 #[test]
-fn the_copy_for_a_channel_begins_with_time_cluster_group_and_summary() {
+fn the_copy_for_a_channel_has_time_cluster_group_and_summary() {
     let mut bench = bench((40, 10));
     bench.state.profile = Some((Name::new("live-eu"), None));
     bench.open(LARGE);
     let text = picture::for_channel(&bench.state, &bench.buffer());
-    let lines: Vec<&str> = text.lines().collect();
+    let lines: Vec<&str> = text.lines().skip(4).collect();
     assert!(lines[1].starts_with("2023-11-14") && lines[1].ends_with("live-eu  kafka-1.prod:9092"), "{text}");
     assert_eq!(lines[2], "prod.payments.ledger-writer.v2  LAGGING (critical)");
     assert!(lines[3].starts_with("What  "), "{text}");

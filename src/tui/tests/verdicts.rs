@@ -103,7 +103,13 @@ fn judged(verdict: Verdict, severity: Severity, completeness: f64, reasons: Vec<
     GroupView { judgement, direction: Direction::Flat, ..(**group).clone() }
 }
 
-fn finding(verdict: Verdict, severity: Severity, reason: Reason, partition: Option<usize>, count: usize) -> Finding {
+pub(super) fn finding(
+    verdict: Verdict,
+    severity: Severity,
+    reason: Reason,
+    partition: Option<usize>,
+    count: usize,
+) -> Finding {
     Finding { verdict, severity, reason, partition, count }
 }
 

@@ -6,6 +6,7 @@ use crate::tui::keymap::Place;
 use crate::tui::state::filter::Filter;
 use crate::tui::state::list::AnyList;
 use crate::tui::state::list::List;
+use crate::tui::state::narration::Subject;
 use crate::tui::state::palette::{Palette, term};
 use crate::tui::state::{Focus, Page, Pane, Screen, State, Tab};
 use crate::tui::update::arrange;
@@ -140,23 +141,26 @@ pub(super) fn back(state: &mut State) {
 
 /// Opens the screen that the caption is about.
 pub(super) fn follow_caption(state: &mut State) {
-    let Some(screen) = state.caption().map(|caption| caption.screen.clone()) else { return };
-    let (screen, group) = screen.raw().split_once(':').map_or((screen.raw(), None), |(screen, id)| (screen, Some(id)));
-    let group = group.map(Name::new);
-    if group.as_ref().is_some_and(|id| state.view.group(id).is_none()) {
+    let Some(subject) = state.caption_subject() else { return };
+    if subject.group().is_some_and(|id| state.view.group(id).is_none()) {
         return;
     }
     state.page = None;
     leave_to_groups(state);
-    if let Some(id) = &group {
+    if let Some(id) = subject.group() {
         state.groups.select_key(id);
     }
-    match (screen, group) {
-        ("group", Some(_)) => open_group(state),
-        ("rebalances", Some(_)) => open_rebalances(state),
-        ("metadata", group) => show(state, Some(Page::Metadata(group))),
-        ("problems", _) => open_screen(state, Screen::Problems),
-        _ => {}
+    match subject {
+        Subject::List(_) => {}
+        Subject::Tab(Tab::Rebalances, _) => open_rebalances(state),
+        Subject::Tab(Tab::TopicHash, id) => show(state, Some(Page::Metadata(Some(id)))),
+        Subject::Tab(..) => {
+            open_group(state);
+            state.pane = Pane::Members;
+        }
+        Subject::Metadata => show(state, Some(Page::Metadata(None))),
+        Subject::Screen(Screen::By(breakdown)) => open_breakdown(state, breakdown),
+        Subject::Screen(screen) => open_screen(state, screen),
     }
 }
 

@@ -13,8 +13,10 @@ pub(super) const SCENE: Scene = Scene {
         },
     ),
     steps: &[
-        at(0, &[])
-            .says("payroll reads a topic that this user may not describe. So its lag is unknown, not zero.", "groups"),
+        at(0, &[]).says(
+            "payroll reads a topic that this user may not describe. So its lag is unknown, not zero.",
+            "groups:payroll",
+        ),
         at(20, &[]).says("Key 3 lists what is missing, and the ACL that would help.", "problems"),
     ],
 };

@@ -44,8 +44,10 @@ const ABOUT_TOUR: &str = "Ten scenes in a row, each at its most telling moment";
 /// How long the tour shows the first scene and each of the others, in seconds.
 const FIRST: Time = 18;
 const EACH: Time = 11;
-const END_OF_TOUR: Caption =
-    Caption { says: "That was the tour. Look around, or see each scene in full: lagtop demo --list", shows: "groups" };
+const END_OF_TOUR: Caption = Caption {
+    says: "That was the tour. Here is billing again, now and lag-balanced. Look around, or see each scene: lagtop demo --list",
+    shows: "groups:billing",
+};
 
 /// A lesson. All times are in seconds since it begins. Negative times are in the history that the demo starts with.
 struct Scene {

@@ -12,14 +12,14 @@ pub(super) const SCENE: Scene = Scene {
         0,
         Caption {
             says: "billing is worst: one member has three busy partitions. Below it: what another assignment would do.",
-            shows: "groups",
+            shows: "groups:billing",
         },
     ),
     steps: &[
         at(-720, SALE).every(2400),
         at(0, &[]).says(
             "A sale makes payments-0, -1 and -2 busy. Range gave all three to the same member, which cannot keep up.",
-            "groups",
+            "groups:billing",
         ),
         at(20, &[]).says(
             "Three members have no lag, but pay-2 and pay-3 are nearly full. Lag alone would hand them a busy partition.",
