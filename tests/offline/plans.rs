@@ -10,7 +10,7 @@ use lagtop::tui::picture::{self, Shot};
 use lagtop::tui::{Charset, Look, Theme};
 use serde_json::{Value, json};
 
-use crate::support::{Ran, lagtop, run};
+use crate::support::{Ran, group, lagtop, run};
 
 const NEVER_DRAINS: &str = include_str!("../data/plans/never-drains.json");
 /// Four Java members of 10 records a second on range, and 25 a second with Zipf keys.
@@ -204,4 +204,24 @@ fn the_type_may_have_capitals_and_an_unknown_one_is_named() {
     let [usual, capitals, unknown] = ["classic", "CLASSIC", "clasic"].map(&mut with_type);
     assert_eq!((capitals.out, capitals.err), (usual.out, usual.err));
     assert!(unknown.err.contains("write classic or consumer"), "{unknown:?}");
+}
+
+/// The README's picture is of this moment, and its text compares these options.
+#[test]
+fn the_plan_in_the_readme_is_the_best_option_and_cures_the_group() {
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/zipf.lagtop");
+    let pictured =
+        run(&mut lagtop(&["plan", recording, "--at", "20:54:50Z", "-g", "invoicing", "--format", "json"])).json();
+    let options = pictured["all_options"].as_array().unwrap();
+    let option = |field: &str, value: Value| options.iter().find(|option| option[field] == value).unwrap();
+    let drain_ms = |option: &Value| option["drains"]["ms"].as_f64().unwrap();
+    let balanced = option("assignor", json!("lag-balanced"));
+    assert!(balanced["recommended"] == true && balanced["moves"] == 5, "{options:#?}");
+    assert_eq!(option("assignor", json!("roundrobin"))["drains"]["drain"], "never");
+    let slowdown = drain_ms(option("members", json!(6))) / drain_ms(balanced);
+    assert!((1.8..2.2).contains(&slowdown), "{options:#?}");
+
+    let end = run(&mut lagtop(&["snapshot", recording, "--format", "json"])).json();
+    let invoicing = group(&end, "invoicing");
+    assert!(invoicing["assignor"] == "lag-balanced" && invoicing["verdict"] == "OK", "{invoicing:#}");
 }

@@ -68,6 +68,7 @@ fn older_recordings_open() {
         ("tests/data/version-1.frames", "billing"),
         ("assets/tour.lagtop", "payroll"),
         ("assets/incident.lagtop", "orders-enrich"),
+        ("assets/zipf.lagtop", "invoicing"),
     ] {
         let path = checkout.join(file).display().to_string();
         let report = run(&mut command(&["snapshot", &path, "--format", "json"])).json();
