@@ -24,7 +24,10 @@ const SLOW_POLL: [&str; 2] = ["Why fraud and more probably took up to between po
 fn answers(picture: &str) -> Vec<&'static str> {
     match picture {
         "groups-dark" | "groups-light" => vec![SKEW, MOVE],
-        "showcase-dark" | "showcase-light" | "tutorial/worst" | "tutorial/plan" => vec![
+        "showcase-dark" | "showcase-light" => {
+            vec!["Why Uneven load: invoicing gets more than it can read. Others have room", MOVE]
+        }
+        "tutorial/worst" | "tutorial/plan" => vec![
             "Why Uneven load: billing gets more than it can read. Others have room",
             "Do Switch to the roundrobin assignor",
         ],
