@@ -56,7 +56,11 @@ fn compare(other: &Path, input: &str) -> Result<(usize, usize)> {
             continue;
         }
         let [old, new] = lines.map(|line| line.map_or(Ok(Value::Null), |line| serde_json::from_str(&line)));
-        let (old, new) = (old?, new?);
+        let (mut old, new) = (old?, new?);
+        // Two releases differ in their version at every poll, which would bury the real differences.
+        if let Some(version) = old.get_mut("version") {
+            version.clone_from(&new["version"]);
+        }
         let differences = difference::between(&old, &new);
         differing += usize::from(!differences.is_empty());
         for difference in differences {
