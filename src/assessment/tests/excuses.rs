@@ -119,6 +119,20 @@ fn a_drain_is_excused_if_it_has_time_for_the_partitions_without_a_commit() {
 }
 
 #[test]
+fn a_member_that_hangs_a_second_time_is_not_taken_for_a_sink() {
+    let mut scene = Scene::new(&[&[0]]);
+    let group = scene.for_seconds(480, |scene, second| {
+        scene.write(10);
+        if matches!(second, ..100 | 250..390) {
+            scene.read_all();
+        }
+    });
+    let advice: Vec<_> = group.advice().iter().map(crate::cause::Advice::text).collect();
+    assert_eq!((verdict(&group), group.incidents().len()), ((Verdict::Stopped, Severity::Critical), 1));
+    assert!(advice[0].contains("thread dump") && !advice[0].contains("sink"), "{advice:?}");
+}
+
+#[test]
 fn a_restart_does_not_turn_a_stuck_record_into_a_restoration() {
     let mut scene = Scene::new(&[&[0, 1], &[2]]);
     scene.assignor = Some("stream");

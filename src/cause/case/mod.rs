@@ -211,7 +211,7 @@ impl<'a> Case<'a> {
     fn kept_up_before_lag_rose(&self) -> bool {
         self.lag_rise.as_ref().zip(self.incident()).is_some_and(|(rise, incident)| {
             let was_reading = rise.rates_before.is_some_and(|before| before.consume_rate > 0.0);
-            was_reading && !incident.or_earlier && rise.began <= self.to_wall_time(incident.began)
+            was_reading && !incident.or_earlier && rise.began <= self.to_wall_time(incident.latest_spell_began())
         })
     }
 

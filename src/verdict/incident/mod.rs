@@ -40,6 +40,13 @@ pub struct Incident {
 }
 
 impl Incident {
+    /// When the latest spell of trouble began. That is later than `began` if the group recovered, and relapsed so soon
+    /// that the incident was opened again.
+    pub(crate) fn latest_spell_began(&self) -> At {
+        let relapse = self.verdicts.windows(2).rfind(|pair| pair[0].ends_incident());
+        relapse.map_or(self.began, |pair| pair[1].at)
+    }
+
     /// Appends a verdict to the incident, unless it repeats the last one. A verdict about a stuck commit is backdated
     /// to when the commit became overdue, and replaces the LAGGING verdicts since then, because the proof that a commit
     /// is stuck comes late.
