@@ -123,6 +123,8 @@ impl fmt::Display for Drain {
         };
         // Round up, since the lag is not gone before that.
         let seconds = time.as_secs() + u64::from(time.subsec_nanos() > 0);
+        // From 10 minutes on, no seconds are shown. The screens round to the nearest minute, too.
+        let seconds = if (600..3600).contains(&seconds) { seconds + 30 } else { seconds };
         let minutes = seconds / 60;
         f.pad(&match seconds {
             0..60 => format!("{seconds}s"),

@@ -131,27 +131,32 @@ impl Pace {
         let pause = if moves > 0 { self.rebalance.unwrap_or_default() } else { Duration::ZERO };
         let mut forecast =
             Forecast { unheld: self.unassigned_partition_with_backlog(group, plan), ..Forecast::default() };
-        for ((member, assigned), capacity) in group.members.iter().zip(&plan.members).zip(self.member_capacities(group))
-        {
+        let mut longest: Option<(usize, _)> = None;
+        let members = group.members.iter().zip(&plan.members).zip(self.member_capacities(group));
+        for (index, ((member, assigned), capacity)) in members.enumerate() {
             let own = self.capacity.get(&member.id).copied();
             forecast.measured += usize::from(own.is_some());
             let drain = self.member_drain_time(assigned, capacity, pause);
             let assumed = own.is_none() && matches!(drain, Drain::In(_) | Drain::Never);
             forecast.members.push(MemberForecast { drain, assumed });
-        }
-        let longest = forecast.members.iter().enumerate().max_by_key(|(index, member)| {
-            let (kind, time) = match member.drain {
-                Drain::Done => (0, Duration::ZERO),
-                Drain::In(time) => (1, time),
-                Drain::Unknown | Drain::None(_) => (2, Duration::ZERO),
-                Drain::Never => (3, Duration::ZERO),
+            let (kind, time, overload) = match drain {
+                Drain::Done => (0, Duration::ZERO, 0.0),
+                Drain::In(time) => (1, time, 0.0),
+                Drain::Unknown | Drain::None(_) => (2, Duration::ZERO, 0.0),
+                Drain::Never => {
+                    let written: f64 = assigned.iter().filter_map(|tp| self.written(*tp)).sum();
+                    (3, Duration::ZERO, written - capacity.unwrap_or_default())
+                }
             };
-            // On a tie, a measured member comes before an assumed one, and then the first member wins.
-            (kind, time, !member.assumed, std::cmp::Reverse(*index))
-        });
-        let Some((index, last)) = longest else { return forecast };
-        forecast.group = *last;
-        forecast.last = (last.drain != Drain::Done).then_some(index);
+            // On a tie, a measured member comes before an assumed one, and then the one whose lag grows fastest.
+            let rank = (kind, time, !assumed, overload);
+            if longest.is_none_or(|(_, highest)| rank > highest) {
+                longest = Some((index, rank));
+            }
+        }
+        let Some((index, _)) = longest else { return forecast };
+        forecast.group = forecast.members[index];
+        forecast.last = (forecast.group.drain != Drain::Done).then_some(index);
         match (&mut forecast.group.drain, forecast.unheld) {
             (Drain::In(time), None) => *time = time.saturating_add(pause),
             (drain @ (Drain::Done | Drain::In(_)), Some(_)) => {
@@ -305,6 +310,13 @@ mod tests {
     }
 
     #[test]
+    fn of_two_overloaded_members_the_one_that_falls_behind_fastest_is_named() {
+        let (group, now) = group(&[600, 600]);
+        let pace = pace(&[600, 600], &[Some(51.0), Some(81.0)], &[("a", 50.0), ("b", 50.0)]);
+        assert_eq!(pace.forecast(&group, &now, 0).last, Some(1));
+    }
+
+    #[test]
     fn what_is_not_known_is_said() {
         let backlog = [600, 600];
         let (group, now) = group(&backlog);
@@ -355,7 +367,7 @@ mod tests {
 
     #[test]
     fn drains_are_short_words() {
-        let cases = [(1, "1s"), (59, "59s"), (60, "1m"), (130, "2m10s"), (599, "9m59s"), (840, "14m"), (899, "14m")];
+        let cases = [(1, "1s"), (59, "59s"), (60, "1m"), (130, "2m10s"), (599, "9m59s"), (869, "14m"), (870, "15m")];
         for (time, written) in cases {
             assert_eq!(seconds(time).to_string(), written);
         }
