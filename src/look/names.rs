@@ -20,8 +20,9 @@ pub(crate) fn abbreviate(names: &[&str], room: usize, ellipsis: &str) -> Vec<Str
         let whole = format!("{lead}{}", &name[start..]);
         let without_suffix = whole.strip_suffix(suffix).filter(|it| !suffix.is_empty() && *it != lead);
         let tails = name[start..].match_indices(SEPARATORS).map(|(end, _)| &name[start + end + 1..]);
-        let tails =
-            tails.filter(|tail| !keeps_start && 2 * width(tail) >= room).map(|tail| format!("{ellipsis}{tail}"));
+        let tails = tails
+            .filter(|tail| !keeps_start && 2 * width(tail) >= room)
+            .map(|tail| format!("{ellipsis}{}", widened(name, tail, room)));
         let mut forms =
             [whole.clone()].into_iter().chain(without_suffix.map(|kept| format!("{kept}{ellipsis}"))).chain(tails);
         let cut = || shorten(if keeps_start { &whole } else { name }, room, ellipsis).into_owned();
@@ -45,6 +46,18 @@ pub(crate) fn abbreviate(names: &[&str], room: usize, ellipsis: &str) -> Vec<Str
     let of =
         |name: &&str| distinct.binary_search(name).map(|index| shorten(&short[index], room, ellipsis).into_owned());
     names.iter().map(|name| of(name).unwrap_or_default()).collect()
+}
+
+/// A short `tail` of a dotted name that splits a compound word takes the letters before it, too. `service.v3` would not
+/// tell which service `prod.orders.fulfilment-service.v3` is. One of the `room` cells is left for the ellipsis.
+fn widened<'a>(name: &'a str, tail: &'a str, room: usize) -> &'a str {
+    let before = &name[..name.len() - tail.len()];
+    let word = before.rfind('.').map_or(before.len(), |dot| dot + 1);
+    if 3 * width(tail) >= 2 * room {
+        return tail;
+    }
+    let mut longer = before[word..].char_indices().map(|(start, _)| &name[word + start..]);
+    longer.find(|longer| width(longer) < room).unwrap_or(tail)
 }
 
 /// The first segments that most names share, as few as make those names fit into `rest` cells.
@@ -116,6 +129,12 @@ mod tests {
     fn names_that_would_look_alike_begin_where_they_differ() {
         let names = ["prod.notifications.email-sender.v1", "prod.notifications.sms-sender.v1", "a", "b", "c"];
         assert_eq!(abbreviate(&names, 19, "…")[..2], ["…email-sender.v1", "…sms-sender.v1"]);
+    }
+
+    #[test]
+    fn a_compound_word_keeps_as_much_as_fits() {
+        let names = ["prod.orders.fulfilment-service.v3", "prod.search.indexer.v4"];
+        assert_eq!(abbreviate(&names, 20, "…"), ["…lfilment-service.v3", "…search.indexer.v4"]);
     }
 
     #[test]

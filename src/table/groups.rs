@@ -100,7 +100,7 @@ impl Table for Groups {
             .down('c', |it| SortKey::number(it.group.standing.since().map(|(at, _)| -i128::from(at.0))))
             .width(6)
             .only(Medium::Screen),
-        C::new("group", "GROUP", RowName, name).up('g', |it| SortKey::text(&it.group.id)).shrinks_to(20),
+        C::new("group", "GROUP", RowName, name).up('g', |it| SortKey::text(&it.group.id)).shrinks_to(19),
         C::new("owner", "OWNER", Optional(1), |it, cx| {
             it.group.owning_team().map(|owner| cx.name(owner)).unwrap_or_default()
         })
@@ -327,7 +327,8 @@ fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     if !cx.is_print {
         // The panel below has the drain time.
         return match effect {
-            PlanEffect::Gain { moves, .. } => format!("helps: {}", plural(moves, "move")).into(),
+            // Without the space, the words would run into those of the notes.
+            PlanEffect::Gain { moves, .. } => format!("helps: {} ", plural(moves, "move")).into(),
             PlanEffect::Nothing => cx.muted("no gain"),
             PlanEffect::Unknown => cx.muted("?"),
         };

@@ -210,14 +210,14 @@ impl Table for Members {
         .down('l', |it| SortKey::number(Some(it.lag())))
         .initially(by_relevance)
         .figures(7),
-        C::new("behind", "BEHIND", Optional(2), |it, cx| {
+        C::new("behind", "BEHIND", Optional(3), |it, cx| {
             it.now(|| cx.behind(it.member.time_lag, it.group.kind != GroupKind::Share && it.member.totals.has_known()))
         })
         .down('b', |it| SortKey::time(it.member.time_lag))
         .figures(7),
         // The room for the frames of both halves.
         C::new(DIVIDER, "", Essential(1), |it, _| when(it.planned().is_some(), || "  ")).only(Medium::Screen),
-        C::new("planned-member", "MEMBER", Optional(0), |it, cx| {
+        C::new("planned-member", "MEMBER", Optional(2), |it, cx| {
             when(it.planned().is_some(), || cx.name(&it.member.name()))
         })
         .only(Medium::Screen),

@@ -80,6 +80,10 @@ const REASONS: [(&str, &str); 20] = [
     ("hidden", MISSING_ACL),
 ];
 
+/// A note's third wording leaves something out, which pays only if every highlight then has room.
+const PLAIN_WORDINGS: usize = 2;
+const ALL_WORDINGS: usize = 3;
+
 struct Note {
     style: Style,
     /// The longest first.
@@ -99,13 +103,13 @@ pub(super) fn cell(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
         let (shown, hidden) = notes.split_at(count);
         // A highlight without room leaves its colour in the row, so that the user opens the group.
         if !hidden.iter().any(|note| note.style == cx.look.theme.highlight()) {
-            return within(shown, cx.room);
+            return within(shown, cx.room, ALL_WORDINGS);
         }
         let ellipsis = cx.look.text("…");
         let signs = [format!(", {} more", hidden.len()), format!(", {ellipsis}"), ellipsis.into_owned()];
-        signs
-            .into_iter()
-            .find_map(|sign| Some(within(shown, cx.room.checked_sub(text::width(&sign))?)?.then(cx.highlighted(sign))))
+        signs.into_iter().find_map(|sign| {
+            Some(within(shown, cx.room.checked_sub(text::width(&sign))?, PLAIN_WORDINGS)?.then(cx.highlighted(sign)))
+        })
     };
     let first = || Some(Cell::from(notes.first()?.wordings.last()?.clone()).styled(notes[0].style));
     (1..=notes.len()).rev().find_map(showing).or_else(first).unwrap_or_default()
@@ -124,11 +128,11 @@ fn joined_width<'a>(wordings: impl Iterator<Item = &'a String>) -> usize {
     wordings.map(|words| text::width(words) + ", ".len()).sum::<usize>().saturating_sub(", ".len())
 }
 
-/// All of these notes in at most `room` cells. The last ones are shortened first.
-fn within(notes: &[Note], room: usize) -> Option<Cell> {
+/// All of these notes in at most `room` cells, each in one of its first `wordings`. The last notes are shortened first.
+fn within(notes: &[Note], room: usize, wordings: usize) -> Option<Cell> {
     let mut chosen: Vec<&String> = notes.iter().map(|note| &note.wordings[0]).collect();
     let width = |chosen: &[&String]| joined_width(chosen.iter().copied());
-    for brevity in 1..notes.iter().map(|note| note.wordings.len()).max()? {
+    for brevity in 1..wordings {
         for (index, note) in notes.iter().enumerate().rev() {
             if width(&chosen) > room {
                 chosen[index] = note.wordings.get(brevity).unwrap_or(chosen[index]);

@@ -6,11 +6,15 @@ use crate::evidence::Drain;
 use crate::model::{Wall, Zone};
 use crate::view::GroupView;
 use crate::wording::figures::Precision;
+use crate::wording::plan::advised_wait;
 
 /// When the backlog should be gone: `at about 03:25`, `between 03:16 and 03:21`, or `at 03:32 or later`. `now` is the time
 /// of the forecast. A group that has missed one such time gets no second one.
 pub(crate) fn drained_at(group: &GroupView, now: Wall, zone: &Zone) -> Option<String> {
-    let Drain::In(time) = group.drains?.group.drain else { return None };
+    let time = match group.drains?.group.drain {
+        Drain::In(time) => time,
+        _ => advised_wait(group)?,
+    };
     if group.severity_assessment().missed_drain_deadline.is_some() {
         return None;
     }

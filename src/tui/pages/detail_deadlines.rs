@@ -24,7 +24,7 @@ pub(super) fn of_group(state: &State, group: &GroupView) -> Vec<Entry> {
     let next = evictions.filter(|eviction| eviction.at > now).min_by_key(|eviction| eviction.at);
     let evicted = next.map(|Eviction { member, at, poll_interval }| {
         let (at, limit) = (zone.time(at, Some(now)), duration(poll_interval));
-        let caveat = if client == Client::Unknown { ", and its client enforces that" } else { "" };
+        let caveat = if client == Client::Unknown { " (if its client has such a limit)" } else { "" };
         Entry::new(
             "eviction",
             format!("{member} by about {at}, if it does not poll within its limit of {limit}{caveat}"),

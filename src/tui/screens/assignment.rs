@@ -166,7 +166,7 @@ fn planned(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView, pl
     let outcome = if state.is_fresh_group(group) { plan::outcome_then(group, plan) } else { String::new() };
     let outcome = match canvas.frames {
         Frames::Whole if text::width(&outcome) > room => {
-            outcome.replace("catches up in ", "").replace("catch up in", "in")
+            outcome.replace("; catches up in", ";").replace("catches up in", "in").replace("catch up in", "in")
         }
         _ => outcome,
     };

@@ -16,7 +16,7 @@ fn marks(bench: &Bench) -> BTreeSet<Vec<usize>> {
 
 #[test]
 fn several_topics_have_a_legend_and_the_right_half_has_names_where_there_is_room() {
-    let mut bench = with_real_names("prod.payments.ledger-writer.v2", (120, 40));
+    let mut bench = with_real_names("prod.payments.ledger-writer.v2", (140, 40));
     let legend =
         "Topics: a = prod.payments.chargebacks.v1, b = prod.payments.refunds.v1, c = prod.payments.transactions.v1";
     assert!(bench.lines().iter().any(|line| line == legend), "{}", bench.text());

@@ -70,6 +70,8 @@ fn a_drain_time_in_do_is_in_the_other_panels_too() {
     bench.select(id);
     bench.assert_shows(&["the backlog drains in 12m", "about 12m if the rates hold"]);
     assert!(bench.line_with("catalog-indexer").contains("~12m"), "{}", bench.text());
+    let copied = picture::for_channel(&bench.state, &bench.buffer());
+    assert!(copied.contains("Outlook  At the current rates, it catches up "), "{copied}");
 }
 
 #[test]
