@@ -183,7 +183,8 @@ impl Search {
                 ends.insert(*asked, offset);
             }
             // The record was the first one since the time that was asked for, so the log ended there until then.
-            ends.insert(time, offset);
+            // A record of this very moment, or from a clock that is ahead, still shows that no record came before it.
+            ends.insert(time.min(Wall(self.now.0.saturating_sub(1))), offset);
             if self.commits.contains(&offset) {
                 ends.insert(Wall(time.0.saturating_add(1)), offset + 1);
             }
@@ -268,6 +269,13 @@ mod tests {
             ends.contains(&(NOW.minus(minutes(15)), 1000)) && ends.contains(&(NOW.minus(minutes(60)), 0)),
             "{ends:?}"
         );
+    }
+
+    #[test]
+    fn a_record_that_was_just_written_after_a_long_pause_is_not_taken_for_an_old_one() {
+        for age in [0, -3_000] {
+            assert_eq!(passed(&Log(vec![600_000, age]).search(&[1]).0, 1), (0, 1), "{age}");
+        }
     }
 
     #[test]
