@@ -49,7 +49,10 @@ fn beyond_summary(state: &State, group: &GroupView) -> Vec<Entry> {
         _ => summary::may_be_cut(state),
     };
     let facts = said.fields().filter(is_missing).map(|(label, text)| Entry::new(label.to_lowercase(), text));
-    Entry::section("Worth knowing", facts.chain(detail_deadlines::of_group(state, group)).collect())
+    // Whoever was paged needs the runbook without scrolling.
+    let ownership = group.ownership().into_iter().flat_map(Ownership::labeled_owner_and_runbook);
+    let ownership = ownership.map(|(key, value)| Entry::new(key, value.to_string()));
+    Entry::section("Worth knowing", ownership.chain(facts).chain(detail_deadlines::of_group(state, group)).collect())
 }
 
 fn facts(state: &State, group: &GroupView) -> Vec<Entry> {
@@ -62,8 +65,6 @@ fn facts(state: &State, group: &GroupView) -> Vec<Entry> {
     let coordinator = group.coordinator.map_or_else(|| "unknown".to_owned(), |id| format!("broker {id}"));
     let (members_read, commits_read) = (age(state.view.described_at(group)), age(state.view.commits_at(group)));
     let mut entries = vec![Entry::title("Group"), Entry::new("id", group.id.to_string())];
-    let ownership = group.ownership().into_iter().flat_map(Ownership::labeled_owner_and_runbook);
-    entries.extend(ownership.map(|(key, value)| Entry::new(key, value.to_string())));
     entries.extend([
         Entry::new("type", format!("{}, {}; assignor {assignor}; coordinator {coordinator}", group.kind, group.state)),
         Entry::new("members", format!("{}, {} idle", group.members_now(), group.idle)),
