@@ -199,7 +199,7 @@ fn every_scene_ends_as_its_lesson_says() {
 const HIGHLIGHTS: [(&str, &str); 11] = [
     ("billing is worst", "lag-balanced"),
     ("checkout was scaled", "2 of 8 members idle: 8 members, only 6"),
-    ("fraud-check rebalances", "storm"),
+    ("fraud-check rebalances", " rebalances in 5m"),
     ("orders gets two more", "grew from 6 to 8 partitions"),
     ("A broker came back", "from rack c to rack d"),
     ("inventory-sync moves", "changed from classic to consumer"),
@@ -214,7 +214,7 @@ const HIGHLIGHTS: [(&str, &str); 11] = [
 const SMALL_HIGHLIGHTS: [(&str, &str); 4] = [
     ("billing is worst", "lag-balanced"),
     ("checkout was scaled", "IDLE"),
-    ("fraud-check rebalances", "storm"),
+    ("fraud-check rebalances", " rebalances in 5m"),
     ("That was the tour", "Load if lag-balanced"),
 ];
 

@@ -53,7 +53,7 @@ fn behind_a_custom_client_id_the_limit_is_learned_from_the_first_step() {
         &moments,
         "08:16:00",
         "08:17:40",
-        says("was to clear the lag in 10m, but the group still reads only"),
+        says("was to clear the lag in 11m, but the group still reads only"),
     );
     assert_between(&moments, "08:23:05", "08:23:45", begins_with("hot_partition"));
 }

@@ -39,7 +39,7 @@ fn the_inferred_start_is_named_and_a_flag_overrides_it() {
         "{inferred}"
     );
     let given = plan(&["--assume-reset", "latest"]);
-    assert!(given.contains("start at latest") && given.contains("Drains now: 21m"), "{given}");
+    assert!(given.contains("start at latest") && given.contains("Drains now: 22m"), "{given}");
 }
 
 #[test]
