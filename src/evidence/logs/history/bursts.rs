@@ -1,12 +1,45 @@
 //! The mean rate of an input that comes in bursts. Between two bursts, any consumer seems to gain on its backlog.
 
-use crate::evidence::Rate;
+use std::sync::OnceLock;
+use std::time::Duration;
+
+use crate::evidence::{Rate, Samples};
 use crate::model::At;
 use crate::tuning::{MAX_LULL_INPUT_FACTOR, MIN_BURST_INPUT_FACTOR, NOISE_STANDARD_DEVIATIONS};
 
+/// How far back lagtop searches for recurring bursts of produced records. Two bursts half an hour apart always fit.
+const BURST_LOOKBACK: Duration = Duration::from_secs(3900);
+
+/// The result of the first search for bursts in a log's present samples. Each group that reads the log asks for the
+/// same result in a poll, and a search reads every sample.
+#[derive(Debug, Clone, Default)]
+pub(super) struct BurstSearch(OnceLock<(At, Option<f64>)>);
+
+/// Always equal, because the result follows from the samples.
+impl PartialEq for BurstSearch {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for BurstSearch {}
+
+impl BurstSearch {
+    /// The result of [`produce_rate_over_last_burst_cycle`] for the samples of `ends` up to `now`.
+    pub(super) fn produce_rate_over_last_cycle(&self, ends: &Samples, now: At) -> Option<f64> {
+        let search = || {
+            let mut recent = Vec::with_capacity(ends.iter().len());
+            recent.extend(ends.iter().filter(|(at, _)| *at <= now && now.since(*at) <= BURST_LOOKBACK));
+            produce_rate_over_last_burst_cycle(&recent)
+        };
+        let (searched_at, rate) = *self.0.get_or_init(|| (now, search()));
+        if searched_at == now { rate } else { search() }
+    }
+}
+
 /// The mean produce rate, in records per second, between the starts of the last two bursts. `ends` holds log end
 /// offsets, oldest first. `None` after a single burst, and once the next burst is a whole cycle overdue.
-pub(super) fn produce_rate_over_last_burst_cycle(ends: &[(At, i64)]) -> Option<f64> {
+fn produce_rate_over_last_burst_cycle(ends: &[(At, i64)]) -> Option<f64> {
     let rate = |(from, before): (At, i64), (until, after): (At, i64)| {
         Rate::from_records_in_window(after.saturating_sub(before), until.since(from)).per_second
     };

@@ -10,19 +10,20 @@ use std::time::Duration;
 use crate::evidence::{Rate, Samples, TimeLag};
 use crate::model::At;
 use crate::tuning::SHORTEST;
+use bursts::BurstSearch;
 
 const MAX_END_SAMPLES: usize = 128;
 const MAX_START_SAMPLES: usize = 24;
 /// A time lag counts as exact if it is at least this many times the gap between the two log end samples around its
 /// record. Otherwise it is only a lower bound, unless the gap is a normal poll interval.
 const MIN_TIME_LAG_TO_SAMPLE_GAP_RATIO: u32 = 4;
-/// How far back lagtop searches for recurring bursts of produced records. Two bursts half an hour apart always fit.
-const BURST_LOOKBACK: Duration = Duration::from_secs(3900);
 
 /// The start, end and last stable offsets of one partition's log over time.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LogHistory {
+    /// Change them only through [`Self::end_offsets_mut`].
     end_offsets: Samples,
+    burst_search: BurstSearch,
     start_offsets: Samples,
     /// When the last stable offset was read, its value, and whether it stayed unchanged below the log end for two
     /// polls.
@@ -57,13 +58,19 @@ impl LogHistory {
             Some((last, _)) if at <= last => return,
             _ => {}
         }
-        self.end_offsets.push(at, end, keep, MAX_END_SAMPLES);
+        self.end_offsets_mut().push(at, end, keep, MAX_END_SAMPLES);
+    }
+
+    /// The samples of the log end for a change, which outdates the search for bursts in them.
+    fn end_offsets_mut(&mut self) -> &mut Samples {
+        self.burst_search = BurstSearch::default();
+        &mut self.end_offsets
     }
 
     /// Adds log end offsets from before lagtop started, or from an outage. `past` is oldest first. Offsets that lagtop
     /// has polled take precedence: each past offset is clamped between its polled neighbours.
     pub fn recall(&mut self, past: &[(At, i64)], keep: Duration) {
-        let read: Vec<(At, i64)> = std::mem::take(&mut self.end_offsets).iter().collect();
+        let read: Vec<(At, i64)> = std::mem::take(self.end_offsets_mut()).iter().collect();
         let Some((newest, _)) = read.last().copied() else { return };
         let mut all: BTreeMap<At, i64> = past.iter().copied().filter(|(at, _)| *at < newest).collect();
         for (at, end) in &mut all {
@@ -75,13 +82,13 @@ impl LogHistory {
         }
         all.extend(read);
         for (at, end) in all {
-            self.end_offsets.push(at, end, keep, MAX_END_SAMPLES);
+            self.end_offsets_mut().push(at, end, keep, MAX_END_SAMPLES);
         }
     }
 
     /// Drops the samples of the log end before `at`, because they came from record timestamps that are wrong.
     pub(crate) fn forget_before(&mut self, at: At) {
-        self.end_offsets.forget_before(at);
+        self.end_offsets_mut().forget_before(at);
     }
 
     /// Adds the log start offset that was read at the time `at`. `keep` is how long samples are retained.
@@ -116,7 +123,7 @@ impl LogHistory {
 
     /// Clears the history, because the log was replaced by a new log of the same name.
     pub fn renewed(&mut self) {
-        self.end_offsets.clear();
+        self.end_offsets_mut().clear();
         self.start_offsets.clear();
         self.stable = None;
         self.generation += 1;
@@ -196,8 +203,7 @@ impl LogHistory {
 
     /// The mean produce rate, in records per second, between the last two bursts; `None` unless bursts still recur.
     pub(crate) fn produce_rate_over_last_burst_cycle(&self, now: At) -> Option<f64> {
-        let recent = self.end_offsets.iter().filter(|(at, _)| *at <= now && now.since(*at) <= BURST_LOOKBACK);
-        bursts::produce_rate_over_last_burst_cycle(&recent.collect::<Vec<_>>())
+        self.burst_search.produce_rate_over_last_cycle(&self.end_offsets, now)
     }
 
     /// How long until retention deletes the record at the group's committed offset, if the log start keeps its speed.
@@ -282,6 +288,17 @@ mod tests {
         assert_eq!(lag(0), known(10.0, 2));
         assert_eq!(lag(-1), TimeLag::MoreThan(Duration::from_secs(10)));
         assert_eq!(LogHistory::default().time_lag(0, At(5), INTERVAL), TimeLag::Unknown);
+    }
+
+    #[test]
+    fn the_rate_of_bursts_follows_new_samples_and_the_time_that_is_asked_for() {
+        let end_after = |minutes: i64| 6000 * ((minutes + 7) / 10).min(3);
+        let mut log = log(&(0..=30).map(|minute| (60 * minute, end_after(minute))).collect::<Vec<_>>());
+        let minute = |minute: i64| At(60_000 * minute);
+        let rates = [30, 5, 30].map(|now| log.produce_rate_over_last_burst_cycle(minute(now)));
+        assert_eq!(rates, [Some(10.0), None, Some(10.0)], "after 5 minutes there was a single burst");
+        log.renewed();
+        assert_eq!(log.produce_rate_over_last_burst_cycle(minute(30)), None);
     }
 
     #[test]
