@@ -395,8 +395,9 @@ impl<'a> Packing<'a> {
     fn best_step(&mut self, from: u32, roomy: &[u32], goal: Goal, weights: &[f64], tried: &mut usize) -> Option<Step> {
         self.turn += 1;
         let members = self.held.len();
-        let others = (0..PARTNERS).map(|index| ((self.turn * PARTNERS + index) % members) as u32);
         let is_large = members > 2 * PARTNERS;
+        let others = 0..if is_large { PARTNERS } else { 0 };
+        let others = others.map(|index| ((self.turn * PARTNERS + index) % members) as u32);
         let partners = roomy.iter().rev().copied().take(if is_large { PARTNERS } else { members });
         let candidates = |member: u32| {
             let held = &self.held[member as usize];
@@ -411,7 +412,7 @@ impl<'a> Packing<'a> {
         let (mut best, mut best_value) = (None, 1e-9 * self.of.capacities[from as usize]);
         let (offered, giver) = (candidates(from), excess(from));
         let (mut returns, mut gains) = (Returns::default(), [0.0; CANDIDATES + 1]);
-        for to in partners.chain(others.filter(|_| is_large)).filter(|to| *to != from) {
+        for to in partners.chain(others).filter(|to| *to != from) {
             let (receiver, backs) = (excess(to), candidates(to));
             let before = giver(Demand::default()) + receiver(Demand::default());
             *tried += offered.len() * (1 + backs.len());

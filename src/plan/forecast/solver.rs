@@ -1,7 +1,7 @@
 //! [`Solver`] runs an assignor on a group with the changes of a [`Question`], and forecasts when the lag would be gone.
 
 use std::borrow::Cow;
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::time::Duration;
 
 use super::{Forecast, Pace};
@@ -43,6 +43,16 @@ pub(in crate::plan) struct Solver<'a> {
     simulated_client_library: OnceCell<ClientModel>,
     cached_hot_partitions: OnceCell<Vec<HotPartition>>,
     partitions_with_growing_lag_now: OnceCell<Vec<TopicPartition>>,
+    /// The plans that this solver has made from rates. The search for a member count asks for some of them again.
+    plans_by_rate: RefCell<Vec<PlanByRate>>,
+}
+
+/// A lag-balanced assignment, with the question that it answers.
+#[derive(Clone)]
+struct PlanByRate {
+    question: Question,
+    pools: Vec<SubscriptionScaleOut>,
+    assignment: Assignment,
 }
 
 /// The assignment that an assignor produced for a group, with its moves and its forecast.
@@ -148,6 +158,7 @@ impl<'a> Solver<'a> {
             simulated_client_library: model,
             cached_hot_partitions: hot,
             partitions_with_growing_lag_now: currently_growing_partitions,
+            plans_by_rate: RefCell::default(),
         }
     }
 
@@ -217,11 +228,12 @@ impl<'a> Solver<'a> {
         question: &Question,
         pools: Vec<SubscriptionScaleOut>,
     ) -> Result<Solution<'a>, QuestionError> {
-        let solved = self.run_assignor(question, self.basis.group_for_question(question, &pools)?)?;
+        let solved = self.run_assignor(question, &pools)?;
         Ok(Solution { scale_outs_by_subscription: pools, ..solved })
     }
 
-    fn run_assignor(&self, question: &Question, asked: Cow<'a, GroupInput>) -> Result<Solution<'a>, QuestionError> {
+    fn run_assignor(&self, question: &Question, pools: &[SubscriptionScaleOut]) -> Result<Solution<'a>, QuestionError> {
+        let asked = self.basis.group_for_question(question, pools)?;
         if question.assignor != Assignor::LagBalanced {
             let held = self.cached_search.and_then(|held| held.built_in_assignment(question));
             let assignment =
@@ -231,13 +243,27 @@ impl<'a> Solver<'a> {
         if !self.can_plan_by_rates {
             return Ok(self.plan_by_lag(asked, question.max_moves));
         }
-        let mut solved = match self.cached_search.and_then(|held| held.lag_balanced_assignment(question)) {
-            Some(held) => self.forecast_assignment(asked, held),
-            None => self.plan_by_rate(asked, question.max_moves),
+        let mut solved = if let Some(known) = self.known_plan_by_rate(question, pools) {
+            self.forecast_assignment(asked, known)
+        } else {
+            let solved = self.plan_by_rate(asked, question.max_moves);
+            let assignment = solved.assignment.clone();
+            let plan = PlanByRate { question: question.clone(), pools: pools.to_vec(), assignment };
+            self.plans_by_rate.borrow_mut().push(plan);
+            solved
         };
         solved.is_planned_by_rates = true;
         solved.largest_lag_by_move_count = largest_lag_by_move_count(&solved);
         Ok(solved)
+    }
+
+    /// The lag-balanced assignment that an earlier search or this solver has already found for a question.
+    fn known_plan_by_rate(&self, question: &Question, pools: &[SubscriptionScaleOut]) -> Option<Assignment> {
+        self.cached_search.and_then(|held| held.lag_balanced_assignment(question)).or_else(|| {
+            let plans = self.plans_by_rate.borrow();
+            let plan = plans.iter().find(|plan| plan.question == *question && plan.pools == pools)?;
+            Some(plan.assignment.clone())
+        })
     }
 
     /// Computes the moves and the forecast for a given assignment.
