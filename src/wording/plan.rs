@@ -60,22 +60,28 @@ pub(crate) fn advised_wait(group: &GroupView) -> Option<Duration> {
     is_advised.then_some(time)
 }
 
-/// The moves of the plan that is shown, and when it drains the lag.
-pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> String {
+/// The moves of the plan that is shown, and when it drains the lag. The second wording is for a narrow panel.
+pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> [String; 2] {
+    let only = |words: String| [words.clone(), words];
     let moves = plural(plan.moves, "move");
     let partial = if group.would_gain() { group.planned_partial_recovery() } else { None };
     match plan.drains.group.drain {
-        _ if plan.moves == 0 => "no move would help".to_owned(),
-        _ if !plan.question.without.is_empty() => "without a silent member".to_owned(),
+        _ if plan.moves == 0 => only("no move would help".to_owned()),
+        _ if !plan.question.without.is_empty() => only("without a silent member".to_owned()),
         // The forecast takes the members' speeds as they are, and the diagnosis says that those would change.
-        _ if group.is_plan_ruled_out() => format!("{moves}; would not cure the cause"),
-        Drain::Done => moves,
-        _ => match partial {
-            Some(partial) => {
+        _ if group.is_plan_ruled_out() => only(format!("{moves}; would not cure the cause")),
+        Drain::Done => only(moves),
+        drain => match (partial, drain) {
+            (Some(partial), _) => {
                 let verb = if partial.recovering_partition_count == 1 { "catches" } else { "catch" };
-                format!("{moves}; {} {verb} up in {}", cured_share(partial), cure_time(partial))
+                let (share, time) = (cured_share(partial), cure_time(partial));
+                [format!("{moves}; {share} {verb} up in {time}"), format!("{moves}; {share} in {time}")]
             }
-            None => format!("{moves}; {}", outcome(plan.drains.group, group.planned_drain_range())),
+            (None, Drain::In(time)) => {
+                let time = likely_time(group.planned_drain_range().unwrap_or((time, time)));
+                [format!("{moves}; catches up in {time}"), format!("{moves}; {time}")]
+            }
+            (None, _) => only(format!("{moves}; {}", outcome(plan.drains.group, None))),
         },
     }
 }

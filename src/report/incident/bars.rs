@@ -34,7 +34,7 @@ pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figur
     members.sort_by_key(|member| is_unchanged(*member));
     members.truncate(MAX_MEMBERS);
 
-    let outcome = plan::outcome_then(group, plan);
+    let [outcome, _] = plan::outcome_then(group, plan);
     let words = format!("With {} at {time}: {outcome}.", plan::question(&plan.question));
     let (width, height) = (NAME_WIDTH + 2.0 * HALF_WIDTH, ROW_HEIGHT * (members.len() + 3));
     let mut svg =

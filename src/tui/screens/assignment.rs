@@ -163,12 +163,11 @@ fn planned(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView, pl
         ],
         room,
     );
-    let outcome = if state.is_fresh_group(group) { plan::outcome_then(group, plan) } else { String::new() };
+    let [whole, short] = plan::outcome_then(group, plan);
     let outcome = match canvas.frames {
-        Frames::Whole if text::width(&outcome) > room => {
-            outcome.replace("; catches up in", ";").replace("catches up in", "in").replace("catch up in", "in")
-        }
-        _ => outcome,
+        _ if !state.is_fresh_group(group) => String::new(),
+        Frames::Whole if text::width(&whole) > room => short,
+        _ => whole,
     };
     let cures_part = group.planned_partial_recovery().is_some() && group.would_gain();
     let style = if cures_part { BOLD } else { outcome_style(canvas, group, plan.drains.group.drain) };
