@@ -234,6 +234,11 @@ impl GroupView {
         is_in_storm || self.has_cause_outside_consumers() || is_ruled_out_by_cause
     }
 
+    /// Whether the members or the assignor changed so recently that the rates still mix the old and the new assignment.
+    pub(crate) fn awaits_effect_of_change(&self) -> bool {
+        self.advice_even_if_hidden().first().is_some_and(|advice| advice.is_from_remedy(&AWAIT_EFFECT))
+    }
+
     /// The bars of the current assignment and, with `shows_plan`, those of the plan.
     pub(crate) fn bar_chart(&self, shows_plan: bool) -> AssignmentBarChart<'_> {
         AssignmentBarChart { group: self, shows_plan, is_plan_ruled_out: shows_plan && self.is_plan_ruled_out() }

@@ -18,7 +18,7 @@ pub(crate) enum PlanEffect {
         then: String,
     },
     Nothing,
-    /// The rates are not known.
+    /// The rates are not known, or a recent change has outdated them.
     Unknown,
 }
 
@@ -38,6 +38,10 @@ pub(crate) fn plan_effect(group: &GroupView, look: &Look) -> Option<PlanEffect> 
     let (plan, metrics) = (group.plan()?, group.metrics.as_ref()?);
     if !group.would_gain() {
         return without_gain(group);
+    }
+    // Do says to wait, so the list must not call for yet another change.
+    if group.awaits_effect_of_change() && !group.is_plan_requested() {
+        return Some(PlanEffect::Unknown);
     }
     let (now, then) = drain_times(group, plan);
     let sooner = match (now.drain, then.drain) {

@@ -225,3 +225,13 @@ fn the_plan_in_the_readme_is_the_best_option_and_cures_the_group() {
     let invoicing = group(&end, "invoicing");
     assert!(invoicing["assignor"] == "lag-balanced" && invoicing["verdict"] == "OK", "{invoicing:#}");
 }
+
+/// The plan was applied at 20:55:45, so the rates at 20:56:20 are still partly those of the old assignment.
+#[test]
+fn no_further_moves_are_called_for_while_the_advice_is_to_wait_for_the_last_ones() {
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/zipf.lagtop");
+    let list = |at: &str| run(&mut lagtop(&["snapshot", recording, "--at", at, "-g", "invoicing"])).out;
+    let (before, after) = (list("20:54:50Z"), list("20:56:20Z"));
+    assert!(before.contains("5 moves"), "{before}");
+    assert!(after.contains("  ?  ") && !after.contains("moves"), "{after}");
+}
