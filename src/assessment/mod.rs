@@ -36,7 +36,7 @@ use crate::evidence::learned::saved::{LastProducedRecord, SavedIncident};
 use crate::evidence::limits::rule_book::RuleBook;
 use crate::evidence::logs::LogHistories;
 use crate::evidence::logs::inflow::ProducerStop;
-use crate::evidence::{PartitionEvidence, PartitionLag, TimeLagLimit};
+use crate::evidence::{PartitionEvidence, PartitionLag, Recovery, TimeLagLimit};
 use crate::model::{At, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::verdict::incident::{Incidents, Timeliness};
@@ -109,6 +109,8 @@ pub(crate) enum SeverityReason {
     NoTrend,
     /// The group is catching up, but is not known to finish within this time.
     SlowDrain(Duration),
+    /// The group is catching up, but the partition with this index has drained too little for a forecast to excuse it.
+    UnprovenDrain(usize),
     /// The partition with this index is late and has no excuse, although no rule raised a warning.
     Unexcused(usize),
     /// The group is back within its lag limit, but not yet clearly or long enough to close its incident. The value is
@@ -212,6 +214,7 @@ pub(crate) fn assess(
     let has_readers = at.membership.member_count > 0 || (group.simple && findings.verdict == Verdict::Ok);
     let signs = SeverityInputs {
         findings: &findings,
+        evidence,
         excuses: &excuses,
         exceeds_user_set_limit: !beyond_own_limit.is_empty(),
         producer_silence: if is_present { input::track_producer_silence(group, memory, conditions) } else { None },
@@ -295,6 +298,7 @@ fn records_without_commit(group: &GroupView, evidence: &[PartitionEvidence]) -> 
 struct SeverityInputs<'a> {
     /// The findings of the rules, with the severity and verdict of the most severe finding.
     findings: &'a Judgement,
+    evidence: &'a [PartitionEvidence],
     excuses: &'a Excuses,
     exceeds_user_set_limit: bool,
     producer_silence: Option<ProducerSilence>,
@@ -338,7 +342,10 @@ impl SeverityInputs<'_> {
         }
         if let Some(partition) = self.excuses.worst_unexcused_partition {
             return match verdict {
-                Verdict::CatchingUp => (Severity::Warn, verdict, SeverityReason::SlowDrain(conditions.drain_within)),
+                Verdict::CatchingUp if matches!(self.evidence[partition].recovery, Recovery::Within(_)) => {
+                    (Severity::Warn, verdict, SeverityReason::SlowDrain(conditions.drain_within))
+                }
+                Verdict::CatchingUp => (Severity::Warn, verdict, SeverityReason::UnprovenDrain(partition)),
                 _ => (Severity::Warn, verdict.min(Verdict::Lagging), SeverityReason::Unexcused(partition)),
             };
         }
@@ -406,7 +413,7 @@ impl SeverityReason {
             Self::Starved => lead_with(Remark::Problems { count: group.problems.len() }.into()),
             Self::InputStopped(lasting) => reasons.push(Finding::new(severity, verdict, Remark::no_input(lasting))),
             // These have no rule of their own, so the gravest findings stand for them.
-            Self::NoTrend | Self::SlowDrain(_) | Self::FallingBehind => {
+            Self::NoTrend | Self::SlowDrain(_) | Self::UnprovenDrain(_) | Self::FallingBehind => {
                 for finding in &mut reasons {
                     if (finding.severity, finding.verdict) == gravest && !matches!(finding.reason, Reason::Remark(_)) {
                         (finding.severity, finding.verdict) = (severity, verdict);

@@ -120,6 +120,11 @@ fn ground(group: &GroupView) -> String {
         SeverityReason::SlowDrain(within) => {
             format!("it catches up, but is not known to be done within {}", duration(within))
         }
+        SeverityReason::UnprovenDrain(index) => {
+            let partition =
+                group.partitions.get(index).map_or_else(|| "a partition".to_owned(), |row| row.name().to_string());
+            format!("it catches up, but {partition} has not yet drained a tenth of its backlog")
+        }
         SeverityReason::Unexcused(_) => "records are late, and nothing excuses that".to_owned(),
         SeverityReason::Unrecovered(_) => format!(
             "it was late a moment ago, and must stay on time for {} or get below half its limit",
