@@ -48,7 +48,11 @@ pub(crate) fn set_trends_and_drain_ranges(group: &mut GroupView, verdict: Verdic
     if group.members.is_empty() {
         lacks_start = depends_on_start_offset(start, Drain::Unknown, partitions.iter());
     }
-    let why = reason_for_no_drain_time(verdict, &group.totals, partitions.iter(), lacks_start);
+    // The forecast would count on the speed that a silent member had before it stopped.
+    let counts_on_silent_member = group.drains.is_some_and(|drains| drains.group.drain != Drain::Never)
+        && group.members.iter().any(|member| member.is_silent(partitions));
+    let why = reason_for_no_drain_time(verdict, &group.totals, partitions.iter(), lacks_start)
+        .or(counts_on_silent_member.then_some(NoDrain::Uncertain));
     if let Some(drains) = &mut group.drains {
         let too_wide = uncertain && matches!(drains.group.drain, Drain::In(_));
         drains.group = withhold_if_unreliable(drains.group.withheld(why), group.direction, too_wide);

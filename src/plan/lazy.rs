@@ -201,11 +201,7 @@ impl GroupView {
     /// Returns a copy of `question` that excludes stalled members from a lag-balanced plan. A member is stalled if it
     /// has a backlog but reads nothing while others read, as after a crash until its session times out.
     pub(super) fn question_without_stalled_members(&self, question: &Question) -> Question {
-        let is_silent = |member: &&MemberView| {
-            let mut rows = member.partitions.iter().flatten().filter_map(|index| self.partitions.get(*index));
-            rows.clone().any(|row| row.signs.owner_trend.is_some() && !row.rates.awaits_commit)
-                && rows.all(|row| row.rates.consumed.is_some_and(|rate| rate.per_second == 0.0))
-        };
+        let is_silent = |member: &&MemberView| member.is_silent(&self.partitions);
         let others_read = self.rates.consumed.is_some_and(|rate| rate.per_second > 0.0);
         let mut question = question.clone();
         if question.assignor == Assignor::LagBalanced && question.without.is_empty() && others_read {

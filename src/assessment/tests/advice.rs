@@ -1,7 +1,9 @@
 //! Advice that follows from minutes of polls.
 
 use super::*;
+use crate::assessment::SeverityReason;
 use crate::cause::Advice;
+use crate::evidence::Drain;
 use crate::model::Cluster;
 
 fn remedies(advice: &[Advice]) -> Vec<&str> {
@@ -46,4 +48,52 @@ fn a_cluster_that_was_just_replaced_gets_no_advice() {
     let group = scene.for_seconds(300, |scene, _| falls_behind(scene));
     assert_eq!((group.judgement.verdict, group.advice().len()), (Verdict::Lagging, 0));
     assert_eq!(scene.for_seconds(320, |scene, _| falls_behind(scene)).advice().len(), 1);
+}
+
+#[test]
+fn a_member_that_hangs_is_not_expected_to_drain_at_its_old_speed() {
+    let mut scene = Scene { assignor: Some("range"), ..Scene::new(&[&[0, 1]]) };
+    scene.write(2000);
+    let read = |scene: &mut Scene, _| {
+        scene.write(10);
+        let commits = scene.commits.iter_mut().flatten().zip(&scene.ends);
+        commits.for_each(|(commit, end)| *commit = (*commit + 100).min(*end));
+    };
+    let group = scene.for_seconds(130, read);
+    assert_eq!((group.judgement.verdict, group.members[0].capacity), (Verdict::Ok, Some(100.0)));
+    let mut silent_polls = 0;
+    for _ in 0..45 {
+        scene.write(10);
+        let group = scene.look();
+        if group.members[0].is_silent(&group.partitions) {
+            silent_polls += usize::from(group.judgement.verdict != Verdict::Stopped);
+            assert!(!remedies(group.advice()).contains(&"draining"), "at {} s", scene.now());
+            assert!(!matches!(group.drain_at_present_rates(), Drain::In(_)), "at {} s", scene.now());
+        }
+    }
+    assert!(silent_polls > 0, "the member is silent for a while before it counts as stopped");
+}
+
+#[test]
+fn a_drain_that_has_only_begun_is_not_called_slow() {
+    let reasons = |backlog: i64| {
+        let mut scene = Scene::new(&[&[0]]);
+        scene.for_seconds(200, |scene, _| scene.write(backlog / 200));
+        let mut reasons: Vec<SeverityReason> = Vec::new();
+        for _ in 0..200 {
+            scene.write(10);
+            scene.commits.iter_mut().flatten().for_each(|commit| *commit += 120);
+            let group = scene.look();
+            if verdict(&group) == (Verdict::CatchingUp, Severity::Warn) {
+                reasons.push(group.severity_assessment().severity_reason);
+            }
+        }
+        reasons.retain(|reason| *reason != SeverityReason::Finding);
+        reasons.dedup();
+        reasons
+    };
+    // 50 records a second are gained, so these take 20 and 40 minutes.
+    assert_eq!(reasons(60_000), [SeverityReason::UnprovenDrain(0)]);
+    let slow = SeverityReason::SlowDrain(Duration::from_secs(1800));
+    assert_eq!(reasons(120_000), [SeverityReason::UnprovenDrain(0), slow]);
 }

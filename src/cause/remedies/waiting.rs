@@ -154,6 +154,7 @@ pub(in crate::cause) fn is_draining(case: &Case<'_>) -> bool {
         && case.member_speeds.lagging_owners().any(OwnerRates::has_slowed_on_single_topic);
     drains
         && !may_be_lull
+        && !case.members.iter().any(|member| member.is_silent(&case.partitions))
         && case.member_speeds.is_group_behind
         && case.finding_and_worst_partition(&rules::STEADILY_BEHIND).is_none()
 }
