@@ -53,21 +53,22 @@ fn a_cluster_that_was_just_replaced_gets_no_advice() {
 #[test]
 fn a_member_that_hangs_is_not_expected_to_drain_at_its_old_speed() {
     let mut scene = Scene { assignor: Some("range"), ..Scene::new(&[&[0, 1]]) };
-    scene.write(2000);
+    scene.write(10_000);
     let read = |scene: &mut Scene, _| {
         scene.write(10);
-        let commits = scene.commits.iter_mut().flatten().zip(&scene.ends);
-        commits.for_each(|(commit, end)| *commit = (*commit + 100).min(*end));
+        scene.commits.iter_mut().flatten().for_each(|commit| *commit += 100);
     };
     let group = scene.for_seconds(130, read);
-    assert_eq!((group.judgement.verdict, group.members[0].capacity), (Verdict::Ok, Some(100.0)));
+    assert_eq!((group.judgement.verdict, group.members[0].capacity), (Verdict::CatchingUp, Some(100.0)));
     let mut silent_polls = 0;
     for _ in 0..45 {
         scene.write(10);
         let group = scene.look();
         if group.members[0].is_silent(&group.partitions) {
-            silent_polls += usize::from(group.judgement.verdict != Verdict::Stopped);
-            assert!(!remedies(group.advice()).contains(&"draining"), "at {} s", scene.now());
+            if group.judgement.verdict != Verdict::Stopped {
+                silent_polls += 1;
+                assert!(group.advice()[0].text().contains("m0 has committed nothing"), "{:#?}", group.advice());
+            }
             assert!(!matches!(group.drain_at_present_rates(), Drain::In(_)), "at {} s", scene.now());
         }
     }

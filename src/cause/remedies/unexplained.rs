@@ -96,14 +96,13 @@ fn specific_first_step(case: &Case<'_>) -> Option<String> {
     case.rebalances.ongoing.is_none().then(|| "No member left, so check what was added or reconfigured".to_owned())
 }
 
-/// Reports the only lagging member if it commits nothing. Such a member has no measured speed, and would be mistaken
-/// for a slow member although it may hang.
+/// Reports the only lagging member if it commits nothing. Such a member has no measured speed, or an outdated one. It
+/// would be mistaken for a slow or overloaded member although it may hang.
 pub(in crate::cause) fn sole_lagging_member_not_committing(case: &Case<'_>) -> Option<Found> {
-    let member = case
-        .member_speeds
-        .sole_lagging_owner()
-        .filter(|owner| case.members[owner.member_index].capacity.is_none())?
-        .member_index;
+    let member = case.member_speeds.sole_lagging_owner()?.member_index;
+    if case.members[member].capacity.is_some() && !case.members[member].is_silent(&case.partitions) {
+        return None;
+    }
     let owned = || {
         case.partitions
             .iter()
