@@ -14,7 +14,7 @@ use crate::look::theme::Role;
 use crate::model::Problem;
 use crate::rank::{Severity, Verdict};
 use crate::view::GroupView;
-use crate::wording::figures::{count, duration, round_time};
+use crate::wording::figures::{count, duration, plural, round_time};
 use crate::wording::{hash_changes, metadata, rebalance};
 
 /// Room for two short notes.
@@ -106,7 +106,9 @@ pub(super) fn cell(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
             return within(shown, cx.room, ALL_WORDINGS);
         }
         let ellipsis = cx.look.text("…");
-        let signs = [format!(", {} more", hidden.len()), format!(", {ellipsis}"), ellipsis.into_owned()];
+        // Without the noun, the count would seem to continue the note before it, such as a number of rebalances.
+        let signs =
+            [format!(", {}", plural(hidden.len(), "more note")), format!(", {ellipsis}"), ellipsis.into_owned()];
         signs.into_iter().find_map(|sign| {
             Some(within(shown, cx.room.checked_sub(text::width(&sign))?, PLAIN_WORDINGS)?.then(cx.highlighted(sign)))
         })
