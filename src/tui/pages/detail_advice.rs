@@ -41,13 +41,21 @@ pub(super) fn what_changed(group: &GroupView, now: Option<Wall>, look: &Look) ->
 /// What would help the group, without the commands and settings that `next_step` has already.
 pub(super) fn of_group(group: &GroupView, next_step: &[Entry], look: &Look) -> Vec<Entry> {
     let is_new = |words: &str| {
-        !next_step.iter().any(|entry| matches!(entry, Entry::Text(line) | Entry::Pair(_, line) if line.contains(words)))
+        !next_step.iter().any(|entry| matches!(entry, Entry::Text(line) | Entry::Pair(_, line) if line == words))
     };
+    let has_properties = next_step.iter().any(|entry| matches!(entry, Entry::Text(_)));
     let mut entries = Vec::new();
     for advice in group.advice() {
         entries.push(Entry::new(advice.remedy, advice::sentence(advice, look)));
-        let settings =
-            advice.found.settings.iter().filter(|setting| setting.value.as_ref().is_none_or(|value| is_new(value)));
+        // The properties of the next step set the assignor.
+        let is_in_properties =
+            has_properties && advice.advised_option().and_then(PlannedChange::question_for_assignor_switch).is_some();
+        let is_repeated = |setting: &Setting| {
+            setting.value.as_ref().is_some_and(|value| {
+                is_in_properties || !is_new(&group.client_library().statement(setting.name, value))
+            })
+        };
+        let settings = advice.found.settings.iter().filter(|setting| !is_repeated(setting));
         entries.extend(settings.map(|setting| Entry::new(format!("  {}", setting.name), value(setting))));
         let is_shown_plan = advice.advised_option().is_some_and(PlannedChange::needs_custom_java_assignor)
             && plan_properties::applicable(group).is_some();
@@ -60,7 +68,6 @@ pub(super) fn of_group(group: &GroupView, next_step: &[Entry], look: &Look) -> V
         entries.extend(lines.map(|(index, line)| Entry::new(if index == 0 { "  config.toml" } else { " " }, line)));
         entries.push(Entry::new("  source", advice.source));
     }
-    let has_properties = next_step.iter().any(|entry| matches!(entry, Entry::Text(_)));
     [Entry::section("What would help the group", entries), options(group, has_properties)].concat()
 }
 
