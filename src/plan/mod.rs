@@ -194,9 +194,10 @@ impl Basis {
         }
     }
 
-    /// Whether the consumers have stopped or stalled, which no other assignment would fix.
-    fn is_stopped_or_stalled(&self) -> bool {
-        matches!(self.pace.none, Some(NoDrain::Stopped | NoDrain::Stalled))
+    /// Whether a consumer has stopped, has stalled or is silent, which no other assignment would fix. A silent member
+    /// is the only reason for which the input of a plan is marked as uncertain.
+    fn has_blocked_consumer(&self) -> bool {
+        matches!(self.pace.none, Some(NoDrain::Stopped | NoDrain::Stalled | NoDrain::Uncertain))
     }
 
     /// The name of the group's assignor, if it is a custom one that lagtop cannot simulate.

@@ -102,12 +102,12 @@ impl MemberView {
         tasks.flat_map(|tasks| tasks.active.values()).map(Vec::len).sum()
     }
 
-    /// Whether the member has a backlog, and its commits have stopped in all of its partitions. It may hang or have
+    /// Whether the member has a backlog, and its commits are overdue in all of its partitions. It may hang or have
     /// crashed, so the speed that it once had predicts nothing. `partitions` are those of the group.
     pub(crate) fn is_silent(&self, partitions: &[PartitionView]) -> bool {
         let mut rows = self.partitions.iter().flatten().filter_map(|index| partitions.get(*index));
         rows.clone().all(|row| row.rates.consumed.is_some_and(|rate| rate.per_second == 0.0))
-            && rows.any(|row| row.signs.owner_trend.is_some() && !row.rates.awaits_commit)
+            && rows.any(|row| row.signs.owner_trend.is_some())
     }
 
     /// Whether the member's partitions receive no records, while other partitions of the group do.

@@ -69,6 +69,7 @@ fn a_member_that_hangs_is_not_expected_to_drain_at_its_old_speed() {
                 silent_polls += 1;
                 assert!(group.advice()[0].text().contains("m0 has committed nothing"), "{:#?}", group.advice());
             }
+            assert_eq!(group.plan_options().all_rows(), [], "at {} s", scene.now());
             assert!(!matches!(group.drain_at_present_rates(), Drain::In(_)), "at {} s", scene.now());
         }
     }

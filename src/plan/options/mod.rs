@@ -270,12 +270,12 @@ pub(super) struct OptionRater<'a> {
 }
 
 impl<'a> OptionRater<'a> {
-    /// Forecasts the unchanged group. `None` if the group has no options: it is caught up, unassigned, stopped or
-    /// stalled.
+    /// Forecasts the unchanged group. `None` if the group has no options: it is caught up or unassigned, or a
+    /// consumer is blocked.
     pub(super) fn of(basis: &'a Basis, held: &'a OptionSearchResult, terms: OptionRatingSettings) -> Option<Self> {
         let solver = Solver::new(basis, Some(held)).with_rating_settings(terms);
         let now = solver.current_solution();
-        if now.group_drain_time() == Drain::Done || now.assignment.is_empty() || basis.is_stopped_or_stalled() {
+        if now.group_drain_time() == Drain::Done || now.assignment.is_empty() || basis.has_blocked_consumer() {
             return None;
         }
         let mut leave = PlanOption::of(PlannedChange::Leave, &solver, &now);

@@ -67,3 +67,15 @@ fn an_assignor_that_kept_two_partitions_together_corrects_the_model() {
     let page = output("snapshot", "sarama-live", &["-g", "near", "--assume-client", "java"]);
     assert!(page.contains("roundrobin kept near-1 and near-2 together"), "{page}");
 }
+
+#[test]
+fn a_member_that_hangs_after_a_drain_gets_no_forecast_from_its_old_speed() {
+    // These librdkafka members had read their partitions in turn, which looks like rare commits. They hung at 00:46:26 and 00:48:04.
+    for (group, from, until) in [("hangmid", "00:47:04", "00:48:20"), ("hang1", "00:49:12", "00:50:58")] {
+        let name = format!("hang-after-drain/{group}");
+        throughout(&name, from, until, says("has committed nothing for"));
+        throughout(&name, from, until, |group| !group.would_gain());
+    }
+    let text = plan("hang-after-drain", "-g hangmid --at 00:47:04");
+    assert!(!text.contains("drains in") && !text.contains("(recommended)"), "{text}");
+}
