@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::capacity::MORE_MEMBERS;
-use super::unexplained::ask_for_auto_offset_reset_value;
+use super::unexplained::{ask_for_auto_offset_reset_value, sole_lagging_member_not_committing};
 use crate::cause::case::frameworks::ExpectedDelay;
 use crate::cause::case::speeds::OwnerRates;
 use crate::cause::lag_rise::RiseCause;
@@ -152,9 +152,15 @@ pub(in crate::cause) fn is_draining(case: &Case<'_>) -> bool {
     // Members that are still slow gain only while the input is low. A forecast does not clear them, only a real turn.
     let may_be_lull = case.judgement.verdict != Verdict::CatchingUp
         && case.member_speeds.lagging_owners().any(OwnerRates::has_slowed_on_single_topic);
+    // One member that falls silent while it alone is behind may hang. Several are more likely in long batches, and the
+    // causes that come after this one would mistake them for slow.
+    let may_hang = || {
+        case.members.iter().any(|member| member.is_silent(&case.partitions))
+            && sole_lagging_member_not_committing(case).is_some()
+    };
     drains
         && !may_be_lull
-        && !case.members.iter().any(|member| member.is_silent(&case.partitions))
+        && !may_hang()
         && case.member_speeds.is_group_behind
         && case.finding_and_worst_partition(&rules::STEADILY_BEHIND).is_none()
 }
