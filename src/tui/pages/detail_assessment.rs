@@ -7,7 +7,7 @@ use crate::look::Look;
 use crate::model::At;
 use crate::tui::pages::Entry;
 use crate::tuning::RECOVERS_AFTER;
-use crate::view::{GroupView, View};
+use crate::view::{GroupView, PartitionView, View};
 use crate::wording::figures::{duration, rate};
 use crate::wording::verdict;
 
@@ -121,8 +121,7 @@ fn ground(group: &GroupView) -> String {
             format!("it catches up, but is not known to be done within {}", duration(within))
         }
         SeverityReason::UnprovenDrain(index) => {
-            let partition =
-                group.partitions.get(index).map_or_else(|| "a partition".to_owned(), |row| row.name().to_string());
+            let partition = group.partitions.get(index).map_or_else(|| "a partition".to_owned(), PartitionView::name);
             format!("it catches up, but {partition} has not yet drained a tenth of its backlog")
         }
         SeverityReason::Unexcused(_) => "records are late, and nothing excuses that".to_owned(),
