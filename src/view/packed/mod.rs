@@ -22,7 +22,7 @@ use crate::evidence::Speed;
 use crate::model::{At, FlatGroup, Name, Snapshot, TopicSet};
 use crate::verdict::JudgementContext;
 use layout::GroupLayout;
-use row::PackedRow;
+use row::PackedPartitions;
 use update::PartitionRowsUpdate;
 
 /// The most partitions that a group may have to be stored in compact (packed) form. Unpacking a larger group would
@@ -32,7 +32,7 @@ pub(crate) const MAX_PACKED_PARTITIONS: usize = 500;
 /// A group's partitions in compact form, with the summaries that the list of groups needs.
 #[derive(Debug, Clone, PartialEq)]
 pub struct PackedRows {
-    rows: Arc<[PackedRow]>,
+    rows: Arc<PackedPartitions>,
     /// The newer offsets and rates to apply to `rows` when they are unpacked. Set only for an inactive group, which the
     /// monitor updates without rebuilding it.
     update_since_packing: Option<PartitionRowsUpdate>,
@@ -74,9 +74,7 @@ pub(crate) struct TopicSummary {
 
 impl PackedRows {
     pub(crate) fn unpack_partitions(&self) -> Vec<PartitionView> {
-        let rows = self.rows.iter().zip(self.unpack_inputs.layout.partitions());
-        let mut partitions = Vec::with_capacity(self.rows.len());
-        partitions.extend(rows.map(|(row, (topic, partition))| row.unpack(topic, partition)));
+        let mut partitions = self.rows.unpack(&self.unpack_inputs.layout);
         self.update_since_packing.iter().for_each(|update| update.apply(&mut partitions));
         partitions
     }
@@ -92,7 +90,7 @@ impl GroupView {
     /// group's verdict must already be computed.
     pub(crate) fn pack(&mut self, unpack_inputs: UnpackInputs) {
         self.packed = Some(Box::new(PackedRows {
-            rows: self.partitions.iter().map(PackedRow::of).collect(),
+            rows: Arc::new(PackedPartitions::of(&self.partitions)),
             update_since_packing: None,
             topics: self.topic_summaries().into(),
             end_offsets_read_at: self.end_offsets_read_at(),

@@ -2,11 +2,20 @@
 //! the fields that the group's layout stores.
 
 use super::compact::{Compact, PackedCount, PackedMillis, PackedNanos, PackedOption, PackedRate, PackedTimeLag};
-use super::layout::{PartitionLayout, TopicLayout};
+use super::layout::GroupLayout;
 use crate::evidence::{AgeTrend, CommitSigns, Direction, Dormancy, PartitionLag, TimeLag};
 use crate::model::At;
 use crate::verdict::Judgement;
 use crate::view::PartitionView;
+
+/// The rows of a group. What only some rows need is in lists of its own, in the order of the rows. Each poll replaces
+/// the rows of all groups, and a box for each row would make that slow.
+#[derive(Debug, PartialEq)]
+pub(crate) struct PackedPartitions {
+    rows: Box<[PackedRow]>,
+    backlogs: Box<[BacklogFields]>,
+    whole_rows: Box<[PartitionView]>,
+}
 
 #[derive(Debug, Clone, PartialEq)]
 #[allow(clippy::large_enum_variant, reason = "nearly all rows are plain")]
@@ -15,10 +24,10 @@ pub(crate) enum PackedRow {
         lag: u64,
         end_at: At,
         common: CommonFields,
-        backlog: Option<Box<BacklogFields>>,
+        has_backlog_fields: bool,
     },
     /// A row that does not fit the compact form: its lag is unknown, or a rarely used field is set.
-    Unpacked(Box<PartitionView>),
+    Whole,
 }
 
 /// Declares a struct that stores fields of a [`PartitionView`], each in a [`Compact`] form. `silent in signs` stands
@@ -90,16 +99,63 @@ packed!(
     }
 );
 
-impl PackedRow {
-    pub(crate) fn of(row: &PartitionView) -> Self {
-        let whole = || Self::Unpacked(Box::new(PartitionView { judgement: Judgement::default(), ..row.clone() }));
-        Self::try_pack(row).unwrap_or_else(whole)
+impl PackedPartitions {
+    pub(crate) fn of(partitions: &[PartitionView]) -> Self {
+        let (mut backlogs, mut whole_rows) = (Vec::new(), Vec::new());
+        let rows = partitions.iter().enumerate().map(|(index, partition)| {
+            let Some((row, backlog)) = PackedRow::try_pack(partition) else {
+                whole_rows.push(PartitionView { judgement: Judgement::default(), ..partition.clone() });
+                return PackedRow::Whole;
+            };
+            if matches!(row, PackedRow::Packed { has_backlog_fields: true, .. }) {
+                // If one row has a backlog, the others usually have one too.
+                backlogs.reserve_exact(partitions.len() - index);
+                backlogs.push(backlog);
+            }
+            row
+        });
+        Self { rows: rows.collect(), backlogs: backlogs.into(), whole_rows: whole_rows.into() }
     }
 
+    pub(super) fn len(&self) -> usize {
+        self.rows.len()
+    }
+
+    /// The rows without their judgements. `layout` is the layout that the group had when they were packed.
+    pub(crate) fn unpack(&self, layout: &GroupLayout) -> Vec<PartitionView> {
+        let (mut backlogs, mut whole_rows) = (self.backlogs.iter(), self.whole_rows.iter());
+        let mut partitions = Vec::with_capacity(self.rows.len());
+        for (packed, (topic, partition)) in self.rows.iter().zip(layout.partitions()) {
+            let PackedRow::Packed { lag, end_at, ref common, has_backlog_fields } = *packed else {
+                partitions.extend(whole_rows.next().cloned());
+                continue;
+            };
+            let mut row = PartitionView {
+                topic: topic.name.clone(),
+                partition: partition.number,
+                lag: PartitionLag::Known(lag),
+                end_at: Some(end_at),
+                open_for: TimeLag::None,
+                owner: partition.owner(),
+                subscribed: topic.has_subscriber,
+                leader: partition.leader,
+                ..PartitionView::default()
+            };
+            common.unpack_into(&mut row);
+            if has_backlog_fields && let Some(backlog) = backlogs.next() {
+                backlog.unpack_into(&mut row);
+            }
+            partitions.push(row);
+        }
+        partitions
+    }
+}
+
+impl PackedRow {
     /// Converts a partition row to the compact form; `None` if that would lose a value. The pattern in the body checks
     /// that every field without compact storage has its usual value. The matched types are public API, so they get no
     /// new fields.
-    fn try_pack(row: &PartitionView) -> Option<Self> {
+    fn try_pack(row: &PartitionView) -> Option<(Self, BacklogFields)> {
         let PartitionView {
             lag: PartitionLag::Known(lag),
             end_at: Some(end_at),
@@ -125,30 +181,7 @@ impl PackedRow {
         else {
             return None;
         };
-        let backlog = Some(BacklogFields::pack(row)?).filter(|backlog| *backlog != BacklogFields::default());
-        Some(Self::Packed { lag, end_at, common: CommonFields::pack(row)?, backlog: backlog.map(Box::new) })
-    }
-
-    pub(crate) fn unpack(&self, topic: &TopicLayout, partition: PartitionLayout) -> PartitionView {
-        let (lag, end_at, common, backlog) = match self {
-            Self::Packed { lag, end_at, common, backlog } => (*lag, *end_at, common, backlog),
-            Self::Unpacked(row) => return PartitionView::clone(row),
-        };
-        let mut row = PartitionView {
-            topic: topic.name.clone(),
-            partition: partition.number,
-            lag: PartitionLag::Known(lag),
-            end_at: Some(end_at),
-            open_for: TimeLag::None,
-            owner: partition.owner(),
-            subscribed: topic.has_subscriber,
-            leader: partition.leader,
-            ..PartitionView::default()
-        };
-        common.unpack_into(&mut row);
-        if let Some(backlog) = backlog {
-            backlog.unpack_into(&mut row);
-        }
-        row
+        let (common, backlog) = (CommonFields::pack(row)?, BacklogFields::pack(row)?);
+        Some((Self::Packed { lag, end_at, common, has_backlog_fields: backlog != BacklogFields::default() }, backlog))
     }
 }

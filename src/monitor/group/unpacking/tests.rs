@@ -10,7 +10,8 @@ use crate::frame::{Frame, Hello, Stamped};
 use crate::model::{At, Group, Name};
 use crate::monitor::Monitor;
 use crate::recording::Stream;
-use crate::view::packed::row::PackedRow;
+use crate::verdict::Judgement;
+use crate::view::packed::row::{PackedPartitions, PackedRow};
 use crate::view::{GroupView, PartitionView};
 
 /// Compares every group after every frame. Returns how often one was at rest.
@@ -26,10 +27,15 @@ fn compare(subject: &str, frames: impl Iterator<Item = Frame>) -> usize {
                 (group.judgement.rank(), group.totals.lag, group.idle, remedies)
             };
             assert_eq!(conclusions(group), conclusions(expected), "{subject}: {} at {:?}", group.id, fast.now());
-            let layout = group.packed.iter().flat_map(|packed| packed.unpack_inputs.layout.partitions());
-            for (row, (topic, partition)) in expected.partitions.iter().zip(layout) {
-                let unpacked = PackedRow::of(row).unpack(topic, partition);
-                assert_eq!(PartitionView { judgement: row.judgement.clone(), ..unpacked }, *row, "{subject}");
+            if let Some(packed) = &group.packed {
+                let unpacked = PackedPartitions::of(&expected.partitions).unpack(&packed.unpack_inputs.layout);
+                let without_judgement =
+                    |row: &PartitionView| PartitionView { judgement: Judgement::default(), ..row.clone() };
+                assert_eq!(
+                    unpacked,
+                    expected.partitions.iter().map(without_judgement).collect::<Vec<_>>(),
+                    "{subject}"
+                );
             }
             rests += usize::from(fast.group_memories[&group.id].inactive_group_offsets.is_some());
         }
