@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::GroupFacts;
 use crate::model::{CommitTable, Name, PartitionTable, Presence, Topic, TopicSet};
+use crate::rebalances::member_name::{NameParts, shortest_unique_name_forms};
 use crate::verdict::Membership;
 use crate::view::packed::layout::{GroupLayout, PartitionLayout, TopicLayout};
 
@@ -33,11 +34,16 @@ impl GroupLayout {
             }
         }
         let membership = Membership::from_group(&group.kind, &group.members_and_assignments);
+        let names = outline
+            .members
+            .iter()
+            .map(|member| NameParts::new(&member.id, member.instance_id.as_ref(), &member.client_id, &member.host));
         Self {
             topics: topics.into(),
             unauthorized_topic_count: denied_topic_count,
             subscribed_topics: subscribed,
             membership,
+            member_name_forms: shortest_unique_name_forms(&names.collect::<Vec<_>>()).into(),
             has_no_double_assignment,
         }
     }

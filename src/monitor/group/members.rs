@@ -5,15 +5,16 @@ use std::ops::Range;
 use crate::evidence::Speed;
 use crate::model::{FlatGroup, FlatMember, Name, PartitionTable};
 use crate::plan::rounded;
-use crate::rebalances::member_name::shortest_unique_name_forms;
+use crate::rebalances::member_name::NameForm;
 use crate::verdict::Judgement;
+use crate::view::packed::layout::GroupLayout;
 use crate::view::sums::{longest_time_lag, total_rates};
 use crate::view::{MemberView, PartitionView};
 
 /// Builds a row for each member, with its identity and assignment, but without lags or rates.
-pub(crate) fn member_views(group: &FlatGroup, partitions: &[PartitionView]) -> Vec<MemberView> {
+pub(crate) fn member_views(group: &FlatGroup, layout: &GroupLayout, partitions: &[PartitionView]) -> Vec<MemberView> {
     let blank = MemberView::default();
-    let member = |flat: FlatMember<'_>| {
+    let member = |(flat, name_form): (FlatMember<'_>, &NameForm)| {
         let member = flat.outline;
         let assigned = flat.assignment.map(|topics| partition_indexes(topics, partitions));
         let target = if assigned.is_some() { flat.target } else { None };
@@ -28,6 +29,7 @@ pub(crate) fn member_views(group: &FlatGroup, partitions: &[PartitionView]) -> V
             instance_id: member.instance_id.clone(),
             client_id: member.client_id.clone(),
             host: member.host.clone(),
+            name_form: *name_form,
             rack: member.rack.clone(),
             subscription: member.subscription.clone(),
             partitions: assigned,
@@ -41,12 +43,7 @@ pub(crate) fn member_views(group: &FlatGroup, partitions: &[PartitionView]) -> V
             ..blank
         }
     };
-    let mut members: Vec<MemberView> = group.members().map(member).collect();
-    let forms = shortest_unique_name_forms(&members.iter().map(MemberView::name_parts).collect::<Vec<_>>());
-    for (member, form) in members.iter_mut().zip(forms) {
-        member.name_form = form;
-    }
-    members
+    group.members().zip(&layout.member_name_forms).map(member).collect()
 }
 
 /// The sorted indexes into `partitions` of the partitions that `topics` lists.

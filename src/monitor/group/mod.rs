@@ -28,6 +28,7 @@ use crate::rebalances::idle::AssignmentState;
 use crate::rebalances::{IdleReason, typical_rebalance_duration};
 use crate::verdict::JudgementContext;
 use crate::view::lag_curve::LagChart;
+use crate::view::packed::layout::GroupLayout;
 use crate::view::{GroupView, MemberView, PartitionView, RebalanceView, VerdictSince, sums};
 use context::GroupBuildContext;
 use members::{member_views, set_rates_and_capacities};
@@ -142,7 +143,7 @@ pub(super) fn build_group_view(
         // The past needs no plans.
         add_members(
             &mut view,
-            &group.members_and_assignments,
+            (&group.members_and_assignments, layout),
             &speeds,
             context.backfill_step_commits.is_none().then_some(cluster_state),
         );
@@ -167,7 +168,13 @@ pub(super) fn build_group_view(
         view.incident_list = memory.incidents.list();
     }
     if keeps_up && view.judgement.verdict != Verdict::Ok {
-        add_members_and_row_verdicts(&mut view, &group.members_and_assignments, &speeds, cluster_state, judged_at);
+        add_members_and_row_verdicts(
+            &mut view,
+            (&group.members_and_assignments, layout),
+            &speeds,
+            cluster_state,
+            judged_at,
+        );
     }
     let span = view.incident().and_then(|incident| incident.verdicts.last());
     memory.verdict_since = memory.verdict_since.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
@@ -180,7 +187,7 @@ pub(super) fn build_group_view(
 /// brokers and topics.
 pub(crate) fn add_members_and_row_verdicts(
     view: &mut GroupView,
-    described: &FlatGroup,
+    described: (&FlatGroup, &GroupLayout),
     speeds: &[Speed],
     metadata: &Snapshot,
     judged_at: JudgementContext,
@@ -189,9 +196,14 @@ pub(crate) fn add_members_and_row_verdicts(
     findings::rejudge_partitions_and_members(view, judged_at);
 }
 
-fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], metadata: Option<&Snapshot>) {
+fn add_members(
+    view: &mut GroupView,
+    (described, layout): (&FlatGroup, &GroupLayout),
+    speeds: &[Speed],
+    metadata: Option<&Snapshot>,
+) {
     let partitions = &view.partitions;
-    let mut members = member_views(described, partitions);
+    let mut members = member_views(described, layout, partitions);
     set_rates_and_capacities(speeds, partitions, &mut members);
     for member in &mut members {
         member.totals = lag_totals(member.partitions.iter().flatten().filter_map(|index| partitions.get(*index)));

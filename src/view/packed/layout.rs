@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::model::{Name, Presence, TopicSet};
+use crate::rebalances::member_name::NameForm;
 use crate::verdict::Membership;
 
 /// A group's topics and partitions, with the owner and the leader of each partition.
@@ -18,6 +19,8 @@ pub(crate) struct GroupLayout {
     /// The topics that the members subscribe to; `None` if there are no members, or if a subscription is not known.
     pub subscribed_topics: Option<TopicSet>,
     pub membership: Membership,
+    /// The shortest form of each member's name that is unique in the group, in the order of the members.
+    pub member_name_forms: Box<[NameForm]>,
     /// Whether every partition is assigned to at most one member.
     pub has_no_double_assignment: bool,
 }
