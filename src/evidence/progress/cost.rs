@@ -17,15 +17,17 @@ const MIN_COMMITS_FOR_COST_FIT: f64 = 4.0;
 /// records.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct ProcessingTimeRegression {
-    weighted_products: [[f64; 3]; 3],
+    /// The weighted sums of xx, xy, xt, yy, yt and tt. Between two commits, the consumer has read x records of the
+    /// partition and y others in t seconds.
+    weighted_products: [f64; 6],
     weighted_sample_count: f64,
 }
 
 impl ProcessingTimeRegression {
     pub(crate) fn add_commit_sample(&mut self, own: f64, others: f64, seconds: f64) {
-        let step = [own, others, seconds];
-        for (row, a) in self.weighted_products.iter_mut().zip(step) {
-            row.iter_mut().zip(step).for_each(|(sum, b)| *sum = SAMPLE_WEIGHT_DECAY_PER_COMMIT * *sum + a * b);
+        let products = [own * own, own * others, own * seconds, others * others, others * seconds, seconds * seconds];
+        for (sum, product) in self.weighted_products.iter_mut().zip(products) {
+            *sum = SAMPLE_WEIGHT_DECAY_PER_COMMIT * *sum + product;
         }
         self.weighted_sample_count = SAMPLE_WEIGHT_DECAY_PER_COMMIT * self.weighted_sample_count + 1.0;
     }
@@ -33,7 +35,7 @@ impl ProcessingTimeRegression {
     /// The records per second at which the consumer reads this partition, if its records are significantly costlier
     /// than the consumer's other records.
     pub(crate) fn consume_rate_if_unusually_slow(&self) -> Option<f64> {
-        let [[xx, xy, xt], [_, yy, yt], [_, _, tt]] = self.weighted_products;
+        let [xx, xy, xt, yy, yt, tt] = self.weighted_products;
         let determinant = xx * yy - xy * xy;
         // If the mix of records never varies, the two costs cannot be separated.
         let is_solvable = determinant > 1e-9 * xx * yy && self.weighted_sample_count >= MIN_COMMITS_FOR_COST_FIT;
