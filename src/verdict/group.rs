@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use super::rules::{rebalancing, remarks, unread};
+use super::rules::{Rule, rebalancing, remarks, unread};
 use super::{Distance, Finding, Hidden, Judgement, Readers, Reason, Rebalancing, Records, Unread, Unused};
 use crate::evidence::PartitionLag;
 use crate::rank::{Severity, Verdict};
@@ -165,8 +165,7 @@ fn decide_group_verdict(findings: &[Finding], signs: &GroupSigns) -> (Verdict, S
 /// their records. Also returns the mean completeness of the partitions that are neither gone nor abandoned, or `None`
 /// if there is no such partition.
 fn merge_partition_findings<'a>(partitions: impl IntoIterator<Item = Grouped<'a>>) -> (Vec<Finding>, Option<f64>) {
-    let key = |finding: &Finding| (finding.severity, finding.verdict, finding.reason.rule());
-    let mut findings: Vec<(Finding, Records)> = Vec::with_capacity(1);
+    let mut merged: Vec<MergedFinding<'_>> = Vec::new();
     let (mut complete, mut counted) = (0.0, 0usize);
     for (index_in_group, lag, judgement) in partitions {
         if !matches!(lag, PartitionLag::TopicGone | PartitionLag::PartitionGone | PartitionLag::Abandoned { .. }) {
@@ -174,25 +173,56 @@ fn merge_partition_findings<'a>(partitions: impl IntoIterator<Item = Grouped<'a>
             counted += 1;
         }
         for finding in &judgement.reasons {
-            let mut new = Finding { partition: Some(index_in_group), ..finding.clone() };
-            let records = new.reason.records().map_or_else(Records::default, |records| *records);
-            let index = findings.binary_search_by_key(&key(finding), |(known, _)| key(known)).unwrap_or_else(|index| {
-                findings.insert(index, (Finding { count: 0, ..new.clone() }, Records::default()));
-                index
-            });
-            let (known, sum) = &mut findings[index];
-            let count = known.count + 1;
-            if new.reason.magnitude_for_ranking() > known.reason.magnitude_for_ranking() {
-                *known = new;
+            let new = MergedFinding::of(finding, index_in_group);
+            match merged.iter_mut().find(|known| known.kind == new.kind) {
+                Some(known) => known.add(&new),
+                None => merged.push(new),
             }
-            known.count = count;
-            *sum += records;
         }
     }
+    merged
+        .sort_unstable_by_key(|MergedFinding { kind: (severity, verdict, rule), .. }| (*severity, *verdict, rule.name));
     let completeness = (counted > 0).then(|| complete / counted as f64);
-    let findings = findings.into_iter().map(|(mut finding, sum)| {
-        finding.reason.records().into_iter().for_each(|records| *records = sum);
+    (merged.iter().map(MergedFinding::to_finding).collect(), completeness)
+}
+
+/// The findings of one rule with the same severity and verdict, in several partitions.
+struct MergedFinding<'a> {
+    kind: (Severity, Verdict, &'static Rule),
+    /// The index and the finding of the partition that is affected most.
+    worst: (usize, &'a Finding),
+    magnitude_of_worst: u128,
+    partition_count: usize,
+    total_records: Records,
+}
+
+impl<'a> MergedFinding<'a> {
+    fn of(finding: &'a Finding, partition: usize) -> Self {
+        let mut reason = finding.reason;
+        let records = reason.records().copied();
+        Self {
+            kind: (finding.severity, finding.verdict, reason.rule_definition()),
+            worst: (partition, finding),
+            magnitude_of_worst: records.map_or_else(|| reason.problem_size(), |records| records.count),
+            partition_count: 1,
+            total_records: records.unwrap_or_default(),
+        }
+    }
+
+    fn add(&mut self, other: &Self) {
+        if other.magnitude_of_worst > self.magnitude_of_worst {
+            (self.worst, self.magnitude_of_worst) = (other.worst, other.magnitude_of_worst);
+        }
+        self.partition_count += other.partition_count;
+        self.total_records += other.total_records;
+    }
+
+    fn to_finding(&self) -> Finding {
+        let (partition, worst) = self.worst;
+        let mut finding = Finding { partition: Some(partition), count: self.partition_count, ..worst.clone() };
+        if let Some(records) = finding.reason.records() {
+            *records = self.total_records;
+        }
         finding
-    });
-    (findings.collect(), completeness)
+    }
 }

@@ -156,8 +156,8 @@ impl Reason {
         self.family_mut().records()
     }
 
-    pub(super) fn magnitude_for_ranking(mut self) -> u128 {
-        self.records().copied().map_or_else(|| self.family().problem_size(), |records| records.count)
+    pub(super) fn problem_size(&self) -> u128 {
+        self.family().problem_size()
     }
 }
 
