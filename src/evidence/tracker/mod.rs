@@ -44,7 +44,7 @@ pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, Parti
 use super::freshness::Looks;
 use super::learned::{LearnedBehavior, Wait, WaitKind};
 use super::{PartitionLag, Reset};
-use crate::model::{At, GroupKind, Member, Name, Wall};
+use crate::model::{At, Member, Name, Wall};
 use crate::rebalances::membership;
 use crate::tuning::{MAX_RECONNECT_TIME, SHORTEST, THROUGHPUT_DROP_RATIO};
 use comparison::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
@@ -138,14 +138,13 @@ impl Tracker {
         let mut evidence = vec![unread; partitions.len()];
         let mut readings = observe_partitions(&mut topics, partitions, &mut evidence, &context);
         self.usage.detect_skips_after_expiry(&mut readings, &context);
-        let shared = *poll.kind == GroupKind::Share;
-        let owner = |reading: &PartitionReading<'_>| if shared { None } else { reading.poll.owner_member_index };
-        readings.sort_by_cached_key(|reading| (owner(reading), reading.committed_offset.is_none()));
+        let owner = |reading: &PartitionReading<'_>| poll.consumer_index_of(reading.poll);
         if readings.first().is_none_or(|reading| owner(reading).is_some()) {
             self.unassigned_partitions_consumer = None;
         }
         let (mut confirmed_pause, mut has_backlog) = (None, false);
         for owned in readings.chunk_by_mut(|a, b| owner(a) == owner(b)) {
+            owned.sort_by_key(|reading| reading.committed_offset.is_none());
             let member = owner(&owned[0]).and_then(|index| poll.description.members.get(index));
             let rate_before_slowdown =
                 if poll.description.members.len() == 1 { self.sustained_rate_before_slowdown } else { None };
@@ -396,8 +395,9 @@ fn get_or_insert_by_name<'a, T>(
     &mut list[index].1
 }
 
-/// Updates the remembered state of each existing partition with this poll, and returns what the poll shows about each.
-/// For a partition that is not known to exist, writes the lag state straight into `evidence`.
+/// Updates the remembered state of each existing partition with this poll, and returns what the poll shows about each,
+/// sorted by consumer. For a partition that is not known to exist, writes the lag state straight into
+/// `evidence`.
 fn observe_partitions<'a>(
     topics: &'a mut Vec<(Name, Vec<PartitionTrack>)>,
     partitions: &'a [PartitionPoll<'a>],
@@ -411,14 +411,14 @@ fn observe_partitions<'a>(
         let tracks = get_or_insert_by_name(topics, same[0].topic, index, || Vec::with_capacity(count));
         tracks.resize_with(count.max(tracks.len()), PartitionTrack::default);
     }
-    let (mut readings, mut all_tracks) = (Vec::with_capacity(partitions.len()), topics.iter_mut());
+    let (mut existing, mut all_tracks) = (Vec::with_capacity(partitions.len()), topics.iter_mut());
     let mut index = 0;
     for same in by_topic() {
         let Some((_, tracks)) = all_tracks.find(|(topic, _)| topic == same[0].topic) else { break };
         let mut tracks = tracks.iter_mut();
         for partition in same {
             match partition.log.and_then(|log| Some((log, tracks.next()?))) {
-                Some((log, track)) => readings.push(track.observe(index, partition, log, context)),
+                Some((log, track)) => existing.push((index, partition, log, track)),
                 None => {
                     evidence[index].lag =
                         PartitionLag::of(&partition.facts, context.poll.now, context.poll.max_fresh_age);
@@ -427,5 +427,7 @@ fn observe_partitions<'a>(
             index += 1;
         }
     }
-    readings
+    // Readings are too large to sort in every poll.
+    existing.sort_by_key(|(_, partition, ..)| context.poll.consumer_index_of(partition));
+    existing.into_iter().map(|(index, partition, log, track)| track.observe(index, partition, log, context)).collect()
 }

@@ -56,6 +56,12 @@ impl GroupPoll<'_> {
         self.session_start_time.unwrap_or_default().at(at)
     }
 
+    /// The index of the member whose progress a partition counts towards. `None` if it is unassigned, and in a share
+    /// group, whose members read each partition together.
+    pub(super) fn consumer_index_of(&self, partition: &PartitionPoll<'_>) -> Option<usize> {
+        if *self.kind == GroupKind::Share { None } else { partition.owner_member_index }
+    }
+
     /// Whether all members of the group have left. This is false for consumers that assign partitions themselves, which
     /// are never members.
     pub(super) fn have_all_members_left(&self) -> bool {
