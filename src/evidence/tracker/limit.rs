@@ -126,10 +126,10 @@ impl GroupLimits {
             && (owner.consumer_kind != ConsumerKind::Nobody || track.unassigned_for(now) <= configured)
             && standstill.stalled_for <= by_rhythm.max_time_lag();
         // An outage is no silence, but it hides what commits did meanwhile. Only the age shows that they kept up.
-        let is_vouched = age <= by_rhythm.max_time_lag() + configured / 2 || track.outage_within(age, now).is_none();
+        let is_vouched = || age <= by_rhythm.max_time_lag() + configured / 2 || track.outage_within(age, now).is_none();
         let is_allowed = age <= configured || !self.configured.is_group_specific();
         let is_commit_on_schedule = awaits_commit
-            && is_vouched
+            && is_vouched()
             && is_allowed
             && track.last_commit_caught_up(standstill.usual_commit_pause, configured);
         let raised = if is_commit_on_schedule && self.is_raised_by(by_rhythm) {
@@ -158,6 +158,10 @@ impl GroupLimits {
         standstill: StalledCommit,
         context: &PollContext<'_>,
     ) -> Option<RaisedLimit> {
+        // Most groups have never recovered from a wait.
+        if self.usual_waits == [None; 3] && self.daily_downtimes.is_empty() {
+            return None;
+        }
         let age = reading.time_lag.at_least().unwrap_or_default();
         // At startup, a commit that has not moved yet may be that of a sink.
         let is_paused = !standstill.is_queued_behind_other_partitions

@@ -25,6 +25,8 @@ pub struct LogHistory {
     end_offsets: Samples,
     burst_search: BurstSearch,
     start_offsets: Samples,
+    /// Whether the log start has ever moved. Until then, no group needs to read its samples.
+    has_start_moved: bool,
     /// When the last stable offset was read, its value, and whether it stayed unchanged below the log end for two
     /// polls.
     stable: Option<(At, i64, bool)>,
@@ -93,7 +95,9 @@ impl LogHistory {
 
     /// Adds the log start offset that was read at the time `at`. `keep` is how long samples are retained.
     pub fn start(&mut self, at: At, start: i64, keep: Duration) {
-        if self.start_offsets.newest().is_none_or(|(last, _)| at > last) {
+        let newest = self.start_offsets.newest();
+        if newest.is_none_or(|(last, _)| at > last) {
+            self.has_start_moved |= newest.is_some_and(|(_, before)| start != before);
             self.start_offsets.push(at, start, keep, MAX_START_SAMPLES);
         }
     }
@@ -210,6 +214,9 @@ impl LogHistory {
     /// `pace` is the group's consume rate in records per second. `None` if the log start has moved less than twice, is
     /// slower than the group, or has already passed the offset.
     pub fn time_to_loss(&self, commit: i64, pace: f64) -> Option<Duration> {
+        if !self.has_start_moved {
+            return None;
+        }
         let ((first, from), (last, to)) = (self.start_offsets.oldest()?, self.start_offsets.newest()?);
         // Retention deletes whole segments, so a single step gives no speed.
         let steps = self.start_offsets.iter().zip(self.start_offsets.iter().skip(1)).filter(|(a, b)| a.1 < b.1).count();
