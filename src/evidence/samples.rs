@@ -81,6 +81,13 @@ impl Samples {
         self.ring.range(above.saturating_sub(1)..).copied()
     }
 
+    /// The samples from the time `from` up to and including the time `until`, oldest first.
+    pub(super) fn between(&self, from: At, until: At) -> impl DoubleEndedIterator<Item = (At, i64)> + Clone + '_ {
+        let first = self.ring.iter().take_while(|(at, _)| *at < from).count();
+        let newer = self.ring.range(first..).rev().take_while(|(at, _)| *at > until).count();
+        self.ring.range(first..self.ring.len() - newer).copied()
+    }
+
     /// Drops the samples before `at`.
     pub(crate) fn forget_before(&mut self, at: At) {
         let value = self.interpolate_backwards(at, Duration::ZERO).next().flatten();

@@ -27,11 +27,7 @@ impl Eq for BurstSearch {}
 impl BurstSearch {
     /// The result of [`produce_rate_over_last_burst_cycle`] for the samples of `ends` up to `now`.
     pub(super) fn produce_rate_over_last_cycle(&self, ends: &Samples, now: At) -> Option<f64> {
-        let search = || {
-            let mut recent = Vec::with_capacity(ends.iter().len());
-            recent.extend(ends.iter().filter(|(at, _)| *at <= now && now.since(*at) <= BURST_LOOKBACK));
-            produce_rate_over_last_burst_cycle(&recent)
-        };
+        let search = || produce_rate_over_last_burst_cycle(ends.between(now.minus(BURST_LOOKBACK), now));
         let (searched_at, rate) = *self.0.get_or_init(|| (now, search()));
         if searched_at == now { rate } else { search() }
     }
@@ -39,26 +35,25 @@ impl BurstSearch {
 
 /// The mean produce rate, in records per second, between the starts of the last two bursts. `ends` holds log end
 /// offsets, oldest first. `None` after a single burst, and once the next burst is a whole cycle overdue.
-fn produce_rate_over_last_burst_cycle(ends: &[(At, i64)]) -> Option<f64> {
+fn produce_rate_over_last_burst_cycle(ends: impl DoubleEndedIterator<Item = (At, i64)> + Clone) -> Option<f64> {
     let rate = |(from, before): (At, i64), (until, after): (At, i64)| {
         Rate::from_records_in_window(after.saturating_sub(before), until.since(from)).per_second
     };
-    let newest = *ends.last()?;
-    let mean = rate(ends[0], newest);
-    let (mut starts, mut is_lull) = (Vec::new(), true);
-    for step in ends.windows(2) {
-        let (records, expected) =
-            (step[1].1.abs_diff(step[0].1) as f64, mean * step[1].0.since(step[0].0).as_secs_f64());
+    let (oldest, newest) = (ends.clone().next()?, ends.clone().next_back()?);
+    let mean = rate(oldest, newest);
+    let (mut last_two_starts, mut is_lull) = ([None; 2], true);
+    for (from, to) in ends.clone().zip(ends.skip(1)) {
+        let (records, expected) = (to.1.abs_diff(from.1) as f64, mean * to.0.since(from.0).as_secs_f64());
         // In a quiet topic, each single record is far above the mean.
         if is_lull && records > MIN_BURST_INPUT_FACTOR * expected + NOISE_STANDARD_DEVIATIONS * expected.max(1.0).sqrt()
         {
-            starts.push(step[0]);
+            last_two_starts = [last_two_starts[1], Some(from)];
             is_lull = false;
         } else if records < MAX_LULL_INPUT_FACTOR * expected {
             is_lull = true;
         }
     }
-    let [.., earlier, latest] = starts[..] else { return None };
+    let [Some(earlier), Some(latest)] = last_two_starts else { return None };
     (newest.0.since(latest.0) <= 2 * latest.0.since(earlier.0)).then(|| rate(earlier, latest))
 }
 
@@ -69,7 +64,7 @@ mod tests {
     /// The input per cycle after an hour in which so many records arrive in each minute.
     fn per_cycle(input: impl Fn(i64) -> i64) -> Option<f64> {
         let ends = (0..=60).map(|minute| (At(60_000 * minute), (0..minute).map(&input).sum()));
-        produce_rate_over_last_burst_cycle(&ends.collect::<Vec<_>>())
+        produce_rate_over_last_burst_cycle(ends)
     }
 
     #[test]
