@@ -16,7 +16,9 @@ use super::Basis;
 use super::forecast::Pace;
 use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::evidence::{PartitionLag, Reset};
-use crate::model::{Cluster, Description, FlatGroup, FlatMember, GroupKind, Name, Snapshot, Topic, TopicSet};
+use crate::model::{
+    Cluster, Description, FlatGroup, FlatMember, GroupKind, Name, PartitionTable, Snapshot, Topic, TopicSet,
+};
 use crate::view::PartitionView;
 
 /// The observations of one group from which a [`Basis`] is built.
@@ -149,11 +151,11 @@ impl Basis {
                 (None, _) => (*owned_by_any).clone(),
             };
             let assigned = flat.assigned().filter_map(|(topic, numbers)| Some((*topic_indexes.get(topic)?, numbers)));
-            let owned = assigned.flat_map(|(topic, numbers)| {
+            let mut owned = Vec::with_capacity(flat.assignment.map_or(0, PartitionTable::partition_count));
+            for (topic, numbers) in assigned {
                 let numbers = numbers.iter().filter_map(|number| u32::try_from(*number).ok());
-                numbers.map(move |partition| TopicPartition { topic, partition })
-            });
-            let owned = owned.collect();
+                owned.extend(numbers.map(|partition| TopicPartition { topic, partition }));
+            }
             let rack = member.rack.as_ref().map(|rack| self.input.rack(rack.raw()));
             self.input.members.push(MemberInput {
                 id: member.id.clone(),
