@@ -168,6 +168,14 @@ mod tests {
     }
 
     #[test]
+    fn a_period_includes_the_samples_at_both_ends() {
+        let ring = filled([(0, 1), (10, 2), (20, 3), (30, 4)], 10);
+        let values = |from, until| ring.between(At(from), At(until)).map(|(_, value)| value).collect::<Vec<_>>();
+        assert_eq!([values(10, 20), values(-5, 99)], [vec![2, 3], vec![1, 2, 3, 4]]);
+        assert_eq!([values(11, 19), values(31, 99), values(-9, -1)], [[0; 0]; 3]);
+    }
+
+    #[test]
     fn a_value_that_stays_for_longer_than_anything_is_kept_is_known_for_that_long() {
         let ring = filled((0..7200).map(|second| (second * 1000, i64::from(second >= 10))), 10);
         let kept: Vec<_> = ring.iter().map(|(at, value)| (at.0, value)).collect();

@@ -396,8 +396,7 @@ fn get_or_insert_by_name<'a, T>(
 }
 
 /// Updates the remembered state of each existing partition with this poll, and returns what the poll shows about each,
-/// sorted by consumer. For a partition that is not known to exist, writes the lag state straight into
-/// `evidence`.
+/// sorted by consumer. For a partition that is not known to exist, writes the lag state straight into `evidence`.
 fn observe_partitions<'a>(
     topics: &'a mut Vec<(Name, Vec<PartitionTrack>)>,
     partitions: &'a [PartitionPoll<'a>],

@@ -25,7 +25,7 @@ pub struct LogHistory {
     end_offsets: Samples,
     burst_search: BurstSearch,
     start_offsets: Samples,
-    /// Whether the log start has ever moved. Until then, no group needs to read its samples.
+    /// Whether the log start has moved. Until then, no group needs to read its samples.
     has_start_moved: bool,
     /// When the last stable offset was read, its value, and whether it stayed unchanged below the log end for two
     /// polls.
@@ -129,6 +129,7 @@ impl LogHistory {
     pub fn renewed(&mut self) {
         self.end_offsets_mut().clear();
         self.start_offsets.clear();
+        self.has_start_moved = false;
         self.stable = None;
         self.generation += 1;
     }
