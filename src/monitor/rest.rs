@@ -3,6 +3,9 @@
 //!
 //! Any other change ends the rest, and so does [`INACTIVE_GROUP_REBUILD_INTERVAL`], because verdicts also depend on
 //! time.
+//!
+//! A group with members never rests, not even between two commits. Its forecasts move with every poll, and a change is
+//! judged against the last poll before it, so a skipped poll could change the advice that follows.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
