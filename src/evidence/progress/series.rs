@@ -143,11 +143,13 @@ impl CommitSeries {
         let lately_behind = self.samples.iter().rev().take(MAX_SAMPLES_CAUGHT_UP).any(|sample| sample.has_backlog);
         let most = if lately_behind { MAX_SAMPLES_WITH_BACKLOG } else { MAX_SAMPLES_CAUGHT_UP };
         self.drop_oldest((self.samples.len() + 1).saturating_sub(most));
-        // A cluster has thousands of consumers, so their spare capacity would add up.
-        self.samples.shrink_to(most);
-        self.samples.reserve_exact(1);
-        self.offsets.shrink_to(most * self.partition_count);
-        self.offsets.reserve_exact(self.partition_count);
+        if !lately_behind {
+            // Most consumers keep up, so their spare capacity would add up.
+            self.samples.shrink_to(most);
+            self.samples.reserve_exact(1);
+            self.offsets.shrink_to(most * self.partition_count);
+            self.offsets.reserve_exact(self.partition_count);
+        }
         self.samples.push(sample);
         self.offsets.extend_from_slice(offsets);
     }
