@@ -255,3 +255,13 @@ fn the_incidents_and_sections_of_release_0_7_0_are_read() {
     encode(&mut written, &sections[0], &sections[1..]).unwrap();
     assert_eq!(String::from_utf8(written).unwrap(), released);
 }
+
+#[test]
+fn the_incidents_and_waits_of_release_0_8_0_are_read() {
+    let released = include_str!("../../tests/data/released/14cac0ca.state.json");
+    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    let in_trouble = sections[0].groups.iter().filter(|(_, group)| group.incident.is_some());
+    assert_eq!(in_trouble.map(|(id, _)| id.raw()).collect::<Vec<_>>(), ["ledger", "skewed"]);
+    encode(&mut written, &sections[0], &sections[1..]).unwrap();
+    assert_eq!(String::from_utf8(written).unwrap(), released);
+}

@@ -24,7 +24,7 @@ use serde_json::Value;
 
 use crate::support::{lagtop, run};
 
-const RECORDINGS: [&str; 9] = [
+const RECORDINGS: [&str; 10] = [
     "0030ae0.frames",
     "266deeb.frames",
     "266deeb.lagtop",
@@ -34,6 +34,7 @@ const RECORDINGS: [&str; 9] = [
     "8f09a03b.lagtop",
     "c1e4d6b9.lagtop",
     "42db74e0.lagtop",
+    "14cac0ca.lagtop",
 ];
 /// The moment of a8913ff.lagtop that its snapshot, plan and metrics show.
 const A8913FF_AT: &str = "05:23:20 UTC";
@@ -113,7 +114,9 @@ fn the_default_snapshot_has_every_json_path() {
     outputs.push(snapshot("a8913ff.lagtop", A8913FF_AT));
     // This group needs more members.
     outputs.push(snapshot("../recordings/overload/turn-batch.lagtop", "00:36:30Z"));
-    for release in ["0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9", "8f09a03b", "c1e4d6b9", "42db74e0"] {
+    for release in
+        ["0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9", "8f09a03b", "c1e4d6b9", "42db74e0", "14cac0ca"]
+    {
         assert_has_paths_of(&format!("{release}.snapshot.json"), &outputs);
     }
 }
@@ -139,6 +142,7 @@ fn a_saved_plan_opens_with_every_json_path() {
         ("8f09a03b", "billing", "-0s"),
         ("c1e4d6b9", "billing", "-0s"),
         ("42db74e0", "billing", "-0s"),
+        ("14cac0ca", "skewed", "-0s"),
     ] {
         let (file, recording) = (format!("{release}.plan.json"), path(&format!("{release}.lagtop")));
         let plan = run(&mut lagtop(&["plan", "--input", &path(&file), "--format", "json"])).json();
@@ -165,6 +169,7 @@ fn events_have_every_json_path() {
     assert_has_paths_of("8f09a03b.events.jsonl", &events("8f09a03b.lagtop"));
     assert_has_paths_of("c1e4d6b9.events.jsonl", &events("c1e4d6b9.lagtop"));
     assert_has_paths_of("42db74e0.events.jsonl", &events("42db74e0.lagtop"));
+    assert_has_paths_of("14cac0ca.events.jsonl", &events("14cac0ca.lagtop"));
 }
 
 /// The type of each metric, and each metric with the names of its labels.
@@ -188,6 +193,7 @@ fn metrics_have_their_types_and_labels() {
         ("8f09a03b", "-0s"),
         ("c1e4d6b9", "-0s"),
         ("42db74e0", "-0s"),
+        ("14cac0ca", "-0s"),
     ] {
         let flags =
             ["--format", "prometheus", "--per-partition", "--per-member", "--compat", "kafka-exporter", "--at", at];
@@ -200,7 +206,7 @@ fn metrics_have_their_types_and_labels() {
 }
 
 fn flags() -> String {
-    ["", "a8913ff.", "7b0f94a.", "8f09a03b.", "c1e4d6b9.", "42db74e0."]
+    ["", "a8913ff.", "7b0f94a.", "8f09a03b.", "c1e4d6b9.", "42db74e0.", "14cac0ca."]
         .map(|release| read(&format!("{release}flags.txt")))
         .concat()
 }
@@ -266,7 +272,7 @@ fn variables_are_read() {
 fn configuration_keys_and_themes_are_read() {
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("client.properties"), "client.id=from-the-file").unwrap();
-    for release in ["266deeb", "a8913ff", "7b0f94a", "8f09a03b"] {
+    for release in ["266deeb", "a8913ff", "7b0f94a", "8f09a03b", "14cac0ca"] {
         fs::write(folder.path().join("config.toml"), read(&format!("{release}.config.toml"))).unwrap();
         let mut show = lagtop(&["config", "show", "--config", "config.toml", "-P", "test"]);
         let ran = run(show.current_dir(&folder).env("KAFKA_PASSWORD", "p"));
