@@ -48,6 +48,7 @@
 // | `clock` | the clock that measures how old facts are | model |
 // | `text_file` | reads text files, with a size limit | nobody |
 // | `set_aside` | renames a file that is in the way | nobody |
+// | `background_writer` | writes to a terminal without waiting for it | nobody |
 // | `assign` | the assignors, plan metrics, moves (pure) | model |
 // | `metadata` | topic hash, group hash, metadata changes (pure) | model |
 // | `tuning` | the main numbers of the stages (pure) | nobody |
@@ -70,7 +71,7 @@
 // | `look` | themes, characters, text that fits | model, text_file |
 // | `wording` | the sentences of screens and reports (pure) | assign, look, metadata, model, monitor, rank, tuning, the stages above |
 // | `table` | the columns of screens and reports (pure) | look, model, rank, tuning, wording, the stages above |
-// | `tui` | screens | assign, clock, frame, journal, look, metadata, model, monitor, playback, rank, recording, source, state_file, table, tuning, wording, the stages above |
+// | `tui` | screens | assign, background_writer, clock, frame, journal, look, metadata, model, monitor, playback, rank, recording, source, state_file, table, tuning, wording, the stages above |
 // | `report` | table, JSON, reviews | assign, frame, look, metadata, model, monitor, playback, rank, source, table, tuning, wording, the stages above |
 // | `alerting` | check, metrics, exporter, event stream | clock, frame, metadata, model, monitor, playback, rank, source, state_file, tuning, the stages above |
 // | `cli` | the command line and the configuration file | all |
@@ -94,6 +95,7 @@ mod diagnosis {
 mod alerting;
 mod assessment;
 pub mod assign;
+mod background_writer;
 mod cause;
 #[doc(hidden)]
 pub mod cli;

@@ -1,9 +1,10 @@
 //! lagtop's own log, and messages on stderr.
 
 use std::fs::File;
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 use std::os::unix::fs::OpenOptionsExt;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use tracing_subscriber::filter::LevelFilter;
 use tracing_subscriber::layer::SubscriberExt;
@@ -12,11 +13,65 @@ use tracing_subscriber::{EnvFilter, Layer, fmt};
 
 use super::args::Log;
 use super::error::UsageError;
+use crate::background_writer::BackgroundWriter;
 use crate::journal::Journal;
+
+/// How long a command that ends waits for stderr to take its last messages.
+const LAST_MESSAGES_TIMEOUT: Duration = Duration::from_secs(2);
+const ERASE_LINE: &str = "\r\x1b[K";
+
+/// The queue for stderr, while a [`NonBlockingStderr`] exists.
+fn stderr_queue() -> MutexGuard<'static, Option<BackgroundWriter>> {
+    static QUEUE: Mutex<Option<BackgroundWriter>> = Mutex::new(None);
+    QUEUE.lock().unwrap_or_else(PoisonError::into_inner)
+}
 
 /// Prints a message on stderr.
 pub(super) fn say(text: &str) {
-    let _ = crate::report::progress::suspend(|| writeln!(io::stderr(), "lagtop: {text}"));
+    let line = format!("lagtop: {text}\n");
+    let queue = stderr_queue().clone();
+    let _ = match queue {
+        Some(mut queue) => queue.write_all(line.as_bytes()),
+        None => crate::report::progress::suspend(|| io::stderr().write_all(line.as_bytes())),
+    };
+}
+
+/// While this value exists, [`say`] does not wait for stderr. Commands that run unattended need that, because their
+/// terminal may hang.
+pub(super) struct NonBlockingStderr(BackgroundWriter);
+
+impl NonBlockingStderr {
+    pub(super) fn start() -> io::Result<Self> {
+        let queue = BackgroundWriter::start(io::stderr())?;
+        *stderr_queue() = Some(queue.clone());
+        Ok(Self(queue))
+    }
+
+    /// Replaces the last line of the terminal, unless the terminal has not taken the previous line yet.
+    pub(super) fn set_status_line(&mut self, text: &str) {
+        if self.0.is_idle() {
+            self.write_in_foreground(&format!("{ERASE_LINE}{text}"));
+        }
+    }
+
+    pub(super) fn erase_status_line(&mut self) {
+        self.write_in_foreground(ERASE_LINE);
+    }
+
+    /// A background job must not overwrite the shell's prompt.
+    fn write_in_foreground(&mut self, text: &str) {
+        let stderr = io::stderr();
+        if stderr.is_terminal() && rustix::termios::tcgetpgrp(&stderr) == Ok(rustix::process::getpgrp()) {
+            let _ = self.0.write_all(text.as_bytes());
+        }
+    }
+}
+
+impl Drop for NonBlockingStderr {
+    fn drop(&mut self) {
+        self.0.wait_until_idle(LAST_MESSAGES_TIMEOUT);
+        *stderr_queue() = None;
+    }
 }
 
 /// Starts the log: to a file if the user wants one, and warnings also to the journal that the dashboard shows.

@@ -18,6 +18,7 @@ use tokio::sync::mpsc::{self, UnboundedReceiver};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until, timeout};
 
+use crate::background_writer::BackgroundWriter;
 use crate::clock::Clock;
 use crate::frame::Order;
 use crate::journal::Journal;
@@ -117,20 +118,27 @@ pub(crate) async fn run_all(
         let worker = Worker::start(source, deck, monitor, state_file)?;
         links.push(Link { orders, orders_lost: Vec::new(), worker, bell: has_bell.then(Bell::default) });
     }
+    let terminal = BackgroundWriter::start(Tty(screen()?))?;
     let mut dashboard = Dashboard {
         clusters: Clusters::new(states, overview),
         links,
-        output: Output::new(Tty(screen()?)),
+        output: Output::new(terminal.clone()),
+        terminal,
         guard: guard.clone(),
         clock: Clock::start(),
         journal: options.journal,
         resumed: false,
+        needs_terminal_setup: false,
         has_title,
         background_until: options.ask_background.map(|within| Instant::now() + within),
     };
     let result = dashboard.run(happenings, pressed).await;
+    // The workers end first: if the terminal hangs, a signal ends the process while it waits below.
+    let endings: Vec<_> = dashboard.links.into_iter().map(|link| link.worker.end()).collect();
+    // The rest of a picture must not land in the user's shell.
+    dashboard.terminal.idle().await;
     guard.restore();
-    let views = futures::future::try_join_all(dashboard.links.into_iter().map(|link| link.worker.end())).await?;
+    let views = futures::future::try_join_all(endings).await?;
     drop(watch);
     drop(hook);
     match result {
@@ -198,7 +206,9 @@ struct Dashboard {
     clusters: Clusters,
     /// In the order of the clusters.
     links: Vec<Link>,
-    output: Output<Tty>,
+    output: Output<BackgroundWriter>,
+    /// The queue behind `output`. Workers wait for this loop, so the loop never waits for the terminal.
+    terminal: BackgroundWriter,
     guard: Guard,
     clock: Clock,
     journal: Journal,
@@ -206,6 +216,8 @@ struct Dashboard {
     background_until: Option<Instant>,
     /// The dashboard suspended itself and is back. The SIGCONT that follows needs no reaction.
     resumed: bool,
+    /// The terminal's modes must be set again before the next picture.
+    needs_terminal_setup: bool,
     /// Whether the terminal can be sent a title.
     has_title: bool,
 }
@@ -233,6 +245,7 @@ impl Dashboard {
         self.draw()?;
         let mut drawn = Instant::now();
         let mut due = false;
+        let mut awaits_terminal = false;
         let (mut summing, mut answering, mut ranking) = (JoinSet::new(), JoinSet::new(), JoinSet::new());
         let mut last_updated = 0;
         loop {
@@ -259,7 +272,8 @@ impl Dashboard {
                 biased;
                 Some(happening) = happenings.recv() => self.happened(happening)?,
                 Some(typed) = keys.recv() => self.typed(typed)?,
-                () = sleep_until(drawn + FRAME), if due => Next::Draw,
+                () = self.terminal.idle(), if awaits_terminal => Next::Draw,
+                () = sleep_until(drawn + FRAME), if due && !awaits_terminal => Next::Draw,
                 Some(answered) = answering.join_next() => {
                     let (index, answered) = answered?;
                     self.clusters.states[index].take_answer(answered);
@@ -298,19 +312,26 @@ impl Dashboard {
                     return Ok(exit);
                 }
                 Next::DrawLater if drawn.elapsed() < FRAME => due = true,
+                // A terminal that has not taken the last picture gets only the newest one, when it is back.
+                Next::Draw | Next::DrawLater if !self.terminal.is_idle() => awaits_terminal = true,
                 Next::Draw | Next::DrawLater => {
                     if !self.guard.is_entered() {
                         // The panic hook has restored the terminal and printed its message. Do not draw over it.
                         return Err(io::Error::other("part of the program panicked"));
                     }
                     self.draw()?;
-                    (drawn, due) = (Instant::now(), false);
+                    (drawn, due, awaits_terminal) = (Instant::now(), false, false);
                 }
             }
         }
     }
 
     fn draw(&mut self) -> io::Result<()> {
+        if std::mem::take(&mut self.needs_terminal_setup) {
+            self.guard.restore();
+            self.guard.enter()?;
+            self.output.forget();
+        }
         let clusters = &self.clusters;
         if self.has_title {
             self.output.set_title(attention::title(clusters))?;
@@ -326,8 +347,8 @@ impl Dashboard {
             TerminalEvent::Continued if std::mem::take(&mut self.resumed) => Ok(Next::DrawLater),
             TerminalEvent::Continued => {
                 // Another program may have changed the terminal while this one was stopped.
-                self.guard.restore();
-                self.come_back()
+                self.needs_terminal_setup = true;
+                self.happened(TerminalEvent::Resized)
             }
             TerminalEvent::Resized => {
                 let (columns, rows) = size();
@@ -464,16 +485,12 @@ impl Dashboard {
 
     /// Stops the process, and returns when it is continued.
     fn suspend(&mut self) -> io::Result<Next> {
+        self.terminal.wait_until_idle(Duration::MAX);
         self.guard.restore();
         kill_process(getpid(), Signal::STOP)?;
         self.resumed = true;
-        self.come_back()
-    }
-
-    fn come_back(&mut self) -> io::Result<Next> {
         self.guard.enter()?;
         self.output.forget();
-        let (columns, rows) = size();
-        self.act(Action::Resize(columns, rows), Next::Draw)
+        self.happened(TerminalEvent::Resized)
     }
 }

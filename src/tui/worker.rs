@@ -51,12 +51,15 @@ impl Worker {
         Ok(Self { updates, controls, on_screen, thread })
     }
 
-    /// Ends the recording and the source, and returns the last view.
-    pub(super) async fn end(self) -> io::Result<View> {
+    /// Makes the worker save its state and end its recording at once. The returned future then ends the source, and
+    /// gives the last view.
+    pub(super) fn end(self) -> impl Future<Output = io::Result<View>> {
         drop((self.updates, self.controls));
-        let (source, view) = self.thread.join().map_err(|_| io::Error::other("part of the program panicked"))?;
-        source.end().await;
-        Ok(view)
+        async move {
+            let (source, view) = self.thread.join().map_err(|_| io::Error::other("part of the program panicked"))?;
+            source.end().await;
+            Ok(view)
+        }
     }
 }
 

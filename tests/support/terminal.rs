@@ -106,6 +106,14 @@ impl Terminal {
         self.gone.store(true, Ordering::Release);
     }
 
+    /// Makes every write to the terminal block, as behind a hung SSH connection, or lets writes through again.
+    pub(crate) fn set_blocked(&self, is_blocked: bool) {
+        use rustix::termios::{Action, tcflow};
+        let name = self.ends.as_ref().and_then(|(master, _)| master.tty_name()).expect("a terminal");
+        let action = if is_blocked { Action::OOff } else { Action::OOn };
+        tcflow(File::open(name).expect("a terminal"), action).expect("flow control");
+    }
+
     /// Makes the terminal go away. Its other end closes with the next bytes.
     pub(crate) fn vanish(&mut self) {
         self.gone.store(true, Ordering::Release);

@@ -4,6 +4,7 @@ mod dashboard;
 mod glance;
 mod reports;
 mod ssh;
+mod stalled;
 #[path = "../support/mod.rs"]
 mod support;
 mod tasks;

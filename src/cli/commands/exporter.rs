@@ -8,7 +8,7 @@ use tokio::net::TcpListener;
 use crate::alerting::exporter;
 use crate::cli::args::Exporter;
 use crate::cli::error::UsageError;
-use crate::cli::logging::say;
+use crate::cli::logging::{NonBlockingStderr, say};
 use crate::cli::settings::Settings;
 use crate::cli::signals::Hangup;
 use crate::cli::sources::{self, Polling};
@@ -22,6 +22,7 @@ pub(in crate::cli) fn run(args: &Exporter, settings: &Settings) -> anyhow::Resul
     let extras = args.series.extras(settings.selects_groups());
     let polling = Polling { all_topics: extras.has_all_topics(), ..Polling::every(settings.interval()) };
     let start = sources::prepare(settings, polling)?;
+    let _stderr = NonBlockingStderr::start()?;
     sources::watch_prepared::<()>(settings, start, Hangup::EndsWithTerminal, async |watcher| {
         let listener = listen(&args.listen).await?;
         if let Some(path) = args.record.clone() {

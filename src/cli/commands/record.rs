@@ -1,6 +1,5 @@
 //! `lagtop record`: records without a dashboard.
 
-use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -9,7 +8,7 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::cli::args::Record;
 use crate::cli::error::UsageError;
-use crate::cli::logging::say;
+use crate::cli::logging::{NonBlockingStderr, say};
 use crate::cli::recordings::{cannot_record, start_recorder};
 use crate::cli::settings::Settings;
 use crate::cli::signals;
@@ -36,6 +35,7 @@ pub(in crate::cli) fn run(args: &Record, settings: &Settings) -> anyhow::Result<
         began: Instant::now(),
         write_failure: None,
         held_back: None,
+        stderr: NonBlockingStderr::start()?,
     };
     let ended = sources::block_on(async {
         let shutdown = signals::shutdown(signals::Hangup::Ends)?;
@@ -61,6 +61,7 @@ struct Recording<'a> {
     write_failure: Option<String>,
     /// `FILE.1` has another bootstrap list, so nothing is written until the cluster's id shows that it is the same one.
     held_back: Option<Vec<Piece>>,
+    stderr: NonBlockingStderr,
 }
 
 impl Recording<'_> {
@@ -90,7 +91,7 @@ impl Recording<'_> {
 
     fn write(&mut self, frame: &Frame) -> anyhow::Result<()> {
         if let Some(change) = self.availability.observe(frame) {
-            announce(&change.to_string());
+            announce(&mut self.stderr, &change.to_string());
         }
         let is_first = self.encoder.hello().is_none();
         let pieces = self.encoder.push(frame)?;
@@ -125,8 +126,8 @@ impl Recording<'_> {
         let (status, name) = (self.recorder.status(), &self.name);
         if status.failure != self.write_failure {
             match &status.failure {
-                Some(cause) => announce(&format!("{name} cannot be written: {cause}. Trying again.")),
-                None => announce(&format!("{name} is written again")),
+                Some(cause) => announce(&mut self.stderr, &format!("{name} cannot be written: {cause}. Trying again.")),
+                None => announce(&mut self.stderr, &format!("{name} is written again")),
             }
             self.write_failure = status.failure;
         }
@@ -136,7 +137,7 @@ impl Recording<'_> {
             _ if self.availability.was_read() => "recording",
             _ => "connecting",
         };
-        set_status_line(&format!(
+        self.stderr.set_status_line(&format!(
             "{state}: {}, {} (Ctrl-C stops)",
             duration(self.began.elapsed()),
             byte_size(status.written)
@@ -144,7 +145,7 @@ impl Recording<'_> {
     }
 
     fn finish(mut self) -> anyhow::Result<()> {
-        set_status_line("");
+        self.stderr.erase_status_line();
         ensure!(
             self.held_back.is_none(),
             "nothing was recorded: the cluster has not said whether it is that of {}.1",
@@ -162,15 +163,7 @@ impl Recording<'_> {
 }
 
 /// Prints a message above the status line. It has the time, since it may be read the next morning.
-fn announce(message: &str) {
-    set_status_line("");
+fn announce(stderr: &mut NonBlockingStderr, message: &str) {
+    stderr.erase_status_line();
     say(&format!("{} {message}", humantime::format_rfc3339_seconds(std::time::SystemTime::now())));
-}
-
-/// Replaces the last line of the terminal, unless this is a background job or there is no terminal.
-fn set_status_line(text: &str) {
-    let mut stderr = io::stderr();
-    if stderr.is_terminal() && rustix::termios::tcgetpgrp(&stderr) == Ok(rustix::process::getpgrp()) {
-        let _ = write!(stderr, "\r\x1b[K{text}");
-    }
 }
