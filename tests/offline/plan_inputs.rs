@@ -114,3 +114,22 @@ fn a_paste_gets_the_list_of_options_or_says_what_it_lacks() {
         assert!(said.contains(expected), "{said}");
     }
 }
+
+fn plan_of_paste(name: &str) -> String {
+    let ran =
+        run(&mut lagtop(&["plan", "--input", &format!("{}/tests/data/pastes/{name}", env!("CARGO_MANIFEST_DIR"))]));
+    assert_eq!(ran.code, Some(0), "{ran:?}");
+    ran.out
+}
+
+#[test]
+fn a_markdown_table_needs_no_outer_bars() {
+    let plan = plan_of_paste("markdown.txt");
+    assert!(plan.contains("sorter-2-bbbb -> sorter-1-aaaa") && plan.contains("1600"), "{plan}");
+}
+
+#[test]
+fn the_partitions_that_an_excerpt_leaves_out_take_one_line() {
+    let plan = plan_of_paste("excerpt.txt");
+    assert!(plan.contains("375 partitions have neither") && !plan.contains("unassigned ->"), "{plan}");
+}

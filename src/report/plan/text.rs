@@ -265,6 +265,13 @@ fn moves(page: &mut Page, report: &PlanReport<'_>) {
         let _ = write!(title, "; newly assigned: {taken}");
     }
     page.title(&title);
+    // An excerpt of a large table leaves out hundreds of partitions. Their lines would all say the same.
+    let is_blank = |moved: &Moved<'_>| moved.from.is_none() && rates.backlog(moved.id) == 0 && input(moved).is_none();
+    let blank = moves.iter().filter(|moved| is_blank(moved)).count();
+    let sums_up = blank > 1;
+    if sums_up {
+        moves.retain(|moved| !is_blank(moved));
+    }
     for moved @ Moved { topic, id, from, to } in moves.iter().take(LISTED) {
         let from = from.map_or_else(|| "unassigned".to_owned(), |from| page.name(report.members.names.name(from)));
         let (topic, to) = (page.name(topic), page.name(report.members.names.name(to)));
@@ -274,6 +281,9 @@ fn moves(page: &mut Page, report: &PlanReport<'_>) {
     }
     if moves.len() > LISTED {
         page.item(&format!("and {} more", moves.len() - LISTED));
+    }
+    if sums_up {
+        page.item(&format!("{blank} partitions have neither an owner nor a backlog in the input, and are shared out"));
     }
 }
 

@@ -54,7 +54,8 @@ impl Row {
 pub(super) fn read(text: &str) -> Result<Vec<Item>, DescribeError> {
     let lines = (1..).zip(text.lines().flat_map(|line| line.split('\r')));
     let lines = lines.map(|(number, text)| Line { number, text: cleaned(text) });
-    let lines: Vec<Line> = lines.filter(|line| !line.text.is_empty()).collect();
+    let mut lines: Vec<Line> = lines.filter(|line| !line.text.is_empty()).collect();
+    remove_inner_bars(&mut lines);
     let mut items = Vec::new();
     for block in lines.chunk_by(|before, line| !begins_header(&line.text) || is_titles(&before.text)) {
         match Table::of(block)? {
@@ -79,6 +80,20 @@ fn cleaned(line: &str) -> String {
     let text = text.strip_prefix("{code:").and_then(|rest| rest.split_once('}')).map_or(text, |(_, rest)| rest);
     let text = text.trim_matches('`');
     if text.starts_with('|') { text.replace('|', " ").trim_end().to_owned() } else { text.trim_end().to_owned() }
+}
+
+/// Removes the bars of Markdown tables that have no outer ones. A name may contain bars too, so the header decides.
+fn remove_inner_bars(lines: &mut [Line]) {
+    let mut is_markdown = false;
+    for line in lines {
+        let without_bars = line.text.replace('|', " ");
+        if begins_header(&without_bars) {
+            is_markdown = line.text.contains('|');
+        }
+        if is_markdown {
+            line.text = without_bars;
+        }
+    }
 }
 
 fn is_titles(text: &str) -> bool {
