@@ -66,7 +66,7 @@ pub(super) fn read(
     let folder = file.path().parent().unwrap_or(Path::new(""));
     let is_spring = spring::is_spring(file.path(), &bytes);
     let (spring::Application { mut entries, origins, warnings, stand_ins }, dialect) = if is_spring {
-        let application = spring::read(file.path(), &bytes, variables);
+        let application = spring::read(file.path(), &bytes, overrides, variables);
         (application.map_err(|error| UsageError::Other(safe(&error.to_string()).into_owned()))?, Dialect::Java)
     } else {
         let (entries, dialect) = syntax::read(&bytes, default).map_err(malformed)?;

@@ -36,7 +36,10 @@ pub(in crate::cli) struct Consumer {
 
 /// What the layers above say about the connection, whatever the file says.
 #[derive(Clone, Copy, Default)]
+#[allow(clippy::struct_excessive_bools)] // each is a flag of its own
 pub(in crate::cli) struct Overrides<'a> {
+    /// Whether they name the brokers, as `-b` does.
+    pub servers: bool,
     /// `--token-command` replaces the file's login.
     pub by_token: bool,
     pub protocol: Option<&'a str>,

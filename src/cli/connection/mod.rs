@@ -201,6 +201,7 @@ impl Connection {
     fn add_file(&mut self, file: &ClientFile) -> Result<(), UsageError> {
         let chosen = self.chosen();
         let overrides = Overrides {
+            servers: self.properties.contains_key(SERVERS),
             by_token: self.properties.contains_key(TOKEN_COMMAND),
             protocol: self.get(PROTOCOL),
             trust: chosen.has_trust(),

@@ -42,3 +42,13 @@ fn an_xml_import_gets_a_warning() {
     let ran = run(lagtop(&["config", "show", "-c", "xml-import/application.yml"]).current_dir(path("client-files")));
     assert!(ran.code == Some(0) && ran.err.contains("a.xml is XML"), "{ran:?}");
 }
+
+#[test]
+fn the_flag_completes_a_spring_file_without_brokers() {
+    let file = tempfile::NamedTempFile::with_suffix(".properties").unwrap();
+    std::fs::write(&file, "spring.kafka.consumer.group-id=sorter\nspring.kafka.listener.concurrency=4\n").unwrap();
+    let doctor = |flags: &[&str]| run(lagtop(&["doctor", "--timeout=1s", "-c"]).arg(file.path()).args(flags));
+    let ran = doctor(&[]);
+    assert!(ran.code == Some(2) && ran.err.contains("add -b HOST:PORT"), "{ran:?}");
+    assert_eq!(doctor(&["-b127.0.0.1:1"]).code, Some(1), "it tries to connect");
+}

@@ -29,7 +29,9 @@ pub(in crate::cli::client_files) enum SpringError {
     Ambiguous { file: String, key: String, profiles: String },
     #[error("{file}: SPRING_PROFILES_ACTIVE names none of its profiles: {profiles}")]
     NoProfile { file: String, profiles: String },
-    #[error("{file}: it has no spring.kafka.bootstrap-servers, TLS or login")]
+    #[error(
+        "{file}: it has no spring.kafka.bootstrap-servers, TLS or login. If it has the consumer's other settings, add -b HOST:PORT"
+    )]
     NoConnection { file: String },
 }
 

@@ -23,6 +23,7 @@ use error::SpringError;
 use profiles::MAX_PROFILES;
 pub(super) use unfollowed::stand_in;
 
+use super::Overrides;
 use super::java_properties::Entry;
 use super::names::is_java;
 use super::syntax::{self, Dialect, Variables};
@@ -54,7 +55,12 @@ pub(super) fn is_spring(path: &Path, bytes: &[u8]) -> bool {
 }
 
 /// Reads the file at `path`, whose contents are `bytes`, with its siblings.
-pub(super) fn read(path: &Path, bytes: &[u8], variables: Variables<'_>) -> Result<Application, SpringError> {
+pub(super) fn read(
+    path: &Path,
+    bytes: &[u8],
+    overrides: Overrides<'_>,
+    variables: Variables<'_>,
+) -> Result<Application, SpringError> {
     let (file, mut files) = (path.display().to_string(), Files::new(path, bytes));
     let mut doubts = Vec::from_iter(files.bootstrap()?.iter().find_map(unfollowed::of_bootstrap));
     let own = files.documents(None)?;
@@ -99,7 +105,10 @@ pub(super) fn read(path: &Path, bytes: &[u8], variables: Variables<'_>) -> Resul
     let has_effect = active.iter().any(|profile| known.contains(profile)) && size(&environment) > size(&base);
     let misses_all = !known.is_empty() && !has_effect;
     let profiles = Vec::from_iter(known).join(", ");
-    if !application.entries.iter().any(|entry| is_connection(&entry.key)) {
+    // Many applications get their brokers from the environment, and `-b` stands in for that. But a file that says
+    // nothing about Kafka is the wrong one, and a part that lagtop did not follow may have the TLS settings.
+    let is_completed = overrides.servers && !application.entries.is_empty() && doubts.is_empty() && !misses_all;
+    if !is_completed && !application.entries.iter().any(|entry| is_connection(&entry.key)) {
         return Err(if let Some(doubt) = doubts.into_iter().next() {
             doubt
         } else if misses_all {

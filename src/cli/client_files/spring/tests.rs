@@ -12,7 +12,8 @@ fn read_files(files: &[(&str, &str)], variables: &str) -> Result<Application, St
     let path = folder.path().join(files[0].0);
     let bytes = std::fs::read(&path).unwrap();
     assert!(is_spring(&path, &bytes));
-    read(&path, &bytes, &|name| variables.get(name).map(|it| (*it).to_owned())).map_err(|error| error.to_string())
+    read(&path, &bytes, Overrides::default(), &|name| variables.get(name).map(|it| (*it).to_owned()))
+        .map_err(|error| error.to_string())
 }
 
 /// The values in the order of their keys, or the error.
