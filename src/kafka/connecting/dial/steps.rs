@@ -20,7 +20,7 @@ use crate::kafka::connecting::obstacle::{ConnectionFailure as Failure, Obstacle}
 use crate::kafka::connecting::properties::Properties;
 use crate::kafka::error::code::{BAD_MESSAGE, RESOLVE, SSL, TRANSPORT};
 use crate::kafka::lock;
-use crate::kafka::wire::{Socket, Transport, Versions, WireError};
+use crate::kafka::wire::{Request, Socket, Transport, Versions, WireError};
 
 /// How long one IP address of a host may stay silent before the next one is tried beside it.
 const NEXT_ADDRESS_DELAY: Duration = Duration::from_millis(750);
@@ -199,11 +199,28 @@ impl Attempt<'_> {
         let mut reached = Reached::default();
         if let Ok(Opened { mut transport, versions, .. }) = self.open(&mut reached).await {
             let mut login = self.login(&mut transport, &versions);
-            let handshake = async { Ok(((), login.handshake(self.dialer.mechanism.as_deref()).await?)) };
+            let mechanism = self.dialer.mechanism.as_deref();
+            let handshake = async {
+                match login.handshake(mechanism).await {
+                    // Tansu offers mechanisms on a listener that works without a login.
+                    Err(_) if mechanism.is_none() && self.answers_without_login().await => {
+                        Ok(((), "not needed".to_owned()))
+                    }
+                    outcome => Ok(((), outcome?)),
+                }
+            };
             let _ = record(&mut reached.steps, "login", handshake).await;
             reached.versions = Some(versions);
         }
         reached
+    }
+
+    /// Whether the listener answers Metadata without a login. That takes a new connection, because a broker closes one
+    /// after a failed handshake.
+    async fn answers_without_login(&self) -> bool {
+        let Ok(Opened { mut transport, versions, .. }) = self.open(&mut Reached::default()).await else { return false };
+        let Ok(request) = versions.encode(Request::Metadata(Some(&[]))) else { return false };
+        transport.call(&request, self.timeout).await.is_ok()
     }
 
     pub(in crate::kafka) fn login<'a>(&'a self, transport: &'a mut Transport, versions: &'a Versions) -> Login<'a> {

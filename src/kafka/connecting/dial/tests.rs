@@ -132,3 +132,11 @@ async fn a_refused_reauthentication_fails_no_request() {
     assert_eq!(broker.requests().iter().filter(|request| **request == (0, AUTHENTICATE)).count(), 2);
     assert_eq!(client.errors().count(), 0);
 }
+
+#[test]
+fn a_broker_that_only_offers_a_login_is_not_said_to_want_one() {
+    let broker = Broker::start(None);
+    let reached = reach(&broker.address.to_string(), &BTreeMap::new(), DEADLINE);
+    assert_eq!(reached.steps.last().map(|step| (step.name, step.found.as_deref())), Some(("login", Ok("not needed"))));
+    assert!(broker.requests().contains(&(1, METADATA)));
+}

@@ -73,6 +73,8 @@ fn serve(mut socket: impl Read + Write, port: u16, record: impl Fn(i16)) -> io::
                 response.put_i32(ranges.len() as i32);
                 response.extend(ranges.into_iter().flatten().flat_map(i16::to_be_bytes));
             }
+            // Like Tansu, it answers the mechanism "-" with error 33 and its own, although it needs no login.
+            HANDSHAKE if request.ends_with(b"-") => response.put_slice(b"\0\x21\0\0\0\x01\0\x05PLAIN"),
             HANDSHAKE => response.put_bytes(0, 6),
             AUTHENTICATE => {
                 response.put_i16(if std::mem::replace(&mut is_logged_in, true) { 58 } else { 0 });
