@@ -55,6 +55,7 @@ impl Settings {
         let (provenance, state, stack) = (args.provenance.clone(), args.state.clone(), args.assume_client);
         let (owners, mut other_rules) = (std::mem::take(&mut args.owners), std::mem::take(&mut args.other_rules));
         let is_demo = matches!(args.command, Some(Command::Demo(_)));
+        let checks_lag = matches!(&args.command, Some(Command::Check(check)) if check.limits.limits_lag());
         let flags = CommonFlags::of(args);
         let (planning, judging) = (flags.watch.planning, flags.judging.cloned().unwrap_or_default());
         let default = Thresholds { lag: judging.lag, time_lag: judging.time_lag, ..judging.rules.default };
@@ -86,6 +87,7 @@ impl Settings {
         }
         let mut rules = RuleBook::new(preferences.thresholds.default, rules, owners);
         rules.has_default_auto_offset_reset = provenance.has_reset;
+        rules.has_lag_limit_of_check = checks_lag;
         rules.is_abandoned_after_set_globally |= provenance.origin_of("thresholds.abandoned-after").is_some();
         let rules = Arc::new(rules);
         let screen = flags.screen.cloned().unwrap_or(Screen { utc: flags.utc, ..Screen::default() });

@@ -39,6 +39,21 @@ impl LazyGlob {
         self.prefix == self.text().len()
     }
 
+    /// Whether it can match names that it does not spell out. `{billing,orders}` and `a\*b` cannot.
+    pub(crate) fn has_wildcard(&self) -> bool {
+        let mut characters = self.text().chars();
+        while let Some(character) = characters.next() {
+            match character {
+                '*' | '?' => return true,
+                '\\' => _ = characters.next(),
+                // A class of one character, such as `[*]`, is another way to escape it.
+                '[' if characters.nth(1) != Some(']') => return true,
+                _ => {}
+            }
+        }
+        false
+    }
+
     pub(crate) fn is_match(&self, name: &str) -> bool {
         let (prefix, rest) = self.text().split_at(self.prefix);
         let compiled = || self.compiled.get_or_init(|| GlobSet::new([&self.glob]).ok());

@@ -163,3 +163,10 @@ pub(in crate::cli) enum EventFormat {
     /// One object per line (docs/monitoring.md).
     Json,
 }
+
+impl Limits {
+    /// Whether a limit is about unread records: their number or their age.
+    pub(in crate::cli) fn limits_lag(&self) -> bool {
+        self.warning_lag.or(self.critical_lag).is_some() || self.warning_time_lag.or(self.critical_time_lag).is_some()
+    }
+}

@@ -96,6 +96,7 @@ impl From<&Rule> for GroupRule {
 
 /// What all rules together say about one group.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[allow(clippy::struct_excessive_bools)] // independent facts
 pub(crate) struct GroupSettings {
     pub thresholds: Thresholds,
     /// The group is critical if its topics receive no record for longer than this.
@@ -107,6 +108,9 @@ pub(crate) struct GroupSettings {
     pub client_framework: Option<Stack>,
     /// Whether the user has selected the group by a pattern other than `*`.
     pub is_explicitly_selected: bool,
+    /// Whether the user has given the group's exact id, or a limit for it. Time alone then abandons none of its topics.
+    /// A bare `prod-*` does not count: it only selects, and matches groups whose old topics the user does not know.
+    pub is_named_or_limited: bool,
     /// Whether a rule sets `time_lag` for this group. Nothing that lagtop learns raises such a limit.
     pub has_group_specific_time_lag_limit: bool,
     /// Whether the user has set `abandoned_after` for the group. Only then can an alert end because its topic has been
@@ -144,6 +148,8 @@ pub(crate) struct RuleBook {
     pub has_default_auto_offset_reset: bool,
     /// Whether the user has set `abandoned-after` for all groups.
     pub is_abandoned_after_set_globally: bool,
+    /// Whether `check` has a limit for the lag of the selected groups, such as `--critical-lag`.
+    pub has_lag_limit_of_check: bool,
     /// The rules in the order of the configuration. For each key, the last matching rule that sets the key wins.
     rules: Vec<GroupRule>,
     /// The patterns of `--owner`. Without any, all groups are selected.
@@ -175,6 +181,7 @@ impl RuleBook {
         Self {
             has_default_auto_offset_reset: self.has_default_auto_offset_reset,
             is_abandoned_after_set_globally: self.is_abandoned_after_set_globally,
+            has_lag_limit_of_check: self.has_lag_limit_of_check,
             ..Self::new(default, [below, self.rules.clone()].concat(), self.owner_patterns.clone())
         }
     }
@@ -229,6 +236,7 @@ impl RuleBook {
             self.rules.iter().rev().filter(|rule| rule.group_id_glob.is_match(group.raw())).collect();
         let last = || matching.iter();
         let time_lag = last().find_map(|rule| rule.max_time_lag);
+        let has_lag_limit = self.has_lag_limit_of_check || self.default_thresholds.lag.is_some();
         let ownership = Ownership {
             owner: last().find_map(|rule| rule.ownership.owner.clone()),
             runbook: last().find_map(|rule| rule.ownership.runbook.clone()),
@@ -246,6 +254,10 @@ impl RuleBook {
             auto_offset_reset_duration: None,
             client_framework: last().find_map(|rule| rule.client_framework),
             is_explicitly_selected: last().any(|rule| rule.marks_groups_as_important()),
+            is_named_or_limited: last().any(|rule| {
+                rule.marks_groups_as_important()
+                    && (has_lag_limit || rule.has_limit() || !rule.group_id_glob.has_wildcard())
+            }),
             has_group_specific_time_lag_limit: time_lag.is_some(),
             is_abandoned_after_configured: last().any(|rule| rule.abandoned_after.is_some()),
             ownership: (ownership != Ownership::default()).then(|| Arc::new(ownership)),

@@ -194,7 +194,7 @@ pub(crate) fn gather_evidence(
     }
     // As for a dormant group, time alone decides only where nothing shows that someone misses the records.
     let is_missed = |topic: &Name| {
-        settings.is_explicitly_selected
+        settings.is_named_or_limited
             || settings.has_group_specific_time_lag_limit
             || memory.incidents.has_critical_partition_in(topic)
             || memory.topics_without_consumer.contains(topic)
