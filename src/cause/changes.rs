@@ -130,6 +130,7 @@ impl GroupHistory<'_> {
                     replaced,
                     assignor,
                     member_replacement_cause: turnover,
+                    was_unwatched: chain.iter().any(|rebalance| rebalance.was_unwatched()),
                     ..Change::default()
                 });
             }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Monitor;
 use super::memory::GroupMemory;
 use crate::frame::Extent;
-use crate::model::{At, Name, Snapshot, Wall};
+use crate::model::{At, Missing, Name, Problem, Scope, Snapshot, Wall};
 use crate::rebalances::{GroupEvent, GroupEventKind, Reach};
 
 /// When the user stops watching many groups at once, at most this many get an event. Thousands of events would push all
@@ -87,6 +87,12 @@ impl Monitor {
             // snapshot, and the events may arrive before the first full snapshot.
             self.rebalance_and_event_history.mark_group_selection_changed();
         }
+        if extent == Extent::Partial
+            && selection.pending_change == Some(SelectionChangeCertainty::Announced)
+            && let Some(problems) = &mut snapshot.problems
+        {
+            continue_outage(self.cluster_state.problems.as_deref().unwrap_or_default(), problems);
+        }
         if let Some(progress) = snapshot.progress {
             // A collector that replaces a lost one also counts its polls from 1, but it has the same selection.
             let was_interrupted = std::mem::take(&mut selection.is_source_interrupted);
@@ -155,6 +161,11 @@ impl Monitor {
             self.rebalance_and_event_history.add_cluster_event(GroupEvent { group: id.clone(), wall, log: None, what });
         }
         for id in groups {
+            self.rebalance_and_event_history.mark_unwatched(id);
+            if let Some(memory) = self.group_memories.get_mut(id) {
+                memory.incidents.record_observation_gap();
+                memory.verdict_since.record_observation_gap();
+            }
             // A retired group seems to have stopped until the coordinator log is read. If it leaves before that, the
             // incident from that short read must not age into a lasting one.
             if let Some(memory) = self.group_memories.get_mut(id)
@@ -181,6 +192,17 @@ impl Monitor {
                 self.rebalance_and_event_history.record_gap_while_unwatched(&id, read_from);
             }
         }
+    }
+}
+
+/// Keeps a lost connection among the `problems`, with its first time. The collector starts afresh for each selection, and
+/// takes a while to notice that no broker answers. Only its first full snapshot shows that one does.
+fn continue_outage(earlier: &[Problem], problems: &mut Vec<Problem>) {
+    let is_outage = |problem: &Problem| problem.scope == Scope::Cluster && problem.missing == Missing::Connection;
+    let Some(outage) = earlier.iter().find(|problem| is_outage(problem)) else { return };
+    match problems.iter_mut().find(|problem| is_outage(problem)) {
+        Some(noticed_again) => noticed_again.since = noticed_again.since.min(outage.since),
+        None => problems.insert(0, outage.clone()),
     }
 }
 

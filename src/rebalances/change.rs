@@ -26,6 +26,8 @@ pub struct Change {
     pub(crate) is_in_open_incident: bool,
     /// Whether the change was made shortly before the open incident began or became critical.
     pub(crate) precedes_open_incident: bool,
+    /// Whether the change was made at an unknown time between `began` and `ended`, while the group was not selected.
+    pub(crate) was_unwatched: bool,
 }
 
 impl Change {

@@ -121,6 +121,9 @@ impl GroupEventKind {
 impl fmt::Display for GroupEventKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Rebalance(rebalance) if rebalance.was_unwatched() => {
+                write!(f, "while it was not watched: {}", in_words(&rebalance.causes, &rebalance.beside))
+            }
             Self::Rebalance(rebalance) => f.write_str(&in_words(&rebalance.causes, &rebalance.beside)),
             Self::OtherCluster { from, to } => write!(f, "another cluster answers: {to}, not {from}"),
             Self::Created => f.write_str("group created"),

@@ -105,7 +105,8 @@ impl Frequency {
         let (mut missed, mut at_least) = (0, false);
         let mut newest: Option<&Rebalance> = None;
         for rebalance in list {
-            count(rebalance.began, rebalance.ended, rebalance.is_second_round() && rebalance.causes.len() == 1);
+            let ended = if rebalance.was_unwatched() { rebalance.began } else { rebalance.ended };
+            count(rebalance.began, ended, rebalance.is_second_round() && rebalance.causes.len() == 1);
             newest = newest.filter(|newest| newest.ended > rebalance.ended).or(Some(rebalance));
             if rebalance.ended > hour_ago {
                 missed += rebalance.missed;

@@ -54,6 +54,12 @@ impl Rebalance {
         if self.log.is_some() { Evidence::Log } else { Evidence::Admin }
     }
 
+    /// Whether the rebalance happened at an unknown time while the group was not selected. `began` and `ended` are then
+    /// the polls before and after that time.
+    pub(crate) fn was_unwatched(&self) -> bool {
+        self.log.is_none() && self.began < self.ended.minus(self.took.known())
+    }
+
     /// The number of entries in the lists of joined members, departed members and moves. It measures the memory in use.
     pub(super) fn member_and_move_entry_count(&self) -> usize {
         let moves = self.moves.as_ref().map_or(0, |moves| moves.list.len());

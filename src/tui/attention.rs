@@ -1,11 +1,12 @@
 //! What the dashboard tells a user who is not looking at it: the terminal's title, and when its bell rings.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
-use crate::model::Name;
+use crate::model::{At, Name};
 use crate::rank::Severity;
 use crate::tui::state::State;
 use crate::tui::state::clusters::Clusters;
+use crate::tuning::VANISHED_GROUP_RETENTION;
 use crate::view::View;
 use crate::wording::figures::plural;
 use crate::wording::selection::may_read_selected_topics;
@@ -62,23 +63,26 @@ fn counts(states: &[State]) -> String {
 /// Remembers which groups of a cluster are critical, so that the bell rings once for each.
 #[derive(Debug, Default)]
 pub(super) struct Bell {
-    critical: BTreeSet<Name>,
+    /// Each with the time at which it was last seen critical.
+    critical: BTreeMap<Name, At>,
 }
 
 impl Bell {
     /// Takes the next view, and returns whether a group has become critical in it.
     pub(super) fn observe(&mut self, view: &View, selects_topics: bool) -> bool {
-        // A group that cannot be read has not recovered. Otherwise each reconnect would ring again.
-        self.critical.retain(|id| match view.group(id) {
-            Some(group) => matches!(group.judgement.severity, Severity::Critical | Severity::Unknown),
-            None => view.listing.is_none_or(|listing| !listing.complete),
+        self.critical.retain(|id, last_seen| {
+            // A group that has left the selection comes back with the incident that it had.
+            let Some(group) = view.group(id) else { return view.now.since(*last_seen) <= VANISHED_GROUP_RETENTION };
+            let is_same_incident = group.incident().is_none_or(|incident| incident.began <= *last_seen);
+            // A group that cannot be read has not recovered. Otherwise each reconnect would ring again.
+            is_same_incident && matches!(group.judgement.severity, Severity::Critical | Severity::Unknown)
         });
         let known = self.critical.len();
         let critical = view.groups.iter().filter(|group| {
             let is_listed = !selects_topics || may_read_selected_topics(group);
             group.judgement.severity == Severity::Critical && is_listed && !group.is_dormant()
         });
-        self.critical.extend(critical.map(|group| group.id.clone()));
+        self.critical.extend(critical.map(|group| (group.id.clone(), view.now)));
         self.critical.len() > known
     }
 }

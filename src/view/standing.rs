@@ -23,6 +23,8 @@ pub struct VerdictSince {
     rebalancing_or_unknown: Option<VerdictStart>,
     /// The verdict before `current`, and the time at which that earlier verdict ended.
     previous_verdict_and_end: Option<(VerdictStart, At)>,
+    /// Whether the group was not watched after its last known verdict.
+    follows_gap: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,7 +46,7 @@ impl VerdictSince {
             return Self { rebalancing_or_unknown: interruption, ..self };
         }
         if self.current.as_ref().is_some_and(same) {
-            return Self { rebalancing_or_unknown: None, ..self };
+            return Self { rebalancing_or_unknown: None, follows_gap: false, ..self };
         }
         let returns = self
             .previous_verdict_and_end
@@ -53,12 +55,18 @@ impl VerdictSince {
             return Self { current: Some(before), ..Self::default() };
         }
         // The first known verdict may have held before it was known.
-        let first = self.current.is_none();
+        let first = self.current.is_none() || self.follows_gap;
         Self {
+            follows_gap: false,
             current: begun(first),
             rebalancing_or_unknown: None,
             previous_verdict_and_end: self.current.map(|current| (current, now)),
         }
+    }
+
+    /// Notes that the group is not watched from now on, so its next verdict may begin before lagtop sees it.
+    pub(crate) fn record_observation_gap(&mut self) {
+        self.follows_gap = true;
     }
 
     /// Forgets all verdict start times, except that of the current verdict if it began before the time `at`.

@@ -42,7 +42,10 @@ pub(crate) fn observed(what: &TimelineEventKind, look: &Look) -> String {
 fn change(change: &Change, now: Option<Wall>, look: &Look) -> String {
     let to = look.glyphs().to;
     let effect = change.describe_consume_rate_change(to).unwrap_or_else(|| "effect not measured".to_owned());
-    format!("{} ({}): {effect}", look.zone.time(change.began, now), change.describe(to))
+    let began = look.zone.time(change.began, now);
+    let time =
+        if change.was_unwatched { format!("between {began} and {}", look.zone.time(change.ended, now)) } else { began };
+    format!("{time} ({}): {effect}", change.describe(to))
 }
 
 /// An entry of what changed, with its time.

@@ -43,7 +43,13 @@ pub(crate) fn of(group: &GroupView, then: Wall, clock: &dyn Fn(Wall) -> String, 
                 }
                 other => other.describe(Tense::Past),
             };
-            Some(PastCause { words: format!("At {}, {words}", clock(seen.at)), at: Some(seen.at) })
+            Some(match &seen.kind {
+                TimelineEventKind::Members { change, .. } if change.was_unwatched => PastCause {
+                    words: format!("Between {} and {}, {words}", clock(change.began), clock(change.ended)),
+                    at: None,
+                },
+                _ => PastCause { words: format!("At {}, {words}", clock(seen.at)), at: Some(seen.at) },
+            })
         }
         None => Some(PastCause { words: cause.condition()?, at: None }),
     }
@@ -71,7 +77,7 @@ impl Cause<'_> {
         Some(match self.advice.remedy {
             // Their Why already tells what has happened.
             "slow_poll" | "session_timeout" | "shared_instance_id" | "shared_limit" | "past_end"
-            | "surplus_members" | "new_topics" => advice::why(self.advice, self.look)?,
+            | "surplus_members" | "new_topics" | "vanished_backlog" => advice::why(self.advice, self.look)?,
             "shared_cause" => capital(&self.group.shared_cause()?.describe(Tense::Past)),
             "no_leader" => format!("{} had no leader", self.counted("partitions", "partition")?),
             "skipped_records" => {

@@ -147,6 +147,9 @@ pub(crate) fn sentence(group: &GroupView, now: Option<Wall>, look: &Look) -> Opt
             format!(", one ongoing for {}", duration(ongoing.lasting)),
             cause::of_ongoing(group, ongoing, LONGEST, look),
         ),
+        (None, Some(last)) if last.was_unwatched() => {
+            (", the last while it was not watched".to_owned(), cause::of_finished(group, last, LONGEST, look))
+        }
         (None, Some(last)) => {
             let ago = now.map(|now| format!(", the last {} ago", duration(now.since(last.began)))).unwrap_or_default();
             (ago, cause::of_finished(group, last, LONGEST, look))

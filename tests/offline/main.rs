@@ -22,6 +22,7 @@ mod recordings;
 mod released;
 #[path = "../../examples/replay_diff/difference.rs"]
 mod replay_diff;
+mod reselections;
 mod reviews;
 mod shared_causes;
 mod state;

@@ -341,7 +341,8 @@ fn event_nearest_lag_rise_start(
     } else {
         MAX_TIME_BETWEEN_EVENT_AND_RISE
     });
-    let rebalances = history.list.iter().filter(|rebalance| window.contains(&rebalance.began));
+    let rebalances =
+        history.list.iter().filter(|rebalance| window.contains(&rebalance.began) && !rebalance.was_unwatched());
     let rebalances = rebalances.filter_map(|rebalance| {
         Some((rebalance.began, format!("rebalance, {}", rebalance.causes.first()?.with_member_display_name(name))))
     });

@@ -170,6 +170,13 @@ impl History {
         }
     }
 
+    /// Notes that no poll will see this group for a while, so the next one cannot date the changes that it finds.
+    pub(crate) fn mark_unwatched(&mut self, name: &Name) {
+        if let Some(group) = self.groups.get_mut(name) {
+            group.polled.mark_unwatched();
+        }
+    }
+
     /// Whether an event is new in its partition of `__consumer_offsets`. After a truncation, an offset that was read
     /// before can have a new event. Such an event is new if it is later than all others of its partition.
     fn is_unseen_in_offsets_partition(&self, event: &Event) -> bool {

@@ -80,6 +80,8 @@ pub(super) struct PollHistory {
 #[derive(Debug, Clone, Default)]
 struct StableSnapshot {
     at: At,
+    /// Whether the group left the selection after this poll.
+    precedes_unwatched_time: bool,
     /// The group epoch of a KIP-848, share or streams group.
     epoch: Option<i32>,
     /// The commits at the time of this poll. Later commits may be from the next owners of the partitions.
@@ -199,6 +201,7 @@ impl GroupHistory {
             && have_same_members(&stable.members, described)
         {
             (stable.at, stable.commits, stable.members) = (poll.at, commits, members);
+            stable.precedes_unwatched_time = false;
             polled.may_have_missed_rebalances |= epoch.is_none();
             if poll.alone {
                 polled.observed_rebalance = None;
@@ -206,6 +209,7 @@ impl GroupHistory {
             return;
         }
         let now = StableSnapshot {
+            precedes_unwatched_time: false,
             at: poll.at,
             epoch,
             commits,
@@ -291,6 +295,9 @@ impl GroupHistory {
         };
         let read = ReadAt { at: poll.at, wall: Some(poll.wall) };
         rebalance.cost = transition.members.rebalance_cost(&rebalance, poll.kind, read, self.last_stable_rates);
+        if before.precedes_unwatched_time {
+            rebalance.began = poll.wall.minus(now.at.since(before.at));
+        }
         // If the log has stopped covering the group, polls continue its history.
         let continues_log = self.first_event_at.is_some() && poll.description.log_gap == Some(LogGap::Failed);
         let finished = if continues_log { &mut self.finished_rebalances } else { &mut self.polled.finished_rebalances };
@@ -314,6 +321,12 @@ impl GroupHistory {
 }
 
 impl PollHistory {
+    pub(super) fn mark_unwatched(&mut self) {
+        if let Some(stable) = &mut self.last_stable {
+            stable.precedes_unwatched_time = true;
+        }
+    }
+
     /// Whether the group epochs prove that polls saw every rebalance.
     pub(super) fn has_seen_every_rebalance(&self) -> bool {
         !self.may_have_missed_rebalances && self.last_stable.as_ref().is_some_and(|stable| stable.epoch.is_some())

@@ -49,3 +49,11 @@ fn the_bell_rings_once_for_each_group_that_becomes_critical() {
         assert_eq!(bell.observe(&view, false), rings, "{severities:?}");
     }
 }
+
+#[test]
+fn the_bell_does_not_ring_for_an_incident_that_returns_to_the_selection() {
+    let (mut bell, view) = (Bell::default(), incident::view());
+    let mut narrowed = view.clone();
+    narrowed.groups.clear();
+    assert_eq!([&view, &narrowed, &view].map(|view| bell.observe(view, false)), [true, false, false]);
+}
