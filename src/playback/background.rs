@@ -7,7 +7,7 @@ use crate::frame::{Attachment, Frame};
 use crate::model::name::safe;
 use crate::model::{Name, Wall};
 use crate::monitor::Monitor;
-use crate::recording::{EncodedFrame, Encoder, Piece, Recorder, Status, Target, make_room};
+use crate::recording::{EncodedFrame, Encoder, Keep, Recorder, Status, Tape, Target, make_room};
 
 /// What follows the full snapshot that a monitor has just taken in: its limits, and what it has learned once the cluster has
 /// answered. With the latter, a reader need not judge the polls before that.
@@ -18,6 +18,9 @@ pub(super) fn attachments(monitor: &Monitor) -> impl Iterator<Item = io::Result<
 
 /// The time between two attempts to open the file. It is also how long the first waits for the cluster's id.
 const RETRY_AFTER: Duration = Duration::from_secs(10);
+/// How much waits in memory for a file that is not open. One block is not enough: the history from before the start is
+/// often in a block of its own, which the first full snapshot ends before the file is opened.
+const MAX_UNWRITTEN: Keep = Keep { time: Duration::from_secs(3600), bytes: 16 << 20 };
 
 pub(crate) struct BackgroundRecorder {
     target: Target,
@@ -26,8 +29,8 @@ pub(crate) struct BackgroundRecorder {
     /// `None` until the file is open, and after a failure.
     recorder: Option<Recorder>,
     encoder: Encoder,
-    /// The current block, if no file has had a part of it.
-    unwritten: Option<Vec<Piece>>,
+    /// The blocks of which no file has had a part; `None` while there is a recorder.
+    unwritten: Option<Tape>,
     since_attempt: Instant,
     /// Whether the monitor is about to take in a full snapshot.
     is_state_due: bool,
@@ -113,7 +116,7 @@ impl BackgroundRecorder {
             ));
         }
         let recorder = self.recorder.insert(Recorder::start(self.target.clone())?);
-        self.unwritten.take().into_iter().flatten().for_each(|piece| recorder.write(piece));
+        self.unwritten.take().unwrap_or_default().pieces().for_each(|piece| recorder.write(piece));
         Ok(())
     }
 
@@ -124,13 +127,12 @@ impl BackgroundRecorder {
         };
         for piece in pieces {
             // Whatever has happened to the files, the next block starts as a new process would.
-            if piece.begins.is_some() && (self.failure.is_some() || self.recorder.is_none()) {
-                (self.recorder, self.unwritten) = (None, Some(Vec::new()));
+            if piece.begins.is_some() && self.failure.is_some() {
+                self.recorder = None;
             }
-            match (&mut self.recorder, &mut self.unwritten) {
-                (Some(recorder), _) => recorder.write(piece),
-                (None, Some(block)) => block.push(piece),
-                (None, None) => {}
+            match &mut self.recorder {
+                Some(recorder) => recorder.write(piece),
+                None => self.unwritten.get_or_insert_default().append(&piece, Some(MAX_UNWRITTEN)),
             }
         }
     }
