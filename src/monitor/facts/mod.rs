@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
 use crate::model::{
-    At, CommitTable, Description, FlatGroup, FlatMember, Group, GroupKind, GroupState, Name, NoRecords, Probes,
+    At, CommitTable, Description, FlatGroup, FlatMember, Group, GroupKind, GroupState, Member, Name, NoRecords, Probes,
     ShareOffsets, Snapshot,
 };
 use crate::view::packed::layout::GroupLayout;
@@ -49,6 +49,21 @@ pub(crate) enum GroupChangeExtent {
     Members,
 }
 
+/// The flat form of a description, in which assignments that the broker has left out are unknown instead of empty.
+fn flatten(kind: &GroupKind, mut description: Description) -> FlatGroup {
+    // A classic group cannot become Stable without choosing an assignor. Tansu reports neither it nor its result.
+    let lacks_assignor =
+        *kind == GroupKind::Classic && description.state == GroupState::Stable && description.assignor.is_none();
+    let owns_nothing =
+        |member: &Member| member.others() == 0 && member.assignment.as_ref().is_some_and(BTreeMap::is_empty);
+    if lacks_assignor && description.members.iter().all(owns_nothing) {
+        for member in &mut description.members {
+            (member.assignment, member.undecodable) = (None, Some(0));
+        }
+    }
+    FlatGroup::new(kind.clone(), description)
+}
+
 impl From<Group> for GroupFacts {
     fn from(group: Group) -> Self {
         let mut facts = Self::default();
@@ -66,7 +81,7 @@ impl GroupFacts {
         let mut has_new_members =
             self.kind != newer.kind || (self.described_at.is_none() && newer.described_at.is_some());
         self.kind = newer.kind;
-        if let Some(described) = newer.description.map(|description| FlatGroup::new(self.kind.clone(), description))
+        if let Some(described) = newer.description.map(|description| flatten(&self.kind, description))
             && (!self.is_described || *self.members_and_assignments != described)
         {
             (self.members_and_assignments, self.is_described, has_new_members) = (Arc::new(described), true, true);
