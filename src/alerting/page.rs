@@ -8,6 +8,7 @@ const CAUSES: &[(&str, &str)] = &[
     ("no_leader", "a partition has no leader"),
     ("retention", "retention deletes unread records"),
     ("skipped_records", "it has skipped records"),
+    ("vanished_backlog", "its topic or its offsets were deleted with unread records"),
     ("no_input", "its input has stopped"),
     ("broker_trouble", "a broker is slow or lost"),
     ("slow_poll", "members probably take too long between polls"),

@@ -10,6 +10,7 @@
 //! | [`excuse`] | whether late records are acceptable, and until when |
 //! | [`own_limit`] | whether the group misses a limit that the user set for it |
 //! | [`input`] | whether the group's topics still receive records |
+//! | [`vanished`] | whether a critical backlog disappeared unread, as with a deleted topic |
 //! | [`drain_times`] | the lag trends, and which drain times are reliable enough to show |
 //!
 //! # Example
@@ -28,11 +29,12 @@ mod lateness;
 mod own_limit;
 #[cfg(test)]
 mod tests;
+mod vanished;
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::evidence::learned::saved::{LastProducedRecord, SavedIncident};
+use crate::evidence::learned::saved::{LastProducedRecord, SavedIncident, VanishedBacklog};
 use crate::evidence::limits::rule_book::RuleBook;
 use crate::evidence::logs::LogHistories;
 use crate::evidence::logs::inflow::ProducerStop;
@@ -47,6 +49,7 @@ pub(crate) use excuse::{GrantedExcuse, LatenessExcuse};
 use input::ProducerSilence;
 pub(crate) use lateness::{BacklogTrend, Lateness, UnreadRecords};
 use own_limit::{UserSetLimitStatus, mark_partitions_critical};
+pub(crate) use vanished::VanishedBacklogs;
 
 /// The time at which groups are assessed, and the settings and partition log histories that all groups share.
 #[derive(Clone, Copy)]
@@ -65,6 +68,7 @@ pub(crate) struct AssessmentContext<'a> {
 /// The state of one group that an assessment reads and updates, and that the monitor keeps between polls.
 pub(crate) struct AssessmentMemory<'a> {
     pub incidents: &'a mut Incidents,
+    pub vanished_backlogs: &'a mut VanishedBacklogs,
     pub last_produced_record: &'a mut Option<LastProducedRecord>,
     /// The group's severity and verdict in the last poll whose lags were not stale.
     pub last_fresh_severity_and_verdict: &'a mut Option<(Severity, Verdict)>,
@@ -87,6 +91,8 @@ pub(crate) struct Assessment {
     /// The unread records in partitions without a commit. No lag includes them, but `lagtop check` counts them.
     pub records_without_commit: Option<UnreadRecords>,
     pub severity_reason: SeverityReason,
+    /// The backlogs that disappeared unread, and keep the group critical.
+    pub vanished_backlogs: Box<[VanishedBacklog]>,
     /// Set if one of the group's topics stopped receiving records, even if that did not decide the severity.
     pub producer_stop: Option<Arc<ProducerStop>>,
     /// The group's severity and verdict in the last poll whose lags were not stale.
@@ -205,10 +211,13 @@ pub(crate) fn assess(
     mark_partitions_critical(group, &beyond_own_limit);
     // A partition's earlier trouble stays until something shows a recovery.
     findings::carry_over_unresolved_problems(group, evidence, memory.incidents, conditions.now);
-    let findings = findings::judge_members(group, at);
+    let mut findings = findings::judge_members(group, at);
     drain_times::set_trends_and_drain_ranges(group, findings.verdict);
     // The state of logs and replicas is known only for the present.
     let is_present = !conditions.is_backfilled_moment;
+    let wall = conditions.monitoring_started_at.unwrap_or_default().at(now);
+    let vanished_backlogs =
+        if is_present { memory.vanished_backlogs.report(group, &mut findings, wall) } else { Box::default() };
     let input_stop =
         if is_present { input::busiest_topic_with_producer_stop(group, conditions).map(Arc::new) } else { None };
     let has_readers = at.membership.member_count > 0 || (group.simple && findings.verdict == Verdict::Ok);
@@ -247,6 +256,7 @@ pub(crate) fn assess(
         partitions_over_user_set_limit: beyond_own_limit,
         records_without_commit: records_without_commit(group, evidence),
         severity_reason: ground,
+        vanished_backlogs,
         producer_stop: input_stop,
         last_fresh_severity_and_verdict: *memory.last_fresh_severity_and_verdict,
     };

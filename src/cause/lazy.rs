@@ -16,6 +16,7 @@ use super::{
 use crate::assessment::Assessment;
 use crate::assign::Assignor;
 use crate::evidence::limits::rule_book::Ownership;
+use crate::evidence::logs::LogHistories;
 use crate::evidence::{Direction, Drain, NoDrain, Tracker};
 use crate::model::{Name, Topic, Wall};
 use crate::plan::basis::consumers::ConsumerFacts;
@@ -61,10 +62,13 @@ pub struct LazyAdvice {
     view_with_recommended_plan: OnceLock<Option<Arc<GroupView>>>,
 }
 
-/// Always equal, because the advice is derived from the other fields of the group's view.
+/// Compares what the stages have concluded. The advice itself may not be computed yet: compare [`GroupView::advice`].
 impl PartialEq for LazyAdvice {
-    fn eq(&self, _: &Self) -> bool {
-        true
+    fn eq(&self, other: &Self) -> bool {
+        self.assessment == other.assessment
+            && self.shared_cause == other.shared_cause
+            && self.incident_timeline == other.incident_timeline
+            && self.ownership == other.ownership
     }
 }
 
@@ -82,7 +86,7 @@ impl GroupView {
     pub(crate) fn enable_advice(
         &mut self,
         (tracker, disturbed): (&Tracker, Option<(Wall, Disturbance)>),
-        topics: &BTreeMap<Name, Topic>,
+        (topics, logs): (&BTreeMap<Name, Topic>, &LogHistories),
         (view, brokers): (&View, &BrokerHistory),
         wishes: AdviceSettings,
     ) {
@@ -90,6 +94,7 @@ impl GroupView {
             return;
         }
         let read = self.partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(|same| same.first());
+        let log_start_trends = read.clone().map(|row| (row.topic.clone(), logs.log_start_trend(&row.topic)));
         let retention = read
             .filter_map(|partition| Some((partition.topic.clone(), retention_limits(topics.get(&partition.topic)?))));
         let basis = AdviceContext {
@@ -110,6 +115,12 @@ impl GroupView {
             cluster_troubles: Arc::clone(&brokers.troubles),
             target_drain_time: wishes.target_drain_time,
             retention_by_topic: retention.collect(),
+            log_start_trends: if self.totals.lost > 0 || self.skipped > 0 {
+                log_start_trends.collect()
+            } else {
+                Box::default()
+            },
+            skipped_offsets: tracker.skipped_offsets().collect(),
         };
         (self.lazy_advice.context, self.lazy_advice.is_hidden) = (Some(basis), !wishes.shows_advice);
     }

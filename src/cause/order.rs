@@ -3,8 +3,8 @@
 //! here.
 
 use super::remedies::{
-    assignment, capacity, departures, members, observed, offsets, own_limit, partitions, producers, restarted,
-    settling, shared, slowness, stopped, unexplained, waiting,
+    assignment, capacity, departures, losses, members, observed, offsets, own_limit, partitions, producers, restarted,
+    retention, settling, shared, slowness, stopped, unexplained, waiting,
 };
 use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind};
 use crate::model::Name;
@@ -27,8 +27,9 @@ type RemedyWithDetector = (&'static Remedy, fn(&Case<'_>) -> Option<Found>);
 /// trouble.
 const DATA_LOSS_REMEDIES: &[RemedyWithDetector] = &[
     (&partitions::NO_LEADER, partitions::no_leader),
-    (&partitions::RETENTION, partitions::raise_retention),
-    (&offsets::SKIPPED_RECORDS, offsets::skipped_records),
+    (&losses::VANISHED_BACKLOG, losses::vanished_backlog),
+    (&retention::RETENTION, retention::retention),
+    (&losses::SKIPPED_RECORDS, losses::skipped_records),
 ];
 
 /// Causes that lagtop saw directly or repeatedly. The order matters, because an earlier cause can produce the symptoms

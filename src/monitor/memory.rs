@@ -3,7 +3,7 @@
 use super::events::EventReporter;
 use super::group::pairing::CommitAndEndOffsetPairing;
 use super::rest::InactiveGroupOffsets;
-use crate::assessment::AssessmentMemory;
+use crate::assessment::{AssessmentMemory, VanishedBacklogs};
 use crate::cause::Disturbance;
 use crate::cause::lag_rise::LagAndRateHistory;
 use crate::cause::what_changed::CoordinatorHistory;
@@ -31,6 +31,7 @@ pub(super) struct GroupMemory {
     pub commit_and_end_offset_pairing: CommitAndEndOffsetPairing,
     pub evidence_tracker: Tracker,
     pub incidents: Incidents,
+    pub vanished_backlogs: VanishedBacklogs,
     pub last_disturbance: Option<(Wall, Disturbance)>,
     pub last_produce_activity: Option<LastProducedRecord>,
     /// The topics whose last consumer has left, other than for a redeployment. They are stored here because the
@@ -56,6 +57,7 @@ impl GroupMemory {
     pub(super) fn for_assessment(&mut self) -> AssessmentMemory<'_> {
         AssessmentMemory {
             incidents: &mut self.incidents,
+            vanished_backlogs: &mut self.vanished_backlogs,
             last_produced_record: &mut self.last_produce_activity,
             last_fresh_severity_and_verdict: &mut self.verdict_before_data_went_stale,
             incident_from_state_file: self

@@ -215,6 +215,7 @@ impl Monitor {
                 self.detect_selection_change(&mut body, Extent::Partial, at);
                 let mut touched = self.groups_affected_by(&body);
                 let topics: BTreeSet<Name> = body.topics.keys().cloned().collect();
+                touched.extend(self.groups_with_vanished_backlog_in(&topics));
                 let read: BTreeSet<Name> = body.offsets.keys().chain(&topics).cloned().collect();
                 // A one-off read has no interval. With librdkafka it takes many polls, and reads each group once.
                 let ends_timed_poll = body.progress.is_some_and(|progress| progress.interval_ms > 0);

@@ -268,7 +268,7 @@ impl RefreshPass<'_> {
             };
             view.enable_advice(
                 (&memory.evidence_tracker, memory.last_disturbance),
-                &cluster_state.topics,
+                (&cluster_state.topics, context.partition_offset_histories),
                 (self.view, brokers),
                 wishes,
             );

@@ -213,6 +213,7 @@ impl Monitor {
                 memory.incidents = incidents;
             }
             memory.last_produce_activity = saved.last_input;
+            memory.vanished_backlogs.list.clone_from(&saved.vanished_backlogs);
             memory.topics_without_consumer.clone_from(&saved.lost_listeners);
             memory.evidence_tracker.learned = saved.into();
             self.unlisted_groups.groups_with_timestamps_to_restore.push(id);
@@ -308,6 +309,8 @@ impl Monitor {
         let saved = SavedGroup::new(&tracker.learned, tracker.open_wait(), started.at(seen));
         let mut saved = saved.with_member_sustained_rates(tracker.max_sustained_rate_by_member());
         saved.last_input = memory.last_produce_activity;
+        // One is enough to keep the alert open, and a group's line in the file has a limit.
+        saved.vanished_backlogs.extend(memory.vanished_backlogs.largest().cloned());
         saved.lost_listeners =
             memory.topics_without_consumer.iter().take(MAX_SAVED_PARTITIONS_PER_GROUP).cloned().collect();
         (saved.incident, saved.partitions) = (incidents.open_incident_to_save(started), partitions);

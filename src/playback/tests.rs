@@ -1,5 +1,7 @@
 //! Any moment must be shown as if everything had been played up to there.
 
+mod recorders;
+
 use std::cell::RefCell;
 use std::sync::LazyLock;
 
@@ -43,6 +45,11 @@ static PLAYED: LazyLock<Vec<View>> = LazyLock::new(|| {
     views
 });
 
+/// Whether two views are equal, also in their advice, which is computed only on demand.
+fn is_same(one: &View, other: &View) -> bool {
+    one == other && one.groups.iter().zip(&other.groups).all(|(one, other)| one.advice() == other.advice())
+}
+
 /// Goes to some moments and steps from there. `first` is the first moment that is kept.
 fn try_moments(player: Player, views: &[View], first: usize) {
     let player = RefCell::new(Player { patience: HOUR, ..player });
@@ -60,7 +67,7 @@ fn try_moments(player: Player, views: &[View], first: usize) {
         }
         let view = player.view();
         prop_assert_eq!(view.now, views[place].now);
-        prop_assert!(player.is_whole() && view == views[place], "another view at {:?}", view.now);
+        prop_assert!(player.is_whole() && is_same(&view, &views[place]), "another view at {:?}", view.now);
     });
 }
 
@@ -109,7 +116,7 @@ fn a_far_moment_is_shown_at_once_and_whole_soon() {
     let same = verdicts(&soon).iter().zip(verdicts(last)).filter(|(a, b)| **a == *b).count();
     assert!(same + 2 >= last.groups.len(), "{:?} {:?}", verdicts(&soon), verdicts(last));
     while player.improve() != Some(News::View) {}
-    assert!(player.view() == *last && player.is_whole());
+    assert!(is_same(&player.view(), last) && player.is_whole());
     while player.improve().is_some() {}
     assert_eq!(player.timeline().range, Some((At(0), last.now)));
     assert!(player.timeline().marks(None).count() > 3);
@@ -213,6 +220,6 @@ fn a_file_that_is_being_written_is_followed_to_its_end_and_through_a_rotation() 
     }
     let (mut player, last) = (player.unwrap(), PLAYED.last().unwrap());
     while player.forward() {}
-    assert!(player.view() == *last, "another view at {:?}", player.at());
+    assert!(is_same(&player.view(), last), "another view at {:?}", player.at());
     assert_eq!(player.timeline().range, Some((At(0), last.now)));
 }

@@ -18,8 +18,9 @@ use crate::view::{GroupView, MemberView, PartitionView};
 pub const REMEDIES: &[Remedy] = &[
     remedies::shared::SHARED_CAUSE,
     remedies::partitions::NO_LEADER,
-    remedies::partitions::RETENTION,
-    remedies::offsets::SKIPPED_RECORDS,
+    remedies::retention::RETENTION,
+    remedies::losses::SKIPPED_RECORDS,
+    remedies::losses::VANISHED_BACKLOG,
     remedies::producers::NO_INPUT,
     remedies::observed::BROKER_TROUBLE,
     remedies::departures::SLOW_POLL,

@@ -18,6 +18,7 @@ mod log_checks;
 mod log_trust;
 mod logins;
 mod long_log;
+mod losses;
 mod metadata;
 mod migration;
 mod monitoring;

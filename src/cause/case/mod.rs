@@ -6,7 +6,7 @@ pub(super) mod speeds;
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
-use std::ops::Deref;
+use std::ops::{Deref, Range};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,6 +16,7 @@ use super::{Disturbance, Found, Planner, Retention, Setting};
 use crate::assign::client::Client;
 use crate::assign::{Assignor, Protocol};
 use crate::evidence::Drain;
+use crate::evidence::logs::LogStartTrend;
 use crate::model::figures::count;
 use crate::model::{At, FetchQuota, GroupKind, MemberLog, Name, Wall};
 use crate::plan::{Options, PlanOption, SlowMember};
@@ -56,6 +57,10 @@ pub(crate) struct AdviceContext {
     pub cluster_troubles: Arc<ClusterTroubles>,
     /// The retention limits of each topic that the group reads.
     pub retention_by_topic: Box<[(Name, Retention)]>,
+    /// Whether each topic goes on deleting records. Empty unless the group has lost some.
+    pub log_start_trends: Box<[(Name, LogStartTrend)]>,
+    /// The offsets that recent commits have skipped, with their topic and partition.
+    pub skipped_offsets: Box<[(Name, i32, Range<i64>)]>,
 }
 
 /// The forecasts for a group's lag, under the current assignment and under each possible change, such as more members.
@@ -459,7 +464,7 @@ fn shell_safe_toml_string(text: &str) -> String {
 }
 
 /// Joins words into a command line that is quoted for a POSIX shell. `None` if a word has unprintable characters.
-fn shell_quoted_command(words: &[&str]) -> Option<String> {
+pub(super) fn shell_quoted_command(words: &[&str]) -> Option<String> {
     shlex::try_join(words.iter().copied()).ok().filter(|line| crate::model::name::safe(line) == *line)
 }
 

@@ -4,6 +4,7 @@
 pub(crate) mod assignment;
 pub(crate) mod capacity;
 pub(crate) mod departures;
+pub(crate) mod losses;
 pub(crate) mod members;
 pub(crate) mod observed;
 pub(crate) mod offsets;
@@ -11,6 +12,7 @@ pub(super) mod own_limit;
 pub(crate) mod partitions;
 pub(crate) mod producers;
 pub(crate) mod restarted;
+pub(crate) mod retention;
 pub(crate) mod settling;
 pub(crate) mod shared;
 pub(crate) mod slowness;

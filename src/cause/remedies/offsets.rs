@@ -1,4 +1,4 @@
-//! Remedies for committed offsets that are missing, stuck, past the log end, no longer needed, or that skipped records.
+//! Remedies for committed offsets that are missing, stuck, past the log end, or no longer needed.
 //!
 //! Advice that moves an offset always says which records are read again or never read.
 
@@ -11,12 +11,12 @@ use super::stopped::SILENT_MEMBERS;
 use crate::cause::{
     AddressedRules, CONSUMER_CONFIGS_DOC_TITLE, Case, Found, MANAGING_GROUPS_DOC_TITLE, Remedy, RequiredData, Setting,
 };
-use crate::evidence::{PartitionLag, SkipCause};
+use crate::evidence::PartitionLag;
 use crate::model::Name;
 use crate::model::figures::{and_more, capital, count, duration};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::MIN_CRASH_LOOP_OWNERS;
-use crate::verdict::{Position, Reason, rules};
+use crate::verdict::rules;
 use crate::view::PartitionView;
 
 /// How long a new group may take for its first commit.
@@ -378,40 +378,5 @@ pub(in crate::cause) fn abandoned_topic(case: &Case<'_>) -> Option<Found> {
             .with_figure("partitions", finding.count)
             .with_figure("records", unread)
             .with_command(command),
-    )
-}
-
-pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
-    name: "skipped_records",
-    source: MANAGING_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::SKIPPED]),
-    #[cfg(test)]
-    docs: "A commit leapt over records in the last 5 min. Figures: `topic`, `partition`, `records`. Settings: \
-           `retention.ms`, `auto.offset.reset`.",
-};
-
-pub(in crate::cause) fn skipped_records(case: &Case<'_>) -> Option<Found> {
-    let (finding, partition) =
-        case.finding_and_worst_partition(&rules::SKIPPED).filter(|(finding, _)| finding.severity <= Severity::Warn)?;
-    let Reason::Position(Position::Skipped { records, cause, .. }) = finding.reason else { return None };
-    let again = "If they matter, stop the group and reset its offsets to before them.";
-    let found = match cause {
-        SkipCause::Retention => Found::new("Tell the owners of the data: only its producers can send it again.")
-            .with_appended_sentence("Raise retention.ms.")
-            .with_setting(Setting::without_value("retention.ms"))
-            .with_setting(Setting::without_value(case.consumer_client_library.dialect().offset_reset)),
-        SkipCause::Reset => Found::new("Find out who skipped these records.").with_appended_sentence(again),
-        SkipCause::Leap => Found::new(format!(
-            "Check {} for a seek, an offset reset or dropped records.",
-            case.where_to_check_status_or("its log")
-        ))
-        .with_appended_sentence(again),
-    };
-    Some(
-        found
-            .with_figure("topic", &partition.topic)
-            .with_figure("partition", partition.partition)
-            .with_figure("records", records.count),
     )
 }

@@ -1,15 +1,11 @@
-//! Remedies for a single partition that is hot, is about to lose records, is blocked by a transaction, or has no
-//! leader.
+//! Remedies for a single partition that is hot, is blocked by a transaction, or has no leader.
 
 use std::time::Duration;
 
 use super::assignment::skewed_lag;
 use super::capacity::more_members;
-use super::offsets::retained_record_count;
-use crate::cause::setting::timeout_with_margin;
 use crate::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting};
-use crate::evidence::Drain;
-use crate::model::figures::{count, duration, rate};
+use crate::model::figures::{duration, rate};
 use crate::rank::Severity;
 use crate::tuning::{HOT_LAG_SHARE, HOT_PARTITION_INPUT_FACTOR};
 use crate::verdict::rules;
@@ -99,141 +95,6 @@ pub(in crate::cause) fn hot_partition(case: &Case<'_>) -> Option<Found> {
         .with_figure("share_of_lag", share)
         .with_triggering_event(case.produce_rate_rise_event());
     Some(found.with_figure("written", input).with_figure("capacity", speed).with_figure("spread_over", spread))
-}
-
-/// The topic settings that limit how much data a partition keeps.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Retention {
-    /// The topic's `retention.ms`, in milliseconds.
-    pub time: Limit,
-    /// The topic's `retention.bytes`, in bytes for each partition.
-    pub size: Limit,
-    /// The topic's `segment.bytes`. Kafka deletes whole segments, so a partition may exceed `retention.bytes` by this
-    /// much.
-    pub segment: Limit,
-}
-
-/// The value of a topic's retention setting, in milliseconds or bytes.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Limit {
-    #[default]
-    Unknown,
-    Unlimited,
-    At(u64),
-}
-
-impl Limit {
-    /// Converts a value from a topic's configuration, where −1 means unlimited. `None` becomes [`Self::Unknown`].
-    pub fn of(value: Option<i64>) -> Self {
-        value.map_or(Self::Unknown, |value| u64::try_from(value).map_or(Self::Unlimited, Self::At))
-    }
-
-    pub(in crate::cause) fn value(self) -> Option<u64> {
-        if let Self::At(value) = self { Some(value) } else { None }
-    }
-}
-
-pub(crate) const RETENTION: Remedy = Remedy {
-    name: "retention",
-    source: "Kafka documentation, Topic Configs",
-    required_data: RequiredData::Rates,
-    addressed_rules: AddressedRules::Any,
-    #[cfg(test)]
-    docs: "Retention reaches unread records within 15 min, or has deleted some. That comes first, whatever the \
-           verdict. Figures: `topic`, `partition`, `consumed`, `needed` (the records per second that would save \
-           them), `time_to_loss_ms`. Settings: `retention.ms` and `retention.bytes`, if they have a limit, with \
-           values that keep everything until the lag is gone.",
-};
-
-pub(in crate::cause) fn raise_retention(case: &Case<'_>) -> Option<Found> {
-    let near = case.finding_and_worst_partition(&rules::NEAR_LOSS);
-    let (_, partition) = near.or_else(|| case.finding_and_worst_partition(&rules::LOST))?;
-    let name = partition.name();
-    let consumed = partition.consume_rate().unwrap_or(0.0);
-    let limits = retention_settings_to_raise(case, partition);
-    let raised: Vec<&str> = limits.iter().map(|(words, _)| words.as_str()).collect();
-    let raised = raised.join(" and ");
-    let time = near.and(partition.signs.time_to_loss).filter(|time| time.as_secs() > 0);
-    let needed = time.map(|time| {
-        let left = partition.commit.zip(partition.start).map_or(0, |(commit, start)| commit.saturating_sub(start));
-        consumed + left.max(0) as f64 / time.as_secs_f64().max(1.0)
-    });
-    let step = if limits.is_empty() {
-        "Stop the program that calls DeleteRecords".to_owned()
-    } else {
-        format!("Raise {raised}")
-    };
-    let found = match time.zip(needed) {
-        Some((time, needed)) => Found::new(format!("{step}: unread records are deleted in about {}.", duration(time)))
-            .with_appended_sentence(&format!("Or read {name} at {} (now {}).", rate(needed), rate(consumed))),
-        None => Found::new(format!("{step} before {name} loses more records."))
-            .with_appended_sentence("Deleted records cannot be recovered."),
-    };
-    let found = if limits.is_empty() {
-        found.with_appended_sentence("No retention limit is set, so only a program can delete them.")
-    } else {
-        found
-    };
-    let found = found.with_names_to_shorten([&partition.topic]).with_figure("topic", &partition.topic);
-    let found = found.with_figure("partition", partition.partition).with_figure("consumed", consumed);
-    let found = found.with_known_figures([("time_to_loss_ms", time)]).with_known_figures([("needed", needed)]);
-    Some(limits.into_iter().fold(found, |found, (_, setting)| found.with_setting(setting)))
-}
-
-/// Returns each retention setting that may delete this partition's records, with a phrase for it and the value that
-/// would keep the records until the lag is gone. An unlimited setting deletes nothing, so it is left out.
-fn retention_settings_to_raise(case: &Case<'_>, partition: &PartitionView) -> Vec<(String, Setting)> {
-    let wait = if let Drain::In(time) = case.forecast.drain_time { Some(time) } else { None };
-    // Without the topic's configuration, each limit is unknown.
-    let known = case.context.retention_by_topic.iter().find(|(topic, _)| *topic == partition.topic);
-    let Retention { time, size, segment } = known.map(|(_, retention)| *retention).unwrap_or_default();
-    let mut limits = Vec::new();
-    if time != Limit::Unlimited {
-        // The oldest unread record is as old as retention allows, and waits until the lag is gone.
-        let now = time.value().map(Duration::from_millis);
-        let value = now.zip(wait).map(|(now, wait)| timeout_with_margin(now + wait));
-        let setting = value.map_or_else(
-            || Setting::without_value("retention.ms"),
-            |to| Setting::with_minimum_duration("retention.ms", to),
-        );
-        limits.push((
-            describe_setting_increase("retention.ms", value.map(duration), now.map(duration)),
-            setting.with_current_value(time.value()),
-        ));
-    }
-    if size != Limit::Unlimited {
-        let now = size.value();
-        // How many times as many records the log would hold by then.
-        let retained = retained_record_count(partition).filter(|retained| *retained > 0);
-        let more = wait.and_then(|wait| Some(1.0 + partition.produce_rate()? * wait.as_secs_f64() / retained? as f64));
-        let value = now
-            .zip(segment.value())
-            .zip(more)
-            .map(|((now, segment), more)| round_up_to_two_digits(1.2 * more * (now + segment) as f64));
-        let setting = value.map_or_else(
-            || Setting::without_value("retention.bytes"),
-            |to| Setting::with_minimum_value("retention.bytes", &to),
-        );
-        let bytes = |bytes: u64| format!("{}B", count(bytes));
-        limits.push((
-            describe_setting_increase("retention.bytes", value.map(bytes), now.map(bytes)),
-            setting.with_current_value(now),
-        ));
-    }
-    limits
-}
-
-/// Formats a setting with its new and current values, such as `retention.ms to 9h (now 6h)`.
-fn describe_setting_increase(name: &str, to: Option<String>, now: Option<String>) -> String {
-    let to = to.map_or_else(String::new, |to| format!(" to {to}"));
-    let now = now.map_or_else(String::new, |now| format!(" (now {now})"));
-    format!("{name}{to}{now}")
-}
-
-/// Rounds up to two significant digits: 1,234 becomes 1,300.
-fn round_up_to_two_digits(value: f64) -> u64 {
-    let step = 10_f64.powf(value.max(10.0).log10().floor() - 1.0);
-    ((value / step).ceil() * step) as u64
 }
 
 pub(crate) const OPEN_TRANSACTION: Remedy = Remedy {

@@ -1,7 +1,9 @@
 //! The remedy for a fault that affects several groups or the whole cluster.
 
-use super::offsets::{COMMIT_PAST_LOG_END, SKIPPED_RECORDS, STUCK_RECORD};
-use super::partitions::{NO_LEADER, RETENTION};
+use super::losses::{SKIPPED_RECORDS, VANISHED_BACKLOG};
+use super::offsets::{COMMIT_PAST_LOG_END, STUCK_RECORD};
+use super::partitions::NO_LEADER;
+use super::retention::RETENTION;
 use super::stopped::{NO_CONSUMERS, SILENT_MEMBERS};
 use crate::cause::shared_cause::Fault;
 use crate::cause::{AddressedRules, Case, Found, Remedy, RequiredData};
@@ -33,8 +35,9 @@ pub(in crate::cause) fn adjust_for_shared_cause(case: &Case<'_>, remedy: &Remedy
     }
     // Consumers that all stopped may just not be running.
     let may_be_down = is_among(&[NO_CONSUMERS]) && !shared.is_broker_fault();
-    (may_be_down || is_among(&[SHARED_CAUSE, NO_LEADER, RETENTION, SKIPPED_RECORDS, COMMIT_PAST_LOG_END]))
-        .then_some(found)
+    (may_be_down
+        || is_among(&[SHARED_CAUSE, NO_LEADER, RETENTION, SKIPPED_RECORDS, VANISHED_BACKLOG, COMMIT_PAST_LOG_END]))
+    .then_some(found)
 }
 
 pub(in crate::cause) fn shared_cause(case: &Case<'_>) -> Option<Found> {

@@ -15,7 +15,7 @@ use crate::collector::causes::Cause;
 use crate::collector::permissions::Permission;
 use crate::kafka::{CallError, Resource, ResourceConfigs};
 use crate::model::figures::and_more;
-use crate::model::{FetchQuota, GroupDefaults, GroupKind, Missing, Name, OFFSETS_TOPIC, Scope};
+use crate::model::{CommitTable, FetchQuota, GroupDefaults, GroupKind, Missing, Name, OFFSETS_TOPIC, Scope};
 
 /// Resources per call. librdkafka's DescribeConfigs takes quadratic time.
 const CHUNK: usize = 250;
@@ -48,11 +48,24 @@ pub(super) struct Configs {
     /// When lagtop last asked for each topic and group.
     asked: BTreeMap<Resource, Instant>,
     broker_asked: Option<Instant>,
+    /// When lagtop last looked for topics whose retention threatens a group.
+    retention_checked: Option<Instant>,
     failed: Option<Instant>,
     /// The index of the broker to ask. It moves on after a failure.
     turn: usize,
     /// Topics and groups whose configuration lagtop is not allowed to read.
     denied: BTreeSet<Resource>,
+}
+
+/// The topics with a partition of which some group has not even read the older half.
+fn mostly_unread_topics(state: &ClusterState) -> impl Iterator<Item = &Name> {
+    let commits = state.groups.iter().filter_map(|(_, group)| group.commits()).flat_map(CommitTable::topics);
+    commits.filter_map(|(topic, commits)| {
+        let offsets = state.published.offsets.get(topic)?;
+        let (starts, ends) = offsets.start.as_ref().zip(offsets.end.as_ref())?;
+        let middle = |partition: i32| Some(starts.get(partition)?.0.midpoint(ends.get(partition)?.0));
+        commits.iter().any(|(partition, commit)| Some(commit.offset) < middle(*partition)).then_some(topic)
+    })
 }
 
 impl Configs {
@@ -73,6 +86,15 @@ impl Configs {
         let rests = !is_due(self.failed.as_ref(), schedule::CONFIGS_FAILED);
         if rests || calls.is_in_flight(&Call::Configs) || brokers.is_empty() {
             return;
+        }
+        // lagtop advises raising the retention of such topics, and must notice when that is done.
+        if is_due(self.retention_checked.as_ref(), schedule::CONFIGS_DEGRADED) {
+            self.retention_checked = Some(Instant::now());
+            for topic in mostly_unread_topics(state).map(|topic| Resource::Topic(topic.clone())) {
+                if !self.denied.contains(&topic) {
+                    self.asked.remove(&topic);
+                }
+            }
         }
         // While replicas are missing, `min.insync.replicas` matters, and an operator may change it.
         let topics = state.partitions.iter().filter_map(|(topic, partitions)| {

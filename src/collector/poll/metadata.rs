@@ -1,7 +1,7 @@
 //! Metadata: the brokers, and the topics that the selected groups read. Asking for topics by name keeps the response
 //! small, and tells an absent topic from a denied one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use uuid::Uuid;
@@ -25,6 +25,11 @@ pub(super) struct Metadata {
     connection_errors: u64,
     /// When a broker last answered for each topic, and its id.
     topics: BTreeMap<Name, (At, Option<Uuid>)>,
+    /// The topics that have just lost their last reader. Kafka deletes commits with their topic, so one more answer
+    /// shows whether unread records were lost.
+    dropped_topics: BTreeSet<Name>,
+    /// Those answers, until they are published.
+    last_answers: BTreeMap<Name, Topic>,
 }
 
 impl Metadata {
@@ -32,7 +37,7 @@ impl Metadata {
     pub(super) fn ask(&mut self, at_once: bool, calls: &mut Calls, state: &ClusterState) {
         // After a lost connection, another cluster may answer.
         let errors = state.connection_errors.count();
-        let at_once = at_once || errors != self.connection_errors;
+        let at_once = at_once || errors != self.connection_errors || !self.dropped_topics.is_empty();
         if !calls.is_due(&Call::Metadata, if at_once { Duration::ZERO } else { schedule::METADATA }) {
             return;
         }
@@ -43,6 +48,7 @@ impl Metadata {
                 && self.topics.get(topic).is_some_and(|(at, _)| now.since(*at) < schedule::DENIED)
         };
         let mut topics: Vec<Name> = wanted_topics(state).filter(|topic| !was_just_denied(topic)).collect();
+        topics.extend(self.dropped_topics.iter().cloned());
         topics.sort_unstable();
         topics.dedup();
         calls.ask(Call::Metadata, |client| async move { Answer::Metadata(client.metadata(Some(&topics)).await) });
@@ -91,6 +97,10 @@ impl Metadata {
     /// Returns whether the topic has another id than before.
     fn take_topic(&mut self, name: &Name, answer: TopicAnswer, state: &mut ClusterState) -> bool {
         let (now, scope) = (state.clock.now(), Scope::Topic(name.clone()));
+        if self.dropped_topics.remove(name) && !state.is_of_interest(name) {
+            self.take_last_answer(name, answer, state);
+            return false;
+        }
         let (answered_at, id) = self.topics.entry(name.clone()).or_default();
         *answered_at = now;
         match &answer {
@@ -112,6 +122,21 @@ impl Metadata {
         state.partitions.remove(name);
         state.missing_topics.insert(name.clone(), presence);
         id.take().is_some()
+    }
+
+    /// Keeps the answer about a topic without readers if the topic is gone, is another one now, or is denied.
+    fn take_last_answer(&mut self, name: &Name, answer: TopicAnswer, state: &ClusterState) {
+        let known_id = state.published.topics.get(name).and_then(|topic| topic.id);
+        let blank = Topic { observed_at: state.clock.now(), ..Topic::default() };
+        let topic = match answer {
+            TopicAnswer::Gone => Topic { presence: Presence::Gone, ..blank },
+            TopicAnswer::Denied(_) => Topic { presence: Presence::Denied, ..blank },
+            TopicAnswer::Described(new) if new.id != known_id => {
+                Topic { presence: Presence::Present, id: new.id, partitions: new.partitions, ..blank }
+            }
+            TopicAnswer::Described(_) | TopicAnswer::Failed(_) => return,
+        };
+        self.last_answers.insert(name.clone(), topic);
     }
 
     /// The id of another cluster, if one answers now. The state and all open calls then belong to the old cluster.
@@ -166,7 +191,8 @@ impl Metadata {
             };
             Some((name.clone(), topic))
         });
-        state.delta.topics = changed.collect();
+        let last_answers = std::mem::take(&mut self.last_answers).into_iter();
+        state.delta.topics = last_answers.chain(changed).collect();
     }
 
     /// Forgets topics that no group reads any more, since no request keeps them up to date.
@@ -174,7 +200,9 @@ impl Metadata {
         self.topics.retain(|topic, _| {
             let is_wanted = state.is_of_interest(topic) || Log::BOTH.iter().any(|log| log.topic() == topic.raw());
             if !is_wanted {
-                state.partitions.remove(topic);
+                if state.partitions.remove(topic).is_some() {
+                    self.dropped_topics.insert(topic.clone());
+                }
                 state.missing_topics.remove(topic);
                 state.problems.forget(&Scope::Topic(topic.clone()));
             }

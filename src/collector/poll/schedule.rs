@@ -20,7 +20,8 @@ pub(super) const TOPIC_NAMES: Duration = seconds(5);
 pub(super) const ALL_TOPICS: Duration = seconds(30);
 /// DescribeConfigs.
 pub(super) const CONFIGS: Duration = seconds(600);
-/// The same for a topic that lacks replicas. Brokers log each denial, so it is no shorter than `DENIED`.
+/// The same for a topic that lacks replicas or is mostly unread. Brokers log each denial, so it is no shorter than
+/// `DENIED`.
 pub(super) const CONFIGS_DEGRADED: Duration = DENIED;
 /// DescribeClientQuotas.
 pub(super) const QUOTAS: Duration = seconds(120);

@@ -69,6 +69,19 @@ pub(crate) struct SavedGroup {
     /// Whether the group disappeared from the cluster while its health was critical. `seen` is then the time of that.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub vanished: bool,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub vanished_backlogs: Vec<VanishedBacklog>,
+}
+
+/// The unread records of a critical group in a topic in which the group has no commits any more.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct VanishedBacklog {
+    pub topic: Name,
+    /// `None` if the commits vanished between two processes.
+    pub records: Option<u64>,
+    pub at: Wall,
+    /// Whether the topic is known to be deleted. Otherwise the offsets alone may have expired or been deleted.
+    pub is_topic_deleted: bool,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -203,6 +216,7 @@ impl SavedGroup {
         let had_trouble = self.has_troubled_partition();
         self.partitions.retain(|partition| is_kept(&partition.topic));
         self.lost_listeners.retain(&is_kept);
+        self.vanished_backlogs.retain(|backlog| is_kept(&backlog.topic));
         if had_trouble && !self.has_troubled_partition() {
             (self.incident, self.open_wait) = (None, None);
         }
@@ -226,6 +240,8 @@ impl SavedGroup {
         self.alive = self.alive.max(other.alive);
         other.lost_listeners.retain(|topic| !self.lost_listeners.contains(topic));
         self.lost_listeners.append(&mut other.lost_listeners);
+        other.vanished_backlogs.retain(|new| self.vanished_backlogs.iter().all(|own| own.topic != new.topic));
+        self.vanished_backlogs.append(&mut other.vanished_backlogs);
         self.partitions.append(&mut other.partitions);
         self.partitions.sort_by_key(|partition| (partition.trouble.is_none(), partition.trouble));
         self

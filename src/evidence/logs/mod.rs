@@ -9,7 +9,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 use super::LogHistory;
-use crate::model::{At, Column, Name, PastEnds, Snapshot};
+use crate::model::{At, Column, Name, PastEnds, Snapshot, Topic};
 use inflow::ProducerActivity;
 
 /// Samples of log ends never expire, and are only thinned out. If they expired, the age of very old records would stop
@@ -28,9 +28,33 @@ struct TopicLogs {
     /// The history of each partition, indexed by partition number.
     partitions: Vec<LogHistory>,
     producer_activity: Option<ProducerActivity>,
+    /// The last known `retention.ms` and `retention.bytes`, with `u64::MAX` for no limit.
+    retention: [Option<u64>; 2],
+    was_retention_raised: bool,
+}
+
+/// Whether a topic's oldest records are being deleted.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum LogStartTrend {
+    #[default]
+    Advancing,
+    /// No log start has moved while lagtop watched. That proves little, since Kafka deletes whole segments.
+    Still,
+    StillSinceRetentionWasRaised,
 }
 
 impl TopicLogs {
+    /// Notices a raised retention, after which the earlier speed of the log starts predicts nothing.
+    fn observe_retention(&mut self, topic: &Topic) {
+        for (known, configured) in self.retention.iter_mut().zip([topic.retention_ms, topic.retention_bytes]) {
+            let Some(limit) = configured.map(|limit| u64::try_from(limit).unwrap_or(u64::MAX)) else { continue };
+            if known.replace(limit).is_some_and(|before| limit > before) {
+                self.was_retention_raised = true;
+                self.partitions.iter_mut().for_each(LogHistory::forget_start_offsets);
+            }
+        }
+    }
+
     /// Records the sum of the topic's log end offsets. The sum gets the time of the oldest of these reads, because only
     /// up to then is it known for all partitions whether records arrived.
     fn observe_producer_activity(&mut self, mut ends: impl Iterator<Item = Option<(i64, At)>>) {
@@ -87,6 +111,7 @@ impl LogHistories {
                 known.id = topic.id;
             }
             known.partitions.resize_with(topic.partitions.len(), LogHistory::default);
+            known.observe_retention(topic);
             let Some(offsets) = facts.offsets.get(name) else { continue };
             let read = |column: &Option<Column>, number: usize| column.as_ref()?.get(i32::try_from(number).ok()?);
             for (number, log) in known.partitions.iter_mut().enumerate() {
@@ -146,6 +171,14 @@ impl LogHistories {
     pub(crate) fn forget_unpolled_topics(&mut self, facts: &Snapshot) {
         if self.topics.len() > facts.topics.len() {
             self.topics.retain(|name, _| facts.topics.contains_key(name));
+        }
+    }
+
+    pub(crate) fn log_start_trend(&self, topic: &Name) -> LogStartTrend {
+        match self.topics.get(topic) {
+            Some(logs) if logs.partitions.iter().any(LogHistory::has_start_moved) => LogStartTrend::Advancing,
+            Some(logs) if logs.was_retention_raised => LogStartTrend::StillSinceRetentionWasRaised,
+            _ => LogStartTrend::Still,
         }
     }
 

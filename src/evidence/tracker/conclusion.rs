@@ -185,7 +185,7 @@ fn commit_signs(
         away: reading.time_lag.at_least().and_then(|time| track.outage_within(time, now)),
         arrives: reading.log.grew_in_window_ending_at(ARRIVES, now),
         rewound: reading.rewound,
-        skipped: track.anomalies.skip,
+        skipped: track.anomalies.skip.map(|skipped| skipped.skip),
         ..CommitSigns::default()
     }
 }

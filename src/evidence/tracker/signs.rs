@@ -153,7 +153,7 @@ impl SkipCause {
     pub(crate) fn describe(self, records: u128) -> String {
         let records = if records == 1 { "1 record".to_owned() } else { format!("{} records", count(records)) };
         match self {
-            Self::Retention => format!("fell off the log and lost {records}"),
+            Self::Retention => format!("fell off the log and skipped {records}"),
             Self::Reset => format!("an offset reset skipped {records}"),
             Self::Leap => format!("a commit leapt over {records}: skipped, or a sudden recovery"),
         }

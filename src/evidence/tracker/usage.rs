@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 
-use super::track::PartitionReading;
+use super::track::{PartitionReading, PartitionTrack};
 use super::{Dormancy, GroupPoll, PollContext, Tracker};
 use crate::model::group_id::is_throwaway;
 use crate::model::{At, GroupState, Name, Wall};
@@ -117,6 +117,22 @@ impl Tracker {
                 .zip(tracks)
                 .for_each(|(partition, track)| self.usage.remember_unread(&topic, partition, track.unread_offsets()));
         }
+    }
+
+    /// The group's lag in a topic when that was last known; `None` if this process has never known it.
+    pub(crate) fn last_known_lag_in(&self, topic: &Name) -> Option<u64> {
+        let (_, tracks) = self.topics.iter().find(|(name, _)| name == topic)?;
+        tracks.iter().filter_map(PartitionTrack::last_known_lag).reduce(u64::saturating_add)
+    }
+
+    /// The offsets that recent commits have skipped, with their topic and partition.
+    pub(crate) fn skipped_offsets(&self) -> impl Iterator<Item = (Name, i32, Range<i64>)> {
+        self.topics.iter().flat_map(|(topic, tracks)| {
+            (0..).zip(tracks).filter_map(|(partition, track)| {
+                let skipped = track.anomalies.skip?;
+                Some((topic.clone(), partition, skipped.from..skipped.until))
+            })
+        })
     }
 
     /// What to remember about a deleted group in case it returns; `None` if the group had read everything, or was

@@ -59,6 +59,18 @@ impl Monitor {
         self.group_memories.get_mut(id).into_iter().for_each(|memory| memory.inactive_group_offsets = None);
     }
 
+    /// The groups that no longer read these topics, and wait to learn whether one of them was deleted.
+    pub(in crate::monitor) fn groups_with_vanished_backlog_in(&self, topics: &BTreeSet<Name>) -> Vec<Name> {
+        if topics.is_empty() {
+            return Vec::new();
+        }
+        let concerned = self
+            .group_memories
+            .iter()
+            .filter(|(_, memory)| memory.vanished_backlogs.list.iter().any(|backlog| topics.contains(&backlog.topic)));
+        concerned.map(|(id, _)| id.clone()).collect()
+    }
+
     fn require_full_rebuild_of_all_groups(&mut self) {
         self.group_memories.values_mut().for_each(|memory| memory.inactive_group_offsets = None);
     }

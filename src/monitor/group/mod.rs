@@ -26,7 +26,7 @@ use crate::plan::{Answered, Basis, Facts, Question};
 use crate::rank::Verdict;
 use crate::rebalances::idle::AssignmentState;
 use crate::rebalances::{IdleReason, typical_rebalance_duration};
-use crate::verdict::JudgementContext;
+use crate::verdict::{Hidden, JudgementContext};
 use crate::view::lag_curve::LagChart;
 use crate::view::packed::layout::GroupLayout;
 use crate::view::{GroupView, MemberView, PartitionView, RebalanceView, VerdictSince, sums};
@@ -63,6 +63,12 @@ pub(super) fn build_group_view(
     let GroupBuildContext { cluster_state, preferences, rules, .. } = *context;
     let settings = rules.settings_for_group(id);
     let (description, layout) = (&group.members_and_assignments.outline, group.layout(cluster_state));
+    if group.commits.is_some() && context.backfill_step_commits.is_none() {
+        // This comes first, because the tracker forgets the lag of a log that is gone.
+        let GroupMemory { vanished_backlogs, incidents, evidence_tracker, .. } = memory;
+        let now = context.stream_started_at.unwrap_or_default().at(context.now);
+        vanished_backlogs.observe(incidents, evidence_tracker, &polled.partition_polls, &cluster_state.topics, now);
+    }
     let evidence = adapters::gather_evidence(memory, (id, group), &polled.partition_polls, &rebalances, context);
     let start = match (context.configured_reset(id), settings.auto_offset_reset_duration) {
         (Some(reset), _) => StartPosition::Given(reset),
@@ -135,6 +141,10 @@ pub(super) fn build_group_view(
         ..GroupView::default()
     };
     view.hidden = hidden::hidden_by_acls(&view, group, cluster_state);
+    // lagtop saw those commits, and nothing was denied since.
+    if view.hidden == Some(Hidden::Commits) && !memory.vanished_backlogs.list.is_empty() {
+        view.hidden = None;
+    }
     let (membership, speeds) = (layout.membership, evidence.member_speeds);
     view.lazy_plan.start_without_commit = start;
     view.lazy_advice.consumers.configured_library = settings.client_framework;

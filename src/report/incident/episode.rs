@@ -7,7 +7,9 @@ use std::time::Duration;
 
 use super::story::Moment;
 use super::trouble::Trouble;
+use crate::cause::Figure;
 use crate::cause::lag_rise::{LagRise, RiseCause};
+use crate::cause::remedies::losses::SKIPPED_RECORDS;
 use crate::cause::what_changed::TimelineEvent;
 use crate::evidence::SkipCause;
 use crate::model::{At, Wall};
@@ -35,6 +37,12 @@ pub(super) struct Episode {
     critical: Duration,
     /// The most unread records that retention had deleted at once.
     expired: u128,
+    /// The unread records that went with a deleted topic.
+    pub deleted: u128,
+    /// The most skipped records that a reset could have brought back.
+    pub recoverable: u128,
+    /// Whether its backlog disappeared with the group's commits.
+    pub has_backlog_vanished: bool,
     /// Its offset resets and leaps, oldest first.
     pub skips: Vec<Arc<GroupEvent>>,
     /// The largest rise of its lag, as it was last explained.
@@ -60,9 +68,9 @@ impl Episode {
         self.latest.at
     }
 
-    /// The records that retention deleted unread, or that a reset skipped.
+    /// The records that were deleted unread, or that a reset skipped.
     pub(super) fn lost(&self) -> u128 {
-        self.expired.max(self.skipped(SkipCause::Retention)) + self.skipped(SkipCause::Reset)
+        self.expired.max(self.skipped(SkipCause::Retention)) + self.skipped(SkipCause::Reset) + self.deleted
     }
 
     pub(super) fn skipped(&self, by: SkipCause) -> u128 {
@@ -123,6 +131,9 @@ impl Episode {
             latest: first,
             critical: Duration::ZERO,
             expired: 0,
+            deleted: 0,
+            recoverable: 0,
+            has_backlog_vanished: false,
             skips: Vec::new(),
             rise: None,
             trouble: Trouble::default(),
@@ -152,11 +163,25 @@ impl Episode {
         let group = &moment.group;
         self.trouble.sample(moment);
         self.expired = self.expired.max(group.totals.lost);
+        self.deleted = self.deleted.max(group.records_in_deleted_topics());
+        if group.judgement.severity == Severity::Critical {
+            self.has_backlog_vanished = !group.severity_assessment().vanished_backlogs.is_empty();
+        }
         let known = self.skips.last().map(|event| event.wall);
         // A skip is seen a little after the commit that made it.
         let since = started.at(self.began.minus(PAGES_AFTER));
         let news = group.rebalances.side.iter().take_while(|event| event.wall >= since && Some(event.wall) > known);
         let skips: Vec<_> = news.filter(|event| matches!(event.what, GroupEventKind::Skipped { .. })).collect();
+        if !skips.is_empty() {
+            let readable = group
+                .advice()
+                .iter()
+                .find(|advice| advice.is_from_remedy(&SKIPPED_RECORDS))
+                .and_then(|advice| advice.figure("readable"));
+            if let Some(Figure::Count(records)) = readable {
+                self.recoverable = self.recoverable.max(*records);
+            }
+        }
         self.skips.extend(skips.into_iter().rev().cloned());
         if let Some(rise) = &group.lag_rise
             && self.rise.as_ref().is_none_or(|known| {

@@ -65,7 +65,10 @@ impl Incident {
     fn impact(&self, story: &Story, episode: &Episode) -> String {
         let troubles = self.troubles(story, episode);
         let troubles = troubles.iter().map(|(verdict, time)| format!("{verdict} for {}", duration(*time)));
-        let began = if episode.or_earlier || episode.began <= self.from {
+        let follows_unwatched_time = story.unwatched.iter().any(|(left, _)| *left < episode.began);
+        let began = if episode.or_earlier && follows_unwatched_time {
+            format!("from {} or earlier", self.time(episode.began))
+        } else if episode.or_earlier || episode.began <= self.from {
             "from the beginning".to_owned()
         } else {
             format!("from {}", self.time(episode.began))
@@ -88,6 +91,9 @@ impl Incident {
         );
         let is_all_told = episode.lost() == 0 || episode.skips.len() == 1;
         says.extend((!is_all_told).then(|| format!("{} records were lost in all", count(episode.lost()))));
+        if episode.recoverable > 0 {
+            says.push(format!("{} skipped records were still in the log then", count(episode.recoverable)));
+        }
         says.extend(rebalances::sentence(self, story, episode));
         says.push(end);
         says.join(". ")

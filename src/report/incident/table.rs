@@ -99,10 +99,13 @@ impl Incident {
         let is_deleted = || self.deleted.contains(&story.id);
         let ending = match (episode.end, episode.typical().zip(episode.last.as_ref())) {
             (None, _) if story.is_unwatched() => "still open, no longer watched",
+            (None, _) if episode.deleted > 0 => "still open, topic deleted",
             (None, _) => "still open",
+            _ if episode.deleted > 0 && episode.has_backlog_vanished => "topic deleted",
             (Some(End::Vanished), _) if is_deleted() => "group deleted or expired",
             (Some(End::Vanished), _) => "group no longer listed",
             (_, None) => "not seen",
+            _ if episode.has_backlog_vanished => "offsets vanished",
             _ if episode.ended_by_reset(started) => "offset reset",
             (_, Some((during, after))) => match self.fix(episode, after) {
                 Some(change) => return change.describe("→"),
@@ -135,7 +138,7 @@ fn recovery(during: &Moment, after: &Moment) -> &'static str {
 
 fn lost(episode: &Episode) -> String {
     match (episode.lost(), episode.skipped(SkipCause::Leap)) {
-        (0, 0) if episode.last.is_some() => "0".to_owned(),
+        (0, 0) if episode.last.is_some() && !episode.has_backlog_vanished => "0".to_owned(),
         (0, 0) => "?".to_owned(),
         (0, leapt) => format!("≤{}", count(leapt)),
         (lost, _) => count(lost),

@@ -210,6 +210,12 @@ impl Incidents {
             .any(|open| open.severity == Severity::Critical)
     }
 
+    /// The topics with a partition that was critical, and has not recovered.
+    pub(crate) fn critical_topics(&self) -> impl Iterator<Item = &Name> {
+        let by_topic = self.unrecovered_partitions.chunk_by(|a, b| a.topic == b.topic);
+        by_topic.filter_map(|open| open.iter().find(|open| open.severity == Severity::Critical)).map(|open| &open.topic)
+    }
+
     /// Whether a group that has vanished was critical until then, and for long enough to fire an alert. The group's
     /// commits may vanish one poll before the group does, so a short final EMPTY or UNKNOWN is ignored.
     pub(crate) fn was_critical_until_it_vanished(&self, now: At) -> bool {

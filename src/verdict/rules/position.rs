@@ -17,8 +17,8 @@ use crate::verdict::{Finding, PartitionSigns, Records, u128_to_json};
 declare! {
     PAST_END = "past_end", "STALLED, warn",
         "the commit is past the end of the log in two polls in a row";
-    LOST = "lost", "LAGGING, critical",
-        "retention has deleted unread records";
+    LOST = "lost", "LAGGING or STOPPED, critical",
+        "retention has deleted unread records, or the topic of a critical group [was deleted](#incidents)";
     MAYBE_LOST = "maybe_lost", "OK, note",
         "exactly one offset expired: a transaction marker, a commit that is one too low, or one record";
     NEAR_LOSS = "near_loss", "LAGGING, critical",

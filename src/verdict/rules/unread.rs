@@ -27,7 +27,7 @@ declare! {
         "the group is a share or streams group, lagtop polls with librdkafka, and it lacks READ on \
          `__consumer_offsets`";
     NOT_DECODABLE = "not_decodable", "UNKNOWN",
-        "the assignment of this member cannot be decoded";
+        "the assignment of this member cannot be decoded, or the broker leaves it out, as Tansu does";
     HIDDEN = "hidden", "UNKNOWN instead of OK and EMPTY",
         "missing ACLs may hide something";
 }
@@ -125,6 +125,7 @@ impl fmt::Display for Unread {
             Self::NoLeader => f.write_str("no leader, so it cannot be read"),
             Self::NoOffsets => f.write_str("such groups commit no offsets"),
             Self::NeedsLog => f.write_str("needs READ on __consumer_offsets"),
+            Self::NotDecodable { bytes: 0 } => f.write_str("the broker does not report its assignment"),
             Self::NotDecodable { bytes } => write!(f, "cannot decode its assignment ({})", plural(bytes, "byte")),
             Self::Hidden(hidden) => hidden.fmt(f),
         }

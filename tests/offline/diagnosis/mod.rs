@@ -9,6 +9,7 @@ mod false_ok;
 mod incidents;
 mod invariants;
 mod learned;
+mod losses;
 mod members;
 mod observed;
 mod parts;

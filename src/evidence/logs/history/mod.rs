@@ -102,6 +102,16 @@ impl LogHistory {
         }
     }
 
+    /// Whether the log start has moved since lagtop began to watch, or since the topic's retention was raised.
+    pub(super) fn has_start_moved(&self) -> bool {
+        self.has_start_moved
+    }
+
+    /// Forgets how fast the log start has moved.
+    pub(super) fn forget_start_offsets(&mut self) {
+        (self.start_offsets, self.has_start_moved) = Default::default();
+    }
+
     /// Adds the last stable offset, which was read just before `end`. If that offset stays the same and below the end
     /// in two polls, an open transaction blocks it. If the offset moves, it trails only by what was written between the
     /// two reads.

@@ -50,6 +50,8 @@ impl PartitionTrack {
             let from = self.anomalies.rewound.map_or(from, |before| before.from.max(from));
             let trouble = self.lagging_or_unassigned_state.to_mut();
             self.anomalies.to_mut().rewound = Some(Rewound { from, to: commit.offset, at: commit.seen });
+            self.anomalies.to_mut().skip =
+                self.anomalies.skip.and_then(|skipped| skipped.after_rewind_to(commit.offset));
             // The old lag says nothing about the trend from here on.
             (
                 trouble.backlog,

@@ -207,7 +207,7 @@ impl PartitionTrack {
             anomalies.rewound = anomalies
                 .rewound
                 .filter(|rewound| lag.behind() != Some(0) && is_recent(rewound.at, group.history_retention));
-            anomalies.skip = anomalies.skip.filter(|skip| is_recent(skip.at, SKIP_WARNING_DURATION));
+            anomalies.skip = anomalies.skip.filter(|skipped| is_recent(skipped.skip.at, SKIP_WARNING_DURATION));
             anomalies.last_outage =
                 anomalies.last_outage.filter(|(ended, _)| is_recent(*ended, group.history_retention));
         });
@@ -365,6 +365,10 @@ impl PartitionTrack {
     pub(super) fn unread_offsets(&self) -> Option<Range<i64>> {
         let ((commit, _), (lag, _)) = self.commit.zip(self.last_lag)?;
         (lag > 0).then(|| commit..commit.saturating_add_unsigned(lag))
+    }
+
+    pub(super) fn last_known_lag(&self) -> Option<u64> {
+        self.last_lag.map(|(lag, _)| lag)
     }
 
     pub(super) fn committed_offset(&self) -> Option<i64> {

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use super::trouble::SkippedOffsets;
 use super::{CommitAdvance, PartitionReading};
 use crate::evidence::PartitionLag;
 use crate::evidence::tracker::{PollContext, Skip, SkipCause};
@@ -61,9 +62,24 @@ impl PartitionReading<'_> {
             self.track.lagging_or_unassigned_state.to_mut().consume_rate_at_last_commit = pace;
         }
         if let Some(cause) = cause {
-            let records = if cause == SkipCause::Reset { step } else { step.saturating_sub(read as u64) };
-            self.record_skip(records, cause, context);
+            let until = match (cause, self.poll.facts.start) {
+                _ if self.is_offset_reset(advance, context) => offset,
+                (SkipCause::Retention, Some(start)) if !self.may_have_jumped_to_end(advance, offset, context) => {
+                    start.min(offset)
+                }
+                _ => offset.saturating_sub(read as i64),
+            };
+            self.record_skip(advance.previous_offset..until.max(advance.previous_offset), cause, context);
         }
+    }
+
+    /// A consumer whose offset has expired goes on at the start or at the end of the log, as `auto.offset.reset` says.
+    /// If it then commits less than where the log ended before that choice, it chose the start.
+    fn may_have_jumped_to_end(&self, advance: CommitAdvance, offset: i64, context: &PollContext<'_>) -> bool {
+        let since_choice = advance.time_since_assigned_again.unwrap_or(advance.time.longest_record_wait);
+        // A poll sees the new owner only some time after it has joined.
+        let before_choice = context.commits_read_at.minus(since_choice + context.poll.max_fresh_age);
+        self.log.end_at(before_choice).is_none_or(|end| offset >= end)
     }
 
     /// Detects whether the first commit after the group's offsets expired skipped records. `unread` is the range of
@@ -77,15 +93,20 @@ impl PartitionReading<'_> {
         let Some(offset) = self.committed_offset.filter(|offset| *offset >= unread.end) else { return };
         let start = self.poll.facts.start.unwrap_or(unread.start);
         if offset.abs_diff(start) >= MIN_LEAP_RECORDS {
-            self.record_skip(offset.abs_diff(unread.start), SkipCause::Reset, context);
+            self.record_skip(unread.start..offset, SkipCause::Reset, context);
         }
     }
 
-    fn record_skip(&mut self, records: u64, cause: SkipCause, context: &PollContext<'_>) {
+    fn record_skip(&mut self, offsets: Range<i64>, cause: SkipCause, context: &PollContext<'_>) {
+        let records = offsets.end.abs_diff(offsets.start);
         (self.skipped_records, self.commit_advance, self.has_offset_discontinuity) = (records, None, true);
-        let anomalies = self.track.anomalies.to_mut();
-        let records = records.saturating_add(anomalies.skip.map_or(0, |earlier| earlier.records));
-        anomalies.skip = Some(Skip { records, cause, at: context.commits_read_at });
+        let earlier = self.track.anomalies.skip;
+        let records = records.saturating_add(earlier.map_or(0, |earlier| earlier.skip.records));
+        // One reset must also bring back what is left of an earlier skip.
+        let still_in_log = earlier.filter(|earlier| Some(earlier.until) > self.poll.facts.start);
+        let from = still_in_log.map_or(offsets.start, |earlier| earlier.from.min(offsets.start));
+        let skip = Skip { records, cause, at: context.commits_read_at };
+        self.track.anomalies.to_mut().skip = Some(SkippedOffsets { skip, from, until: offsets.end });
     }
 
     /// Whether the commit looks like an offset reset by an admin tool, because it moved while the group had no members.

@@ -48,7 +48,7 @@ pub(in crate::evidence::tracker) struct CommitAnomalies {
     pub blocked_by_transaction_at: Option<At>,
     pub(in crate::evidence::tracker) past_end: Option<CommitPastLogEnd>,
     pub rewound: Option<Rewound>,
-    pub skip: Option<Skip>,
+    pub skip: Option<SkippedOffsets>,
     /// When the last outage ended, and how long it was.
     pub last_outage: Option<(At, Duration)>,
     /// The log end offset when lagtop first saw the partition without a commit. A consumer should have read all later
@@ -66,6 +66,23 @@ impl HasEmptyValue for CommitAnomalies {
         last_outage: None,
         log_end_when_seen_without_commit: None,
     };
+}
+
+/// A skip, and the offsets `from..until` that its records had.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(in crate::evidence::tracker) struct SkippedOffsets {
+    pub skip: Skip,
+    pub from: i64,
+    pub until: i64,
+}
+
+impl SkippedOffsets {
+    /// What stays skipped after the commit has moved back to `offset`.
+    pub(super) fn after_rewind_to(self, offset: i64) -> Option<Self> {
+        let until = offset.clamp(self.from, self.until);
+        let records = self.skip.records.saturating_sub(self.until.abs_diff(until));
+        (records > 0).then_some(Self { skip: Skip { records, ..self.skip }, until, ..self })
+    }
 }
 
 /// The new owners of a partition since its commit last moved.

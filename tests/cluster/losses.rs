@@ -1,0 +1,50 @@
+//! Records that are deleted unread on a real broker, and the advice that saves the rest.
+#![allow(clippy::unwrap_used)]
+
+use rustix::process::{Pid, Signal, kill_process};
+
+use crate::support::exporter::Exporter;
+use crate::support::{DEADLINE, GroupSpec, group, lagtop, run, shared, snapshot, wait_until};
+
+#[test]
+fn after_the_advised_reset_a_latest_consumer_reads_all_that_is_left() {
+    let (kafka, id) = (shared(), "losses-expired");
+    kafka.create_topic(id, 2);
+    (0..2).for_each(|partition| _ = kafka.produce(id, partition, 100));
+    kafka.commit_standalone(id, &[(id, 0, 10), (id, 1, 90)]);
+    kafka.delete_records(&[(id, 0, 30)]);
+    let report = snapshot(&kafka.bootstrap(), &["-g", id]);
+    kafka.as_printed(group(&report, id)["advice"][0]["command"].as_str().unwrap());
+    let spec = GroupSpec::classic(id, "range").topics(&[id]).config("auto.offset.reset", "latest").commit_after_poll();
+    let members = kafka.start_group(&spec, 1);
+    wait_until("the group to catch up", DEADLINE, || {
+        let lag = group(&snapshot(&kafka.bootstrap(), &["-g", id]), id)["lag"].clone();
+        if lag == 0 { Ok(()) } else { Err(lag) }
+    });
+    assert_eq!(members[0].info().polled, 70 + 10);
+}
+
+/// No other group reads the topic, so the collector has to ask about it once more.
+#[test]
+fn the_backlog_of_a_deleted_topic_is_lost_and_stays_so_after_a_restart() {
+    let (kafka, id, kept) = (shared(), "losses-deleted", "losses-kept");
+    for topic in [id, kept] {
+        kafka.create_topic(topic, 1);
+        kafka.produce(topic, 0, 100);
+    }
+    kafka.commit_standalone(id, &[(id, 0, 10), (kept, 0, 100)]);
+    let folder = tempfile::tempdir().unwrap();
+    let state = folder.path().join("state.json").display().to_string();
+    let flags = ["-b", &kafka.bootstrap(), "-g", id, "--time-lag", "2s", "-i", "500ms", "--state", &state];
+    let mut exporter = Exporter::start(lagtop(&["exporter"]).args(flags));
+    let shows = |words: &str| {
+        wait_until(words, DEADLINE, || if exporter.scrape().contains(words) { Ok(()) } else { Err(exporter.scrape()) })
+    };
+    shows("severity=\"critical\"");
+    kafka.delete_topic(id);
+    shows("=\"lost\"");
+    kill_process(Pid::from_child(&exporter.process), Signal::TERM).unwrap();
+    exporter.process.wait().unwrap();
+    let ran = run(lagtop(&["check"]).args(flags));
+    assert!(ran.code == Some(2) && ran.out.contains("90 records were deleted"), "{ran:?}");
+}

@@ -1,0 +1,76 @@
+//! Records that a group will never read, and those that it can still get back.
+
+use lagtop::health::{Severity, Verdict};
+use lagtop::monitor::view::GroupView;
+
+use super::replay::{END, advises, is, is_calm, throughout};
+use crate::support::{lagtop, recordings, run};
+
+const METER_STORE: &str = "stopped-past-retention/meter-store";
+
+fn resets_to_earliest(group: &GroupView) -> bool {
+    group.advice()[0]
+        .command()
+        .is_some_and(|command| command.contains("meters:0,1,2") && command.contains("--to-earliest"))
+}
+
+fn says(group: &GroupView, words: &str) -> bool {
+    group.advice()[0].text().contains(words)
+}
+
+#[test]
+fn the_reset_is_advised_before_the_consumers_start() {
+    throughout(METER_STORE, "07:42:20", "07:42:45", |group| {
+        says(group, "Raise retention.ms") && resets_to_earliest(group)
+    });
+    throughout(METER_STORE, "07:42:55", "07:44:00", |group| {
+        says(group, "before the consumers start") && resets_to_earliest(group) && !says(group, "Raise")
+    });
+}
+
+#[test]
+fn a_skip_is_split_into_what_is_gone_and_what_is_left() {
+    throughout(METER_STORE, "07:45:00", "07:47:00", |group| {
+        says(group, "still in the log, and 1.42k are gone") && resets_to_earliest(group) && !says(group, "Raise")
+    });
+}
+
+#[test]
+fn deleting_its_topic_cures_no_critical_group_and_alarms_no_healthy_one() {
+    throughout("backlog-deleted/tempdead", "07:39:00", END, |group| group.judgement.severity == Severity::Critical);
+    throughout("backlog-deleted/tempdead", "07:40:25", END, |group| says(group, "deleted the topic temp, with 1.27k"));
+    throughout("backlog-deleted/tempreader", "07:39:00", END, |group| group.judgement.severity > Severity::Warn);
+    let file = recordings::path("backlog-deleted");
+    let review = run(&mut lagtop(&["report", &file, "-g", "tempdead", "--format", "markdown"])).out;
+    assert!(review.contains("| 1.27k | still open, topic deleted |"), "{review}");
+}
+
+#[test]
+fn commits_that_vanish_unwatched_are_not_blamed_on_an_acl() {
+    throughout("unwatched-death/tempdead", "07:42:31", END, |group| {
+        group.hidden.is_none() && advises(group, "vanished_backlog")
+    });
+}
+
+#[test]
+fn members_whose_broker_reports_no_assignments_are_not_idle() {
+    throughout("tansu/fine", "0", END, |group| !is(group, Verdict::Stopped) && group.idle == 0);
+    throughout("tansu/fine", "07:33:00", END, |group| is(group, Verdict::Ok));
+    throughout("tansu/hung", "07:33:45", END, |group| !is_calm(group) && !advises(group, "no_consumers"));
+}
+
+#[test]
+fn a_wildcard_without_a_limit_does_not_revive_an_abandoned_topic() {
+    let file = recordings::path("exporter-start");
+    for (flags, code) in [
+        ("-g prod-*", 0),
+        ("-g prod-moved", 1),
+        ("-g prod-{moved,orders}", 1),
+        ("-g prod-* --lag 100000", 1),
+        ("-g prod-* --critical-lag 1000", 2),
+        ("-g prod-* --time-lag 5s", 2),
+    ] {
+        let ran = run(lagtop(&["check", &file]).args(flags.split(' ')));
+        assert_eq!(ran.code, Some(code), "{flags}: {ran:?}");
+    }
+}
