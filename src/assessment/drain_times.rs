@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::evidence::{
-    Direction, Drain, DrainView, LagTotals, MemberForecast, NoDrain, PartitionLag, Reset, Speed, StartPosition,
+    Direction, Drain, DrainView, LagTotals, MemberForecast, NoDrain, PartitionLag, Reset, StartPosition, Workload,
 };
 use crate::rank::{Severity, Verdict};
 use crate::view::{GroupView, MemberView, PartitionView, Rates};
@@ -104,19 +104,19 @@ impl GroupView {
 }
 
 /// Sets the drain time of a group whose consumers use `assign()` and so are not members.
-pub(crate) fn set_standalone_drain_time(group: &mut GroupView, speed: Speed) {
+pub(crate) fn set_standalone_drain_time(group: &mut GroupView, workload: &Workload) {
     let running = group.partitions.iter().any(|partition| partition.signs.unheld);
     if !running {
         return;
     }
-    let Some((capacity, written)) = speed.capacity.zip(group.rates.written) else { return };
-    let Some(error) = speed.drain_rate_relative_error.map(|error| error.max(MIN_RELATIVE_DRAIN_ERROR)) else { return };
-    let backlog = |row: &PartitionView| row.lag.records().unwrap_or(0).saturating_sub(row.rates.uncommitted) as f64;
-    let drain =
-        match Drain::from_backlog_and_rates(group.partitions.iter().map(backlog).sum(), capacity, written.per_second) {
-            Drain::In(_) if error > MAX_RELATIVE_ERROR_TO_SHOW_DRAIN => Drain::None(NoDrain::Uncertain),
-            drain => drain,
-        };
+    let Some(capacity) = workload.capacity else { return };
+    let Some(error) = workload.drain_rate_relative_error.map(|error| error.max(MIN_RELATIVE_DRAIN_ERROR)) else {
+        return;
+    };
+    let drain = match workload.demand.drain_time_at(capacity) {
+        Drain::In(_) if error > MAX_RELATIVE_ERROR_TO_SHOW_DRAIN => Drain::None(NoDrain::Uncertain),
+        drain => drain,
+    };
     group.drains = Some(DrainView { group: MemberForecast { drain, assumed: false }, ..DrainView::default() });
     group.drain_range = likely_drain_range(drain, error, group.rates);
 }

@@ -9,9 +9,10 @@ use std::mem::discriminant;
 use std::time::Duration;
 
 use super::lateness::{Lateness, UnreadRecords};
+use crate::evidence::forecast::drains_within;
 use crate::evidence::learned::RaisedLimit;
 use crate::evidence::{
-    AgeTrend, Dormancy, PartitionEvidence, PartitionLag, Recovery, TimeLagLimit, is_blocked_by_transaction,
+    AgeTrend, Dormancy, Drain, PartitionEvidence, PartitionLag, Recovery, TimeLagLimit, is_blocked_by_transaction,
 };
 use crate::model::At;
 use crate::model::figures::{count, duration};
@@ -122,7 +123,12 @@ fn candidate_excuses(
         return vec![ExcuseWithDeadline { excuse, deadline: None }];
     }
     let drains = matches!(evidence.recovery, Recovery::Within(time) if time <= terms.drain_within);
-    let drain = drains.then_some(terms.draining_excuse);
+    // The member's forecast also knows the limits of single partitions.
+    let is_held_up = row.owner.and_then(|owner| group.members.get(owner)).is_some_and(|member| {
+        matches!(member.drain.drain, Drain::In(_) | Drain::Never)
+            && !drains_within(member.drain.drain, terms.drain_within)
+    });
+    let drain = (drains && !is_held_up).then_some(terms.draining_excuse);
     // A backlog that is draining is excused only if it will be gone in time, whatever caused it.
     if row.judgement.verdict == Verdict::CatchingUp {
         return drain.into_iter().collect();

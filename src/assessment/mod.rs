@@ -29,6 +29,7 @@ mod lateness;
 mod own_limit;
 #[cfg(test)]
 mod tests;
+mod uncommitted;
 mod vanished;
 
 use std::sync::Arc;
@@ -38,7 +39,7 @@ use crate::evidence::learned::saved::{LastProducedRecord, SavedIncident, Vanishe
 use crate::evidence::limits::rule_book::RuleBook;
 use crate::evidence::logs::LogHistories;
 use crate::evidence::logs::inflow::ProducerStop;
-use crate::evidence::{PartitionEvidence, PartitionLag, Recovery, TimeLagLimit};
+use crate::evidence::{PartitionEvidence, Recovery, TimeLagLimit};
 use crate::model::{At, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::verdict::incident::{Incidents, Timeliness};
@@ -125,6 +126,8 @@ pub(crate) enum SeverityReason {
     /// The group has no members, and a partition has records but no commit. The records may or may not be meant for the
     /// group.
     Uncommitted,
+    /// The owner of the partition with this index has never committed. It may hang, or have begun at the end of the log.
+    MemberWithoutCommit(usize),
     /// A topic has fewer in-sync replicas than `min.insync.replicas`, so its consumers get no new records.
     Starved,
     /// A busy topic has received nothing for this long.
@@ -363,7 +366,7 @@ impl SeverityInputs<'_> {
         if self.has_topic_under_min_isr {
             return (Severity::Warn, Verdict::Unknown, SeverityReason::Starved);
         }
-        if verdict == Verdict::Empty && group.partitions.iter().any(has_records_without_commit) {
+        if verdict == Verdict::Empty && group.partitions.iter().any(uncommitted::has_records_without_commit) {
             return (Severity::Unknown, Verdict::Unknown, SeverityReason::Uncommitted);
         }
         if verdict != Verdict::Ok {
@@ -371,6 +374,9 @@ impl SeverityInputs<'_> {
         }
         if let Some(open) = self.incidents.incident_awaiting_recovery() {
             return (Severity::Warn, Verdict::Lagging, SeverityReason::Unrecovered(conditions.now.since(open.began)));
+        }
+        if let Some(partition) = uncommitted::partition_of_member_without_commit(group) {
+            return (Severity::Unknown, Verdict::Unknown, SeverityReason::MemberWithoutCommit(partition));
         }
         // A healthy group's unread records are recent. Without any, `max-silence` may have passed before lagtop
         // started.
@@ -387,11 +393,6 @@ impl SeverityInputs<'_> {
         }
         (found, verdict, SeverityReason::Finding)
     }
-}
-
-/// Whether a partition of a group that is not dormant has records but no committed offset.
-fn has_records_without_commit(row: &PartitionView) -> bool {
-    matches!(row.lag, PartitionLag::NoCommit { held: Some(1..) }) && row.signs.dormancy.is_none()
 }
 
 impl SeverityReason {
@@ -419,6 +420,11 @@ impl SeverityReason {
                 reasons.retain(|finding| !matches!(finding.reason, Reason::Readers(_)));
                 reasons.sort_by_key(|finding| finding.verdict != verdict);
                 reasons.iter_mut().take(1).for_each(|lead| lead.severity = severity);
+            }
+            Self::MemberWithoutCommit(index) => {
+                lead_with(uncommitted::missing_commit(&group.partitions[index]));
+                reasons[0].partition = Some(index);
+                reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
             }
             Self::Starved => lead_with(Remark::Problems { count: group.problems.len() }.into()),
             Self::InputStopped(lasting) => reasons.push(Finding::new(severity, verdict, Remark::no_input(lasting))),

@@ -33,8 +33,9 @@ impl UserSetLimitStatus {
         };
         // A partition that its owner is not reading does not share the owner's forecast.
         let drains = |index: &usize| {
-            let findings = &group.partitions[*index].judgement.reasons;
-            findings.iter().any(|finding| finding.verdict == Verdict::CatchingUp)
+            let row = &group.partitions[*index];
+            let awaits_first_turn = row.commit.is_none() && row.signs.in_turn;
+            (awaits_first_turn || row.judgement.reasons.iter().any(|finding| finding.verdict == Verdict::CatchingUp))
                 && evidence[*index].catch_up_forecast != CatchUpForecast::No
         };
         let late: Box<[usize]> = (0..evidence.len()).filter(is_late).collect();

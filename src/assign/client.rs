@@ -33,15 +33,6 @@ pub(crate) enum Client {
     Aiokafka,
 }
 
-/// What a client finishes before it commits.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum CommitBatch {
-    /// The result of one poll: `max.poll.records`.
-    Poll,
-    /// Everything that it has fetched of one partition.
-    Fetch,
-}
-
 /// A library's names for the consumer settings that advice mentions. `None` if it has no such setting.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Dialect {
@@ -196,16 +187,6 @@ impl Client {
     /// `max.poll.interval.ms` for users to lower. kafkajs sends no heartbeat meanwhile, so its session expires.
     pub(crate) fn batch_timeout(self) -> Option<Duration> {
         (self == Self::KafkaJs).then_some(Duration::from_secs(30))
-    }
-
-    /// The most records that it processes between two commits by default. `None` if it commits by the clock or after
-    /// each record.
-    pub(crate) fn commit_batch(self) -> Option<CommitBatch> {
-        match self {
-            Self::Java | Self::KafkaPython { .. } | Self::Unknown => Some(CommitBatch::Poll),
-            Self::KafkaJs => Some(CommitBatch::Fetch),
-            Self::Librdkafka | Self::Aiokafka | Self::Sarama | Self::FranzGo | Self::KafkaGo => None,
-        }
     }
 
     /// The setting that selects an assignor, and its name for it; `None` if the library lacks it. An unknown client gets

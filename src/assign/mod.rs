@@ -25,6 +25,7 @@ pub mod lag_based;
 pub mod metrics;
 pub mod moves;
 pub mod range;
+pub(crate) mod reading;
 pub mod roundrobin;
 pub mod server_range;
 pub mod share_simple;

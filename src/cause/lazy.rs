@@ -285,6 +285,12 @@ impl GroupView {
             let (Some(basis), Some(terms)) = (&self.basis, self.plan_option_constraints()) else {
                 return Box::default();
             };
+            if !self.lazy_advice.is_hidden
+                && !self.has_cause_outside_consumers()
+                && let Some(options) = self.options_of_unblocked_pools(terms)
+            {
+                return Box::new(options);
+            }
             if !self.may_benefit_from_scaling() && !self.has_measured_load_skew() {
                 return Box::default();
             }
@@ -341,6 +347,7 @@ impl GroupView {
             };
             let options =
                 self.options_with_forecasts().unwrap_or_else(|| basis.options(&basis.search_options(terms), terms));
+            let options = options.with_current_forecast(self.drains.unwrap_or_default().group);
             Box::new(if self.was_last_scale_out_ineffective() { options.without_scale_outs() } else { options })
         })
     }
@@ -396,7 +403,7 @@ impl GroupView {
             drain_time: if stagnates { self.drain_at_present_rates() } else { shown },
             plan_options: self.simulated_plan_options(),
             slow_member: self.basis.as_ref().and_then(|basis| {
-                let limits = self.lazy_advice.consumers.partition_speed_limits.as_deref().unwrap_or_default();
+                let limits = self.partition_speed_limits();
                 basis
                     .slow_member(&self.capacity_error_margins())
                     .filter(|slow| !basis.is_as_fast_per_partition_as_peers(slow.member_index, limits))

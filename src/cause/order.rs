@@ -62,6 +62,7 @@ const INFERRED_CAUSES: &[RemedyWithDetector] = &[
     (&stopped::SILENT_MEMBERS, stopped::silent_members),
     (&offsets::PARTITION_LEFT_BEHIND, offsets::partition_left_behind),
     // What needs no action comes next, because a needless restart or rebalance slows a group down.
+    (&departures::LONG_BATCH, waiting::wait_for_fetched_batch),
     (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
     (&waiting::BACKLOG_DRAINING, waiting::wait_for_drain),
     (&settling::AWAIT_EFFECT, settling::await_effect),

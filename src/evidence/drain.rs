@@ -3,9 +3,6 @@
 use std::fmt;
 use std::time::Duration;
 
-/// The longest drain time that is forecast. A backlog that takes longer counts as never draining.
-const MAX_DRAIN_TIME: Duration = Duration::from_secs(100 * 365 * 86_400);
-
 /// Why there is no drain time although there is a backlog.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum NoDrain {
@@ -38,17 +35,6 @@ pub enum Drain {
 }
 
 impl Drain {
-    /// The time to drain `backlog` records. `capacity` is the highest consume rate and `written` is the produce rate,
-    /// both in records per second.
-    pub(crate) fn from_backlog_and_rates(backlog: f64, capacity: f64, written: f64) -> Self {
-        // Rates are rounded, so a smaller surplus means nothing.
-        if capacity <= written * 1.002 {
-            return Self::Never;
-        }
-        let time = Duration::try_from_secs_f64(backlog / (capacity - written)).unwrap_or(Duration::MAX);
-        if time > MAX_DRAIN_TIME { Self::Never } else { Self::In(time) }
-    }
-
     /// Replaces the drain time by [`Drain::None`] if the caller passes a reason to hide it. `Unknown` always stays, and
     /// `Done` is replaced only if the reason is that part of the lag is unknown.
     #[must_use]

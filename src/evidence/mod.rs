@@ -12,7 +12,8 @@
 //! | `time_lag` | the lag in time |
 //! | `rate` | records per second, with the window of the measurement |
 //! | `trend` | the direction of a lag, and its sparkline |
-//! | `drain` | the time that a backlog takes to drain |
+//! | `forecast` | the one function that computes drain times |
+//! | `drain` | a drain time, or why there is none |
 //! | `freshness` | when facts become stale, and which gaps between reads are outages |
 //! | `samples` | a time series in bounded memory |
 //!
@@ -25,6 +26,7 @@
 //! is also its capacity.
 
 mod drain;
+pub(crate) mod forecast;
 pub(crate) mod freshness;
 pub(crate) mod lag;
 pub(crate) mod learned;
@@ -49,7 +51,7 @@ pub use tracker::{
     AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause,
 };
 pub(crate) use tracker::{
-    CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, PartitionEvidence, PartitionPoll, Recovery, Speed,
-    StartPosition, TimeLagLimit, Tracker, is_blocked_by_transaction, recent_produce_rate,
+    CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, PartitionEvidence, PartitionPoll, Recovery, StartPosition,
+    TimeLagLimit, Tracker, Workload, is_blocked_by_transaction, recent_produce_rate,
 };
 pub use trend::Direction;

@@ -212,14 +212,13 @@ impl RefreshPass<'_> {
         let has_packable_size = (1..=packed::MAX_PACKED_PARTITIONS).contains(&rows.partition_polls.len());
         let packing = if has_packable_size { self.metadata_for_packed_groups } else { None };
         let detail = if packing.is_some() { DetailLevel::Summary } else { DetailLevel::Complete };
-        let BuiltGroup { mut view, member_throughputs: speeds, judgement_context: judged_at } =
+        let BuiltGroup { mut view, workloads, judgement_context: judged_at } =
             group::build_group_view((id, group), rows, summary, memory, (&context, detail));
         view.no_past = past::topics_without_history(self.topics_without_history, &view.partitions);
         view.metadata = self.metadata_watch.of(id).cloned().unwrap_or_default();
         if let Some(pace) = adapters::rates_and_lag_if_stable(&view, now) {
             self.rebalance_and_event_history.pace(id, pace);
         }
-        memory.consumer_observations.observe(&mut view, now);
         memory.stable_plan_inputs = StablePlanInputs::keep_or_renew_after_poll(
             memory.stable_plan_inputs.take(),
             &mut view,
@@ -292,7 +291,7 @@ impl RefreshPass<'_> {
                 group_description: group,
                 layout,
                 metadata,
-                member_throughputs: speeds,
+                workloads,
                 judgement_context: judged_at,
             });
         }

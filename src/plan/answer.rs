@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use super::basis::partition_limits::{PartitionSpeedLimit, speed_limit_of};
 use super::forecast::Forecast;
 use super::forecast::load::DrainRange;
 use super::forecast::pauses::Pauses;
@@ -69,8 +70,13 @@ impl Basis {
 
     /// Computes the lag metrics and drain times of the current assignment.
     pub fn now(&self) -> Answered {
+        self.now_with_limits(&[])
+    }
+
+    /// The same with the speed limits of single partitions. This is the forecast of the option to leave the group as it is.
+    pub(crate) fn now_with_limits(&self, limits: &[PartitionSpeedLimit]) -> Answered {
         let current = self.current();
-        let forecast = self.pace.forecast(&self.input, &current, 0);
+        let forecast = self.pace.forecast_with_limits(&self.input, &current, 0, &|tp| speed_limit_of(tp, limits));
         let ahead = self.pace.outlook(&self.input, &current, 0);
         Answered {
             metrics: Metrics::of(&self.input, &current),

@@ -187,9 +187,9 @@ impl GroupView {
     /// time, it is returned even if the observed lag trend does not confirm it yet.
     pub(crate) fn drain_at_present_rates(&self) -> Drain {
         match self.drains.unwrap_or_default().group.drain {
-            shown @ Drain::None(NoDrain::Uncertain) => {
-                self.plan_basis_unpacking_if_needed().map_or(shown, |basis| basis.now().drains.group.drain)
-            }
+            shown @ Drain::None(NoDrain::Uncertain) => self
+                .plan_basis_unpacking_if_needed()
+                .map_or(shown, |basis| basis.now_with_limits(self.partition_speed_limits()).drains.group.drain),
             shown => shown,
         }
     }

@@ -150,11 +150,18 @@ pub(crate) const LONG_BATCH: Remedy = Remedy {
     name: "long_batch",
     source: "KIP-62",
     required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::SILENT, &rules::STUCK, &rules::REPEATS, &rules::UNRESOLVED]),
+    addressed_rules: AddressedRules::Only(&[
+        &rules::SILENT,
+        &rules::STUCK,
+        &rules::REPEATS,
+        &rules::UNRESOLVED,
+        &rules::NO_TREND,
+    ]),
     #[cfg(test)]
     docs: "Members were evicted for slow polls, their poll interval was raised, and the new interval has not yet \
-           passed since the last commit or rebalance. The members may still be working on a batch. Figures: \
-           `longest_ms`, `limit_ms`.",
+           passed since the last commit or rebalance. Or the client commits only after a whole fetch, as franz-go and \
+           KafkaJS do, and a burst explains why it has not committed for over a minute. The members may still be \
+           working on a batch. Figures: `longest_ms`, `limit_ms`.",
 };
 
 pub(in crate::cause) fn wait_for_long_batch(case: &Case<'_>) -> Option<Found> {

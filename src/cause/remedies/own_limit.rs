@@ -5,10 +5,9 @@ use super::assignment::SKEWED_LAG;
 use super::capacity::MORE_MEMBERS;
 use super::partitions::TARGET_UTILIZATION_AFTER_REKEYING;
 use super::slowness::SHARED_BOTTLENECK;
-use crate::assign::client::Client;
 use crate::cause::case::speeds::{drains_too_late, is_overloaded};
 use crate::cause::{Case, Found};
-use crate::evidence::Drain;
+use crate::evidence::forecast::Demand;
 use crate::model::figures::{plural, rate};
 use crate::plan::PlannedChange;
 use crate::plan::basis::partition_limits::PartitionSpeedLimit;
@@ -25,13 +24,14 @@ pub(in crate::cause) fn partition_at_its_throughput_limit(case: &Case<'_>) -> Op
         backlog(limit) > 0
             && drains_too_late(
                 case,
-                Drain::from_backlog_and_rates(backlog(limit) as f64, limit.per_second, input(limit)),
+                Demand { backlog: backlog(limit) as f64, input: Some(input(limit)), speed_limit: None }
+                    .drain_time_at(limit.per_second),
             )
     };
     let limit = held.limits.iter().filter(stays_late).max_by_key(|limit| backlog(limit))?;
     let (topic, number) = (&basis.input.topics.get(limit.partition.topic as usize)?.name, limit.partition.partition);
     let (input, speed) = (input(limit), limit.per_second);
-    let evidence = if case.consumer_client_library == Client::Sarama {
+    let evidence = if case.consumer_client_library.reads_partitions_in_parallel() {
         "sarama runs one handler for each partition"
     } else {
         "it got no faster when it lost its neighbours"

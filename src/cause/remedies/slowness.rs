@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use super::capacity::MORE_MEMBERS;
 use super::partitions::HOT_PARTITION;
-use crate::assign::client::Client;
 use crate::cause::case::speeds::{RateChange, Slowdown, SlownessEvidence, lacks_capacity};
 use crate::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
 use crate::evidence::Drain;
@@ -134,7 +133,7 @@ pub(in crate::cause) fn advise_on_ineffective_scale_out(case: &Case<'_>) -> Opti
     let found = shared_bottleneck_advice(case, &evidence, Some(output))
         .with_figure("members_before", from)
         .with_figure("members", to);
-    if case.consumer_client_library == Client::Sarama {
+    if case.consumer_client_library.reads_partitions_in_parallel() {
         let other =
             "If those are fine, speed up the handlers: sarama runs one for each partition, whatever the members.";
         return Some(found.with_appended_sentence(other).with_alternative_cause(&HOT_PARTITION));

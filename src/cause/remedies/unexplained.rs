@@ -71,6 +71,10 @@ fn specific_first_step(case: &Case<'_>) -> Option<String> {
         // A consumer that assigns its own partitions does not learn of added ones.
         return Some(format!("Check whether its consumers are assigned {}, which has no commit", row.name()));
     }
+    if let Some(row) = worst.filter(|row| row.commit.is_none() && row.owner.is_some()) {
+        let owner = case.member_name(row.owner);
+        return Some(format!("Check the log or a thread dump of {owner}, which has not committed in {}", row.name()));
+    }
     if case.judgement.verdict != Verdict::Rebalancing {
         return None;
     }

@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use super::capacity::MORE_MEMBERS;
+use super::stopped::SILENT_MEMBERS;
 use super::unexplained::{ask_for_auto_offset_reset_value, sole_lagging_member_not_committing};
+use crate::assign::reading::CommitBatch;
 use crate::cause::case::frameworks::ExpectedDelay;
 use crate::cause::case::speeds::OwnerRates;
 use crate::cause::lag_rise::RiseCause;
@@ -14,9 +16,10 @@ use crate::model::figures::{capital, duration, plural, rate};
 use crate::plan;
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::Change;
-use crate::tuning::{AGE_MARGIN, RATE_RISE_FACTOR};
+use crate::tuning::{AGE_MARGIN, MIN_COMMIT_OVERDUE_TIME, RATE_RISE_FACTOR};
 use crate::verdict::Distance::{self, Behind, BehindBy};
 use crate::verdict::{Reason, rules};
+use crate::view::PartitionView;
 
 pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
     name: "waits_on_purpose",
@@ -103,6 +106,28 @@ pub(in crate::cause) fn wait_for_handover(case: &Case<'_>) -> Option<Found> {
     let why = format!("{joined} joined {lasting} ago, and partitions move when their owners finish a batch");
     let found = Found::from_cause_and_action(why, "Wait until the new members have committed");
     Some(found.with_figure("joined", ongoing.joined.count).with_figure("lasting_ms", ongoing.lasting))
+}
+
+/// Explains the silence of members that took a burst in one batch. They may also hang, so the advice has a deadline.
+pub(in crate::cause) fn wait_for_fetched_batch(case: &Case<'_>) -> Option<Found> {
+    let batch = case.consumer_client_library.reading_model().batch?;
+    if batch == CommitBatch::Poll || case.rule_behind_verdict()? != &rules::NO_TREND {
+        return None;
+    }
+    let late = || case.partitions.iter().filter(|row| row.has_backlog());
+    // A member keeps its rate for only as long as the records that waited after its last commit explain its silence.
+    let is_in_batch =
+        |row: &PartitionView| row.signs.silent >= MIN_COMMIT_OVERDUE_TIME && row.consume_rate() > Some(0.0);
+    let next_due = late().map(|row| row.signs).min_by_key(|signs| signs.patience.saturating_sub(signs.silent))?;
+    if !late().all(is_in_batch) {
+        return None;
+    }
+    let why =
+        format!("No commit for {}, but its client first finishes all that it has fetched", duration(next_due.silent));
+    let left = duration(next_due.patience.checked_sub(next_due.silent)?);
+    let action = format!("Wait up to {left} for a commit: a restart would begin the batch again");
+    let found = Found::from_cause_and_action(why, action).with_alternative_cause(&SILENT_MEMBERS);
+    Some(found.with_figure("longest_ms", next_due.silent).with_figure("limit_ms", next_due.patience))
 }
 
 pub(crate) const BACKLOG_DRAINING: Remedy = Remedy {

@@ -15,7 +15,7 @@ mod window;
 use std::time::Duration;
 
 use super::{Direction, Rate};
-use crate::assign::client::CommitBatch;
+use crate::assign::reading::CommitBatch;
 use crate::model::At;
 use crate::tuning::{
     BATCH_GROWTH_FACTOR, CAPACITY_LIFETIME, COMMIT_GRACE, DEFAULT_MAX_POLL_RECORDS, MAX_ASSUMED_COMMIT_INTERVAL,
@@ -166,6 +166,11 @@ impl ConsumerProgress {
 
     /// The most records that one of the consumer's last four polls can have returned.
     fn largest_recent_batch(&self) -> f64 {
+        self.largest_recent_step().min(DEFAULT_MAX_POLL_RECORDS)
+    }
+
+    /// The most records between two of the consumer's last five samples.
+    fn largest_recent_step(&self) -> f64 {
         let steps = self
             .series
             .samples()
@@ -173,7 +178,7 @@ impl ConsumerProgress {
             .rev()
             .take(4)
             .map(|pair| pair[1].total_records_consumed - pair[0].total_records_consumed);
-        steps.fold(0.0, f64::max).min(DEFAULT_MAX_POLL_RECORDS)
+        steps.fold(0.0, f64::max)
     }
 
     pub(crate) fn commits_rarely(&self) -> bool {
@@ -197,6 +202,9 @@ impl ConsumerProgress {
         let (records, longest) = match batch {
             CommitBatch::Poll if self.is_saturated() => (self.largest_recent_batch(), PATIENCE),
             CommitBatch::Poll => (waiting.sum::<f64>().min(DEFAULT_MAX_POLL_RECORDS), PATIENCE),
+            // A member that has worked on its backlog in smaller steps limits its polls, as with `PollRecords`.
+            CommitBatch::AllFetches if self.is_saturated() => (self.largest_recent_step(), MAX_ASSUMED_COMMIT_INTERVAL),
+            CommitBatch::AllFetches => (waiting.sum(), MAX_ASSUMED_COMMIT_INTERVAL),
             CommitBatch::Fetch => (waiting.fold(0.0, f64::max), MAX_ASSUMED_COMMIT_INTERVAL),
         };
         let seconds =
@@ -234,6 +242,11 @@ impl ConsumerProgress {
     /// Whether the consumer's last commit left a backlog.
     pub(crate) fn is_behind(&self) -> bool {
         self.has_backlog
+    }
+
+    /// Whether the consumer has worked on a backlog between its last two samples.
+    pub(crate) fn was_just_saturated(&self) -> bool {
+        self.series.newest_sample().is_some_and(|sample| sample.is_saturated_throughout)
     }
 
     /// Whether the consumer has worked on a backlog for the whole rate window.
@@ -280,8 +293,13 @@ impl ConsumerProgress {
     /// The trend of the consumer's total lag, if it also receives `unsampled_produce_rate` records per second in
     /// partitions that are not in the samples; `None` if there are too few commits.
     pub(crate) fn lag_trend_including(&self, unsampled_produce_rate: f64) -> Option<Direction> {
+        self.lag_trend_at(self.rate_window?.produce_rate + unsampled_produce_rate)
+    }
+
+    /// The trend of the consumer's total lag if it receives `input` records per second.
+    pub(crate) fn lag_trend_at(&self, input: f64) -> Option<Direction> {
         let mut window = self.rate_window?;
-        window.produce_rate += unsampled_produce_rate;
+        window.produce_rate = input;
         Some(window.lag_trend())
     }
 

@@ -8,11 +8,12 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::consumer::{ConsumerKind, ConsumerState, NewestConsumedWriteTime};
 use super::limit::StalledCommit;
 use super::track::PartitionReading;
+use super::track::ages::TimeLagPlateau;
 use super::{AgeTrend, PollContext};
 use crate::evidence::{Direction, TimeLag};
 use crate::model::{At, Name};
 use crate::tuning::{
-    BATCH_GROWTH_FACTOR, COMMIT_GRACE, COMMIT_PAUSES_UNTIL_OVERDUE, FALLING_TREND_HOLD_TIME,
+    AGE_MARGIN, BATCH_GROWTH_FACTOR, COMMIT_GRACE, COMMIT_PAUSES_UNTIL_OVERDUE, FALLING_TREND_HOLD_TIME,
     FIRST_COMMIT_OVERDUE_AFTER, MAX_ASSUMED_COMMIT_INTERVAL, MIN_COMMIT_OVERDUE_TIME, MIN_OVERTAKING_LEAD, PATIENCE,
 };
 
@@ -177,8 +178,8 @@ impl BacklogState {
         self.longest_batch_time =
             self.longest_batch_time.max(owner.batch_time_with_background_commits().mul_f64(BATCH_GROWTH_FACTOR));
         // An owner that has more to read than before may no longer gain.
-        let is_void = owner.is_stalled || (owner.has_gained_partitions && self.lag_last_falling_at.is_some());
-        let trend = if is_void { Direction::Unknown } else { owner.lag_trend.unwrap_or(self.trend) };
+        let is_void = owner.silence.is_stalled || (owner.has_gained_partitions && self.lag_last_falling_at.is_some());
+        let trend = if is_void { Direction::Unknown } else { owner.trend.direction.unwrap_or(self.trend) };
         self.trend = trend;
         self.lag_last_falling_at = match trend {
             Direction::Falling => Some(now),
@@ -202,20 +203,22 @@ fn commit_overdue_after(
             .clamp(MIN_COMMIT_OVERDUE_TIME, PATIENCE)
             .max(2 * usual_commit_pause),
         (None, ConsumerKind::Group)
-            if owner.time_since_non_member_commit.is_some() && owner.next_commit_late_after.is_none() =>
+            if owner.time_since_non_member_commit.is_some() && owner.silence.next_commit_late_after.is_none() =>
         {
             MAX_ASSUMED_COMMIT_INTERVAL
         }
-        (None, _) if owner.next_commit_late_after.is_some() && reading.lag_exceeds_any_commit_interval(now) => {
+        (None, _) if owner.silence.next_commit_late_after.is_some() && reading.lag_exceeds_any_commit_interval(now) => {
             MIN_COMMIT_OVERDUE_TIME.max(2 * usual_commit_pause)
         }
-        (None, _) if owner.next_commit_late_after.is_none() => FIRST_COMMIT_OVERDUE_AFTER.max(2 * usual_commit_pause),
+        (None, _) if owner.silence.next_commit_late_after.is_none() => {
+            FIRST_COMMIT_OVERDUE_AFTER.max(2 * usual_commit_pause)
+        }
         (None, _) => PATIENCE.max(2 * usual_commit_pause),
     };
     let batch =
         (2 * reading.track.lagging_or_unassigned_state.backlog.longest_batch_time).min(MAX_ASSUMED_COMMIT_INTERVAL);
     context.limits.commit_overdue_after(
-        usual.max(batch).max(owner.next_commit_late_after.unwrap_or_default()),
+        usual.max(batch).max(owner.silence.next_commit_late_after.unwrap_or_default()),
         reading,
         context,
     )
@@ -241,12 +244,16 @@ fn update_fetch_starvation(
                 .anomalies
                 .owner_changes
                 .map_or(Duration::MAX, |handover| now.since(handover.first_owner_at));
+            let has_blocked_handler = has_blocked_handler(reading, owner, stalled_for);
             let backlog = &mut reading.track.lagging_or_unassigned_state.to_mut().backlog;
             backlog.reset_starvation_after_rebalance(
                 context.rebalanced_at,
                 backlog.unexplained_stall_time(stalled_for, now),
             );
             backlog.observe_commit_of_other_partition(read_frontier, stalled_for, age, has_moved, now);
+            if has_blocked_handler && !backlog.is_stuck() {
+                backlog.fetch_starvation = FetchStarvation::Overtaken { is_proven: true };
+            }
             if backlog.fetch_starvation == (FetchStarvation::Overtaken { is_proven: true })
                 && stalled_for.min(owned_for) > patience
             {
@@ -264,6 +271,19 @@ fn update_fetch_starvation(
         }
         _ => {}
     }
+}
+
+/// Whether the partition's own handler has stopped, in a client whose partitions take no turns. Such a partition may
+/// still wait for the next fetch, which its neighbours hold up. But then it has read all that it had, so its unread
+/// records are newer than its stop, or than those that the neighbours read.
+fn has_blocked_handler(reading: &PartitionReading<'_>, owner: &ConsumerState<'_>, stalled_for: Duration) -> bool {
+    if !owner.tracker.client.reads_partitions_in_parallel() || stalled_for < MIN_OVERTAKING_LEAD {
+        return false;
+    }
+    let Some(NewestConsumedWriteTime::Known(read_elsewhere)) = owner.newest_consumed_write_time else { return false };
+    let oldest_unread = reading.committed_offset.and_then(|offset| reading.log.write_time_of(offset));
+    reading.time_lag.at_least() > Some(stalled_for + AGE_MARGIN)
+        && oldest_unread.is_some_and(|written| written.earliest <= Some(read_elsewhere))
 }
 
 /// How long a commit has stood still, and what the partition's owner did meanwhile.
@@ -315,7 +335,7 @@ impl CommitStall {
         let in_turn = within(owner.time_since_last_seen_commit_advance)
             && !is_overtaken
             && !stalled_for.is_zero()
-            && reading.track.commit_unchanged_for(now) > owner.time_without_commit_advance;
+            && reading.track.commit_unchanged_for(now) > owner.silence.lasted;
         let standstill = StalledCommit {
             stalled_for,
             unexplained_stall_time: backlog.unexplained_stall_time(stalled_for, now),
@@ -339,7 +359,8 @@ impl CommitStall {
 
     /// Whether the partition's consumer has stalled or keeps skipping it, so that only producers change its lag.
     pub(super) fn is_not_being_consumed(self, owner: &ConsumerState<'_>) -> bool {
-        (self.is_passed_over_by_owner && self.owner_time_without_commit > self.commit_overdue_after) || owner.is_stalled
+        (self.is_passed_over_by_owner && self.owner_time_without_commit > self.commit_overdue_after)
+            || owner.silence.is_stalled
     }
 }
 
@@ -367,8 +388,10 @@ pub(super) fn backlog_trends(
     limit: Duration,
     now: At,
 ) -> (Direction, AgeTrend) {
-    let (age, pause) =
-        (reading.oldest_unread_record_age.unwrap_or_default(), owner.next_commit_late_after.unwrap_or_default() / 2);
+    let (age, pause) = (
+        reading.oldest_unread_record_age.unwrap_or_default(),
+        owner.silence.next_commit_late_after.unwrap_or_default() / 2,
+    );
     let trouble = reading.track.lagging_or_unassigned_state.to_mut();
     let trend = trouble.backlog.observe_owner_trend(owner, now);
     // The age of a backlog that was growing hardly falls at first when it drains.
@@ -376,6 +399,11 @@ pub(super) fn backlog_trends(
     let Some(level) = ages.and_then(|ages| ages.steady_time_lag_above_limit(age, pause, limit)) else {
         return (trend, AgeTrend::Unsettled);
     };
+    // While an owner drains older records, its other partitions wait equally long for each of their turns.
+    if trend == Direction::Falling && owner.oldest_record_age > level + MIN_OVERTAKING_LEAD {
+        trouble.time_lag_plateau = Some(TimeLagPlateau::starting_at(age, now));
+        return (trend, AgeTrend::Unsettled);
+    }
     // What an owner reads at a steady age may be its input, not its limit.
     trouble.backlog.recent_owner_throughputs = [None; 2];
     (Direction::Flat, AgeTrend::Steady(level))

@@ -43,7 +43,7 @@ impl Tracker {
             }
         }
         for (id, consumer) in &earlier.members {
-            get_or_insert_by_name(&mut self.members, id, 0, ConsumerTracker::default)
+            get_or_insert_by_name(&mut self.members, id, 0, || ConsumerTracker::new(consumer.client, None, None, 0.0))
                 .progress
                 .inherit_capacity(&consumer.progress);
         }

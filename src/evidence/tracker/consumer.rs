@@ -3,16 +3,15 @@
 
 use std::time::Duration;
 
+use super::lag_trend::LagTrend;
+use super::silence::Silence;
 use super::track::PartitionReading;
-use super::{PartitionRates, PollContext, Speed};
+use super::{PartitionRates, PollContext, Workload};
 use crate::assign::client::Client;
 use crate::evidence::progress::{CommitTime, ConsumerProgress, Offsets, ProcessingTimeRegression};
-use crate::evidence::{Direction, LogHistory, PartitionLag, Rate};
+use crate::evidence::{Direction, PartitionLag, Rate};
 use crate::model::{At, GroupKind, Member, Name};
-use crate::tuning::{
-    COMMIT_GRACE, FIRST_COMMIT_OVERDUE_AFTER, INPUT_RATE_WINDOW, MAX_ASSUMED_COMMIT_INTERVAL,
-    MAX_UNCOMMITTED_LAG_SHARE, MIN_COMMIT_OVERDUE_TIME, SHORTEST,
-};
+use crate::tuning::{MAX_ASSUMED_COMMIT_INTERVAL, MAX_UNCOMMITTED_LAG_SHARE, SHORTEST};
 
 /// The kind of consumer that reads a set of partitions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,6 +27,7 @@ pub(super) enum ConsumerKind {
 #[derive(Debug, Clone, Default)]
 pub(super) struct ConsumerTracker {
     pub progress: ConsumerProgress,
+    pub client: Client,
     /// The partitions whose offsets are sampled in `progress`.
     sampled_partitions: Vec<SampledPartition>,
     /// The processing cost of each sampled partition's records. This is empty unless the consumer has a backlog and
@@ -65,34 +65,24 @@ pub(super) enum NewestConsumedWriteTime {
 }
 
 /// What one poll shows about a consumer as a whole.
-#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(super) struct ConsumerState<'a> {
-    progress: &'a ConsumerProgress,
+    pub tracker: &'a ConsumerTracker,
     pub consumer_kind: ConsumerKind,
-    /// The time since a committed offset last advanced in any of the consumer's partitions, under any owner.
-    pub time_without_commit_advance: Duration,
+    pub silence: Silence,
     /// How long all of the consumer's committed offsets had been unchanged before this poll.
     pub commit_pause_before_this_poll: Duration,
     pub lost_partitions_at: Option<At>,
     /// Whether the consumer is a member that has more partitions than in the previous poll.
     pub has_gained_partitions: bool,
-    /// How long after the last commit the next commit is late, allowing for the batch that is being processed.
-    pub next_commit_late_after: Option<Duration>,
     /// The write time of the newest record that the consumer committed in this poll; `None` if no commit advanced.
     pub newest_consumed_write_time: Option<NewestConsumedWriteTime>,
     /// How long ago the commit of any of the consumer's partitions last moved.
     pub time_since_last_seen_commit_advance: Option<Duration>,
     /// How long ago a consumer that is not a member last moved the commit of one of these partitions.
     pub time_since_non_member_commit: Option<Duration>,
-    /// The trend of the consumer's total lag; `None` if its commits do not show a trend.
-    pub lag_trend: Option<Direction>,
-    /// The records per second that arrive in the member's partitions without a commit. `progress` samples commits, so
-    /// its rates lack them.
-    pub produce_rate_without_commit: f64,
-    /// Whether records wait, and the consumer has not committed for longer than it usually takes.
-    pub is_stalled: bool,
-    /// A shorter window for measuring produce rates, set if the normal window includes a burst of records that is over.
-    produce_rate_window_after_burst: Option<Duration>,
+    pub trend: LagTrend,
+    /// The age of the oldest unread record in any of its partitions.
+    pub oldest_record_age: Duration,
     /// Whether the consumer's total lag is no more than it usually has between two commits.
     keeps_up_with_producers: bool,
     /// The share of its lag that the consumer has probably processed since its last commit.
@@ -100,8 +90,14 @@ pub(super) struct ConsumerState<'a> {
 }
 
 impl ConsumerTracker {
-    pub(super) fn new(cycle: Option<Duration>, kept_up_with: Option<f64>, peak_throughput: f64) -> Self {
+    pub(super) fn new(
+        client: Client,
+        cycle: Option<Duration>,
+        kept_up_with: Option<f64>,
+        peak_throughput: f64,
+    ) -> Self {
         Self {
+            client,
             progress: ConsumerProgress::with_commit_interval(cycle),
             max_sustained_rate: kept_up_with,
             peak_throughput,
@@ -113,15 +109,17 @@ impl ConsumerTracker {
         self.peak_throughput
     }
 
-    pub(super) fn speed(&self, now: At) -> Speed {
+    /// The part of the consumer's workload that outlasts its assignment: how fast it is.
+    pub(super) fn workload_without_partitions(&self, now: At) -> Workload {
         let drain_error =
             if self.progress.is_saturated() { self.progress.relative_error_of_lag_change_rate() } else { None };
         let (capacity, throughput) = (self.progress.capacity(now), self.progress.throughput());
-        Speed {
+        Workload {
             capacity,
             throughput,
             max_sustained_rate: self.max_sustained_rate,
             drain_rate_relative_error: drain_error,
+            ..Workload::default()
         }
     }
 
@@ -157,7 +155,8 @@ impl ConsumerTracker {
         if readings.len() < assigned_before && consumer_kind != ConsumerKind::Nobody {
             self.lost_partitions_at = Some(group.now);
         }
-        self.progress.commits_in_background = member.is_some() && *group.kind == GroupKind::Consumer;
+        self.progress.commits_in_background =
+            self.client.reading_model().may_commit_ahead && member.is_some() && *group.kind == GroupKind::Consumer;
         // A sum over some partitions is not the consumer's rate.
         let is_unread =
             |reading: &PartitionReading<'_>| matches!(reading.lag, PartitionLag::Unknown | PartitionLag::Stale { .. });
@@ -171,64 +170,8 @@ impl ConsumerTracker {
             readings.iter().map(|reading| reading.commit_pause_before_this_poll).min().unwrap_or_default();
 
         let progress = &self.progress;
-        let time_without_advance =
-            readings.iter().map(|reading| reading.track.commit_unchanged_for(seen)).min().unwrap_or_default();
-        let cycle = progress.commit_interval().unwrap_or_default();
-        let late_after = progress.next_commit_late_after().map(|usual| {
-            let client = |member: &Member| Client::of_group([&member.client_id], group.description.assignor.as_ref());
-            if time_without_advance <= usual {
-                return usual;
-            }
-            let Some(batch) = member.and_then(|member| client(member).commit_batch()) else { return usual };
-            // It took the batch before its next commit was due.
-            let taken = seen.minus(time_without_advance).plus(cycle.max(SHORTEST));
-            let waiting = |reading: &PartitionReading<'_>| {
-                Some(reading.log.end_at(taken)?.saturating_sub(reading.committed_offset?) as f64)
-            };
-            usual.max(progress.expected_batch_time(batch, readings.iter().filter_map(waiting)))
-        });
-        // A burst comes at the start of the long cycle that it causes.
-        let span = (cycle * 3 / 4).max(INPUT_RATE_WINDOW);
-        let input = |span| {
-            readings
-                .iter()
-                .map(|reading| Some(reading.log.produce_rate_in_window_ending_at(span, group.now)?.per_second))
-                .sum()
-        };
-        let input_window_after_burst = progress.lag_trend_after_produce_burst(|| input(span));
-        let produce_rate_without_commit: f64 = readings
-            .iter()
-            .filter(|reading| reading.is_assigned_without_commit())
-            .filter_map(|reading| Some(reading.produce_rate_from_log_history(context)?.per_second))
-            .sum();
-        let is_within = |late: Option<Duration>| late.is_some_and(|late| time_without_advance <= late);
-        let trend = match input_window_after_burst {
-            _ if !is_within(late_after) => None,
-            Some(trend) => Some(trend),
-            // Only the end of its first long batch will show its pace.
-            None if !is_within(progress.next_commit_late_after()) && !progress.is_saturated() => {
-                Some(Direction::Unknown)
-            }
-            // Between two rare commits, only the input is known, and whether the next one is as quick as those before.
-            None if time_without_advance >= INPUT_RATE_WINDOW && progress.lag_trend() == Some(Direction::Falling) => {
-                let has_slowed =
-                    time_without_advance > progress.longest_sample_gap().max(context.usual_commit_pause) + COMMIT_GRACE;
-                let trend = if has_slowed { Direction::Unknown } else { Direction::Falling };
-                Some(if input(time_without_advance) > progress.throughput() { Direction::Flat } else { trend })
-            }
-            None => progress.lag_trend_including(produce_rate_without_commit),
-        };
-        let waited = readings.iter().map(|reading| reading.track.stalled_for(seen)).max().unwrap_or_default();
-        let is_stalled = waited.min(time_without_advance)
-            >= match late_after {
-                _ if consumer_kind == ConsumerKind::Nobody => SHORTEST,
-                Some(late) => late.max(context.usual_commit_pause),
-                None if readings.iter().any(|reading| reading.lag_exceeds_any_commit_interval(group.now)) => {
-                    2 * SHORTEST
-                }
-                None if consumer_kind == ConsumerKind::Group => MAX_ASSUMED_COMMIT_INTERVAL,
-                None => FIRST_COMMIT_OVERDUE_AFTER,
-            };
+        let silence = Silence::measure(readings, self, consumer_kind, context);
+        let trend = LagTrend::measure(readings, progress, silence, context);
         let lag: f64 = readings.iter().map(|reading| reading.lag_in_records() as f64).sum();
         let throughput = progress.throughput().unwrap_or(0.0);
         // A new owner has not been seen behind yet, but it may have taken over a backlog.
@@ -237,23 +180,22 @@ impl ConsumerTracker {
         let keeps_up = !(progress.is_behind() || inherits_backlog)
             && (progress.commits_rarely()
                 || lag <= throughput * progress.next_commit_late_after().unwrap_or_default().as_secs_f64());
-        let processed_lag_share =
-            if progress.is_saturated() && time_without_advance <= late_after.unwrap_or(MIN_COMMIT_OVERDUE_TIME) {
-                let age = progress.time_since_commit(seen).min(cycle);
-                ((throughput * age.as_secs_f64() - progress.max_committed_unprocessed_records()) / lag.max(1.0))
-                    .clamp(0.0, MAX_UNCOMMITTED_LAG_SHARE)
-            } else {
-                0.0
-            };
+        let processed_lag_share = if progress.is_saturated() && silence.lasted <= silence.explained_time() {
+            let age = progress.time_since_commit(seen).min(progress.commit_interval().unwrap_or_default());
+            ((throughput * age.as_secs_f64() - progress.max_committed_unprocessed_records()) / lag.max(1.0))
+                .clamp(0.0, MAX_UNCOMMITTED_LAG_SHARE)
+        } else {
+            0.0
+        };
         let since_last_advance = |reading: &PartitionReading<'_>| Some(group.now.since(reading.track.commit_moved_at?));
         ConsumerState {
-            progress,
+            tracker: self,
             consumer_kind,
-            time_without_commit_advance: time_without_advance,
+            silence,
             commit_pause_before_this_poll: pause_before_poll,
             lost_partitions_at: self.lost_partitions_at,
             has_gained_partitions: member.is_some() && (1..readings.len()).contains(&assigned_before),
-            next_commit_late_after: late_after,
+
             newest_consumed_write_time: read_frontier,
             time_since_last_seen_commit_advance: if consumer_kind == ConsumerKind::Nobody {
                 None
@@ -265,10 +207,13 @@ impl ConsumerTracker {
                 .filter(|reading| alone(reading))
                 .filter_map(since_last_advance)
                 .min(),
-            lag_trend: trend,
-            produce_rate_without_commit,
-            is_stalled,
-            produce_rate_window_after_burst: input_window_after_burst.map(|_| span),
+            trend,
+            oldest_record_age: readings
+                .iter()
+                .filter_map(|reading| reading.time_lag.at_least())
+                .max()
+                .unwrap_or_default(),
+
             keeps_up_with_producers: keeps_up,
             fraction_of_lag_already_processed: processed_lag_share,
         }
@@ -366,32 +311,7 @@ impl ConsumerTracker {
     }
 }
 
-/// A partition's recent produce rate, from its log end offsets alone. It is used when there are too few commits.
-pub(crate) fn recent_produce_rate(log: &LogHistory, now: At) -> Option<Rate> {
-    /// The fewest records, written at once into a new log, that count as an initial load and not as ordinary traffic.
-    const MIN_INITIAL_LOAD_RECORDS: i64 = 100;
-    // Filling a new topic is no rate, so a window must begin after the first sample that has those records. The
-    // search of the past dates the very first record by itself, so this asks for the second.
-    let first_records = log.write_time_of(1).filter(|written| written.earliest.is_some()).map(|written| written.latest);
-    let filled = first_records.filter(|at| *at <= now && log.end_at(*at) >= Some(MIN_INITIAL_LOAD_RECORDS));
-    let mut windows =
-        [INPUT_RATE_WINDOW, SHORTEST].into_iter().filter(|span| filled.is_none_or(|at| now.since(at) >= *span));
-    windows.find_map(|span| log.produce_rate_in_window_ending_at(span, now))
-}
-
 impl PartitionReading<'_> {
-    /// The partition's produce rate from its log end offsets alone, for when there are too few commits. If the log has
-    /// too little history but still ends at its owner's unchanged commit, the rate is zero.
-    fn produce_rate_from_log_history(&self, context: &PollContext<'_>) -> Option<Rate> {
-        recent_produce_rate(self.log, context.poll.now).or_else(|| {
-            let ((end, _), window) = (self.poll.facts.end?, self.track.commit_unchanged_for(context.commits_read_at));
-            let is_at_end = self.poll.owner_member_index.is_some()
-                && !context.poll.is_history_replay
-                && end == self.committed_offset.unwrap_or(0);
-            (is_at_end && window >= SHORTEST).then_some(Rate { per_second: 0.0, window })
-        })
-    }
-
     fn newest_consumed_write_time(&self, context: &PollContext<'_>) -> Option<NewestConsumedWriteTime> {
         let (advance, offset) = self.commit_advance.zip(self.committed_offset)?;
         Some(match self.log.write_time_of(offset - 1).and_then(|written| written.earliest) {
@@ -432,22 +352,22 @@ impl PartitionReading<'_> {
 impl ConsumerState<'_> {
     /// The consumer's throughput in records per second, if it has worked on a backlog for the whole rate window.
     pub(super) fn saturated_throughput(&self) -> Option<f64> {
-        if self.progress.is_saturated() { self.progress.throughput() } else { None }
+        if self.tracker.progress.is_saturated() { self.tracker.progress.throughput() } else { None }
     }
 
     /// Whether the consumer's backlog certainly grows, even after allowing for records that are committed but
     /// unprocessed.
     pub(super) fn is_slower_than_producers(&self) -> bool {
-        self.progress.is_slower_than_producers() && self.lag_trend == Some(Direction::Rising)
+        self.tracker.progress.is_slower_than_producers() && self.trend.direction == Some(Direction::Rising)
     }
 
     pub(super) fn batch_time_with_background_commits(&self) -> Duration {
-        self.progress.batch_time_with_background_commits()
+        self.tracker.progress.batch_time_with_background_commits()
     }
 
     /// By how many records the consumer's commits may be ahead of what it has processed.
     pub(super) fn max_committed_unprocessed_records(&self) -> u64 {
-        self.progress.max_committed_unprocessed_records() as u64
+        self.tracker.progress.max_committed_unprocessed_records() as u64
     }
 
     /// The produce rate, consume rate and lag trend of the consumer's partition at position `index`. The result's
@@ -458,13 +378,13 @@ impl ConsumerState<'_> {
         index: usize,
         context: &PollContext<'_>,
     ) -> (PartitionRates, Direction) {
-        let (progress, now) = (self.progress, context.poll.now);
-        let at_rest = self.time_without_commit_advance
-            > self.next_commit_late_after.unwrap_or(MIN_COMMIT_OVERDUE_TIME).max(context.usual_commit_pause);
+        let (progress, now) = (&self.tracker.progress, context.poll.now);
+        let at_rest = self.silence.lasted > self.silence.explained_time().max(context.usual_commit_pause);
         let (known, lag) = (reading.committed_offset.is_some(), reading.lag_in_records());
         let estimate = if known { progress.partition_rates(index) } else { None };
         let lately = self
-            .produce_rate_window_after_burst
+            .trend
+            .input_window_after_burst
             .and_then(|span| reading.log.produce_rate_in_window_ending_at(span, now));
         let current = if at_rest {
             None
@@ -477,7 +397,7 @@ impl ConsumerState<'_> {
                 .is_some_and(|late| reading.track.stalled_for(context.commits_read_at) <= late);
         let small =
             estimate.is_some_and(|estimate| lag <= estimate.records_in_two_commits && !progress.commits_rarely());
-        let resting = (known && at_rest).then_some(Rate { per_second: 0.0, window: self.time_without_commit_advance });
+        let resting = (known && at_rest).then_some(Rate { per_second: 0.0, window: self.silence.lasted });
         let rates = PartitionRates {
             written: current
                 .map(|estimate| estimate.produce_rate)

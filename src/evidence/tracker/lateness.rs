@@ -6,8 +6,8 @@ use super::consumer::ConsumerState;
 use super::course::{BacklogDirection, BacklogExtremes, BacklogSample};
 use super::track::PartitionReading;
 use super::track::ages::RecordAge;
-use super::{AgeTrend, PartitionEvidence, PollContext, waits};
-use crate::evidence::{Direction, TimeLag};
+use super::{AgeTrend, PartitionEvidence, PollContext, Workload, waits};
+use crate::evidence::{Direction, Drain, TimeLag};
 use crate::model::At;
 use crate::tuning::{MAX_ASSUMED_COMMIT_INTERVAL, RELATIVE_RATE_NOISE, SAFE_THROUGHPUT_SHARE, SHORTEST};
 
@@ -48,7 +48,7 @@ fn estimated_time_lag(reading: &PartitionReading<'_>, evidence: &PartitionEviden
 pub(super) fn update_backlog_direction(
     assigned: &mut [PartitionReading<'_>],
     evidence: &mut [PartitionEvidence],
-    owner: &ConsumerState<'_>,
+    (owner, workload): (&ConsumerState<'_>, &Workload),
     context: &PollContext<'_>,
 ) {
     let is_unsettled =
@@ -65,18 +65,12 @@ pub(super) fn update_backlog_direction(
         .filter_map(|reading| reading.committed_offset.and(reading.track.lagging_or_unassigned_state.backlog_extremes))
         .map(|marks| marks.direction)
         .min();
-    let net_drain_rate = net_drain_rate(assigned, evidence).map(|rate| rate - owner.produce_rate_without_commit);
-    // Only a backlog that falls has a forecast, and the search for bursts is too costly for all others.
-    let falls = |reading: &PartitionReading<'_>| evidence[reading.index].signs.owner_trend == Some(Direction::Falling);
-    let has_forecast = course == Some(BacklogDirection::Draining) || assigned.iter().any(falls);
-    let extra_input_from_bursts =
-        if has_forecast { extra_produce_rate_from_bursts(assigned, evidence, context.poll.now) } else { 0.0 };
-    let records: f64 = assigned.iter().map(|reading| reading.records_to_read(context) as f64).sum();
-    let drains_in = net_drain_rate.and_then(|net_drain_rate| {
-        Duration::try_from_secs_f64(records / (net_drain_rate - extra_input_from_bursts)).ok()
-    });
-    let drains_in = drains_in.unwrap_or(Duration::MAX);
-    let on_time_soon = forecast_catch_up(assigned, evidence, extra_input_from_bursts, context);
+    // A consumer that has stalled no longer has the pace of its last commits.
+    let pace = if owner.silence.is_stalled { None } else { workload.throughput };
+    let keeps_pace = workload.demand.input.is_some_and(|input| pace.unwrap_or(0.0) >= input);
+    let drains_in = if let Drain::In(time) = workload.drain_time() { time } else { Duration::MAX };
+    let on_time_soon =
+        pace.map(|pace| forecast_catch_up(assigned, evidence, workload, pace, context)).unwrap_or_default();
     for reading in assigned {
         let evidence = &mut evidence[reading.index];
         evidence.catch_up_forecast = on_time_soon;
@@ -103,7 +97,7 @@ pub(super) fn update_backlog_direction(
         // At startup, nothing but a fault explains a consumer that stands still behind records this old.
         // A commit that appeared while lagtop watched is the first of a new group, which may be in its second batch.
         let is_older_than_watch = !signs.has_moved && signs.silent + SHORTEST >= signs.watched;
-        let hangs = owner.is_stalled
+        let hangs = owner.silence.is_stalled
             && is_older_than_watch
             && reading.time_lag.at_least() > Some(MAX_ASSUMED_COMMIT_INTERVAL)
             && signs.silent >= 2 * SHORTEST;
@@ -132,7 +126,7 @@ pub(super) fn update_backlog_direction(
             .iter_mut()
             .for_each(|ages| ages.has_backlog_grown = true);
         let has_stopped_growing = |trend: &Direction| match trend {
-            Direction::Flat => net_drain_rate >= Some(0.0) && !hangs,
+            Direction::Flat => keeps_pace && !hangs,
             _ => *trend == Direction::Falling,
         };
         signs.owner_trend = signs.owner_trend.filter(has_stopped_growing).or(Some(Direction::Rising));
@@ -152,7 +146,7 @@ fn update_backlog_extremes(
     context: &PollContext<'_>,
 ) {
     let committed = assigned.iter().filter_map(|reading| Some(reading.commit_advance?.time.at)).max();
-    if committed.is_none() && !owner.is_stalled {
+    if committed.is_none() && !owner.silence.is_stalled {
         return;
     }
     let (now, limit) = (context.poll.now, context.poll.thresholds.time_lag);
@@ -226,37 +220,27 @@ fn update_backlog_extremes(
     }
 }
 
-/// The extra produce rate to expect from coming bursts, in records per second: the mean rate over a whole cycle of
-/// bursts, minus the current rate.
-fn extra_produce_rate_from_bursts(assigned: &[PartitionReading<'_>], evidence: &[PartitionEvidence], now: At) -> f64 {
-    let excess = |reading: &PartitionReading<'_>| {
-        let written = evidence[reading.index].rates.written?.per_second;
-        Some(reading.log.produce_rate_over_last_burst_cycle(now)? - written)
-    };
-    assigned.iter().filter_map(excess).sum::<f64>().max(0.0)
-}
-
 /// Whether the consumer will be within its limit by the end of `--drain-within`. To be on time in 30 min under a limit
 /// of 3 h, a consumer must by then have read what is 150 min old now. Under a limit of 10 min, it must also read what
 /// arrives in the next 20 min.
 fn forecast_catch_up(
     assigned: &[PartitionReading<'_>],
     evidence: &[PartitionEvidence],
-    extra_input_from_bursts: f64,
+    workload: &Workload,
+    pace: f64,
     context: &PollContext<'_>,
 ) -> CatchUpForecast {
     let (now, limit, within) =
         (context.poll.now, context.poll.time_lag_limit.max_time_lag(), context.poll.allowed_drain_time);
     let arrivals_due = within.saturating_sub(limit).as_secs_f64();
-    let (mut due, mut read) = (extra_input_from_bursts * arrivals_due, 0.0);
-    for reading in assigned {
-        let rates = &evidence[reading.index].rates;
-        let input = rates.written.unwrap_or_default().per_second;
+    let (mut due, read) = (0.0, pace * within.as_secs_f64());
+    for (position, reading) in assigned.iter().enumerate() {
+        let present = evidence[reading.index].rates.written.unwrap_or_default().per_second;
+        let input = workload.cycle_input.as_ref().map_or(present, |input| input.by_partition[position].1);
         let by_age = reading.unread_records_produced_by(now.minus(limit.saturating_sub(within)), context) as f64
             + input * arrivals_due;
         let unread_by_then = reading.records_to_read(context) as f64 + input * within.as_secs_f64();
         due += context.poll.thresholds.lag.map_or(by_age, |most| by_age.max(unread_by_then - most as f64));
-        read += rates.consumed.unwrap_or_default().per_second * within.as_secs_f64();
     }
     if due < SAFE_THROUGHPUT_SHARE * read {
         CatchUpForecast::Surely
@@ -265,14 +249,6 @@ fn forecast_catch_up(
     } else {
         CatchUpForecast::No
     }
-}
-
-/// The records per second that the consumer reads beyond its input, in partitions with a commit; `None` without rates.
-fn net_drain_rate(assigned: &[PartitionReading<'_>], evidence: &[PartitionEvidence]) -> Option<f64> {
-    let rates = assigned.iter().map(|reading| &evidence[reading.index].rates);
-    rates
-        .filter_map(|rates| Some(rates.consumed?.per_second - rates.written?.per_second))
-        .reduce(|sum, net_drain_rate| sum + net_drain_rate)
 }
 
 impl PartitionReading<'_> {

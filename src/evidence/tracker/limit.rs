@@ -169,7 +169,7 @@ impl GroupLimits {
         // The drain after a stop belongs to that stop.
         let (so_far, peak) = waits::open_wait(reading, context).map(|wait| (wait.kind, wait.peak_time_lag)).unzip();
         let applies = |kind: &WaitKind| match kind {
-            WaitKind::Backlog => !owner.is_stalled && !context.poll.have_all_members_left(),
+            WaitKind::Backlog => !owner.silence.is_stalled && !context.poll.have_all_members_left(),
             WaitKind::Pause => (is_paused || so_far == Some(*kind)) && owner.consumer_kind != ConsumerKind::Nobody,
             WaitKind::Absence => context.poll.have_all_members_left() || so_far == Some(*kind),
         };

@@ -7,7 +7,11 @@
 //! | `poll` | the input and the result of one poll |
 //! | `signs` | the values that the rules read, and the terms for them |
 //! | `track` | one partition: its lag, its commits, their rhythm, record ages and skipped records |
-//! | `consumer` | one member's rates and trend, by the model in `progress` |
+//! | `consumer` | one member's rates, by the model in `progress` |
+//! | `silence` | when that member's next commit is due |
+//! | `lag_trend` | whether it gains on its backlog |
+//! | `input` | the input of a partition whose commits give no window |
+//! | `workload` | what one member has to read, receives and reads, for forecasts |
 //! | `backlog` | whether a stalled partition waits for its turn, or was passed over |
 //! | `conclusion` | the steps that put a partition's evidence together |
 //! | `lateness` | a member's backlog compared with the limit |
@@ -26,38 +30,44 @@ mod comparison;
 mod conclusion;
 mod consumer;
 mod course;
+mod input;
+mod lag_trend;
 mod lateness;
 mod limit;
 mod poll;
 mod signs;
+mod silence;
 mod start;
 mod track;
 mod transaction;
 mod usage;
 mod waits;
+mod workload;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause};
 
+use super::PartitionLag;
 use super::freshness::Looks;
 use super::learned::{LearnedBehavior, Wait, WaitKind};
-use super::{PartitionLag, Reset};
-use crate::model::{At, Member, Name, Wall};
+use crate::assign::client::Client;
+use crate::model::{At, Name, Wall};
 use crate::rebalances::membership;
 use crate::tuning::{MAX_RECONNECT_TIME, SHORTEST, THROUGHPUT_DROP_RATIO};
 use comparison::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
 use consumer::ConsumerTracker;
-pub(crate) use consumer::recent_produce_rate;
+pub(crate) use input::recent_produce_rate;
 pub(crate) use lateness::{CatchUpForecast, Recovery};
 use limit::GroupLimits;
 pub(crate) use limit::TimeLagLimit;
-pub(crate) use poll::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll, Speed};
+pub(crate) use poll::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll};
 pub(crate) use start::StartPosition;
 use track::{PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
 pub(crate) use usage::GroupUsage;
+pub(crate) use workload::Workload;
 
 /// The history of one group's commits and consumers, from which the evidence of each poll is derived.
 #[derive(Debug, Clone, Default)]
@@ -121,8 +131,8 @@ struct PollContext<'a> {
     wait_open_before_restart: Option<(Wait, At)>,
     has_ever_committed_log_end: bool,
     group_has_ever_committed: bool,
-    /// False only if the group is known to skip the old records of a partition without a commit.
-    may_start_at_oldest_record: bool,
+    /// Where the group begins in a partition without a commit.
+    start_position: StartPosition,
     /// When the last rebalance ended.
     rebalanced_at: Option<At>,
 }
@@ -143,6 +153,8 @@ impl Tracker {
             self.unassigned_partitions_consumer = None;
         }
         let (mut confirmed_pause, mut has_backlog) = (None, false);
+        let mut workloads = vec![None; poll.description.members.len()];
+        let mut standalone_workload = Workload::default();
         for owned in readings.chunk_by_mut(|a, b| owner(a) == owner(b)) {
             owned.sort_by_key(|reading| reading.committed_offset.is_none());
             let member = owner(&owned[0]).and_then(|index| poll.description.members.get(index));
@@ -150,7 +162,14 @@ impl Tracker {
                 if poll.description.members.len() == 1 { self.sustained_rate_before_slowdown } else { None };
             let saved = || self.learned.state_before_restart.as_ref()?.max_sustained_rate_of(&member?.id);
             let new = || {
-                ConsumerTracker::new(self.commit_interval, rate_before_slowdown.or_else(saved), self.peak_throughput)
+                let client =
+                    Client::of_group(member.map(|member| &member.client_id), poll.description.assignor.as_ref());
+                ConsumerTracker::new(
+                    poll.configured_client.unwrap_or(client),
+                    self.commit_interval,
+                    rate_before_slowdown.or_else(saved),
+                    self.peak_throughput,
+                )
             };
             let consumer = match member.zip(owner(&owned[0])) {
                 Some((member, index)) => get_or_insert_by_name(&mut self.members, &member.id, index, new),
@@ -162,7 +181,12 @@ impl Tracker {
                 evidence[reading.index] = conclusion::partition_evidence(reading, index, &state, &context);
                 has_backlog |= evidence[reading.index].signs.age_trend.is_some();
             }
-            lateness::update_backlog_direction(owned, &mut evidence, &state, &context);
+            let workload = Workload::measure(owned, &evidence, &state, &context);
+            lateness::update_backlog_direction(owned, &mut evidence, (&state, &workload), &context);
+            match owner(&owned[0]).and_then(|index| workloads.get_mut(index)) {
+                Some(of_member) => *of_member = Some(workload),
+                None => standalone_workload = workload,
+            }
             waits::update_waits(owned, &evidence, &state, &mut self.learned, &context);
             if member.is_some() {
                 self.start_position = self.start_position.combined_with(StartPosition::inferred_from(
@@ -209,12 +233,8 @@ impl Tracker {
         );
         GroupEvidence {
             partitions: evidence,
-            member_speeds: self.update_member_speeds(&poll.description.members, poll),
-            standalone_consumer_speed: self
-                .unassigned_partitions_consumer
-                .as_ref()
-                .map(|consumer| consumer.speed(poll.now))
-                .unwrap_or_default(),
+            workloads: self.complete_workloads(workloads, poll),
+            standalone_workload,
             last_commit_age,
             rebalanced_at: context.rebalanced_at,
         }
@@ -255,10 +275,7 @@ impl Tracker {
             }),
             has_ever_committed_log_end: self.learned.has_ever_committed_log_end,
             group_has_ever_committed: self.has_committed,
-            may_start_at_oldest_record: match poll.configured_reset {
-                Some(reset) => reset == Reset::Earliest,
-                None => self.start_position != StartPosition::Newest,
-            },
+            start_position: poll.configured_reset.map_or(self.start_position, StartPosition::Given),
             rebalanced_at: poll.time_since_rebalance().map(|ago| poll.now.minus(ago)),
         }
     }
@@ -274,21 +291,26 @@ impl Tracker {
         }
     }
 
-    /// The speed of each member. Forgets members that have left.
-    fn update_member_speeds(&mut self, members: &[Member], poll: &GroupPoll<'_>) -> Vec<Speed> {
-        let found =
-            members.iter().enumerate().map(|(index, member)| search_by_name(&self.members, &member.id, index).ok());
-        let speeds: Vec<_> = found.map(|index| Some(self.members[index?].1.speed(poll.now))).collect();
-        if speeds.iter().flatten().count() < self.members.len() && poll.is_described {
+    /// Adds the workloads of the members without partitions, and forgets members that have left.
+    fn complete_workloads(&mut self, mut workloads: Vec<Option<Workload>>, poll: &GroupPoll<'_>) -> Vec<Workload> {
+        let members = &poll.description.members;
+        for (index, (member, workload)) in members.iter().zip(&mut workloads).enumerate() {
+            if workload.is_none()
+                && let Ok(known) = search_by_name(&self.members, &member.id, index)
+            {
+                *workload = Some(self.members[known].1.workload_without_partitions(poll.now));
+            }
+        }
+        if workloads.iter().flatten().count() < self.members.len() && poll.is_described {
             let present: BTreeSet<&Name> = members.iter().map(|member| &member.id).collect();
             self.members.retain(|(id, _)| present.contains(id));
         }
         self.members.shrink_to_fit();
-        if let [Some(Speed { capacity: Some(capacity), max_sustained_rate: kept_up_with, .. })] = speeds[..] {
+        if let [Some(Workload { capacity: Some(capacity), max_sustained_rate: kept_up_with, .. })] = workloads[..] {
             self.sustained_rate_before_slowdown =
                 kept_up_with.filter(|before| capacity < THROUGHPUT_DROP_RATIO * before);
         }
-        speeds.into_iter().map(Option::unwrap_or_default).collect()
+        workloads.into_iter().map(Option::unwrap_or_default).collect()
     }
 
     /// Whether a time lag of this length may be intended, as for a periodic job or a sink that commits rarely. That is

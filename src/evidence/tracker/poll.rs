@@ -3,7 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, Recovery, TimeLagLimit};
+use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, Recovery, TimeLagLimit, Workload};
+use crate::assign::client::Client;
 use crate::evidence::{Direction, LogHistory, PartitionFacts, PartitionLag, Reset, Thresholds, TimeLag};
 use crate::model::{At, Description, GroupKind, Name, Wall};
 use crate::rebalances::Rebalance;
@@ -49,6 +50,8 @@ pub(crate) struct GroupPoll<'a> {
     pub allowed_drain_time: Duration,
     /// The group's `auto.offset.reset`, if the user gave it.
     pub configured_reset: Option<Reset>,
+    /// The group's client library, if the user named it.
+    pub configured_client: Option<Client>,
 }
 
 impl GroupPoll<'_> {
@@ -124,26 +127,15 @@ pub(crate) struct PartitionEvidence {
     pub is_late_only_by_interpolation: bool,
 }
 
-/// How fast a consumer is, in records per second.
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
-pub(crate) struct Speed {
-    pub capacity: Option<f64>,
-    pub throughput: Option<f64>,
-    /// The highest produce rate that the consumer has kept up with, in records per second.
-    pub max_sustained_rate: Option<f64>,
-    /// The relative error of the rate at which the consumer drains its backlog; `None` unless it works on a backlog
-    /// now.
-    pub drain_rate_relative_error: Option<f64>,
-}
-
 /// What the polls so far show about a group.
 #[derive(Debug, Default)]
 pub(crate) struct GroupEvidence {
     /// The evidence for each partition, in the order of the poll.
     pub partitions: Vec<PartitionEvidence>,
-    pub member_speeds: Vec<Speed>,
-    /// The combined speed of the consumers that assign partitions themselves, without joining the group.
-    pub standalone_consumer_speed: Speed,
+    /// In the order of the members.
+    pub workloads: Vec<Workload>,
+    /// The combined workload of the consumers that assign partitions themselves, without joining the group.
+    pub standalone_workload: Workload,
     /// A lower bound on the time since the group last committed.
     pub last_commit_age: Duration,
     /// When the last rebalance ended.

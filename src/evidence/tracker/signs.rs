@@ -6,13 +6,15 @@
 //!
 //! - **age, time lag**: the time since the log end passed the commit. It is a lower bound (`≥`) if the record is older
 //!   than the history or was written in an outage. Without a commit, records count from when lagtop first saw the
-//!   partition, or from the log start if it has no owner. Lag ÷ write rate is no age: "behind by about 9m".
+//!   partition, or from the log start if it has no owner or the group is known to start there.
+//!   Lag ÷ write rate is no age: "behind by about 9m".
 //! - **patience**: when a commit is overdue: six pauses, between 1 and 5 min, and at least two. It is 5 min while no
 //!   rhythm is known, 15 s more before the first commit, and 11 min after the first commit of a standalone consumer. It
 //!   also covers a long batch, and two of the longest in this backlog up to 11 min, and starts over for the first new
 //!   owner.
 //! - **long batch**: what waited after the last commit, at the member's throughput: for Java, kafka-python and unknown
-//!   clients at most 500 records and 5 min, for kafkajs one partition's records and 11 min.
+//!   clients at most 500 records and 5 min, for kafkajs one partition's records and 11 min, and for franz-go all
+//!   records and 11 min.
 //! - **passed over**: the owner has read records that arrived after the partition stopped, from two fetches. A
 //!   rebalance starts that count over, but only for 11 min. This holds until the commit moves.
 //! - **rates**: measured per member from commit to commit, so the sawtooth of the lag is not in them. The window is
@@ -189,6 +191,13 @@ pub struct PartitionRates {
     pub slowest: Option<f32>,
     /// The lowest throughput of the previous owner during this backlog, in records per second.
     pub slowest_before: Option<f32>,
+}
+
+impl PartitionRates {
+    /// How many of the partition's `unread` records its consumer still has to process. The others only await a commit.
+    pub(crate) fn backlog_among(&self, unread: u64) -> u64 {
+        if self.in_flight { 0 } else { unread.saturating_sub(self.uncommitted) }
+    }
 }
 
 /// A commit as lagtop saw it.

@@ -31,6 +31,11 @@ impl StartPosition {
         }
     }
 
+    /// False only if the group is known to skip the old records of a partition without a commit.
+    pub(crate) fn may_be_oldest(self) -> bool {
+        self == Self::Unknown || self.auto_offset_reset() == Reset::Earliest
+    }
+
     /// Combines two inferences about where the group starts reading. Evidence that it read from the oldest offset wins;
     /// otherwise `other` wins if it is known.
     pub(super) fn combined_with(self, other: Self) -> Self {
@@ -95,7 +100,7 @@ impl PartitionReading<'_> {
             return self.lag_in_records();
         }
         match self.lag {
-            PartitionLag::NoCommit { held: Some(held) } if context.may_start_at_oldest_record => held,
+            PartitionLag::NoCommit { held: Some(held) } if context.start_position.may_be_oldest() => held,
             _ => self.unread_records_without_commit,
         }
     }

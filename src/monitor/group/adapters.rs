@@ -227,6 +227,7 @@ pub(crate) fn gather_evidence(
         history_retention: preferences.keep,
         allowed_drain_time: preferences.drain_within,
         configured_reset: context.configured_reset(id),
+        configured_client: settings.client_framework.map(|stack| stack.client),
     };
     memory.evidence_tracker.observe(&poll, partitions)
 }

@@ -2,20 +2,20 @@
 //! would give the same values.
 
 use crate::assign::metrics::{Load, Metrics};
-use crate::evidence::{Drain, DrainView, MemberForecast, Outlook, PartitionLag, Speed};
+use crate::evidence::{Drain, DrainView, MemberForecast, Outlook, PartitionLag, Workload};
 use crate::model::GroupState;
 use crate::view::packed::layout::GroupLayout;
 use crate::view::{GroupView, PartitionView};
 
 /// A shortcut for a stable group without a backlog: sets its idle member count, balance metrics and drain time, and
 /// returns true. Returns false for any other group, and if a member's maximum consume rate was measured.
-pub(super) fn summarize_if_keeping_up(group: &mut GroupView, layout: &GroupLayout, speeds: &[Speed]) -> bool {
+pub(super) fn summarize_if_keeping_up(group: &mut GroupView, layout: &GroupLayout, workloads: &[Workload]) -> bool {
     let membership = layout.membership;
     let is_settled = group.kind.is_consumer() && group.state == GroupState::Stable && membership.member_count > 0;
     let is_known = membership.knows_all_assignments
         && membership.undecodable_assignment_count == 0
         && layout.has_no_double_assignment;
-    if !is_settled || !is_known || speeds.iter().any(|speed| speed.capacity.is_some()) {
+    if !is_settled || !is_known || workloads.iter().any(|workload| workload.capacity.is_some()) {
         return false;
     }
     let (mut loads, mut largest_partition) = (vec![Load::default(); membership.member_count], 0);

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::evidence::Speed;
+use crate::evidence::Workload;
 use crate::model::{FlatGroup, FlatMember, Name, PartitionTable};
 use crate::plan::rounded;
 use crate::rebalances::member_name::NameForm;
@@ -70,17 +70,21 @@ fn row_index_of_partition(number: i32, rows: &[PartitionView]) -> Option<usize> 
     dense.or_else(|| rows.binary_search_by_key(&number, |row| row.partition).ok())
 }
 
-/// Sets the time lag, the rates and the capacity of each member. `speeds` is in the order of `members`.
-pub(super) fn set_rates_and_capacities(speeds: &[Speed], partitions: &[PartitionView], members: &mut [MemberView]) {
-    for (member, speed) in members.iter_mut().zip(speeds) {
+/// Sets the time lag, the rates and the capacity of each member. `workloads` is in the order of `members`.
+pub(super) fn set_rates_and_capacities(
+    workloads: &[Workload],
+    partitions: &[PartitionView],
+    members: &mut [MemberView],
+) {
+    for (member, workload) in members.iter_mut().zip(workloads) {
         let assigned = member.partitions.iter().flatten().filter_map(|index| partitions.get(*index));
         (member.time_lag, member.rates) = (longest_time_lag(assigned.clone()), total_rates(assigned.clone()));
         // A member that waits on purpose has a backlog, and still does not work at its limit.
         let mut backlogs = assigned.filter(|row| row.signs.age_trend.is_some()).peekable();
         let may_wait = backlogs.peek().is_some() && backlogs.all(|row| row.may_wait);
-        member.capacity = if may_wait { None } else { speed.capacity.map(rounded) };
-        member.capacity_at_least = if member.capacity.is_none() { speed.throughput.map(rounded) } else { None };
+        member.capacity = if may_wait { None } else { workload.capacity.map(rounded) };
+        member.capacity_at_least = if member.capacity.is_none() { workload.throughput.map(rounded) } else { None };
         (member.kept_up_with, member.drain_error) =
-            (speed.max_sustained_rate.map(rounded), speed.drain_rate_relative_error);
+            (workload.max_sustained_rate.map(rounded), workload.drain_rate_relative_error);
     }
 }

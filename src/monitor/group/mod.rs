@@ -20,7 +20,7 @@ use super::facts::GroupFacts;
 use super::memory::GroupMemory;
 use crate::assessment::{self, drain_times, findings};
 use crate::cause::lag_rise;
-use crate::evidence::{LagTotals, MemberForecast, Speed, StartPosition, TimeLag};
+use crate::evidence::{LagTotals, MemberForecast, StartPosition, TimeLag, Workload};
 use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 use crate::plan::{Answered, Basis, Facts, Question};
 use crate::rank::Verdict;
@@ -48,7 +48,7 @@ pub(super) enum DetailLevel {
 /// later.
 pub(super) struct BuiltGroup {
     pub view: GroupView,
-    pub member_throughputs: Vec<Speed>,
+    pub workloads: Vec<Workload>,
     pub judgement_context: JudgementContext,
 }
 
@@ -145,24 +145,26 @@ pub(super) fn build_group_view(
     if view.hidden == Some(Hidden::Commits) && !memory.vanished_backlogs.list.is_empty() {
         view.hidden = None;
     }
-    let (membership, speeds) = (layout.membership, evidence.member_speeds);
+    let (membership, workloads) = (layout.membership, evidence.workloads);
     view.lazy_plan.start_without_commit = start;
     view.lazy_advice.consumers.configured_library = settings.client_framework;
-    let keeps_up = detail == DetailLevel::Summary && keeping_up::summarize_if_keeping_up(&mut view, layout, &speeds);
+    let keeps_up = detail == DetailLevel::Summary && keeping_up::summarize_if_keeping_up(&mut view, layout, &workloads);
     if !keeps_up {
-        // The past needs no plans.
-        add_members(
-            &mut view,
-            (&group.members_and_assignments, layout),
-            &speeds,
-            context.backfill_step_commits.is_none().then_some(cluster_state),
-        );
+        add_members(&mut view, (&group.members_and_assignments, layout), &workloads);
+    }
+    // The past needs no plans.
+    if context.backfill_step_commits.is_none() {
+        let basis = plan_input(&view, &group.members_and_assignments, &workloads, cluster_state);
+        memory.consumer_observations.observe(&mut view, basis.as_ref(), context.now);
+        if let Some(basis) = basis {
+            evaluate_assignment(&mut view, basis);
+        }
     }
     if view.basis.is_some() || view.metrics.is_some() {
         view.lazy_plan.question = Question::of(preferences.assignor);
     }
     if membership.member_count == 0 {
-        drain_times::set_standalone_drain_time(&mut view, evidence.standalone_consumer_speed);
+        drain_times::set_standalone_drain_time(&mut view, &evidence.standalone_workload);
     }
     let conditions = context.assessment_context();
     let judged_at = findings::prepare_and_judge_partitions(&mut view, membership, &conditions);
@@ -181,7 +183,7 @@ pub(super) fn build_group_view(
         add_members_and_row_verdicts(
             &mut view,
             (&group.members_and_assignments, layout),
-            &speeds,
+            &workloads,
             cluster_state,
             judged_at,
         );
@@ -189,32 +191,30 @@ pub(super) fn build_group_view(
     let span = view.incident().and_then(|incident| incident.verdicts.last());
     memory.verdict_since = memory.verdict_since.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
     view.standing = memory.verdict_since;
-    BuiltGroup { view, member_throughputs: speeds, judgement_context: judged_at }
+    BuiltGroup { view, workloads, judgement_context: judged_at }
 }
 
 /// Completes a group view that has only its totals and verdict: adds the members, the input for assignment planning,
-/// and the verdict of each partition and member. `speeds` holds the throughput of each member, and `metadata` the
+/// and the verdict of each partition and member. `workloads` has one entry for each member, and `metadata` the
 /// brokers and topics.
 pub(crate) fn add_members_and_row_verdicts(
     view: &mut GroupView,
     described: (&FlatGroup, &GroupLayout),
-    speeds: &[Speed],
+    workloads: &[Workload],
     metadata: &Snapshot,
     judged_at: JudgementContext,
 ) {
-    add_members(view, described, speeds, Some(metadata));
+    add_members(view, described, workloads);
+    if let Some(basis) = plan_input(view, described.0, workloads, metadata) {
+        evaluate_assignment(view, basis);
+    }
     findings::rejudge_partitions_and_members(view, judged_at);
 }
 
-fn add_members(
-    view: &mut GroupView,
-    (described, layout): (&FlatGroup, &GroupLayout),
-    speeds: &[Speed],
-    metadata: Option<&Snapshot>,
-) {
+fn add_members(view: &mut GroupView, (described, layout): (&FlatGroup, &GroupLayout), workloads: &[Workload]) {
     let partitions = &view.partitions;
     let mut members = member_views(described, layout, partitions);
-    set_rates_and_capacities(speeds, partitions, &mut members);
+    set_rates_and_capacities(workloads, partitions, &mut members);
     for member in &mut members {
         member.totals = lag_totals(member.partitions.iter().flatten().filter_map(|index| partitions.get(*index)));
     }
@@ -222,38 +222,44 @@ fn add_members(
     if !view.state.is_assigning() {
         view.idle = members.iter().filter(|member| member.is_idle()).count();
     }
-    let assigns = (view.kind.is_consumer() || view.kind == GroupKind::Streams) && !members.is_empty();
-    if assigns && let Some(metadata) = metadata {
-        let capacity = members.iter().filter_map(|member| Some((member.id.clone(), member.capacity?))).collect();
-        let mut basis = Basis::from_flat_group(
-            described,
-            &Facts {
-                kind: &view.kind,
-                description: &described.outline,
-                snapshot: metadata,
-                partitions,
-                reset: view.lazy_plan.start_without_commit.auto_offset_reset(),
-                reconciling: members.iter().any(|member| member.reconciling),
-                capacity: &capacity,
-                rebalance: typical_rebalance_duration(&view.rebalances, &described.outline.members),
-            },
-        );
-        if view.lazy_plan.start_without_commit == StartPosition::Oldest
-            && basis.uncommitted.iter().any(|(_, records)| *records > 0)
-        {
-            basis.assumptions.push("the group's first commits lie among records that were there before it".to_owned());
-        }
-        evaluate_assignment(view, basis, &mut members);
-    }
     view.members = members;
+}
+
+/// The input of forecasts and plans; `None` for a group without member rows, or one that assigns no partitions.
+fn plan_input(view: &GroupView, described: &FlatGroup, workloads: &[Workload], metadata: &Snapshot) -> Option<Basis> {
+    let (members, partitions) = (&view.members, &view.partitions);
+    if members.is_empty() || !(view.kind.is_consumer() || view.kind == GroupKind::Streams) {
+        return None;
+    }
+    let capacity = members.iter().filter_map(|member| Some((member.id.clone(), member.capacity?))).collect();
+    let mut basis = Basis::from_flat_group(
+        described,
+        &Facts {
+            kind: &view.kind,
+            description: &described.outline,
+            snapshot: metadata,
+            partitions,
+            reset: view.lazy_plan.start_without_commit.auto_offset_reset(),
+            reconciling: members.iter().any(|member| member.reconciling),
+            capacity: &capacity,
+            rebalance: typical_rebalance_duration(&view.rebalances, &described.outline.members),
+        },
+    );
+    if view.lazy_plan.start_without_commit == StartPosition::Oldest
+        && basis.uncommitted.iter().any(|(_, records)| *records > 0)
+    {
+        basis.assumptions.push("the group's first commits lie among records that were there before it".to_owned());
+    }
+    Some(basis.with_expected_input(workloads, partitions))
 }
 
 /// Computes the balance metrics and drain forecasts of the current assignment, explains why members are idle, and
 /// stores `basis`, the input for assignment planning. If a member's assignment cannot be decoded, only the idle members
 /// are explained.
-fn evaluate_assignment(view: &mut GroupView, basis: Basis, members: &mut [MemberView]) {
+fn evaluate_assignment(view: &mut GroupView, basis: Basis) {
+    let mut members = std::mem::take(&mut view.members);
     let are_assignments_decoded = members.iter().all(|member| member.undecodable.is_none());
-    let Answered { metrics, drains, members: forecasts } = basis.now();
+    let Answered { metrics, drains, members: forecasts } = basis.now_with_limits(view.partition_speed_limits());
     let assumed = members.iter().any(|member| member.subscription.is_none());
     let (count, active) = (members.len(), members.iter().map(MemberView::active_tasks).sum());
     for (index, member) in members.iter_mut().enumerate() {
@@ -277,6 +283,7 @@ fn evaluate_assignment(view: &mut GroupView, basis: Basis, members: &mut [Member
             member.idle_assumed = assumed && reason.needs_subscriptions();
         }
     }
+    view.members = members;
     if !are_assignments_decoded {
         return;
     }

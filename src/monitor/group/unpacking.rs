@@ -13,14 +13,9 @@ impl GroupView {
     pub(crate) fn unpack(&mut self) {
         let Some(packed) = self.packed.take() else { return };
         self.partitions = packed.unpack_partitions();
-        let UnpackInputs {
-            group_description: group,
-            layout,
-            metadata,
-            member_throughputs: speeds,
-            judgement_context: judged_at,
-        } = packed.unpack_inputs;
-        super::add_members_and_row_verdicts(self, (&group, &layout), &speeds, &metadata, judged_at);
+        let UnpackInputs { group_description: group, layout, metadata, workloads, judgement_context: judged_at } =
+            packed.unpack_inputs;
+        super::add_members_and_row_verdicts(self, (&group, &layout), &workloads, &metadata, judged_at);
         // Sorting by gain makes plans, which then lack the owner of each row.
         self.lazy_plan.clear_cached_results();
     }

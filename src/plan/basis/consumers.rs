@@ -11,7 +11,7 @@ use crate::assign::stack::Stack;
 use crate::assign::switch::Setup;
 use crate::model::{At, Wall};
 use crate::plan::forecast::promise::ForecastTracker;
-use crate::plan::{MissedForecast, StablePlanInputs};
+use crate::plan::{Basis, MissedForecast, StablePlanInputs};
 use crate::view::GroupView;
 
 /// How often lagtop tries to identify a group's client library from its assignment. Each try is costly, because it runs
@@ -49,13 +49,14 @@ struct BacklogHistory {
 }
 
 impl ConsumerObservations {
-    /// Learns from a group that was just assessed, and stores the client library and the partition limits in its view.
-    pub(crate) fn observe(&mut self, group: &mut GroupView, now: At) {
+    /// Learns from a group's partitions and members, and stores the client library and the partition limits in its view.
+    /// Forecasts need both, so this comes before them.
+    pub(crate) fn observe(&mut self, group: &mut GroupView, basis: Option<&Basis>, now: At) {
         group.lazy_advice.consumers.inferred_library = self.inferred_library;
         if !group.partitions.iter().any(may_have_backlog) {
             self.backlog_history = None;
         }
-        let Some(basis) = group.basis.as_ref().filter(|basis| basis.has_backlog()) else { return };
+        let Some(basis) = basis.filter(|basis| group.kind.is_consumer() && basis.has_backlog()) else { return };
         let backlog = self.backlog_history.get_or_insert_default();
         if backlog.library_detection_tried_at.is_none_or(|at| now.since(at) >= LIBRARY_DETECTION_INTERVAL) {
             backlog.library_detection_tried_at = Some(now);
@@ -109,6 +110,11 @@ impl GroupView {
         let former = last.into_iter().flat_map(|last| &last.gone.list).map(|gone| &gone.who.client_id);
         let current = self.members.iter().take(self.members_now()).map(|member| &member.client_id);
         Stack::of_group(current.chain(former), self.assignor.as_ref())
+    }
+
+    /// The partitions that no member can read faster than a certain rate, sorted.
+    pub(crate) fn partition_speed_limits(&self) -> &[PartitionSpeedLimit] {
+        self.lazy_advice.consumers.partition_speed_limits.as_deref().unwrap_or_default()
     }
 
     pub(crate) fn client_library(&self) -> Client {

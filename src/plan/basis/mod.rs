@@ -15,7 +15,7 @@ use std::time::Duration;
 use super::Basis;
 use super::forecast::Pace;
 use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
-use crate::evidence::{PartitionLag, Reset};
+use crate::evidence::{PartitionLag, Reset, Workload};
 use crate::model::{
     Cluster, Description, FlatGroup, FlatMember, GroupKind, Name, PartitionTable, Snapshot, Topic, TopicSet,
 };
@@ -66,6 +66,24 @@ impl Basis {
         basis.with_reset(facts.reset)
     }
 
+    /// Replaces the present input by its mean over whole cycles wherever a member's workload expects that.
+    pub(crate) fn with_expected_input(mut self, workloads: &[Workload], partitions: &[PartitionView]) -> Self {
+        let rates =
+            workloads.iter().filter_map(|workload| workload.cycle_input.as_ref()).flat_map(|input| &input.by_partition);
+        for (index, mean_rate) in rates {
+            let row = &partitions[*index];
+            let topic = self.input.topics.iter().position(|topic| topic.name == row.topic);
+            if let Some(rate) = topic.and_then(|topic| self.pace.written[topic].get_mut(row.partition as usize)) {
+                *rate = Some(rounded(*mean_rate));
+            }
+        }
+        if workloads.iter().any(|workload| workload.cycle_input.is_some()) {
+            self.assumptions
+                .push("the input comes in bursts or waves; forecasts use its mean over the last cycle".to_owned());
+        }
+        self
+    }
+
     /// Adds the group's topics with their lags and produce rates. Returns the index of each topic by name.
     fn add_topics<'a>(&mut self, facts: &Facts<'a>) -> BTreeMap<&'a Name, u32> {
         let mut topic_indexes: BTreeMap<&Name, u32> = BTreeMap::new();
@@ -95,8 +113,7 @@ impl Basis {
                 uncommitted.push((tp, held.unwrap_or(0)));
             }
             pace.written[at][number] = partition.rates.written.map(|rate| rounded(rate.per_second));
-            pace.backlog[at][number] =
-                if partition.rates.in_flight { 0 } else { lag.saturating_sub(partition.rates.uncommitted) };
+            pace.backlog[at][number] = partition.rates.backlog_among(*lag);
         }
         // A subscribed topic without partitions does not exist, or lagtop may not see it.
         for topic in facts.description.subscriptions().flatten() {

@@ -39,6 +39,12 @@ pub(crate) struct PartitionSpeedLimit {
     pub is_seen: bool,
 }
 
+/// The limit of one partition in records per second. `limits` is sorted by partition.
+pub(in crate::plan) fn speed_limit_of(partition: TopicPartition, limits: &[PartitionSpeedLimit]) -> Option<f64> {
+    let index = limits.binary_search_by_key(&partition, |limit| limit.partition).ok()?;
+    Some(limits[index].per_second)
+}
+
 /// How fast each partition of a group has been read during its current backlog.
 #[derive(Debug, Clone, Default)]
 pub(super) struct SpeedHistory {
@@ -119,17 +125,20 @@ impl SpeedHistory {
             }
             self.do_partitions_share_capacity |= has_any_partition_sped_up(tracks);
         }
-        self.partition_speed_limits(&topics, client == Client::Sarama && !self.do_partitions_share_capacity)
+        self.partition_speed_limits(
+            &topics,
+            client.reads_partitions_in_parallel() && !self.do_partitions_share_capacity,
+        )
     }
 
     fn partition_speed_limits(&self, topics: &[&[PartitionView]], is_presumed: bool) -> Arc<[PartitionSpeedLimit]> {
         let mut limits = Vec::new();
         for (topic, (rows, (_, tracks))) in (0..).zip(topics.iter().zip(&self.partition_speeds_by_topic)) {
+            // The handlers of a topic run the same code. One that reads less than another may be waiting for a fetch.
+            let fastest_handler = tracks.iter().flatten().map(|track| track.highest_consume_rate).fold(0.0, f64::max);
             for (row, track) in rows.iter().zip(tracks) {
                 let (Some(track), Ok(partition)) = (track, u32::try_from(row.partition)) else { continue };
-                if let Some(per_second) =
-                    track.observed_consume_rate_limit.or(is_presumed.then_some(track.highest_consume_rate))
-                {
+                if let Some(per_second) = track.observed_consume_rate_limit.or(is_presumed.then_some(fastest_handler)) {
                     let (partition, is_seen) =
                         (TopicPartition { topic, partition }, track.observed_consume_rate_limit.is_some());
                     limits.push(PartitionSpeedLimit { partition, per_second, is_seen });

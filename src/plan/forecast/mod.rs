@@ -19,6 +19,7 @@ use std::time::Duration;
 
 use crate::assign::by_rate::USABLE;
 use crate::assign::{Assignment, GroupInput, TopicPartition};
+use crate::evidence::forecast::{Demand, drain_time};
 use crate::evidence::{Drain, MemberForecast, NoDrain};
 use crate::model::Name;
 use crate::tuning::UNMEASURED_SPEED_SHARE_BOUNDS;
@@ -128,6 +129,22 @@ impl Pace {
 
     /// The forecast for `group` under the assignment `plan`, which moves `moves` partitions.
     pub fn forecast(&self, group: &GroupInput, plan: &Assignment, moves: usize) -> Forecast {
+        self.forecast_with_limits(group, plan, moves, &|_| None)
+    }
+
+    /// The same if `speed_limit` caps the records per second at which some partitions are read.
+    pub(super) fn forecast_with_limits(
+        &self,
+        group: &GroupInput,
+        plan: &Assignment,
+        moves: usize,
+        speed_limit: &dyn Fn(TopicPartition) -> Option<f64>,
+    ) -> Forecast {
+        let demand = |tp: &TopicPartition| Demand {
+            backlog: self.backlog(*tp) as f64,
+            input: self.written(*tp),
+            speed_limit: speed_limit(*tp),
+        };
         let pause = if moves > 0 { self.rebalance.unwrap_or_default() } else { Duration::ZERO };
         let mut forecast =
             Forecast { unheld: self.unassigned_partition_with_backlog(group, plan), ..Forecast::default() };
@@ -136,7 +153,7 @@ impl Pace {
         for (index, ((member, assigned), capacity)) in members.enumerate() {
             let own = self.capacity.get(&member.id).copied();
             forecast.measured += usize::from(own.is_some());
-            let drain = self.member_drain_time(assigned, capacity, pause);
+            let drain = drain_time(assigned.iter().map(demand), capacity, pause);
             let assumed = own.is_none() && matches!(drain, Drain::In(_) | Drain::Never);
             forecast.members.push(MemberForecast { drain, assumed });
             let (kind, time, overload) = match drain {
@@ -181,21 +198,6 @@ impl Pace {
             return Some(0.0);
         }
         owned.iter().map(|tp| self.written(*tp)).sum()
-    }
-
-    /// The time that a member needs to clear the lag of the `assigned` partitions at `capacity` records per second. It
-    /// is counted from the end of a rebalance of length `pause`, during which the lag grows.
-    fn member_drain_time(&self, assigned: &[TopicPartition], capacity: Option<f64>, pause: Duration) -> Drain {
-        let backlog = assigned.iter().map(|tp| u128::from(self.backlog(*tp))).sum::<u128>();
-        let rates = capacity
-            .and_then(|capacity| Some((capacity, assigned.iter().map(|tp| self.written(*tp)).sum::<Option<f64>>()?)));
-        match rates {
-            Some((capacity, written)) if backlog > 0 || written > capacity => {
-                Drain::from_backlog_and_rates(backlog as f64 + written * pause.as_secs_f64(), capacity, written)
-            }
-            None if backlog > 0 => Drain::Unknown,
-            _ => Drain::Done,
-        }
     }
 
     /// The first partition with a backlog that a member subscribes to but the plan does not assign.

@@ -38,22 +38,17 @@ impl Pace {
     /// Returns each member's backlog and rates under `plan`, and a flag that is true if any capacity is an estimate. A
     /// member that keeps up gets zeros.
     fn member_rates_for_projection(&self, group: &GroupInput, plan: &Assignment) -> Option<(Vec<MemberRates>, bool)> {
-        let typical = self.typical();
         let (mut loads, mut assumed) = (Vec::with_capacity(plan.members.len()), false);
-        for (member, assigned) in group.members.iter().zip(&plan.members) {
+        for ((member, assigned), capacity) in group.members.iter().zip(&plan.members).zip(self.member_capacities(group))
+        {
             let (backlog, written) = (self.total_backlog(assigned), self.total_write_rate(assigned)?);
             let keeps_up = self.capacity_proven_by_keeping_up(&member.owned)?;
             if backlog <= 0.0 && written <= keeps_up * 1.001 {
                 loads.push(MemberRates { backlog_records: 0.0, produce_rate: 0.0, max_consume_rate: 0.0 });
                 continue;
             }
-            let own = self.capacity.get(&member.id).copied();
-            assumed |= own.is_none();
-            loads.push(MemberRates {
-                backlog_records: backlog,
-                produce_rate: written,
-                max_consume_rate: own.or(typical)?.max(keeps_up),
-            });
+            assumed |= !self.capacity.contains_key(&member.id);
+            loads.push(MemberRates { backlog_records: backlog, produce_rate: written, max_consume_rate: capacity? });
         }
         Some((loads, assumed))
     }

@@ -3,20 +3,15 @@
 use super::solver::{Solution, Solver};
 use crate::assign::TopicPartition;
 use crate::assign::client::Client;
-use crate::evidence::{Drain, MemberForecast};
 use crate::plan::Basis;
-use crate::plan::basis::partition_limits::PartitionSpeedLimit;
-use crate::plan::options::cure::longest_drain;
+use crate::plan::basis::partition_limits::{PartitionSpeedLimit, speed_limit_of};
 use crate::tuning::{RELATIVE_RATE_NOISE, SLOW_MEMBER_SPEED_RATIO};
 
 impl Basis {
     /// Whether a member only seems slow because it has fewer busy partitions than its peers. With one handler for each
     /// partition, a member that reads 5/s from one is as fast as a peer that reads 15/s from three.
     pub(crate) fn is_as_fast_per_partition_as_peers(&self, member: usize, limits: &[PartitionSpeedLimit]) -> bool {
-        let limit = |tp: &TopicPartition| {
-            let index = limits.binary_search_by_key(tp, |limit| limit.partition).ok()?;
-            Some(limits[index].per_second)
-        };
+        let limit = |tp: &TopicPartition| speed_limit_of(*tp, limits);
         // A partition without a backlog is read at least as fast as it is written.
         let speed = |tp: &TopicPartition| if self.pace.backlog(*tp) > 0 { limit(tp) } else { self.pace.written(*tp) };
         let Some(own) = self.input.members[member].owned.iter().filter_map(limit).reduce(f64::max) else {
@@ -33,9 +28,8 @@ impl Basis {
 
 impl Solver<'_> {
     /// The records per second at which a partition is read at most, whoever owns it.
-    fn partition_speed_limit(&self, partition: TopicPartition) -> Option<f64> {
-        let index = self.partition_speed_limits.binary_search_by_key(&partition, |limit| limit.partition).ok()?;
-        Some(self.partition_speed_limits[index].per_second)
+    pub(super) fn partition_speed_limit(&self, partition: TopicPartition) -> Option<f64> {
+        speed_limit_of(partition, self.partition_speed_limits)
     }
 
     /// A partition's speed limit, multiplied by the relative processing cost of its topic, like all rates of the
@@ -45,36 +39,17 @@ impl Solver<'_> {
         Some(self.partition_speed_limit(partition)? * cost.unwrap_or(&1.0))
     }
 
-    /// Lengthens the drain times in `solved`, so that no member catches up sooner than its limited partitions can.
-    pub(super) fn apply_partition_limits(&self, solved: &mut Solution<'_>) {
+    /// The indexes of the members that are behind only because of the limits of their partitions.
+    pub(super) fn members_at_partition_limit(&self, solved: &Solution<'_>) -> Vec<usize> {
         if self.partition_speed_limits.is_empty() {
-            return;
+            return Vec::new();
         }
-        let pace = &self.basis.pace;
-        let own_drain = |partition: &TopicPartition| {
-            let (backlog, input) = (pace.backlog(*partition), pace.written(*partition)?);
-            (backlog > 0).then_some(Drain::from_backlog_and_rates(
-                backlog as f64,
-                self.partition_speed_limit(*partition)?,
-                input,
-            ))
-        };
-        let forecast = &mut solved.forecast;
         let members =
             solved.assignment.members.iter().zip(self.cost_weighted_rates.member_capacities(&solved.what_if_group));
-        for (member, (partitions, capacity)) in members.enumerate() {
-            if self.is_behind_only_by_speed_limit(partitions, capacity) {
-                solved.members_at_partition_limit.push(member);
-            }
-            let drain = longest_drain(partitions.iter().filter_map(own_drain));
-            let is_later = |other: MemberForecast| longest_drain([drain, other.drain].into_iter()) != other.drain;
-            if is_later(forecast.members[member]) {
-                forecast.members[member] = MemberForecast { drain, assumed: false };
-            }
-            if is_later(forecast.group) {
-                (forecast.group, forecast.last) = (MemberForecast { drain, assumed: false }, Some(member));
-            }
-        }
+        let limited = members
+            .enumerate()
+            .filter(|(_, (partitions, capacity))| self.is_behind_only_by_speed_limit(partitions, *capacity));
+        limited.map(|(member, _)| member).collect()
     }
 
     /// Whether a member is behind only because of a partition's speed limit. Its other partitions are then not late,
@@ -87,7 +62,7 @@ impl Solver<'_> {
             return false;
         }
         // sarama's quiet partitions wait for the fetches of a busy neighbour, and catch up at once when that is cured.
-        if self.client_library == Some(Client::Sarama) {
+        if self.client_library.is_some_and(Client::reads_partitions_in_parallel) {
             return true;
         }
         let readable = |partition: &TopicPartition| {

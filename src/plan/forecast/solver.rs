@@ -13,9 +13,10 @@ use crate::assign::metrics::Metrics;
 use crate::assign::moves::Moves;
 use crate::assign::{Assignment, Assignor, GroupInput, Protocol, TopicPartition, what_if};
 use crate::evidence::Drain;
+use crate::evidence::forecast::longest_drain;
 use crate::plan::basis::partition_limits::PartitionSpeedLimit;
 use crate::plan::options::change::AssignorAndScaleOut;
-use crate::plan::options::cure::{hot_partitions, longest_drain};
+use crate::plan::options::cure::hot_partitions;
 use crate::plan::options::needed::added_members;
 use crate::plan::options::pools::with_more_members;
 use crate::plan::{Basis, OptionRatingSettings, OptionSearchResult, Question, QuestionError, SubscriptionScaleOut};
@@ -284,9 +285,16 @@ impl<'a> Solver<'a> {
             scale_outs_by_subscription: pools,
             members_at_partition_limit,
         };
-        solved.forecast =
-            self.rates_for_solution(&solved).forecast(&solved.what_if_group, &solved.assignment, solved.moves.count());
-        self.apply_partition_limits(&mut solved);
+        // A limit must be in the same unit as the rates.
+        let is_weighted = !solved.is_unchanged();
+        let limit = |tp| if is_weighted { self.cost_weighted_speed_limit(tp) } else { self.partition_speed_limit(tp) };
+        solved.forecast = self.rates_for_solution(&solved).forecast_with_limits(
+            &solved.what_if_group,
+            &solved.assignment,
+            solved.moves.count(),
+            &limit,
+        );
+        solved.members_at_partition_limit = self.members_at_partition_limit(&solved);
         solved
     }
 
@@ -365,7 +373,7 @@ impl<'a> Solver<'a> {
                 self.recovery_forecast(&planned).drain_except_hot_partitions,
             );
             matches!((now.group_drain_time(), planned.group_drain_time()), (Drain::In(now), Drain::In(then)) if now <= then)
-                && longest_drain([curable_now, curable_then].into_iter()) == curable_then
+                && longest_drain([curable_now, curable_then]) == curable_then
         };
         unchanged.filter(is_no_slower).unwrap_or(planned)
     }

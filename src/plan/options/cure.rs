@@ -11,6 +11,7 @@ use std::time::Duration;
 use super::WORTHWHILE_NEW_TO_OLD_DRAIN_RATIO;
 use crate::assign::by_rate::{HotPartition, USABLE};
 use crate::assign::{GroupInput, TopicPartition};
+use crate::evidence::forecast::{Demand, drains_within, longest_drain};
 use crate::evidence::{Drain, MemberForecast};
 use crate::model::Name;
 use crate::model::figures::{and_more, plural, rate};
@@ -92,8 +93,8 @@ pub(in crate::plan) fn hot_partitions(
         {
             let (backlog, input) = (pace.backlog(partition), pace.written(partition).unwrap_or(0.0));
             if backlog > 0 {
-                let speed = own_limit(partition).map_or(fastest, |limit| limit.min(fastest));
-                let seconds = match Drain::from_backlog_and_rates(backlog as f64, speed, input) {
+                let demand = Demand { backlog: backlog as f64, input: Some(input), speed_limit: own_limit(partition) };
+                let seconds = match demand.drain_time_at(fastest) {
                     Drain::In(time) => time.as_secs_f64(),
                     _ => f64::INFINITY,
                 };
@@ -261,7 +262,7 @@ impl Solver<'_> {
                 behind.push(member);
             } else {
                 cured += self.active_partitions(partitions).filter(is_late).count();
-                time.drain = longest_drain([time.drain, self.plus_rebalance_time(solved, forecast.drain)].into_iter());
+                time.drain = longest_drain([time.drain, self.plus_rebalance_time(solved, forecast.drain)]);
                 time.assumed |= forecast.assumed;
             }
         }
@@ -326,22 +327,6 @@ impl Solver<'_> {
         let stands_out = inputs.len() > 1 && input * (inputs.len() - 1) as f64 > HOT_PARTITION_INPUT_FACTOR * others;
         if stands_out { LagGrowthCause::HotKeys } else { LagGrowthCause::TooFewPartitions }
     }
-}
-
-/// The longest of several drain times. An unknown time outranks any known time, and "never" outranks both.
-pub(in crate::plan) fn longest_drain(drains: impl Iterator<Item = Drain>) -> Drain {
-    let order = |drain: &Drain| match *drain {
-        Drain::Done => (0, Duration::ZERO),
-        Drain::In(time) => (1, time),
-        Drain::Unknown | Drain::None(_) => (2, Duration::ZERO),
-        Drain::Never => (3, Duration::ZERO),
-    };
-    drains.max_by_key(order).unwrap_or(Drain::Done)
-}
-
-/// Whether a backlog is gone, or will be gone in no more than the time `within`.
-pub(super) fn drains_within(drain: Drain, within: Duration) -> bool {
-    drain == Drain::Done || matches!(drain, Drain::In(time) if time <= within)
 }
 
 impl RecoveryForecast {

@@ -8,6 +8,7 @@ pub(crate) mod needed;
 pub(super) mod pools;
 pub(super) mod review;
 pub(super) mod slow_member;
+mod unblocked;
 
 use std::time::Duration;
 
@@ -16,10 +17,11 @@ use super::forecast::solver::{Solution, Solver};
 use super::{Basis, OptionRatingSettings, OptionSearchResult, Question, SubscriptionScaleOut};
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
+use crate::evidence::forecast::drains_within;
 use crate::evidence::{Drain, MemberForecast};
 use crate::model::figures::count;
 use change::{AssignorAndScaleOut, ChangeObstacle, PlannedChange};
-use cure::{RecoveryForecast, drains_within};
+use cure::RecoveryForecast;
 use slow_member::SlowMember;
 
 /// A change is worth making only if it cuts the drain time, or else the largest member lag, below this fraction of the
@@ -113,6 +115,15 @@ impl Options {
 
     pub(crate) fn all_rows(&self) -> &[PlanOption] {
         &self.all_rows
+    }
+
+    /// Gives the option to leave the group as it is the group's own forecast. The two can differ only because options
+    /// keep their figures for some polls, so that the advice stays steady.
+    pub(crate) fn with_current_forecast(mut self, current: MemberForecast) -> Self {
+        if let (Some(leave), Drain::In(_) | Drain::Never) = (self.all_rows.first_mut(), current.drain) {
+            leave.drain = current;
+        }
+        self
     }
 
     pub(crate) fn option_for_change(&self, change: &PlannedChange) -> Option<&PlanOption> {

@@ -4,11 +4,11 @@
 use std::time::Duration;
 
 use super::WORTHWHILE_NEW_TO_OLD_DRAIN_RATIO;
-use super::cure::{drains_within, longest_drain};
 use super::pools::{SubscriptionMembers, SubscriptionScaleOut, consume_rate_to_drain_within};
 use crate::assign::by_rate::USABLE;
 use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::evidence::Drain;
+use crate::evidence::forecast::{drains_within, longest_drain};
 use crate::model::{GroupKind, Name};
 use crate::plan::Basis;
 use crate::plan::forecast::join_order::assignments_by_join_order;

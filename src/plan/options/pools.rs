@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::cure::drains_within;
 use crate::assign::{Assignor, GroupInput, TopicPartition, what_if};
 use crate::evidence::Drain;
+use crate::evidence::forecast::drains_within;
 use crate::model::Name;
 use crate::model::figures::{and_more, plural};
 use crate::plan::Basis;

@@ -7,11 +7,11 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::change::{AssignorAndScaleOut, PlannedChange};
-use super::cure::drains_within;
 use super::needed::{GroupSizing, Needed, added_members};
 use super::{OptionRater, Outcome};
 use crate::assign::client::Client;
 use crate::assign::{Assignment, Assignor, TopicPartition};
+use crate::evidence::forecast::drains_within;
 use crate::plan::basis::partition_limits::PartitionSpeedLimit;
 use crate::plan::forecast::solver::{Solution, Solver};
 use crate::plan::{Basis, Options, PlanOption, Question, SubscriptionScaleOut};

@@ -100,7 +100,7 @@ impl<'a> PlanReport<'a> {
                 None => options,
             }
         });
-        let now = basis.now();
+        let now = basis.now_with_limits(&held.limits);
         Ok(Self { saved, members, options, setup, now, answer, by_itself, by_start: None, with_statistics: false })
     }
 

@@ -130,6 +130,9 @@ fn ground(group: &GroupView) -> String {
             duration(RECOVERS_AFTER)
         ),
         SeverityReason::Uncommitted => "it has no members, and a partition without a commit has records".to_owned(),
+        SeverityReason::MemberWithoutCommit(_) => {
+            "a member has never committed; --assume-reset says if it should have".to_owned()
+        }
         SeverityReason::Starved => "a topic is under min.insync.replicas, so its lag says nothing".to_owned(),
         SeverityReason::InputStopped(lasting) => format!("a busy topic has had no input for {}", duration(lasting)),
         SeverityReason::FallingBehind => "it receives more than it can read, so it will be late".to_owned(),

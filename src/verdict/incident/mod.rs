@@ -3,6 +3,7 @@
 
 mod spell;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -93,6 +94,8 @@ pub struct StuckOffset {
 pub(crate) struct JudgedPartition<'a> {
     pub topic: &'a Name,
     pub partition: i32,
+    /// The index of the only member that gets its records.
+    pub sole_reader: Option<usize>,
     pub commit: Option<i64>,
     pub evidence: &'a PartitionEvidence,
     pub judgement: &'a Judgement,
@@ -241,7 +244,7 @@ impl Incidents {
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.unrecovered_partitions), Vec::new());
         self.unrecovered_partitions.reserve_exact(before.len());
-        let mut oldest_silent = None;
+        let (mut oldest_silent, mut silent_owners) = (None, BTreeSet::new());
         for (index, judged) in partitions.enumerate() {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
@@ -256,6 +259,7 @@ impl Incidents {
                 judged.judgement.reasons.iter().find(|finding| persists_until_recovery(finding))
             {
                 if matches!(finding.reason, Reason::Silence(_)) {
+                    silent_owners.extend(judged.sole_reader);
                     oldest_silent = oldest_silent
                         .max(Some((judged.evidence.time_lag.at_least(), self.unrecovered_partitions.len())));
                 }
@@ -275,7 +279,12 @@ impl Incidents {
                 });
             }
         }
-        if let Some((_, index)) = oldest_silent {
+        if silent_owners.len() > 1 {
+            // One record does not stop several members.
+            for partition in &mut self.unrecovered_partitions {
+                partition.had_oldest_unread_when_owner_stopped = false;
+            }
+        } else if let Some((_, index)) = oldest_silent {
             self.unrecovered_partitions[index].had_oldest_unread_when_owner_stopped = true;
         }
         self.unrecovered_partitions.shrink_to_fit();

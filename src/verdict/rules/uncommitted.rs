@@ -14,12 +14,12 @@ use crate::verdict::{Finding, Owner, PartitionSigns, Records, u128_to_json};
 declare! {
     NEVER_CONSUMED = "never_consumed", "STALLED, critical",
         "the partition has an owner but no commit, although the group commits or did, and records that arrived since \
-         are overdue";
+         are overdue. If the group is known to start at the oldest record, all records in the log count";
     COMMITS_NOTHING = "commits_nothing", "UNKNOWN",
         "the group was never seen with a commit";
     NO_COMMIT = "no_commit", "UNKNOWN, note",
-        "no commit, and no record is known to have waited too long. Such a partition does not affect the group's \
-         verdict";
+        "no commit, and no record is known to have waited too long. Such a partition affects the group's verdict only \
+         if [its owner has no commit at all](#partitions-without-a-commit)";
     NOT_INITIALISED = "not_initialised", "UNKNOWN, note",
         "a share group has no start offset yet: no member has read the partition";
 }
@@ -120,7 +120,7 @@ impl fmt::Display for Uncommitted {
             Self::NotInitialised { held: Some(held) } => write!(f, "not initialised; {held} records in the log"),
             Self::CommitsNothing => f.write_str("commits nothing"),
             Self::NeverConsumed { held } => {
-                write!(f, "assigned, and records arrive, but it has no commit; backlog {held}")
+                write!(f, "assigned, but it has no commit; backlog {held}")
             }
         }
     }

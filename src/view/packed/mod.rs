@@ -18,7 +18,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
 use super::{GroupView, PartitionView};
-use crate::evidence::Speed;
+use crate::evidence::Workload;
 use crate::model::{At, FlatGroup, Name, Snapshot, TopicSet};
 use crate::verdict::JudgementContext;
 use layout::GroupLayout;
@@ -50,7 +50,7 @@ pub(crate) struct UnpackInputs {
     pub layout: Arc<GroupLayout>,
     /// A snapshot that contains only the cluster's brokers and topics.
     pub metadata: Arc<Snapshot>,
-    pub member_throughputs: Vec<Speed>,
+    pub workloads: Vec<Workload>,
     pub judgement_context: JudgementContext,
 }
 

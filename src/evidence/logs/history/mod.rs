@@ -2,7 +2,7 @@
 //!
 //! Memory: at most [`MAX_END_SAMPLES`] ends and [`MAX_START_SAMPLES`] starts of 16 bytes, about 2.5 KB a partition.
 
-mod bursts;
+mod cycles;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,7 +10,8 @@ use std::time::Duration;
 use crate::evidence::{Rate, Samples, TimeLag};
 use crate::model::At;
 use crate::tuning::SHORTEST;
-use bursts::BurstSearch;
+use cycles::CycleSearch;
+pub(crate) use cycles::InputCycle;
 
 const MAX_END_SAMPLES: usize = 128;
 const MAX_START_SAMPLES: usize = 24;
@@ -23,7 +24,7 @@ const MIN_TIME_LAG_TO_SAMPLE_GAP_RATIO: u32 = 4;
 pub struct LogHistory {
     /// Change them only through [`Self::end_offsets_mut`].
     end_offsets: Samples,
-    burst_search: BurstSearch,
+    cycle_search: CycleSearch,
     start_offsets: Samples,
     /// Whether the log start has moved. Until then, no group needs to read its samples.
     has_start_moved: bool,
@@ -63,9 +64,9 @@ impl LogHistory {
         self.end_offsets_mut().push(at, end, keep, MAX_END_SAMPLES);
     }
 
-    /// The samples of the log end for a change, which outdates the search for bursts in them.
+    /// The samples of the log end for a change, which outdates the search for cycles in them.
     fn end_offsets_mut(&mut self) -> &mut Samples {
-        self.burst_search = BurstSearch::default();
+        self.cycle_search = CycleSearch::default();
         &mut self.end_offsets
     }
 
@@ -216,9 +217,9 @@ impl LogHistory {
         Some(Rate::from_records_in_window(self.end_at(now)? - self.end_at(now.minus(window))?, window))
     }
 
-    /// The mean produce rate, in records per second, between the last two bursts; `None` unless bursts still recur.
-    pub(crate) fn produce_rate_over_last_burst_cycle(&self, now: At) -> Option<f64> {
-        self.burst_search.produce_rate_over_last_cycle(&self.end_offsets, now)
+    /// The last cycle of the log's input; `None` unless bursts or waves still recur.
+    pub(crate) fn input_cycle(&self, now: At) -> Option<InputCycle> {
+        self.cycle_search.last_cycle(&self.end_offsets, now)
     }
 
     /// How long until retention deletes the record at the group's committed offset, if the log start keeps its speed.
@@ -313,10 +314,10 @@ mod tests {
         let end_after = |minutes: i64| 6000 * ((minutes + 7) / 10).min(3);
         let mut log = log(&(0..=30).map(|minute| (60 * minute, end_after(minute))).collect::<Vec<_>>());
         let minute = |minute: i64| At(60_000 * minute);
-        let rates = [30, 5, 30].map(|now| log.produce_rate_over_last_burst_cycle(minute(now)));
+        let rates = [30, 5, 30].map(|now| log.input_cycle(minute(now)).map(|cycle| cycle.mean_rate));
         assert_eq!(rates, [Some(10.0), None, Some(10.0)], "after 5 minutes there was a single burst");
         log.renewed();
-        assert_eq!(log.produce_rate_over_last_burst_cycle(minute(30)), None);
+        assert_eq!(log.input_cycle(minute(30)).map(|cycle| cycle.mean_rate), None);
     }
 
     #[test]

@@ -14,7 +14,7 @@ use std::time::Duration;
 use super::course::BacklogDirection;
 use super::{Away, PartitionPoll, PollContext, Rewound};
 use crate::evidence::progress::CommitTime;
-use crate::evidence::{LogHistory, PartitionFacts, PartitionLag, TimeLag};
+use crate::evidence::{LogHistory, PartitionFacts, PartitionLag, Reset, TimeLag};
 use crate::model::{At, GroupKind, Name, Wall};
 use crate::rebalances::membership;
 use crate::tuning::{CHECKPOINT_TIME_DIVISOR, MIN_ABSENCE, SHORTEST, SKIP_WARNING_DURATION};
@@ -327,7 +327,8 @@ impl PartitionTrack {
     }
 
     /// The oldest offset that is known to be unread in a partition without a commit. An owner may have begun at the log
-    /// end, so only later records count. If the partition never had an owner, all its records count.
+    /// end, so only later records count. All records count if the partition never had an owner, or if the group is known
+    /// to start at the oldest record.
     fn first_unread_offset_without_commit(
         &mut self,
         poll: &PartitionPoll<'_>,
@@ -338,7 +339,12 @@ impl PartitionTrack {
         if self.owner.is_none() && poll.facts.subscribed == Some(true) {
             return poll.facts.start;
         }
-        context.group_has_ever_committed.then_some(from)
+        if !context.group_has_ever_committed {
+            return None;
+        }
+        // Otherwise a member that hangs before its first commit would have nothing to read in a quiet topic.
+        let reads_whole_log = self.owner.is_some() && context.start_position.auto_offset_reset() == Reset::Earliest;
+        if reads_whole_log { poll.facts.start.or(Some(from)) } else { Some(from) }
     }
 
     /// Shifts the partition's timers so that a period in which lagtop could not read the commits is left out of the

@@ -70,8 +70,11 @@ impl PartitionReading<'_> {
             }
         }
         // Waiting for its turn is no pause of the consumer.
-        let in_turn = track.lagging_or_unassigned_state.backlog.is_next_to_be_read();
-        let pause = if in_turn {
+        let backlog = &track.lagging_or_unassigned_state.backlog;
+        let pause = if owner.tracker.progress.was_just_saturated() && !backlog.is_passed_over_by_owner() {
+            advance.preceding_commit_pause.min(owner.commit_pause_before_this_poll)
+        } else if backlog.is_next_to_be_read() {
+            // A sink commits its partitions one by one. Only a longer wait would have shown that as passing over.
             advance.preceding_commit_pause.min(owner.commit_pause_before_this_poll + MIN_OVERTAKING_LEAD)
         } else {
             advance.preceding_commit_pause
@@ -85,7 +88,7 @@ impl PartitionReading<'_> {
         // While an owner begins to fall behind, each partition still catches up in its turn.
         let waited_shortly = advance.preceding_commit_pause > 2 * owner.commit_pause_before_this_poll
             && advance.preceding_commit_pause <= group.thresholds.time_lag;
-        if waited_shortly && owner.lag_trend == Some(Direction::Rising) {
+        if waited_shortly && owner.trend.direction == Some(Direction::Rising) {
             track.time_lag_seconds_after_commit = None;
         }
         if !track.last_commit_caught_up(pause, group.thresholds.time_lag) {

@@ -1,0 +1,61 @@
+//! How long a consumer has not committed, and when its next commit is due.
+//!
+//! This is one of two silences. The other is that of a partition which its working owner passes over: see `backlog`.
+
+use std::time::Duration;
+
+use super::PollContext;
+use super::consumer::{ConsumerKind, ConsumerTracker};
+use super::track::PartitionReading;
+use crate::tuning::{FIRST_COMMIT_OVERDUE_AFTER, MAX_ASSUMED_COMMIT_INTERVAL, MIN_COMMIT_OVERDUE_TIME, SHORTEST};
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Silence {
+    /// The time since a committed offset last advanced in any of the consumer's partitions, under any owner.
+    pub lasted: Duration,
+    /// How long a silence its rhythm and its client's batch explain; `None` before its second commit.
+    pub next_commit_late_after: Option<Duration>,
+    /// Whether records have waited for longer than that.
+    pub is_stalled: bool,
+}
+
+impl Silence {
+    pub(super) fn measure(
+        readings: &[PartitionReading<'_>],
+        consumer: &ConsumerTracker,
+        kind: ConsumerKind,
+        context: &PollContext<'_>,
+    ) -> Self {
+        let (progress, seen) = (&consumer.progress, context.commits_read_at);
+        let lasted = readings.iter().map(|reading| reading.track.commit_unchanged_for(seen)).min().unwrap_or_default();
+        let is_member = matches!(kind, ConsumerKind::Member | ConsumerKind::StaticMember);
+        let next_commit_late_after = progress.next_commit_late_after().map(|usual| {
+            let Some(batch) = consumer.client.reading_model().batch.filter(|_| is_member && lasted > usual) else {
+                return usual;
+            };
+            // It took the batch before its next commit was due.
+            let taken = seen.minus(lasted).plus(progress.commit_interval().unwrap_or_default().max(SHORTEST));
+            let waiting = |reading: &PartitionReading<'_>| {
+                Some(reading.log.end_at(taken)?.saturating_sub(reading.committed_offset?) as f64)
+            };
+            usual.max(progress.expected_batch_time(batch, readings.iter().filter_map(waiting)))
+        });
+        let stalled_after = match next_commit_late_after {
+            _ if kind == ConsumerKind::Nobody => SHORTEST,
+            Some(late) => late.max(context.usual_commit_pause),
+            None if readings.iter().any(|reading| reading.lag_exceeds_any_commit_interval(context.poll.now)) => {
+                2 * SHORTEST
+            }
+            None if kind == ConsumerKind::Group => MAX_ASSUMED_COMMIT_INTERVAL,
+            None => FIRST_COMMIT_OVERDUE_AFTER,
+        };
+        let is_stalled =
+            lasted >= stalled_after && readings.iter().any(|reading| reading.track.stalled_for(seen) >= stalled_after);
+        Self { lasted, next_commit_late_after, is_stalled }
+    }
+
+    /// For how long after a commit the consumer counts as working at its measured pace.
+    pub(super) fn explained_time(self) -> Duration {
+        self.next_commit_late_after.unwrap_or(MIN_COMMIT_OVERDUE_TIME)
+    }
+}

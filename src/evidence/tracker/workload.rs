@@ -1,0 +1,89 @@
+//! A consumer's workload: what it has to read, what it receives, and how fast it is. The later stages forecast from
+//! this value.
+
+use super::consumer::ConsumerState;
+use super::input::recent_produce_rate;
+use super::track::PartitionReading;
+use super::{PartitionEvidence, PollContext};
+use crate::evidence::Drain;
+use crate::evidence::forecast::{Demand, drains_within};
+
+/// The workload of a member, or of all consumers that assign themselves. Rates are in records per second.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct Workload {
+    /// The records still to process in all its partitions, and the input that it must expect there. A partition
+    /// without a commit counts with its whole log, unless the group is known to start at the end.
+    pub demand: Demand,
+    /// Set if that input is the mean over whole cycles instead of the present one.
+    pub cycle_input: Option<Box<CycleInput>>,
+    /// Its throughput when it last had a backlog.
+    pub capacity: Option<f64>,
+    pub throughput: Option<f64>,
+    /// The highest input that it has kept up with.
+    pub max_sustained_rate: Option<f64>,
+    /// The relative error of the rate at which it drains its backlog; `None` unless it works on a backlog now.
+    pub drain_rate_relative_error: Option<f64>,
+}
+
+/// The mean input of a consumer's partitions over whole bursts or waves.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct CycleInput {
+    /// Each partition's index in the poll, with its records per second.
+    pub by_partition: Vec<(usize, f64)>,
+}
+
+impl CycleInput {
+    /// Measures it for a consumer with a backlog. `None` if the present input is the one to expect: no cycle recurs, the
+    /// input is above its mean, or the backlog will be gone before the input rises again.
+    pub(super) fn measure(
+        readings: &[PartitionReading<'_>],
+        throughput: f64,
+        context: &PollContext<'_>,
+    ) -> Option<Self> {
+        let now = context.poll.now;
+        let next_rise_at =
+            readings.iter().filter_map(|reading| Some(reading.log.input_cycle(now)?.next_rise_at)).min()?;
+        let (mut present, mut by_partition) = (0.0, Vec::with_capacity(readings.len()));
+        for reading in readings {
+            let rate = recent_produce_rate(reading.log, now)?.per_second;
+            present += rate;
+            by_partition.push((reading.index, reading.log.input_cycle(now).map_or(rate, |cycle| cycle.mean_rate)));
+        }
+        let backlog = readings.iter().map(|reading| reading.records_to_read(context) as f64).sum();
+        let in_this_lull = Demand { backlog, input: Some(present), speed_limit: None }.drain_time_at(throughput);
+        let cycle_input = Self { by_partition };
+        (cycle_input.total() > present && !drains_within(in_this_lull, next_rise_at.since(now))).then_some(cycle_input)
+    }
+
+    pub(super) fn total(&self) -> f64 {
+        self.by_partition.iter().map(|(_, rate)| rate).sum()
+    }
+}
+
+impl Workload {
+    /// Measures a consumer whose partitions have their rates in `evidence`.
+    pub(super) fn measure(
+        readings: &[PartitionReading<'_>],
+        evidence: &[PartitionEvidence],
+        consumer: &ConsumerState<'_>,
+        context: &PollContext<'_>,
+    ) -> Self {
+        let (mut backlog, mut present_input) = (0.0, Some(0.0));
+        for reading in readings {
+            let rates = &evidence[reading.index].rates;
+            backlog += rates.backlog_among(reading.records_to_read(context)) as f64;
+            present_input = present_input.zip(rates.written).map(|(sum, own)| sum + own.per_second);
+        }
+        let input = consumer.trend.cycle_input.as_ref().map(CycleInput::total).or(present_input);
+        Self {
+            demand: Demand { backlog, input, speed_limit: None },
+            cycle_input: consumer.trend.cycle_input.clone().map(Box::new),
+            ..consumer.tracker.workload_without_partitions(context.poll.now)
+        }
+    }
+
+    /// How long the backlog takes if the consumer keeps its present pace.
+    pub(crate) fn drain_time(&self) -> Drain {
+        self.throughput.map_or(Drain::Unknown, |throughput| self.demand.drain_time_at(throughput))
+    }
+}
