@@ -1,7 +1,11 @@
 //! A group whose records wait far too long is never OK, whatever it has been through before.
 
+mod combinations;
 mod guarantees;
 mod history;
+mod logs;
+mod members;
+mod scenario;
 
 use fastrand::Rng;
 use lagtop::health::{Severity, Verdict};

@@ -6,6 +6,7 @@ mod causes;
 mod clients;
 mod days;
 mod false_ok;
+mod forecasts;
 mod incidents;
 mod invariants;
 mod learned;

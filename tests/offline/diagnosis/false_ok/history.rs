@@ -1,13 +1,10 @@
 //! Days in the life of one group, in steps of minutes. The simulator is too fine for that, and has only one topic.
 
-use std::collections::BTreeMap;
-
 use fastrand::Rng;
-use lagtop::frame::{Frame, Stamped};
-use lagtop::model::{
-    At, Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, Name, Partition,
-    Presence, Progress, Snapshot, Topic, TopicOffsets,
-};
+use lagtop::frame::Frame;
+use lagtop::model::{At, Description, Member, Name};
+
+use super::logs::{Log, frame};
 
 /// All times here are minutes since a midnight.
 pub(super) const HOUR: i64 = 60;
@@ -26,23 +23,6 @@ pub(super) enum Story {
     Bursts { period: i64, percent: i64 },
     /// An hourly job is down in the first three nights, from `evening` to `morning`. Later it dies.
     NightOutages { evening: i64, morning: i64, death: i64 },
-}
-
-struct Log {
-    topic: &'static str,
-    /// Each minute in which records arrived, with the end after it.
-    ends: Vec<(i64, i64)>,
-    commit: Option<i64>,
-}
-
-impl Log {
-    fn end(&self) -> i64 {
-        self.ends.last().map_or(0, |(_, end)| *end)
-    }
-
-    fn unread(&self) -> i64 {
-        self.end() - self.commit.unwrap_or(0)
-    }
 }
 
 pub(super) struct History {
@@ -126,10 +106,7 @@ impl History {
 
     /// How long the oldest unread record has waited at least, and its number of unread records, for each partition.
     pub(super) fn waits(&self) -> impl Iterator<Item = (i64, i64)> {
-        self.logs.iter().map(|log| {
-            let oldest = log.ends.partition_point(|(_, end)| *end <= log.commit.unwrap_or(0));
-            (log.ends.get(oldest).map_or(0, |(written, _)| self.now - written), log.unread())
-        })
+        self.logs.iter().map(|log| (log.age_of(log.commit.unwrap_or(0), self.now), log.unread()))
     }
 
     pub(super) fn age(&self) -> i64 {
@@ -140,10 +117,7 @@ impl History {
         self.logs.iter().map(Log::unread).sum()
     }
 
-    /// What a collector without the coordinator log would send now.
     pub(super) fn frame(&self) -> Frame {
-        let at = At(60_000 * self.now);
-        let topics = || self.logs.chunk_by(|a, b| a.topic == b.topic).map(|logs| (Name::new(logs[0].topic), logs));
         let simple = matches!(self.story, Story::AddedPartitions { assigns_itself: true, .. });
         let members = self.consumers().into_iter().filter(|_| !simple).map(|(number, topic)| Member {
             id: Name::new(format!("consumer-{number}")),
@@ -151,41 +125,7 @@ impl History {
             assignment: Some([(topic.into(), vec![0, 1])].into()),
             ..Member::default()
         });
-        let members: Vec<Member> = members.collect();
-        let state = if members.is_empty() { GroupState::Empty } else { GroupState::Stable };
-        let commits = |logs: &[Log]| -> BTreeMap<i32, Commit> {
-            let commit = |log: &Log| Some(Commit { offset: log.commit?, ..Commit::default() });
-            (0..).zip(logs).filter_map(|(partition, log)| Some((partition, commit(log)?))).collect()
-        };
-        let group = Group {
-            kind: GroupKind::Classic,
-            description: Some(Description { state, simple, members, ..Description::default() }),
-            described_at: Some(at),
-            commits: Some(Commits { topics: topics().map(|(name, logs)| (name, commits(logs))).collect() }),
-            commits_at: Some(at),
-            ..Group::default()
-        };
-        let metadata = |logs: &[Log]| Topic {
-            presence: Presence::Present,
-            partitions: vec![Partition { leader: Some(1), ..Partition::default() }; logs.len()],
-            ..Topic::default()
-        };
-        let offsets = |logs: &[Log]| {
-            let column = |of: fn(&Log) -> i64| {
-                Some(Column { at, values: logs.iter().map(|log| Some(of(log))).collect(), ..Column::default() })
-            };
-            TopicOffsets { start: column(|_| 0), end: column(Log::end), stable: None }
-        };
-        let (polls, interval_ms) = ((self.now / self.step) as u64, 60_000 * self.step as u64);
-        let body = Snapshot {
-            cluster: Some(Cluster::default()),
-            listing: Some(Listing { complete: true, ..Listing::default() }),
-            progress: Some(Progress { polls, all_seen: true, interval_ms, ..Progress::default() }),
-            topics: topics().map(|(name, logs)| (name, metadata(logs))).collect(),
-            offsets: topics().map(|(name, logs)| (name, offsets(logs))).collect(),
-            groups: [("shop".into(), group)].into(),
-            ..Snapshot::default()
-        };
-        Frame::Full(Stamped { at, body })
+        let description = Description { simple, members: members.collect(), ..Description::default() };
+        frame(At(60_000 * self.now), 60_000 * self.step as u64, &self.logs, description)
     }
 }
