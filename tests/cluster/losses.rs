@@ -38,7 +38,7 @@ fn the_backlog_of_a_deleted_topic_is_lost_and_stays_so_after_a_restart() {
     let flags = ["-b", &kafka.bootstrap(), "-g", id, "--time-lag", "2s", "-i", "500ms", "--state", &state];
     let mut exporter = Exporter::start(lagtop(&["exporter"]).args(flags));
     let shows = |words: &str| {
-        wait_until(words, DEADLINE, || if exporter.scrape().contains(words) { Ok(()) } else { Err(exporter.scrape()) })
+        wait_until(words, DEADLINE, || if exporter.scrape().contains(words) { Ok(()) } else { Err(exporter.scrape()) });
     };
     shows("severity=\"critical\"");
     kafka.delete_topic(id);

@@ -16,6 +16,9 @@ const CYCLE_LOOKBACK: Duration = Duration::from_secs(3900);
 /// window of a rate.
 const MIN_SWING: Duration = Duration::from_secs(60);
 
+/// A search reads every sample, and cycles take minutes, so it is repeated only this often.
+const SEARCH_INTERVAL_MILLIS: i64 = 30_000;
+
 /// The last whole cycle of a log's input.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct InputCycle {
@@ -25,8 +28,7 @@ pub(crate) struct InputCycle {
     pub next_rise_at: At,
 }
 
-/// The result of the first search in a log's present samples. Each group that reads the log asks for the same result in
-/// a poll, and a search reads every sample.
+/// The result of the last search, with the time up to which it read the samples. All groups that read the log share it.
 #[derive(Debug, Clone, Default)]
 pub(super) struct CycleSearch(OnceLock<(At, Option<InputCycle>)>);
 
@@ -40,12 +42,25 @@ impl PartialEq for CycleSearch {
 impl Eq for CycleSearch {}
 
 impl CycleSearch {
-    /// The result of [`last_cycle`] for the samples of `ends` up to `now`.
+    /// The result of [`last_cycle`] for the samples of `ends`, as of the last search that was due by `now`.
     pub(super) fn last_cycle(&self, ends: &Samples, now: At) -> Option<InputCycle> {
-        let search = || last_cycle(ends.between(now.minus(CYCLE_LOOKBACK), now));
-        let (searched_at, cycle) = *self.0.get_or_init(|| (now, search()));
-        if searched_at == now { cycle } else { search() }
+        let until = last_search_due_by(now);
+        let search = || last_cycle(ends.between(until.minus(CYCLE_LOOKBACK), until));
+        let (searched_until, cycle) = *self.0.get_or_init(|| (until, search()));
+        if searched_until == until { cycle } else { search() }
     }
+
+    /// Forgets the result if a new sample belongs among those that were searched, or if the next search is due.
+    pub(super) fn observe_sample(&mut self, at: At) {
+        if self.0.get().is_some_and(|(until, _)| at <= *until || last_search_due_by(at) != *until) {
+            self.0.take();
+        }
+    }
+}
+
+/// Searches are due at fixed times, so that a result does not depend on which group has asked first.
+fn last_search_due_by(now: At) -> At {
+    At(now.0.saturating_sub(now.0.rem_euclid(SEARCH_INTERVAL_MILLIS)))
 }
 
 /// The cycle between the last two troughs. `ends` holds log end offsets, oldest first. `None` after a single burst, and

@@ -22,7 +22,7 @@ const MIN_TIME_LAG_TO_SAMPLE_GAP_RATIO: u32 = 4;
 /// The start, end and last stable offsets of one partition's log over time.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LogHistory {
-    /// Change them only through [`Self::end_offsets_mut`].
+    /// Change old samples only through [`Self::end_offsets_mut`].
     end_offsets: Samples,
     cycle_search: CycleSearch,
     start_offsets: Samples,
@@ -61,7 +61,8 @@ impl LogHistory {
             Some((last, _)) if at <= last => return,
             _ => {}
         }
-        self.end_offsets_mut().push(at, end, keep, MAX_END_SAMPLES);
+        self.cycle_search.observe_sample(at);
+        self.end_offsets.push(at, end, keep, MAX_END_SAMPLES);
     }
 
     /// The samples of the log end for a change, which outdates the search for cycles in them.
