@@ -8,7 +8,7 @@ use super::track::PartitionReading;
 use super::workload::CycleInput;
 use crate::evidence::Direction;
 use crate::evidence::progress::ConsumerProgress;
-use crate::tuning::{COMMIT_GRACE, INPUT_RATE_WINDOW, MIN_COMMIT_OVERDUE_TIME};
+use crate::tuning::{COMMIT_GRACE, INPUT_RATE_WINDOW, PATIENCE};
 
 pub(super) struct LagTrend {
     /// `None` if the consumer's commits show no trend.
@@ -38,7 +38,8 @@ impl LagTrend {
         let is_in_first_long_batch = !is_within(progress.next_commit_late_after()) && !progress.is_saturated();
         let at_present_input = match after_burst {
             _ if !is_within(silence.next_commit_late_after) => None,
-            Some(trend) if !is_in_first_long_batch || silence.lasted < MIN_COMMIT_OVERDUE_TIME => Some(trend),
+            // A member that hangs must not pass for catching up for as long as a whole fetch may take.
+            Some(trend) if !is_in_first_long_batch || silence.explained_time() <= PATIENCE => Some(trend),
             // Only the end of that batch will show its pace, or that it works at all.
             _ if is_in_first_long_batch => Some(Direction::Unknown),
             // Between two rare commits, only the input is known, and whether the next one is as quick as those before.

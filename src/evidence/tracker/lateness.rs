@@ -9,7 +9,9 @@ use super::track::ages::RecordAge;
 use super::{AgeTrend, PartitionEvidence, PollContext, Workload, waits};
 use crate::evidence::{Direction, Drain, TimeLag};
 use crate::model::At;
-use crate::tuning::{MAX_ASSUMED_COMMIT_INTERVAL, RELATIVE_RATE_NOISE, SAFE_THROUGHPUT_SHARE, SHORTEST};
+use crate::tuning::{
+    MAX_ASSUMED_COMMIT_INTERVAL, MIN_OVERTAKING_LEAD, RELATIVE_RATE_NOISE, SAFE_THROUGHPUT_SHARE, SHORTEST,
+};
 
 /// How far a late partition has got with draining its backlog.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -81,7 +83,12 @@ pub(super) fn update_backlog_direction(
             .is_some_and(|marks| marks.is_clearly_below_peak(reading.lag_in_records()));
         if course == Some(BacklogDirection::Draining) {
             let signs = &mut evidence.signs;
-            let gains = gains && signs.silent <= 2 * signs.patience && signs.owner_trend == Some(Direction::Falling);
+            // The lag of such a partition swings with its turns. The one with the oldest records must prove the drain.
+            let yields_to_older_records = signs.has_moved
+                && reading.time_lag.at_least().is_some_and(|age| age + MIN_OVERTAKING_LEAD < owner.oldest_record_age);
+            let gains = (gains || yields_to_older_records)
+                && signs.silent <= 2 * signs.patience
+                && signs.owner_trend == Some(Direction::Falling);
             evidence.recovery = if gains { Recovery::Within(drains_in) } else { Recovery::OfOwner };
             if signs.owner_trend == Some(Direction::Unknown)
                 && !reading.track.lagging_or_unassigned_state.backlog.is_passed_over_by_owner()

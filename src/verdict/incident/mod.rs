@@ -116,6 +116,8 @@ struct TroubledPartition {
     /// Whether this partition had the oldest unread record when its owner stopped. A member that blocks at one record
     /// stops all its partitions, and may read the other partitions for a moment after a restart.
     had_oldest_unread_when_owner_stopped: bool,
+    /// Whether other members stopped, too. One record hardly explains that.
+    has_stopped_with_other_members: bool,
 }
 
 /// A group's incidents, and the partitions that have not recovered yet.
@@ -161,6 +163,7 @@ impl Incidents {
                 in_trouble_since: began,
                 is_stuck: verdict == Verdict::Stalled,
                 had_oldest_unread_when_owner_stopped: rank == 0,
+                has_stopped_with_other_members: false,
             })
         });
         let mut partitions: Vec<TroubledPartition> = troubled.collect();
@@ -273,6 +276,8 @@ impl Incidents {
                     ),
                     had_oldest_unread_when_owner_stopped: open
                         .is_some_and(|open| open.had_oldest_unread_when_owner_stopped && open.commit == judged.commit),
+                    has_stopped_with_other_members: open
+                        .is_some_and(|open| open.has_stopped_with_other_members && open.commit == judged.commit),
                     topic: judged.topic.clone(),
                     partition: judged.partition,
                     commit: judged.commit,
@@ -280,11 +285,11 @@ impl Incidents {
             }
         }
         if silent_owners.len() > 1 {
-            // One record does not stop several members.
-            for partition in &mut self.unrecovered_partitions {
-                partition.had_oldest_unread_when_owner_stopped = false;
-            }
-        } else if let Some((_, index)) = oldest_silent {
+            self.unrecovered_partitions
+                .iter_mut()
+                .for_each(|partition| partition.has_stopped_with_other_members = true);
+        }
+        if let Some((_, index)) = oldest_silent {
             self.unrecovered_partitions[index].had_oldest_unread_when_owner_stopped = true;
         }
         self.unrecovered_partitions.shrink_to_fit();
@@ -430,7 +435,9 @@ impl TroubledPartition {
     ) -> Option<Unresolved> {
         let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
         // A stop ends with the owner's first commit, and a record that is or may be stuck with its own.
-        let awaits_turn = evidence.signs.in_turn && !self.is_stuck && !self.had_oldest_unread_when_owner_stopped;
+        let shares_recovery = self.has_stopped_with_other_members && new.verdict == Verdict::CatchingUp;
+        let may_be_stuck = self.is_stuck || (self.had_oldest_unread_when_owner_stopped && !shares_recovery);
+        let awaits_turn = evidence.signs.in_turn && !may_be_stuck;
         let stands_still = self.verdict < Verdict::Lagging && !has_moved && !awaits_turn;
         let has_turned = match self.severity {
             Severity::Critical => evidence.recovery != Recovery::None && backlog != BacklogProgress::Relapsed,

@@ -27,8 +27,8 @@ declare! {
         "older than `--time-lag`, but within [a learned limit](#the-limit), and the backlog does not grow from commit \
          to commit";
     CATCHING_UP = "catching_up", "CATCHING UP; note, or warn for the group",
-        "records are late, and the lag falls. The group is a warning until each late partition has cleared a tenth of \
-         its backlog, and while the rest would take longer than `--drain-within`";
+        "records are late, and the lag falls. The group is a warning until the partitions with each member's oldest \
+         records have cleared a tenth of their backlog, and while the rest would take longer than `--drain-within`";
     STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
         "older than `--time-lag`, and the age is [steady](#growing-and-draining)";
     BEHIND = "behind", "LAGGING, warn; critical once it has grown",

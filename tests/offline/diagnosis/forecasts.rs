@@ -4,7 +4,7 @@ use lagtop::health::{Drain, Verdict};
 
 use super::drain;
 use super::production::is_critical;
-use super::replay::{advises, is, throughout};
+use super::replay::{advises, is, is_calm, throughout};
 
 #[test]
 #[ignore = "long: replays whole recordings"]
@@ -32,4 +32,10 @@ fn a_blocked_sarama_handler_waits_for_no_turn() {
     throughout("ten-clients/sarama-jam", "07:40:30", "07:45:00", |group| {
         is(group, Verdict::Stalled) && !matches!(drain(group), Drain::In(_))
     });
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn the_turns_of_a_quiet_partition_do_not_make_a_drain_flap() {
+    throughout("hot-partition/hot", "00:42:30", "00:53:00", |group| is(group, Verdict::CatchingUp) && is_calm(group));
 }
