@@ -1,7 +1,7 @@
 //! Metadata: the brokers, and the topics that the selected groups read. Asking for topics by name keeps the response
 //! small, and tells an absent topic from a denied one.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use uuid::Uuid;
@@ -15,6 +15,16 @@ use crate::model::{At, Cluster, FetchQuota, GroupDefaults, Missing, Name, Presen
 /// How long the reported controller stays. KRaft brokers name a random broker in each response.
 const CONTROLLER_MAX_AGE: Duration = Duration::from_secs(30);
 
+/// For how long lagtop asks about a topic that has lost its last reader. The broker that answers may learn of a deletion
+/// later than the group's coordinator.
+const DELETION_DELAY: Duration = Duration::from_secs(10);
+
+/// A topic that no selected group reads any more.
+struct DroppedTopic {
+    at: At,
+    id: Option<Uuid>,
+}
+
 #[derive(Default)]
 pub(super) struct Metadata {
     cluster: Option<Cluster>,
@@ -25,9 +35,9 @@ pub(super) struct Metadata {
     connection_errors: u64,
     /// When a broker last answered for each topic, and its id.
     topics: BTreeMap<Name, (At, Option<Uuid>)>,
-    /// The topics that have just lost their last reader. Kafka deletes commits with their topic, so one more answer
-    /// shows whether unread records were lost.
-    dropped_topics: BTreeSet<Name>,
+    /// The topics that have just lost their last reader. Kafka deletes commits with their topic, so only further
+    /// answers show whether unread records were lost.
+    dropped_topics: BTreeMap<Name, DroppedTopic>,
     /// Those answers, until they are published.
     last_answers: BTreeMap<Name, Topic>,
 }
@@ -48,7 +58,7 @@ impl Metadata {
                 && self.topics.get(topic).is_some_and(|(at, _)| now.since(*at) < schedule::DENIED)
         };
         let mut topics: Vec<Name> = wanted_topics(state).filter(|topic| !was_just_denied(topic)).collect();
-        topics.extend(self.dropped_topics.iter().cloned());
+        topics.extend(self.dropped_topics.keys().cloned());
         topics.sort_unstable();
         topics.dedup();
         calls.ask(Call::Metadata, |client| async move { Answer::Metadata(client.metadata(Some(&topics)).await) });
@@ -97,8 +107,10 @@ impl Metadata {
     /// Returns whether the topic has another id than before.
     fn take_topic(&mut self, name: &Name, answer: TopicAnswer, state: &mut ClusterState) -> bool {
         let (now, scope) = (state.clock.now(), Scope::Topic(name.clone()));
-        if self.dropped_topics.remove(name) && !state.is_of_interest(name) {
-            self.take_last_answer(name, answer, state);
+        if let Some(dropped) = self.dropped_topics.remove(name)
+            && !state.is_of_interest(name)
+        {
+            self.take_dropped_topic(name, dropped, answer, now);
             return false;
         }
         let (answered_at, id) = self.topics.entry(name.clone()).or_default();
@@ -125,16 +137,20 @@ impl Metadata {
     }
 
     /// Keeps the answer about a topic without readers if the topic is gone, is another one now, or is denied.
-    fn take_last_answer(&mut self, name: &Name, answer: TopicAnswer, state: &ClusterState) {
-        let known_id = state.published.topics.get(name).and_then(|topic| topic.id);
-        let blank = Topic { observed_at: state.clock.now(), ..Topic::default() };
+    fn take_dropped_topic(&mut self, name: &Name, dropped: DroppedTopic, answer: TopicAnswer, now: At) {
+        let blank = Topic { observed_at: now, ..Topic::default() };
         let topic = match answer {
             TopicAnswer::Gone => Topic { presence: Presence::Gone, ..blank },
             TopicAnswer::Denied(_) => Topic { presence: Presence::Denied, ..blank },
-            TopicAnswer::Described(new) if new.id != known_id => {
+            TopicAnswer::Described(new) if new.id != dropped.id => {
                 Topic { presence: Presence::Present, id: new.id, partitions: new.partitions, ..blank }
             }
-            TopicAnswer::Described(_) | TopicAnswer::Failed(_) => return,
+            TopicAnswer::Described(_) | TopicAnswer::Failed(_) => {
+                if now.since(dropped.at) < DELETION_DELAY {
+                    self.dropped_topics.insert(name.clone(), dropped);
+                }
+                return;
+            }
         };
         self.last_answers.insert(name.clone(), topic);
     }
@@ -200,9 +216,11 @@ impl Metadata {
         self.topics.retain(|topic, _| {
             let is_wanted = state.is_of_interest(topic) || Log::BOTH.iter().any(|log| log.topic() == topic.raw());
             if !is_wanted {
-                if state.partitions.remove(topic).is_some() {
-                    self.dropped_topics.insert(topic.clone());
+                // What counts is what the frames have said: this very poll may have learned that the topic is gone.
+                if let Some(Topic { presence: Presence::Present, id, .. }) = state.published.topics.get(topic) {
+                    self.dropped_topics.insert(topic.clone(), DroppedTopic { at: state.clock.now(), id: *id });
                 }
+                state.partitions.remove(topic);
                 state.missing_topics.remove(topic);
                 state.problems.forget(&Scope::Topic(topic.clone()));
             }

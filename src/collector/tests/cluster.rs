@@ -100,6 +100,8 @@ pub(super) struct Scripted {
     pub partitions: i32,
     /// The offset of the first record in `__consumer_offsets` that is not too old, or `None` without that topic.
     pub log_base: Option<i64>,
+    /// When all commits are deleted, and from when on Metadata says that their topics are.
+    pub deletion: Option<(At, At)>,
     pub script: Mutex<Script>,
     pub throttles: Mutex<BTreeMap<i32, Duration>>,
     /// The partitions of each search by time.
@@ -114,6 +116,7 @@ impl Scripted {
             readers,
             partitions: 3,
             log_base: None,
+            deletion: None,
             script: Mutex::new(Box::new(script)),
             throttles: Mutex::default(),
             searches: Mutex::default(),
@@ -157,6 +160,7 @@ impl Scripted {
 
     fn topic(&self, name: &Name) -> TopicAnswer {
         let count = match name.raw() {
+            _ if self.deletion.is_some_and(|(_, known)| self.clock.now() >= known) => return TopicAnswer::Gone,
             name if name != Log::Groups.topic() => self.partitions,
             _ if self.log_base.is_some() => 1,
             _ => return TopicAnswer::Gone,
@@ -296,7 +300,9 @@ impl ClusterClient for Scripted {
             let rows = |offset| {
                 (0..self.partitions).map(move |partition| CommittedOffset { partition, offset, leader_epoch: None })
             };
-            let topics = reader.commit(at).map(|offset| (reader.topic.clone(), rows(offset).collect()));
+            let is_deleted = self.deletion.is_some_and(|(deleted, _)| at >= deleted);
+            let commit = if is_deleted { None } else { reader.commit(at) };
+            let topics = commit.map(|offset| (reader.topic.clone(), rows(offset).collect()));
             Offsets { topics: topics.into_iter().collect(), failed: Vec::new() }
         })
     }

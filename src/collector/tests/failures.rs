@@ -59,3 +59,15 @@ async fn with_msk_iam_a_denial_names_the_action_and_no_acl() {
         assert!(problems.contains(expected) && !problems.contains("DESCRIBE"), "{problems}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_deleted_backlog_is_lost_whether_the_commits_or_the_metadata_show_it_first() {
+    // Metadata is due in every third poll, so these seconds cover each order of the two answers.
+    for (second, metadata_delay) in (20..26).flat_map(|second| [-3, 0, 5].map(|delay| (second, delay))) {
+        let mut cluster = Scripted::new(vec![Reader::new("g", 1, "t", Pace::Stopped(600))], |_, _, _| Fate::default());
+        cluster.deletion = Some((At(1000 * second), At(1000 * (second + metadata_delay))));
+        let view = watch_for(cluster, 45).await.at(45);
+        let lost = view.group(&"g".into()).unwrap().records_in_deleted_topics();
+        assert!(lost > 180_000, "deleted at {second} s, and known {metadata_delay} s later: {lost}");
+    }
+}
