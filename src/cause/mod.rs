@@ -4,6 +4,8 @@
 //! | entry | what it holds |
 //! | --- | --- |
 //! | `lag_rise` | when the lag rose, and whether the input rose or the throughput fell |
+//! | `input_past` | what timestamps show about a backlog that began before lagtop started |
+//! | `measuring` | whether the speeds are known well enough for a cause |
 //! | `changes` | the scale-outs, deployments and assignor changes around an incident |
 //! | `rejoins` | whether members were restarted, or only rejoined after an outage |
 //! | `what_changed` | the timeline of observed events around an open incident |
@@ -29,8 +31,10 @@
 mod case;
 pub(crate) mod changes;
 mod figure;
+pub(crate) mod input_past;
 pub(crate) mod lag_rise;
 mod lazy;
+mod measuring;
 mod order;
 mod planner;
 mod rejoins;
@@ -85,6 +89,8 @@ pub struct Remedy {
 enum RequiredData {
     /// Members, assignments or past rebalances, which a single poll shows.
     Facts,
+    /// The speeds of the late members. See [`measuring`].
+    Speeds,
     /// Lags or rates, which are unreliable until lagtop has watched every partition for [`crate::tuning::COMPLETE`].
     Rates,
 }

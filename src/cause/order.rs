@@ -3,8 +3,8 @@
 //! here.
 
 use super::remedies::{
-    assignment, capacity, departures, losses, members, observed, offsets, own_limit, partitions, producers, restarted,
-    retention, settling, shared, slowness, stopped, unexplained, waiting,
+    assignment, capacity, departures, late_start, losses, members, observed, offsets, own_limit, partitions, producers,
+    restarted, retention, settling, shared, slowness, stopped, unexplained, waiting,
 };
 use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind};
 use crate::model::Name;
@@ -66,6 +66,7 @@ const INFERRED_CAUSES: &[RemedyWithDetector] = &[
     (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
     (&waiting::BACKLOG_DRAINING, waiting::wait_for_drain),
     (&settling::AWAIT_EFFECT, settling::await_effect),
+    (&late_start::SILENT_SINCE_START, late_start::silent_since_start),
     (&unexplained::WHERE_TO_LOOK, unexplained::sole_lagging_member_not_committing),
 ];
 
@@ -80,6 +81,8 @@ const SLOWNESS_CAUSES: &[RemedyWithDetector] = &[
     (&unexplained::WHERE_TO_LOOK, slowness::ambiguous_slow_member),
     (&slowness::SLOW_MEMBER, slowness::slow_member),
     (&slowness::SHARED_BOTTLENECK, slowness::all_members_slowed),
+    (&slowness::SHARED_BOTTLENECK, late_start::group_reads_less),
+    (&unexplained::WHERE_TO_LOOK, late_start::member_reads_less),
     (&unexplained::WHERE_TO_LOOK, unexplained::overload_or_slowdown),
     (&partitions::HOT_PARTITION, own_limit::partition_at_its_throughput_limit),
     (&partitions::HOT_PARTITION, partitions::hot_partition),
@@ -87,6 +90,7 @@ const SLOWNESS_CAUSES: &[RemedyWithDetector] = &[
     // An overload, with the cheapest cure first.
     (&assignment::SKEWED_LAG, assignment::skewed_lag),
     (&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members_in_overload),
+    (&assignment::SKEWED_LAG, capacity::more_members_against_skew),
     (&capacity::MORE_MEMBERS, capacity::more_members),
 ];
 
@@ -146,7 +150,9 @@ impl Case<'_> {
             }
         }
         // While a cause may still show, only housekeeping needs something to come before it.
-        let may_still_show = !self.is_watched_long_enough || self.judgement.verdict == Verdict::Unknown;
+        let may_still_show = !self.is_watched_long_enough
+            || self.awaited_commit().is_some()
+            || self.judgement.verdict == Verdict::Unknown;
         if given.iter().all(Advice::is_secondary) && !(may_still_show && given.is_empty()) {
             given.extend(self.first_applicable_cause(
                 &[(&unexplained::WHERE_TO_LOOK, unexplained::where_to_look)],
@@ -204,9 +210,11 @@ impl Case<'_> {
     fn applicable_advice(&self, candidates: &[RemedyWithDetector]) -> impl Iterator<Item = Advice> {
         let needs_answer = self.judgement.severity <= Severity::Warn || self.judgement.verdict == Verdict::CatchingUp;
         let reason = if needs_answer { self.rule_behind_verdict() } else { None };
-        let ready = candidates
-            .iter()
-            .filter(|(remedy, _)| self.is_watched_long_enough || remedy.required_data == RequiredData::Facts);
+        let ready = candidates.iter().filter(|(remedy, _)| match remedy.required_data {
+            RequiredData::Facts => true,
+            RequiredData::Speeds => self.are_speeds_known,
+            RequiredData::Rates => self.is_watched_long_enough,
+        });
         ready.filter_map(move |(remedy, find)| {
             let mut found = shared::adjust_for_shared_cause(self, remedy, find(self)?)?;
             found.is_secondary |= reason.is_some_and(|reason| !remedy.addressed_rules.contains(reason));

@@ -31,6 +31,9 @@ pub(crate) fn split(group: &GroupView) -> (&[Advice], &[Advice]) {
 
 /// What changed, without its time: `4 → 6 members: 60/s → 90/s`.
 pub(crate) fn observed(what: &TimelineEventKind, look: &Look) -> String {
+    if matches!(what, TimelineEventKind::InputRose { onset, .. } if onset.is_rough()) {
+        return format!("{what}, at about this time");
+    }
     let (TimelineEventKind::Members { change, are_static }, to) = (what, look.glyphs().to) else {
         return what.to_string();
     };
@@ -53,6 +56,9 @@ pub(crate) fn observation(observation: &TimelineEvent, tense: Tense, now: Option
     match &observation.kind {
         TimelineEventKind::Members { change: members, are_static } => {
             format!("{}{}", change(members, now, look), if *are_static { "; static members" } else { "" })
+        }
+        rise @ TimelineEventKind::InputRose { onset, .. } if onset.is_rough() => {
+            format!("{}: {rise}", onset.describe(observation.at, |wall| look.zone.time(wall, now)))
         }
         other => format!("{}: {}", look.zone.time(observation.at, now), other.describe(tense)),
     }

@@ -65,8 +65,7 @@ impl OwnerRates {
 /// The upper bound of a member's capacity, in records per second, if the capacity is only roughly known. Such a member
 /// counts as slowed only if even this bound is below its earlier speed.
 fn member_capacity_upper_bound(case: &Case<'_>, member: usize) -> Option<f64> {
-    let id = &case.members.get(member)?.id;
-    case.context.member_capacity_upper_bounds.iter().find(|(rough, _)| rough == id).map(|(_, most)| *most)
+    case.speed_measurement(member).range.filter(|range| range.has_only_bounds).map(|range| range.max)
 }
 
 fn measure_partition_owner_rates(case: &Case<'_>) -> Vec<OwnerRates> {

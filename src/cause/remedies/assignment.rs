@@ -66,11 +66,12 @@ fn with_assignor_setting(case: &Case<'_>, found: Found, to: Assignor) -> Found {
 pub(crate) const SKEWED_LAG: Remedy = Remedy {
     name: "skewed_lag",
     source: "KAFKA-5337",
-    required_data: RequiredData::Rates,
+    required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
     docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, \
-           perhaps with more members. lagtop advises no further members until the last scale-out is measured. \
+           perhaps with more members. If the group cannot use the assignment that would cure it, the step and its figures \
+           are those of `more_members`. lagtop advises no further members until the last scale-out is measured. \
            Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, `nearest_largest_lag` \
            (under the best built-in assignor), `cured` and `late` (partitions, if it cures a part). Settings: \
            `partition.assignment.strategy`, `group.remote.assignor`.",

@@ -83,7 +83,8 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     docs: "Members are in the group, and commit nothing although records wait. A single silent member either hangs or \
            is stuck at a record. Several silent members probably wait for the same dependency. If they keep \
            rejoining, they probably fail at a record. A restart is advised once, and not in the first minute of a new \
-           owner. Figures: `cause`, `members`, `member`, `host`. Settings: `time-lag`, if it may be a sink.",
+           owner. After a late start, it is enough that all partitions of the late members stop at one moment; the \
+           step is then only a check. Figures: `cause`, `members`, `member`, `host`. Settings: `time-lag`, if it may be a sink.",
 };
 
 /// Reports members that commit nothing during a rebalance storm. lagtop usually waits for commits after a rebalance,

@@ -43,6 +43,9 @@ pub(in crate::cause) fn where_to_look(case: &Case<'_>) -> Option<Found> {
     if judgement.severity > Severity::Warn {
         return None;
     }
+    if let Some(awaited) = case.awaited_commit() {
+        return Some(Found::new(format!("{awaited}.")).with_names_to_shorten([&awaited.member]));
+    }
     let action = generic_first_step(judgement.verdict)?;
     let action = specific_first_step(case).unwrap_or_else(|| action.to_owned());
     let rates = case.rates.consumed.zip(case.rates.written);

@@ -117,6 +117,7 @@ impl ConsumerTracker {
         Workload {
             capacity,
             throughput,
+            measurement: self.progress.speed_measurement(now),
             max_sustained_rate: self.max_sustained_rate,
             drain_rate_relative_error: drain_error,
             ..Workload::default()

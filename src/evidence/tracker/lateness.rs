@@ -266,6 +266,14 @@ impl PartitionReading<'_> {
         self.records_to_read(context).saturating_sub(later.try_into().unwrap_or(0))
     }
 
+    /// The age of the oldest unread record if records arrived evenly between the two samples around it. `None` unless
+    /// those are so far apart that the time lag is only a lower bound.
+    pub(super) fn interpolated_time_lag(&self, now: At) -> Option<Duration> {
+        let TimeLag::MoreThan(_) = self.time_lag else { return None };
+        self.lag.records()?;
+        Some(now.since(self.log.write_time_of(self.committed_offset?)?.estimate))
+    }
+
     /// Whether the partition's last commit caught up, leaving only recently written records.
     pub(super) fn has_caught_up(&self, context: &PollContext<'_>) -> bool {
         self.track.last_commit_caught_up(context.usual_commit_pause, context.poll.thresholds.time_lag)

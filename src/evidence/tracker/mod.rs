@@ -221,6 +221,7 @@ impl Tracker {
             .zip(context.newest_commit_timestamp)
             .map(|(zero, newest)| zero.at(poll.now).since(newest));
         let last_commit_age = unmoved.max(recorded).unwrap_or_default();
+        let likely_time_lag = readings.iter().filter_map(|reading| reading.interpolated_time_lag(poll.now)).max();
         self.topics = topics;
         if has_backlog {
             spread_steady_time_lag_across_topic(&mut evidence, partitions, time_lag);
@@ -236,6 +237,7 @@ impl Tracker {
             workloads: self.complete_workloads(workloads, poll),
             standalone_workload,
             last_commit_age,
+            likely_time_lag,
             rebalanced_at: context.rebalanced_at,
         }
     }
@@ -325,13 +327,6 @@ impl Tracker {
     /// second.
     pub(crate) fn slow_to_process_partitions(&self) -> impl Iterator<Item = (&Name, i32, f64)> {
         self.members.iter().flat_map(|(_, consumer)| consumer.slow_to_process_partitions())
-    }
-
-    /// The members whose capacity is only roughly known, each with the capacity's upper bound in records per second.
-    pub(crate) fn member_capacity_upper_bounds(&self) -> impl Iterator<Item = (Name, f64)> {
-        self.members
-            .iter()
-            .filter_map(|(id, consumer)| consumer.progress.capacity_upper_bound().map(|most| (id.clone(), most)))
     }
 
     /// Whether any commit has been stuck since before its partition got a new owner.

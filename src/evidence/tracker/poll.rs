@@ -138,6 +138,8 @@ pub(crate) struct GroupEvidence {
     pub standalone_workload: Workload,
     /// A lower bound on the time since the group last committed.
     pub last_commit_age: Duration,
+    /// The greatest likely age among the records whose age is known only as a lower bound.
+    pub likely_time_lag: Option<Duration>,
     /// When the last rebalance ended.
     pub rebalanced_at: Option<At>,
 }

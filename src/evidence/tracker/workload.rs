@@ -7,6 +7,7 @@ use super::track::PartitionReading;
 use super::{PartitionEvidence, PollContext};
 use crate::evidence::Drain;
 use crate::evidence::forecast::{Demand, drains_within};
+use crate::evidence::progress::SpeedMeasurement;
 
 /// The workload of a member, or of all consumers that assign themselves. Rates are in records per second.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -18,6 +19,7 @@ pub(crate) struct Workload {
     pub cycle_input: Option<Box<CycleInput>>,
     /// Its throughput when it last had a backlog.
     pub capacity: Option<f64>,
+    pub measurement: SpeedMeasurement,
     pub throughput: Option<f64>,
     /// The highest input that it has kept up with.
     pub max_sustained_rate: Option<f64>,
