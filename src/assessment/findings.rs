@@ -62,8 +62,6 @@ pub(super) fn carry_over_unresolved_problems(
     let judged = group.partitions.iter().zip(evidence).map(|(row, evidence)| JudgedPartition {
         topic: &row.topic,
         partition: row.partition,
-        // A share group delivers a record that fails to one member after another.
-        sole_reader: row.owner.filter(|_| group.kind != GroupKind::Share),
         commit: row.commit,
         evidence,
         judgement: &row.judgement,

@@ -11,7 +11,7 @@ use crate::evidence::logs::LogHistories;
 use crate::model::figures::rate;
 use crate::model::input_rise::InputRise;
 use crate::model::{At, Name, Wall};
-use crate::tuning::{COMMIT_GRACE, COMPLETE};
+use crate::tuning::{COMMIT_GRACE, COMPLETE, RELATIVE_RATE_NOISE};
 use crate::view::{GroupView, MemberView, PartitionView};
 
 /// The chart of the input covers as long a time as that of the lag, in steps of 30 s.
@@ -53,17 +53,16 @@ impl InputPast {
         };
         let of_member = |member: &MemberView| {
             let rows = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
-            let own = SummedLogs::of(rows.clone(), logs, now)?;
-            let committed = rows.filter_map(|row| row.commit).fold(0, i64::saturating_add);
+            let own = SummedLogs::of(rows, logs, now)?;
             let past = MemberPast {
-                proven_throughput: own.least_throughput_to_reach(committed, now),
+                proven_throughput: own.least_throughput_to_reach_commits(now),
                 has_input_risen: own.rise(started).is_some(),
             };
             Some((member.id.clone(), past))
         };
         let members = if group.lived_since.is_some() { &[] } else { &group.members[..] };
         Some(Self {
-            rise: all.rise(started),
+            rise: all.rise(started).filter(|_| all.has_all_input),
             rates: (0..INPUT_CHART_STEPS).map_while(rate_before).collect(),
             until: now,
             members: members.iter().filter_map(of_member).collect(),
@@ -78,44 +77,60 @@ impl InputPast {
 /// The logs of several partitions, as if they were one.
 struct SummedLogs<'a> {
     logs: Vec<&'a LogHistory>,
+    /// Whether the logs that were left out receive next to nothing.
+    has_all_input: bool,
+    committed: i64,
     /// Their summed end offsets, oldest first, at the times at which the log with the largest lag was sampled.
     ends: Vec<(At, i64)>,
 }
 
 impl<'a> SummedLogs<'a> {
-    /// `None` if the past of a partition with a backlog is unknown. The collector may not ask about the others, which
-    /// then count as if they had received nothing.
+    /// Sums the logs that are known as far back as those with a backlog. One whose known past begins later would look
+    /// like a rise of the input.
     fn of<'r>(rows: impl Iterator<Item = &'r PartitionView> + Clone, all: &'a LogHistories, now: At) -> Option<Self> {
         let log_of = |row: &PartitionView| all.partition_history(&row.topic, row.partition);
         let late = rows.clone().filter(|row| row.oldest_unread_record_age() > COMMIT_GRACE);
         let known_since = late.clone().filter_map(log_of).filter_map(LogHistory::known_since).max()?;
+        // Searches reach back differently far, and a shorter past of more logs is worth more.
+        let known_since = rows
+            .clone()
+            .filter_map(|row| log_of(row)?.known_since())
+            .filter(|since| now.since(*since) >= now.since(known_since) / 2)
+            .fold(known_since, At::max);
+        let is_known =
+            |row: &&PartitionView| log_of(row).and_then(LogHistory::known_since).is_some_and(|at| at <= known_since);
+        let known = rows.clone().filter(is_known);
+        let input: f64 = rows.filter_map(PartitionView::produce_rate).sum();
+        let known_input: f64 = known.clone().filter_map(PartitionView::produce_rate).sum();
+        let has_all_input = known_input >= (1.0 - RELATIVE_RATE_NOISE) * input;
+        let committed = known.clone().filter_map(|row| row.commit).fold(0, i64::saturating_add);
+        let logs: Vec<_> = known.filter_map(log_of).collect();
         let largest = log_of(late.max_by_key(|row| row.lag.records())?)?;
         // The logs of a new topic begin seconds apart, so their sum would make the time before look like low input.
         let began = largest.write_time_of(0).and_then(|written| written.earliest);
         let times = largest.sample_times().filter(|at| *at >= known_since && Some(*at) >= began);
-        let logs: Vec<_> = rows.filter_map(log_of).collect();
         let ends = times.map(|at| (at, sum_of_ends(&logs, at))).collect();
-        (now.since(known_since) >= COMPLETE).then_some(Self { logs, ends })
+        (now.since(known_since) >= COMPLETE).then_some(Self { logs, has_all_input, committed, ends })
     }
 
     fn end_at(&self, at: At) -> Option<i64> {
-        (at >= self.ends.first()?.0).then(|| sum_of_ends(&self.logs, at))
+        (self.has_all_input && at >= self.ends.first()?.0).then(|| sum_of_ends(&self.logs, at))
     }
 
     fn rise(&self, started: Wall) -> Option<InputRise> {
         InputRise::find(&self.ends.iter().map(|(at, end)| (started.at(*at), *end)).collect::<Vec<_>>())
     }
 
-    fn least_throughput_to_reach(&self, committed: i64, now: At) -> f64 {
+    fn least_throughput_to_reach_commits(&self, now: At) -> f64 {
         let earlier = self.ends.iter().filter(|(at, _)| now.since(*at) >= COMPLETE);
         earlier
-            .map(|(at, end)| committed.saturating_sub(*end) as f64 / now.since(*at).as_secs_f64())
+            .map(|(at, end)| self.committed.saturating_sub(*end) as f64 / now.since(*at).as_secs_f64())
             .fold(0.0, f64::max)
     }
 }
 
 fn sum_of_ends(logs: &[&LogHistory], at: At) -> i64 {
-    logs.iter().filter_map(|log| log.end_at(at.max(log.known_since()?))).fold(0, i64::saturating_add)
+    logs.iter().filter_map(|log| log.end_at(at)).fold(0, i64::saturating_add)
 }
 
 impl InputRise {

@@ -233,6 +233,8 @@ impl GroupView {
         let plan = self.plan().filter(|plan| plan.moves > 0);
         // A silent member is a fault to mend, and no reason to rebalance the others.
         let plan = plan.filter(|plan| plan.question.without.is_empty() || self.is_plan_requested());
+        let plan =
+            plan.filter(|plan| self.is_plan_requested() || !self.is_second_change_needless(plan.drains.group.drain));
         plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
             let then = (plan.drains.group.drain, plan.metrics.largest_lag);
             is_gain_worth_a_rebalance((drain, now.largest_lag), then) || self.is_partial_recovery_worthwhile()

@@ -5,6 +5,7 @@ use std::fmt;
 use crate::model::Name;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::PATIENCE;
+use crate::verdict::Reason;
 use crate::view::{GroupView, PartitionView};
 
 /// The late member whose next commit lagtop waits for.
@@ -27,7 +28,7 @@ impl fmt::Display for AwaitedCommit {
 
 impl GroupView {
     /// The members with a backlog that is half way to the limit or beyond, by index.
-    fn late_members(&self) -> impl Iterator<Item = usize> + Clone {
+    pub(super) fn late_members(&self) -> impl Iterator<Item = usize> + Clone {
         let is_late =
             |row: &PartitionView| row.has_backlog() && row.oldest_unread_record_age() > self.thresholds.time_lag / 2;
         (0..self.members.len()).filter(move |member| self.partitions_of(*member).any(is_late))
@@ -51,7 +52,9 @@ impl GroupView {
     /// The commit that lagtop waits for before it names the cause of a backlog that it did not see begin. It waits no
     /// longer than a batch may take.
     pub(crate) fn awaited_commit(&self) -> Option<AwaitedCommit> {
-        let is_late = self.judgement.verdict == Verdict::Lagging && self.judgement.severity <= Severity::Warn;
+        let is_late = self.judgement.verdict == Verdict::Lagging && self.judgement.severity <= Severity::Warn
+            // No speed explains lost or skipped records.
+            && !matches!(self.judgement.lead()?.reason, Reason::Position(_));
         let has_just_begun_watching = self.partitions.iter().all(|row| row.signs.watched < PATIENCE);
         if !(is_late && self.kind.is_consumer() && self.incident()?.or_earlier && has_just_begun_watching)
             || self.are_late_members_measured()

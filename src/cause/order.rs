@@ -10,6 +10,7 @@ use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind};
 use crate::model::Name;
 use crate::plan::PlannedChange;
 use crate::rank::{Severity, Verdict};
+use crate::tuning::FREQUENT_REBALANCES_PER_HOUR;
 
 /// How lagtop knows the cause of a group's trouble.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,6 +67,8 @@ const INFERRED_CAUSES: &[RemedyWithDetector] = &[
     (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
     (&waiting::BACKLOG_DRAINING, waiting::wait_for_drain),
     (&settling::AWAIT_EFFECT, settling::await_effect),
+    (&settling::AWAIT_EFFECT, settling::await_new_pace),
+    (&unexplained::WHERE_TO_LOOK, unexplained::rare_commits_at_log_end),
     (&late_start::SILENT_SINCE_START, late_start::silent_since_start),
     (&unexplained::WHERE_TO_LOOK, unexplained::sole_lagging_member_not_committing),
 ];
@@ -138,6 +141,7 @@ impl Case<'_> {
         let own =
             self.first_applicable_cause(OBSERVED_CAUSES, CauseProvenance::Observed).or_else(|| self.inferred_cause());
         let has_cause = shared.is_some() || own.is_some();
+        let is_cleanly_deployed = self.has_only_rebalanced_in_one_rollout();
         let mut given: Vec<Advice> =
             shared.into_iter().chain(self.applicable_advice(DATA_LOSS_REMEDIES)).chain(own).collect();
         for mut advice in self
@@ -145,6 +149,8 @@ impl Case<'_> {
             .chain(self.applicable_advice(HOUSEKEEPING_REMEDIES))
         {
             advice.found.is_secondary |= has_cause;
+            advice.found.is_tuning_tip =
+                is_cleanly_deployed && advice.supporting_fact_kind() == SupportingFactKind::Rebalances;
             if !given.iter().any(|earlier| makes_redundant(earlier, &advice)) {
                 given.push(advice);
             }
@@ -159,13 +165,22 @@ impl Case<'_> {
                 CauseProvenance::Unknown,
             ));
         }
-        given.sort_by_key(Advice::is_secondary);
+        given.sort_by_key(|advice| (advice.is_tuning_tip(), advice.is_secondary()));
         // A user who followed the last advice needs to know that it failed before following the next.
         if let Some((first, broken)) = given.first_mut().zip(self.missed_forecast()) {
             first.found =
                 std::mem::take(&mut first.found).with_appended_sentence(&format!("The last change {broken}."));
         }
         given
+    }
+
+    /// Whether the group is healthy, and one rolling restart explains nearly all its rebalances of the last hour. The
+    /// first members to join a group make a few, too.
+    fn has_only_rebalanced_in_one_rollout(&self) -> bool {
+        let others = |rebalances: usize| self.rebalances.frequency.per_hour.saturating_sub(rebalances);
+        self.judgement.verdict == Verdict::Ok
+            && self.rebalances.frequency.storm.is_none()
+            && self.rolling_restart().is_some_and(|restart| others(restart.rebalances) < FREQUENT_REBALANCES_PER_HOUR)
     }
 
     fn inferred_cause(&self) -> Option<Advice> {
@@ -177,7 +192,10 @@ impl Case<'_> {
             Some(_) => infer(REMEDIES_SOON_AFTER_DISTURBANCE)?,
             None => infer(INFERRED_CAUSES).or_else(|| infer(SLOWNESS_CAUSES))?,
         };
-        if !step.is_from_remedy(&settling::AWAIT_EFFECT) || !settling::did_bottleneck_join_before_rebalance(self) {
+        if !step.is_from_remedy(&settling::AWAIT_EFFECT)
+            || settling::await_new_pace(self).is_some()
+            || !settling::did_bottleneck_join_before_rebalance(self)
+        {
             return Some(step);
         }
         // These follow from input rates, the assignment and capacities. The others compare the group's output with its

@@ -17,7 +17,6 @@ use crate::plan::{Basis, LazyPlan};
 use crate::rank::Verdict;
 use crate::rebalances::member_name::NameParts;
 use crate::rebalances::{Change, FIVE_MINUTES, MemberIdentity, Storm};
-use crate::tuning::AGE_MARGIN;
 use crate::verdict::{Hidden, Incident, Judgement, Readers, Reason};
 
 /// Everything that screens and reports show about one group.
@@ -133,7 +132,7 @@ impl GroupView {
     pub(crate) fn likely_time_lag(&self) -> Option<Duration> {
         let TimeLag::MoreThan(bound) = self.time_lag else { return None };
         let excess = self.lazy_advice.likely_excess_over_time_lag;
-        (excess > AGE_MARGIN.max(bound / 10)).then_some(bound + excess)
+        (excess > bound / 10).then_some(bound + excess)
     }
 
     pub(crate) fn set_likely_time_lag(&mut self, likely: Option<Duration>) {

@@ -87,8 +87,12 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
 fn facts(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Vec<(SupportingFactKind, String)> {
     let rebalances = rebalance::sentence(group, now, look);
     let others = others(group, group.judgement.lead(), rebalances.is_some(), look);
+    // Until the group catches up, Why has the change of pace.
+    let is_recovering = group.judgement.verdict == Verdict::CatchingUp;
+    let what_came_of_fix =
+        advice::last_change(group, now, look).or_else(|| is_recovering.then(|| group.describe_pace_change())?);
     let first = [
-        (SupportingFactKind::Other, advice::last_change(group, now, look).filter(|_| fresh)),
+        (SupportingFactKind::Other, what_came_of_fix.filter(|_| fresh)),
         (SupportingFactKind::Other, assumed_backlog(group)),
         (SupportingFactKind::Backlog, origin_of_backlog(group, now, look)),
         (SupportingFactKind::Load, largest(group, look)),
@@ -167,7 +171,7 @@ fn first_aid(group: &GroupView, look: &Look) -> Option<String> {
         Verdict::CatchingUp => group
             .plan_options()
             .helpful_options_best_first()
-            .next()
+            .find(|option| !group.is_second_change_needless(option.drain.drain))
             .map(|best| format!("Wait. Faster: {}", super::plan::option(best))),
         verdict => {
             let remedy = group.problems.iter().find_map(Problem::remedy).filter(|_| verdict == Verdict::Unknown);

@@ -10,6 +10,7 @@ use std::ops::{Deref, Range};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::lag_rise::RiseCause;
 use super::setting::timeout_with_margin;
 use super::what_changed::{ClusterTroubles, TimelineEvent, TimelineEventKind};
 use super::{Disturbance, Found, Planner, Retention, Setting};
@@ -278,6 +279,11 @@ impl<'a> Case<'a> {
             self.partitions.iter().filter(|partition| partition.owner == Some(member) && !is_idle(partition));
         let first = busy.next()?;
         if busy.next().is_some() { None } else { Some(first) }
+    }
+
+    /// Whether one burst, which is over, made most of the backlog.
+    pub(super) fn has_burst_ended(&self) -> bool {
+        self.lag_rise.as_ref().is_some_and(|rise| rise.cause == RiseCause::Burst)
     }
 
     pub(super) fn is_behind(&self) -> bool {

@@ -120,6 +120,13 @@ pub(in crate::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
         .with_supporting_fact_kind(SupportingFactKind::Load)
         .with_triggering_event(case.produce_rate_rise_event());
     let mut found = found.with_figure("moves", row.moved_partition_count).with_figure("more_members", adds);
+    if let Some(client) = row.failing_library {
+        let name = client.name();
+        found = found.with_appended_sentence(&format!(
+            "With {name}, the busy partitions would stay together: name your library with --assume-client."
+        ));
+        found.next_step = format!("{}, unless it uses {name}", found.next_step);
+    }
     if row.is_forecast_approximate {
         found = found.with_appended_sentence("This is approximate: no known client assigns as this group does.");
     }

@@ -61,6 +61,10 @@ pub(in crate::cause) fn more_members(case: &Case<'_>) -> Option<Found> {
         None if is_in_trouble => scale_out_advice_without_forecast(case, &scope),
         None => return None,
     };
+    // Partitions cannot be removed again, and rates that include a burst overstate the input.
+    if case.has_burst_ended() && !matches!(case.forecast.drain_time, Drain::In(_)) && found.advised_option.is_none() {
+        return None;
+    }
     let found = match unusable_balanced_option(case) {
         Some(balanced) => found.with_appended_sentence(&format!(
             "The load is uneven: balanced, its present members would clear the lag in {}, but this group cannot use \
@@ -116,10 +120,13 @@ pub(in crate::cause) fn advise_restoring_lost_members(case: &Case<'_>) -> Option
         return None;
     }
     let (before, ago) = (change.members.0, duration(case.now.since(change.ended)));
-    let why = format!("{} of {before} members left {ago} ago", before.saturating_sub(case.members.len()));
+    let why = format!("{before} members became {} after a change {ago} ago", case.members.len());
     let found = Found::from_cause_and_action(
         why,
-        format!("Bring them back: check {} for failures", case.where_to_check_status_or("their logs")),
+        format!(
+            "Go back to at least {before} members, and check {} for failures",
+            case.where_to_check_status_or("their logs")
+        ),
     );
     let found = Found { cause_provenance: Some(CauseProvenance::Observed), ..found.with_triggering_event(loss) };
     Some(match more_members(case) {

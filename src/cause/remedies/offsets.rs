@@ -151,6 +151,12 @@ fn cause_other_than_bad_record(case: &Case<'_>, stopped: &PartitionView) -> Opti
         let why = format!("{name} has stopped while others go on, and its consumer assigns itself");
         return Some((why, format!("Check that the process that reads {name} is running")));
     }
+    if stopped.owner.is_some_and(|owner| case.member_progress(owner).commits_rarely_at_log_end)
+        && !case.framework.buffers_before_commit
+    {
+        let why = format!("{name} stands still, but its owner commits rarely, and then up to the end of the log");
+        return Some((why, "Check whether it commits only some records, or is stuck at one".to_owned()));
+    }
     let input = stopped.produce_rate()?;
     let is_quiet = case.partitions.iter().any(|other| other.produce_rate() > Some(2.0 * input));
     (case.framework.buffers_before_commit && is_quiet).then(|| {

@@ -352,7 +352,7 @@ impl IncidentFacts<'_> {
         let is_input = self.lag_rise.is_some_and(|rise| matches!(rise.cause, RiseCause::Burst | RiseCause::InputUp));
         let is_at_onset = change.began <= self.incident_opened_at
             && self.trouble_began_at <= change.ended.plus(MAX_DELAY_FROM_LEAVE_TO_LAG_RISE);
-        after < before && self.member_count <= after && (self.member_count == 0 || (is_at_onset && !is_input))
+        after < before && self.member_count < before && (self.member_count == 0 || (is_at_onset && !is_input))
     }
 }
 

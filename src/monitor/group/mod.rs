@@ -232,7 +232,7 @@ fn add_members(view: &mut GroupView, (described, layout): (&FlatGroup, &GroupLay
     if !view.state.is_assigning() {
         view.idle = members.iter().filter(|member| member.is_idle()).count();
     }
-    view.lazy_advice.consumers.speed_measurements = workloads.iter().map(|workload| workload.measurement).collect();
+    view.lazy_advice.consumers.member_progress = workloads.iter().map(|workload| workload.progress).collect();
     view.members = members;
 }
 

@@ -9,6 +9,7 @@ use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::stack::Stack;
 use crate::assign::switch::Setup;
+use crate::evidence::MemberProgress;
 use crate::evidence::progress::SpeedMeasurement;
 use crate::model::{At, Wall};
 use crate::plan::forecast::promise::ForecastTracker;
@@ -30,8 +31,8 @@ pub(crate) struct ConsumerFacts {
     /// The partitions whose consume rate is capped whichever member owns them, each with its cap.
     pub partition_speed_limits: Option<Arc<[PartitionSpeedLimit]>>,
     missed_forecast: Option<Arc<MissedForecast>>,
-    /// How exactly each member's speed is known, in the order of the members.
-    pub speed_measurements: Box<[SpeedMeasurement]>,
+    /// In the order of the members.
+    pub member_progress: Box<[MemberProgress]>,
 }
 
 /// What the monitor has learned about a group's consumers, kept from one poll to the next.
@@ -121,7 +122,11 @@ impl GroupView {
     }
 
     pub(crate) fn speed_measurement(&self, member: usize) -> SpeedMeasurement {
-        self.lazy_advice.consumers.speed_measurements.get(member).copied().unwrap_or_default()
+        self.member_progress(member).speed
+    }
+
+    pub(crate) fn member_progress(&self, member: usize) -> MemberProgress {
+        self.lazy_advice.consumers.member_progress.get(member).copied().unwrap_or_default()
     }
 
     pub(crate) fn client_library(&self) -> Client {

@@ -153,7 +153,9 @@ impl Episode {
             if self.latest.severity == Severity::Critical {
                 self.critical += span.at.since(self.latest.at);
             }
-            self.worst = self.worst.min((span.severity, span.verdict));
+            // A group is critical for its lag, and not because it catches up.
+            let is_turning = (span.severity, span.verdict) == (Severity::Critical, Verdict::CatchingUp);
+            self.worst = self.worst.min((span.severity, if is_turning { Verdict::Lagging } else { span.verdict }));
             if self.worst.0 == self.latest.severity.min(span.severity) {
                 self.turned = span.at;
             }

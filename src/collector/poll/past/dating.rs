@@ -9,7 +9,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::backlog::{self, Backlog};
-use super::{Configs, Log, Searches, begin_search, rounds, some_of};
+use super::{Configs, Log, OffsetSpec, Searches, begin_search, rounds, some_of};
 use crate::collector::poll::calls::{Answer, Call, Calls};
 use crate::collector::poll::schedule;
 use crate::collector::poll::state::ClusterState;
@@ -105,7 +105,26 @@ impl Dating {
                 chosen.entry(backlog.log.clone()).or_default().push(backlog);
             }
         }
+        self.add_siblings(&mut chosen, state);
         chosen
+    }
+
+    /// Fills the turn with the other logs of the chosen topics, once each. A topic's input is the sum of them all.
+    fn add_siblings(&mut self, chosen: &mut BTreeMap<Log, Vec<Backlog>>, state: &ClusterState) {
+        let topics: BTreeMap<Name, Wall> =
+            chosen.keys().filter_map(|log| Some((log.0.clone(), self.logs.get(log)?.watched_since))).collect();
+        for (topic, watched_since) in topics {
+            let ends = state.offsets(&topic, OffsetSpec::Latest).into_iter().flat_map(|ends| &ends.values);
+            for (partition, _) in (0..).zip(ends) {
+                let log = (topic.clone(), partition);
+                if chosen.len() < LOGS_AT_A_TIME && !self.logs.contains_key(&log) {
+                    // No commit lies before offset 0, so it is never due again.
+                    let sibling = LateLog { watched_since, watched_from: 0, first_commits: [].into(), dated_for: None };
+                    self.logs.insert(log.clone(), sibling);
+                    chosen.insert(log, Vec::new());
+                }
+            }
+        }
     }
 
     /// Drops the ends from the time that lagtop has watched, since its own polls need no producer's clock.
