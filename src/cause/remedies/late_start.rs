@@ -103,7 +103,8 @@ pub(in crate::cause) fn group_reads_less(case: &Case<'_>) -> Option<Found> {
     if 2 * case.member_speeds.lagging_owners().count() <= case.member_speeds.owner_rates.len() {
         return None;
     }
-    let why = format!("Its members are slower, or fewer: the late ones read {}", describe_fall(fall, has_input_risen));
+    let why =
+        format!("Its members became slower, or fewer: the late ones read {}", describe_fall(fall, has_input_risen));
     let found = Found::from_cause_and_action(
         why,
         "Check the database or API behind the group, and whether members are missing",
