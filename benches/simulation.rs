@@ -1,5 +1,5 @@
 //! Scores verdicts and advice on seeded workloads: `cargo bench --bench simulation -- FIRST COUNT`.
-//! A further argument runs only one part: `verdicts`, `advice` or `skew`.
+//! A further argument runs only one part: `verdicts`, `advice`, `skew` or `recovery`.
 //! The seeds that miss a goal follow each table. docs/reference/accuracy.md has the method and the results.
 #![allow(clippy::print_stdout, clippy::expect_used, dead_code, unused_imports)]
 
@@ -11,6 +11,7 @@ mod diagnosis {
 use std::num::NonZero;
 
 use diagnosis::simulator::follow::Followed;
+use diagnosis::simulator::incident::IncidentScore;
 use diagnosis::simulator::score::{Score, Watch};
 use diagnosis::simulator::skew::{Effect, FirstStep};
 use diagnosis::simulator::workload::Fault;
@@ -154,11 +155,35 @@ fn skew(first: u64, count: u64) {
     }
 }
 
+fn recovery(first: u64, count: u64) {
+    heading("Whole incidents", first, count);
+    let (cured, uncured): (Vec<_>, Vec<_>) =
+        for_seeds(first, count, IncidentScore::of).into_iter().flatten().partition(|incident| incident.is_cured);
+    let relapses = cured.iter().filter(|incident| incident.has_relapsed);
+    let false_hopes = uncured.iter().filter(|incident| incident.catching_up_after.is_some());
+    let false_ends = uncured.iter().filter(|incident| incident.page_ended_after.is_some());
+    row("true recoveries with a relapse", relapses.clone().count(), cured.len());
+    row("fixes that were too small, but got CATCHING UP", false_hopes.clone().count(), uncured.len());
+    row("fixes that were too small, but ended the page", false_ends.clone().count(), uncured.len());
+    let print_times = |until: &str, time: fn(&IncidentScore) -> Option<i64>| {
+        let mut times: Vec<Option<i64>> = cured.iter().map(time).collect();
+        times.sort_unstable_by_key(|time| time.unwrap_or(i64::MAX));
+        let [median, most] = [50, 90].map(|percent| times.get(times.len() * percent / 100).copied().flatten());
+        println!("\nSeconds from the fix until {until}: median {median:?}, nine in ten within {most:?}");
+    };
+    print_times("CATCHING UP", |incident| incident.catching_up_after);
+    print_times("the page ends", |incident| incident.page_ended_after);
+    print_times("no record is late (the baseline)", |incident| incident.on_time_after);
+    for incident in relapses.chain(false_hopes).chain(false_ends) {
+        println!("- {incident:?}");
+    }
+}
+
 fn main() {
     let numbers: Vec<u64> = std::env::args().filter_map(|argument| argument.parse().ok()).collect();
     let (first, count) = if let [first, count] = numbers[..] { (first, count) } else { (0, 200) };
     let parts: Vec<String> =
-        std::env::args().filter(|it| ["verdicts", "advice", "skew"].contains(&it.as_str())).collect();
+        std::env::args().filter(|it| ["verdicts", "advice", "skew", "recovery"].contains(&it.as_str())).collect();
     let is_wanted = |name: &str| parts.is_empty() || parts.iter().any(|part| part == name);
     if is_wanted("verdicts") {
         let [with, without] = [true, false].map(|has_history| Watch::FirstLook { has_history });
@@ -168,6 +193,9 @@ fn main() {
     }
     if is_wanted("advice") {
         advice(first, count);
+    }
+    if is_wanted("recovery") {
+        recovery(first, count);
     }
     if is_wanted("skew") {
         skew(first, count);

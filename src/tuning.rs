@@ -18,6 +18,8 @@ pub(crate) const FIRST_COMMIT_OVERDUE_AFTER: Duration = PATIENCE.saturating_add(
 /// The longest commit interval that lagtop allows for before it has measured one: a checkpoint every 10 minutes, plus a
 /// margin.
 pub(crate) const MAX_ASSUMED_COMMIT_INTERVAL: Duration = seconds(660);
+/// The default of `auto.commit.interval.ms`.
+pub(crate) const DEFAULT_COMMIT_INTERVAL: Duration = seconds(5);
 /// How much later than usual a commit may be: three default auto-commit intervals.
 pub(crate) const COMMIT_GRACE: Duration = seconds(15);
 /// The most records that one poll returns, by the Java client's default for `max.poll.records`.

@@ -98,7 +98,13 @@ impl<'a> Deployment<'a> {
         self.outcome
     }
 
-    fn scale_to(&mut self, members: usize) {
+    /// Replaces the member that a workload makes slow.
+    pub(crate) fn replace_first_member(&mut self) {
+        self.workers.remove(0).stop();
+        self.scale_to(self.workload.members);
+    }
+
+    pub(crate) fn scale_to(&mut self, members: usize) {
         std::thread::scope(|scope| {
             for worker in self.workers.drain(members.min(self.workers.len())..) {
                 self.outcome.late_seconds.extend(worker.state().late_seconds);
@@ -168,7 +174,8 @@ impl<'a> Deployment<'a> {
         let count = |name: &str| if let Figure::Count(count) = figure(name)? { Some(*count as usize) } else { None };
         let name = |name: &str| if let Figure::Name(name) = figure(name)? { Some(name) } else { None };
         let members = self.workers.len();
-        Some(match advice.remedy {
+        let scales_against_skew = advice.remedy == "skewed_lag" && count("target").is_some();
+        Some(match if scales_against_skew { "more_members" } else { advice.remedy } {
             "more_members" | "surplus_members" => {
                 let wanted = count("in_time").or(count("to_fall")).or(count("surplus").and(count("most")))?;
                 self.scale_to(wanted);

@@ -4,6 +4,7 @@
 #![allow(clippy::print_stdout, clippy::print_stderr, clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 mod deployment;
+mod paged;
 mod planned;
 mod producer;
 mod replay;
@@ -45,7 +46,10 @@ struct Arguments {
     /// Only the workloads whose name contains this. The Zipf groups run only if it begins with `zipf`.
     #[arg(long, default_value = "")]
     only: String,
-    /// The seed of the Zipf groups.
+    /// Instead, start lagtop minutes into the faults, and score its first minute and the recovery.
+    #[arg(long, conflicts_with = "only")]
+    paged: bool,
+    /// The seed of the Zipf groups, and of the speeds with `--paged`.
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// `cargo bench` passes this option.
@@ -61,7 +65,10 @@ struct Run {
 }
 
 fn main() {
-    let Arguments { folder, replay, only, seed, .. } = Arguments::parse();
+    let Arguments { folder, replay, only, paged, seed, .. } = Arguments::parse();
+    if paged {
+        return paged::main(&folder, seed, replay);
+    }
     // Each of their plans replays the whole recording, which would take too long beside the other workloads.
     let mut workloads = if only.starts_with("zipf") { planned::workloads(seed) } else { workloads::all() };
     workloads.retain(|workload| workload.name.contains(&only));
@@ -77,14 +84,17 @@ fn main() {
     score::print(&folder, &workloads, &run);
 }
 
-fn run(folder: &Path, workloads: &[Workload]) -> Run {
-    // Kafka's defaults, where the tests' cluster has shorter times.
-    let spec = ClusterSpec::one()
+/// Kafka's defaults, where the tests' cluster has shorter times.
+fn default_cluster() -> ClusterSpec {
+    ClusterSpec::one()
         .property("group.initial.rebalance.delay.ms", "3000")
         .property("group.min.session.timeout.ms", "6000")
         .property("group.consumer.session.timeout.ms", "45000")
-        .property("group.consumer.heartbeat.interval.ms", "5000");
-    let kafka = &Cluster::start(&spec);
+        .property("group.consumer.heartbeat.interval.ms", "5000")
+}
+
+fn run(folder: &Path, workloads: &[Workload]) -> Run {
+    let kafka = &Cluster::start(&default_cluster());
     for workload in workloads {
         for topic in &workload.worker.topics {
             kafka.create_topic(topic, workload.partitions());
@@ -119,7 +129,7 @@ fn run(folder: &Path, workloads: &[Workload]) -> Run {
             })
         });
         let operators: Vec<_> = operators.collect();
-        producer::run(&kafka.bootstrap(), workloads, &inputs, started_ms);
+        producer::run(&kafka.bootstrap(), workloads, &inputs, started_ms, ONSET_S..END_S);
         operators.into_iter().map(|operator| operator.join().expect("a workload that runs to its end")).collect()
     });
     Run { started_ms, outcomes }

@@ -1,5 +1,6 @@
 //! One producer for all workloads. It writes once a second.
 
+use std::ops::Range;
 use std::sync::Mutex;
 use std::time::Duration;
 
@@ -7,10 +8,16 @@ use rdkafka::ClientConfig;
 use rdkafka::producer::{BaseRecord, DefaultProducerContext, Producer, ThreadedProducer};
 
 use crate::workloads::Workload;
-use crate::{END_S, ONSET_S, now_ms, sleep_until};
+use crate::{now_ms, sleep_until};
 
-/// Writes from `started_ms` to the end of the run. `later_inputs` has each workload's rates after the onset.
-pub(crate) fn run(bootstrap: &str, workloads: &[Workload], later_inputs: &[Mutex<Vec<f64>>], started_ms: i64) {
+/// Writes from `started_ms` to the end of the run. `later_inputs` has each workload's rates in the seconds of `faulty`.
+pub(crate) fn run(
+    bootstrap: &str,
+    workloads: &[Workload],
+    later_inputs: &[Mutex<Vec<f64>>],
+    started_ms: i64,
+    faulty: Range<i64>,
+) {
     let producer: ThreadedProducer<DefaultProducerContext> = ClientConfig::new()
         .set("bootstrap.servers", bootstrap)
         .set("queue.buffering.max.messages", "1000000")
@@ -19,10 +26,10 @@ pub(crate) fn run(bootstrap: &str, workloads: &[Workload], later_inputs: &[Mutex
         .expect("a producer");
     // The fraction of a record that each partition is still owed.
     let mut owed: Vec<Vec<f64>> = workloads.iter().map(|workload| vec![1.0; workload.input.len()]).collect();
-    for second in 0..END_S {
+    for second in 0..faulty.end {
         sleep_until(started_ms + second * 1000);
         for ((workload, later), owed) in workloads.iter().zip(later_inputs).zip(&mut owed) {
-            let rates = if second < ONSET_S { workload.input.clone() } else { later.lock().unwrap().clone() };
+            let rates = if second < faulty.start { workload.input.clone() } else { later.lock().unwrap().clone() };
             let payload = vec![b'x'; workload.record_bytes];
             let send = |index: usize, key: Option<&'static str>| {
                 let (own, partition) = (index / workload.partitions(), index % workload.partitions());
@@ -34,12 +41,12 @@ pub(crate) fn run(bootstrap: &str, workloads: &[Workload], later_inputs: &[Mutex
                 }
             };
             for (partition, (owed, rate)) in owed.iter_mut().zip(rates).enumerate() {
-                let burst = workload.burst.get(partition).filter(|_| second == ONSET_S);
+                let burst = workload.burst.get(partition).filter(|_| second == faulty.start);
                 *owed += rate + f64::from(burst.copied().unwrap_or(0));
                 (0..*owed as u32).for_each(|_| send(partition, None));
                 *owed = owed.fract();
             }
-            if second == ONSET_S && workload.has_poison() {
+            if second == faulty.start && workload.has_poison() {
                 send(1, Some("poison"));
             }
         }

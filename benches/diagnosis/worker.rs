@@ -157,8 +157,9 @@ fn consume(spec: &WorkerSpec, shared: &Shared) -> Exit {
             *shared = (*shared).max(now - 2 * SLEEP_MS) + cost;
             busy_until = *shared;
         }
-        if busy_until - now >= SLEEP_MS {
-            sleep_until(busy_until);
+        // A member that hangs must still be able to stop.
+        while busy_until - now >= SLEEP_MS && now_ms() < busy_until && !shared.stopping.load(Ordering::Relaxed) {
+            sleep_until(busy_until.min(now_ms() + 1000));
         }
         if stores_offsets {
             // Fails if the partition was revoked. Its next owner then reads the record again.

@@ -67,11 +67,11 @@ impl Workload {
         self.with(|w| drop(w.worker.config.insert(key.to_owned(), value.to_owned())))
     }
 
-    fn kip848(self) -> Self {
+    pub(crate) fn kip848(self) -> Self {
         self.set("group.protocol", "consumer")
     }
 
-    fn batch_commits(self) -> Self {
+    pub(crate) fn batch_commits(self) -> Self {
         self.set("enable.auto.commit", "false").with(|w| w.worker.commit_batches = true)
     }
 

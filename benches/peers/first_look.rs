@@ -1,11 +1,12 @@
 //! What the past costs at the first look: `--workload past`. 100 groups with 20 partitions each are all behind.
 
-use std::time::{Instant, SystemTime};
+use std::thread;
+use std::time::{Duration, Instant, SystemTime};
 
 use super::process;
-use super::support::{Cluster, Proxy, snapshot};
+use super::support::{Cluster, Proxy, Running, snapshot};
 use super::watcher::lagtop;
-use super::{listed, since};
+use super::{INTERVAL, listed, since};
 
 const GROUPS: usize = 100;
 const PARTITIONS: i32 = 20;
@@ -53,5 +54,30 @@ pub(crate) fn measure(kafka: &Cluster, proxy: &Proxy, rounds: usize) {
         let lagging = |group: &&serde_json::Value| group["verdict"] == "LAGGING";
         let lagging = told["groups"].as_array().into_iter().flatten().filter(lagging).count();
         println!("| `--history {history}` | {took:.0} | {cpu:.0} | {requests} | {lagging} |");
+    }
+    measure_dating(kafka, proxy);
+}
+
+/// What the broker does for a lagtop that keeps running while all those commits move, so that it searches at its limit.
+fn measure_dating(kafka: &Cluster, proxy: &Proxy) {
+    const WINDOW: Duration = Duration::from_secs(30);
+    let intervals = WINDOW.div_duration_f64(INTERVAL);
+    println!("\n| after the first look, per 5 s | CPU ms on the broker | requests |\n| --- | --- | --- |");
+    for (step, history) in [(1, "auto"), (2, "off")] {
+        let folder = tempfile::tempdir().expect("a folder");
+        let mut record = lagtop(&["record", "-b", &proxy.address(), "--history", history, "-o"]);
+        let _recorder = Running::start(record.arg(folder.path().join("past.lagtop")));
+        thread::sleep(2 * INTERVAL);
+        for number in 0..GROUPS {
+            let (topic, offset) = (format!("past-{number:03}"), HOUR / EVERY / 2 + step);
+            let commits: Vec<_> = (0..PARTITIONS).map(|partition| (topic.as_str(), partition, offset)).collect();
+            kafka.commit_standalone(&format!("late-{number:03}"), &commits);
+        }
+        thread::sleep(INTERVAL);
+        let (requests, cpu_ms) = (proxy.requests(), process::cpu_ms(kafka.broker_pid(1)));
+        thread::sleep(WINDOW);
+        let cpu_ms = (process::cpu_ms(kafka.broker_pid(1)) - cpu_ms) / intervals;
+        let requests = listed(&since(&requests, &proxy.requests()), intervals);
+        println!("| `--history {history}` | {cpu_ms:.0} | {requests} |");
     }
 }

@@ -1,6 +1,5 @@
 //! The trends of members and groups, and which drain times are shown. A drain time never contradicts its trend.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use crate::evidence::{
@@ -23,7 +22,8 @@ const DEFAULT_RELATIVE_DRAIN_ERROR: f64 = 0.4;
 const EXPECTED_PRODUCE_RATE_VARIATION: f64 = 0.1;
 
 /// Sets the lag trend and the drain time range of a group and its members, and removes drain times that lack evidence.
-pub(crate) fn set_trends_and_drain_ranges(group: &mut GroupView, verdict: Verdict) {
+/// Returns the reason if no assignment of this group can have a drain time.
+pub(crate) fn set_trends_and_drain_ranges(group: &mut GroupView, verdict: Verdict) -> Option<NoDrain> {
     let partitions = &group.partitions;
     group.direction = lag_trend_of_worst_partition(partitions.iter());
     let start = group.lazy_plan.start_without_commit;
@@ -62,13 +62,7 @@ pub(crate) fn set_trends_and_drain_ranges(group: &mut GroupView, verdict: Verdic
         let has_drain_time = matches!(drains.group.drain, Drain::In(_));
         group.drain_range = if has_drain_time { slowest.unwrap_or(group.drain_range) } else { None };
     }
-    // Plans and what-if questions must not show a drain time that the group itself does not show.
-    if why.is_some()
-        && let Some(basis) = &mut group.basis
-    {
-        Arc::make_mut(basis).pace.none = why;
-        group.lazy_plan.clear_cached_results();
-    }
+    why
 }
 
 impl GroupView {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::own_limit::mark_partitions_critical;
 use super::{AssessmentContext, drain_times};
 use crate::assign::client::is_cooperative;
-use crate::evidence::PartitionEvidence;
+use crate::evidence::{NoDrain, PartitionEvidence};
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::membership::departed_last_subscriber;
@@ -62,8 +62,6 @@ pub(super) fn carry_over_unresolved_problems(
     let judged = group.partitions.iter().zip(evidence).map(|(row, evidence)| JudgedPartition {
         topic: &row.topic,
         partition: row.partition,
-        // A share group delivers a record that fails to one member after another.
-        sole_reader: row.owner.filter(|_| group.kind != GroupKind::Share),
         commit: row.commit,
         evidence,
         judgement: &row.judgement,
@@ -91,15 +89,15 @@ fn is_stable_without_backlog(group: &GroupView, now: Wall) -> bool {
 }
 
 /// Recomputes the judgements of the partitions and members of an already assessed group, such as one that was restored
-/// from its compact storage form.
-pub(crate) fn rejudge_partitions_and_members(group: &mut GroupView, at: JudgementContext) {
+/// from its compact storage form. Returns the reason if the group can have no drain time.
+pub(crate) fn rejudge_partitions_and_members(group: &mut GroupView, at: JudgementContext) -> Option<NoDrain> {
     judge_partitions(group, at);
     mark_partitions_critical(group, &group.severity_assessment().partitions_over_user_set_limit.clone());
     for row in &mut group.partitions {
         row.unresolved.into_iter().for_each(|unresolved| row.judgement.override_with_unresolved_verdict(unresolved));
     }
     judge_members(group, at);
-    drain_times::set_trends_and_drain_ranges(group, group.judgement.verdict);
+    drain_times::set_trends_and_drain_ranges(group, group.judgement.verdict)
 }
 
 fn judge_partitions(group: &mut GroupView, at: JudgementContext) {

@@ -39,7 +39,7 @@ use crate::evidence::learned::saved::{LastProducedRecord, SavedIncident, Vanishe
 use crate::evidence::limits::rule_book::RuleBook;
 use crate::evidence::logs::LogHistories;
 use crate::evidence::logs::inflow::ProducerStop;
-use crate::evidence::{PartitionEvidence, Recovery, TimeLagLimit};
+use crate::evidence::{NoDrain, PartitionEvidence, Recovery, TimeLagLimit};
 use crate::model::{At, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::verdict::incident::{Incidents, Timeliness};
@@ -92,6 +92,8 @@ pub(crate) struct Assessment {
     /// The unread records in partitions without a commit. No lag includes them, but `lagtop check` counts them.
     pub records_without_commit: Option<UnreadRecords>,
     pub severity_reason: SeverityReason,
+    /// Why no assignment of the group has a drain time, if that is so.
+    pub no_drain: Option<NoDrain>,
     /// The backlogs that disappeared unread, and keep the group critical.
     pub vanished_backlogs: Box<[VanishedBacklog]>,
     /// Set if one of the group's topics stopped receiving records, even if that did not decide the severity.
@@ -215,7 +217,7 @@ pub(crate) fn assess(
     // A partition's earlier trouble stays until something shows a recovery.
     findings::carry_over_unresolved_problems(group, evidence, memory.incidents, conditions.now);
     let mut findings = findings::judge_members(group, at);
-    drain_times::set_trends_and_drain_ranges(group, findings.verdict);
+    let no_drain = drain_times::set_trends_and_drain_ranges(group, findings.verdict);
     // The state of logs and replicas is known only for the present.
     let is_present = !conditions.is_backfilled_moment;
     let wall = conditions.monitoring_started_at.unwrap_or_default().at(now);
@@ -259,6 +261,7 @@ pub(crate) fn assess(
         partitions_over_user_set_limit: beyond_own_limit,
         records_without_commit: records_without_commit(group, evidence),
         severity_reason: ground,
+        no_drain,
         vanished_backlogs,
         producer_stop: input_stop,
         last_fresh_severity_and_verdict: *memory.last_fresh_severity_and_verdict,

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use super::input_past::InputPast;
 use super::remedies::observed::BROKER_TROUBLE;
 use super::remedies::settling::AWAIT_EFFECT;
 use super::shared_cause::SharedCause;
@@ -49,6 +50,9 @@ pub struct LazyAdvice {
     pub(crate) consumers: ConsumerFacts,
     shared_cause: Option<Arc<SharedCause>>,
     pub(crate) assessment: Assessment,
+    /// By how much the oldest record is probably older than the lower bound of its age. Both grow alike between polls.
+    pub(crate) likely_excess_over_time_lag: Duration,
+    pub(crate) input_past: Option<Arc<InputPast>>,
     incident_timeline: Option<Arc<IncidentTimeline>>,
     pub(crate) ownership: Option<Arc<Ownership>>,
     cached_advice: OnceLock<Vec<Advice>>,
@@ -107,7 +111,6 @@ impl GroupView {
                 .slow_to_process_partitions()
                 .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
                 .collect(),
-            member_capacity_upper_bounds: tracker.member_capacity_upper_bounds().collect(),
             was_stuck_before_owner_changed: self.judgement.verdict == Verdict::Stalled
                 && tracker.was_stuck_before_owner_change(),
             bootstrap_address: bootstrap_address(view),
@@ -230,6 +233,8 @@ impl GroupView {
         let plan = self.plan().filter(|plan| plan.moves > 0);
         // A silent member is a fault to mend, and no reason to rebalance the others.
         let plan = plan.filter(|plan| plan.question.without.is_empty() || self.is_plan_requested());
+        let plan =
+            plan.filter(|plan| self.is_plan_requested() || !self.is_second_change_needless(plan.drains.group.drain));
         plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
             let then = (plan.drains.group.drain, plan.metrics.largest_lag);
             is_gain_worth_a_rebalance((drain, now.largest_lag), then) || self.is_partial_recovery_worthwhile()

@@ -4,7 +4,10 @@
 //! | entry | what it holds |
 //! | --- | --- |
 //! | `lag_rise` | when the lag rose, and whether the input rose or the throughput fell |
+//! | `input_past` | what timestamps show about a backlog that began before lagtop started |
+//! | `measuring` | whether the speeds are known well enough for a cause |
 //! | `changes` | the scale-outs, deployments and assignor changes around an incident |
+//! | `effect` | what came of a fix |
 //! | `rejoins` | whether members were restarted, or only rejoined after an outage |
 //! | `what_changed` | the timeline of observed events around an open incident |
 //! | `shared_cause` | faults that affect several groups, such as a lost broker |
@@ -28,9 +31,12 @@
 
 mod case;
 pub(crate) mod changes;
+mod effect;
 mod figure;
+pub(crate) mod input_past;
 pub(crate) mod lag_rise;
 mod lazy;
+mod measuring;
 mod order;
 mod planner;
 mod rejoins;
@@ -85,6 +91,8 @@ pub struct Remedy {
 enum RequiredData {
     /// Members, assignments or past rebalances, which a single poll shows.
     Facts,
+    /// The speeds of the late members. See [`measuring`].
+    Speeds,
     /// Lags or rates, which are unreliable until lagtop has watched every partition for [`crate::tuning::COMPLETE`].
     Rates,
 }
@@ -155,6 +163,8 @@ pub struct Found {
     cause_before_rebalance: Option<Box<Advice>>,
     /// The advice does not explain the group's current trouble, so it is listed last.
     is_secondary: bool,
+    /// The advice would only make a harmless deployment cheaper, so the summary leaves it to the details page.
+    is_tuning_tip: bool,
 }
 
 /// The kind of fact that a group's summary shows to support the advice.
@@ -247,6 +257,10 @@ impl Advice {
     pub(crate) fn cause_and_action_summary(&self, short: impl Fn(&Name) -> String) -> (Option<String>, String) {
         let shorten = |text: &String| self.found.shorten_names_in(text, &short);
         (self.found.cause_summary.as_ref().map(shorten), shorten(&self.found.next_step))
+    }
+
+    pub(crate) fn is_tuning_tip(&self) -> bool {
+        self.found.is_tuning_tip
     }
 
     /// Whether the advice is about something other than the group's current trouble.

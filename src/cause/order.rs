@@ -3,13 +3,14 @@
 //! here.
 
 use super::remedies::{
-    assignment, capacity, departures, losses, members, observed, offsets, own_limit, partitions, producers, restarted,
-    retention, settling, shared, slowness, stopped, unexplained, waiting,
+    assignment, capacity, departures, late_start, losses, members, observed, offsets, own_limit, partitions, producers,
+    restarted, retention, settling, shared, slowness, stopped, unexplained, waiting,
 };
 use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind};
 use crate::model::Name;
 use crate::plan::PlannedChange;
 use crate::rank::{Severity, Verdict};
+use crate::tuning::FREQUENT_REBALANCES_PER_HOUR;
 
 /// How lagtop knows the cause of a group's trouble.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,6 +67,9 @@ const INFERRED_CAUSES: &[RemedyWithDetector] = &[
     (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
     (&waiting::BACKLOG_DRAINING, waiting::wait_for_drain),
     (&settling::AWAIT_EFFECT, settling::await_effect),
+    (&settling::AWAIT_EFFECT, settling::await_new_pace),
+    (&unexplained::WHERE_TO_LOOK, unexplained::rare_commits_at_log_end),
+    (&late_start::SILENT_SINCE_START, late_start::silent_since_start),
     (&unexplained::WHERE_TO_LOOK, unexplained::sole_lagging_member_not_committing),
 ];
 
@@ -80,6 +84,8 @@ const SLOWNESS_CAUSES: &[RemedyWithDetector] = &[
     (&unexplained::WHERE_TO_LOOK, slowness::ambiguous_slow_member),
     (&slowness::SLOW_MEMBER, slowness::slow_member),
     (&slowness::SHARED_BOTTLENECK, slowness::all_members_slowed),
+    (&slowness::SHARED_BOTTLENECK, late_start::group_reads_less),
+    (&unexplained::WHERE_TO_LOOK, late_start::member_reads_less),
     (&unexplained::WHERE_TO_LOOK, unexplained::overload_or_slowdown),
     (&partitions::HOT_PARTITION, own_limit::partition_at_its_throughput_limit),
     (&partitions::HOT_PARTITION, partitions::hot_partition),
@@ -87,6 +93,7 @@ const SLOWNESS_CAUSES: &[RemedyWithDetector] = &[
     // An overload, with the cheapest cure first.
     (&assignment::SKEWED_LAG, assignment::skewed_lag),
     (&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members_in_overload),
+    (&assignment::SKEWED_LAG, capacity::more_members_against_skew),
     (&capacity::MORE_MEMBERS, capacity::more_members),
 ];
 
@@ -134,6 +141,7 @@ impl Case<'_> {
         let own =
             self.first_applicable_cause(OBSERVED_CAUSES, CauseProvenance::Observed).or_else(|| self.inferred_cause());
         let has_cause = shared.is_some() || own.is_some();
+        let is_cleanly_deployed = self.has_only_rebalanced_in_one_rollout();
         let mut given: Vec<Advice> =
             shared.into_iter().chain(self.applicable_advice(DATA_LOSS_REMEDIES)).chain(own).collect();
         for mut advice in self
@@ -141,25 +149,38 @@ impl Case<'_> {
             .chain(self.applicable_advice(HOUSEKEEPING_REMEDIES))
         {
             advice.found.is_secondary |= has_cause;
+            advice.found.is_tuning_tip =
+                is_cleanly_deployed && advice.supporting_fact_kind() == SupportingFactKind::Rebalances;
             if !given.iter().any(|earlier| makes_redundant(earlier, &advice)) {
                 given.push(advice);
             }
         }
         // While a cause may still show, only housekeeping needs something to come before it.
-        let may_still_show = !self.is_watched_long_enough || self.judgement.verdict == Verdict::Unknown;
+        let may_still_show = !self.is_watched_long_enough
+            || self.awaited_commit().is_some()
+            || self.judgement.verdict == Verdict::Unknown;
         if given.iter().all(Advice::is_secondary) && !(may_still_show && given.is_empty()) {
             given.extend(self.first_applicable_cause(
                 &[(&unexplained::WHERE_TO_LOOK, unexplained::where_to_look)],
                 CauseProvenance::Unknown,
             ));
         }
-        given.sort_by_key(Advice::is_secondary);
+        given.sort_by_key(|advice| (advice.is_tuning_tip(), advice.is_secondary()));
         // A user who followed the last advice needs to know that it failed before following the next.
         if let Some((first, broken)) = given.first_mut().zip(self.missed_forecast()) {
             first.found =
                 std::mem::take(&mut first.found).with_appended_sentence(&format!("The last change {broken}."));
         }
         given
+    }
+
+    /// Whether the group is healthy, and one rolling restart explains nearly all its rebalances of the last hour. The
+    /// first members to join a group make a few, too.
+    fn has_only_rebalanced_in_one_rollout(&self) -> bool {
+        let others = |rebalances: usize| self.rebalances.frequency.per_hour.saturating_sub(rebalances);
+        self.judgement.verdict == Verdict::Ok
+            && self.rebalances.frequency.storm.is_none()
+            && self.rolling_restart().is_some_and(|restart| others(restart.rebalances) < FREQUENT_REBALANCES_PER_HOUR)
     }
 
     fn inferred_cause(&self) -> Option<Advice> {
@@ -171,7 +192,10 @@ impl Case<'_> {
             Some(_) => infer(REMEDIES_SOON_AFTER_DISTURBANCE)?,
             None => infer(INFERRED_CAUSES).or_else(|| infer(SLOWNESS_CAUSES))?,
         };
-        if !step.is_from_remedy(&settling::AWAIT_EFFECT) || !settling::did_bottleneck_join_before_rebalance(self) {
+        if !step.is_from_remedy(&settling::AWAIT_EFFECT)
+            || settling::await_new_pace(self).is_some()
+            || !settling::did_bottleneck_join_before_rebalance(self)
+        {
             return Some(step);
         }
         // These follow from input rates, the assignment and capacities. The others compare the group's output with its
@@ -204,9 +228,11 @@ impl Case<'_> {
     fn applicable_advice(&self, candidates: &[RemedyWithDetector]) -> impl Iterator<Item = Advice> {
         let needs_answer = self.judgement.severity <= Severity::Warn || self.judgement.verdict == Verdict::CatchingUp;
         let reason = if needs_answer { self.rule_behind_verdict() } else { None };
-        let ready = candidates
-            .iter()
-            .filter(|(remedy, _)| self.is_watched_long_enough || remedy.required_data == RequiredData::Facts);
+        let ready = candidates.iter().filter(|(remedy, _)| match remedy.required_data {
+            RequiredData::Facts => true,
+            RequiredData::Speeds => self.are_speeds_known,
+            RequiredData::Rates => self.is_watched_long_enough,
+        });
         ready.filter_map(move |(remedy, find)| {
             let mut found = shared::adjust_for_shared_cause(self, remedy, find(self)?)?;
             found.is_secondary |= reason.is_some_and(|reason| !remedy.addressed_rules.contains(reason));

@@ -51,7 +51,8 @@ pub use tracker::{
     AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause,
 };
 pub(crate) use tracker::{
-    CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, PartitionEvidence, PartitionPoll, Recovery, StartPosition,
-    TimeLagLimit, Tracker, Workload, is_blocked_by_transaction, recent_produce_rate,
+    CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, MemberProgress, PaceChange, PartitionEvidence,
+    PartitionPoll, Recovery, RecoveryStage, StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction,
+    recent_produce_rate,
 };
 pub use trend::Direction;

@@ -9,6 +9,7 @@ mod flat;
 pub mod group;
 pub(crate) mod group_id;
 pub(crate) mod if_known;
+pub(crate) mod input_rise;
 mod interner;
 pub mod name;
 pub mod nearest;

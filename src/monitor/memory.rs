@@ -1,20 +1,25 @@
 //! What the monitor remembers about a group between snapshots.
 
+use std::sync::Arc;
+
 use super::events::EventReporter;
 use super::group::pairing::CommitAndEndOffsetPairing;
 use super::rest::InactiveGroupOffsets;
 use crate::assessment::{AssessmentMemory, VanishedBacklogs};
 use crate::cause::Disturbance;
+use crate::cause::input_past::InputPast;
 use crate::cause::lag_rise::LagAndRateHistory;
 use crate::cause::what_changed::CoordinatorHistory;
 use crate::evidence::Tracker;
 use crate::evidence::learned::saved::LastProducedRecord;
+use crate::evidence::logs::LogHistories;
 use crate::model::{At, Name, Wall};
 use crate::plan::StablePlanInputs;
 use crate::plan::basis::consumers::ConsumerObservations;
 use crate::rank::{Severity, Verdict};
-use crate::tuning::PAGES_AFTER;
+use crate::tuning::{COMMIT_GRACE, PAGES_AFTER};
 use crate::verdict::incident::Incidents;
+use crate::view::GroupView;
 use crate::view::VerdictSince;
 use crate::view::lag_curve::LagCurve;
 
@@ -27,6 +32,9 @@ pub(super) struct GroupMemory {
     /// When lagtop first polled the group live. Replays of the group's past commits do not count.
     pub first_live_poll_at: Option<At>,
     pub produce_and_consume_history: LagAndRateHistory,
+    pub input_past: Option<Arc<InputPast>>,
+    /// Whether a search by time has added to the history of the group's logs since `input_past` was computed.
+    pub has_new_log_history: bool,
     pub coordinator_history: CoordinatorHistory,
     pub commit_and_end_offset_pairing: CommitAndEndOffsetPairing,
     pub evidence_tracker: Tracker,
@@ -54,6 +62,22 @@ pub(super) struct GroupMemory {
 }
 
 impl GroupMemory {
+    /// What timestamps show about the group's backlog. It is forgotten once the group has none.
+    pub(super) fn input_past_of(
+        &mut self,
+        group: &GroupView,
+        logs: &LogHistories,
+        started: Wall,
+        now: At,
+    ) -> Option<Arc<InputPast>> {
+        if std::mem::take(&mut self.has_new_log_history) {
+            self.input_past = InputPast::of(group, logs, started, now).map(Arc::new);
+        } else if group.time_lag.is_at_most(COMMIT_GRACE) || !group.no_past.is_empty() {
+            self.input_past = None;
+        }
+        self.input_past.clone()
+    }
+
     pub(super) fn for_assessment(&mut self) -> AssessmentMemory<'_> {
         AssessmentMemory {
             incidents: &mut self.incidents,

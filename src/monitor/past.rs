@@ -24,6 +24,7 @@ use crate::model::{
     Snapshot, TopicOffsets, TopicPartitions, Wall,
 };
 use crate::rebalances::{GroupEvent, Rebalance};
+use crate::tuning::COMPLETE;
 use crate::verdict::incident::Incidents;
 use crate::view::{PartitionView, RebalanceView};
 
@@ -58,6 +59,13 @@ impl Monitor {
         let mut touched = self.discard_timestamp_history(&disproved);
         let Past { ends, unknown, groups, coordinators } = past;
         touched.extend(self.groups_reading(&ends.keys().collect()).cloned());
+        for id in &touched {
+            let memory = self.group_memories.entry(id.clone()).or_default();
+            // After an outage, the group's own history shows how its backlog began.
+            memory.has_new_log_history = memory.input_past.is_some()
+                || memory.first_live_poll_at.is_none_or(|first| now.since(first) < COMPLETE);
+            memory.inactive_group_offsets = None;
+        }
         self.logs.backfill_log_end_offsets(&ends);
         self.topics_without_history.retain(|topic, _| !ends.contains_key(topic));
         self.topics_without_history.extend(unknown);

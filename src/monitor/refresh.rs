@@ -228,6 +228,7 @@ impl RefreshPass<'_> {
         view.set_ownership(settings.ownership.clone());
         if let Some(started) = started {
             let cluster = &self.shared_causes.broker_history.troubles;
+            view.lazy_advice.input_past = memory.input_past_of(&view, context.partition_offset_histories, started, now);
             view.lag_rise = lag_rise::explain_group_lag_rise(
                 &mut memory.produce_and_consume_history,
                 &view,

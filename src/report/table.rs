@@ -15,6 +15,7 @@ use crate::table::partitions::{PartitionRow, Partitions};
 use crate::table::printed::Printed;
 use crate::table::slices::{SliceRow, Slices, topics_of};
 use crate::table::sorting::Sort;
+use crate::verdict::{Distance, Reason};
 use crate::view::{GroupView, NO_GROUPS, View};
 use crate::wording::selection::{NO_READERS, may_read_selected_topics};
 use crate::wording::shared_cause;
@@ -44,6 +45,11 @@ pub(super) struct Snapshot<'a> {
     /// The worst first, as on the screen.
     pub groups: Vec<&'a Arc<GroupView>>,
     look: Look,
+}
+
+fn has_no_trend_yet(group: &GroupView) -> bool {
+    let reason = group.judgement.lead().map(|lead| lead.reason);
+    matches!(reason, Some(Reason::Distance(Distance::NoTrend { .. } | Distance::WatchedShortly { .. })))
 }
 
 impl<'a> Snapshot<'a> {
@@ -126,6 +132,10 @@ impl<'a> Snapshot<'a> {
         let mut closing = advice.to_owned();
         closing
             .extend(self.outcome.view.problems.iter().map(|problem| paragraph(&format!("problem: {problem}"), width)));
+        if self.groups.iter().any(|group| has_no_trend_yet(group)) {
+            closing
+                .push_str(&paragraph("For trends and causes, watch a live cluster for longer: --observe 30s", width));
+        }
         out + if self.contents.partitions && !closing.is_empty() { "\n" } else { "" } + &closing
     }
 

@@ -8,7 +8,8 @@ use super::groups::GroupRow;
 use super::{Cell, Context};
 use crate::assessment::{GrantedExcuse, LatenessExcuse};
 use crate::cause::remedies::capacity::MORE_MEMBERS;
-use crate::cause::{SKEWED_LAG, SupportingFactKind};
+use crate::cause::remedies::departures::LONG_BATCH;
+use crate::cause::{Figure, SKEWED_LAG, SupportingFactKind};
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::model::Problem;
@@ -50,6 +51,7 @@ const CAUSES: [(&str, &str); 23] = [
 ];
 
 const UNEVEN_LAG: &str = "uneven lag";
+const MAYBE_LONG_BATCH: &str = "no commits";
 const TOO_FEW_PARTITIONS: &str = "too few partitions";
 const LAG_GROWS: &str = "lag grows";
 const NO_INPUT: &str = "no input";
@@ -223,7 +225,7 @@ fn excuse_note(group: &GroupView, style: Style) -> Option<Note> {
 /// Whether a filter accepts the words of one of the notes. It has fields of its own for idle members and storms.
 pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> bool {
     // A cause takes plans to find, so most searches must not ask for it.
-    let mut causes = CAUSES.iter().map(|(_, words)| *words).chain([UNEVEN_LAG, TOO_FEW_PARTITIONS]);
+    let mut causes = CAUSES.iter().map(|(_, words)| *words).chain([UNEVEN_LAG, TOO_FEW_PARTITIONS, MAYBE_LONG_BATCH]);
     (lost(group).is_some() && accepts("lost"))
         || (group.is_falling_behind() && accepts(LAG_GROWS))
         || (group.severity_assessment().reported_time_without_new_records().is_some() && accepts(NO_INPUT))
@@ -272,6 +274,11 @@ fn cause(group: &GroupView) -> Option<&'static str> {
         if first.is_from_remedy(&MORE_MEMBERS) && first.figure("target").is_none() {
             return Some(TOO_FEW_PARTITIONS);
         }
+    }
+    if first.remedy == "silent_members"
+        && matches!(first.figure("alternative"), Some(Figure::Name(name)) if name.raw() == LONG_BATCH.name)
+    {
+        return Some(MAYBE_LONG_BATCH);
     }
     CAUSES.iter().find(|(remedy, _)| *remedy == first.remedy).map(|(_, words)| *words)
 }

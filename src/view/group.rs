@@ -128,6 +128,18 @@ impl GroupView {
         &self.lazy_advice.assessment
     }
 
+    /// The likely age of the oldest unread record, if the time lag is a lower bound that is more than a tenth below it.
+    pub(crate) fn likely_time_lag(&self) -> Option<Duration> {
+        let TimeLag::MoreThan(bound) = self.time_lag else { return None };
+        let excess = self.lazy_advice.likely_excess_over_time_lag;
+        (excess > bound / 10).then_some(bound + excess)
+    }
+
+    pub(crate) fn set_likely_time_lag(&mut self, likely: Option<Duration>) {
+        self.lazy_advice.likely_excess_over_time_lag =
+            likely.unwrap_or_default().saturating_sub(self.time_lag.at_least().unwrap_or_default());
+    }
+
     pub(crate) fn ownership(&self) -> Option<&Ownership> {
         self.lazy_advice.ownership.as_deref()
     }

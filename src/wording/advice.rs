@@ -26,11 +26,15 @@ pub(crate) struct NextStep {
 /// The advice that answers the verdict, and the housekeeping. A group without trouble has only the first kind.
 pub(crate) fn split(group: &GroupView) -> (&[Advice], &[Advice]) {
     let all = group.advice();
+    let all = &all[..all.partition_point(|advice| !advice.is_tuning_tip())];
     all.split_at(if verdict::is_quiet(group) { all.len() } else { all.partition_point(|it| !it.is_secondary()) })
 }
 
 /// What changed, without its time: `4 → 6 members: 60/s → 90/s`.
 pub(crate) fn observed(what: &TimelineEventKind, look: &Look) -> String {
+    if matches!(what, TimelineEventKind::InputRose { onset, .. } if onset.is_rough()) {
+        return format!("{what}, at about this time");
+    }
     let (TimelineEventKind::Members { change, are_static }, to) = (what, look.glyphs().to) else {
         return what.to_string();
     };
@@ -54,6 +58,9 @@ pub(crate) fn observation(observation: &TimelineEvent, tense: Tense, now: Option
         TimelineEventKind::Members { change: members, are_static } => {
             format!("{}{}", change(members, now, look), if *are_static { "; static members" } else { "" })
         }
+        rise @ TimelineEventKind::InputRose { onset, .. } if onset.is_rough() => {
+            format!("{}: {rise}", onset.describe(observation.at, |wall| look.zone.time(wall, now)))
+        }
         other => format!("{}: {}", look.zone.time(observation.at, now), other.describe(tense)),
     }
 }
@@ -74,7 +81,19 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
     }
     let outcome = if last.has_raised_consume_rate() { "helped" } else { "did not help" };
     let (time, to) = (look.zone.minute(last.began, now), look.glyphs().to);
-    Some(format!("The {time} change ({}) {outcome}: {}", last.describe(to), last.describe_consume_rate_change(to)?))
+    let missing = match (group.rates.written, last.after) {
+        (Some(input), Some(output))
+            if last.has_raised_consume_rate() && group.is_overloaded() && input.per_second > output =>
+        {
+            format!(", but {} are still missing", crate::model::figures::rate(input.per_second - output))
+        }
+        _ => String::new(),
+    };
+    Some(format!(
+        "The {time} change ({}) {outcome}: {}{missing}",
+        last.describe(to),
+        last.describe_consume_rate_change(to)?
+    ))
 }
 
 /// The answer to a what-if question, or else the most urgent advice.

@@ -7,7 +7,7 @@ use crate::assessment::SeverityReason;
 use crate::cause::{Advice, CauseProvenance, NO_INPUT, SupportingFactKind, generic_first_step};
 use crate::evidence::{Drain, SkipCause, TimeLag, TimeLagLimit};
 use crate::look::Look;
-use crate::model::{Problem, Tense, Wall};
+use crate::model::{Name, Problem, Tense, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::COMPLETE;
 use crate::verdict::{Distance, Finding, Position, Reason, Remark, RemarkContent, Silence, Unresolved, Unused, rules};
@@ -64,7 +64,8 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     let housekeeping = advice::split(group).1.iter().filter(|_| fresh).map(|it| advice::sentence(it, look));
     let place = if step.is_some() { also.len() } else { 0 };
     also.splice(place..place, housekeeping);
-    let action = step.as_ref().map(|step| without_stop(&step.action)).or_else(|| first_aid(group)).filter(|_| fresh);
+    let action =
+        step.as_ref().map(|step| without_stop(&step.action)).or_else(|| first_aid(group, look)).filter(|_| fresh);
     let no_advice = match verdict {
         _ if is_quiet => "Nothing",
         Verdict::CatchingUp => "Wait: it is catching up",
@@ -86,10 +87,14 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
 fn facts(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Vec<(SupportingFactKind, String)> {
     let rebalances = rebalance::sentence(group, now, look);
     let others = others(group, group.judgement.lead(), rebalances.is_some(), look);
+    // Until the group catches up, Why has the change of pace.
+    let is_recovering = group.judgement.verdict == Verdict::CatchingUp;
+    let what_came_of_fix =
+        advice::last_change(group, now, look).or_else(|| is_recovering.then(|| group.describe_pace_change())?);
     let first = [
-        (SupportingFactKind::Other, advice::last_change(group, now, look).filter(|_| fresh)),
+        (SupportingFactKind::Other, what_came_of_fix.filter(|_| fresh)),
         (SupportingFactKind::Other, assumed_backlog(group)),
-        (SupportingFactKind::Backlog, group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now))),
+        (SupportingFactKind::Backlog, origin_of_backlog(group, now, look)),
         (SupportingFactKind::Load, largest(group, look)),
         (SupportingFactKind::Access, unseen_members(group)),
         (SupportingFactKind::Other, limit(group)),
@@ -108,6 +113,11 @@ fn facts(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Vec<
         .chain(others.into_iter().map(|fact| (SupportingFactKind::Other, Some(fact))))
         .chain(last);
     all.filter_map(|(subject, fact)| Some((subject, fact?))).collect()
+}
+
+fn origin_of_backlog(group: &GroupView, now: Option<Wall>, look: &Look) -> Option<String> {
+    let before_start = group.input_rise_before_start().map(|rise| rise.describe(|wall| look.zone.time(wall, now)));
+    before_start.or_else(|| group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now)))
 }
 
 /// Words the group's cause: in that cause's own sentence, or by the fact that it is about.
@@ -137,6 +147,10 @@ fn take_why(group: &GroupView, facts: &mut Vec<(SupportingFactKind, String)>, lo
         .or_else(|| flow(group))
         .or_else(|| take(SupportingFactKind::Load))
     {
+        // The cause is not unknown, but still to come.
+        seen if is_unexplained && group.awaited_commit().is_some() => {
+            seen.or_else(|| Some(format!("{}/s arrive", rate(Some(group.rates.written?)))))
+        }
         Some(seen) if is_unknown => Some(format!("{NO_CAUSE}. {seen}")),
         None if group.judgement.severity <= Severity::Warn && is_unexplained => Some(NO_CAUSE.to_owned()),
         seen => seen,
@@ -148,12 +162,16 @@ fn without_stop(sentence: &str) -> String {
 }
 
 /// What to do where no advice applies.
-fn first_aid(group: &GroupView) -> Option<String> {
+fn first_aid(group: &GroupView, look: &Look) -> Option<String> {
+    if let Some(mut awaited) = group.awaited_commit() {
+        awaited.member = Name::new(look.name(&awaited.member, PART));
+        return Some(awaited.to_string());
+    }
     match group.judgement.verdict {
         Verdict::CatchingUp => group
             .plan_options()
             .helpful_options_best_first()
-            .next()
+            .find(|option| !group.is_second_change_needless(option.drain.drain))
             .map(|best| format!("Wait. Faster: {}", super::plan::option(best))),
         verdict => {
             let remedy = group.problems.iter().find_map(Problem::remedy).filter(|_| verdict == Verdict::Unknown);

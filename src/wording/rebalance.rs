@@ -7,7 +7,9 @@ use std::time::Duration;
 
 use crate::look::Look;
 use crate::model::{Evidence, GroupKind, Wall, Zone};
+use crate::rank::Verdict;
 use crate::rebalances::{Rebalance, Took};
+use crate::tuning::FREQUENT_REBALANCES_PER_HOUR;
 use crate::view::{GroupView, RebalanceView};
 use crate::wording::cause;
 use crate::wording::figures::{duration, plural};
@@ -136,6 +138,16 @@ pub(crate) fn sentence(group: &GroupView, now: Option<Wall>, look: &Look) -> Opt
     let is_only_start = known.ongoing.is_none() && since_start(known).is_empty();
     if count == 0 || is_only_start {
         return None;
+    }
+    // The death of a service matters more than how often it rebalanced before.
+    if let (Some(last), Some(now), None) = (known.list.first(), now, &known.ongoing)
+        && last.emptied
+        && group.judgement.verdict == Verdict::Stopped
+        && !last.was_unwatched()
+        && count < FREQUENT_REBALANCES_PER_HOUR
+    {
+        let why = cause::of_finished(group, last, LONGEST, look);
+        return Some(format!("It has had no members for {}: {why}.", duration(now.since(last.began))));
     }
     let or_more = if known.lower_bound { "At least " } else { "" };
     let mut says = format!("{or_more}{} this hour", plural(count, "rebalance"));

@@ -233,5 +233,5 @@ fn no_further_moves_are_called_for_while_the_advice_is_to_wait_for_the_last_ones
     let list = |at: &str| run(&mut lagtop(&["snapshot", recording, "--at", at, "-g", "invoicing"])).out;
     let (before, after) = (list("20:54:50Z"), list("20:56:20Z"));
     assert!(before.contains("5 moves"), "{before}");
-    assert!(after.contains("  ?  ") && !after.contains("moves"), "{after}");
+    assert!(after.contains("no gain") && !after.contains("moves"), "{after}");
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use crate::assign::client::Client;
 use crate::model::{Name, Wall};
 use crate::rebalances::{CauseKind, DepartedMember, DepartureCause, Rebalance};
+use crate::tuning::DEFAULT_COMMIT_INTERVAL;
 use crate::verdict::rules;
 use crate::view::GroupView;
 
@@ -21,8 +22,6 @@ const MIN_SESSION_TIMEOUT: Duration = Duration::from_secs(6);
 const CRASH_LOOP_MAX_UPTIME: Duration = Duration::from_secs(30);
 /// Departures that are at least this far apart count as separate steps of a scale-in.
 const MIN_SCALE_IN_INTERVAL: Duration = Duration::from_secs(10);
-/// The default of `auto.commit.interval.ms`.
-const DEFAULT_AUTO_COMMIT_INTERVAL: Duration = Duration::from_secs(5);
 
 /// One member's departure from the group, and its return.
 #[derive(Debug, Clone, Copy)]
@@ -151,7 +150,7 @@ impl Absence<'_> {
         let why = &self.departed_member.why;
         // librdkafka commits in the background, up to an auto-commit interval after the last poll.
         let committed_late = why.quiet.zip(why.rebalance_timeout).is_some_and(|(quiet, limit)| {
-            client == Client::Librdkafka && quiet <= limit && limit <= quiet + DEFAULT_AUTO_COMMIT_INTERVAL
+            client == Client::Librdkafka && quiet <= limit && limit <= quiet + DEFAULT_COMMIT_INTERVAL
         });
         match why.verdict {
             DepartureCause::SlowPoll => Some(1),

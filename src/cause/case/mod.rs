@@ -10,6 +10,7 @@ use std::ops::{Deref, Range};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::lag_rise::RiseCause;
 use super::setting::timeout_with_margin;
 use super::what_changed::{ClusterTroubles, TimelineEvent, TimelineEventKind};
 use super::{Disturbance, Found, Planner, Retention, Setting};
@@ -46,8 +47,6 @@ pub(crate) struct AdviceContext {
     /// The partitions whose records take longer to process than those of their owner's other partitions, as (topic,
     /// partition, records consumed per second).
     pub slow_partition_consume_rates: Box<[(Name, i32, f64)]>,
-    /// The members whose capacity is only roughly known, as (member id, upper bound in records per second).
-    pub member_capacity_upper_bounds: Box<[(Name, f64)]>,
     /// A commit was already stuck before its partition moved to the current owner.
     pub was_stuck_before_owner_changed: bool,
     /// The value of `--bootstrap-server` in suggested commands.
@@ -87,6 +86,8 @@ pub(crate) struct Case<'a> {
     pub(super) member_speeds: MemberSpeeds,
     /// lagtop has watched every partition with a known lag for long enough to trust its lag and rates.
     pub(super) is_watched_long_enough: bool,
+    /// The late members are measured, or lagtop has watched for long enough to do without that.
+    pub(super) are_speeds_known: bool,
     /// Caches the latest event, such as a rebalance, that still makes the group's rates unreliable, and how long ago it
     /// was. Finding it takes two passes over all partitions.
     pub(super) pending_disturbance: OnceCell<Option<(Duration, Disturbance)>>,
@@ -126,6 +127,8 @@ impl<'a> Case<'a> {
             member_absences: absences,
             member_speeds: speeds,
             is_watched_long_enough,
+            are_speeds_known: group.are_late_members_measured()
+                || (is_watched_long_enough && group.awaited_commit().is_none()),
             pending_disturbance: OnceCell::new(),
         };
         Self { member_speeds: MemberSpeeds::measure(&case), ..case }
@@ -276,6 +279,11 @@ impl<'a> Case<'a> {
             self.partitions.iter().filter(|partition| partition.owner == Some(member) && !is_idle(partition));
         let first = busy.next()?;
         if busy.next().is_some() { None } else { Some(first) }
+    }
+
+    /// Whether one burst, which is over, made most of the backlog.
+    pub(super) fn has_burst_ended(&self) -> bool {
+        self.lag_rise.as_ref().is_some_and(|rise| rise.cause == RiseCause::Burst)
     }
 
     pub(super) fn is_behind(&self) -> bool {

@@ -1,11 +1,16 @@
 //! How fast the members of a group read, compared with each other and with their own past.
 
+use std::time::Duration;
+
+use crate::assign::reading::CommitBatch;
 use crate::cause::Case;
 use crate::cause::lag_rise::RiseCause;
 use crate::evidence::{Direction, Drain};
 use crate::model::GroupKind;
 use crate::plan::{PlannedChange, SlowMember};
-use crate::tuning::{MIN_BACKLOG_FOR_CAPACITY, RATE_RISE_FACTOR, SLOW_MEMBER_SPEED_RATIO};
+use crate::tuning::{
+    DEFAULT_MAX_POLL_RECORDS, MIN_BACKLOG_FOR_CAPACITY, PATIENCE, RATE_RISE_FACTOR, SLOW_MEMBER_SPEED_RATIO,
+};
 use crate::verdict::rules;
 use crate::view::PartitionView;
 
@@ -65,8 +70,7 @@ impl OwnerRates {
 /// The upper bound of a member's capacity, in records per second, if the capacity is only roughly known. Such a member
 /// counts as slowed only if even this bound is below its earlier speed.
 fn member_capacity_upper_bound(case: &Case<'_>, member: usize) -> Option<f64> {
-    let id = &case.members.get(member)?.id;
-    case.context.member_capacity_upper_bounds.iter().find(|(rough, _)| rough == id).map(|(_, most)| *most)
+    case.speed_measurement(member).range.filter(|range| range.has_only_bounds).map(|range| range.max)
 }
 
 fn measure_partition_owner_rates(case: &Case<'_>) -> Vec<OwnerRates> {
@@ -130,6 +134,17 @@ pub(in crate::cause) struct MemberSpeeds {
     /// explain the lag.
     pub consume_rate_drop: Option<RateChange>,
     pub slowdown: Option<Slowdown>,
+}
+
+impl Case<'_> {
+    /// How long a member needs at its measured speed for one default poll of its waiting records, if its client finishes
+    /// a poll before it commits or rejoins.
+    pub(in crate::cause) fn batch_time(&self, member: usize) -> Option<Duration> {
+        let CommitBatch::Poll = self.consumer_client_library.reading_model().batch? else { return None };
+        let member = self.members.get(member)?;
+        let records = (member.totals.lag as f64).min(DEFAULT_MAX_POLL_RECORDS);
+        Duration::try_from_secs_f64(records / member.capacity?).ok().map(|time| time.min(PATIENCE))
+    }
 }
 
 impl MemberSpeeds {

@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::what_changed::{MAX_GROUP_RECOVERY_AFTER_OUTAGE, Outage};
 use crate::model::calendar::Zone;
 use crate::model::figures::{capital, count, duration, rate};
+use crate::model::input_rise::InputRise;
 use crate::model::{At, Name, Wall};
 use crate::rebalances::{GroupEventKind, MemberIdentity, Summary};
 pub(crate) use of_group::{explain_group_lag_rise, record_lag_sample};
@@ -44,6 +45,7 @@ type MemberNamer<'a> = &'a dyn Fn(&MemberIdentity) -> Name;
 pub struct LagRise {
     pub(crate) cause: RiseCause,
     pub(crate) began: Wall,
+    pub(crate) onset: Onset,
     pub(crate) lasted: Duration,
     /// By how many records the lag rose.
     pub(crate) lag_increase_records: u64,
@@ -52,6 +54,37 @@ pub struct LagRise {
     pub(crate) rates_during: ProduceConsumeRates,
     /// The time and the description of the rebalance or metadata change that is nearest to the start of the rise.
     pub(crate) coinciding_event: Option<(Wall, String)>,
+}
+
+/// How lagtop knows when a rise began.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(crate) enum Onset {
+    /// From its own polls, or from the times of commits.
+    #[default]
+    Seen,
+    /// The input changed before lagtop started, somewhere near one of a few samples.
+    Interpolated,
+    /// The input rose before lagtop started, and a search by time has found this rise.
+    Searched(InputRise),
+}
+
+impl Onset {
+    /// `at 07:54:00`, `at about 07:54:00`, or a range.
+    pub(crate) fn describe(self, began: Wall, time: impl Fn(Wall) -> String) -> String {
+        match self {
+            Self::Seen => format!("at {}", time(began)),
+            Self::Interpolated => format!("at about {}", time(began)),
+            Self::Searched(rise) => rise.describe_time(time),
+        }
+    }
+
+    pub(crate) fn is_rough(self) -> bool {
+        match self {
+            Self::Seen => false,
+            Self::Interpolated => true,
+            Self::Searched(rise) => rise.is_time_rough(),
+        }
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -263,6 +296,7 @@ impl LagAndRateHistory {
         Some(LagRise {
             cause,
             began,
+            onset: Onset::Seen,
             lasted,
             lag_increase_records: records,
             rates_before: before,
@@ -385,16 +419,20 @@ impl LagRise {
 
     pub(crate) fn describe_with_time_format(&self, time: impl Fn(Wall) -> String) -> String {
         let (at, during, before) =
-            (time(self.began), self.rates_during, self.rates_before.unwrap_or(self.rates_during));
-        let input = format!("rose from {} to {}", rate(before.produce_rate), rate(during.produce_rate));
+            (self.onset.describe(self.began, &time), self.rates_during, self.rates_before.unwrap_or(self.rates_during));
+        let (old_input, new_input) = match self.onset {
+            Onset::Searched(rise) => (rise.before, rise.after),
+            Onset::Seen | Onset::Interpolated => (before.produce_rate, during.produce_rate),
+        };
+        let input = format!("rose from {} to {}", rate(old_input), rate(new_input));
         let output = format!("fell from {} to {}", rate(before.consume_rate), rate(during.consume_rate));
         let cause = match self.cause {
-            RiseCause::Burst => format!("A burst of {} records arrived at {at}", count(self.records_produced())),
-            RiseCause::InputUp => format!("Input {input} at {at}"),
-            RiseCause::OutputDown => format!("Output {output} at {at}"),
-            RiseCause::Both => format!("Input {input} and output {output} at {at}"),
+            RiseCause::Burst => format!("A burst of {} records arrived {at}", count(self.records_produced())),
+            RiseCause::InputUp => format!("Input {input} {at}"),
+            RiseCause::OutputDown => format!("Output {output} {at}"),
+            RiseCause::Both => format!("Input {input} and output {output} {at}"),
             RiseCause::Outage(outage) => format!("{} at {}", capital(&outage.to_string()), time(outage.began)),
-            RiseCause::Rewind => format!("Commits moved back at {at}"),
+            RiseCause::Rewind => format!("Commits moved back {at}"),
             RiseCause::Deficit => {
                 format!("It read only {} while {} arrived", rate(during.consume_rate), rate(during.produce_rate))
             }

@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
-use super::{LagAndRateHistory, LagRise};
+use super::{LagAndRateHistory, LagRise, Onset, RiseCause};
 use crate::cause::what_changed::Outage;
 use crate::evidence::{Drain, PartitionLag};
 use crate::model::Wall;
+use crate::model::input_rise::InputRise;
 use crate::rank::{Severity, Verdict};
+use crate::tuning::MAX_CHANGE_TO_INCIDENT_DELAY;
 use crate::view::{GroupView, PartitionView};
 
 /// Adds one poll's offsets to the history. `skipped` is the total number of records that commits have jumped over, and
@@ -59,5 +61,20 @@ pub(crate) fn explain_group_lag_rise(
     if !has_backlog {
         return None;
     }
-    history.explain_lag_rise(started, &group.rebalances, outages, &|who| group.short_member_name(who))
+    let rise = history.explain_lag_rise(started, &group.rebalances, outages, &|who| group.short_member_name(who))?;
+    Some(if rise.began < started { with_onset_from_timestamps(rise, group) } else { rise })
+}
+
+/// Corrects a rise from before lagtop started. The replay of that time had only a few samples of the input, so a change
+/// of the input seems to have come at one of them.
+fn with_onset_from_timestamps(rise: LagRise, group: &GroupView) -> LagRise {
+    let ended = rise.began.plus(rise.lasted);
+    let is_near = |found: &InputRise| (rise.began.minus(MAX_CHANGE_TO_INCIDENT_DELAY)..ended).contains(&found.at);
+    match (rise.cause, group.input_past().and_then(|past| past.rise).filter(is_near)) {
+        (RiseCause::InputUp, Some(found)) => {
+            LagRise { began: found.at, onset: Onset::Searched(found), lasted: ended.since(found.at), ..rise }
+        }
+        (RiseCause::InputUp | RiseCause::Both | RiseCause::Burst, _) => LagRise { onset: Onset::Interpolated, ..rise },
+        _ => rise,
+    }
 }

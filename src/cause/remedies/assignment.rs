@@ -66,11 +66,12 @@ fn with_assignor_setting(case: &Case<'_>, found: Found, to: Assignor) -> Found {
 pub(crate) const SKEWED_LAG: Remedy = Remedy {
     name: "skewed_lag",
     source: "KAFKA-5337",
-    required_data: RequiredData::Rates,
+    required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
     docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, \
-           perhaps with more members. lagtop advises no further members until the last scale-out is measured. \
+           perhaps with more members. If the group cannot use the assignment that would cure it, the step and its figures \
+           are those of `more_members`. lagtop advises no further members until the last scale-out is measured. \
            Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, `nearest_largest_lag` \
            (under the best built-in assignor), `cured` and `late` (partitions, if it cures a part). Settings: \
            `partition.assignment.strategy`, `group.remote.assignor`.",
@@ -119,6 +120,13 @@ pub(in crate::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
         .with_supporting_fact_kind(SupportingFactKind::Load)
         .with_triggering_event(case.produce_rate_rise_event());
     let mut found = found.with_figure("moves", row.moved_partition_count).with_figure("more_members", adds);
+    if let Some(client) = row.failing_library {
+        let name = client.name();
+        found = found.with_appended_sentence(&format!(
+            "With {name}, the busy partitions would stay together: name your library with --assume-client."
+        ));
+        found.next_step = format!("{}, unless it uses {name}", found.next_step);
+    }
     if row.is_forecast_approximate {
         found = found.with_appended_sentence("This is approximate: no known client assigns as this group does.");
     }

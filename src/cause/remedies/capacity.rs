@@ -20,7 +20,7 @@ const SHARED_BOTTLENECK_HINT: &str = "If the throughput does not rise, look for 
 pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     name: "more_members",
     source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Rates,
+    required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
     docs: "Members receive more than they read, and no cheaper [option](#options) clears the lag within \
@@ -61,14 +61,17 @@ pub(in crate::cause) fn more_members(case: &Case<'_>) -> Option<Found> {
         None if is_in_trouble => scale_out_advice_without_forecast(case, &scope),
         None => return None,
     };
-    let is_out_of_reach = |option: &&PlanOption| option.obstacle.is_some() && option.outcome == Outcome::InTime;
-    let found = match case.forecast.plan_options.all_rows().iter().find(is_out_of_reach) {
-        Some(balanced) if case.forecast.drain_time == Drain::Never => found.with_appended_sentence(&format!(
+    // Partitions cannot be removed again, and rates that include a burst overstate the input.
+    if case.has_burst_ended() && !matches!(case.forecast.drain_time, Drain::In(_)) && found.advised_option.is_none() {
+        return None;
+    }
+    let found = match unusable_balanced_option(case) {
+        Some(balanced) => found.with_appended_sentence(&format!(
             "The load is uneven: balanced, its present members would clear the lag in {}, but this group cannot use \
              that assignment.",
             balanced.drain.drain
         )),
-        _ => found,
+        None => found,
     };
     let topics = scope.subscription_pools_to_scale.iter().filter_map(|pool| pool.topics.first());
     let found = found.with_names_to_shorten(topics.clone()).with_known_figures([("topic", topics.clone().next())]);
@@ -82,6 +85,24 @@ pub(in crate::cause) fn more_members(case: &Case<'_>) -> Option<Found> {
             .with_setting(Setting::without_value(setting)),
         None => found,
     })
+}
+
+/// The assignment that would cure an overloaded group, if the group cannot use it.
+fn unusable_balanced_option<'a>(case: &Case<'a>) -> Option<&'a PlanOption> {
+    let is_out_of_reach = |option: &&PlanOption| {
+        option.obstacle.is_some() && option.outcome == Outcome::InTime && option.added_members == 0
+    };
+    if case.forecast.drain_time == Drain::Never {
+        case.forecast.plan_options.all_rows().iter().find(is_out_of_reach)
+    } else {
+        None
+    }
+}
+
+/// More members for a group that has enough capacity, but no other way to part its busy partitions. The cause is the skew.
+pub(in crate::cause) fn more_members_against_skew(case: &Case<'_>) -> Option<Found> {
+    unusable_balanced_option(case)?;
+    more_members(case).filter(|found| found.advised_option.is_some())
 }
 
 /// Advises bringing back the members that left when the lag began. This comes before advice to scale out or to check a
@@ -99,10 +120,13 @@ pub(in crate::cause) fn advise_restoring_lost_members(case: &Case<'_>) -> Option
         return None;
     }
     let (before, ago) = (change.members.0, duration(case.now.since(change.ended)));
-    let why = format!("{} of {before} members left {ago} ago", before.saturating_sub(case.members.len()));
+    let why = format!("{before} members became {} after a change {ago} ago", case.members.len());
     let found = Found::from_cause_and_action(
         why,
-        format!("Bring them back: check {} for failures", case.where_to_check_status_or("their logs")),
+        format!(
+            "Go back to at least {before} members, and check {} for failures",
+            case.where_to_check_status_or("their logs")
+        ),
     );
     let found = Found { cause_provenance: Some(CauseProvenance::Observed), ..found.with_triggering_event(loss) };
     Some(match more_members(case) {

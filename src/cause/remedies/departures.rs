@@ -56,7 +56,8 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
     docs: "Members exceeded their poll interval in the last hour, or the broker removed them because they did not \
            join a rebalance within that interval. lagtop names this cause until no member has been evicted for three \
            times the longest batch, and for at least 90 s. After three or more evictions, the advice disappears once \
-           that calm also exceeds three times the longest gap between them. A single departure does not count if it \
+           that calm also exceeds three times the longest gap between them. It also disappears while the group \
+           recovers, 90 s after the last eviction. A single departure does not count if it \
            could be a crash, or if the group has recovered. For a KIP-848 group, the advised interval allows for two \
            batches. If all members left at once and the input did not rise, something blocked them, so lagtop advises \
            no setting. Figures: `removed`, `longest_ms`, `limit_ms`. Settings: `max.poll.interval.ms`, \
@@ -81,6 +82,12 @@ pub(in crate::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     let calm = case.now.since(removed.last()?.left_at);
     // Smaller batches show in no setting, only in a series that ends.
     if removed.len() > 2 && !pause.is_zero() && calm > QUIET_TIME_TO_END_EVICTION_SERIES.max(3 * pause.max(busy)) {
+        return None;
+    }
+    // Under a backlog every batch is full. Members that drain it without an eviction have had their step. That
+    // says nothing about a limit that only applies during a rebalance.
+    let applies_to_each_batch = client != Client::Sarama && case.rebalances.ongoing.is_none();
+    if applies_to_each_batch && calm > QUIET_TIME_TO_END_EVICTION_SERIES && case.is_recovery_confirmed() {
         return None;
     }
     // One eviction that the group has got over is no reason to change a timeout.

@@ -4,6 +4,7 @@
 pub(crate) mod assignment;
 pub(crate) mod capacity;
 pub(crate) mod departures;
+pub(crate) mod late_start;
 pub(crate) mod losses;
 pub(crate) mod members;
 pub(crate) mod observed;

@@ -50,7 +50,9 @@ pub(in crate::cause) fn wait_after_outage(case: &Case<'_>) -> Option<Found> {
 /// Whether the group is in trouble and not catching up. A group that is catching up has recovered from the broker
 /// trouble.
 fn is_still_in_trouble(case: &Case<'_>) -> bool {
-    case.judgement.severity <= Severity::Warn && case.judgement.verdict != Verdict::CatchingUp
+    let judgement = &case.judgement;
+    judgement.severity == Severity::Critical
+        || (judgement.severity == Severity::Warn && judgement.verdict != Verdict::CatchingUp)
 }
 
 pub(in crate::cause) fn broker_trouble(case: &Case<'_>) -> Option<Found> {
@@ -82,7 +84,8 @@ pub(crate) const BLOCKED_REBALANCE: Remedy = Remedy {
     addressed_rules: SLOWNESS_AND_REBALANCE_RULES,
     #[cfg(test)]
     docs: "A classic group has been rebalancing for more than 30 s. Its coordinator waits for every member to join \
-           again, and a member does that only when it polls. No API shows which one is missing. Figures: \
+           again, and a member does that only when it polls. No API shows which one is missing. While an ordinary \
+           batch can still be under way, the step is to wait. Figures: \
            `lasting_ms`.",
 };
 
@@ -92,6 +95,12 @@ pub(in crate::cause) fn blocked_rebalance(case: &Case<'_>) -> Option<Found> {
     // KIP-848 members go on reading while they wait for each other.
     if case.kind != GroupKind::Classic || case.judgement.severity > Severity::Warn {
         return None;
+    }
+    let batch = (0..case.members.len()).filter_map(|member| case.batch_time(member)).max();
+    if let Some(batch) = batch.filter(|batch| batch > lasting) {
+        let action = format!("Wait: members rejoin after their batch, which can take {}", duration(batch));
+        let found = Found::from_cause_and_action(capital(&what.to_string()), action);
+        return Some(found.with_figure("lasting_ms", *lasting).with_triggering_event(seen));
     }
     let limit = case.rebalance_timeout().map_or_else(|| "its poll interval".to_owned(), duration);
     let action = format!("Find the member that is gone or does not poll: the others wait for it up to {limit}");

@@ -5,6 +5,7 @@
 use std::time::Duration;
 
 use super::departures::RESTARTS;
+use super::late_start::stands_still_since_start;
 use super::settling::{self, Disturbance};
 use super::slowness::COSTLY_RECORDS;
 use super::stopped::SILENT_MEMBERS;
@@ -150,6 +151,12 @@ fn cause_other_than_bad_record(case: &Case<'_>, stopped: &PartitionView) -> Opti
         let why = format!("{name} has stopped while others go on, and its consumer assigns itself");
         return Some((why, format!("Check that the process that reads {name} is running")));
     }
+    if stopped.owner.is_some_and(|owner| case.member_progress(owner).commits_rarely_at_log_end)
+        && !case.framework.buffers_before_commit
+    {
+        let why = format!("{name} stands still, but its owner commits rarely, and then up to the end of the log");
+        return Some((why, "Check whether it commits only some records, or is stuck at one".to_owned()));
+    }
     let input = stopped.produce_rate()?;
     let is_quiet = case.partitions.iter().any(|other| other.produce_rate() > Some(2.0 * input));
     (case.framework.buffers_before_commit && is_quiet).then(|| {
@@ -168,7 +175,8 @@ pub(crate) const PARTITION_LEFT_BEHIND: Remedy = Remedy {
     docs: "The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its \
            owner's other partitions. That owner has time to spare, and could read all its input. The remedy also \
            applies if three new owners have not moved the commit. A stuck record is only suspected, so no reset is \
-           offered. Figures: `cause`, `topic`, `partition`, `offset`.",
+           offered. If it has not moved since lagtop started, its owner's second commit is enough. Figures: \
+           `cause`, `topic`, `partition`, `offset`.",
 };
 
 /// Reports a committed offset that several new owners in a row have not moved, even if the commit is not overdue yet.
@@ -201,9 +209,13 @@ pub(in crate::cause) fn partition_left_behind(case: &Case<'_>) -> Option<Found> 
     let others =
         || case.partitions.iter().filter(|other| other.owner == Some(owner) && !std::ptr::eq(*other, partition));
     let is_hot = case.members.get(owner)?.capacity.is_some_and(|capacity| partition.produce_rate() > Some(capacity));
+    // After a late start, the record's age stands in for the time that lagtop has not watched.
+    let was_passed_twice = stands_still_since_start(partition) && case.speed_measurement(owner).commits >= 2;
+    let is_read =
+        |other: &PartitionView| other.consume_rate() > Some(0.0) || (was_passed_twice && other.signs.has_moved);
     let has_time = !is_hot
         && others().all(|other| !case.has_unusual_backlog(other))
-        && others().any(|other| other.consume_rate() > Some(0.0) && other.signs.silent < partition.signs.silent);
+        && others().any(|other| is_read(other) && other.signs.silent < partition.signs.silent);
     let lead = partition.oldest_unread_record_age().saturating_sub(
         others()
             .filter(|partition| partition.has_backlog())
@@ -211,13 +223,18 @@ pub(in crate::cause) fn partition_left_behind(case: &Case<'_>) -> Option<Found> 
             .max()
             .unwrap_or_default(),
     );
-    let is_suspect = partition.has_backlog() && has_time && lead.min(partition.signs.silent) > time_lag;
+    let is_long_silent = partition.signs.silent > time_lag;
+    let is_suspect = partition.has_backlog() && has_time && lead > time_lag && (is_long_silent || was_passed_twice);
     if !is_suspect || !is_trouble {
         return None;
     }
     let name = partition.name();
-    let why =
-        format!("{name} has not moved for {}, while its owner keeps up elsewhere", duration(partition.signs.silent));
+    let stop = if is_long_silent {
+        format!("has not moved for {}", duration(partition.signs.silent))
+    } else {
+        format!("stands still at a record that is {} old", duration(partition.oldest_unread_record_age()))
+    };
+    let why = format!("{name} {stop}, while its owner keeps up elsewhere");
     let action = format!(
         "Search {} for offset {offset}: a record is stuck, or the records are slow",
         case.where_to_check_status_or("its log")

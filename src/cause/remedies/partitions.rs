@@ -39,7 +39,7 @@ pub(in crate::cause) fn no_leader(case: &Case<'_>) -> Option<Found> {
 pub(crate) const HOT_PARTITION: Remedy = Remedy {
     name: "hot_partition",
     source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Rates,
+    required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
     docs: "One partition has at least a fifth of the lag, and receives more than any member can read. Its input is \

@@ -7,12 +7,13 @@ use std::time::Duration;
 use crate::cause::case::speeds::lacks_capacity;
 use crate::cause::what_changed::IncidentTimeline;
 use crate::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, CauseProvenance, Found, Remedy, RequiredData};
+use crate::evidence::{Direction, Drain, RecoveryStage};
 use crate::model::figures::{duration, plural};
-use crate::rank::Severity;
+use crate::rank::{Severity, Verdict};
 use crate::rebalances::{Change, GroupEventKind, Rebalance};
 use crate::tuning::{COMMIT_GRACE, COMPLETE, MAX_GAP_WITHIN_ROLLOUT, PAGES_AFTER, PATIENCE};
 use crate::verdict::rules;
-use crate::view::GroupView;
+use crate::view::{GroupView, MemberView};
 
 /// An event that makes a group's offsets and rates unreliable for a while.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -105,7 +106,7 @@ pub(in crate::cause) fn did_bottleneck_join_before_rebalance(case: &Case<'_>) ->
     let Some(bottleneck) = case.drains.and_then(|drains| case.members.get(drains.last?)) else { return false };
     let recent = case.rebalances.list.iter().take_while(|rebalance| time_since_rebalance(case, rebalance) < COMPLETE);
     let is_new = recent.flat_map(|rebalance| &rebalance.joined.list).any(|joined| joined.id == bottleneck.id);
-    bottleneck.capacity.is_some() && !is_new && lacks_capacity(case)
+    bottleneck.capacity.is_some() && bottleneck.direction == Direction::Rising && !is_new && lacks_capacity(case)
 }
 
 /// Whether a rollout or a scale-out may still be in progress, which further advice would only disturb. A new assignor
@@ -159,8 +160,9 @@ pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
     docs: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, \
-           less than 5 min ago, and the throughput since is not known yet. After a change of the assignor, lagtop \
-           waits the full 5 min if the group reads more than it receives. New members without partitions do not count \
+           less than 5 min ago, and the throughput since is not known yet. lagtop waits the full 5 min if the \
+           group reads more than it receives, unless a member is still overloaded under the same assignor. It also \
+           waits for a minute after a member has sped up, and after a stop until the new speed is known. New members without partitions do not count \
            as a change. Or the group is still in a rebalance storm, but the timeout that its members had missed was \
            raised, and none has left since. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted \
            the change).",
@@ -194,6 +196,31 @@ pub(in crate::cause) fn advise_waiting_for_commits(case: &Case<'_>) -> Option<Fo
     Some(Found { cause_provenance: Some(CauseProvenance::Observed), ..found })
 }
 
+/// Waits while a member has just sped up or resumed. When a database recovers, the others are still in their slow
+/// batches, and comparing them with that member would blame them.
+pub(in crate::cause) fn await_new_pace(case: &Case<'_>) -> Option<Found> {
+    let is_new = |member: &usize| {
+        let progress = case.member_progress(*member);
+        progress.pace_change.is_some() && progress.recovery != Some(RecoveryStage::Confirmed)
+    };
+    let member = case.late_members().find(is_new)?;
+    if !case.is_behind() || case.judgement.severity > Severity::Warn {
+        return None;
+    }
+    let action = "Wait for the members' next commits before you change anything";
+    let found = Found::from_cause_and_action(case.describe_pace_change()?, action);
+    Some(found.with_names_to_shorten([&case.members[member].name()]))
+}
+
+/// Whether the group does not catch up yet, although a member holds its own, and none is seen to lose.
+fn is_unclear(case: &Case<'_>) -> bool {
+    let loses = |member: &MemberView| member.direction == Direction::Rising && member.drain.drain == Drain::Never;
+    case.judgement.verdict != Verdict::CatchingUp
+        && case.members.iter().any(|member| matches!(member.direction, Direction::Flat | Direction::Falling))
+        && !case.members.iter().any(loses)
+        && case.missed_forecast().is_none()
+}
+
 pub(in crate::cause) fn await_effect(case: &Case<'_>) -> Option<Found> {
     if !case.member_speeds.is_group_behind {
         return None;
@@ -211,7 +238,9 @@ pub(in crate::cause) fn await_effect(case: &Case<'_>) -> Option<Found> {
         None => "Wait until the effect of the change is measured",
         // Under a new assignment, each member's rates need some minutes to forget the old one. Until then they would
         // advise yet another plan, although the group gains as a whole.
-        Some(output) if change.assignor.is_some() && output > input => "Wait: it reads more than it receives now",
+        Some(output) if output > input && (change.assignor.is_some() || is_unclear(case)) => {
+            "Wait: it reads more than it receives now"
+        }
         Some(_) => return None,
     };
     let why = match change.members {

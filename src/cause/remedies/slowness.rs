@@ -29,7 +29,7 @@ fn with_throughput_figures(found: Found, output: Option<RateChange>) -> Found {
 pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
     name: "slow_deployment",
     source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Rates,
+    required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
     docs: "All members were replaced within 15 min before the incident, or they were replaced while the lag was \
@@ -92,12 +92,13 @@ pub(in crate::cause) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
 pub(crate) const SHARED_BOTTLENECK: Remedy = Remedy {
     name: "shared_limit",
     source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Rates,
+    required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
     docs: "Several members got slower together, or a new member is as slow as the one that it replaced. The remedy \
            also applies if the number of members grew by a third or more, but the throughput grew by less than a \
-           third as much despite a backlog. For example, twice the members read only 20 % more. Figures: \
+           third as much despite a backlog. For example, twice the members read only 20 % more. After a late start, \
+           it applies if the timestamps of records prove that the group once read faster. Figures: \
            `members_before`, `members`, `output_before`, `output`.",
 };
 
@@ -165,7 +166,7 @@ pub(in crate::cause) fn all_members_slowed(case: &Case<'_>) -> Option<Found> {
 pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
     name: "costly_records",
     source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Rates,
+    required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
     docs: "A member is slow because of one partition. Either its commits show that this partition's records take \
@@ -225,7 +226,7 @@ pub(in crate::cause) fn partition_with_slow_records(case: &Case<'_>) -> Option<F
 pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     name: "slow_member",
     source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Rates,
+    required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
     docs: "One member is much slower than its peers, and has not just replaced another member. Look at its host \

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::departures::LONG_BATCH;
 use super::offsets::{STUCK_RECORD, retained_record_count, unread_records_in_topic};
 use super::slowness::{COSTLY_RECORDS, SHARED_BOTTLENECK};
 use crate::cause::{
@@ -83,7 +84,8 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     docs: "Members are in the group, and commit nothing although records wait. A single silent member either hangs or \
            is stuck at a record. Several silent members probably wait for the same dependency. If they keep \
            rejoining, they probably fail at a record. A restart is advised once, and not in the first minute of a new \
-           owner. Figures: `cause`, `members`, `member`, `host`. Settings: `time-lag`, if it may be a sink.",
+           owner. After a late start, it is enough that all partitions of the late members stop at one moment; the \
+           step is then only a check. Figures: `cause`, `members`, `member`, `host`. Settings: `time-lag`, if it may be a sink.",
 };
 
 /// Reports members that commit nothing during a rebalance storm. lagtop usually waits for commits after a rebalance,
@@ -122,7 +124,13 @@ pub(in crate::cause) fn silent_members(case: &Case<'_>) -> Option<Found> {
     );
     let (label, who) =
         (case.member_name(Some(member)), format!("{}{}", case.member_name_with_host(member), and_more(silent - 1)));
-    let mut found = if silent > 1 {
+    let batch = case.batch_time(member).filter(|batch| *batch > worst.signs.silent);
+    let mut found = if let Some(batch) = batch {
+        let where_to_check = case.where_to_check_status_or(&format!("the log or a thread dump of {who}"));
+        Found::new(format!("Check {where_to_check}: it hangs, or is in a batch that can take {}.", duration(batch)))
+            .with_names_to_shorten([&label])
+            .with_alternative_cause(&LONG_BATCH)
+    } else if silent > 1 {
         let all = if silent == case.owners_of_matching_partitions(|_| true).len() { "all " } else { "" };
         let text = format!("Check what {all}{silent} members wait for: a database, an API, or the brokers.");
         let where_to_check = case.where_to_check_status_or(&format!("the logs of {who}"));

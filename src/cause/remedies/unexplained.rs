@@ -43,6 +43,9 @@ pub(in crate::cause) fn where_to_look(case: &Case<'_>) -> Option<Found> {
     if judgement.severity > Severity::Warn {
         return None;
     }
+    if let Some(awaited) = case.awaited_commit() {
+        return Some(Found::new(format!("{awaited}.")).with_names_to_shorten([&awaited.member]));
+    }
     let action = generic_first_step(judgement.verdict)?;
     let action = specific_first_step(case).unwrap_or_else(|| action.to_owned());
     let rates = case.rates.consumed.zip(case.rates.written);
@@ -74,6 +77,9 @@ fn specific_first_step(case: &Case<'_>) -> Option<String> {
     if let Some(row) = worst.filter(|row| row.commit.is_none() && row.owner.is_some()) {
         let owner = case.member_name(row.owner);
         return Some(format!("Check the log or a thread dump of {owner}, which has not committed in {}", row.name()));
+    }
+    if case.judgement.rank() == (Severity::Warn, Verdict::Lagging) && case.has_burst_ended() {
+        return Some("Watch whether the next commits gain on the backlog: the burst is over".to_owned());
     }
     if case.judgement.verdict != Verdict::Rebalancing {
         return None;
@@ -131,6 +137,22 @@ pub(in crate::cause) fn sole_lagging_member_not_committing(case: &Case<'_>) -> O
         .with_names_to_shorten([&label]);
     let found = case.with_quota_hint(found);
     Some(found.with_known_figures([("member", case.members.get(member).map(|who| &who.id))]))
+}
+
+/// Reports members whose commits have become rare, but still reach the end of the log. Slow members could not do that.
+pub(in crate::cause) fn rare_commits_at_log_end(case: &Case<'_>) -> Option<Found> {
+    let mut late = case.late_members().peekable();
+    late.peek()?;
+    // Commits that may be a batch ahead reach the end, too.
+    let is_rare =
+        late.all(|member| case.member_progress(member).commits_rarely_at_log_end) && case.kind == GroupKind::Classic;
+    (is_rare && case.judgement.rank() == (Severity::Warn, Verdict::Lagging)).then(|| {
+        let why = "Its commits have become rare, but each one reaches the end of its log".to_owned();
+        Found::from_cause_and_action(
+            why,
+            "Check whether it commits only some records, such as those that match a filter",
+        )
+    })
 }
 
 /// Reports members that are overloaded but may also have slowed down. Scaling out or spreading record keys would cure

@@ -38,6 +38,7 @@ fn output_fell(began: i64) -> LagRise {
     LagRise {
         cause,
         began: Wall(began),
+        onset: crate::cause::lag_rise::Onset::Seen,
         lasted,
         lag_increase_records: 18_000,
         rates_before: Some(before),

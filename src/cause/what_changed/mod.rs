@@ -14,9 +14,10 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::lag_rise::{LagRise, RiseCause};
+use super::lag_rise::{LagRise, Onset, RiseCause};
 use crate::evidence::SkipCause;
 use crate::model::figures::{count, duration, plural, rate};
+use crate::model::input_rise::InputRise;
 use crate::model::{Name, Tense, Wall};
 use crate::rebalances::{Change, DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Summary};
 use crate::tuning::{LONG_REBALANCE, MAX_CHANGE_TO_INCIDENT_DELAY, PAGES_AFTER, RATE_RISE_FACTOR};
@@ -81,6 +82,7 @@ pub(crate) enum TimelineEventKind {
     InputRose {
         before: f64,
         now: f64,
+        onset: Onset,
     },
     /// The group's topics stopped receiving records. `before` is the earlier produce rate in records per second.
     InputStopped {
@@ -115,6 +117,7 @@ pub(crate) struct IncidentFacts<'a> {
     pub rebalances: &'a Summary,
     pub changes: &'a [Change],
     pub lag_rise: Option<&'a LagRise>,
+    pub input_rise_before_start: Option<InputRise>,
     pub cluster_troubles: &'a ClusterTroubles,
     pub coordinators: CoordinatorHistory,
     /// A function that tells whether the broker with a given id leads one of the group's partitions. It is called only
@@ -187,7 +190,7 @@ impl IncidentFacts<'_> {
         let single = [
             self.long_rebalance_event(),
             self.eviction_event_since(since),
-            self.produce_rate_rise_event(),
+            self.produce_rate_rise_event().or(self.input_rise_before_start.map(searched_rise_event)),
             stop,
             others,
         ]
@@ -232,6 +235,9 @@ impl IncidentFacts<'_> {
 
     fn produce_rate_rise_event(&self) -> Option<(Wall, TimelineEventKind)> {
         let rise = self.lag_rise?;
+        if let Onset::Searched(found) = rise.onset {
+            return Some(searched_rise_event(found));
+        }
         let what = match rise.cause {
             RiseCause::Burst => TimelineEventKind::Burst { records: rise.records_produced() },
             // Against a small deficit, a rise from 20.0/s to 20.4/s counts as a part of it. Nobody would call it a
@@ -242,6 +248,7 @@ impl IncidentFacts<'_> {
             RiseCause::InputUp | RiseCause::Both => TimelineEventKind::InputRose {
                 before: rise.rates_before?.produce_rate,
                 now: rise.rates_during.produce_rate,
+                onset: rise.onset,
             },
             RiseCause::OutputDown | RiseCause::Outage(_) | RiseCause::Rewind | RiseCause::Deficit => return None,
         };
@@ -345,8 +352,12 @@ impl IncidentFacts<'_> {
         let is_input = self.lag_rise.is_some_and(|rise| matches!(rise.cause, RiseCause::Burst | RiseCause::InputUp));
         let is_at_onset = change.began <= self.incident_opened_at
             && self.trouble_began_at <= change.ended.plus(MAX_DELAY_FROM_LEAVE_TO_LAG_RISE);
-        after < before && self.member_count <= after && (self.member_count == 0 || (is_at_onset && !is_input))
+        after < before && self.member_count < before && (self.member_count == 0 || (is_at_onset && !is_input))
     }
+}
+
+fn searched_rise_event(rise: InputRise) -> (Wall, TimelineEventKind) {
+    (rise.at, TimelineEventKind::InputRose { before: rise.before, now: rise.after, onset: Onset::Searched(rise) })
 }
 
 impl TimelineEventKind {
@@ -397,7 +408,7 @@ impl fmt::Display for TimelineEventKind {
             }
             Self::Event(event) => event.what.fmt(f),
             Self::Burst { records } => write!(f, "a burst of {} records arrived", count(*records)),
-            Self::InputRose { before, now } => write!(f, "input rose from {} to {}", rate(*before), rate(*now)),
+            Self::InputRose { before, now, .. } => write!(f, "input rose from {} to {}", rate(*before), rate(*now)),
             Self::InputStopped { before } => write!(f, "input stopped; it was {}", rate(*before)),
             Self::Broker { trouble, role } => {
                 let role = match role {

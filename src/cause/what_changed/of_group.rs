@@ -33,6 +33,7 @@ pub(crate) fn incident_timeline_of_group(
         rebalances: &group.rebalances,
         changes: &group.changes,
         lag_rise: group.lag_rise.as_ref(),
+        input_rise_before_start: group.input_rise_before_start(),
         cluster_troubles: &shared.broker_history.troubles,
         coordinators,
         is_broker_a_partition_leader: &|broker| is_current_or_preferred_leader(broker, group, metadata),

@@ -22,6 +22,7 @@ impl Scene {
         let rise = LagRise {
             cause: self.cause.unwrap_or(RiseCause::OutputDown),
             began: second(0),
+            onset: Onset::Seen,
             lasted: Duration::from_secs(300),
             lag_increase_records: 3000,
             rates_before: Some(flow(20.0, 20.0)),
@@ -42,6 +43,7 @@ impl Scene {
             rebalances: &Summary::default(),
             changes: &self.changes,
             lag_rise: Some(&rise),
+            input_rise_before_start: None,
             cluster_troubles: &ClusterTroubles { broker_troubles: self.brokers.clone(), outages: self.outages.clone() },
             coordinators,
             is_broker_a_partition_leader: &|broker| [1, 3].contains(&broker),

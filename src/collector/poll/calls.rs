@@ -48,6 +48,8 @@ pub(super) enum Call {
     Offsets(i32, OffsetSpec),
     /// ListOffsets by time at one leader.
     Past(i32),
+    /// The same for commits that have moved on. Nothing waits for it.
+    Dating(i32),
     /// The records at the commits.
     Probe,
     /// The records at commits that do not move.
@@ -72,6 +74,7 @@ pub(super) enum Answer {
     Offsets(LeaderOffsets),
     /// What one leader said about the past of its logs.
     Past(i32, Result<PastEnds, CallError>),
+    Dating(Result<PastEnds, CallError>),
     Probe(Result<Probed, Name>),
     Standstill(Probed),
     LogStart(Log, Result<LogStart, CallError>),
@@ -94,7 +97,7 @@ impl Answer {
                     || matches!(&response.offsets, GroupOffsets::Committed(offsets) if lost(offsets))
             }),
             Self::Offsets(answer) => answer.offsets.first().is_some_and(|(_, offset)| lost(offset)),
-            Self::Past(_, ends) => lost(ends),
+            Self::Past(_, ends) | Self::Dating(ends) => lost(ends),
             Self::LogStart(_, start) => lost(start),
             Self::LogOffsets(.., offsets) => offsets.is_empty(),
             Self::Quotas(_) | Self::Probe(_) | Self::Standstill(_) => false,

@@ -312,6 +312,7 @@ impl Poller {
                 self.past.take(leader, answer, state);
                 self.past.ask_next(&self.configs.topics, calls, state);
             }
+            Answer::Dating(answer) => self.past.take_dating(answer, state),
             Answer::Probe(answer) => self.probe.take(answer, state),
             Answer::Standstill(answer) => self.standstill.take(&answer, state),
             Answer::LogStart(log, answer) => self.log.take_start(log, answer, state),
@@ -333,7 +334,7 @@ impl Poller {
             | Call::Coordinators
             | Call::Groups(_)
             | Call::Offsets(_, OffsetSpec::Latest) => true,
-            Call::Standstill | Call::Past(_) => false,
+            Call::Standstill | Call::Past(_) | Call::Dating(_) => false,
             _ => waited < slowness::OVERDUE,
         };
         state.newest(|snapshot| snapshot.listing).is_some()

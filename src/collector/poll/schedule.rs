@@ -38,6 +38,8 @@ pub(super) const STABLE_OFFSETS: Duration = seconds(30);
 pub(super) const STANDSTILL: Duration = seconds(30);
 /// Where logs ended in the past, after their leader did not answer. Otherwise lagtop asks once.
 pub(super) const PAST_FAILED: Duration = FAILED;
+/// The thorough search of logs in which a late commit lies before lagtop's start.
+pub(super) const DATING: Duration = seconds(5);
 /// Where to start in partitions of a coordinator log that are wanted and not read yet.
 pub(super) const LOG_START: Duration = seconds(2);
 
@@ -53,7 +55,7 @@ mod tests {
     #[test]
     fn the_architecture_says_the_same() {
         let docs = include_str!("../../../docs/reference/requests.md");
-        let table: [(&str, &[Duration]); 12] = [
+        let table: [(&str, &[Duration]); 13] = [
             ("ListGroups", &[LISTING, LISTING_SMALL, LISTING_NAMED]),
             ("Metadata of the brokers and the groups' topics", &[METADATA]),
             ("Metadata of all topics", &[TOPIC_NAMES, ALL_TOPICS]),
@@ -64,6 +66,7 @@ mod tests {
             ("ListOffsets latest, read_committed (before the ends)", &[STABLE_OFFSETS]),
             ("the record at a commit that stands still", &[STANDSTILL]),
             ("where logs ended in the last hour (ListOffsets by time)", &[PAST_FAILED]),
+            ("the records ahead of a late commit, and when the input rose (ListOffsets by time)", &[DATING]),
             ("where to begin to read a coordinator log", &[LOG_START]),
             ("whatever failed", &[FAILED, DENIED]),
         ];

@@ -35,6 +35,23 @@ async fn every_lagging_partition_gets_its_past_whole_groups_at_a_time_and_the_wo
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_commit_that_moves_through_the_past_keeps_its_age_within_a_tenth() {
+    let reader = |id, behind| Reader { has_member: true, ..Reader::new(id, 1, id, Pace::Behind(behind)) };
+    let mut cluster = Scripted::new(vec![reader("a", 400), reader("b", 800)], |_, _, _| Fate::default());
+    cluster.partitions = 60;
+    let seen = watch_for(cluster, 420).await;
+    for (second, (id, behind)) in (20..420).step_by(20).flat_map(|second| [(second, ("a", 400)), (second, ("b", 800))])
+    {
+        let age = seen.at(second).group(&id.into()).unwrap().time_lag;
+        let is_close = |time: Duration, error| time.abs_diff(seconds(behind)).max(error) <= seconds(behind / 10 + 1);
+        assert!(matches!(age, TimeLag::Known { time, error } if is_close(time, error)), "{id} at {second} s: {age:?}");
+    }
+    let later = pasts(&seen).skip(1).flat_map(|past| &past.ends);
+    let searched: Vec<&str> = later.flat_map(|(topic, logs)| logs.keys().map(|_| topic.raw())).collect();
+    assert_eq!(searched, [["b"; 60], ["a"; 60]].concat(), "the worst first, and each once");
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_first_look_ends_with_the_history_and_not_with_the_next_interval() {
     let fate = |is_history| Fate { before: seconds(if is_history { 5 } else { 0 }), ..Fate::default() };
     let mut cluster = Scripted::new(readers(), move |api, _, at| fate(api == Api::Fetch && at < At(1000)));

@@ -4,6 +4,7 @@
 //! previous commit or one batch before the new one. So each pair of commits bounds the speed from both sides.
 
 use super::series::CommitSample;
+use super::speed::SpeedRange;
 use crate::tuning::{DEFAULT_MAX_POLL_RECORDS, MAX_CAUGHT_UP_LATENCY_SECONDS};
 
 /// The assumed error, in seconds, of the measured time between two commits. The error from polling is added to it.
@@ -11,14 +12,11 @@ const COMMIT_TIMING_ERROR_SECONDS: f64 = 0.5;
 /// The fewest commits needed to bound a member's consume rate. Two commits cannot distinguish a slow member from one
 /// that paused once.
 const MIN_COMMITS_FOR_RATE_BOUNDS: usize = 3;
-/// The largest relative error at which an estimated consume rate still counts as the member's measured capacity.
-const MAX_RELATIVE_CAPACITY_ERROR: f64 = 0.2;
 
 /// The lowest and the highest consume rate that are consistent with a member's commits, in records per second.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ConsumeRateBounds {
-    pub min_records_per_second: f64,
-    pub max_records_per_second: f64,
+    pub speed: SpeedRange,
     /// The index of the oldest sample that the bounds are based on.
     pub first_sample_index: usize,
 }
@@ -39,8 +37,7 @@ impl ConsumeRateBounds {
             sample.lag > input * (MAX_CAUGHT_UP_LATENCY_SECONDS + sample.time_uncertainty_seconds)
         };
         let mut bounds = Self {
-            min_records_per_second: 0.0,
-            max_records_per_second: f64::INFINITY,
+            speed: SpeedRange { min: 0.0, max: f64::INFINITY, has_only_bounds: true },
             first_sample_index: samples.len(),
         };
         for first_sample in (1..samples.len()).rev().take_while(has_work) {
@@ -51,31 +48,19 @@ impl ConsumeRateBounds {
                     seconds - COMMIT_TIMING_ERROR_SECONDS - to.time_uncertainty_seconds,
                     seconds + COMMIT_TIMING_ERROR_SECONDS + from.time_uncertainty_seconds,
                 );
-                narrowed.min_records_per_second =
-                    narrowed.min_records_per_second.max((surely_done(later) - from.total_records_consumed) / longest);
-                narrowed.max_records_per_second = narrowed
-                    .max_records_per_second
+                narrowed.speed.min =
+                    narrowed.speed.min.max((surely_done(later) - from.total_records_consumed) / longest);
+                narrowed.speed.max = narrowed
+                    .speed
+                    .max
                     .min((to.total_records_consumed - surely_done(first_sample)) / shortest.max(f64::EPSILON));
             }
-            if narrowed.min_records_per_second > narrowed.max_records_per_second {
+            if narrowed.speed.min > narrowed.speed.max {
                 break;
             }
             bounds = narrowed;
         }
         (samples.len() - bounds.first_sample_index >= MIN_COMMITS_FOR_RATE_BOUNDS).then_some(bounds)
-    }
-
-    pub(super) fn midpoint_speed(self) -> f64 {
-        self.min_records_per_second.midpoint(self.max_records_per_second)
-    }
-
-    pub(super) fn margin_of_error(self) -> f64 {
-        self.max_records_per_second - self.midpoint_speed()
-    }
-
-    /// Whether the bounds are close enough for their midpoint to count as the member's capacity.
-    pub(super) fn are_precise_enough(self) -> bool {
-        self.margin_of_error() <= MAX_RELATIVE_CAPACITY_ERROR * self.midpoint_speed()
     }
 }
 
@@ -97,12 +82,9 @@ mod tests {
                 sample
             };
             let bounds = ConsumeRateBounds::from_commit_samples(&(0..8).map(commit).collect::<Vec<_>>()).unwrap();
+            assert!((bounds.speed.min..=bounds.speed.max).contains(&speed), "seed {seed}: {speed} in {bounds:?}");
             assert!(
-                (bounds.min_records_per_second..=bounds.max_records_per_second).contains(&speed),
-                "seed {seed}: {speed} in {bounds:?}"
-            );
-            assert!(
-                bounds.first_sample_index == 1 && bounds.margin_of_error() < speed / 2.0,
+                bounds.first_sample_index == 1 && bounds.speed.error() < speed / 2.0,
                 "seed {seed}: {speed} in {bounds:?}"
             );
         }

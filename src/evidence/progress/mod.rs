@@ -5,11 +5,13 @@
 //! them, which removes the sawtooth from the lag.
 //!
 //! `series` keeps the samples, `window` chooses which of them count, and this file draws the conclusions. `bounds`
-//! gives the speed while commits may be ahead of the work, and `cost` finds partitions whose records take longer.
+//! gives the speed while commits may be ahead of the work, `speed` says how exact a speed is, and `cost` finds
+//! partitions whose records take longer.
 
 mod bounds;
 mod cost;
 mod series;
+mod speed;
 mod window;
 
 use std::time::Duration;
@@ -25,6 +27,7 @@ use bounds::ConsumeRateBounds;
 pub(crate) use cost::ProcessingTimeRegression;
 use series::CommitSeries;
 pub(crate) use series::{CommitTime, Offsets};
+pub(crate) use speed::{SpeedMeasurement, SpeedRange};
 use window::RateWindow;
 
 /// The consume rate, capacity and lag trend of one consumer, measured from its commits. Methods identify a partition by
@@ -38,10 +41,9 @@ pub(crate) struct ConsumerProgress {
     /// The lower and upper bound of the consume rate; set only if commits may include unprocessed records, so that the
     /// exact rate is unknown.
     consume_rate_bounds: Option<ConsumeRateBounds>,
-    /// The consumer's capacity in records per second, and when the capacity was measured.
-    capacity: Option<(f64, At)>,
-    /// The upper bound of the capacity in records per second, if the capacity is only the midpoint of two bounds.
-    capacity_upper_bound: Option<f64>,
+    capacity: Option<Capacity>,
+    /// The commits since sampling began.
+    commits_seen: u32,
     has_backlog: bool,
     /// Whether the consumer is a member of a KIP-848 group. That Java client commits on a background thread, so a
     /// commit may include the batch that is still being processed.
@@ -49,6 +51,14 @@ pub(crate) struct ConsumerProgress {
     /// Whether the offsets of some of the consumer's partitions are unknown. Its throughput then does not show its
     /// capacity.
     pub has_unknown_offsets: bool,
+}
+
+/// A consumer's throughput when it last had a backlog.
+#[derive(Debug, Clone, Copy)]
+struct Capacity {
+    per_second: f64,
+    range: SpeedRange,
+    measured_at: At,
 }
 
 /// One partition's produce rate, consume rate and lag trend, over the window in which its consumer's rates are
@@ -85,12 +95,14 @@ impl ConsumerProgress {
     /// `at`.
     pub(crate) fn restart_sampling(&mut self, at: At, at_commit: bool, offsets: &[Offsets]) {
         self.series.restart(at, at_commit, offsets);
+        self.commits_seen = at_commit.into();
         (self.rate_window, self.consume_rate_bounds) = (None, None);
     }
 
     /// Adds a commit that advanced at least one partition, and renews the estimate.
     pub(crate) fn observe_commit(&mut self, time: CommitTime, offsets: &[Offsets]) {
         self.series.push(time, offsets, self.commit_interval.map(next_commit_late_after));
+        self.commits_seen = self.commits_seen.saturating_add(1);
         self.commit_interval = self.series.commit_interval().or(self.commit_interval);
         self.has_backlog = self.series.newest_sample().is_some_and(|sample| sample.has_backlog);
         let (samples, lead) = (self.series.samples(), self.max_committed_unprocessed_records());
@@ -103,7 +115,7 @@ impl ConsumerProgress {
         if let Some(bounds) = self.consume_rate_bounds {
             (self.rate_window, self.has_backlog) = (Some(RateWindow::from_consume_rate_bounds(bounds, samples)), true);
         }
-        let is_exact = has_enough || self.consume_rate_bounds.is_some_and(ConsumeRateBounds::are_precise_enough);
+        let is_exact = has_enough || self.consume_rate_bounds.is_some_and(|bounds| bounds.speed.is_narrow());
         if !is_exact {
             return;
         }
@@ -113,11 +125,12 @@ impl ConsumerProgress {
             let level = window.lag_trend() == Direction::Flat
                 && window.consume_rate < (1.0 + RELATIVE_RATE_NOISE) * window.produce_rate;
             let capacity = if level { window.consume_rate.min(window.produce_rate) } else { window.consume_rate };
-            self.capacity = Some((capacity, time.at));
-            self.capacity_upper_bound = self.consume_rate_bounds.map(|bounds| bounds.max_records_per_second);
+            let range =
+                self.consume_rate_bounds.map_or_else(|| window.speed_range(samples, lead), |bounds| bounds.speed);
+            self.capacity = Some(Capacity { per_second: capacity, range, measured_at: time.at });
         } else if self
             .capacity
-            .is_some_and(|(capacity, _)| window.consume_rate > (1.0 + RELATIVE_RATE_NOISE) * capacity)
+            .is_some_and(|capacity| window.consume_rate > (1.0 + RELATIVE_RATE_NOISE) * capacity.per_second)
         {
             self.capacity = None;
         }
@@ -129,7 +142,7 @@ impl ConsumerProgress {
         let samples = self.series.samples();
         ConsumeRateBounds::from_commit_samples(samples).filter(|bounds| {
             RateWindow::from_consume_rate_bounds(*bounds, samples).lag_trend() == Direction::Rising
-                || (self.is_saturated() && bounds.are_precise_enough())
+                || (self.is_saturated() && bounds.speed.is_narrow())
         })
     }
 
@@ -147,9 +160,7 @@ impl ConsumerProgress {
 
     /// Takes the capacity from an earlier estimate for the same consumer, unless this estimate already has a capacity.
     pub(crate) fn inherit_capacity(&mut self, earlier: &Self) {
-        if self.capacity.is_none() {
-            (self.capacity, self.capacity_upper_bound) = (earlier.capacity, earlier.capacity_upper_bound);
-        }
+        self.capacity = self.capacity.or(earlier.capacity);
     }
 
     pub(crate) fn commit_interval(&self) -> Option<Duration> {
@@ -276,13 +287,23 @@ impl ConsumerProgress {
 
     /// The consumer's most recent throughput under a backlog, in records per second; `None` once that has expired.
     pub(crate) fn capacity(&self, now: At) -> Option<f64> {
-        self.capacity.filter(|(_, at)| now.since(*at) <= CAPACITY_LIFETIME).map(|(capacity, _)| capacity)
+        self.unexpired_capacity(now).map(|capacity| capacity.per_second)
     }
 
-    /// The upper bound of the consumer's capacity in records per second; `None` unless the capacity is a rough
-    /// estimate.
-    pub(crate) fn capacity_upper_bound(&self) -> Option<f64> {
-        self.capacity.and(self.capacity_upper_bound)
+    fn unexpired_capacity(&self, now: At) -> Option<Capacity> {
+        self.capacity.filter(|capacity| now.since(capacity.measured_at) <= CAPACITY_LIFETIME)
+    }
+
+    /// Whether the rates rest on so few commits that only a backlog makes them a measurement.
+    pub(crate) fn is_first_estimate(&self) -> bool {
+        self.rate_window.as_ref().is_some_and(|window| window.is_first_estimate(self.series.samples()))
+    }
+
+    pub(crate) fn speed_measurement(&self, now: At) -> SpeedMeasurement {
+        SpeedMeasurement {
+            commits: self.commits_seen,
+            range: self.unexpired_capacity(now).map(|capacity| capacity.range),
+        }
     }
 
     /// The trend of the consumer's total lag; `None` if there are too few commits.

@@ -7,12 +7,13 @@ use std::time::Duration;
 
 use super::bounds::ConsumeRateBounds;
 use super::series::CommitSample;
+use super::speed::SpeedRange;
 use crate::evidence::Direction;
 use crate::tuning::{
-    BURST_STEP_INPUT_FACTOR, COMMIT_JITTER_FACTOR, COMMIT_JITTER_SAMPLES, FALLING_LAG_LOOKBACK, MAX_ABRUPT_RATE_CHANGE,
-    MAX_GRADUAL_RATE_CHANGE, MAX_LULL_INPUT_FACTOR, MAX_RATE_WINDOW, MIN_BATCHES_FOR_CAPACITY, MIN_BURST_INPUT_FACTOR,
-    MIN_COMMITS_IN_SHORT_WINDOW, MIN_RATE_ERROR, MIN_RECURRING_BURSTS, MIN_RECURRING_PAUSES, NOISE_STANDARD_DEVIATIONS,
-    RECENT_RATE_WINDOW, SHORTEST,
+    BURST_STEP_INPUT_FACTOR, COMMIT_JITTER_FACTOR, COMMIT_JITTER_SAMPLES, DEFAULT_COMMIT_INTERVAL,
+    FALLING_LAG_LOOKBACK, MAX_ABRUPT_RATE_CHANGE, MAX_GRADUAL_RATE_CHANGE, MAX_LULL_INPUT_FACTOR, MAX_RATE_WINDOW,
+    MIN_BATCHES_FOR_CAPACITY, MIN_BURST_INPUT_FACTOR, MIN_COMMITS_IN_SHORT_WINDOW, MIN_RATE_ERROR,
+    MIN_RECURRING_BURSTS, MIN_RECURRING_PAUSES, NOISE_STANDARD_DEVIATIONS, RECENT_RATE_WINDOW, SHORTEST,
 };
 
 /// A range of samples, by index.
@@ -64,6 +65,11 @@ impl SampleRange {
     fn is_long_enough_to_measure_rates(self, samples: &[CommitSample]) -> bool {
         self.length >= RECENT_RATE_WINDOW
             || (self.length >= SHORTEST && self.commit_count(samples) >= MIN_COMMITS_IN_SHORT_WINDOW)
+    }
+
+    /// Whether the consumer worked on a backlog from the first sample to the last.
+    fn is_saturated(self, samples: &[CommitSample]) -> bool {
+        samples[self.first + 1..=self.last].iter().all(|sample| sample.is_saturated_throughout)
     }
 
     /// Whether this range and `other` have the same consume rate, within noise and the relative `tolerance`. `jitter`
@@ -134,8 +140,7 @@ impl RateWindow {
         let output_span =
             stop_and_go.or_else(|| range_of_steady_rates(samples, bursts.is_none(), max_records_committed_ahead))?;
         let input_span = bursts.unwrap_or(output_span);
-        let is_saturated_throughout =
-            samples[output_span.first + 1..=output_span.last].iter().all(|sample| sample.is_saturated_throughout);
+        let is_saturated_throughout = output_span.is_saturated(samples);
         let (input, committed) = (input_span.produce_rate(samples), output_span.throughput(samples));
         let is_uneven = max_records_committed_ahead > 0.0 && is_saturated_throughout && stop_and_go.is_none();
         let throughput = if is_uneven { output_span.median_throughput(samples) } else { committed };
@@ -176,7 +181,7 @@ impl RateWindow {
     /// The window of a member that was busy throughout, and whose speed is only known within these bounds.
     pub(super) fn from_consume_rate_bounds(bounds: ConsumeRateBounds, samples: &[CommitSample]) -> Self {
         let span = SampleRange::new(samples, bounds.first_sample_index, samples.len() - 1);
-        let (committed, throughput) = (span.throughput(samples), bounds.midpoint_speed());
+        let (committed, throughput) = (span.throughput(samples), bounds.speed.middle());
         Self {
             consume_rate_samples: span,
             produce_rate_samples: span,
@@ -185,11 +190,24 @@ impl RateWindow {
             produce_rate: span.produce_rate(samples),
             consume_rate: throughput,
             consume_rate_correction_factor: if committed > 0.0 { throughput / committed } else { 1.0 },
-            lag_change_rate_error: bounds.margin_of_error() + MIN_RATE_ERROR * throughput,
+            lag_change_rate_error: bounds.speed.error() + MIN_RATE_ERROR * throughput,
             is_saturated_throughout: true,
             has_lag_stopped_falling: false,
             longest_recurring_pause: Duration::ZERO,
         }
+    }
+
+    pub(super) fn is_first_estimate(&self, samples: &[CommitSample]) -> bool {
+        !self.consume_rate_samples.is_long_enough_to_measure_rates(samples)
+    }
+
+    /// The speeds that fit the window. A commit follows its work by up to one tick of the client's timer, lagtop sees it
+    /// up to a poll later, and it may include `records_ahead` that are not processed yet.
+    pub(super) fn speed_range(&self, samples: &[CommitSample], records_ahead: f64) -> SpeedRange {
+        let span = self.consume_rate_samples;
+        let tick = (span.length / self.commit_count.max(1)).min(DEFAULT_COMMIT_INTERVAL).as_secs_f64();
+        let delay = tick.max(samples[span.last].time_uncertainty_seconds);
+        SpeedRange::around(self.consume_rate, (self.consume_rate * delay).max(records_ahead) / span.seconds())
     }
 
     pub(super) fn lag_trend(&self) -> Direction {
@@ -234,7 +252,9 @@ fn range_of_steady_rates(
         }
         span = longer;
     }
-    span.is_long_enough_to_measure_rates(samples).then_some(span)
+    // Under a backlog, the time between two commits was all work, so the second commit already shows a speed.
+    let shows_speed = span.length >= SHORTEST && span.is_saturated(samples) && max_records_committed_ahead == 0.0;
+    (shows_speed || span.is_long_enough_to_measure_rates(samples)).then_some(span)
 }
 
 /// By how many records the size of recent commits has fluctuated. The KIP-848 Java client commits in the background, so

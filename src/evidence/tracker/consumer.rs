@@ -4,9 +4,10 @@
 use std::time::Duration;
 
 use super::lag_trend::LagTrend;
+use super::phase::Phase;
 use super::silence::Silence;
 use super::track::PartitionReading;
-use super::{PartitionRates, PollContext, Workload};
+use super::{MemberProgress, PartitionRates, PollContext, Workload};
 use crate::assign::client::Client;
 use crate::evidence::progress::{CommitTime, ConsumerProgress, Offsets, ProcessingTimeRegression};
 use crate::evidence::{Direction, PartitionLag, Rate};
@@ -28,6 +29,7 @@ pub(super) enum ConsumerKind {
 pub(super) struct ConsumerTracker {
     pub progress: ConsumerProgress,
     pub client: Client,
+    pub phase: Phase,
     /// The partitions whose offsets are sampled in `progress`.
     sampled_partitions: Vec<SampledPartition>,
     /// The processing cost of each sampled partition's records. This is empty unless the consumer has a backlog and
@@ -117,6 +119,7 @@ impl ConsumerTracker {
         Workload {
             capacity,
             throughput,
+            progress: MemberProgress { speed: self.progress.speed_measurement(now), ..MemberProgress::default() },
             max_sustained_rate: self.max_sustained_rate,
             drain_rate_relative_error: drain_error,
             ..Workload::default()

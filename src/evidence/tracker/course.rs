@@ -91,6 +91,18 @@ impl BacklogExtremes {
             && self.highest_records - records >= self.highest_records / BACKLOG_REVERSAL_DIVISOR
     }
 
+    pub(super) fn drains_to_new_low(self, records: u64) -> bool {
+        self.direction == BacklogDirection::Draining && records < self.lowest_records
+    }
+
+    /// Marks a backlog of this many records as draining, because its recovery is confirmed.
+    pub(super) fn turned_at(self, records: u64) -> Self {
+        match self.direction {
+            BacklogDirection::Draining => self,
+            _ => Self { direction: BacklogDirection::Draining, lowest_records: records, ..self },
+        }
+    }
+
     /// Resets the peak to the current backlog after the consumer has stalled. The backlog must fall from this size to
     /// count as draining again.
     pub(crate) fn updated_after_stall(self, records: u64) -> Self {
@@ -148,7 +160,7 @@ impl BacklogExtremes {
 }
 
 /// The random fluctuation, in records, to expect in a backlog of this size. Below 900 records, it exceeds 10 %.
-fn backlog_noise_in_records(records: u64) -> u64 {
+pub(super) fn backlog_noise_in_records(records: u64) -> u64 {
     (NOISE_STANDARD_DEVIATIONS * (records as f64).sqrt()) as u64
 }
 

@@ -4,14 +4,18 @@ use std::time::Duration;
 
 use super::consumer::ConsumerState;
 use super::course::{BacklogDirection, BacklogExtremes, BacklogSample};
+use super::phase::{Phase, RecoveryCourse, RecoveryStage};
 use super::track::PartitionReading;
 use super::track::ages::RecordAge;
 use super::{AgeTrend, PartitionEvidence, PollContext, Workload, waits};
 use crate::evidence::{Direction, Drain, TimeLag};
 use crate::model::At;
 use crate::tuning::{
-    MAX_ASSUMED_COMMIT_INTERVAL, MIN_OVERTAKING_LEAD, RELATIVE_RATE_NOISE, SAFE_THROUGHPUT_SHARE, SHORTEST,
+    AGE_MARGIN, MAX_ASSUMED_COMMIT_INTERVAL, MIN_OVERTAKING_LEAD, RELATIVE_RATE_NOISE, SAFE_THROUGHPUT_SHARE, SHORTEST,
 };
+
+/// A partition that waits this many times as long as any other did in this recovery may be stuck.
+const MAX_GROWTH_OF_TURN: f64 = 1.5;
 
 /// How far a late partition has got with draining its backlog.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -51,8 +55,12 @@ pub(super) fn update_backlog_direction(
     assigned: &mut [PartitionReading<'_>],
     evidence: &mut [PartitionEvidence],
     (owner, workload): (&ConsumerState<'_>, &Workload),
+    phase: &mut Phase,
     context: &PollContext<'_>,
 ) {
+    if let Phase::Recovering(recovery) = phase {
+        follow_recovering_owner(assigned, evidence, *recovery);
+    }
     let is_unsettled =
         |reading: &PartitionReading<'_>| evidence[reading.index].signs.age_trend == Some(AgeTrend::Unsettled);
     if !assigned.iter().any(is_unsettled) {
@@ -62,40 +70,39 @@ pub(super) fn update_backlog_direction(
         return;
     }
     update_backlog_extremes(assigned, evidence, owner, context);
+    let recovery = phase.recovery();
+    let is_confirmed = recovery.is_some_and(|recovery| recovery.stage == RecoveryStage::Confirmed);
+    if is_confirmed {
+        for reading in assigned.iter_mut() {
+            let records = reading.lag_in_records();
+            reading.track.lagging_or_unassigned_state.update_if_present(|trouble| {
+                trouble.backlog_extremes = trouble.backlog_extremes.map(|marks| marks.turned_at(records));
+            });
+        }
+    }
     let course = assigned
         .iter()
         .filter_map(|reading| reading.committed_offset.and(reading.track.lagging_or_unassigned_state.backlog_extremes))
         .map(|marks| marks.direction)
-        .min();
+        .min()
+        // Near its end, a backlog is on time after each commit, and so has no marks.
+        .or(is_confirmed.then_some(BacklogDirection::Draining));
     // A consumer that has stalled no longer has the pace of its last commits.
     let pace = if owner.silence.is_stalled { None } else { workload.throughput };
     let keeps_pace = workload.demand.input.is_some_and(|input| pace.unwrap_or(0.0) >= input);
-    let drains_in = if let Drain::In(time) = workload.drain_time() { time } else { Duration::MAX };
+    if course == Some(BacklogDirection::Draining) {
+        let do_all_gain = mark_draining_partitions(assigned, evidence, (owner, workload), recovery, context);
+        if let Phase::Recovering(recovery) = phase {
+            // Records that are not late yet have had nothing to prove.
+            let was_tested = owner.oldest_record_age > context.poll.thresholds.time_lag || is_confirmed;
+            recovery.has_reached_all_partitions |= do_all_gain && was_tested;
+        }
+    }
     let on_time_soon =
         pace.map(|pace| forecast_catch_up(assigned, evidence, workload, pace, context)).unwrap_or_default();
     for reading in assigned {
         let evidence = &mut evidence[reading.index];
         evidence.catch_up_forecast = on_time_soon;
-        let gains = reading
-            .track
-            .lagging_or_unassigned_state
-            .backlog_extremes
-            .is_some_and(|marks| marks.is_clearly_below_peak(reading.lag_in_records()));
-        if course == Some(BacklogDirection::Draining) {
-            let signs = &mut evidence.signs;
-            // The lag of such a partition swings with its turns. The one with the oldest records must prove the drain.
-            let yields_to_older_records = signs.has_moved
-                && reading.time_lag.at_least().is_some_and(|age| age + MIN_OVERTAKING_LEAD < owner.oldest_record_age);
-            let gains = (gains || yields_to_older_records)
-                && signs.silent <= 2 * signs.patience
-                && signs.owner_trend == Some(Direction::Falling);
-            evidence.recovery = if gains { Recovery::Within(drains_in) } else { Recovery::OfOwner };
-            if signs.owner_trend == Some(Direction::Unknown)
-                && !reading.track.lagging_or_unassigned_state.backlog.is_passed_over_by_owner()
-            {
-                signs.owner_trend = Some(Direction::Falling);
-            }
-        }
         if evidence.signs.age_trend != Some(AgeTrend::Unsettled) {
             continue;
         }
@@ -115,8 +122,11 @@ pub(super) fn update_backlog_direction(
         } else {
             evidence.time_lag_limit.usual_wait_excusing_time_lag(age, likely_age)
         };
-        let has_grown =
-            course == Some(BacklogDirection::Growing) || owner.is_slower_than_producers() || (hangs && usual.is_none());
+        // The incident keeps a page until the recovery is confirmed. Within a learned limit, only this keeps the warning.
+        let is_turning = evidence.recovery_stage.is_some() && usual.is_none();
+        let has_grown = (course == Some(BacklogDirection::Growing) && !is_turning)
+            || owner.is_slower_than_producers()
+            || (hangs && usual.is_none());
         signs.age_trend = Some(match usual {
             Some(usual) => usual.age_trend(has_grown, signs.owner_trend, age),
             None if has_grown => AgeTrend::Growing,
@@ -137,6 +147,82 @@ pub(super) fn update_backlog_direction(
             _ => *trend == Direction::Falling,
         };
         signs.owner_trend = signs.owner_trend.filter(has_stopped_growing).or(Some(Direction::Rising));
+    }
+}
+
+/// Notes for each partition of a draining consumer whether it shares in the drain. Returns whether all late ones prove
+/// that by themselves.
+fn mark_draining_partitions(
+    assigned: &[PartitionReading<'_>],
+    evidence: &mut [PartitionEvidence],
+    (owner, workload): (&ConsumerState<'_>, &Workload),
+    recovery: Option<RecoveryCourse>,
+    context: &PollContext<'_>,
+) -> bool {
+    let drains_in = match (recovery, workload.drain_time()) {
+        (Some(recovery), _) => recovery.time_left(context.poll.now),
+        (None, Drain::In(time)) => time,
+        (None, _) => Duration::MAX,
+    };
+    // Over a few batches that may be committed ahead, a level trend only means that the rates cannot be told apart.
+    let is_speed_rough = owner.max_committed_unprocessed_records() > 0
+        && workload.capacity.is_none()
+        && owner.tracker.progress.is_behind();
+    let shows_nothing = |trend| trend == Direction::Unknown || (trend == Direction::Flat && is_speed_rough);
+    let last_read = assigned.iter().max_by_key(|reading| (reading.track.commit_moved_at, reading.time_lag.at_least()));
+    let age_being_read = last_read.and_then(|reading| reading.time_lag.at_least()).unwrap_or_default();
+    let mut do_all_gain = true;
+    for reading in assigned {
+        let (state, age) = (&reading.track.lagging_or_unassigned_state, reading.time_lag.at_least());
+        let evidence = &mut evidence[reading.index];
+        let signs = &mut evidence.signs;
+        let is_below_peak =
+            state.backlog_extremes.is_some_and(|marks| marks.is_clearly_below_peak(reading.lag_in_records()));
+        // The lag of such a partition swings with its turns. The one with the oldest records must prove the drain.
+        let yields_to_older_records =
+            signs.has_moved && age.is_some_and(|age| age + MIN_OVERTAKING_LEAD < owner.oldest_record_age);
+        let gains = (is_below_peak || yields_to_older_records)
+            && signs.silent <= 2 * signs.patience
+            && signs.owner_trend == Some(Direction::Falling);
+        do_all_gain &= gains || age <= Some(context.poll.thresholds.time_lag);
+        // One that stands still while its owner reads newer records may be stuck.
+        let patience =
+            if age > Some(age_being_read + MIN_OVERTAKING_LEAD) { signs.patience } else { 2 * signs.patience };
+        let follows_owner = evidence.recovery_stage.and(recovery).is_some_and(|recovery| {
+            recovery.has_reached_all_partitions
+                && signs.silent <= patience.max(recovery.longest_turn.mul_f64(MAX_GROWTH_OF_TURN))
+        });
+        evidence.recovery = if gains || follows_owner { Recovery::Within(drains_in) } else { Recovery::OfOwner };
+        if signs.owner_trend.is_some_and(shows_nothing)
+            && signs.age_trend == Some(AgeTrend::Unsettled)
+            && !state.backlog.is_passed_over_by_owner()
+        {
+            signs.owner_trend = Some(Direction::Falling);
+        }
+    }
+    do_all_gain
+}
+
+/// Gives the partitions of a recovering consumer its trend, unless it may be passing them over.
+fn follow_recovering_owner(
+    assigned: &[PartitionReading<'_>],
+    evidence: &mut [PartitionEvidence],
+    recovery: RecoveryCourse,
+) {
+    for reading in assigned {
+        let (backlog, evidence) = (&reading.track.lagging_or_unassigned_state.backlog, &mut evidence[reading.index]);
+        // Under a new owner, its turn has not come yet.
+        let is_in_doubt = !evidence.signs.has_moved
+            && evidence.signs.new_owners == 0
+            && evidence.signs.owner_trend == Some(Direction::Unknown);
+        if backlog.is_passed_over_by_owner() || is_in_doubt {
+            continue;
+        }
+        evidence.recovery_stage = Some(recovery.stage);
+        let signs = &mut evidence.signs;
+        if signs.owner_trend.is_some() {
+            (signs.owner_trend, signs.age_trend) = (Some(Direction::Falling), Some(AgeTrend::Unsettled));
+        }
     }
 }
 
@@ -264,6 +350,16 @@ impl PartitionReading<'_> {
         let now = context.poll.now;
         let later = self.log.end_at(now).zip(self.log.end_at(at)).map_or(0, |(now, then)| now.saturating_sub(then));
         self.records_to_read(context).saturating_sub(later.try_into().unwrap_or(0))
+    }
+
+    /// The age of the oldest unread record if records arrived evenly between the two samples around it. `None` unless
+    /// those are so far apart that the time lag is only a lower bound.
+    pub(super) fn interpolated_time_lag(&self, now: At) -> Option<Duration> {
+        let TimeLag::MoreThan(bound) = self.time_lag else { return None };
+        self.lag.records()?;
+        let age = now.since(self.log.write_time_of(self.committed_offset?)?.estimate);
+        // A few seconds more or less matter to nobody.
+        (age > bound + AGE_MARGIN).then_some(age)
     }
 
     /// Whether the partition's last commit caught up, leaving only recently written records.

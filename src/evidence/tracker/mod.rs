@@ -16,6 +16,7 @@
 //! | `conclusion` | the steps that put a partition's evidence together |
 //! | `lateness` | a member's backlog compared with the limit |
 //! | `course` | whether a late backlog grows or drains |
+//! | `phase` | whether a member recovers, and when that ends |
 //! | `waits` | why a partition's records wait, and what lagtop learns from that |
 //! | `limit` | the time lag limit that applies to a partition |
 //! | `transaction` | a commit that an open transaction blocks |
@@ -34,6 +35,7 @@ mod input;
 mod lag_trend;
 mod lateness;
 mod limit;
+mod phase;
 mod poll;
 mod signs;
 mod silence;
@@ -62,12 +64,14 @@ pub(crate) use input::recent_produce_rate;
 pub(crate) use lateness::{CatchUpForecast, Recovery};
 use limit::GroupLimits;
 pub(crate) use limit::TimeLagLimit;
+use phase::PhaseInput;
+pub(crate) use phase::RecoveryStage;
 pub(crate) use poll::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll};
 pub(crate) use start::StartPosition;
 use track::{PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
 pub(crate) use usage::GroupUsage;
-pub(crate) use workload::Workload;
+pub(crate) use workload::{MemberProgress, PaceChange, Workload};
 
 /// The history of one group's commits and consumers, from which the evidence of each poll is derived.
 #[derive(Debug, Clone, Default)]
@@ -181,13 +185,23 @@ impl Tracker {
                 evidence[reading.index] = conclusion::partition_evidence(reading, index, &state, &context);
                 has_backlog |= evidence[reading.index].signs.age_trend.is_some();
             }
-            let workload = Workload::measure(owned, &evidence, &state, &context);
-            lateness::update_backlog_direction(owned, &mut evidence, (&state, &workload), &context);
+            let mut workload = Workload::measure(owned, &evidence, &state, &context);
+            let input = PhaseInput {
+                readings: owned,
+                evidence: &evidence,
+                owner: &state,
+                workload: &workload,
+                context: &context,
+            };
+            let mut phase = state.tracker.phase.next(&input);
+            workload.progress = workload.progress.in_phase(phase);
+            lateness::update_backlog_direction(owned, &mut evidence, (&state, &workload), &mut phase, &context);
             match owner(&owned[0]).and_then(|index| workloads.get_mut(index)) {
                 Some(of_member) => *of_member = Some(workload),
                 None => standalone_workload = workload,
             }
             waits::update_waits(owned, &evidence, &state, &mut self.learned, &context);
+            consumer.phase = phase;
             if member.is_some() {
                 self.start_position = self.start_position.combined_with(StartPosition::inferred_from(
                     owned,
@@ -221,6 +235,7 @@ impl Tracker {
             .zip(context.newest_commit_timestamp)
             .map(|(zero, newest)| zero.at(poll.now).since(newest));
         let last_commit_age = unmoved.max(recorded).unwrap_or_default();
+        let likely_time_lag = readings.iter().filter_map(|reading| reading.interpolated_time_lag(poll.now)).max();
         self.topics = topics;
         if has_backlog {
             spread_steady_time_lag_across_topic(&mut evidence, partitions, time_lag);
@@ -236,6 +251,7 @@ impl Tracker {
             workloads: self.complete_workloads(workloads, poll),
             standalone_workload,
             last_commit_age,
+            likely_time_lag,
             rebalanced_at: context.rebalanced_at,
         }
     }
@@ -325,13 +341,6 @@ impl Tracker {
     /// second.
     pub(crate) fn slow_to_process_partitions(&self) -> impl Iterator<Item = (&Name, i32, f64)> {
         self.members.iter().flat_map(|(_, consumer)| consumer.slow_to_process_partitions())
-    }
-
-    /// The members whose capacity is only roughly known, each with the capacity's upper bound in records per second.
-    pub(crate) fn member_capacity_upper_bounds(&self) -> impl Iterator<Item = (Name, f64)> {
-        self.members
-            .iter()
-            .filter_map(|(id, consumer)| consumer.progress.capacity_upper_bound().map(|most| (id.clone(), most)))
     }
 
     /// Whether any commit has been stuck since before its partition got a new owner.

@@ -120,6 +120,8 @@ pub(crate) struct PartitionEvidence {
     pub rates: PartitionRates,
     pub signs: CommitSigns,
     pub recovery: Recovery,
+    /// How long its owner's recovery has held; `None` without one, and if the owner passes this partition over.
+    pub recovery_stage: Option<super::RecoveryStage>,
     pub catch_up_forecast: CatchUpForecast,
     pub time_lag_limit: TimeLagLimit,
     /// Whether, in a replay of history, the time lag exceeds the limit only by an unreliable interpolation between two
@@ -138,6 +140,8 @@ pub(crate) struct GroupEvidence {
     pub standalone_workload: Workload,
     /// A lower bound on the time since the group last committed.
     pub last_commit_age: Duration,
+    /// The greatest likely age among the records whose age is known only as a lower bound.
+    pub likely_time_lag: Option<Duration>,
     /// When the last rebalance ended.
     pub rebalanced_at: Option<At>,
 }

@@ -43,7 +43,10 @@ impl Silence {
         let stalled_after = match next_commit_late_after {
             _ if kind == ConsumerKind::Nobody => SHORTEST,
             Some(late) => late.max(context.usual_commit_pause),
-            None if readings.iter().any(|reading| reading.lag_exceeds_any_commit_interval(context.poll.now)) => {
+            // A consumer that was seen to commit once works, and its second batch may be as long as any.
+            None if readings.iter().any(|reading| reading.lag_exceeds_any_commit_interval(context.poll.now))
+                && readings.iter().all(|reading| reading.track.commit_moved_at.is_none()) =>
+            {
                 2 * SHORTEST
             }
             None if kind == ConsumerKind::Group => MAX_ASSUMED_COMMIT_INTERVAL,

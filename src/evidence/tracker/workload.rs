@@ -3,10 +3,12 @@
 
 use super::consumer::ConsumerState;
 use super::input::recent_produce_rate;
+use super::phase::{Phase, RecoveryStage};
 use super::track::PartitionReading;
 use super::{PartitionEvidence, PollContext};
 use crate::evidence::Drain;
 use crate::evidence::forecast::{Demand, drains_within};
+use crate::evidence::progress::SpeedMeasurement;
 
 /// The workload of a member, or of all consumers that assign themselves. Rates are in records per second.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -18,11 +20,42 @@ pub(crate) struct Workload {
     pub cycle_input: Option<Box<CycleInput>>,
     /// Its throughput when it last had a backlog.
     pub capacity: Option<f64>,
+    pub progress: MemberProgress,
     pub throughput: Option<f64>,
     /// The highest input that it has kept up with.
     pub max_sustained_rate: Option<f64>,
     /// The relative error of the rate at which it drains its backlog; `None` unless it works on a backlog now.
     pub drain_rate_relative_error: Option<f64>,
+}
+
+/// The part of a workload that the cause stage needs beside a member's row.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(crate) struct MemberProgress {
+    pub speed: SpeedMeasurement,
+    pub recovery: Option<RecoveryStage>,
+    /// What has just changed about its pace. Its peers may be about to show the same.
+    pub pace_change: Option<PaceChange>,
+    /// Whether it has a backlog although its last commit in each partition, after a long pause, reached the log end.
+    pub commits_rarely_at_log_end: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) enum PaceChange {
+    Resumed,
+    /// It read this many records per second before.
+    Faster(f32),
+}
+
+impl MemberProgress {
+    pub(super) fn in_phase(self, phase: Phase) -> Self {
+        let pace_change = match phase {
+            Phase::Checking => Some(PaceChange::Resumed),
+            Phase::Recovering(course) => course.speed_before.map(PaceChange::Faster),
+            Phase::SpedUp { speed_before, .. } => Some(PaceChange::Faster(speed_before)),
+            Phase::NoRecovery | Phase::NotEnough | Phase::Stalled => None,
+        };
+        Self { recovery: phase.recovery().map(|course| course.stage), pace_change, ..self }
+    }
 }
 
 /// The mean input of a consumer's partitions over whole bursts or waves.
@@ -75,10 +108,15 @@ impl Workload {
             present_input = present_input.zip(rates.written).map(|(sum, own)| sum + own.per_second);
         }
         let input = consumer.trend.cycle_input.as_ref().map(CycleInput::total).or(present_input);
+        let speeds = consumer.tracker.workload_without_partitions(context.poll.now);
+        let commits_rarely_at_log_end = backlog > 0.0
+            && readings.iter().all(|reading| reading.track.has_last_commit_reached_log_end())
+            && readings.iter().any(|reading| reading.track.was_last_commit_pause_long());
         Self {
             demand: Demand { backlog, input, speed_limit: None },
             cycle_input: consumer.trend.cycle_input.clone().map(Box::new),
-            ..consumer.tracker.workload_without_partitions(context.poll.now)
+            progress: MemberProgress { commits_rarely_at_log_end, ..speeds.progress },
+            ..speeds
         }
     }
 

@@ -3,7 +3,7 @@
 //! Producers may stamp records with the time of the event, not of the write. Such a topic seems to have been silent up
 //! to now, so a consumer that falls behind would seem to drain an old backlog. Only a growing log reveals the error.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use crate::evidence::logs::LogHistories;
@@ -33,6 +33,8 @@ pub(in crate::monitor) struct RecordTimestampValidator {
     /// The commit histories of groups that read an apparently idle topic. They are used only after the topic was
     /// watched for [`TIME_TO_CONFIRM_TOPIC_IS_IDLE`].
     history_awaiting_validation: Past,
+    /// The topics whose records were committed before their timestamps. Later searches come without commits.
+    topics_ahead_of_commits: BTreeSet<Name>,
 }
 
 /// A topic whose timestamps say that nothing was written lately.
@@ -77,13 +79,15 @@ impl RecordTimestampValidator {
             !grew && now < until
         });
         let ahead = |(topic, ends): &(&Name, &EndOffsetHistoryByPartition)| {
-            past.groups.values().any(|group| commits_precede_record_timestamps(group, topic, ends))
+            self.topics_ahead_of_commits.contains(*topic)
+                || past.groups.values().any(|group| commits_precede_record_timestamps(group, topic, ends))
         };
         let ahead: Vec<Name> = past.ends.iter().filter(ahead).map(|(topic, _)| topic.clone()).collect();
         for topic in ahead.iter().chain(disproved.iter().map(|(topic, _)| topic)) {
             past.ends.remove(topic);
             past.unknown.entry(topic.clone()).or_insert(NoPast::Future);
         }
+        self.topics_ahead_of_commits.extend(ahead);
         if !past.groups.is_empty() {
             self.history_awaiting_validation.coordinators = past.coordinators;
             self.history_awaiting_validation.groups.append(&mut past.groups);

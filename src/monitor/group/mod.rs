@@ -20,7 +20,7 @@ use super::facts::GroupFacts;
 use super::memory::GroupMemory;
 use crate::assessment::{self, drain_times, findings};
 use crate::cause::lag_rise;
-use crate::evidence::{LagTotals, MemberForecast, StartPosition, TimeLag, Workload};
+use crate::evidence::{LagTotals, MemberForecast, NoDrain, StartPosition, TimeLag, Workload};
 use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 use crate::plan::{Answered, Basis, Facts, Question};
 use crate::rank::Verdict;
@@ -147,20 +147,20 @@ pub(super) fn build_group_view(
     }
     let (membership, workloads) = (layout.membership, evidence.workloads);
     view.lazy_plan.start_without_commit = start;
+    view.set_likely_time_lag(evidence.likely_time_lag);
     view.lazy_advice.consumers.configured_library = settings.client_framework;
     let keeps_up = detail == DetailLevel::Summary && keeping_up::summarize_if_keeping_up(&mut view, layout, &workloads);
     if !keeps_up {
         add_members(&mut view, (&group.members_and_assignments, layout), &workloads);
     }
+    let mut basis = None;
     // The past needs no plans.
     if context.backfill_step_commits.is_none() {
-        let basis = plan_input(&view, &group.members_and_assignments, &workloads, cluster_state);
-        memory.consumer_observations.observe(&mut view, basis.as_ref(), context.now);
-        if let Some(basis) = basis {
-            evaluate_assignment(&mut view, basis);
-        }
+        let input = plan_input(&view, &group.members_and_assignments, &workloads, cluster_state);
+        memory.consumer_observations.observe(&mut view, input.as_ref(), context.now);
+        basis = input.and_then(|input| evaluate_assignment(&mut view, input));
     }
-    if view.basis.is_some() || view.metrics.is_some() {
+    if basis.is_some() || view.metrics.is_some() {
         view.lazy_plan.question = Question::of(preferences.assignor);
     }
     if membership.member_count == 0 {
@@ -179,6 +179,8 @@ pub(super) fn build_group_view(
         memory.incidents.record_group_verdict(&view.judgement, view.time_lag, context.now, preferences.keep);
         view.incident_list = memory.incidents.list();
     }
+    let no_drain = view.severity_assessment().no_drain;
+    hand_over_to_plan(&mut view, basis, no_drain);
     if keeps_up && view.judgement.verdict != Verdict::Ok {
         add_members_and_row_verdicts(
             &mut view,
@@ -205,10 +207,18 @@ pub(crate) fn add_members_and_row_verdicts(
     judged_at: JudgementContext,
 ) {
     add_members(view, described, workloads);
-    if let Some(basis) = plan_input(view, described.0, workloads, metadata) {
-        evaluate_assignment(view, basis);
-    }
-    findings::rejudge_partitions_and_members(view, judged_at);
+    let basis = plan_input(view, described.0, workloads, metadata).and_then(|input| evaluate_assignment(view, input));
+    let no_drain = findings::rejudge_partitions_and_members(view, judged_at);
+    hand_over_to_plan(view, basis, no_drain);
+}
+
+/// Gives the plan stage its input, once the group is assessed. Plans must not show a drain time that the group itself
+/// does not show, so they get its reason, `no_drain`.
+fn hand_over_to_plan(view: &mut GroupView, basis: Option<Basis>, no_drain: Option<NoDrain>) {
+    view.basis = basis.map(|mut basis| {
+        basis.pace.none = no_drain;
+        Arc::new(basis)
+    });
 }
 
 fn add_members(view: &mut GroupView, (described, layout): (&FlatGroup, &GroupLayout), workloads: &[Workload]) {
@@ -222,6 +232,7 @@ fn add_members(view: &mut GroupView, (described, layout): (&FlatGroup, &GroupLay
     if !view.state.is_assigning() {
         view.idle = members.iter().filter(|member| member.is_idle()).count();
     }
+    view.lazy_advice.consumers.member_progress = workloads.iter().map(|workload| workload.progress).collect();
     view.members = members;
 }
 
@@ -254,9 +265,9 @@ fn plan_input(view: &GroupView, described: &FlatGroup, workloads: &[Workload], m
 }
 
 /// Computes the balance metrics and drain forecasts of the current assignment, explains why members are idle, and
-/// stores `basis`, the input for assignment planning. If a member's assignment cannot be decoded, only the idle members
-/// are explained.
-fn evaluate_assignment(view: &mut GroupView, basis: Basis) {
+/// returns `basis` if the group can have a plan. If a member's assignment cannot be decoded, only the idle members are
+/// explained.
+fn evaluate_assignment(view: &mut GroupView, basis: Basis) -> Option<Basis> {
     let mut members = std::mem::take(&mut view.members);
     let are_assignments_decoded = members.iter().all(|member| member.undecodable.is_none());
     let Answered { metrics, drains, members: forecasts } = basis.now_with_limits(view.partition_speed_limits());
@@ -285,7 +296,7 @@ fn evaluate_assignment(view: &mut GroupView, basis: Basis) {
     }
     view.members = members;
     if !are_assignments_decoded {
-        return;
+        return None;
     }
     // During a rebalance there may be no assignment to judge.
     if !view.state.is_assigning() || !basis.current().is_empty() {
@@ -293,7 +304,7 @@ fn evaluate_assignment(view: &mut GroupView, basis: Basis) {
         view.drains = Some(drains);
     }
     // Streams groups have no plan and take no what-if questions, since they do not assign single partitions.
-    view.basis = view.kind.is_consumer().then(|| Arc::new(basis));
+    view.kind.is_consumer().then_some(basis)
 }
 
 /// Whether a topic that this member of a classic group subscribes to has owners for its first partitions, but not for

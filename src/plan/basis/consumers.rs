@@ -9,6 +9,8 @@ use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::stack::Stack;
 use crate::assign::switch::Setup;
+use crate::evidence::MemberProgress;
+use crate::evidence::progress::SpeedMeasurement;
 use crate::model::{At, Wall};
 use crate::plan::forecast::promise::ForecastTracker;
 use crate::plan::{Basis, MissedForecast, StablePlanInputs};
@@ -29,6 +31,8 @@ pub(crate) struct ConsumerFacts {
     /// The partitions whose consume rate is capped whichever member owns them, each with its cap.
     pub partition_speed_limits: Option<Arc<[PartitionSpeedLimit]>>,
     missed_forecast: Option<Arc<MissedForecast>>,
+    /// In the order of the members.
+    pub member_progress: Box<[MemberProgress]>,
 }
 
 /// What the monitor has learned about a group's consumers, kept from one poll to the next.
@@ -115,6 +119,14 @@ impl GroupView {
     /// The partitions that no member can read faster than a certain rate, sorted.
     pub(crate) fn partition_speed_limits(&self) -> &[PartitionSpeedLimit] {
         self.lazy_advice.consumers.partition_speed_limits.as_deref().unwrap_or_default()
+    }
+
+    pub(crate) fn speed_measurement(&self, member: usize) -> SpeedMeasurement {
+        self.member_progress(member).speed
+    }
+
+    pub(crate) fn member_progress(&self, member: usize) -> MemberProgress {
+        self.lazy_advice.consumers.member_progress.get(member).copied().unwrap_or_default()
     }
 
     pub(crate) fn client_library(&self) -> Client {

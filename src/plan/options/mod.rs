@@ -17,6 +17,7 @@ use super::forecast::solver::{Solution, Solver};
 use super::{Basis, OptionRatingSettings, OptionSearchResult, Question, SubscriptionScaleOut};
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
+use crate::assign::{Assignor, Protocol};
 use crate::evidence::forecast::drains_within;
 use crate::evidence::{Drain, MemberForecast};
 use crate::model::figures::count;
@@ -62,6 +63,8 @@ pub(crate) struct PlanOption {
     pub partitions_moved_out_of_rack: usize,
     /// The group's client library may assign differently than lagtop predicts.
     pub is_forecast_approximate: bool,
+    /// A library that the group may use, and under whose assignor this option would never drain.
+    pub failing_library: Option<Client>,
     /// The outcome is based on measured rates, not only on lags. Lags alone cannot distinguish skewed traffic from a
     /// slow member.
     pub is_based_on_rates: bool,
@@ -224,6 +227,9 @@ impl Options {
         for row in &mut self.all_rows {
             if let Some(choice) = basis.to_assignor_and_scale_out(&row.change) {
                 row.is_forecast_approximate = basis.why_plan_is_approximate(choice.assignor, model).is_some();
+                if client == Client::Unknown && matches!(row.drain.drain, Drain::In(_)) {
+                    row.failing_library = basis.library_that_defeats(choice);
+                }
             }
         }
         self
@@ -236,6 +242,20 @@ impl Basis {
     /// time.
     pub(crate) fn options(&self, held: &OptionSearchResult, terms: OptionRatingSettings) -> Options {
         self.forecast_options(held, terms).with_approximate_flags(self, terms.client_library)
+    }
+
+    /// A library that fits the current assignment, and whose round robin would leave a member overloaded after `choice`.
+    fn library_that_defeats(&self, choice: AssignorAndScaleOut) -> Option<Client> {
+        if choice.assignor != Assignor::RoundRobin || self.protocol != Some(Protocol::Classic) {
+            return None;
+        }
+        [Client::Sarama, Client::KafkaGo].into_iter().find(|client| {
+            let solver = Solver::new(self, None).with_client_library(*client);
+            self.client_library_to_simulate(*client).client == *client
+                && solver
+                    .solve(&choice.to_what_if_question())
+                    .is_ok_and(|solved| solved.group_drain_time() == Drain::Never)
+        })
     }
 
     /// Forecasts each option in the cached search result `held`: first the other assignors, then the scale-outs.
@@ -421,7 +441,11 @@ impl PlanOption {
             _ => format!("largest member lag {}", count(self.largest_member_lag)),
         };
         let headroom = if self.outcome == Outcome::NoHeadroom { ", without headroom" } else { "" };
-        format!("{effect}{headroom}{}", if self.is_forecast_approximate { ", approximate" } else { "" })
+        let doubt = self
+            .failing_library
+            .map(|client| format!(", not with {} (--assume-client)", client.name()))
+            .unwrap_or_default();
+        format!("{effect}{headroom}{doubt}{}", if self.is_forecast_approximate { ", approximate" } else { "" })
     }
 }
 

@@ -36,19 +36,15 @@ pub(crate) type CapacityErrorMargins = BTreeMap<Name, f64>;
 
 impl GroupView {
     pub(crate) fn capacity_error_margins(&self) -> CapacityErrorMargins {
-        let error = |member: &MemberView, index: usize| {
-            let rates = self.partitions.get(index)?.rates;
-            let consumed = rates.consumed?;
-            match member.capacity {
-                Some(_) => Some(rates.two_steps? as f64 / 2.0 / consumed.window.as_secs_f64().max(1.0)),
-                None => Some(rates.written?.per_second - consumed.per_second),
-            }
+        let of_member = |(index, member): (usize, &MemberView)| {
+            let error = match member.capacity {
+                Some(_) => self.speed_measurement(index).range?.error(),
+                // A member that keeps up counts as reading its input, which it has shown only up to its throughput.
+                None => member.rates.written?.per_second - member.rates.consumed?.per_second,
+            };
+            Some((member.id.clone(), rounded(error.max(0.0))))
         };
-        let of_member = |member: &MemberView| {
-            let errors = member.partitions.iter().flatten().filter_map(|index| error(member, *index));
-            Some((member.id.clone(), rounded(errors.reduce(|a, b| a + b)?.max(0.0))))
-        };
-        self.members.iter().filter_map(of_member).collect()
+        self.members.iter().enumerate().filter_map(of_member).collect()
     }
 }
 

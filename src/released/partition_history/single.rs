@@ -93,13 +93,17 @@ impl PartitionHistory {
         if pause > progress.next_commit_late_after().unwrap_or_default().max(AT_REST) {
             return Some(Rate::from_records_in_window(0, pause));
         }
-        progress.partition_rates(0).map(|estimate| estimate.consume_rate)
+        progress.partition_rates(0).filter(|_| !progress.is_first_estimate()).map(|estimate| estimate.consume_rate)
     }
 
     /// The most records that can be in flight between two commits; `None` if there are too few commits yet.
     #[deprecated(note = "use `PartitionView::rates`")]
     pub fn two_steps(&self) -> Option<u64> {
-        self.progress().partition_rates(0).map(|estimate| estimate.records_in_two_commits)
+        let progress = self.progress();
+        progress
+            .partition_rates(0)
+            .filter(|_| !progress.is_first_estimate())
+            .map(|estimate| estimate.records_in_two_commits)
     }
 
     /// Whether a lag is only in flight between two commits, so that the group is not behind.

@@ -26,6 +26,8 @@ pub(super) struct Episode {
     pub began: At,
     /// It was already open when the history begins.
     pub or_earlier: bool,
+    /// When the group stopped, if that opened the incident. Its records were late only a while afterwards.
+    pub stopped_at: Option<At>,
     /// `None` while it is open.
     pub end: Option<End>,
     /// Its worst verdict.
@@ -125,6 +127,7 @@ impl Episode {
         Self {
             began: incident.began,
             or_earlier: incident.or_earlier,
+            stopped_at: None,
             end: None,
             worst: (first.severity, first.verdict),
             turned: first.at,
@@ -150,7 +153,9 @@ impl Episode {
             if self.latest.severity == Severity::Critical {
                 self.critical += span.at.since(self.latest.at);
             }
-            self.worst = self.worst.min((span.severity, span.verdict));
+            // A group is critical for its lag, and not because it catches up.
+            let is_turning = (span.severity, span.verdict) == (Severity::Critical, Verdict::CatchingUp);
+            self.worst = self.worst.min((span.severity, if is_turning { Verdict::Lagging } else { span.verdict }));
             if self.worst.0 == self.latest.severity.min(span.severity) {
                 self.turned = span.at;
             }
@@ -162,6 +167,11 @@ impl Episode {
     fn watch(&mut self, moment: &Moment, started: Wall) {
         let group = &moment.group;
         self.trouble.sample(moment);
+        if let (Verdict::Stopped, Some((since, false))) = (group.judgement.verdict, group.standing.since())
+            && since < self.began
+        {
+            self.stopped_at = Some(since);
+        }
         self.expired = self.expired.max(group.totals.lost);
         self.deleted = self.deleted.max(group.records_in_deleted_topics());
         if group.judgement.severity == Severity::Critical {

@@ -66,12 +66,13 @@ impl Incident {
         let troubles = self.troubles(story, episode);
         let troubles = troubles.iter().map(|(verdict, time)| format!("{verdict} for {}", duration(*time)));
         let follows_unwatched_time = story.unwatched.iter().any(|(left, _)| *left < episode.began);
+        let start = episode.stopped_at.unwrap_or(episode.began);
         let began = if episode.or_earlier && follows_unwatched_time {
             format!("from {} or earlier", self.time(episode.began))
-        } else if episode.or_earlier || episode.began <= self.from {
+        } else if episode.or_earlier || Some(start) <= self.chosen_from {
             "from the beginning".to_owned()
         } else {
-            format!("from {}", self.time(episode.began))
+            format!("from {}", self.time(start))
         };
         let end = match episode.end {
             None if story.is_unwatched() => {
@@ -102,6 +103,7 @@ impl Incident {
     /// How long an episode had each verdict that means trouble, the worst first.
     fn troubles(&self, story: &Story, episode: &Episode) -> BTreeMap<Verdict, Duration> {
         let mut troubles: BTreeMap<Verdict, Duration> = BTreeMap::new();
+        troubles.extend(episode.stopped_at.map(|at| (Verdict::Stopped, self.known(at, episode.began))));
         // Catching up is a part of the incident, even once it is quick enough to be only a note.
         let spans = story.spans.iter().enumerate();
         for (place, span) in spans.filter(|(_, it)| it.severity <= Severity::Warn || it.verdict == Verdict::CatchingUp)

@@ -45,6 +45,8 @@ pub struct Scope<'a> {
 /// What happened between two times.
 pub struct Incident {
     from: At,
+    /// The start that the user asked for. Without one, trouble also counts before the first view.
+    chosen_from: Option<At>,
     first: View,
     last: View,
     timeline: Timeline,
@@ -142,6 +144,7 @@ pub(crate) fn review_among(
     });
     Incident {
         from,
+        chosen_from: scope.from,
         first,
         last,
         timeline,
@@ -194,6 +197,6 @@ impl Incident {
     /// The time between two moments of which something is known.
     fn known(&self, from: At, to: At) -> Duration {
         let gaps = self.timeline.gaps.iter().map(|(begins, ends)| to.min(*ends).since(from.max(*begins)));
-        to.since(from.max(self.from)).saturating_sub(gaps.sum())
+        to.since(from.max(self.chosen_from.unwrap_or(from))).saturating_sub(gaps.sum())
     }
 }

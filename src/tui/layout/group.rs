@@ -115,7 +115,8 @@ pub(super) fn options_heights(state: &State, group: &GroupView) -> [u16; 2] {
 }
 
 fn has_history(group: &GroupView) -> bool {
-    group.trend.len() > 1 && !group.trend_span.is_zero()
+    (group.trend.len() > 1 && !group.trend_span.is_zero())
+        || group.input_past().is_some_and(|past| past.rates.len() > 1)
 }
 
 /// The summary, the chart if it fits beside that, and the tabs. Returns the rest, too.

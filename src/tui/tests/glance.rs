@@ -88,8 +88,8 @@ fn no_screen_has_a_riddle() {
 #[test]
 fn members_and_options_come_first_at_80_by_24() {
     let mut bench = Bench::new((80, 24));
-    assert_eq!(bench.open("billing").state.members.visible().count(), 5, "{}", bench.text());
-    assert!(bench.text().contains("3 more, 2 idle") && bench.text().contains("▶ roundrobin"), "{}", bench.text());
+    assert_eq!(bench.open("billing").state.members.visible().count(), 7, "{}", bench.text());
+    assert!(bench.text().contains("1 more, 1 idle") && bench.text().contains("▶ lag-balanced"), "{}", bench.text());
     bench.key(Key::Tab);
     assert!(bench.state.partitions.visible().count() >= 5, "{}", bench.text());
 }

@@ -175,7 +175,7 @@ fn the_source_is_told_what_is_on_screen() {
     let mut bench = Bench::new((80, 24));
     let effects = bench.open("billing").key(Key::Esc);
     let [Effect::Order(Order::OnScreen(Some(names)))] = effects.as_slice() else { panic!("{effects:?}") };
-    assert_eq!((names.len(), bench.state.groups.len()), (3, 10));
+    assert_eq!((names.len(), bench.state.groups.len()), (5, 10));
     bench.state.groups.select_key(&Name::new("billing"));
     let effects = bench.key(Key::Enter);
     assert_eq!(effects, [Effect::Order(Order::OnScreen(Some(vec![Name::new("billing")])))]);

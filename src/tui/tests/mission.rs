@@ -154,8 +154,16 @@ fn y_copies_no_plan_while_another_row_is_marked() {
 #[test]
 fn a_plan_that_cures_a_part_is_drawn_and_named() {
     let mut bench = recorded("assignment/hot-key", "08:04:00", "order-service", (80, 24));
-    bench.assert_shows(&["Load if lag-balanced", "9 moves; 7 of 8 in 11m", "then spread"]);
+    bench.assert_shows(&["Load if lag-balanced", "7 moves; 7 of 8 in 11m", "then spread"]);
     bench.act(Action::Resize(120, 40));
-    bench.assert_shows(&["9 moves; 7 of 8 catch up in 11m", "▶ lag-balanced  7 of 8 in 11m"]);
+    bench.assert_shows(&["7 moves; 7 of 8 catch up in 11m", "▶ lag-balanced  7 of 8 in 11m"]);
     assert!(bench.copy().contains("orders-41 still grows by 12/s"));
+}
+
+#[test]
+fn a_late_start_draws_the_past_input_and_says_what_it_waits_for() {
+    let mut bench = recorded("paged/paged-describe", "08:09:42", "surge-java", (160, 50));
+    bench.assert_shows(&["Input rose", "Measuring: "]);
+    bench.key(Key::Enter);
+    bench.assert_shows(&["Input, then lag", "input to "]);
 }

@@ -31,7 +31,9 @@ fn tab_and_a_click_reach_every_tab_and_esc_leads_back() {
 fn the_copied_plan_is_the_one_on_screen() {
     let mut bench = Bench::new((120, 40));
     bench.open("billing");
-    assert!(bench.text().contains("y copy roundrobin"), "that is what Do says: {}", bench.text());
+    assert!(bench.text().contains("y copy the plan"), "that is what Do says: {}", bench.text());
+    bench.go(":assignor roundrobin\n");
+    assert!(bench.text().contains("y copy roundrobin"), "{}", bench.text());
     bench.go(":assignor lag-balanced\n");
     assert!(bench.text().contains("pay-7f3 → pay-f00") && bench.text().contains("1 move; catches up in 9m to 30m"));
     let [Effect::Copy(properties)] = &bench.press("y")[..] else { panic!("{}", bench.text()) };
@@ -54,7 +56,7 @@ fn a_plan_that_no_setting_applies_is_not_copied() {
 #[test]
 fn the_list_answers_a_question_about_the_selected_group() {
     let mut bench = Bench::new((120, 40));
-    for title in ["Load with roundrobin", "Load if lag-balanced", "Load with lag-based"] {
+    for title in ["Load with roundrobin", "Load with lag-based"] {
         bench.press("a");
         assert!(bench.text().contains(title), "{}", bench.text());
     }

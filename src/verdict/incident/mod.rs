@@ -3,13 +3,12 @@
 
 mod spell;
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::{Finding, Judgement, Position, Reason, Silence, Unresolved};
 use crate::evidence::learned::saved::{SavedGroup, SavedIncident};
-use crate::evidence::{CatchUpForecast, PartitionEvidence, Recovery, TimeLag};
+use crate::evidence::{CatchUpForecast, PartitionEvidence, PartitionLag, Recovery, RecoveryStage, TimeLag};
 use crate::model::{At, Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER, PATIENCE};
@@ -22,6 +21,10 @@ const MAX_KEPT_INCIDENTS_PER_GROUP: usize = 16;
 const MAX_VERDICTS_PER_INCIDENT: usize = 64;
 /// The cap on the number of stuck committed offsets that are listed for one incident.
 const MAX_KEPT_STUCK_OFFSETS_PER_INCIDENT: usize = 16;
+
+/// One relapse is a fix that failed. This many are a job that is terminated before it finishes, and that recovers only by
+/// being on time.
+const RELAPSES_OF_UNFINISHED_JOB: u8 = 2;
 
 /// A period in which a group was in trouble. The period lasts until the group has caught up.
 #[derive(Debug, Clone, PartialEq)]
@@ -94,8 +97,6 @@ pub struct StuckOffset {
 pub(crate) struct JudgedPartition<'a> {
     pub topic: &'a Name,
     pub partition: i32,
-    /// The index of the only member that gets its records.
-    pub sole_reader: Option<usize>,
     pub commit: Option<i64>,
     pub evidence: &'a PartitionEvidence,
     pub judgement: &'a Judgement,
@@ -113,11 +114,9 @@ struct TroubledPartition {
     in_trouble_since: At,
     /// Whether the consumer was found to be stuck, or in a crash loop, at this partition's committed offset.
     is_stuck: bool,
-    /// Whether this partition had the oldest unread record when its owner stopped. A member that blocks at one record
-    /// stops all its partitions, and may read the other partitions for a moment after a restart.
-    had_oldest_unread_when_owner_stopped: bool,
-    /// Whether other members stopped, too. One record hardly explains that.
-    has_stopped_with_other_members: bool,
+    /// Whether its owner stopped committing at this offset. A member that blocks at one record may read its other
+    /// partitions for a moment after a restart.
+    was_silent: bool,
 }
 
 /// A group's incidents, and the partitions that have not recovered yet.
@@ -129,6 +128,8 @@ pub(crate) struct Incidents {
     list: Option<Arc<Vec<Incident>>>,
     was_seen_healthy: bool,
     backlog_progress: BacklogProgress,
+    /// How often that backlog began to drain, and the consumers then stopped again.
+    relapses: u8,
     pub late_period: OverTimeLagLimitPeriod,
 }
 
@@ -141,9 +142,6 @@ enum BacklogProgress {
     Open,
     /// The backlog has begun to drain.
     Draining,
-    /// The backlog began to drain, and then the consumers stopped again, like a job that is terminated before it
-    /// finishes. If the backlog starts to drain again, that does not count as a recovery.
-    Relapsed,
 }
 
 impl Incidents {
@@ -152,7 +150,7 @@ impl Incidents {
         let SavedIncident { began, or_earlier, worst, latest: (severity, verdict), since, relapsed, drain } =
             saved.incident?;
         let began = started.when(began);
-        let troubled = saved.partitions.iter().enumerate().filter_map(|(rank, partition)| {
+        let troubled = saved.partitions.iter().filter_map(|partition| {
             let (severity, verdict) = partition.trouble?;
             Some(TroubledPartition {
                 topic: partition.topic.clone(),
@@ -162,15 +160,13 @@ impl Incidents {
                 severity,
                 in_trouble_since: began,
                 is_stuck: verdict == Verdict::Stalled,
-                had_oldest_unread_when_owner_stopped: rank == 0,
-                has_stopped_with_other_members: false,
+                was_silent: verdict < Verdict::Lagging,
             })
         });
         let mut partitions: Vec<TroubledPartition> = troubled.collect();
         partitions.sort_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
         let verdicts = vec![VerdictSpan { at: started.when(since), verdict, severity }];
         let incident = Incident { began, or_earlier, ended: None, severity: worst, verdicts, stuck: Vec::new() };
-        let backlog = if relapsed { BacklogProgress::Relapsed } else { BacklogProgress::Open };
         let mut spell = OverTimeLagLimitPeriod::default();
         spell.deadline =
             drain.map(|(due, lowest_backlog)| BacklogDrainDeadline { due: started.when(due), lowest_backlog });
@@ -178,7 +174,9 @@ impl Incidents {
             unrecovered_partitions: partitions,
             list: Some(Arc::new(vec![incident])),
             was_seen_healthy: false,
-            backlog_progress: backlog,
+            backlog_progress: BacklogProgress::Open,
+            // The file does not count them, and a restart must not end a page early.
+            relapses: if relapsed { RELAPSES_OF_UNFINISHED_JOB } else { 0 },
             late_period: spell,
         })
     }
@@ -193,7 +191,7 @@ impl Incidents {
             worst: open.severity,
             latest: (latest.severity, latest.verdict),
             since: started.at(latest.at),
-            relapsed: self.backlog_progress == BacklogProgress::Relapsed,
+            relapsed: self.relapses > 0,
             drain: self.late_period.deadline.map(|promise| (started.at(promise.due), promise.lowest_backlog)),
         })
     }
@@ -247,13 +245,12 @@ impl Incidents {
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.unrecovered_partitions), Vec::new());
         self.unrecovered_partitions.reserve_exact(before.len());
-        let (mut oldest_silent, mut silent_owners) = (None, BTreeSet::new());
         for (index, judged) in partitions.enumerate() {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
             let open = found.ok().map(|index| &before[index]);
-            if let Some((open, unresolved)) = open
-                .and_then(|open| Some((open, open.verdict_kept_until_recovery(&judged, self.backlog_progress, now)?)))
+            if let Some((open, unresolved)) =
+                open.and_then(|open| Some((open, open.verdict_kept_until_recovery(&judged, self.relapses, now)?)))
             {
                 let verdict = if unresolved.verdict == Verdict::Unknown { open.verdict } else { unresolved.verdict };
                 self.unrecovered_partitions.push(TroubledPartition { verdict, ..open.clone() });
@@ -261,11 +258,6 @@ impl Incidents {
             } else if let Some(finding) =
                 judged.judgement.reasons.iter().find(|finding| persists_until_recovery(finding))
             {
-                if matches!(finding.reason, Reason::Silence(_)) {
-                    silent_owners.extend(judged.sole_reader);
-                    oldest_silent = oldest_silent
-                        .max(Some((judged.evidence.time_lag.at_least(), self.unrecovered_partitions.len())));
-                }
                 self.unrecovered_partitions.push(TroubledPartition {
                     verdict: finding.verdict.min(Verdict::Lagging),
                     severity: finding.severity,
@@ -274,23 +266,13 @@ impl Incidents {
                         finding.reason,
                         Reason::Silence(Silence::Stuck { .. } | Silence::CrashLoop { .. })
                     ),
-                    had_oldest_unread_when_owner_stopped: open
-                        .is_some_and(|open| open.had_oldest_unread_when_owner_stopped && open.commit == judged.commit),
-                    has_stopped_with_other_members: open
-                        .is_some_and(|open| open.has_stopped_with_other_members && open.commit == judged.commit),
+                    was_silent: matches!(finding.reason, Reason::Silence(_))
+                        || open.is_some_and(|open| open.was_silent && open.commit == judged.commit),
                     topic: judged.topic.clone(),
                     partition: judged.partition,
                     commit: judged.commit,
                 });
             }
-        }
-        if silent_owners.len() > 1 {
-            self.unrecovered_partitions
-                .iter_mut()
-                .for_each(|partition| partition.has_stopped_with_other_members = true);
-        }
-        if let Some((_, index)) = oldest_silent {
-            self.unrecovered_partitions[index].had_oldest_unread_when_owner_stopped = true;
         }
         self.unrecovered_partitions.shrink_to_fit();
         carried
@@ -355,7 +337,7 @@ impl Incidents {
             {
                 last.ended = None;
             } else {
-                self.backlog_progress = BacklogProgress::Open;
+                (self.backlog_progress, self.relapses) = (BacklogProgress::Open, 0);
                 list.drain(..(list.len() + 1).saturating_sub(MAX_KEPT_INCIDENTS_PER_GROUP));
                 let (verdicts, stuck) = Default::default();
                 list.push(Incident { began: now, or_earlier, ended: None, severity: span.severity, verdicts, stuck });
@@ -394,9 +376,15 @@ impl Incidents {
                 && span.at.since(latest.at) >= PATIENCE
         });
         self.backlog_progress = match self.backlog_progress {
-            _ if span.ends_incident() && age.is_at_most(COMPLETE) => BacklogProgress::Cleared,
+            _ if span.ends_incident() && age.is_at_most(COMPLETE) => {
+                self.relapses = 0;
+                BacklogProgress::Cleared
+            }
             BacklogProgress::Open if span.verdict == Verdict::CatchingUp => BacklogProgress::Draining,
-            BacklogProgress::Draining if has_stopped_again => BacklogProgress::Relapsed,
+            BacklogProgress::Draining if has_stopped_again => {
+                self.relapses = self.relapses.saturating_add(1);
+                BacklogProgress::Open
+            }
             fate => fate,
         };
     }
@@ -427,24 +415,23 @@ fn persists_until_recovery(finding: &Finding) -> bool {
 impl TroubledPartition {
     /// The earlier verdict and severity that this partition must keep, because its new verdict is milder without
     /// evidence of recovery; `None` if the new verdict applies. The mere passing of time never counts as a recovery.
-    fn verdict_kept_until_recovery(
-        &self,
-        judged: &JudgedPartition<'_>,
-        backlog: BacklogProgress,
-        now: At,
-    ) -> Option<Unresolved> {
+    fn verdict_kept_until_recovery(&self, judged: &JudgedPartition<'_>, relapses: u8, now: At) -> Option<Unresolved> {
         let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
-        // A stop ends with the owner's first commit, and a record that is or may be stuck with its own.
-        let shares_recovery = self.has_stopped_with_other_members && new.verdict == Verdict::CatchingUp;
-        let may_be_stuck = self.is_stuck || (self.had_oldest_unread_when_owner_stopped && !shares_recovery);
-        let awaits_turn = evidence.signs.in_turn && !may_be_stuck;
+        // A stop ends with the owner's first commit, and a stuck record with its own. A share group has no turns.
+        let awaits_turn = evidence.signs.in_turn && !self.is_stuck && !matches!(evidence.lag, PartitionLag::Backlog(_));
+        // Beyond the user's own limit, it is no recovery that a backlog has turned or is steady, and one relapse is enough.
+        let is_strict = evidence.time_lag_limit.is_group_specific() && self.severity == Severity::Critical;
+        let must_be_on_time = relapses >= if is_strict { 1 } else { RELAPSES_OF_UNFINISHED_JOB };
+        let recovery_stage = evidence.recovery_stage.filter(|_| !must_be_on_time);
+        let needs_confirmation = relapses > 0 || (self.was_silent && !has_moved);
         let stands_still = self.verdict < Verdict::Lagging && !has_moved && !awaits_turn;
         let has_turned = match self.severity {
-            Severity::Critical => evidence.recovery != Recovery::None && backlog != BacklogProgress::Relapsed,
+            Severity::Critical => {
+                recovery_stage == Some(RecoveryStage::Confirmed)
+                    || (evidence.recovery != Recovery::None && !needs_confirmation)
+            }
             _ => new.verdict == Verdict::CatchingUp,
         };
-        // Beyond the user's own limit, it is no recovery that a backlog has turned or is steady.
-        let is_strict = evidence.time_lag_limit.is_group_specific() && self.severity == Severity::Critical;
         let has_recovered = has_turned && (!is_strict || evidence.catch_up_forecast == CatchUpForecast::Surely);
         // A limit that lagtop learns in the middle of a stop must not end its page. It may end a mere warning.
         let is_limit_trusted = !is_strict && (has_moved || self.severity != Severity::Critical);
@@ -455,7 +442,7 @@ impl TroubledPartition {
             Verdict::Stalled | Verdict::Stopped | Verdict::Rewound => new.verdict,
             Verdict::Rebalancing if new.severity == self.severity => new.verdict,
             _ if stands_still => self.verdict,
-            Verdict::CatchingUp if has_turned => new.verdict,
+            Verdict::CatchingUp if has_turned || recovery_stage.is_some() => new.verdict,
             _ => Verdict::Lagging,
         };
         let unresolved = Unresolved {

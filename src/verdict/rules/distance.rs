@@ -252,14 +252,14 @@ impl Explains for Distance {
 }
 
 /// Describes a time lag as `12m behind` or `more than 4.0s behind`. `estimate` is the lag divided by the produce rate.
-/// If it is more than twice the time lag, the text adds it, as in `with 40m of input unread`.
+/// If the time lag is under four fifths of it, the text adds it, as in `with 40m of input unread`.
 pub(in crate::verdict) fn describe_time_lag(time: TimeLag, estimate: Option<Duration>) -> String {
     let age = match time {
         TimeLag::Known { time, .. } => format!("{} behind", duration(time)),
         TimeLag::MoreThan(time) => format!("more than {} behind", duration(time)),
         TimeLag::None | TimeLag::Unknown => "behind".to_owned(),
     };
-    match estimate.filter(|estimate| Some(*estimate / 2) > time.at_least()) {
+    match estimate.filter(|estimate| Some(*estimate / 5 * 4) > time.at_least()) {
         Some(estimate) => format!("{age}, with {} of input unread", duration(estimate)),
         None => age,
     }

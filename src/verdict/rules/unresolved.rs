@@ -16,7 +16,7 @@ use crate::verdict::{Distance, Finding, Judgement, Reason, Unread};
 
 declare! {
     UNRESOLVED = "unresolved", "as before; UNKNOWN while it is not read",
-        "the group was critical and its backlog has not begun to drain, or it was in trouble and cannot be judged now. \
+        "the group was critical and its recovery is not confirmed yet, or it was in trouble and cannot be judged now. \
          A group that was late less than a minute ago, and is only just on time, is LAGGING with a warning";
 }
 
@@ -57,6 +57,14 @@ impl Judgement {
     /// the deciding reason.
     pub(crate) fn override_with_unresolved_verdict(&mut self, unresolved: Unresolved) {
         (self.verdict, self.severity) = (unresolved.verdict, unresolved.severity);
+        // An estimate of the age says more than how long the trouble has lasted.
+        if let Some(lead) = self.reasons.first_mut().filter(|lead| lead.verdict == unresolved.verdict)
+            && let Reason::Distance(Distance::Behind { time: TimeLag::MoreThan(_), estimate: Some(_), .. }) =
+                lead.reason
+        {
+            lead.severity = unresolved.severity;
+            return;
+        }
         self.reasons.insert(0, Finding::new(self.severity, self.verdict, unresolved));
     }
 }

@@ -41,9 +41,9 @@ fn texts<'a>(list: &'a Value, field: &str) -> Vec<&'a str> {
 #[ignore = "long: replays whole recordings"]
 fn members_that_left_are_brought_back_and_the_rest_are_not_called_slow() {
     let connector = "failed-tasks/connect-warehouse-sink";
-    throughout(connector, "19:32:17", "19:33:17", says("2 of 4 members left"));
+    throughout(connector, "19:32:17", "19:33:17", says("4 members became 2"));
     at(connector, "19:40:57", says("the connector's status"));
-    throughout("dead-threads/logstash-app", "19:31:57", "19:32:57", says("3 of 6 members left"));
+    throughout("dead-threads/logstash-app", "19:31:57", "19:32:57", says("6 members became 3"));
 }
 
 #[test]

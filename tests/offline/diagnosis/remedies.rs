@@ -15,8 +15,10 @@ fn begins_with(group: &GroupView, remedy: &str, words: &str) -> bool {
 fn the_last_member_to_show_that_a_database_has_recovered_is_not_slow() {
     // Two Java KIP-848 members were equally slow, until their database was repaired at 19:39:34.
     throughout("database-recovers/ledger", "19:39:24", "19:40:04", |it| {
-        begins_with(it, "shared_limit", "slowed together")
+        begins_with(it, "shared_limit", "slowed together") || begins_with(it, "await_effect", "sped up")
     });
+    at("database-recovers/ledger", "19:39:34", |it| begins_with(it, "shared_limit", "slowed together"));
+    at("database-recovers/ledger", "19:40:04", |it| begins_with(it, "await_effect", "sped up"));
 }
 
 #[test]
@@ -78,10 +80,9 @@ fn common_situations_get_their_own_advice() {
     let cases = [
         // The input rose, and the output with it. Then partitions and members were doubled.
         ("maxed/maxed", "05:04:39", "05:08:59", "more_members", "Add partitions"),
-        ("maxed/maxed", "05:13:39", "05:14:39", "draining", "Wait"),
         ("clicks-off/clicks", "05:07:39", "05:08:39", "skewed_lag", ""),
         ("one-partition/ingest-consumer", "05:21:40", "05:23:20", "hot_partition", "ingest-transactions-0"),
-        ("gone/gone", "05:12:49", "05:13:49", "draining", "had no members"),
+        ("gone/gone", "05:12:49", "05:12:57", "draining", "had no members"),
         ("replay/stock-projector", "05:18:18", "05:19:00", "draining", "moved back"),
         // KIP-848 members that need 100 s for a batch hand over to three new ones.
         ("sale/sale", "05:16:09", "05:18:09", "handover", "Wait"),
@@ -97,6 +98,9 @@ fn common_situations_get_their_own_advice() {
     for (name, from, until, remedy, words) in cases {
         throughout(name, from, until, |group| begins_with(group, remedy, words));
     }
+    throughout("maxed/maxed", "05:13:39", "05:14:39", |it| {
+        it.judgement.verdict == lagtop::health::Verdict::CatchingUp && !advises(it, "more_members")
+    });
     // Members fail at a record, and join again every few seconds.
     at("malformed/clickhouse-bids", "05:16:00", |it| begins_with(it, "silent_members", "a record that fails"));
 }

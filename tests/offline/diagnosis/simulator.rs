@@ -8,11 +8,13 @@
 //! | `pinned` | the stored workloads of regression tests |
 //! | `score` | verdicts held against the truth |
 //! | `follow` | advice held against the truth, by following it |
+//! | `incident` | whole incidents, from the page through a fix to the recovery |
 //! | `skewed_group` | groups with uneven lag, their clients and their assignors |
 //! | `skew` | the first step for those, held against the truth |
 
 mod consumer;
 pub(crate) mod follow;
+pub(crate) mod incident;
 pub(crate) mod observer;
 mod pinned;
 pub(crate) mod score;

@@ -44,12 +44,13 @@ fn the_review_of_an_outage_begins_with_it() {
         "1 of 7 groups was critical for less than 2m. 4 more had only warnings.",
         "| REBALANCING | The cluster was unreachable for 46s at 08:06:06: lag +749 in 1m33s | 0 | rebalances ended |",
         "One rebalance: blue-0 rejoined after an outage",
-        // Its incident is older than the outage.
-        "| Cause unknown at first. At 08:06:06, the cluster was unreachable for 46s, which made it worse |",
     ] {
         assert!(review.contains(part), "{part}: {review}");
     }
     assert!(!review.contains("burst"), "{review}");
+    // This group drains too slowly for the flag, so its incident is older than the outage.
+    let strict = output("report", RESTART, &["--format", "markdown", "--drain-within", "1m"]);
+    assert!(strict.contains("At 08:06:06, the cluster was unreachable for 46s, which made it worse |"), "{strict}");
 }
 
 #[test]

@@ -6,10 +6,11 @@
 //! and a group's results are reported together.
 //!
 //! `backlog` finds the logs, `triage` leaves out groups that keep up, `search` decides which times to ask for, `rounds`
-//! asks, and `commits` decides how many commits are reported.
+//! asks, and `commits` decides how many commits are reported. `dating` follows late commits after the first search.
 
 mod backlog;
 mod commits;
+mod dating;
 mod rounds;
 mod search;
 mod triage;
@@ -28,6 +29,7 @@ use crate::frame::order::PastMode;
 use crate::kafka::{CallError, OffsetSpec};
 use crate::model::{At, Name, NoPast, Past, Wall};
 use backlog::Backlog;
+use dating::Dating;
 use search::Search;
 use triage::{Outcome, Triage};
 
@@ -87,6 +89,7 @@ pub(super) struct PastFacts {
     /// The partitions whose commits were reported since the queue began.
     reported: usize,
     triage: Triage,
+    dating: Dating,
     /// Groups that lagtop could not watch for a while. They get their past however well they do now.
     missed: BTreeSet<Name>,
 }
@@ -139,6 +142,9 @@ impl PastFacts {
             }
         }
         self.ask_next(configs, calls, state);
+        if self.queued_at.is_none() && !interval.is_zero() {
+            self.dating.ask(configs, calls, state);
+        }
     }
 
     fn want_group(&mut self, rank: &Rank, backlogs: Vec<Backlog>, configs: &Configs, state: &ClusterState) {
@@ -191,12 +197,7 @@ impl PastFacts {
     /// Gives each leader that is free its next batch. Groups that are known to be behind come first.
     pub(super) fn ask_next(&mut self, configs: &Configs, calls: &mut Calls, state: &ClusterState) {
         self.take_triage(configs, state);
-        let search = |log: &Log, commits| {
-            let offset = |spec| Some(state.offsets(&log.0, spec)?.get(log.1)?.0);
-            let bounds = (offset(OffsetSpec::Earliest).unwrap_or(i64::MAX), offset(OffsetSpec::Latest)?);
-            let whole = configs.get(&log.0).is_some_and(|configs| configs.compacted == Some(false));
-            Some(Search::new(state.clock.wall(), bounds, commits, whole))
-        };
+        let search = |log: &Log, commits| begin_search(log, commits, configs, state);
         let mut queues = self.queues(state);
         for leader in self.triage.leaders() {
             queues.entry(leader).or_default();
@@ -300,9 +301,7 @@ impl PastFacts {
 
     /// Takes what a leader answered about its logs. [`Self::ask_next`] reports it.
     pub(super) fn take(&mut self, leader: i32, answer: Result<PastEnds, CallError>, state: &ClusterState) {
-        let (now, wall) = (state.clock.now(), state.clock.wall());
-        let on_our_clock =
-            |ends: Vec<(Wall, i64)>| ends.into_iter().map(|(at, end)| (now.minus(wall.since(at)), end)).collect();
+        let on_our_clock = |ends| on_stream_clock(ends, state);
         if self.triage.awaits(leader) {
             let ends = answer.into_iter().flatten().map(|(log, ends)| (log, on_our_clock(ends.unwrap_or_default())));
             return self.triage.take(leader, ends.collect());
@@ -313,12 +312,25 @@ impl PastFacts {
         };
         self.failed.remove(&leader);
         for (log, ends) in answer {
-            let Some(Wanted { rank, .. }) = self.wanted.remove(&log) else { continue };
+            let Some(Wanted { rank, commits, .. }) = self.wanted.remove(&log) else { continue };
+            if let (Ok(ends), Some(end)) = (&ends, offset_of(&log, OffsetSpec::Latest, state)) {
+                self.dating.observe(&log, commits, ends, (state.clock.wall(), end));
+            }
             let ((topic, partition), found) = (log, self.partial.entry(rank).or_default());
             match ends {
                 Ok(ends) => _ = found.ends.entry(topic).or_default().insert(partition, on_our_clock(ends)),
                 Err(why) => _ = found.unknown.insert(topic, why),
             }
+        }
+    }
+
+    /// Takes the answer to a thorough search. One that failed is not repeated: the leader has trouble enough, and the
+    /// ages are then shown as estimates.
+    pub(super) fn take_dating(&mut self, answer: Result<PastEnds, CallError>, state: &ClusterState) {
+        for (log, ends) in answer.into_iter().flatten() {
+            let Ok(mut ends) = ends else { continue };
+            self.dating.keep_unwatched(&log, &mut ends);
+            self.found.ends.entry(log.0).or_default().insert(log.1, on_stream_clock(ends, state));
         }
     }
 
@@ -380,6 +392,22 @@ impl PastFacts {
     pub(super) fn take_found(&mut self) -> Option<Past> {
         Some(std::mem::take(&mut self.found)).filter(|found| !found.is_empty())
     }
+}
+
+fn offset_of((topic, partition): &Log, spec: OffsetSpec, state: &ClusterState) -> Option<i64> {
+    Some(state.offsets(topic, spec)?.get(*partition)?.0)
+}
+
+/// The search for these commits in a log; `None` while its end is unknown.
+fn begin_search(log: &Log, commits: Vec<i64>, configs: &Configs, state: &ClusterState) -> Option<Search> {
+    let [start, end] = [OffsetSpec::Earliest, OffsetSpec::Latest].map(|spec| offset_of(log, spec, state));
+    let whole = configs.get(&log.0).is_some_and(|configs| configs.compacted == Some(false));
+    Some(Search::new(state.clock.wall(), (start.unwrap_or(i64::MAX), end?), commits, whole))
+}
+
+fn on_stream_clock(ends: Vec<(Wall, i64)>, state: &ClusterState) -> Vec<(At, i64)> {
+    let (now, wall) = (state.clock.now(), state.clock.wall());
+    ends.into_iter().map(|(at, end)| (now.minus(wall.since(at)), end)).collect()
 }
 
 /// Whether young records would be enough to show that a group keeps up. Without members or commits they are not.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::kafka::{Timed, TimedRecord};
+use crate::model::input_rise::InputRise;
 use crate::model::{NoPast, Wall};
 
 const fn minutes(count: u64) -> Duration {
@@ -25,6 +26,13 @@ const CLOSE: Duration = Duration::from_secs(2);
 const SHARE: u32 = 20;
 /// Halving an interval of times takes this as the age at which steps in seconds become steps in percent.
 const EVEN: f64 = 40.0;
+
+/// A thorough search splits no gap that is this short.
+const RISE_PRECISION: Duration = Duration::from_secs(7);
+/// Ahead of a commit, it leaves no gap longer than the commit's age divided by this.
+const GAPS_PER_AGE: u32 = 10;
+/// It splits at most so many gaps of one log at a time, the oldest first.
+const MAX_GAPS_PER_ROUND: usize = 4;
 
 /// A timestamp that is further ahead of our clock shows that the producer's clock cannot be trusted.
 const AHEAD: Duration = Duration::from_secs(10);
@@ -53,6 +61,8 @@ pub(super) struct Search {
     knows_newest: bool,
     /// Set if only the seconds before this time are searched.
     just_before: Option<Wall>,
+    /// Set for a thorough search, which also dates the records between the commits and this time.
+    dates_until: Option<Wall>,
 }
 
 impl Search {
@@ -69,12 +79,19 @@ impl Search {
             newest: None,
             knows_newest: false,
             just_before: None,
+            dates_until: None,
         }
     }
 
     /// Limits the search to the seconds before `time`.
     pub(super) fn only_just_before(self, time: Wall) -> Self {
         Self { just_before: Some(time), ..self }
+    }
+
+    /// Also dates the records that the commits have yet to pass, up to the time `watched_since`, and narrows down when
+    /// the input rose.
+    pub(super) fn thorough(self, watched_since: Wall) -> Self {
+        Self { dates_until: Some(watched_since), ..self }
     }
 
     /// What to ask for first. All questions go out at once, since most groups keep up and would need each of them.
@@ -112,9 +129,41 @@ impl Search {
             return Vec::new();
         }
         let mut times: Vec<Wall> = self.commits.iter().filter_map(|commit| self.halve(*commit)).collect();
+        if let Some(until) = self.dates_until {
+            let ends = self.ends();
+            times.extend(self.around_input_rise(&ends).into_iter().chain(self.ahead_of_commits(&ends, until)));
+            times.retain(|time| !self.found.contains_key(time));
+        }
         times.sort_unstable();
         times.dedup();
         times.into_iter().map(Timed::Since).collect()
+    }
+
+    /// The middles of the two gaps in which the input may have risen, unless those are short.
+    fn around_input_rise(&self, ends: &[(Wall, i64)]) -> Vec<Wall> {
+        let Some(InputRise { at, between, .. }) = InputRise::find(&[ends, &[(self.now, self.end)]].concat()) else {
+            return Vec::new();
+        };
+        [(between.0, at), (at, between.1)]
+            .into_iter()
+            .filter_map(|(from, to)| middle_if_longer(from, to, RISE_PRECISION))
+            .collect()
+    }
+
+    /// The middles of the gaps that a commit has yet to cross, where they are too long for its age.
+    fn ahead_of_commits(&self, ends: &[(Wall, i64)], until: Wall) -> Vec<Wall> {
+        let with_present = [ends, &[(self.now, self.end)]].concat();
+        let of_gap = |pair: &[(Wall, i64)]| {
+            let ((from, first), (to, last)) = (pair[0], pair[1]);
+            if from >= until || first == last {
+                return None;
+            }
+            // The nearest commit has the lowest age when it gets there.
+            let commit = self.commits.iter().filter(|commit| **commit < last).max()?;
+            let (passed_by, _) = with_present.iter().find(|(_, end)| end > commit)?;
+            middle_if_longer(from, to, RISE_PRECISION.max(self.now.since(*passed_by) / GAPS_PER_AGE))
+        };
+        with_present.windows(2).filter_map(of_gap).take(MAX_GAPS_PER_ROUND).collect()
     }
 
     /// A time between the last at which the log had not passed `commit` and the first at which it had.
@@ -199,6 +248,10 @@ impl Search {
     }
 }
 
+fn middle_if_longer(from: Wall, to: Wall, longest: Duration) -> Option<Wall> {
+    (to.since(from) > longest).then(|| from.plus(to.since(from) / 2))
+}
+
 /// The time right after a record.
 fn after(record: TimedRecord) -> Wall {
     Wall(record.time.0.saturating_add(1))
@@ -232,7 +285,10 @@ mod tests {
         }
 
         fn search(&self, commits: &[i64]) -> (Search, usize) {
-            let mut search = Search::new(NOW, (0, self.0.len() as i64), commits.to_vec(), true);
+            self.run(Search::new(NOW, (0, self.0.len() as i64), commits.to_vec(), true))
+        }
+
+        fn run(&self, mut search: Search) -> (Search, usize) {
             search.first().into_iter().for_each(|timed| search.take(timed, self.find(timed)));
             let mut rounds = 0;
             while rounds < ROUNDS {
@@ -276,6 +332,20 @@ mod tests {
         for age in [0, -3_000] {
             assert_eq!(passed(&Log(vec![600_000, age]).search(&[1]).0, 1), (0, 1), "{age}");
         }
+    }
+
+    #[test]
+    fn a_thorough_search_finds_the_rise_and_dates_every_later_commit() {
+        // 5 records a second for two hours, and 20 in the last 426 s.
+        let ages: Vec<i64> = (0..426_000).step_by(50).chain((426_000..7_200_000).step_by(200)).collect();
+        let log = Log(ages.into_iter().rev().collect());
+        let end = log.0.len() as i64;
+        let (search, _) = log.run(Search::new(NOW, (0, end), vec![end - 4000], true).thorough(NOW));
+        let (from, to) = InputRise::find(&search.ends()).unwrap().between;
+        assert!((from..=to).contains(&Wall(NOW.0 - 426_000)) && to.since(from).as_secs() <= 14, "{from:?}..{to:?}");
+        let widest =
+            (end - 4000..end).map(|commit| passed(&search, commit)).map(|(younger, older)| older - younger).max();
+        assert!(widest <= Some(20_000) && search.found.len() <= 40, "{widest:?} ms, {} lookups", search.found.len());
     }
 
     #[test]

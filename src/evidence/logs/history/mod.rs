@@ -48,6 +48,11 @@ impl LogHistory {
         self.end_offsets.oldest().map(|(at, _)| at)
     }
 
+    /// The times of the samples of the log end, oldest first.
+    pub(crate) fn sample_times(&self) -> impl Iterator<Item = At> + '_ {
+        self.end_offsets.iter().map(|(at, _)| at)
+    }
+
     /// Where the log ended at a time, interpolated between two samples; `None` before the first.
     pub fn end_at(&self, at: At) -> Option<i64> {
         self.end_offsets.interpolate_backwards(at, Duration::ZERO).next().flatten().map(|end| end as i64)

@@ -95,7 +95,7 @@ pub(super) struct CommitAdvance {
     /// The offset that the commit advanced from.
     previous_offset: i64,
     /// How long records waited for this commit.
-    preceding_commit_pause: Duration,
+    pub preceding_commit_pause: Duration,
     /// Whether lagtop knows the whole time that records waited for this commit, as opposed to only the part since it
     /// started.
     is_pause_fully_observed: bool,

@@ -2,14 +2,25 @@
 
 use std::time::Duration;
 
-use super::PartitionReading;
 use super::ages::{RecordAge, TimeLagPlateau};
+use super::{PartitionReading, PartitionTrack};
 use crate::evidence::tracker::PollContext;
 use crate::evidence::tracker::consumer::ConsumerState;
 use crate::evidence::{Direction, TimeLag};
 use crate::tuning::{
     AGE_MARGIN, COMMIT_PAUSE_TOLERANCE_FACTOR, MAX_FIRST_PAUSE_FACTOR, MIN_OVERTAKING_LEAD, MIN_RARE_COMMIT_INTERVAL,
 };
+
+impl PartitionTrack {
+    /// Whether the last commit left no more than arrives before an auto-commit.
+    pub(in crate::evidence::tracker) fn has_last_commit_reached_log_end(&self) -> bool {
+        self.time_lag_seconds_after_commit.is_some_and(|age| age <= AGE_MARGIN.as_secs_f32())
+    }
+
+    pub(in crate::evidence::tracker) fn was_last_commit_pause_long(&self) -> bool {
+        self.recent_commit_pause_seconds.is_some_and(|[last, _]| last >= MIN_RARE_COMMIT_INTERVAL.as_secs_f32())
+    }
+}
 
 impl PartitionReading<'_> {
     /// Whether late records may be committed but not yet processed. Java's KIP-848 client commits on a background

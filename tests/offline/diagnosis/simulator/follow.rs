@@ -67,7 +67,7 @@ fn act(workload: &mut Workload, advice: &Advice, group: &GroupView) -> bool {
     let goal = match advice.remedy {
         "more_members" => count(advice, "target"),
         "waits_on_purpose" => Some(members + 1),
-        "skewed_lag" => count(advice, "more_members").map(|more| members + more),
+        "skewed_lag" => count(advice, "more_members").map(|more| members + more).or(count(advice, "target")),
         _ => None,
     };
     (members..goal.unwrap_or(0)).for_each(|_| workload.add_member());

@@ -169,7 +169,7 @@ fn contradiction(view: View, advice: &Value, options: &[Value]) -> Option<&'stat
     };
     let named = match advice["remedy"].as_str() {
         Some("hot_partition") if advice["moves"].is_number() => "skewed_lag",
-        Some("hot_partition") if advice["target"].is_number() => "more_members",
+        Some("hot_partition" | "skewed_lag") if advice["target"].is_number() => "more_members",
         other => other.unwrap_or_default(),
     };
     let is_step = ["skewed_lag", "more_members", "hot_partition", "draining"].contains(&named);

@@ -1,0 +1,165 @@
+//! What the timestamps of records show about a backlog that began before lagtop started. They need only DESCRIBE.
+//!
+//! They give the input's past, and so whether it rose. They also bound a member's earlier speed, because no commit is
+//! ahead of its log. If a log ended at 10,000 ten minutes ago and the commit is at 22,000 now, its consumers have read at
+//! least 20 records a second since. A member that reads 12 now has slowed, or once had help.
+
+use std::time::Duration;
+
+use crate::evidence::LogHistory;
+use crate::evidence::logs::LogHistories;
+use crate::model::figures::rate;
+use crate::model::input_rise::InputRise;
+use crate::model::{At, Name, Wall};
+use crate::tuning::{COMMIT_GRACE, COMPLETE, RELATIVE_RATE_NOISE};
+use crate::view::{GroupView, MemberView, PartitionView};
+
+/// The chart of the input covers as long a time as that of the lag, in steps of 30 s.
+pub(crate) const INPUT_CHART_STEP: Duration = Duration::from_secs(30);
+const INPUT_CHART_STEPS: u32 = 20;
+/// A time that is known this well is given as one time, and a rougher one as a range.
+const MAX_SPAN_OF_ONE_TIME: Duration = Duration::from_secs(15);
+
+/// The past of a group's input, as of the last search by time.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct InputPast {
+    pub rise: Option<InputRise>,
+    /// The records per second in each [`INPUT_CHART_STEP`] before `until`, newest first.
+    pub rates: Box<[f32]>,
+    pub until: At,
+    /// Empty if the coordinator log gave the past commits, which show more.
+    members: Box<[(Name, MemberPast)]>,
+}
+
+/// The past of the partitions that one member owns.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct MemberPast {
+    /// They must have been read at this many records per second, or faster, for some time.
+    pub proven_throughput: f64,
+    pub has_input_risen: bool,
+}
+
+impl InputPast {
+    /// `None` for a group without a backlog, or without a known past. `started` is the wall clock at time 0.
+    pub(crate) fn of(group: &GroupView, logs: &LogHistories, started: Wall, now: At) -> Option<Self> {
+        if group.time_lag.at_least() <= Some(COMMIT_GRACE) {
+            return None;
+        }
+        let all = SummedLogs::of(group.partitions.iter(), logs, now)?;
+        let rate_before = |step: u32| {
+            let until = now.minus(step * INPUT_CHART_STEP);
+            let records = all.end_at(until)?.saturating_sub(all.end_at(until.minus(INPUT_CHART_STEP))?);
+            Some(records as f32 / INPUT_CHART_STEP.as_secs_f32())
+        };
+        let of_member = |member: &MemberView| {
+            let rows = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
+            let own = SummedLogs::of(rows, logs, now)?;
+            let past = MemberPast {
+                proven_throughput: own.least_throughput_to_reach_commits(now),
+                has_input_risen: own.rise(started).is_some(),
+            };
+            Some((member.id.clone(), past))
+        };
+        let members = if group.lived_since.is_some() { &[] } else { &group.members[..] };
+        Some(Self {
+            rise: all.rise(started).filter(|_| all.has_all_input),
+            rates: (0..INPUT_CHART_STEPS).map_while(rate_before).collect(),
+            until: now,
+            members: members.iter().filter_map(of_member).collect(),
+        })
+    }
+
+    pub(super) fn of_member(&self, id: &Name) -> Option<MemberPast> {
+        self.members.iter().find(|(known, _)| known == id).map(|(_, past)| *past)
+    }
+}
+
+/// The logs of several partitions, as if they were one.
+struct SummedLogs<'a> {
+    logs: Vec<&'a LogHistory>,
+    /// Whether the logs that were left out receive next to nothing.
+    has_all_input: bool,
+    committed: i64,
+    /// Their summed end offsets, oldest first, at the times at which the log with the largest lag was sampled.
+    ends: Vec<(At, i64)>,
+}
+
+impl<'a> SummedLogs<'a> {
+    /// Sums the logs that are known as far back as those with a backlog. One whose known past begins later would look
+    /// like a rise of the input.
+    fn of<'r>(rows: impl Iterator<Item = &'r PartitionView> + Clone, all: &'a LogHistories, now: At) -> Option<Self> {
+        let log_of = |row: &PartitionView| all.partition_history(&row.topic, row.partition);
+        let late = rows.clone().filter(|row| row.oldest_unread_record_age() > COMMIT_GRACE);
+        let known_since = late.clone().filter_map(log_of).filter_map(LogHistory::known_since).max()?;
+        // Searches reach back differently far, and a shorter past of more logs is worth more.
+        let known_since = rows
+            .clone()
+            .filter_map(|row| log_of(row)?.known_since())
+            .filter(|since| now.since(*since) >= now.since(known_since) / 2)
+            .fold(known_since, At::max);
+        let is_known =
+            |row: &&PartitionView| log_of(row).and_then(LogHistory::known_since).is_some_and(|at| at <= known_since);
+        let known = rows.clone().filter(is_known);
+        let input: f64 = rows.filter_map(PartitionView::produce_rate).sum();
+        let known_input: f64 = known.clone().filter_map(PartitionView::produce_rate).sum();
+        let has_all_input = known_input >= (1.0 - RELATIVE_RATE_NOISE) * input;
+        let committed = known.clone().filter_map(|row| row.commit).fold(0, i64::saturating_add);
+        let logs: Vec<_> = known.filter_map(log_of).collect();
+        let largest = log_of(late.max_by_key(|row| row.lag.records())?)?;
+        // The logs of a new topic begin seconds apart, so their sum would make the time before look like low input.
+        let began = largest.write_time_of(0).and_then(|written| written.earliest);
+        let times = largest.sample_times().filter(|at| *at >= known_since && Some(*at) >= began);
+        let ends = times.map(|at| (at, sum_of_ends(&logs, at))).collect();
+        (now.since(known_since) >= COMPLETE).then_some(Self { logs, has_all_input, committed, ends })
+    }
+
+    fn end_at(&self, at: At) -> Option<i64> {
+        (self.has_all_input && at >= self.ends.first()?.0).then(|| sum_of_ends(&self.logs, at))
+    }
+
+    fn rise(&self, started: Wall) -> Option<InputRise> {
+        InputRise::find(&self.ends.iter().map(|(at, end)| (started.at(*at), *end)).collect::<Vec<_>>())
+    }
+
+    fn least_throughput_to_reach_commits(&self, now: At) -> f64 {
+        let earlier = self.ends.iter().filter(|(at, _)| now.since(*at) >= COMPLETE);
+        earlier
+            .map(|(at, end)| self.committed.saturating_sub(*end) as f64 / now.since(*at).as_secs_f64())
+            .fold(0.0, f64::max)
+    }
+}
+
+fn sum_of_ends(logs: &[&LogHistory], at: At) -> i64 {
+    logs.iter().filter_map(|log| log.end_at(at)).fold(0, i64::saturating_add)
+}
+
+impl InputRise {
+    pub(crate) fn is_time_rough(self) -> bool {
+        self.between.1.since(self.between.0) > MAX_SPAN_OF_ONE_TIME
+    }
+
+    /// `at 07:54:00`, or `between 07:46:06 and 07:59:06`. People match this with their deployments.
+    pub(crate) fn describe_time(self, time: impl Fn(Wall) -> String) -> String {
+        if self.is_time_rough() {
+            format!("between {} and {}", time(self.between.0), time(self.between.1))
+        } else {
+            format!("at {}", time(self.at))
+        }
+    }
+
+    pub(crate) fn describe(self, time: impl Fn(Wall) -> String) -> String {
+        format!("Input rose from {} to {} {}", rate(self.before), rate(self.after), self.describe_time(time))
+    }
+}
+
+impl GroupView {
+    pub(crate) fn input_past(&self) -> Option<&InputPast> {
+        self.lazy_advice.input_past.as_deref()
+    }
+
+    /// The rise of the input before lagtop started, unless the history of the lag explains the backlog.
+    pub(crate) fn input_rise_before_start(&self) -> Option<InputRise> {
+        let is_explained = self.lag_rise.as_ref().is_some_and(|rise| rise.rates_before.is_some());
+        if is_explained && self.lived_since.is_some() { None } else { self.input_past()?.rise }
+    }
+}

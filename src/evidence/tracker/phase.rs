@@ -1,0 +1,242 @@
+//! The phase of one consumer's backlog, decided from its workload. A recovery begins with a forecast, and ends only on
+//! evidence against that forecast. So it does not follow each swing of the measured rates.
+//!
+//! For example, a member has 6,000 records to read and gains 20 a second. If its rates then become unclear, it stays
+//! recovering for as long as it has gained at least half of that: 5,400 records may be left after a minute.
+
+use std::time::Duration;
+
+use super::consumer::{ConsumerKind, ConsumerState};
+use super::course::{BacklogDirection, BacklogExtremes, backlog_noise_in_records};
+use super::track::PartitionReading;
+use super::{AgeTrend, PartitionEvidence, PollContext, Workload};
+use crate::evidence::forecast::{Demand, drains_within};
+use crate::evidence::{Direction, Drain};
+use crate::model::At;
+use crate::tuning::{
+    DEFAULT_COMMIT_INTERVAL, DEFAULT_MAX_POLL_RECORDS, NOISE_STANDARD_DEVIATIONS, RECENT_RATE_WINDOW, RECOVERS_AFTER,
+    RELATIVE_RATE_NOISE, SLOW_MEMBER_SPEED_RATIO,
+};
+
+/// A forecast is missed if the backlog falls at less than this share of its pace. Early forecasts are rough.
+const MIN_SHARE_OF_FORECAST_GAIN: f64 = 0.5;
+
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(crate) enum Phase {
+    /// It has no backlog, or nothing shows that the backlog will be gone in time.
+    #[default]
+    NoRecovery,
+    Stalled,
+    /// It commits again after a stall, and its new speed is not measured yet.
+    Checking,
+    /// It is clearly faster than it was, but its rates still include the slow time.
+    SpedUp {
+        since: At,
+        speed_before: f32,
+    },
+    /// A change of its pace has led to no recovery. This lasts as long as the backlog, so that a speed that swings is
+    /// waited for only once.
+    NotEnough,
+    Recovering(RecoveryCourse),
+}
+
+/// A recovery that is under way.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct RecoveryCourse {
+    began: At,
+    pub stage: RecoveryStage,
+    /// The consumer's lowest speed under this backlog, if it is clearly faster now.
+    pub speed_before: Option<f32>,
+    /// Whether its late partitions have all been seen to gain. After that, one that waits for its turn follows its owner.
+    pub(super) has_reached_all_partitions: bool,
+    /// The longest that one of them has waited for its commit.
+    pub(super) longest_turn: Duration,
+    forecast: DrainForecast,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RecoveryStage {
+    Begun,
+    /// It has held for [`RECOVERS_AFTER`], which ends a page.
+    Confirmed,
+}
+
+/// The last clear forecast. Rates are in records per second.
+#[derive(Debug, Clone, Copy, PartialEq)]
+struct DrainForecast {
+    made_at: At,
+    backlog: f64,
+    throughput: f64,
+    input: f64,
+}
+
+impl DrainForecast {
+    /// Whether the `unread` records are no more than the forecast allows, given how imprecise commits are.
+    fn is_coming_true(self, unread: u64, owner: &ConsumerState<'_>, now: At) -> bool {
+        let promised_gain = (self.throughput - self.input) * now.since(self.made_at).as_secs_f64();
+        let batch_ahead = if owner.tracker.progress.commits_in_background { DEFAULT_MAX_POLL_RECORDS } else { 0.0 };
+        let imprecision =
+            batch_ahead + backlog_noise_in_records(unread) as f64 + self.input * DEFAULT_COMMIT_INTERVAL.as_secs_f64();
+        let left = (unread as f64 - self.throughput * owner.silence.lasted.as_secs_f64()).max(0.0);
+        left <= self.backlog - MIN_SHARE_OF_FORECAST_GAIN * promised_gain + imprecision
+    }
+}
+
+impl RecoveryCourse {
+    /// How long the backlog still takes, by the last clear forecast.
+    pub(super) fn time_left(self, now: At) -> Duration {
+        let DrainForecast { made_at, backlog, throughput, input } = self.forecast;
+        match (Demand { backlog, input: Some(input), speed_limit: None }).drain_time_at(throughput) {
+            Drain::In(time) => time.saturating_sub(now.since(made_at)),
+            _ => Duration::ZERO,
+        }
+    }
+}
+
+/// One consumer in one poll.
+pub(super) struct PhaseInput<'a> {
+    pub readings: &'a [PartitionReading<'a>],
+    pub evidence: &'a [PartitionEvidence],
+    pub owner: &'a ConsumerState<'a>,
+    pub workload: &'a Workload,
+    pub context: &'a PollContext<'a>,
+}
+
+impl Phase {
+    pub(crate) fn recovery(self) -> Option<RecoveryCourse> {
+        if let Self::Recovering(course) = self { Some(course) } else { None }
+    }
+
+    pub(super) fn next(self, poll: &PhaseInput<'_>) -> Self {
+        let now = poll.context.poll.now;
+        match self {
+            _ if poll.owner.consumer_kind == ConsumerKind::Nobody => Self::NoRecovery,
+            _ if poll.owner.silence.is_stalled => Self::Stalled,
+            Self::Stalled | Self::Checking if poll.workload.throughput.is_none() => Self::Checking,
+            Self::Recovering(course) if !poll.refutes(course.forecast) => {
+                let has_held = now.since(course.began) >= RECOVERS_AFTER;
+                let turns = poll.readings.iter().filter_map(|reading| reading.commit_advance);
+                let turn = turns.map(|advance| advance.preceding_commit_pause).max().unwrap_or_default();
+                Self::Recovering(RecoveryCourse {
+                    longest_turn: course.longest_turn.max(turn.min(now.since(course.began))),
+                    stage: if has_held { RecoveryStage::Confirmed } else { RecoveryStage::Begun },
+                    forecast: poll.clear_forecast().unwrap_or(course.forecast),
+                    ..course
+                })
+            }
+            _ => poll.new_recovery().map_or_else(|| self.without_recovery(poll), Self::Recovering),
+        }
+    }
+
+    fn without_recovery(self, poll: &PhaseInput<'_>) -> Self {
+        let now = poll.context.poll.now;
+        match self {
+            _ if poll.own_evidence().all(|own| own.signs.age_trend.is_none()) => Self::NoRecovery,
+            Self::NoRecovery => {
+                poll.lower_speed_before().map_or(self, |speed_before| Self::SpedUp { since: now, speed_before })
+            }
+            Self::SpedUp { since, .. } if now.since(since) < RECOVERS_AFTER => self,
+            _ => Self::NotEnough,
+        }
+    }
+}
+
+impl PhaseInput<'_> {
+    fn unread(&self) -> u64 {
+        self.readings.iter().map(|reading| reading.records_to_read(self.context)).fold(0, u64::saturating_add)
+    }
+
+    fn own_evidence(&self) -> impl Iterator<Item = &PartitionEvidence> {
+        self.readings.iter().map(|reading| &self.evidence[reading.index])
+    }
+
+    /// The forecast, if the consumer has just committed, clearly reads more than it receives, and will be done in time.
+    fn clear_forecast(&self) -> Option<DrainForecast> {
+        let poll = self.context.poll;
+        let is_clear = self.owner.newest_consumed_write_time.is_some()
+            && self.gains()
+            && self.owner.tracker.progress.is_behind()
+            && drains_within(self.workload.drain_time(), poll.allowed_drain_time);
+        let (throughput, input) = self.workload.throughput.zip(self.workload.demand.input)?;
+        (is_clear && throughput > input).then(|| DrainForecast {
+            made_at: poll.now,
+            backlog: self.unread() as f64,
+            throughput,
+            input,
+        })
+    }
+
+    fn refutes(&self, forecast: DrainForecast) -> bool {
+        let (owner, poll) = (self.owner, self.context.poll);
+        // Commits that may be a batch ahead give rates that swing by more than a consumer's surplus.
+        let are_rates_exact = !owner.tracker.progress.commits_in_background && owner.tracker.progress.is_saturated();
+        let is_too_slow = are_rates_exact && !drains_within(self.workload.drain_time(), poll.allowed_drain_time);
+        is_too_slow
+            || owner.trend.direction == Some(Direction::Rising)
+            || owner.has_gained_partitions
+            || owner.tracker.progress.has_unknown_offsets
+            || !forecast.is_coming_true(self.unread(), owner, poll.now)
+    }
+
+    fn extremes(&self) -> Option<BacklogExtremes> {
+        let each =
+            self.readings.iter().filter_map(|reading| reading.track.lagging_or_unassigned_state.backlog_extremes);
+        each.reduce(BacklogExtremes::merge)
+    }
+
+    /// Whether the consumer clearly reads more than it receives. If its commits may be a batch ahead, its rates hide a
+    /// small surplus, but its backlog shows that by reaching new lows.
+    fn gains(&self) -> bool {
+        match self.owner.trend.direction {
+            Some(Direction::Falling) => true,
+            Some(Direction::Flat) if self.owner.tracker.progress.commits_in_background => {
+                self.extremes().is_some_and(|extremes| extremes.drains_to_new_low(self.unread()))
+            }
+            _ => false,
+        }
+    }
+
+    fn new_recovery(&self) -> Option<RecoveryCourse> {
+        let forecast = self.clear_forecast()?;
+        // The lag of a consumer that waits on purpose falls with its input.
+        let is_any_steady = self.own_evidence().any(|own| matches!(own.signs.age_trend, Some(AgeTrend::Steady(_))));
+        if is_any_steady || self.may_be_lull(forecast) {
+            return None;
+        }
+        Some(RecoveryCourse {
+            began: forecast.made_at,
+            stage: RecoveryStage::Begun,
+            speed_before: self.lower_speed_before(),
+            has_reached_all_partitions: false,
+            longest_turn: Duration::ZERO,
+            forecast,
+        })
+    }
+
+    /// The consumer's lowest speed under this backlog, if it is clearly faster now. One that reads several topics changes
+    /// its speed with the mix of their records.
+    fn lower_speed_before(&self) -> Option<f32> {
+        let slowest = self.own_evidence().filter_map(|evidence| evidence.rates.slowest).reduce(f32::min)?;
+        let has_one_topic = self.readings.windows(2).all(|pair| pair[0].poll.topic == pair[1].poll.topic);
+        // The lowest of many measurements is low by chance, too.
+        let noise = NOISE_STANDARD_DEVIATIONS * (f64::from(slowest) / RECENT_RATE_WINDOW.as_secs_f64()).sqrt();
+        (has_one_topic && f64::from(slowest) + noise < SLOW_MEMBER_SPEED_RATIO * self.workload.throughput?)
+            .then_some(slowest)
+    }
+
+    /// Whether a backlog that grew only dips: its records arrived faster than the consumer reads, and less than a tenth
+    /// of them is gone. The first lull of a wave looks like that, before any cycle is known.
+    fn may_be_lull(&self, forecast: DrainForecast) -> bool {
+        let Some(extremes) = self.extremes() else { return false };
+        let arrival_rate: f64 = self
+            .readings
+            .iter()
+            .filter_map(|reading| {
+                Some(reading.lag_in_records() as f64 / reading.oldest_unread_record_age?.time.as_secs_f64().max(1.0))
+            })
+            .sum();
+        extremes.direction == BacklogDirection::Growing
+            && forecast.throughput < (1.0 + RELATIVE_RATE_NOISE) * arrival_rate
+            && !extremes.is_clearly_below_peak(self.unread())
+    }
+}
