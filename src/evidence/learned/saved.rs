@@ -13,7 +13,7 @@ use super::waits::PastWait;
 use super::{LearnedBehavior, UsualCommitPause, Wait, WaitHistory, WaitKind};
 use crate::model::{Name, Wall};
 use crate::rank::{Severity, Verdict};
-use crate::tuning::{LEARNED_WAIT_RETENTION, MIN_RARE_COMMIT_INTERVAL};
+use crate::tuning::{LEARNED_WAIT_RETENTION, MIN_RARE_COMMIT_INTERVAL, PAGES_AFTER};
 
 /// The maximum number of members whose consume rate is saved. A few are enough to show whether all have slowed down.
 const MAX_SAVED_MEMBER_SPEEDS: usize = 8;
@@ -280,6 +280,13 @@ impl SavedGroup {
     /// Whether the saved group holds anything that could change the group's time lag limit.
     pub(crate) fn affects_time_lag_limit(&self) -> bool {
         self.rhythm.is_some() || !self.waits.is_empty() || self.runs_on_input
+    }
+
+    /// Whether the group was catching up in time when it was saved, and that is recent enough to be the same recovery.
+    pub(crate) fn was_recovering_shortly_before(&self, now: Wall) -> bool {
+        self.incident.is_some_and(|incident| incident.latest == (Severity::Note, Verdict::CatchingUp))
+            && now >= self.seen
+            && now.since(self.seen) <= PAGES_AFTER
     }
 
     pub(crate) fn is_expired(&self, now: Wall) -> bool {

@@ -175,16 +175,18 @@ fn mark_draining_partitions(
     for reading in assigned {
         let (state, age) = (&reading.track.lagging_or_unassigned_state, reading.time_lag.at_least());
         let evidence = &mut evidence[reading.index];
+        // A lower bound must not pass for a young age.
+        let likely_age = estimated_time_lag(reading, evidence);
         let signs = &mut evidence.signs;
         let is_below_peak =
             state.backlog_extremes.is_some_and(|marks| marks.is_clearly_below_peak(reading.lag_in_records()));
         // The lag of such a partition swings with its turns. The one with the oldest records must prove the drain.
         let yields_to_older_records =
-            signs.has_moved && age.is_some_and(|age| age + MIN_OVERTAKING_LEAD < owner.oldest_record_age);
+            signs.has_moved && age.is_some() && likely_age + MIN_OVERTAKING_LEAD < owner.oldest_record_age;
         let gains = (is_below_peak || yields_to_older_records)
             && signs.silent <= 2 * signs.patience
             && signs.owner_trend == Some(Direction::Falling);
-        do_all_gain &= gains || age <= Some(context.poll.thresholds.time_lag);
+        do_all_gain &= gains || likely_age <= context.poll.thresholds.time_lag;
         // One that stands still while its owner reads newer records may be stuck.
         let patience =
             if age > Some(age_being_read + MIN_OVERTAKING_LEAD) { signs.patience } else { 2 * signs.patience };

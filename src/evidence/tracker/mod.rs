@@ -133,6 +133,8 @@ struct PollContext<'a> {
     /// The period of high time lag that was in progress when the previous lagtop process last read the group, and the
     /// time of that read.
     wait_open_before_restart: Option<(Wait, At)>,
+    /// Whether the previous lagtop process had just accepted that the group's backlog drains in time.
+    was_recovering_before_restart: bool,
     has_ever_committed_log_end: bool,
     group_has_ever_committed: bool,
     /// Where the group begins in a partition without a commit.
@@ -289,6 +291,8 @@ impl Tracker {
             wait_open_before_restart: resumed.and_then(|saved| {
                 Some((saved.open_wait()?, poll.session_start_time.unwrap_or_default().when(saved.seen)))
             }),
+            was_recovering_before_restart: resumed
+                .is_some_and(|saved| saved.was_recovering_shortly_before(poll.wall_time_at(poll.now))),
             has_ever_committed_log_end: self.learned.has_ever_committed_log_end,
             group_has_ever_committed: self.has_committed,
             start_position: poll.configured_reset.map_or(self.start_position, StartPosition::Given),

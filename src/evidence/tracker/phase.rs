@@ -83,6 +83,17 @@ impl DrainForecast {
 }
 
 impl RecoveryCourse {
+    /// A recovery that the previous process had accepted need not prove itself again, or a restart would raise a warning.
+    fn confirmed_if_it_has_held(self, context: &PollContext<'_>) -> Self {
+        if context.was_recovering_before_restart {
+            Self { stage: RecoveryStage::Confirmed, has_reached_all_partitions: true, ..self }
+        } else if context.poll.now.since(self.began) >= RECOVERS_AFTER {
+            Self { stage: RecoveryStage::Confirmed, ..self }
+        } else {
+            self
+        }
+    }
+
     /// How long the backlog still takes, by the last clear forecast.
     pub(super) fn time_left(self, now: At) -> Duration {
         let DrainForecast { made_at, backlog, throughput, input } = self.forecast;
@@ -114,15 +125,14 @@ impl Phase {
             _ if poll.owner.silence.is_stalled => Self::Stalled,
             Self::Stalled | Self::Checking if poll.workload.throughput.is_none() => Self::Checking,
             Self::Recovering(course) if !poll.refutes(course.forecast) => {
-                let has_held = now.since(course.began) >= RECOVERS_AFTER;
                 let turns = poll.readings.iter().filter_map(|reading| reading.commit_advance);
                 let turn = turns.map(|advance| advance.preceding_commit_pause).max().unwrap_or_default();
-                Self::Recovering(RecoveryCourse {
+                let course = RecoveryCourse {
                     longest_turn: course.longest_turn.max(turn.min(now.since(course.began))),
-                    stage: if has_held { RecoveryStage::Confirmed } else { RecoveryStage::Begun },
                     forecast: poll.clear_forecast().unwrap_or(course.forecast),
                     ..course
-                })
+                };
+                Self::Recovering(course.confirmed_if_it_has_held(poll.context))
             }
             _ => poll.new_recovery().map_or_else(|| self.without_recovery(poll), Self::Recovering),
         }

@@ -184,6 +184,18 @@ fn a_resumed_incident_stays_open_until_the_group_is_read() {
 }
 
 #[test]
+fn a_recovery_that_was_accepted_need_not_prove_itself_again_after_a_restart() {
+    let (mut simulation, _) = dead_service();
+    (simulation.poll_seconds, simulation.reads_log) = (5, false);
+    simulation.watch(120 * MINUTE);
+    simulation.start();
+    let recovering = (Severity::Note, crate::rank::Verdict::CatchingUp);
+    assert_eq!(simulation.watch(80).pop().unwrap().judgement.rank(), recovering);
+    simulation.observer = restarted(&simulation.observer);
+    assert_eq!(simulation.watch(35).pop().unwrap().judgement.rank(), recovering);
+}
+
+#[test]
 fn the_state_of_another_cluster_or_of_the_future_is_not_used() {
     let (mut simulation, state) = dead_service();
     simulation.run(26 * 60 * MINUTE);
