@@ -19,10 +19,10 @@ use super::input::{GroupInput, TopicPartition};
 use super::lag_balanced::problem::Problem;
 pub(crate) use hot::HotPartition;
 pub(crate) use packing::Demand;
-use packing::{Instance, NOBODY};
+use packing::{Instance, NOBODY, Requirements};
 use parts::Part;
 use search::Best;
-pub(crate) use search::{Outcome, USABLE};
+pub(crate) use search::{FEW_MOVES, Outcome, USABLE};
 
 /// A plan that also holds under even traffic may take this many times as long as the quickest one.
 const LASTING_SLOWDOWN: f64 = 2.0;
@@ -32,6 +32,8 @@ pub(crate) struct Rates<'a> {
     pub demand: &'a dyn Fn(TopicPartition) -> Demand,
     /// Records per second, in the order of the group's members.
     pub capacities: &'a [f64],
+    /// The capacities that the forecast will show, if `capacities` are more cautious.
+    pub forecast_capacities: Option<&'a [f64]>,
     /// The partitions that are planned apart.
     pub hot: &'a [HotPartition],
     /// A record of one topic may cost more than one of another, by an unknown factor. So a member that has more than its
@@ -58,6 +60,8 @@ pub(crate) fn plan(group: &GroupInput, rates: &Rates<'_>, max_moves: Option<u32>
     let mut owners = vec![NOBODY; problem.homes.len()];
     for (part, best) in parts.iter().zip(&bests) {
         let chosen = lasting_or_simplest(best, soon_enough, rates.drain_within);
+        let capacities = part.capacities(&problem, rates.forecast_capacities.unwrap_or(rates.capacities));
+        let chosen = chosen.without_needless_moves(best, capacities);
         for (partition, owner) in part.partitions.iter().zip(chosen) {
             owners[*partition as usize] = part.members[owner as usize];
         }
@@ -66,21 +70,53 @@ pub(crate) fn plan(group: &GroupInput, rates: &Rates<'_>, max_moves: Option<u32>
     (problem.assignment(&owners), outcome)
 }
 
-/// The owners of a part's partitions. `soon_enough` and `drain_within` are seconds.
-fn lasting_or_simplest(best: &Best<'_>, soon_enough: f64, drain_within: f64) -> Vec<u32> {
+/// The plan that the local search chose for one part.
+struct Choice {
+    owners: Vec<u32>,
+    /// The longest drain time that it would have accepted, in seconds.
+    time_limit: f64,
+}
+
+impl Choice {
+    /// The owners under the plan with the fewest moves that is about as quick in the forecast, and no less safe.
+    fn without_needless_moves(self, best: &Best<'_>, mut forecast_capacities: Vec<f64>) -> Vec<u32> {
+        let (instance, packing) = (best.packing.instance(), best.packing.clone().with_owners(&self.owners));
+        if best.outcome == Outcome::Grows || packing.moves > FEW_MOVES {
+            return self.owners;
+        }
+        // A hot partition takes all of its member's capacity.
+        for member in instance.pins.iter().filter(|member| **member != NOBODY) {
+            forecast_capacities[*member as usize] = instance.capacities[*member as usize];
+        }
+        let unused_tolerance = self.time_limit / packing.drain_time();
+        let even_inputs = even_inputs(instance);
+        let requirements = Requirements {
+            drain_seconds: self.time_limit.min(unused_tolerance * packing.drain_time_at(&forecast_capacities)),
+            capacities: &forecast_capacities,
+            usable: best.outcome.usable_share(),
+            max_partitions: packing.largest_partition_count(),
+            even_inputs: packing.keeps_up_with(&even_inputs).then_some(&even_inputs),
+        };
+        packing.with_fewer_moves(requirements).unwrap_or(self.owners)
+    }
+}
+
+/// `soon_enough` and `drain_within` are seconds.
+fn lasting_or_simplest(best: &Best<'_>, soon_enough: f64, drain_within: f64) -> Choice {
     let (quick, simplest) = (best.packing.instance(), best.simplest(soon_enough));
     let deadline = drain_within.min(LASTING_SLOWDOWN * best.drain_time().max(soon_enough));
     let is_unconstrained = quick.max_moves == usize::MAX && quick.pins.is_empty();
-    if best.outcome != Outcome::Drains || !is_unconstrained || best.drain_time() > deadline {
-        return simplest.owners;
-    }
     // Hot keys come and go, and an assignment stays. A member with many quiet partitions would be the next to fall behind.
     let even_inputs = even_inputs(quick);
-    if simplest.keeps_up_with(&even_inputs) {
-        return simplest.owners;
+    if best.outcome == Outcome::Drains
+        && is_unconstrained
+        && best.drain_time() <= deadline
+        && !simplest.keeps_up_with(&even_inputs)
+        && let Some(lasting) = (Instance { even_inputs, ..quick.clone() }).best_lasting(deadline)
+    {
+        return Choice { owners: lasting.simplest(soon_enough).owners, time_limit: lasting.time_limit(soon_enough) };
     }
-    let lasting = Instance { even_inputs, ..quick.clone() };
-    lasting.best_lasting(deadline).map_or(simplest.owners, |best| best.simplest(soon_enough).owners)
+    Choice { owners: simplest.owners, time_limit: best.time_limit(soon_enough) }
 }
 
 /// For each partition, the mean input of its topic. Keys move between partitions, but never between topics.

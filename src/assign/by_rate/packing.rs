@@ -1,8 +1,11 @@
 //! [`Packing`]: partitions on members, and the local search that makes every member meet a [`Goal`].
 
+mod fewest_moves;
+
 use std::ops::{Add, Sub};
 
 use super::search::USABLE;
+pub(super) use fewest_moves::Requirements;
 
 /// The owner of a partition that has none, or whose owner must give it up.
 pub(super) const NOBODY: u32 = u32::MAX;
@@ -210,12 +213,16 @@ impl<'a> Packing<'a> {
 
     /// The time in seconds until the last member has caught up.
     pub(super) fn drain_time(&self) -> f64 {
+        self.drain_time_at(&self.of.capacities)
+    }
+
+    pub(super) fn drain_time_at(&self, capacities: &[f64]) -> f64 {
         let time = |(load, capacity): (&Demand, &f64)| match capacity - load.input {
             spare if spare > 0.0 => load.backlog / spare,
             _ if load.backlog > 1e-6 => f64::INFINITY,
             _ => 0.0,
         };
-        self.loads.iter().zip(&self.of.capacities).map(time).fold(0.0, f64::max)
+        self.loads.iter().zip(capacities).map(time).fold(0.0, f64::max)
     }
 
     /// The records per second that all members lack together.

@@ -51,6 +51,11 @@ impl Part {
         Self { members, topics, partitions }
     }
 
+    /// The part's entries of `capacities`, which is in the order of the group's members.
+    pub(super) fn capacities(&self, problem: &Problem, capacities: &[f64]) -> Vec<f64> {
+        self.members.iter().map(|member| capacities[problem.by_rank[*member as usize] as usize]).collect()
+    }
+
     pub(super) fn instance(&self, problem: &Problem, rates: &Rates<'_>, max_moves: Option<u32>) -> Instance {
         let demand = |number: u32| (rates.demand)(problem.flat.partition(number));
         let capacity = |member: &u32| rates.capacities[problem.by_rank[*member as usize] as usize];
@@ -71,7 +76,7 @@ impl Part {
             homes: self.partitions.iter().map(home).collect(),
             topics: topics.flat_map(|(index, topic)| problem.flat.of_topic(*topic).map(move |_| index)).collect(),
             pins: Vec::new(),
-            capacities: self.members.iter().map(capacity).collect(),
+            capacities: self.capacities(problem, rates.capacities),
             subscriptions: self.subscriptions(problem),
             shares: if spreads { self.topics.iter().map(share).collect() } else { Vec::new() },
             even_inputs: Vec::new(),

@@ -17,7 +17,7 @@ const MAX_LAST_TRIES: usize = 16;
 const IDLE_STEPS: usize = 400;
 const MAX_IDLE_STEPS: usize = 30_000;
 /// The most moves for which it is worth trying to do without one more.
-const FEW_MOVES: usize = 16;
+pub(crate) const FEW_MOVES: usize = 16;
 
 /// What the best assignment achieves, the best first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,13 +39,16 @@ pub(super) struct Best<'a> {
 }
 
 impl Outcome {
-    fn goal(self, seconds: f64) -> Goal {
-        let usable = match self {
+    pub(super) fn usable_share(self) -> f64 {
+        match self {
             Self::Drains => USABLE,
             Self::Tight => BARELY,
             Self::Grows => 1.0,
-        };
-        Goal { urgency: 1.0 / seconds.max(1e-3), usable }
+        }
+    }
+
+    fn goal(self, seconds: f64) -> Goal {
+        Goal { urgency: 1.0 / seconds.max(1e-3), usable: self.usable_share() }
     }
 }
 
@@ -159,6 +162,11 @@ impl<'a> Best<'a> {
         if self.outcome == Outcome::Grows { f64::INFINITY } else { self.packing.drain_time() }
     }
 
+    /// The longest drain time that is accepted to save moves, in seconds.
+    pub(super) fn time_limit(&self, soon_enough: f64) -> f64 {
+        (TOLERANCE * self.drain_time().max(soon_enough)).min(self.deadline)
+    }
+
     /// Of the packings within [`TOLERANCE`], the one with the fewest moves, and then the most even counts. No packing
     /// needs to be quicker than `soon_enough`, in seconds.
     pub(super) fn simplest(&self, soon_enough: f64) -> Packing<'a> {
@@ -166,8 +174,7 @@ impl<'a> Best<'a> {
             let goal = self.outcome.goal(f64::INFINITY);
             (goal, TOLERANCE * self.packing.excess(goal))
         } else {
-            let limit = TOLERANCE * self.drain_time().max(soon_enough);
-            (self.outcome.goal(limit.min(self.deadline)), 0.0)
+            (self.outcome.goal(self.time_limit(soon_enough)), 0.0)
         };
         let mut simplest = self.packing.clone();
         simplest.simplify(goal, enough);

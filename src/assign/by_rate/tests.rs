@@ -67,6 +67,7 @@ impl Incident {
         run(&Rates {
             demand: &demand,
             drain_within: 0.0,
+            forecast_capacities: None,
             capacities: &self.capacities,
             hot: &hot,
             spreads_topics: false,
@@ -96,8 +97,8 @@ impl Incident {
         Moves::between(&self.group, plan).count()
     }
 
-    /// The drain time and the moves of every assignment that leaves no member idle.
-    fn all_assignments(&self) -> Vec<(f64, usize)> {
+    /// Every assignment that drains and leaves no member idle, with its drain time.
+    fn all_assignments(&self) -> Vec<(f64, Assignment)> {
         let (members, partitions) = (self.capacities.len(), self.demands.len());
         let assignment = |code: usize| {
             let mut plan = Assignment::empty(members);
@@ -106,8 +107,7 @@ impl Incident {
         };
         let all = (0..members.pow(partitions as u32)).map(assignment);
         let busy = all.filter(|plan| plan.members.iter().all(|held| !held.is_empty()));
-        let timed = busy.map(|plan| (self.seconds(&plan, USABLE), plan)).filter(|(seconds, _)| seconds.is_finite());
-        timed.map(|(seconds, plan)| (seconds, self.moves(&plan))).collect()
+        busy.map(|plan| (self.seconds(&plan, USABLE), plan)).filter(|(seconds, _)| seconds.is_finite()).collect()
     }
 }
 
@@ -202,7 +202,14 @@ fn a_topic_of_unknown_cost_is_not_piled_on_one_member() {
     let most_of_topic = |spreads_topics| {
         let (plan, _) = plan(
             &group,
-            &Rates { demand: &demand, drain_within: 0.0, capacities: &[30.0, 110.0, 95.0], hot: &[], spreads_topics },
+            &Rates {
+                demand: &demand,
+                drain_within: 0.0,
+                forecast_capacities: None,
+                capacities: &[30.0, 110.0, 95.0],
+                hot: &[],
+                spreads_topics,
+            },
             Some(1),
         );
         let of_topic =
@@ -228,6 +235,7 @@ fn every_plan_is_sound_and_keeps_to_its_limit_of_moves() {
         let rates = Rates {
             demand: &demand,
             drain_within: 0.0,
+            forecast_capacities: None,
             capacities: &capacities,
             hot: &hot,
             spreads_topics: case % 3 == 0,
@@ -261,7 +269,12 @@ fn small_groups_are_near_the_optimum() {
         let (plan, _) = incident.plan(None);
         plan_ratios.push(incident.seconds(&plan, 1.0) / optimum);
         moves += incident.moves(&plan);
-        fewest += all.iter().filter(|(seconds, _)| *seconds <= 1.1 * optimum).map(|(_, moves)| *moves).min().unwrap();
+        fewest += all
+            .iter()
+            .filter(|(seconds, _)| *seconds <= 1.1 * optimum)
+            .map(|(_, plan)| incident.moves(plan))
+            .min()
+            .unwrap();
     }
     let mean = |ratios: &[f64]| ratios.iter().sum::<f64>() / cases as f64;
     let worst = plan_ratios.iter().copied().fold(0.0, f64::max);
@@ -336,4 +349,20 @@ fn a_plan_that_lasts_is_preferred_if_it_is_quick_enough() {
         );
     }
     assert!(preferred >= 4, "{preferred}");
+}
+
+#[test]
+fn no_assignment_with_fewer_moves_is_as_quick_and_as_even() {
+    let (cases, mut dice) = experiment(24);
+    let largest = |plan: &Assignment| plan.members.iter().map(Vec::len).max();
+    for case in 0..cases {
+        let incident = Incident { capacities: vec![120.0; 3], ..Incident::random(&mut dice, 3, 3) };
+        let (planned, _) =
+            incident.with_rates(|rates| plan(&incident.group, &Rates { drain_within: 1800.0, ..*rates }, None));
+        let (seconds, moves) = (incident.seconds(&planned, 1.0), incident.moves(&planned));
+        let better = incident.all_assignments().into_iter().find(|(other_seconds, other)| {
+            *other_seconds <= seconds && largest(other) <= largest(&planned) && incident.moves(other) < moves
+        });
+        assert_eq!(better, None, "case {case}: {planned:?} takes {seconds} s");
+    }
 }

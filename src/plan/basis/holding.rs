@@ -6,12 +6,14 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use super::partition_limits::PartitionSpeedLimit;
+use crate::assign::{Assignment, Assignor};
 use crate::model::At;
 use crate::plan::forecast::Pace;
+use crate::plan::forecast::solver::Solver;
 use crate::plan::options::change::AssignorAndScaleOut;
 use crate::plan::options::pools::consume_rate_to_drain_within;
 use crate::plan::options::review::SearchResultWithForecasts;
-use crate::plan::{Basis, OptionRatingSettings, OptionSearchResult};
+use crate::plan::{Basis, OptionRatingSettings, OptionSearchResult, Question};
 use crate::view::GroupView;
 
 /// The shortest time for which the rates and backlogs behind a plan are kept before newer ones may replace them.
@@ -41,6 +43,8 @@ struct RateSample {
     sampled_at: At,
     /// The best assignor switch or scale-out at this sample's rates, if it clears the lag within `--drain-within`.
     best_change_draining_in_time: OnceLock<Option<AssignorAndScaleOut>>,
+    /// The baseline's plan without the moves that this sample, or an earlier one, showed to be needless.
+    simplified_plan: OnceLock<Assignment>,
 }
 
 /// A group's members, lags, rates and partition speed limits in one poll, with the lazily computed search for changes
@@ -132,6 +136,7 @@ impl StablePlanInputs {
                 rates_and_backlogs: basis.pace.clone(),
                 sampled_at: now,
                 best_change_draining_in_time: OnceLock::new(),
+                simplified_plan: OnceLock::new(),
             }));
             cached_options = None;
         }
@@ -170,11 +175,12 @@ impl StablePlanInputs {
             };
             Arc::clone(figures.option_search.get_or_init(review))
         };
-        let with_better_recommendation =
-            self.with_better_recommendation(&review_of(&self.baseline_inputs)).map(Arc::new);
-        let reviews = with_better_recommendation
-            .into_iter()
-            .chain([&*self.baseline_inputs, &*self.recent_inputs].into_iter().map(review_of));
+        let baseline = review_of(&self.baseline_inputs);
+        let simplified_plan = self.simplified_plan(&baseline);
+        let of_baseline = self.with_better_recommendation(&baseline).map(Arc::new).into_iter().chain([baseline]);
+        let reviews = of_baseline
+            .map(|review| simplified_plan.map(|plan| Arc::new(review.with_plan(plan))).unwrap_or(review))
+            .chain(std::iter::once_with(|| review_of(&self.recent_inputs)));
         let rate = |held: Arc<OptionSearchResult>| SearchResultWithForecasts {
             options: newest.forecast_options(&held, self.rating_settings),
             search_result: held,
@@ -195,14 +201,31 @@ impl StablePlanInputs {
         }
     }
 
+    /// The baseline's plan, if backlogs have shifted so that it is better without some of its moves. A move that one sample
+    /// drops stays dropped, so that noise cannot make the plan flicker.
+    fn simplified_plan(&self, baseline: &OptionSearchResult) -> Option<&Assignment> {
+        let original = baseline.lag_balanced_assignment(&Question::of(Assignor::LagBalanced))?;
+        let mut latest = None;
+        for sample in &self.rate_samples {
+            latest = Some(sample.simplified_plan.get_or_init(|| {
+                let basis = self.basis_at(sample);
+                Solver::new(&basis, Some(baseline)).without_needless_moves(latest.unwrap_or(&original).clone())
+            }));
+        }
+        latest.filter(|plan| **plan != original)
+    }
+
+    fn basis_at(&self, sample: &RateSample) -> Basis {
+        Basis { pace: sample.rates_and_backlogs.clone(), ..Basis::clone(&self.baseline_inputs.basis) }
+    }
+
     /// Returns a copy of the search result `baseline` that recommends another option, if that option cleared the lag in
     /// time in several consecutive rate samples. It must be cheaper than the old one, unless the old one is too slow.
     fn with_better_recommendation(&self, baseline: &OptionSearchResult) -> Option<OptionSearchResult> {
         let recommended = baseline.choices.first()?;
         let cure_at = |sample: &Arc<RateSample>| {
             *sample.best_change_draining_in_time.get_or_init(|| {
-                let mut basis =
-                    Basis { pace: sample.rates_and_backlogs.clone(), ..Basis::clone(&self.baseline_inputs.basis) };
+                let mut basis = self.basis_at(sample);
                 basis
                     .pace
                     .capacity
@@ -243,6 +266,14 @@ impl Basis {
             }
         }
         mean
+    }
+
+    /// Whether both snapshots of the group can be planned by rates, and differ in little but their backlogs.
+    pub(crate) fn is_planned_like(&self, other: &Self) -> bool {
+        self.can_plan_by_rates()
+            && other.can_plan_by_rates()
+            && self.has_same_assignment_as(other)
+            && self.has_similar_rates_to(other, Duration::MAX)
     }
 
     /// Whether both snapshots of the group have the same assignor, topics, members, subscriptions and assignment.

@@ -7,6 +7,7 @@
 pub(super) mod drawbacks;
 pub(super) mod join_order;
 pub(super) mod load;
+mod needless_moves;
 pub(crate) mod outlook;
 mod own_limits;
 pub(crate) mod pauses;

@@ -342,12 +342,14 @@ impl<'a> Solver<'a> {
             Demand { input, backlog: self.cost_weighted_rates.backlog(tp) as f64 + input * pause }
         };
         let known = |capacity: Option<f64>| capacity.unwrap_or(0.0).max(0.0);
+        let likely: Vec<f64> = self.cost_weighted_rates.member_capacities(&asked).map(known).collect();
         let plan = |capacities: &[f64]| {
             by_rate::plan(
                 &asked,
                 &Rates {
                     demand: &demand,
                     capacities,
+                    forecast_capacities: Some(&likely),
                     hot: self.hot_partitions(),
                     spreads_topics: self.record_cost_by_topic.is_none(),
                     drain_within: self.drain_within.as_secs_f64() - pause,
@@ -355,7 +357,6 @@ impl<'a> Solver<'a> {
                 max_moves,
             )
         };
-        let likely: Vec<f64> = self.cost_weighted_rates.member_capacities(&asked).map(known).collect();
         let cautious: Vec<f64> = self.cost_weighted_rates.pessimistic_member_capacities(&asked).map(known).collect();
         let safe = (cautious != likely).then(|| plan(&cautious)).filter(|(_, outcome)| *outcome == Outcome::Drains);
         let (assignment, outcome) = safe.unwrap_or_else(|| plan(&likely));

@@ -4,6 +4,7 @@
 
 pub(super) mod change;
 pub(super) mod cure;
+mod move_limit;
 pub(crate) mod needed;
 pub(super) mod pools;
 pub(super) mod review;
@@ -318,8 +319,13 @@ impl<'a> OptionRater<'a> {
     }
 
     fn rate_option(&self, choice: AssignorAndScaleOut) -> Option<PlanOption> {
+        self.rate_answer(choice, &choice.to_what_if_question())
+    }
+
+    /// The row of `choice`, with the forecast for `question`.
+    fn rate_answer(&self, choice: AssignorAndScaleOut, question: &Question) -> Option<PlanOption> {
         let basis = self.solver.basis;
-        let solved = self.solver.solve(&choice.to_what_if_question()).ok()?;
+        let solved = self.solver.solve(question).ok()?;
         let row = PlanOption::of(basis.to_planned_change(choice), &self.solver, &solved);
         Some(PlanOption {
             outcome: self.outcome(&row, &solved),

@@ -100,6 +100,7 @@ impl<'a> PlanReport<'a> {
                 None => options,
             }
         });
+        let options = options.with_move_limit(basis, question, (&held, terms));
         let now = basis.now_with_limits(&held.limits);
         Ok(Self { saved, members, options, setup, now, answer, by_itself, by_start: None, with_statistics: false })
     }
@@ -121,7 +122,13 @@ impl<'a> PlanReport<'a> {
 
     fn instruction(&self, change: &PlannedChange) -> Option<String> {
         change.assignor_switch_instruction(self.setup, |more_members| {
-            lagtop_plan_command(None, &self.saved.group, more_members)
+            let (command, asked) = (lagtop_plan_command(None, &self.saved.group, more_members), &self.plan().question);
+            match asked.max_moves {
+                Some(moves) if usize::try_from(asked.members) == Ok(more_members) => {
+                    Some(format!("{} --max-moves {moves}", command?))
+                }
+                _ => command,
+            }
         })
     }
 
