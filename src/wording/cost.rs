@@ -8,26 +8,33 @@ use crate::view::GroupView;
 
 /// What a rebalance cost, and what other assignors would have moved.
 pub(crate) fn notes(rebalance: &Rebalance) -> Vec<String> {
+    pause(rebalance).into_iter().chain(with_other_assignors(rebalance)).collect()
+}
+
+/// How many partitions a rebalance paused, and for how long.
+pub(crate) fn pause(rebalance: &Rebalance) -> Option<String> {
+    let cost = rebalance.cost.as_ref()?;
+    let (paused, of) = (cost.paused?, rebalance.moves.as_ref().map_or(0, |moves| moves.of));
+    let known = rebalance.took.known();
+    let took = match (known.is_zero(), rebalance.took.is_lower_bound()) {
+        (true, _) => String::new(),
+        (_, true) => format!(" for at least {}", duration(known)),
+        _ => format!(" for {}", duration(known)),
+    };
+    let paused = match paused {
+        0 => "no partition paused".to_owned(),
+        all if all >= of => format!("all {} paused{took}", plural(all, "partition")),
+        some => format!("{some} of {} paused{took}", plural(of, "partition")),
+    };
+    let missed = cost.not_consumed.filter(|records| *records > 0);
+    let missed = missed.map_or_else(String::new, |records| format!("; about {} records not consumed", count(records)));
+    Some(paused + &missed)
+}
+
+/// What other assignors would have moved and paused.
+pub(crate) fn with_other_assignors(rebalance: &Rebalance) -> Vec<String> {
     let Some(cost) = &rebalance.cost else { return Vec::new() };
-    let of = rebalance.moves.as_ref().map_or(0, |moves| moves.of);
     let mut notes = Vec::new();
-    if let Some(paused) = cost.paused {
-        let known = rebalance.took.known();
-        let took = match (known.is_zero(), rebalance.took.is_lower_bound()) {
-            (true, _) => String::new(),
-            (_, true) => format!(" for at least {}", duration(known)),
-            _ => format!(" for {}", duration(known)),
-        };
-        let paused = match paused {
-            0 => "no partition paused".to_owned(),
-            all if all >= of => format!("all {} paused{took}", plural(all, "partition")),
-            some => format!("{some} of {} paused{took}", plural(of, "partition")),
-        };
-        let missed = cost.not_consumed.filter(|records| *records > 0);
-        let missed =
-            missed.map_or_else(String::new, |records| format!("; about {} records not consumed", count(records)));
-        notes.push(paused + &missed);
-    }
     if let Some(moves) = &cost.would_move {
         notes.push(format!("would have moved: {}", each(moves)));
     }

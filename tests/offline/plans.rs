@@ -216,7 +216,7 @@ fn the_plan_in_the_readme_is_the_best_option_and_cures_the_group() {
     let option = |field: &str, value: Value| options.iter().find(|option| option[field] == value).unwrap();
     let drain_ms = |option: &Value| option["drains"]["ms"].as_f64().unwrap();
     let balanced = option("assignor", json!("lag-balanced"));
-    assert!(balanced["recommended"] == true && balanced["moves"] == 5, "{options:#?}");
+    assert!(balanced["recommended"] == true && balanced["moves"] == 4, "{options:#?}");
     assert_eq!(option("assignor", json!("roundrobin"))["drains"]["drain"], "never");
     let slowdown = drain_ms(option("members", json!(6))) / drain_ms(balanced);
     assert!((1.8..2.2).contains(&slowdown), "{options:#?}");
@@ -232,6 +232,26 @@ fn no_further_moves_are_called_for_while_the_advice_is_to_wait_for_the_last_ones
     let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/zipf.lagtop");
     let list = |at: &str| run(&mut lagtop(&["snapshot", recording, "--at", at, "-g", "invoicing"])).out;
     let (before, after) = (list("20:54:50Z"), list("20:56:20Z"));
-    assert!(before.contains("5 moves"), "{before}");
+    assert!(before.contains("4 moves"), "{before}");
     assert!(after.contains("no gain") && !after.contains("moves"), "{after}");
+}
+
+const SIX_FAULTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/paged/six-faults.lagtop");
+
+#[test]
+fn the_plan_has_no_needless_move_and_its_option_keeps_to_the_same_limit() {
+    for (flags, moves) in [(&[][..], 2), (&["--max-moves", "1"], 1)] {
+        let mut command = lagtop(&["plan", SIX_FAULTS, "--at", "07:40:05Z", "-g", "pay-billing", "--format", "json"]);
+        let plan = run(command.args(flags)).json();
+        assert_eq!(plan["moves"].as_array().unwrap().len(), moves);
+        let mut options = plan["all_options"].as_array().unwrap().iter();
+        assert_eq!(options.find(|option| option["assignor"] == "lag-balanced").unwrap()["moves"], moves);
+    }
+}
+
+#[test]
+fn a_review_compares_assignors_once_for_a_group_and_counts_a_returning_member_once() {
+    let review = run(&mut lagtop(&["report", SIX_FAULTS, "-g", "pay-fraud", "--format", "markdown"])).out;
+    assert_eq!(review.matches("would have moved").count(), 1, "{review}");
+    assert!(review.contains("1 member left 9 times"), "{review}");
 }

@@ -160,14 +160,19 @@ impl<'a> Dealing<'a> {
         let mut any = false;
         loop {
             let mut moved = false;
+            // A topic's partitions follow each other, and have the same least loaded subscriber until one of them moves.
+            let mut least_of_topic: Option<(u32, Option<u32>)> = None;
             for &number in numbers {
                 let (Some(least), Some(most)) = (self.sorted.first(), self.sorted.last()) else { break };
                 if least.0 + 1 >= most.0 {
                     break;
                 }
-                if let Some(to) = self.better_owner(number) {
+                let topic = self.table.flat.topic(number);
+                least_of_topic.take_if(|(known, _)| *known != topic);
+                let (_, least) = *least_of_topic.get_or_insert_with(|| (topic, self.least_loaded_subscriber(number)));
+                if let Some(to) = self.better_owner(number, least) {
                     self.reassign(number, to);
-                    moved = true;
+                    (moved, least_of_topic) = (true, None);
                 }
             }
             any |= moved;
@@ -177,16 +182,16 @@ impl<'a> Dealing<'a> {
         }
     }
 
+    fn least_loaded_subscriber(&self, number: u32) -> Option<u32> {
+        self.sorted.iter().map(|&(_, rank)| self.by_rank[rank as usize]).find(|&member| self.reads(member, number))
+    }
+
     /// The member that should get the partition from its owner, if that makes the two more equal.
-    fn better_owner(&self, number: u32) -> Option<u32> {
+    fn better_owner(&self, number: u32, least_loaded_subscriber: Option<u32>) -> Option<u32> {
         let load = *self.load.get(self.owner[number as usize] as usize)?;
         let better = |member: u32| self.load[member as usize] + 1 < load;
         let previous = self.table.claims.previous[number as usize].filter(|&member| self.reads(member, number));
-        if let Some(previous) = previous.filter(|&member| better(member)) {
-            return Some(previous);
-        }
-        let candidates = self.sorted.iter().take_while(|&&(least, _)| least + 1 < load);
-        candidates.map(|&(_, rank)| self.by_rank[rank as usize]).find(|&member| self.reads(member, number))
+        previous.into_iter().chain(least_loaded_subscriber).find(|&member| better(member))
     }
 
     fn reassign(&mut self, number: u32, to: u32) {

@@ -73,6 +73,7 @@ pub(crate) enum TimelineEventKind {
     /// Members exceeded their poll interval, or were removed because they missed a rebalance.
     Evicted {
         members: usize,
+        departures: usize,
     },
     /// Partitions were added, commits moved back or skipped records, or a static member left or restarted.
     Event(Arc<GroupEvent>),
@@ -228,9 +229,12 @@ impl IncidentFacts<'_> {
     fn eviction_event_since(&self, since: Wall) -> Option<(Wall, TimelineEventKind)> {
         let recent = self.rebalances.list.iter().take_while(|rebalance| rebalance.ended >= since);
         let departures = recent.flat_map(|rebalance| rebalance.gone.list.iter().map(|gone| (rebalance.began, gone)));
-        let times: Vec<Wall> =
-            departures.filter(|(_, gone)| gone.why.verdict == DepartureCause::SlowPoll).map(|(at, _)| at).collect();
-        Some((*times.iter().min()?, TimelineEventKind::Evicted { members: times.len() }))
+        let evictions: Vec<_> = departures.filter(|(_, gone)| gone.why.verdict == DepartureCause::SlowPoll).collect();
+        // A consumer gets a new member id each time that it joins.
+        let consumers: BTreeSet<_> =
+            evictions.iter().map(|(_, gone)| (&gone.who.instance_id, &gone.who.client_id, &gone.who.host)).collect();
+        let what = TimelineEventKind::Evicted { members: consumers.len(), departures: evictions.len() };
+        Some((evictions.iter().map(|(at, _)| *at).min()?, what))
     }
 
     fn produce_rate_rise_event(&self) -> Option<(Wall, TimelineEventKind)> {
@@ -403,8 +407,9 @@ impl fmt::Display for TimelineEventKind {
                 write!(f, "a rebalance has been under way for {at_least}{}", duration(*lasting))?;
                 waits_for.iter().try_for_each(|member| write!(f, ", and waits for {member}"))
             }
-            Self::Evicted { members } => {
-                write!(f, "{} left, probably after too long between two polls", plural(*members, "member"))
+            Self::Evicted { members, departures } => {
+                let times = if departures > members { format!(" {departures} times") } else { String::new() };
+                write!(f, "{} left{times}, probably after too long between two polls", plural(*members, "member"))
             }
             Self::Event(event) => event.what.fmt(f),
             Self::Burst { records } => write!(f, "a burst of {} records arrived", count(*records)),

@@ -46,7 +46,10 @@ impl Incident {
 
     fn account(&self, story: &Story, episode: &Episode) -> Vec<Item> {
         let causes: Vec<String> = self.causes_of(story, episode).into_iter().map(|cause| cause.words).collect();
-        let mut items = vec![labelled("Cause", &causes.join(". ")), labelled("Impact", &self.impact(story, episode))];
+        let causes = causes.join(". ");
+        let causes =
+            causes.strip_prefix(group_summary::NO_CAUSE).map(|rest| format!("Unknown{rest}")).unwrap_or(causes);
+        let mut items = vec![labelled("Cause", &causes), labelled("Impact", &self.impact(story, episode))];
         items.extend(episode.typical().map(|moment| labelled("Remedy", &self.remedy(moment))));
         let changes = episode.changes.iter();
         let now = Some(self.wall(self.last.now));

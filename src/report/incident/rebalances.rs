@@ -51,7 +51,7 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Part {
             rebalance::epochs(rebalance.from, rebalance.to, look).into(),
             rebalance::moved(rebalance).into(),
             causes(incident, story, rebalance).into(),
-            cost::notes(rebalance).join("; ").into(),
+            cost::pause(rebalance).unwrap_or_default().into(),
         ]
     };
     let head = vec![
@@ -64,7 +64,18 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Part {
     ];
     let table = Table { head, rows: all[first..].iter().take(most).map(row).collect() };
     let part = if all.len() > most { format!("{most} of ") } else { String::new() };
-    Part::Folded(part + &plural(all.len(), "rebalance"), vec![Part::Text(known), Part::Table(table)])
+    // The comparison is much the same for each rebalance, so the one that moved the most stands for all.
+    let compared = all[first..]
+        .iter()
+        .take(most)
+        .rev()
+        .filter(|it| it.cost.as_ref().is_some_and(|cost| cost.would_move.is_some()));
+    let comparison = compared.max_by_key(|it| it.moves.as_ref().map(|moves| moves.moved)).map(|largest| {
+        let time = look.zone.time(largest.began, Some(now));
+        Part::Text(format!("At {time}, other assignors {}.", cost::with_other_assignors(largest).join("; ")))
+    });
+    let parts = [Part::Text(known), Part::Table(table)].into_iter().chain(comparison);
+    Part::Folded(part + &plural(all.len(), "rebalance"), parts.collect())
 }
 
 /// How often each kind of cause began a rebalance, the most frequent first.

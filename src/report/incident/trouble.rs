@@ -7,6 +7,7 @@ use super::story::Moment;
 use crate::cause::remedies::settling::AWAIT_EFFECT;
 use crate::cause::remedies::waiting::PARTITION_HANDOVER;
 use crate::rank::Severity;
+use crate::view::GroupView;
 
 /// Each sample keeps a view of the group, and its advice takes several plans to compute.
 const MAX_SAMPLES: usize = 16;
@@ -59,17 +60,31 @@ impl Trouble {
     }
 
     fn find_typical(&self) -> Option<&Moment> {
+        let mut moments: Vec<&Moment> = self.samples.iter().chain(&self.worst).collect();
+        moments.sort_by_key(|moment| moment.at);
+        // Advice may take seconds to plan. So in a stretch in which nothing happens, one moment speaks for all.
+        let stretches = moments.chunk_by(|a, b| is_same_situation(&a.group, &b.group));
+        let speakers: Vec<(&Moment, usize)> = stretches
+            .filter_map(|stretch| Some((*stretch.iter().max_by_key(|moment| moment.weight())?, stretch.len())))
+            .collect();
         let remedy = |moment: &Moment| moment.group.advice().first().map(|advice| advice.remedy);
-        let advised = || self.samples.iter().chain(&self.worst).filter(|moment| remedy(moment).is_some());
         let frequency = |moment: &Moment| {
-            let same = || advised().filter(|other| remedy(other) == remedy(moment));
+            let same = || speakers.iter().filter(|(other, _)| remedy(other) == remedy(moment));
+            let same_size = same().filter(|(other, _)| other.group.members.len() == moment.group.members.len());
             // A moment at which lagtop only waits for a change to settle explains nothing, however many there are.
             (
                 ![Some(AWAIT_EFFECT.name), Some(PARTITION_HANDOVER.name)].contains(&remedy(moment)),
-                same().count(),
-                same().filter(|other| other.group.members.len() == moment.group.members.len()).count(),
+                same().map(|(_, moments)| moments).sum::<usize>(),
+                same_size.map(|(_, moments)| moments).sum::<usize>(),
             )
         };
-        advised().max_by_key(|moment| (frequency(moment), moment.weight())).or(self.worst.as_ref())
+        let advised = speakers.iter().map(|(moment, _)| *moment).filter(|moment| remedy(moment).is_some());
+        advised.max_by_key(|moment| (frequency(moment), moment.weight())).or(self.worst.as_ref())
     }
+}
+
+/// Whether two views of a group have the same verdict, and would be planned from much the same figures.
+fn is_same_situation(a: &GroupView, b: &GroupView) -> bool {
+    a.judgement.verdict == b.judgement.verdict
+        && a.basis.as_ref().zip(b.basis.as_ref()).is_some_and(|(a, b)| a.is_planned_like(b))
 }
