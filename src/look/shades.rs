@@ -10,10 +10,9 @@ pub(crate) type Shades = [Style; 2];
 /// The shades of the partitions in a bar.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Blocks {
-    pub staying: Shades,
-    pub moving: Shades,
-    /// For partitions that add too little to the bar to have its colour. Sixteen colours have none that is so faint.
-    pub faint: Option<Shades>,
+    pub shades: Shades,
+    /// The first character of a block that has a neighbour on its left. It is a line where the shades may look alike.
+    pub edge: char,
 }
 
 /// The two basic colours of each hue, and two of the 256. Many terminals make the basic two look alike.
@@ -33,20 +32,16 @@ pub(super) fn of(role: Style, depth: Depth, on_light: bool) -> Shades {
     let colour = role.bg.or(role.fg).unwrap_or(Color::Reset);
     let hue = HUES.iter().find(|(basic, _)| basic.contains(&colour));
     let backgrounds = match (hue, colour) {
+        // Palettes disagree on whether plain red, blue and magenta are dark or light, so no colour of text is safe on them.
+        (Some(([Color::Red | Color::Blue | Color::Magenta, bright], _)), _) if depth == Depth::Ansi16 => [*bright; 2],
         (Some((basic, _)), _) if depth == Depth::Ansi16 => *basic,
         (Some((_, indexes)), _) => indexes.map(Color::Indexed),
         (None, Color::Rgb(..) | Color::Indexed(_)) => [colour, second_shade(colour)],
-        (None, _) if depth == Depth::Ansi16 => [Color::Gray, Color::DarkGray],
+        // Dark grey may even be the background.
+        (None, _) if depth == Depth::Ansi16 => [Color::Gray; 2],
         (None, _) => if on_light { [240, 243] } else { [247, 252] }.map(Color::Indexed),
     };
     backgrounds.map(|background| block(background, depth))
-}
-
-/// Two greys near the background of the screen.
-pub(super) fn faint(depth: Depth, on_light: bool) -> Option<Shades> {
-    let (text, backgrounds) = if on_light { (238, [252, 254]) } else { (250, [236, 238]) };
-    let shade = |background| Style::new().fg(Color::Indexed(text)).bg(Color::Indexed(background));
-    (depth != Depth::Ansi16).then(|| backgrounds.map(shade))
 }
 
 fn second_shade(colour: Color) -> Color {
@@ -78,12 +73,11 @@ mod tests {
             for depth in [Depth::Ansi256, Depth::True] {
                 let theme = Theme::load(name, depth).unwrap();
                 for role in [Role::Text, Role::Ok, Role::Warn, Role::Critical] {
-                    let Blocks { staying, moving, faint } = theme.blocks(role).unwrap();
-                    let all: Vec<Style> = [staying, moving].into_iter().chain(faint).flatten().collect();
+                    let Blocks { shades: all, edge } = theme.blocks(role).unwrap();
                     for (index, shade) in all.iter().enumerate() {
                         let [text, background] = [shade.fg, shade.bg].map(|part| colour::rgb(part.unwrap()).unwrap());
                         assert!(colour::contrast(text, background) >= 4.5, "{name} {role:?} {shade:?}");
-                        assert!(!all[..index].contains(shade), "{name} {role:?} {shade:?}");
+                        assert!(edge != ' ' || !all[..index].contains(shade), "{name} {role:?} {shade:?}");
                     }
                 }
             }
@@ -94,21 +88,21 @@ mod tests {
     fn blocks_keep_to_the_colours_that_are_allowed() {
         let blocks = |name, depth| Theme::load(name, depth).unwrap().blocks(Role::Critical);
         for (name, depth) in [("ansi16", Depth::True), ("default", Depth::Ansi16)] {
-            let Blocks { staying, faint, .. } = blocks(name, depth).unwrap();
-            assert_eq!((staying.map(|shade| shade.bg), faint), ([Some(Color::Red), Some(Color::LightRed)], None));
+            let shades = blocks(name, depth).unwrap().shades;
+            assert_eq!(shades.map(|shade| shade.bg), [Some(Color::LightRed); 2]);
         }
         assert_eq!([blocks("mono", Depth::True), blocks("default", Depth::None)], [None, None]);
     }
 
     #[test]
-    fn a_theme_file_has_blocks_unless_its_moves_would_not_stand_out() {
+    fn a_theme_file_has_blocks_unless_trouble_would_not_stand_out() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("mine.toml");
         let blocks = |source: &str| {
             std::fs::write(&path, source).unwrap();
             Theme::load(path.to_str().unwrap(), Depth::True).unwrap().blocks(Role::Critical)
         };
-        assert_eq!(blocks("critical = '#ff8000'").unwrap().staying[0].bg, Some(Color::Rgb(255, 128, 0)));
-        assert_eq!([blocks("highlight = 'bold'"), blocks("ok = 'blue'")], [None, None]);
+        assert_eq!(blocks("critical = '#ff8000'").unwrap().shades[0].bg, Some(Color::Rgb(255, 128, 0)));
+        assert_eq!(blocks("critical = 'bold'"), None);
     }
 }

@@ -176,18 +176,16 @@ impl Theme {
     }
 
     /// The shades of a bar in the colour of a role. `None` if partitions need brackets, because the colours would not show
-    /// which of them move.
+    /// which of them are in trouble.
     pub(crate) fn blocks(&self, role: Role) -> Option<Blocks> {
         let depth = if self.has_basic_colours { Depth::Ansi16 } else { self.depth };
         let shades = |style| shades::of(style, depth, self.light);
         // The background of plain text is that of the whole screen.
         let of_role = |role| shades(if role == Role::Text { Style::new() } else { self.style(role) });
-        let moving = shades(self.highlight());
-        let is_ambiguous = [Role::Text, Role::Ok, Role::Warn, Role::Critical].map(of_role).contains(&moving);
-        if self.has_brackets || is_ambiguous {
+        if self.has_brackets || of_role(Role::Critical) == of_role(Role::Text) {
             return None;
         }
-        Some(Blocks { staying: of_role(role), moving, faint: shades::faint(depth, self.light) })
+        Some(Blocks { shades: of_role(role), edge: if depth == Depth::Ansi16 { '▏' } else { ' ' } })
     }
 
     /// The same theme for a screen that becomes plain text, where blocks of colour would vanish.

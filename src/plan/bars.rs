@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use super::{MemberLoads, basis};
 use crate::evidence::{PartitionLag, Reset};
 use crate::model::Name;
+use crate::rank::{Severity, Verdict};
 use crate::view::{GroupView, PartitionView};
 
 /// The load at which a bar is cut off (3.0 is 300 %), so that a load of 100 % still fills a third of the width.
@@ -36,6 +37,8 @@ pub(crate) struct PartitionSegment<'a> {
     pub fraction_of_bar: f64,
     /// The plan gives the partition to another member.
     pub is_moved_by_plan: bool,
+    /// Decides its colour. A note is neutral: the partition is not in trouble, and not known to be read in time either.
+    pub severity: Severity,
 }
 
 /// A chart with one bar per group member, whose length is the member's load or lag. The bars of the current and the
@@ -142,6 +145,17 @@ impl<'a> AssignmentBarChart<'a> {
         let partitions = indexes.iter().filter_map(|index| Some((*index, group.partitions.get(*index)?)));
         let total: f64 = partitions.clone().map(|(_, partition)| weight(partition)).sum();
         let letters = group.topic_letters();
+        let by_load = match measure {
+            BarQuantity::Load if self.member_load_or_lag(member, side) > 1.0 => self.overload_severity(),
+            BarQuantity::Load => Severity::Ok,
+            BarQuantity::Lag => Severity::Note,
+        };
+        // Where a plan changes how fast partitions are read, the forecast replaces their trouble. A stuck record stays.
+        let moves_backlog =
+            || group.plan().and_then(|plan| plan.members.get(member)).is_some_and(|it| it.moves_backlog);
+        let is_forecast = side == AssignmentSide::Planned
+            && !self.is_plan_ruled_out
+            && (measure == BarQuantity::Load || moves_backlog());
         let segment = |(index, partition): (usize, &PartitionView)| PartitionSegment {
             topic_letter: letters
                 .binary_search_by(|letter| letter.topic.cmp(&partition.topic))
@@ -149,8 +163,25 @@ impl<'a> AssignmentBarChart<'a> {
             partition: partition.partition,
             fraction_of_bar: if total > 0.0 { weight(partition) / total } else { 0.0 },
             is_moved_by_plan: self.shows_plan && group.planned_owner(index) != partition.owner,
+            severity: if is_forecast && partition.judgement.verdict != Verdict::Stalled {
+                by_load
+            } else {
+                // An overload is the trouble of each partition that has a backlog, even before that is late.
+                let has_backlog = !partition.rates.in_flight && partition.lag.records() > Some(0);
+                let is_falling_behind = has_backlog && by_load <= Severity::Warn;
+                if is_falling_behind {
+                    by_load
+                } else {
+                    own_trouble(group, partition).unwrap_or(by_load.max(Severity::Note))
+                }
+            },
         };
         partitions.map(segment).collect()
+    }
+
+    /// The severity of a member that cannot keep up. That is at least worth a look.
+    pub(crate) fn overload_severity(self) -> Severity {
+        self.group.judgement.severity.min(Severity::Warn)
     }
 
     /// The topics with their letters, largest backlog first, because a narrow legend has room for only some topics.
@@ -158,6 +189,18 @@ impl<'a> AssignmentBarChart<'a> {
         let mut topics: Vec<&TopicLetter> = self.group.topic_letters().iter().collect();
         topics.sort_by_key(|topic| Reverse(topic.backlog_records));
         topics
+    }
+}
+
+fn own_trouble(group: &GroupView, partition: &PartitionView) -> Option<Severity> {
+    match partition.judgement.rank() {
+        (severity @ (Severity::Critical | Severity::Warn), _) => Some(severity),
+        // A slow drain is a warning only for the whole group.
+        (_, Verdict::CatchingUp) if group.judgement.rank() == (Severity::Warn, Verdict::CatchingUp) => {
+            Some(Severity::Warn)
+        }
+        (_, Verdict::CatchingUp | Verdict::Unknown) => Some(Severity::Note),
+        _ => None,
     }
 }
 

@@ -33,6 +33,8 @@ pub struct Groups;
 pub struct GroupRow<'a> {
     pub(crate) group: &'a GroupView,
     pub(crate) is_marked: bool,
+    /// The row leaves out the type and the state, which say little about a stable group.
+    pub(crate) omits_state: bool,
     /// Its metadata changed, and the user has not looked at the change.
     pub(crate) has_metadata_news: bool,
     /// It disappeared at most this long ago.
@@ -71,6 +73,7 @@ impl<'a> GroupRow<'a> {
         Self {
             group,
             is_marked: false,
+            omits_state: false,
             has_metadata_news: group.newest_metadata_change_number().is_some(),
             gone_for: None,
             in_topic: None,
@@ -106,10 +109,11 @@ impl Table for Groups {
         })
         .up('w', |it| it.group.owning_team().map_or_else(SortKey::default, SortKey::text))
         .shrinks_to(10),
-        C::new("type", "TYPE", Optional(10), |it, cx| cx.text(&it.group.kind.to_string()))
+        C::new("type", "TYPE", Optional(10), |it, cx| when(!it.omits_state, || cx.text(&it.group.kind.to_string())))
             .up('p', |it| SortKey::text(&Name::new(it.group.kind.to_string())))
             .shrinks_to(9),
-        C::new("state", "STATE", Optional(9), state).up('t', |it| SortKey::text(&Name::new(it.group.state.name()))),
+        C::new("state", "STATE", Optional(9), |it, cx| when(!it.omits_state, || state(it, cx)))
+            .up('t', |it| SortKey::text(&Name::new(it.group.state.name()))),
         C::new("lag", "LAG", Essential(0), lag).down('l', |it| SortKey::number(it.group.shown_lag())).figures(6),
         C::new("behind", "BEHIND", Essential(1), behind).down('b', |it| SortKey::time(it.group.time_lag)).figures(7),
         C::new("trend", "10 MIN", Essential(3), |it, cx| it.of_whole(|| trend(it, cx)))

@@ -5,7 +5,7 @@ use ratatui::style::Style;
 use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
 use super::groups::{WITH_WORD, quiet_scale};
-use super::partition_bar::PartitionBar;
+use super::partition_bar::{self, PartitionBar};
 use super::partitions::backlog;
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table};
@@ -13,7 +13,7 @@ use crate::look::theme::Role;
 use crate::look::{Look, text};
 use crate::model::GroupKind;
 use crate::plan::{AssignmentBarChart, AssignmentSide, BarQuantity, MemberChange, MemberLoad, PlanView, PlannedMember};
-use crate::rank::{Severity, Verdict};
+use crate::rank::Severity;
 use crate::view::{GroupView, MemberView};
 use crate::wording::plan_effect::{is_bystander, shown_plan};
 use crate::wording::verdict::ShownVerdict;
@@ -121,28 +121,19 @@ impl<'a> MemberRow<'a> {
         self.planned().and(self.bars().member_loads(AssignmentSide::Planned))?.load_of_member(self.index)
     }
 
-    /// The colour of a member that cannot keep up. That is at least worth a look.
-    fn overload_role(self) -> Role {
-        if self.group.judgement.severity == Severity::Critical { Role::Critical } else { Role::Warn }
-    }
-
-    /// Equal loads have one colour in both halves. `lag_role` is for a bar of lag.
-    fn bar(self, side: AssignmentSide, lag_role: Role, cx: &Context<'_>) -> Cell {
+    fn bar(self, side: AssignmentSide, cx: &Context<'_>) -> Cell {
         let bars = self.bars();
         let value = bars.member_load_or_lag(self.index, side);
-        let (scale, role) = match bars.bar_quantity() {
-            BarQuantity::Lag => (bars.value_at_full_width().max(self.quiet_scale() as f64), lag_role),
-            BarQuantity::Load => {
-                (bars.value_at_full_width(), if value > 1.0 { self.overload_role() } else { Role::Ok })
-            }
+        let scale = match bars.bar_quantity() {
+            BarQuantity::Lag => bars.value_at_full_width().max(self.quiet_scale() as f64),
+            BarQuantity::Load => bars.value_at_full_width(),
         };
         let bar = PartitionBar {
             segments: bars.segments(self.index, side),
             length: value / scale,
             capacity: (bars.bar_quantity() == BarQuantity::Load).then(|| 1.0 / scale),
-            style: cx.look.style(role),
             // Old figures are dim, which a block of colour cannot be.
-            blocks: if cx.is_fresh { cx.look.blocks(role) } else { None },
+            has_brackets: !cx.is_fresh || cx.look.blocks(Role::Text).is_none(),
             row: self.row,
             // A member whose partitions receive nothing is as good as idle.
             remark: (side == AssignmentSide::Current && self.member.is_quiet()).then_some("no writes"),
@@ -178,7 +169,7 @@ impl Table for Members {
         .up('h', |it| SortKey::text(&member::host(it.member)))
         .shrinks_to(15),
         C::new("bar", "", Essential(2), |it, cx| {
-            when(it.has_bars(cx), || it.now(|| it.bar(AssignmentSide::Current, lag_role(it), cx)))
+            when(it.has_bars(cx), || it.now(|| it.bar(AssignmentSide::Current, cx)))
         })
         .titled(|it, cx| current_title(it, cx).into())
         .width(BAR.0)
@@ -225,8 +216,7 @@ impl Table for Members {
             it.then(|plan| match plan.partitions {
                 _ if !it.has_bars(cx) => Cell::default(),
                 0 => cx.highlighted("IDLE"),
-                _ if plan.moves_backlog => it.bar(AssignmentSide::Planned, Role::Text, cx),
-                _ => it.bar(AssignmentSide::Planned, lag_role(it), cx),
+                _ => it.bar(AssignmentSide::Planned, cx),
             })
         })
         .titled(|_, cx| fitting_title("PLANNED PARTITIONS".to_owned(), "PLANNED".to_owned(), cx).into())
@@ -297,21 +287,13 @@ fn fitting_title(long: String, short: String, cx: &Context<'_>) -> String {
     if text::width(&long) <= cx.room.min(BAR.0 - 1) { long } else { short }
 }
 
-fn lag_role(row: MemberRow<'_>) -> Role {
-    match row.member.judgement.severity {
-        Severity::Critical | Severity::Warn => verdict::shown(&row.member.judgement, true).role(),
-        // A slow drain is a warning only for the whole group.
-        _ if row.member.judgement.verdict == Verdict::CatchingUp => verdict::shown(&row.group.judgement, true).role(),
-        _ => Role::Text,
-    }
-}
-
 fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &Context<'_>) -> Cell {
     if row.bars().highest_load() < MIN_SHOWN_LOAD {
         return Cell::default();
     }
     load.map_or_else(Cell::default, |load| {
-        cx.paint(if load.produce_rate_over_capacity > 1.0 { row.overload_role() } else { Role::Text }, load.to_string())
+        let overload = partition_bar::role(row.bars().overload_severity());
+        cx.paint(if load.produce_rate_over_capacity > 1.0 { overload } else { Role::Text }, load.to_string())
     })
 }
 

@@ -44,6 +44,7 @@ fn counts(states: &[State]) -> String {
     let critical: usize = current.iter().map(|counts| counts.critical).sum();
     let warning: usize = current.iter().map(|counts| counts.warning).sum();
     let unknown: usize = current.iter().map(|counts| counts.unknown).sum();
+    let catching_up: usize = current.iter().map(|counts| counts.catching_up).sum();
     let ok: usize = current.iter().map(|counts| counts.ok).sum();
     let unread = states.len() - current.len();
     let parts = [
@@ -51,6 +52,7 @@ fn counts(states: &[State]) -> String {
         (unread, format!("{} unread", plural(unread, "cluster"))),
         (warning, plural(warning, "warning")),
         (unknown, format!("{unknown} unknown")),
+        (catching_up, format!("{catching_up} catching up")),
         (ok, format!("{ok} ok")),
     ];
     let mut words: Vec<String> = parts.into_iter().filter(|(count, _)| *count > 0).map(|(_, words)| words).collect();

@@ -119,7 +119,9 @@ pub(crate) struct GroupHealthCounts {
     pub critical: usize,
     pub warning: usize,
     pub unknown: usize,
-    /// The number of groups whose severity is OK or a note. Dormant groups are not counted.
+    /// The number of groups that are behind, but will catch up in time.
+    pub catching_up: usize,
+    /// The number of other groups whose severity is OK or a note. Dormant groups are not counted.
     pub ok: usize,
     pub idle_members: usize,
     pub groups_in_rebalance_storm: usize,
@@ -152,6 +154,7 @@ impl GroupHealthCounts {
                 (Severity::Critical, _) => &mut counts.critical,
                 (Severity::Warn, _) => &mut counts.warning,
                 (Severity::Unknown, _) | (_, Verdict::Unknown) => &mut counts.unknown,
+                (_, Verdict::CatchingUp) => &mut counts.catching_up,
                 (Severity::Note | Severity::Ok, _) => &mut counts.ok,
             } += 1;
             counts.idle_members += part.idle_members;

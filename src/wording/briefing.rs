@@ -70,11 +70,12 @@ pub(crate) fn outlook(group: &GroupView, is_fresh: bool, now: Option<Wall>, zone
 
 /// How many of the watched groups are in trouble. `counts` is `None` if they are not current.
 pub(crate) fn scope(counts: Option<GroupHealthCounts>, lacks_groups: bool) -> String {
-    let Some(GroupHealthCounts { critical, warning, unknown, ok, .. }) = counts else {
+    let Some(GroupHealthCounts { critical, warning, unknown, catching_up, ok, .. }) = counts else {
         return "There is no current data about the cluster.".to_owned();
     };
-    let watched = plural(critical + warning + unknown + ok, "consumer group");
+    let watched = plural(critical + warning + unknown + catching_up + ok, "consumer group");
+    let catching_up = if catching_up > 0 { format!(", {catching_up} catching up") } else { String::new() };
     let unknown = if unknown > 0 { format!(", {unknown} unknown") } else { String::new() };
     let missing = if lacks_groups { " Some groups may be missing." } else { "" };
-    format!("Of {watched} watched: {critical} critical, {warning} with a warning{unknown}.{missing}")
+    format!("Of {watched} watched: {critical} critical, {warning} with a warning{unknown}{catching_up}.{missing}")
 }

@@ -36,6 +36,8 @@ pub(crate) struct Summary {
     pub more_advice: usize,
     /// Further facts, the most important first.
     pub also: Vec<String>,
+    /// Facts that add only a figure or a time to Why. They are left to the details.
+    pub elaborations: Vec<String>,
 }
 
 impl Summary {
@@ -59,6 +61,9 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     let is_quiet = verdict::is_quiet(group) && !is_rebalancing;
     let mut facts = facts(group, fresh, now, look);
     let why = if fresh && (step.is_some() || !is_quiet) { take_why(group, &mut facts, look) } else { None };
+    let repetitions =
+        facts.extract_if(.., |(kind, fact)| why.as_deref().is_some_and(|why| repeats(group, why, *kind, fact)));
+    let elaborations = repetitions.map(|(_, fact)| without_stop(&fact)).collect();
     let mut also: Vec<String> = facts.into_iter().map(|(_, fact)| fact).collect();
     // Housekeeping comes last, unless there is nothing else to do.
     let housekeeping = advice::split(group).1.iter().filter(|_| fresh).map(|it| advice::sentence(it, look));
@@ -80,6 +85,25 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
         action: action.or_else(|| (fresh && verdict != Verdict::Unknown).then(|| no_advice.to_owned())),
         more_advice: step.map_or(0, |step| step.more),
         also: also.iter().map(|fact| without_stop(fact)).collect(),
+        elaborations,
+    }
+}
+
+/// Whether a fact mostly says again what Why says.
+fn repeats(group: &GroupView, why: &str, kind: SupportingFactKind, fact: &str) -> bool {
+    fn words(text: &str) -> impl Iterator<Item = &str> {
+        text.split(' ').map(|word| word.trim_end_matches([':', ',', ';', '.']))
+    }
+    let is_in_why = |word: &str| words(why).any(|other| other == word);
+    match kind {
+        SupportingFactKind::Backlog => {
+            let mut rates = words(fact).filter(|word| word.ends_with("/s")).peekable();
+            let has_no_consumers = group.members.is_empty() && group.judgement.verdict == Verdict::Stopped;
+            has_no_consumers || (rates.peek().is_some() && rates.all(is_in_why))
+        }
+        // This fact begins with the member that has most of the lag.
+        SupportingFactKind::Load => words(fact).next().is_some_and(is_in_why),
+        _ => false,
     }
 }
 

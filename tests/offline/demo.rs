@@ -42,7 +42,7 @@ const ENDS: [End; 11] = [
         scene: "skew",
         group: "billing",
         screen: "group:billing",
-        shows: &["LAGGING", "Do Move 4 partitions with the lag-balanced plan", "4 moves; catches up in about"],
+        shows: &["LAGGING", "Do Move 2 partitions with the lag-balanced plan", "2 moves; catches up in about"],
         holds: |group| group["drains"]["drain"] == "never" && group["plan"]["drains"]["drain"] == "in",
     },
     End {
@@ -204,14 +204,16 @@ const HIGHLIGHTS: [(&str, &str); 11] = [
     ("A broker came back", "from rack c to rack d"),
     ("inventory-sync moves", "changed from classic to consumer"),
     ("A member of shipping", "probably crashed"),
-    ("reports is so slow", "Retention deletes"),
+    ("reports is so slow", "deletes unread records"),
     ("ledger-export is not slow", "open txn"),
     ("payroll is UNKNOWN", "Needs DESCRIBE on topic salaries"),
     ("That was the tour", "Load if lag-balanced"),
 ];
 
 /// The same at 80x24.
-const SMALL_HIGHLIGHTS: [(&str, &str); 4] = [
+const SMALL_HIGHLIGHTS: [(&str, &str); 6] = [
+    ("orders gets two more", "grew from 6 to 8 partitions"),
+    ("A broker came back", "from rack c to rack d"),
     ("billing is worst", "lag-balanced"),
     ("checkout was scaled", "IDLE"),
     ("fraud-check rebalances", " rebalances in 5m"),
@@ -220,20 +222,25 @@ const SMALL_HIGHLIGHTS: [(&str, &str); 4] = [
 
 #[test]
 #[ignore = "long: plays whole scenes"]
-fn the_tour_shows_every_highlight_within_two_minutes() {
+fn each_caption_of_the_tour_fits_its_screen_in_every_second() {
     let mut watched = Watched::new(Options { captions: true, ..Options::default() });
     let mut states = [(120, 40), (80, 24)].map(|size| State::new(look(), Name::new("demo"), 2000, size));
     let mut missing = [HIGHLIGHTS.to_vec(), SMALL_HIGHLIGHTS.to_vec()];
-    for second in (0..=120).step_by(2) {
+    let mut contradicted = Vec::new();
+    for second in 0..=125 {
         let view = watched.look(second);
-        for (state, missing) in states.iter_mut().zip(&mut missing) {
+        for ((state, missing), all) in states.iter_mut().zip(&mut missing).zip([&HIGHLIGHTS[..], &SMALL_HIGHLIGHTS]) {
             update(state, Action::View(Box::new(view.clone())), Duration::from_secs(second));
             let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width: state.size.0, height: state.size.1 });
             draw(state, &mut buffer);
             let screen = picture::plain(&buffer);
-            missing.retain(|(says, shows)| !(screen.contains(says) && screen.contains(shows)));
+            missing.retain(|(says, _)| !screen.contains(says));
+            assert!(!(screen.contains("A broker came back") && screen.contains("is down")), "{second} s: {screen}");
+            let unproven = all.iter().filter(|(says, shows)| screen.contains(says) && !screen.contains(shows));
+            contradicted.extend(unproven.map(|(says, _)| (second, state.size, *says)));
         }
     }
+    assert!(contradicted.is_empty(), "{contradicted:?}");
     assert!(missing.iter().all(Vec::is_empty), "{missing:?}");
     assert_eq!(HIGHLIGHTS.len(), Scenario::all().count() - 1, "each scene but that of the broker, and the end");
 }

@@ -222,11 +222,11 @@ fn frames_on_the_dashboard() {
     terminal.ended();
     // `lagtop` itself sends two kinds of OSC sequence here: its question for the background colour, and titles.
     let written = terminal.written().replacen("\u{1b}]11;?\u{7}", "", 1);
-    for rest in written.split("\u{1b}]2;").skip(1) {
+    for rest in written.split("\u{1b}]0;").skip(1) {
         let (title, _) = rest.split_once("\u{1b}\\").expect("the end of a title");
         assert!(title.is_empty() || title.ends_with(" - lagtop") && !title.contains(char::is_control), "{title:?}");
     }
-    let written = written.replace("\u{1b}]2;", "");
+    let written = written.replace("\u{1b}]0;", "");
     let raw = ["\u{1b}]", "\u{7}", "\u{9b}", "\u{202e}", "\u{2066}", "\u{8}", "\u{7f}"];
     let found = raw.into_iter().find(|evil| written.contains(evil));
     assert_eq!(found, None, "{written:?}");

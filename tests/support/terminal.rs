@@ -174,7 +174,7 @@ impl Terminal {
     pub(crate) fn restored(&self) {
         wait_until("the terminal to be restored", DEADLINE, || {
             let written = self.written();
-            if !written.ends_with("\x1b[?2026l\x1b[0m\x1b]2;\x1b\\\x1b[23;2t\x1b[?2004l\x1b[?25h\x1b[?1049l") {
+            if !written.ends_with("\x1b[?2026l\x1b[0m\x1b]0;\x1b\\\x1b[23;0t\x1b[?2004l\x1b[?25h\x1b[?1049l") {
                 let end: String = written.chars().skip(written.chars().count().saturating_sub(60)).collect();
                 return Err(format!("it ends with {end:?}"));
             }

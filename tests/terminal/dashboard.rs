@@ -38,8 +38,8 @@ fn the_title_has_the_counts_and_the_bell_rings_only_if_asked_for() {
         terminal.ended();
         terminal.restored();
         let written = terminal.written().replace("\x1b]11;?\x07", "");
-        let (before, after) = written.split_once("\x1b[22;2t").expect("the title is saved");
-        assert!(!before.contains("\x1b]2;") && after.contains("\x1b]2;SIMULATED: 1 critical"), "{written:?}");
+        let (before, after) = written.split_once("\x1b[22;0t").expect("the title is saved");
+        assert!(!before.contains("\x1b]0;") && after.contains("\x1b]0;SIMULATED: 1 critical"), "{written:?}");
         assert_eq!(written.contains('\x07'), rings, "{flag}");
     }
 }

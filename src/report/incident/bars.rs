@@ -5,6 +5,7 @@ use std::fmt::Write;
 use crate::look::Look;
 use crate::model::figures::count;
 use crate::plan::{AssignmentBarChart, AssignmentSide, BarQuantity};
+use crate::rank::Severity;
 use crate::report::document::{Figure, escape_html};
 use crate::view::GroupView;
 use crate::wording::plan;
@@ -74,27 +75,24 @@ pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figur
 fn bar(svg: &mut String, (left, row): (f64, usize), bars: AssignmentBarChart<'_>, member: usize, side: AssignmentSide) {
     let value = bars.member_load_or_lag(member, side);
     let length = BAR_WIDTH * (value / bars.value_at_full_width()).min(1.0);
-    let (class, figure) = match bars.member_loads(side).and_then(|loads| loads.load_of_member(member)) {
-        Some(load) if bars.bar_quantity() == BarQuantity::Load => {
-            (if value > 1.0 { "critical" } else { "ok" }, load.to_string())
-        }
-        _ => ("unknown", count(value as u128)),
+    let figure = match bars.member_loads(side).and_then(|loads| loads.load_of_member(member)) {
+        Some(load) if bars.bar_quantity() == BarQuantity::Load => load.to_string(),
+        _ => count(value as u128),
     };
+    let segments = bars.segments(member, side);
+    let worst = segments.iter().map(|segment| segment.severity).min().unwrap_or(Severity::Note);
     // The whole bar lies below the segments, so thousands of partitions that are thinner than a pixel need no element.
-    rectangle(svg, (left, row), length, class);
+    rectangle(svg, (left, row), length, class(worst));
     let mut x = left;
-    for segment in bars.segments(member, side) {
+    for segment in segments {
         let (width, name) = (segment.fraction_of_bar * length, segment.label());
         if width >= 2.0 {
-            rectangle(
-                svg,
-                (x, row),
-                width,
-                &format!("{} segment", if segment.is_moved_by_plan { "note" } else { class }),
-            );
+            rectangle(svg, (x, row), width, &format!("{} segment", class(segment.severity)));
         }
         if width >= CHARACTER_WIDTH * (name.len() + 1) as f64 {
             label(svg, (x + CHARACTER_WIDTH / 2.0, row), "verdict", &name);
+        } else if segment.is_moved_by_plan && width >= CHARACTER_WIDTH {
+            label(svg, (x, row), "verdict", "*");
         }
         x += width;
     }
@@ -103,6 +101,15 @@ fn bar(svg: &mut String, (left, row): (f64, usize), bars: AssignmentBarChart<'_>
         let _ = writeln!(svg, "<path class=\"event\" d=\"M{x:.1} {top}v{ROW_HEIGHT}\"/>");
     }
     label(svg, (left + BAR_WIDTH + CHARACTER_WIDTH, row), "", &figure);
+}
+
+fn class(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Critical => "critical",
+        Severity::Warn => "warn",
+        Severity::Unknown | Severity::Note => "unknown",
+        Severity::Ok => "ok",
+    }
 }
 
 fn rectangle(svg: &mut String, (x, row): (f64, usize), width: f64, class: &str) {

@@ -20,6 +20,8 @@ const EVIDENCE_ROWS: u16 = 3;
 const MAX_CAUSE_ROWS: u16 = 4;
 /// Where rows are short, this many members show who gives and who takes.
 const MIN_MEMBER_ROWS: u16 = 4;
+/// The least width at which the table of partitions has room for the planned owners.
+const WITH_PLANNED_OWNERS: u16 = 100;
 /// The marked option, and the plan's.
 const MIN_OPTION_ROWS: u16 = 2;
 
@@ -66,7 +68,7 @@ pub(in crate::tui) fn of_tab(state: &State, group: Option<&GroupView>, tab: Tab,
             let height = wanted.min(rest.height / 2);
             let has_room = !state.topics.is_empty() && height >= EVIDENCE_ROWS + frames.rows();
             let [topics, partitions] = split(rest, if has_room { height } else { 0 });
-            GroupAreas { topics, partitions, ..areas }
+            with_spare_rows_in_chart(state, group, GroupAreas { topics, partitions, ..areas })
         }
         Tab::Rebalances => rebalances(state, group, areas, rest),
         Tab::TopicHash => {
@@ -191,14 +193,42 @@ fn assignment(state: &State, group: &GroupView, mut areas: GroupAreas, area: Rec
             (false, _) => [Rect::default(), evidence],
         };
     }
-    match (has_moves, has_partitions) {
-        (true, _) if rest.height >= (move_rows + smallest + 1).min(4 * smallest) => {
-            [areas.moves, areas.partitions] =
-                split(rest, move_rows.min((rest.height - smallest - 1).min(rest.height * 3 / 5)));
+    // The table of partitions has the moves in a column, so one of the two panels is enough.
+    let table_shows_all_moves = rest.height >= partitions_height(state, group) && rest.width >= WITH_PLANNED_OWNERS;
+    if has_moves && !table_shows_all_moves {
+        areas.moves = rest;
+    } else if has_partitions {
+        areas.partitions = rest;
+    }
+    with_spare_rows_in_chart(state, group, areas)
+}
+
+/// The height of a table with all partitions. A filter does not change it, so that nothing jumps while one is typed.
+fn partitions_height(state: &State, group: &GroupView) -> u16 {
+    rows(group.partitions.len()) + 1 + Frames::at(state.size).rows()
+}
+
+/// Gives the chart the rows that the moves or the partitions leave empty. It leaves its place beside the summary only to
+/// become larger.
+fn with_spare_rows_in_chart(state: &State, group: &GroupView, mut areas: GroupAreas) -> GroupAreas {
+    let frame = Frames::at(state.size).rows();
+    let (table, needed) = match shown_plan(group) {
+        Some(plan) if !areas.moves.is_empty() => (&mut areas.moves, rows(plan.moves) + frame),
+        _ => (&mut areas.partitions, partitions_height(state, group)),
+    };
+    if table.height <= needed || !has_history(group) {
+        return areas;
+    }
+    let [filled, spare] = split(*table, needed);
+    if areas.chart.y == spare.bottom() {
+        *table = filled;
+        for panel in [&mut areas.chart, &mut areas.changes].into_iter().filter(|panel| !panel.is_empty()) {
+            *panel = Rect { y: spare.y, height: panel.height + spare.height, ..*panel };
         }
-        (true, _) => areas.moves = rest,
-        (false, true) => areas.partitions = rest,
-        (false, false) => {}
+    } else if spare.height >= EVIDENCE_ROWS + frame && spare.area() > areas.chart.area() {
+        *table = filled;
+        areas.summary.width += areas.chart.width;
+        areas.chart = spare;
     }
     areas
 }

@@ -101,7 +101,7 @@ fn of_member(state: &State, group: &GroupView, place: usize, look: &Look) -> Vec
         return entries;
     }
     entries.extend(detail_verdict::of_judgement(group, &member.judgement, state.is_fresh_group(group), look));
-    entries.extend(detail_advice::of_group(group, &[], look));
+    entries.extend(detail_advice::of_group(group, None, &[], look));
     entries.push(Entry::title("Now"));
     entries.extend(held(state, group, member, look));
     if let Some((plan, planned)) = group.plan().and_then(|plan| Some((plan, plan.members.get(place)?))) {
@@ -209,6 +209,6 @@ fn of_partition(state: &State, group: &GroupView, place: usize, look: &Look) -> 
     entries.push(detail_verdict::of_thresholds(group));
     entries.push(detail_verdict::of_time_lag(partition.time_lag));
     entries.extend(detail_verdict::of_signs(partition, state.view.now));
-    entries.extend(detail_advice::of_group(group, &[], look));
+    entries.extend(detail_advice::of_group(group, None, &[], look));
     entries
 }

@@ -38,15 +38,24 @@ pub(super) fn what_changed(group: &GroupView, now: Option<Wall>, look: &Look) ->
     Entry::section("What changed", entries.collect())
 }
 
-/// What would help the group, without the commands and settings that `next_step` has already.
-pub(super) fn of_group(group: &GroupView, next_step: &[Entry], look: &Look) -> Vec<Entry> {
+/// The text of a piece of advice without the sentence or clause `action`.
+fn without_action(text: &str, action: &str) -> Option<String> {
+    let (before, after) = text.split_once(action.trim_end_matches('.'))?;
+    let rest = format!("{before}{}", after.strip_prefix(['.', ':'])?.trim_start());
+    Some(if rest.is_empty() { "see Do".to_owned() } else { rest.trim_end().to_owned() })
+}
+
+/// What would help the group, without the `action` that Do has, and the commands and settings that `next_step` has.
+pub(super) fn of_group(group: &GroupView, action: Option<&str>, next_step: &[Entry], look: &Look) -> Vec<Entry> {
     let is_new = |words: &str| {
         !next_step.iter().any(|entry| matches!(entry, Entry::Text(line) | Entry::Pair(_, line) if line == words))
     };
     let has_properties = next_step.iter().any(|entry| matches!(entry, Entry::Text(_)));
     let mut entries = Vec::new();
     for advice in group.advice() {
-        entries.push(Entry::new(advice.remedy, advice::sentence(advice, look)));
+        let text = advice::sentence(advice, look);
+        entries
+            .push(Entry::new(advice.remedy, action.and_then(|action| without_action(&text, action)).unwrap_or(text)));
         // The properties of the next step set the assignor.
         let is_in_properties =
             has_properties && advice.advised_option().and_then(PlannedChange::question_for_assignor_switch).is_some();

@@ -15,7 +15,8 @@ use crate::wording::{advice, group_summary, rebalance, verdict};
 pub(super) fn entries(state: &State, group: &GroupView) -> Vec<Entry> {
     let (look, is_fresh) = (&state.look, state.is_fresh_group(group));
     let next_step = if is_fresh { detail_advice::first_step(group) } else { Vec::new() };
-    let advice = detail_advice::of_group(group, &next_step, look);
+    let action = advice::next_step(group, look).filter(|_| is_fresh).map(|step| step.action);
+    let advice = detail_advice::of_group(group, action.as_deref(), &next_step, look);
     let mut entries = [next_step, beyond_summary(state, group), advice].concat();
     entries.extend(detail_advice::what_changed(group, state.wall(), look));
     // Old figures must not read as an answer.
@@ -48,7 +49,12 @@ fn beyond_summary(state: &State, group: &GroupView) -> Vec<Entry> {
         "Also" => !is_advice(text),
         _ => summary::may_be_cut(state),
     };
-    let facts = said.fields().filter(is_missing).map(|(label, text)| Entry::new(label.to_lowercase(), text));
+    let elaborations = said.elaborations.iter().map(|fact| ("Also", fact.as_str()));
+    let facts = said
+        .fields()
+        .chain(elaborations)
+        .filter(is_missing)
+        .map(|(label, text)| Entry::new(label.to_lowercase(), text));
     // Whoever was paged needs the runbook without scrolling.
     let ownership = group.ownership().into_iter().flat_map(Ownership::labeled_owner_and_runbook);
     let ownership = ownership.map(|(key, value)| Entry::new(key, value.to_string()));

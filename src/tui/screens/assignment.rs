@@ -96,8 +96,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         let right = Rect { x: x + 1, width: area.right().saturating_sub(x + 1), ..area };
         let mut then = Panel { has_focus, ..planned(canvas, right, state, group, plan) };
         let has_marked_moves = plan.moves > 0 && usize::from(state.size.0) >= WITH_WORD && is_fresh;
-        // The rows show how many members there are, but nothing else explains the highlight.
-        if has_marked_moves && let Some(key) = then.add(key_of_moves(canvas), canvas.frames.label_room(right)) {
+        let key = Label("* moved".to_owned(), Style::new());
+        // The rows show how many members there are, but nothing else explains the star.
+        if has_marked_moves && let Some(key) = then.add(key, canvas.frames.label_room(right)) {
             now.top_right = key;
         }
         then.draw(canvas, right);
@@ -116,14 +117,6 @@ pub(super) fn draw_legend(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView
     }
     let legend = plan::legend(group.bar_chart(false), area.width.into(), canvas.look);
     canvas.put(area.x, area.y, area.width, &legend.unwrap_or_default(), Style::new());
-}
-
-/// How the bars mark a partition that moves.
-fn key_of_moves(canvas: &Canvas<'_>) -> Label {
-    match canvas.look.blocks(Role::Text) {
-        Some(blocks) => Label("moved".to_owned(), blocks.moving[1]),
-        None => Label("* moved".to_owned(), canvas.look.theme.highlight()),
-    }
 }
 
 fn measure(state: &State, group: &GroupView) -> BarQuantity {

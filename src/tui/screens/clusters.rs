@@ -89,6 +89,7 @@ fn worst(state: &State) -> String {
             banner.filter(|_| state.is_banner_critical()).or_else(of_group).unwrap_or_default()
         }
         (_, Some(banner)) => banner,
+        (Condition::Ok, None) if state.counts.catching_up > 0 => format!("{} catching up", state.counts.catching_up),
         (Condition::Ok, None) => String::new(),
         _ => of_group()
             .unwrap_or_else(|| if state.lacks_groups() { "not all groups are read" } else { "no groups" }.to_owned()),

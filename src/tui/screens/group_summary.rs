@@ -5,6 +5,7 @@ use ratatui::style::Style;
 
 use crate::look::text;
 use crate::look::theme::Role;
+use crate::model::GroupState;
 use crate::rank::Severity;
 use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::tui::pages::detail_log;
@@ -39,7 +40,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     let panel = Panel {
         title: Label(title.unwrap_or_else(|| format!("{name}: {word}")), style),
         top_right: Label(if has_what { word } else { String::new() }, look.style(shown.role())),
-        bottom_right: Label(facts(group, canvas.frames.label_room(area).saturating_sub(3)), look.style(Role::Muted)),
+        bottom_right: Label(
+            facts(state, group, canvas.frames.label_room(area).saturating_sub(3)),
+            look.style(Role::Muted),
+        ),
         ..Panel::default()
     };
     let inner = panel.draw(canvas, area);
@@ -47,13 +51,14 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
 }
 
 /// Its type, its state, and what its lag leaves out. As many as fit.
-fn facts(group: &GroupView, room: usize) -> String {
+fn facts(state: &State, group: &GroupView, room: usize) -> String {
+    let shows_state = state.tab().is_some() || group.state != GroupState::Stable;
     let besides = Some(verdict::besides(&group.totals)).filter(|words| !words.is_empty());
     let gap = group.log_gap.map(|gap| detail_log::gap_word(gap).to_owned());
     let facts: Vec<String> = [
         group.owning_team().map(|owner| format!("owner {owner}")),
-        Some(group.kind.to_string()),
-        Some(group.state.to_string()),
+        shows_state.then(|| group.kind.to_string()),
+        shows_state.then(|| group.state.to_string()),
         gap,
         besides,
     ]

@@ -5,8 +5,10 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 use crate::look::theme::Role;
+use crate::model::GroupState;
 use crate::table::Priority;
 use crate::table::groups::{GroupRow, Groups, PLAN_COLUMN, listed};
+use crate::table::sorting::Sort;
 use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::layout;
 use crate::tui::screens::{group, start, tally};
@@ -68,8 +70,8 @@ fn rest(state: &State, table: &Listed<'_, Groups>) -> Option<String> {
     let (counts, hidden) = (state.counts, state.groups.len() - table.rows.len());
     let shown: GroupHealthCounts =
         table.rows.iter().map(|it| TallyPart::of(it.row.group)).collect::<Vec<_>>().iter().collect();
-    let shows_all_trouble =
-        (shown.critical, shown.warning, shown.unknown) == (counts.critical, counts.warning, counts.unknown);
+    let shows_all_trouble = (shown.critical, shown.warning, shown.unknown, shown.catching_up)
+        == (counts.critical, counts.warning, counts.unknown, counts.catching_up);
     let verb = if hidden == 1 { "is" } else { "are" };
     (hidden > 0 && shows_all_trouble && state.is_fresh()).then(|| format!("{hidden} more {verb} ok"))
 }
@@ -84,9 +86,16 @@ pub(super) fn table_of<'a>(
     state: &'a State,
     groups: impl Iterator<Item = (&'a GroupView, bool)>,
 ) -> Listed<'a, Groups> {
+    let has_default_columns =
+        state.columns.of(Table::Groups).is_none() && state.columns.page == 0 && state.group_sort == Sort::default();
     let row = |(group, is_selected): (&'a GroupView, bool)| {
         let (is_marked, has_metadata_news) = (state.marked.contains(&group.id), state.has_metadata_news(group));
-        (GroupRow { is_marked, has_metadata_news, ..GroupRow::of(group) }, state.is_fresh_group(group), is_selected)
+        let omits_state = has_default_columns && group.state == GroupState::Stable;
+        (
+            GroupRow { is_marked, omits_state, has_metadata_news, ..GroupRow::of(group) },
+            state.is_fresh_group(group),
+            is_selected,
+        )
     };
     let mut table = Listed::new(state, groups.map(row)).of_list(Focus::Groups, state.group_sort, Some(Table::Groups));
     table.field = Some(Field::Group);

@@ -2,12 +2,13 @@
 
 use crate::look::text;
 use crate::look::theme::Role;
+use crate::table::Priority;
 use crate::table::partitions::{PartitionRow, Partitions};
 use crate::table::slices::{SliceRow, Slices};
 use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::layout::GroupAreas;
 use crate::tui::state::columns::Table;
-use crate::tui::state::{Focus, State};
+use crate::tui::state::{Focus, State, Tab};
 use crate::tui::widgets::table::Listed;
 use crate::view::GroupView;
 use crate::wording::figures::{and_more, plural};
@@ -25,6 +26,10 @@ pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Pa
     let rows = rows.filter_map(|(_, index, selected)| Some((PartitionRow::at(group, index)?, is_fresh, selected)));
     let mut table = Listed::new(state, rows).of_list(Focus::Partitions, state.partition_sort, Some(Table::Partitions));
     table.subject = format!("{} {}", group.id, shown_plan(group).is_some());
+    // Below the two assignments, this table stands in for the list of moves.
+    if shown_plan(group).is_some() && !matches!(state.tab(), Some((Tab::Partitions, _))) {
+        table.priorities = &[("now", Priority::Essential(8)), ("then", Priority::Essential(9))];
+    }
     table
 }
 

@@ -24,6 +24,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         (counts.critical, format!("{} critical", counts.critical), Role::Critical),
         (counts.warning, plural(counts.warning, "warning"), Role::Warn),
         (counts.unknown, format!("{} unknown", counts.unknown), Role::Unknown),
+        (counts.catching_up, format!("{} catching up", counts.catching_up), Role::Text),
         (counts.ok, format!("{} ok", counts.ok), Role::Ok),
         (state.tally.dormant, format!("{} dormant", state.tally.dormant), Role::Muted),
     ];
@@ -35,11 +36,16 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         .map(|(_, words, role)| span((words, canvas.look.style(role))))
         .collect();
     left.spans.splice(0..0, was);
-    // The short forms come first, and then the last notes go.
-    let room = usize::from(area.width).saturating_sub(left.width()) + GAP.len();
     let forms = [false, true].map(|is_short| notes(state, is_short).into_iter().map(span).collect::<Vec<_>>());
     let [long, mut short] = forms;
     let width = |spans: &[Span<'_>]| spans.iter().map(Span::width).sum::<usize>();
+    // The short forms come first. Then the counts of calm groups go if that makes room for all notes, or else the last notes.
+    let room_beside = |counts: &[Span<'_>]| usize::from(area.width).saturating_sub(width(counts)) + GAP.len();
+    let calm = [counts.ok, state.tally.dormant].into_iter().filter(|count| *count > 0).count();
+    let all = left.spans.len();
+    let kept = ((all - calm).max(1)..=all).rfind(|kept| width(&short) <= room_beside(&left.spans[..*kept]));
+    left.spans.truncate(kept.unwrap_or(all));
+    let room = room_beside(&left.spans);
     while width(&short) > room {
         short.pop();
     }

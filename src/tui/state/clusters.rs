@@ -81,7 +81,9 @@ impl State {
             None => Condition::Unread,
             Some(counts) if counts.critical > 0 => Condition::Critical,
             Some(counts) if counts.warning > 0 || self.banner().is_some() => Condition::Warning,
-            Some(counts) if counts.unknown > 0 || counts.ok == 0 || self.lacks_groups() => Condition::PartlyUnknown,
+            Some(counts) if counts.unknown > 0 || counts.ok + counts.catching_up == 0 || self.lacks_groups() => {
+                Condition::PartlyUnknown
+            }
             Some(_) => Condition::Ok,
         }
     }

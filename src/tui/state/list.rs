@@ -159,7 +159,12 @@ impl<K: Ord + Clone> List<K> {
             self.rows = rows;
         }
         let found = self.selected.as_ref().and_then(|selected| self.rows.iter().position(|(key, _)| key == selected));
-        self.select(if self.first { 0 } else { found.unwrap_or(self.index) });
+        let index = if self.first { 0 } else { found.unwrap_or(self.index) };
+        // The list follows a row that moves only as far as it must, because the rows above are worse.
+        if index != self.index {
+            self.top = 0;
+        }
+        self.select(index);
     }
 
     /// Whether these are its rows, with the same indexes in the view, in any order.
@@ -262,6 +267,18 @@ mod tests {
         assert_eq!(list.selected(), Some(&('b', 3)));
         list.replace(rows("edcb"), false);
         assert_eq!(shown(&list), "edcb");
+    }
+
+    #[test]
+    fn the_list_scrolls_back_when_the_selected_row_returns() {
+        let mut list = List::default();
+        list.replace(rows("abcdef"), false);
+        list.fit(3);
+        list.step(2, T);
+        list.replace(rows("abdefc"), false);
+        assert_eq!(list.window(), 3..6);
+        list.replace(rows("abcdef"), false);
+        assert_eq!(list.window(), 0..3);
     }
 
     proptest! {

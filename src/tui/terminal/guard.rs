@@ -27,7 +27,7 @@ impl Step {
             Self::Hidden => b"\x1b[?25l",
             Self::Paste => b"\x1b[?2004h",
             Self::Mouse => b"\x1b[?1000h\x1b[?1006h",
-            Self::Title => b"\x1b[22;2t",
+            Self::Title => b"\x1b[22;0t",
         }
     }
 
@@ -38,7 +38,7 @@ impl Step {
             Self::Paste => b"\x1b[?2004l",
             Self::Mouse => b"\x1b[?1006l\x1b[?1000l",
             // A terminal without the stack would keep showing old counts, so the title is emptied first.
-            Self::Title => b"\x1b]2;\x1b\\\x1b[23;2t",
+            Self::Title => b"\x1b]0;\x1b\\\x1b[23;0t",
         }
     }
 }

@@ -57,7 +57,7 @@ impl<W: Write> Output<W> {
     pub(crate) fn set_title(&mut self, title: String) -> io::Result<()> {
         if self.title.as_ref() != Some(&title) {
             // A control character in a name would end the sequence, and the terminal would obey what follows.
-            self.send(format!("\x1b]2;{}\x1b\\", safe(&title)).as_bytes())?;
+            self.send(format!("\x1b]0;{}\x1b\\", safe(&title)).as_bytes())?;
             self.title = Some(title);
         }
         Ok(())
@@ -220,7 +220,7 @@ mod tests {
         output.set_title(hostile.to_owned()).unwrap();
         assert_eq!(output.writer.0.len(), 1);
         let written = String::from_utf8(output.writer.0[0].clone()).unwrap();
-        let title = written.strip_prefix("\x1b]2;").unwrap().strip_suffix("\x1b\\").unwrap();
+        let title = written.strip_prefix("\x1b]0;").unwrap().strip_suffix("\x1b\\").unwrap();
         assert!(title.contains("]0;b") && !title.contains(char::is_control), "{title:?}");
         output.forget();
         output.set_title(hostile.to_owned()).unwrap();

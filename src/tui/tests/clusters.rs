@@ -75,7 +75,7 @@ fn owners_can_be_filtered_and_added_up() {
             .set_ownership(Some(Arc::new(Ownership { owner: Some(Name::new("pay team")), runbook: None })));
     }
     let mut bench = Bench::with(view, (120, 40));
-    assert!(bench.text().contains("owner pay team, classic"), "{}", bench.text());
+    assert!(bench.text().contains("owner pay team, +1 no commit"), "{}", bench.text());
     assert!(picture::for_channel(&bench.state, &bench.buffer()).contains("LAGGING (critical); owner pay team"));
     bench.go("/owner:pay\n");
     assert_eq!(bench.state.groups.len(), 2);

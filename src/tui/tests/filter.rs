@@ -16,8 +16,12 @@ fn view() -> View {
 /// The groups that have a row on the screen, in the order of their names.
 fn listed(bench: &Bench) -> String {
     let lines = bench.lines();
-    let is_listed =
-        |id: &&str| lines.iter().any(|line| line.contains("Stable") && line.split_whitespace().any(|word| word == *id));
+    let is_listed = |id: &&str| {
+        lines
+            .iter()
+            .take_while(|line| !line.starts_with('╰'))
+            .any(|line| line.starts_with('│') && line.split_whitespace().any(|word| word == *id))
+    };
     bench.state.view.groups.iter().map(|group| group.id.raw()).filter(is_listed).collect::<Vec<_>>().join(" ")
 }
 

@@ -60,7 +60,8 @@ fn the_list_draws_the_plan_beside_another_step_and_a_and_y_follow_the_options() 
     let mut bench = recorded("assignment/new-group-backlog", "12:11:50", "billing", (80, 24));
     bench.assert_shows(&["Switch to the roundrobin", "Lag now: range", "Lag if lag-balanced", "▶ roundrobin", "3 4 5"]);
     assert_eq!(bench.text().matches("0*━").count(), 2, "it moves, on both sides");
-    assert!(bench.is_highlighted("0*━") && !bench.text().contains("0%"));
+    assert!(bench.buffer()[bench.find("0*━")].modifier.contains(ratatui::style::Modifier::UNDERLINED));
+    assert!(!bench.text().contains("0%"));
     assert!(bench.copy().to_lowercase().contains("roundrobin"));
     bench.press("a");
     bench.assert_shows(&["Lag with roundrobin", "▶ roundrobin"]);

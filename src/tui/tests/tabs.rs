@@ -35,7 +35,8 @@ fn the_copied_plan_is_the_one_on_screen() {
     bench.go(":assignor roundrobin\n");
     assert!(bench.text().contains("y copy roundrobin"), "{}", bench.text());
     bench.go(":assignor lag-balanced\n");
-    assert!(bench.text().contains("pay-7f3 → pay-f00") && bench.text().contains("1 move; catches up in 9m to 30m"));
+    assert!(bench.lines().iter().any(|line| line.contains("pay-7f3") && line.contains("→ pay-f00")));
+    assert!(bench.text().contains("1 move; catches up in 9m to 30m"));
     let [Effect::Copy(properties)] = &bench.press("y")[..] else { panic!("{}", bench.text()) };
     assert!(properties.starts_with("# A plan for group billing: 1 move, drain time 9m to 30m."), "{properties}");
     let lines: Vec<&str> = properties.lines().collect();

@@ -7,7 +7,7 @@ pub(super) const SCENE: Scene = Scene {
     about: "A topic grows from 6 to 8 partitions: the hash changes, then the epoch, then the assignment",
     lasts: 60,
     moment: (
-        10,
+        22,
         Caption {
             says: "orders gets two more partitions. That changes the group's hash, so it gets a new epoch and rebalances.",
             shows: "metadata:orders-enrich",

@@ -8,7 +8,7 @@ pub(super) const SCENE: Scene = Scene {
     about: "A broker comes back in another rack, which rebalances groups; a leader that moves does not",
     lasts: 75,
     moment: (
-        21,
+        32,
         Caption {
             says: "A broker came back in another rack. That alone rebalances every KIP-848, share and streams group.",
             shows: "metadata:orders-enrich",
