@@ -15,7 +15,7 @@ fn view() -> View {
 
 /// The groups that have a row on the screen, in the order of their names.
 fn listed(bench: &Bench) -> String {
-    let lines = bench.lines();
+    let lines = bench.screen();
     let is_listed = |id: &&str| {
         lines
             .iter()
