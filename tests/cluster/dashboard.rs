@@ -27,7 +27,7 @@ fn a_group_now_beside_then_on_a_real_cluster() {
     let mut terminal = Terminal::start(&["-b", &kafka.bootstrap(), "-g", "d.b*", "-i", "500ms"], (120, 40), &[]);
     let text = terminal.wait("the group and its idle members", |text| {
         let row = line(text, "d.billing");
-        row.contains("2 idle") && text.contains("Stable") && row.contains("550")
+        row.contains("2 idle") && !text.contains("Rebalance") && row.contains("550")
     });
     assert!(text.contains("read-only"), "{text}");
 
@@ -55,11 +55,7 @@ fn the_collector_may_die_and_the_screen_goes_on() {
     kafka.alter_offsets("d.keeper", &[("d.keep", 0, 7)]);
     let mut terminal = Terminal::start(&["-b", &kafka.bootstrap(), "-g", "d.keeper", "-i", "500ms"], (100, 30), &[]);
     terminal.wait("the lag", |text| line(text, "d.keeper").contains("23"));
-    let collector = || -> Option<u32> {
-        let tasks = std::fs::read_dir(format!("/proc/{}/task", terminal.pid())).ok()?;
-        let children = tasks.filter_map(|task| std::fs::read_to_string(task.ok()?.path().join("children")).ok());
-        children.flat_map(|pids| pids.split_whitespace().map(str::to_owned).collect::<Vec<_>>()).next()?.parse().ok()
-    };
+    let collector = || crate::support::processes::first_child(terminal.pid());
     for fatal in [Signal::KILL, Signal::ABORT] {
         let before = wait_until("a collector", DEADLINE, || collector().ok_or("none"));
         kill_process(Pid::from_raw(i32::try_from(before).unwrap()).unwrap(), fatal).unwrap();

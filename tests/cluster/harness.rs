@@ -293,13 +293,6 @@ fn child() {
     std::thread::sleep(Duration::from_secs(600));
 }
 
-/// Whether a process is running. An ended process stays in /proc until its parent has waited for it, and this test does
-/// not control the parent of an orphan.
-fn runs(pid: &str) -> bool {
-    let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
-    stat.rsplit_once(") ").is_some_and(|(_, state)| !state.starts_with('Z'))
-}
-
 #[test]
 #[ignore = "long: waits for real brokers and clients"]
 fn nothing_outlives_a_test() {
@@ -324,7 +317,7 @@ fn nothing_outlives_a_test() {
         let (dir, pids) =
             said.split(' ').collect::<Vec<_>>().split_last().map(|(d, p)| (*d, p.to_vec())).expect("words");
         wait_until(&format!("everything to be gone after {how}"), DEADLINE, || {
-            let left: Vec<_> = pids.iter().filter(|pid| runs(pid)).collect();
+            let left: Vec<_> = pids.iter().filter(|pid| crate::support::processes::is_running(pid)).collect();
             if left.is_empty() && !Path::new(dir).exists() { Ok(()) } else { Err(format!("{left:?} {dir}")) }
         });
     }

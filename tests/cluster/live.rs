@@ -117,8 +117,7 @@ fn a_collector_that_dies_is_replaced_and_nothing_is_forgotten() {
     let last = *watch.pids().last().expect("a collector");
     drop(watch);
     wait_until("the last collector to end with its source", DEADLINE, || {
-        let state = std::fs::read_to_string(format!("/proc/{last}/stat")).unwrap_or_default();
-        if state.is_empty() || state.contains(") Z ") { Ok(()) } else { Err(state) }
+        if crate::support::processes::is_running(&last.to_string()) { Err("it runs") } else { Ok(()) }
     });
 }
 

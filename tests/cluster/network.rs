@@ -60,6 +60,7 @@ fn doctor_says_which_client_polls_and_why() {
         let args = ["doctor", "--format=json", "-g", "which", "-b", &proxy.address(), "-X", property];
         let report = run(&mut lagtop(&args)).json();
         crate::support::assert_matches_schema("doctor_output", std::slice::from_ref(&report));
+        assert_eq!(report["openssl"], openssl::version::version());
         json!([report["client"], report["fallback_reason"], report["answer"]["ok"]])
     };
     assert_eq!(doctor("reconnect.backoff.ms=10000"), json!(["native", null, true]));

@@ -33,10 +33,6 @@ fn start_dashboard(prefix: &str, folder: &Path, more: &[&str]) -> Terminal {
     Terminal::start(&[&args, more].concat(), (160, 40), &[("PATH", "/usr/bin:/bin")])
 }
 
-fn descriptors(pid: &str) -> usize {
-    fs::read_dir(format!("/proc/{}/fd", pid.trim())).unwrap().count()
-}
-
 /// Drops the dead group and adds it again, ten times. The collector has written its process id to `FOLDER/pid`.
 fn change_the_selection(mut terminal: Terminal, prefix: &str, folder: &Path) {
     let (dead, idle) = (format!("{prefix}.dead"), format!("{prefix}.idle"));
@@ -46,7 +42,7 @@ fn change_the_selection(mut terminal: Terminal, prefix: &str, folder: &Path) {
     };
     let incident = wait_until("the incident", DEADLINE, || saved_incident().ok_or("none is saved"));
     let pids = [terminal.pid().to_string(), fs::read_to_string(folder.join("pid")).unwrap()];
-    let open_descriptors = || pids.each_ref().map(|pid| descriptors(pid));
+    let open_descriptors = || pids.each_ref().map(|pid| crate::support::processes::open_descriptors(pid.trim()));
     let before = open_descriptors();
     for _ in 0..CHANGES / 2 {
         terminal.press(&format!(":watch {idle}\r"));

@@ -79,9 +79,7 @@ impl Exporter {
 
     /// The process id of its collector.
     pub(crate) fn collector(&self) -> u32 {
-        let pids = std::fs::read_dir("/proc").unwrap().flatten();
-        let mut pids = pids.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
-        pids.find(|pid| process_status(*pid, "PPid:") == Some(self.process.id().into())).expect("a collector")
+        super::processes::first_child(self.process.id()).expect("a collector")
     }
 }
 

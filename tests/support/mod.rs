@@ -69,6 +69,7 @@ mod lagtop;
 mod members;
 mod permits;
 mod ports;
+pub(crate) mod processes;
 mod proxy;
 pub(crate) mod recordings;
 pub(crate) mod refused;

@@ -13,6 +13,8 @@ use crate::report::json::shared_cause::SharedCauseRow;
 pub(super) struct Checkup {
     pub lagtop: &'static str,
     pub librdkafka: String,
+    /// As the linked library names itself. It may be the system's, and not the one in Cargo.lock.
+    pub openssl: &'static str,
     /// The client that polls: `native` or `librdkafka`.
     pub client: &'static str,
     /// Why that is librdkafka.
@@ -184,7 +186,7 @@ impl Checkup {
 
     pub(super) fn text(&self) -> String {
         let login = self.mechanism.as_ref().map_or_else(String::new, |mechanism| format!(", {}", safe(mechanism)));
-        let mut text = format!("lagtop {}, librdkafka {}\n", self.lagtop, self.librdkafka);
+        let mut text = format!("lagtop {}, librdkafka {}, {}\n", self.lagtop, self.librdkafka, self.openssl);
         let _ = writeln!(text, "connecting by {}{login}", safe(&self.protocol));
         let _ = match &self.fallback_reason {
             None => writeln!(text, "polling with the native client"),

@@ -76,6 +76,7 @@ fn begin(settings: &order::Settings, unused: Vec<String>) -> Checkup {
     Checkup {
         lagtop: env!("CARGO_PKG_VERSION"),
         librdkafka: library_version(),
+        openssl: openssl::version::version(),
         client: if fallback_reason.is_some() { "librdkafka" } else { "native" },
         fallback_reason,
         protocol,
