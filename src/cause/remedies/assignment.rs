@@ -51,7 +51,7 @@ fn with_assignor_setting(case: &Case<'_>, found: Found, to: Assignor) -> Found {
             }
         }
         (Client::Sarama, Assignor::CooperativeSticky) => {
-            found.with_appended_sentence("Older versions of sarama lack it.")
+            found.with_appended_sentence("sarama 1.62 has it, but 1.60 does not.")
         }
         (Client::Unknown, Assignor::CooperativeSticky) => found.with_appended_sentence("Not every client has it."),
         _ => found,
@@ -63,18 +63,19 @@ fn with_assignor_setting(case: &Case<'_>, found: Found, to: Assignor) -> Found {
     found
 }
 
+/// If the group cannot use the assignment that would cure it, the step and its figures are those of `more_members`.
+/// lagtop advises no further members until the last scale-out is measured.
 pub(crate) const SKEWED_LAG: Remedy = Remedy {
     name: "skewed_lag",
     source: "KAFKA-5337",
     required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, \
-           perhaps with more members. If the group cannot use the assignment that would cure it, the step and its figures \
-           are those of `more_members`. lagtop advises no further members until the last scale-out is measured. \
-           Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, `nearest_largest_lag` \
-           (under the best built-in assignor), `cured` and `late` (partitions, if it cures a part). Settings: \
-           `partition.assignment.strategy`, `group.remote.assignor`.",
+    docs: "Some members receive more than they can read, while others have capacity to spare. Apply the recommended \
+           [option](#options), which is usually another assignor. Figures: `assignor`, `moves`, `more_members`, \
+           `largest_lag`, `planned_largest_lag`, `nearest_largest_lag` (under the best built-in assignor), `cured` \
+           and `late` (partitions, if it cures a part). Settings: `partition.assignment.strategy`, \
+           `group.remote.assignor`.",
 };
 
 pub(in crate::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
@@ -138,17 +139,18 @@ pub(in crate::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     Some(found.with_known_figures([("nearest_largest_lag", case.planner.nearest().map(|(.., lag)| lag))]))
 }
 
+/// There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling restart adds the
+/// cooperative assignor to the list, and a second removes the old one. Java clients since 3.0 list both by default and
+/// need only the second. librdkafka and kafka-python cannot list both, so all their members must stop first.
 pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
     name: "eager_protocol",
     source: "KIP-429",
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::REBALANCING]),
     #[cfg(test)]
-    docs: "There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling restart \
-           adds the cooperative assignor to the list, and a second removes the old one. Java clients since 3.0 list \
-           both by default and need only the second. librdkafka and kafka-python cannot list both, so all their \
-           members must stop first. Figures: `assignor`, `rebalances`, `members`, `paused`, `cooperative_paused`. \
-           Settings: `partition.assignment.strategy`.",
+    docs: "The group rebalances often, and its assignor pauses all partitions each time. Switch to the \
+           cooperative-sticky assignor, with the steps that lagtop gives for your client. Figures: `assignor`, \
+           `rebalances`, `members`, `paused`, `cooperative_paused`. Settings: `partition.assignment.strategy`.",
 };
 
 pub(in crate::cause) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
@@ -197,8 +199,8 @@ pub(crate) const SMALL_TOPICS_LEAVE_MEMBERS_IDLE: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "Range leaves members idle that another assignor would use. Do not follow this if the application joins \
-           topics by partition number, which needs range. Figures: `assignor`, `idle`, `members`, `partitions`. \
+    docs: "The range assignor leaves members idle that another assignor would use. Switch the assignor, unless the \
+           application joins topics by partition number. Figures: `assignor`, `idle`, `members`, `partitions`. \
            Settings: `partition.assignment.strategy`, `group.remote.assignor`.",
 };
 

@@ -17,21 +17,21 @@ use crate::view::PartitionView;
 
 const SHARED_BOTTLENECK_HINT: &str = "If the throughput does not rise, look for a slow database or a quota.";
 
+/// lagtop simulates each number of members with the group's own assignor. A new member gets the median capacity of its
+/// pool, and the numbers count only the pools that are behind. Without capacities, it advises at most twice the
+/// members, which shows whether the group scales. lagtop does not advise more members if the last scale-out is not
+/// measured yet, or did not help, or if another assignor would use idle members. If members left when the lag began,
+/// lagtop advises bringing them back, unless the group has kept up with equally few members before.
 pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     name: "more_members",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "Members receive more than they read, and no cheaper [option](#options) clears the lag within \
-           `--drain-within`. lagtop simulates each number of members with the group's own assignor. A new member gets \
-           the median capacity of its pool, and the numbers count only the pools that are behind. Without capacities, \
-           it advises at most twice the members, which shows whether the group scales. lagtop does not advise more \
-           members if the last scale-out is not measured yet, or did not help, or if another assignor would use idle \
-           members. If members left when the lag began, lagtop advises bringing them back, unless the group has kept \
-           up with equally few members before. Figures: `members`, `most`, `drain_within_ms`, `to_fall` and `in_time` \
-           (the members that shrink the lag, and that clear it in time), `first_step` (the number at which the \
-           throughput must have risen), `target` (the number that Do names), `topic` (of the pool), `cured` and \
+    docs: "The members receive more than they can read, and no cheaper [option](#options) clears the lag in time. \
+           Scale to the advised number of members. Figures: `members`, `most`, `drain_within_ms`, `to_fall` and \
+           `in_time` (the members that shrink the lag, and that clear it in time), `first_step` (the number at which \
+           the throughput must have risen), `target` (the number that Do names), `topic` (of the pool), `cured` and \
            `late` (partitions, if it cures a part). Settings: `tasks.max`, `num.stream.threads`.",
 };
 

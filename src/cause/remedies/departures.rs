@@ -34,6 +34,12 @@ fn was_timeout_raised(then: Option<Duration>, now: Option<Duration>) -> bool {
     then.zip(now).is_some_and(|(then, now)| now > then)
 }
 
+/// lagtop names this cause until no member has been evicted for three times the longest batch, and for at least 90 s.
+/// After three or more evictions, the advice disappears once that calm also exceeds three times the longest gap between
+/// them. It also disappears while the group recovers, 90 s after the last eviction. A single departure does not count
+/// if it could be a crash, or if the group has recovered. For a KIP-848 group, the advised interval allows for two
+/// batches. If all members left at once and the input did not rise, something blocked them, so lagtop advises no
+/// setting.
 pub(crate) const SLOW_POLL: Remedy = Remedy {
     name: "slow_poll",
     source: "KIP-62",
@@ -53,15 +59,9 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
         &rules::UNRESOLVED,
     ]),
     #[cfg(test)]
-    docs: "Members exceeded their poll interval in the last hour, or the broker removed them because they did not \
-           join a rebalance within that interval. lagtop names this cause until no member has been evicted for three \
-           times the longest batch, and for at least 90 s. After three or more evictions, the advice disappears once \
-           that calm also exceeds three times the longest gap between them. It also disappears while the group \
-           recovers, 90 s after the last eviction. A single departure does not count if it \
-           could be a crash, or if the group has recovered. For a KIP-848 group, the advised interval allows for two \
-           batches. If all members left at once and the input did not rise, something blocked them, so lagtop advises \
-           no setting. Figures: `removed`, `longest_ms`, `limit_ms`. Settings: `max.poll.interval.ms`, \
-           `max.poll.records`.",
+    docs: "Members were removed from the group because they took too long between two polls. Lower \
+           `max.poll.records`, or raise `max.poll.interval.ms` to the advised value. Figures: `removed`, \
+           `longest_ms`, `limit_ms`. Settings: `max.poll.interval.ms`, `max.poll.records`.",
 };
 
 pub(in crate::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
@@ -153,6 +153,9 @@ pub(in crate::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     Some(Found { is_secondary: !goes_on, ..found }.with_triggering_event(case.produce_rate_rise_event()))
 }
 
+/// Members were evicted for slow polls, their poll interval was raised, and the new interval has not yet passed since
+/// the last commit or rebalance. Or the client commits only after a whole fetch, as franz-go and KafkaJS do, and a
+/// burst explains why it has not committed for over a minute.
 pub(crate) const LONG_BATCH: Remedy = Remedy {
     name: "long_batch",
     source: "KIP-62",
@@ -165,10 +168,8 @@ pub(crate) const LONG_BATCH: Remedy = Remedy {
         &rules::NO_TREND,
     ]),
     #[cfg(test)]
-    docs: "Members were evicted for slow polls, their poll interval was raised, and the new interval has not yet \
-           passed since the last commit or rebalance. Or the client commits only after a whole fetch, as franz-go and \
-           KafkaJS do, and a burst explains why it has not committed for over a minute. The members may still be \
-           working on a batch. Figures: `longest_ms`, `limit_ms`.",
+    docs: "The members have not committed for a while, but may still be working on one large batch. Wait, because a \
+           restart would repeat that batch. Figures: `longest_ms`, `limit_ms`.",
 };
 
 pub(in crate::cause) fn wait_for_long_batch(case: &Case<'_>) -> Option<Found> {
@@ -236,20 +237,20 @@ fn absences_fixable_by_longer_session<'a>(
     silent.filter(|(_, silent)| *silent <= MAX_ABSENCE_FOR_SESSION_ADVICE).collect()
 }
 
+/// Members lost their session in at least two rebalances of the last hour, and were back within 5 min. Until a silent
+/// member's session ends, nobody reads its partitions. A session that was lost with a broker does not count. If three
+/// members in a row lost their session while their successors joined, the application does not close its consumer.
 pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     name: "session_timeout",
     source: "KIP-345",
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
-    docs: "Members lost their session in at least two rebalances of the last hour, and were back within 5 min. Until \
-           a silent member's session ends, nobody reads its partitions. Crashes look the same, so the advice names \
-           them as the alternative. A session that was lost with a broker does not count. If three members in a row \
-           lost their session while their successors joined, the application does not close its consumer. Figures: \
-           `expired`, `longest_ms`, `session_ms`. Settings: `session.timeout.ms` and `group.instance.id`, and for \
-           librdkafka `max.poll.interval.ms`. Other protocols have `consumer.session.timeout.ms`, \
-           `share.session.timeout.ms` or `streams.session.timeout.ms`, which need more than 1 min in \
-           `group.consumer.max.session.timeout.ms`, `group.share.max.session.timeout.ms` or \
+    docs: "Members have repeatedly lost their sessions and come back. Check whether they crashed, and otherwise raise \
+           the session timeout as advised. Figures: `expired`, `longest_ms`, `session_ms`. Settings: \
+           `session.timeout.ms` and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other protocols \
+           have `consumer.session.timeout.ms`, `share.session.timeout.ms` or `streams.session.timeout.ms`, which need \
+           more than 1 min in `group.consumer.max.session.timeout.ms`, `group.share.max.session.timeout.ms` or \
            `group.streams.max.session.timeout.ms`.",
 };
 
@@ -388,17 +389,18 @@ fn with_longer_session_timeout(case: &Case<'_>, found: Found, gone: &DepartedMem
     })
 }
 
+/// At least two members shut down in the last hour, and were back within 5 min. The remedy does not apply to a single
+/// stop of the whole group, a job that had finished, a crash loop, restarts during a backlog, a group that is scaled
+/// down in steps, or Kafka Connect.
 pub(crate) const RESTARTS: Remedy = Remedy {
     name: "restarts",
     source: "KIP-345",
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
-    docs: "At least two members shut down in the last hour, and were back within 5 min. A static member would keep \
-           its partitions until its session ends. The remedy does not apply to a single stop of the whole group, a \
-           job that had finished, a crash loop, restarts during a backlog, a group that is scaled down in steps, or \
-           Kafka Connect. Figures: `restarts`, `longest_ms`. Settings: `group.instance.id`, `session.timeout.ms`, \
-           `consumer.session.timeout.ms`.",
+    docs: "Restarts of members have caused rebalances. Give each member a `group.instance.id`, so that it keeps its \
+           partitions through a quick restart. Figures: `restarts`, `longest_ms`. Settings: `group.instance.id`, \
+           `session.timeout.ms`, `consumer.session.timeout.ms`.",
 };
 
 pub(in crate::cause) fn advise_static_membership(case: &Case<'_>) -> Option<Found> {

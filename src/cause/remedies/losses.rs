@@ -21,9 +21,10 @@ pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
     // The reset needs a stopped group, and its command must stay on screen then.
     addressed_rules: AddressedRules::Only(&[&rules::SKIPPED, &rules::NO_MEMBERS]),
     #[cfg(test)]
-    docs: "A commit leapt over records in the last 5 min. If some are still in the log, the command moves the stopped \
-           group back to them. The group then also reads everything after them again. Figures: `topic`, `partition`, \
-           `records`, and how many of those are `gone` and `readable`. Settings: `retention.ms`, `auto.offset.reset`.",
+    docs: "A commit has jumped over records in the last 5 min. To read the skipped records that are still in the log, \
+           stop the group and run the given reset, which also repeats all later records. Figures: `topic`, \
+           `partition`, `records`, and how many of those are `gone` and `readable`. Settings: `retention.ms`, \
+           `auto.offset.reset`.",
 };
 
 /// The skipped records of a partition that are still in its log.
@@ -124,8 +125,9 @@ pub(crate) const VANISHED_BACKLOG: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The topic of a critical group was deleted, or all offsets of the group are gone. The group [stays \
-           critical](health-rules.md#incidents), because it never read its backlog. Figures: `topic`, `records`.",
+    docs: "The topic or the offsets of a critical group were deleted, so the group [never read its \
+           backlog](health-rules.md#incidents). Find out whether those records must be sent again. Figures: `topic`, \
+           `records`.",
 };
 
 pub(in crate::cause) fn vanished_backlog(case: &Case<'_>) -> Option<Found> {

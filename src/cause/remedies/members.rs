@@ -20,19 +20,18 @@ const MIN_REWINDS_TO_SUSPECT_SHARED_ID: usize = 3;
 /// The time window in which lagtop counts how often a group's committed offsets moved backwards.
 const REWIND_COUNT_WINDOW: Duration = Duration::from_secs(600);
 
+/// The remedy does not apply to Kafka Streams on the classic protocol, where an idle member may hold a standby task. If
+/// subscriptions differ, the advice counts one pool and names its topics; it is not given for listeners of retry
+/// topics, or while the group is behind. Kafka cannot remove partitions, and adding some moves keys. If a group keeps
+/// rebalancing and only members without partitions leave, lagtop names the surplus as the cause.
 pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
     name: "surplus_members",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::IDLE, &rules::STORM]),
     #[cfg(test)]
-    docs: "There are more members than partitions or tasks, and the subscriptions are known. The remedy does not \
-           apply to Kafka Streams on the classic protocol, where an idle member may hold a standby task. If \
-           subscriptions differ, the advice counts one pool and names its topics; it is not given for listeners of \
-           retry topics, or while the group is behind. Spare members take over at once when another one fails. Kafka \
-           cannot remove partitions, and adding some moves keys. If a group keeps rebalancing and only members \
-           without partitions leave, lagtop names the surplus as the cause. Figures: `surplus`, `members`, `most`. \
-           Settings: `partitions`.",
+    docs: "The group has more members than partitions or tasks. Remove the idle members, unless you keep them to take \
+           over after a failure. Figures: `surplus`, `members`, `most`. Settings: `partitions`.",
 };
 
 pub(in crate::cause) fn surplus_members(case: &Case<'_>) -> Option<Found> {
@@ -116,14 +115,16 @@ pub(in crate::cause) fn blame_rebalances_on_surplus_members(case: &Case<'_>) -> 
     (has_surplus && left.min(came_back) > 1 && gone.all(|gone| gone.why.idle)).then_some(found)
 }
 
+/// Most rebalances of a storm follow a change of the group's topics, as under a pattern subscription, and no member has
+/// left.
 pub(crate) const NEW_TOPICS: Remedy = Remedy {
     name: "new_topics",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::STORM]),
     #[cfg(test)]
-    docs: "Most rebalances of a storm follow a change of the group's topics, as under a pattern subscription, and no \
-           member has left. Figures: `rebalances`.",
+    docs: "The group keeps rebalancing because the set of its topics changes. Check which topics its subscription \
+           pattern matches. Figures: `rebalances`.",
 };
 
 pub(in crate::cause) fn blame_rebalances_on_topic_changes(case: &Case<'_>) -> Option<Found> {
@@ -159,15 +160,17 @@ impl Case<'_> {
     }
 }
 
+/// Two members subscribe to no common topic, and run on different hosts or leave partitions without an owner: one
+/// application may have a listener for each topic. Or commits moved back three times in 10 min, away from any
+/// rebalance.
 pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
     name: "shared_group_id",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::NO_OWNER, &rules::NOT_SUBSCRIBED, &rules::REWOUND, &rules::STORM]),
     #[cfg(test)]
-    docs: "Two members subscribe to no common topic, and run on different hosts or leave partitions without an owner: \
-           one application may have a listener for each topic. Or commits moved back three times in 10 min, away from \
-           any rebalance. Figures: `topic`, `other_topic`, `rewinds`.",
+    docs: "Two applications seem to use the same group id. Give each application its own id. Figures: `topic`, \
+           `other_topic`, `rewinds`.",
 };
 
 pub(in crate::cause) fn shared_group_id(case: &Case<'_>) -> Option<Found> {

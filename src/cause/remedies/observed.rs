@@ -15,16 +15,17 @@ use crate::verdict::rules;
 const SLOWNESS_AND_REBALANCE_RULES: AddressedRules =
     AddressedRules::Slowness(&[&rules::REBALANCING, &rules::UNRESOLVED]);
 
+/// The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its
+/// throughput fell while its coordinator or a leader of its partitions took seconds to answer lagtop. Or it stopped or
+/// rebalanced while the whole cluster was unreachable, less than 3 min ago, and has not settled since.
 pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
     name: "broker_trouble",
     source: "Kafka documentation, Operations",
     required_data: RequiredData::Facts,
     addressed_rules: SLOWNESS_AND_REBALANCE_RULES,
     #[cfg(test)]
-    docs: "The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its \
-           throughput fell while its coordinator or a leader of its partitions took seconds to answer lagtop. Or it \
-           stopped or rebalanced while the whole cluster was unreachable, less than 3 min ago, and has not settled \
-           since. Figures: `broker`, `outage_ms`.",
+    docs: "The group fell behind or rebalanced while one of its brokers was slow or unreachable. Check that broker \
+           before you change the consumers. Figures: `broker`, `outage_ms`.",
 };
 
 /// Advises waiting after the cluster was unreachable. Once the members have committed again, their rates show whether
@@ -77,16 +78,16 @@ pub(in crate::cause) fn broker_trouble(case: &Case<'_>) -> Option<Found> {
     Some(found.with_figure("broker", broker).with_triggering_event(seen))
 }
 
+/// The coordinator waits for every member to join again, and a member does that only when it polls. No API shows which
+/// one is missing.
 pub(crate) const BLOCKED_REBALANCE: Remedy = Remedy {
     name: "blocked_rebalance",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     addressed_rules: SLOWNESS_AND_REBALANCE_RULES,
     #[cfg(test)]
-    docs: "A classic group has been rebalancing for more than 30 s. Its coordinator waits for every member to join \
-           again, and a member does that only when it polls. No API shows which one is missing. While an ordinary \
-           batch can still be under way, the step is to wait. Figures: \
-           `lasting_ms`.",
+    docs: "A classic group has been rebalancing for over 30 s, because a member has not polled. Wait while that \
+           member may still be in an ordinary batch, and then look for a consumer that hangs. Figures: `lasting_ms`.",
 };
 
 pub(in crate::cause) fn blocked_rebalance(case: &Case<'_>) -> Option<Found> {

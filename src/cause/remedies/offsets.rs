@@ -23,18 +23,18 @@ use crate::view::PartitionView;
 /// How long a new group may take for its first commit.
 const FIRST_COMMIT_GRACE: Duration = Duration::from_secs(180);
 
+/// If several partitions stand still, up to three are named. No reset is offered for several partitions, or if the
+/// member may hang. A quiet partition of a Connect sink may be buffering instead, and a consumer that assigns itself
+/// may be gone; the advice then names that possibility first.
 pub(crate) const STUCK_RECORD: Remedy = Remedy {
     name: "stuck_record",
     source: MANAGING_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::CRASH_LOOP, &rules::REPEATS, &rules::STUCK, &rules::SILENT]),
     #[cfg(test)]
-    docs: "A running consumer does not get past an offset, or successive owners stop there. The commit is where the \
-           failing batch begins, so the bad record may be a later one: take its offset from the consumer's log. If \
-           several partitions stand still, up to three are named. No reset is offered for several partitions, or if \
-           the member may hang. A quiet partition of a Connect sink may be buffering instead, and a consumer that \
-           assigns itself may be gone; the advice then names that possibility first. Figures: `topic`, `partition`, \
-           `offset`, `partitions`.",
+    docs: "A running consumer does not get past an offset. Find the failing record in the consumer's log before you \
+           skip anything, because the commit only shows where the failing batch begins. Figures: `topic`, \
+           `partition`, `offset`, `partitions`.",
 };
 
 /// The partition that the open incident found to be stuck, if its committed offset has not moved since.
@@ -165,6 +165,10 @@ fn cause_other_than_bad_record(case: &Case<'_>, stopped: &PartitionView) -> Opti
     })
 }
 
+/// The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its owner's
+/// other partitions. That owner has time to spare, and could read all its input. The remedy also applies if three new
+/// owners have not moved the commit. A stuck record is only suspected, so no reset is offered. If it has not moved
+/// since lagtop started, its owner's second commit is enough.
 pub(crate) const PARTITION_LEFT_BEHIND: Remedy = Remedy {
     name: "left_behind",
     source: MANAGING_GROUPS_DOC_TITLE,
@@ -172,11 +176,8 @@ pub(crate) const PARTITION_LEFT_BEHIND: Remedy = Remedy {
     // Owners that keep failing soon make a storm, and their commit becomes overdue. The cause is still the same.
     addressed_rules: AddressedRules::Slowness(&[&rules::SILENT, &rules::STORM, &rules::UNRESOLVED]),
     #[cfg(test)]
-    docs: "The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its \
-           owner's other partitions. That owner has time to spare, and could read all its input. The remedy also \
-           applies if three new owners have not moved the commit. A stuck record is only suspected, so no reset is \
-           offered. If it has not moved since lagtop started, its owner's second commit is enough. Figures: \
-           `cause`, `topic`, `partition`, `offset`.",
+    docs: "One partition stands still, although its owner keeps up with its other partitions. Look in the owner's log \
+           for a failing record or a paused partition. Figures: `cause`, `topic`, `partition`, `offset`.",
 };
 
 /// Reports a committed offset that several new owners in a row have not moved, even if the commit is not overdue yet.
@@ -261,8 +262,8 @@ pub(crate) const COMMIT_PAST_LOG_END: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::PAST_END]),
     #[cfg(test)]
-    docs: "A commit is past the end of its log. A reset needs a stopped group. Figures: `partitions`, `held` (the \
-           records in the log). Settings: `auto.offset.reset`.",
+    docs: "A commit is past the end of its log. Stop the group, and reset that offset. Figures: `partitions`, `held` \
+           (the records in the log). Settings: `auto.offset.reset`.",
 };
 
 pub(in crate::cause) fn commit_past_log_end(case: &Case<'_>) -> Option<Found> {
@@ -299,14 +300,16 @@ fn is_new_group(case: &Case<'_>) -> bool {
     case.rebalances.since.is_some_and(|since| case.now.since(since) < FIRST_COMMIT_GRACE)
 }
 
+/// Records arrive, and the group has members but no commit, although lagtop has known it for 3 min. A console consumer
+/// without `--group` gets this at once.
 pub(crate) const COMMITS_NOTHING: Remedy = Remedy {
     name: "commits_nothing",
     source: CONSUMER_CONFIGS_DOC_TITLE,
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Only(&[&rules::COMMITS_NOTHING]),
     #[cfg(test)]
-    docs: "Records arrive, and the group has members but no commit, although lagtop has known it for 3 min. A console \
-           consumer without `--group` gets this at once. Figures: `partitions`. Settings: `enable.auto.commit`.",
+    docs: "The group has members and receives records, but has never committed, so its lag is unknown. Check whether \
+           its consumers are meant to commit. Figures: `partitions`. Settings: `enable.auto.commit`.",
 };
 
 pub(in crate::cause) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
@@ -330,14 +333,15 @@ pub(in crate::cause) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
     Some(found.with_figure("partitions", finding.count))
 }
 
+/// Some partitions with records and an owner have no commit, although lagtop has known the group for 3 min.
 pub(crate) const FIRST_COMMIT: Remedy = Remedy {
     name: "first_commit",
     source: CONSUMER_CONFIGS_DOC_TITLE,
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Only(&[&rules::NO_COMMIT]),
     #[cfg(test)]
-    docs: "Some partitions with records and an owner have no commit, although lagtop has known the group for 3 min. \
-           Figures: `partitions`, `held`. Settings: `auto.offset.reset`.",
+    docs: "Some partitions have records and an owner, but no commit. Check `auto.offset.reset`, which decides whether \
+           the group reads those records. Figures: `partitions`, `held`. Settings: `auto.offset.reset`.",
 };
 
 pub(in crate::cause) fn partitions_without_commit(case: &Case<'_>) -> Option<Found> {
@@ -376,8 +380,8 @@ pub(crate) const NOT_SUBSCRIBED: Remedy = Remedy {
     required_data: RequiredData::Rates,
     addressed_rules: AddressedRules::Only(&[&rules::ABANDONED]),
     #[cfg(test)]
-    docs: "A topic is `abandoned`: it has had no subscriber and no commit for `abandoned-after`. Figures: \
-           `partitions`, and the unread `records`.",
+    docs: "The group has offsets in a topic that it no longer reads. Delete those offsets if nobody needs the unread \
+           records. Figures: `partitions`, and the unread `records`.",
 };
 
 pub(in crate::cause) fn abandoned_topic(case: &Case<'_>) -> Option<Found> {

@@ -26,7 +26,8 @@ pub(crate) const NO_LEADER: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::NO_LEADER]),
     #[cfg(test)]
-    docs: "A partition has no leader. Figures: `partitions`.",
+    docs: "A partition has no leader, so no consumer can read it. Bring back a broker that has a replica of that \
+           partition. Figures: `partitions`.",
 };
 
 pub(in crate::cause) fn no_leader(case: &Case<'_>) -> Option<Found> {
@@ -36,18 +37,18 @@ pub(in crate::cause) fn no_leader(case: &Case<'_>) -> Option<Found> {
     Some(found.with_names_to_shorten([&partition.topic]).with_figure("partitions", finding.count))
 }
 
+/// One partition has at least a fifth of the lag, and receives more than any member can read. Its input is also more
+/// than 1.5 times the mean of the topic's other partitions. If an option cures other late partitions, that is the first
+/// step, with the figures and settings of `skewed_lag` or `more_members`.
 pub(crate) const HOT_PARTITION: Remedy = Remedy {
     name: "hot_partition",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "One partition has at least a fifth of the lag, and receives more than any member can read. Its input is \
-           also more than 1.5 times the mean of the topic's other partitions. No assignment and no number of members \
-           cures that partition. If an [option](#options) cures other late partitions, that is the first step, with \
-           the figures and settings of `skewed_lag` or `more_members`. A partition is also hot if it receives more \
-           than [its own limit](assignors.md#a-partition-as-the-limit). Figures: `topic`, `partition`, \
-           `share_of_lag`, `written`, `capacity`, `spread_over` (the partitions that its keys need).",
+    docs: "One partition receives more than any member can read, so neither another assignment nor more members will \
+           cure it. Spread its keys over more partitions. Figures: `topic`, `partition`, `share_of_lag`, `written`, \
+           `capacity`, `spread_over` (the partitions that its keys need).",
 };
 
 pub(in crate::cause) fn hot_partition(case: &Case<'_>) -> Option<Found> {
@@ -97,17 +98,18 @@ pub(in crate::cause) fn hot_partition(case: &Case<'_>) -> Option<Found> {
     Some(found.with_figure("written", input).with_figure("capacity", speed).with_figure("spread_over", spread))
 }
 
+/// The coordinator ends a transaction after the producer's timeout, by default 15 min at most. Until then, the advised
+/// command only shows the producer.
 pub(crate) const OPEN_TRANSACTION: Remedy = Remedy {
     name: "open_transaction",
     source: "KIP-664",
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::OPEN_TRANSACTION]),
     #[cfg(test)]
-    docs: "A transaction has been open for longer than `--time-lag`. The coordinator ends it after the producer's \
-           timeout, by default 15 min at most. Until then, the advised command only shows the producer. After 15 min, \
-           the advised command aborts the transaction, which loses its records. Run that command only if \
-           `find-hanging` lists the transaction. Figures: `topic`, `partition`, `open_ms`, `start_offset`. Settings: \
-           `transaction.timeout.ms`.",
+    docs: "A transaction has held records back for longer than `--time-lag`, so look at its producer. After 15 min, \
+           lagtop offers a command that aborts the transaction and loses its records; run it only if \
+           `kafka-transactions.sh find-hanging` lists the transaction. Figures: `topic`, `partition`, `open_ms`, \
+           `start_offset`. Settings: `transaction.timeout.ms`.",
 };
 
 pub(in crate::cause) fn open_transaction(case: &Case<'_>) -> Option<Found> {

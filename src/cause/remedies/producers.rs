@@ -11,8 +11,9 @@ pub(crate) const NO_INPUT: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::NO_INPUT]),
     #[cfg(test)]
-    docs: "A topic that was busy receives nothing, or the group has had no input for longer than its `max-silence`. \
-           Figures: `topic`, `before` (records per second), if lagtop saw the input stop.",
+    docs: "A busy topic has stopped receiving records, or the group has had no input for longer than its \
+           `max-silence`. Check the producers. Figures: `topic`, `before` (records per second), if lagtop saw the \
+           input stop.",
 };
 
 pub(in crate::cause) fn no_input(case: &Case<'_>) -> Option<Found> {

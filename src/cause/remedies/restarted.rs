@@ -18,16 +18,17 @@ const MIN_RESTARTS_TO_SUSPECT_FENCING: usize = 4;
 /// 5 min, so four restarts fit into this time.
 const STATIC_MEMBER_RESTART_WINDOW: Duration = Duration::from_secs(900);
 
+/// A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. The
+/// remedy does not apply if three owners have stopped at the same offset, or if the commit was already stuck before the
+/// member started.
 pub(crate) const RESTORING_STATE_STORES: Remedy = Remedy {
     name: "restoring",
     source: "KIP-441",
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. \
-           It may be restoring its state stores or warming up, and a restart could make it start over. The remedy \
-           does not apply if three owners have stopped at the same offset, or if the commit was already stuck before \
-           the member started. Figures: `partitions`.",
+    docs: "A new Kafka Streams member may be restoring its state stores. Wait, because a restart could make the \
+           restoration start over. Figures: `partitions`.",
 };
 
 pub(in crate::cause) fn wait_for_state_restore(case: &Case<'_>) -> Option<Found> {
@@ -76,16 +77,16 @@ pub(in crate::cause) fn wait_for_state_restore(case: &Case<'_>) -> Option<Found>
     )
 }
 
+/// One static member was replaced four times in 15 min, and is still being replaced. The remedy does not apply if a
+/// commit has stood still since the first replacement, because that points to a bad record.
 pub(crate) const SHARED_INSTANCE_ID: Remedy = Remedy {
     name: "shared_instance_id",
     source: "KIP-345",
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "One static member was replaced four times in 15 min, and is still being replaced. Two processes with the \
-           same instance id fence each other in this way. The remedy does not apply if a commit has stood still since \
-           the first replacement, because that points to a bad record. Figures: `instance_id`, `restarts`. Settings: \
-           `group.instance.id`.",
+    docs: "Two processes probably have the same `group.instance.id`, and keep replacing each other. Give each process \
+           its own id. Figures: `instance_id`, `restarts`. Settings: `group.instance.id`.",
 };
 
 pub(in crate::cause) fn shared_instance_id(case: &Case<'_>) -> Option<Found> {

@@ -45,18 +45,20 @@ impl Limit {
     }
 }
 
+/// This advice comes first, whatever the verdict. lagtop advises more retention until you have raised it. A consumer
+/// whose commit is below the log start also skips the rest of the log by default, so reset its offsets with the given
+/// command before it starts.
 pub(crate) const RETENTION: Remedy = Remedy {
     name: "retention",
     source: "Kafka documentation, Topic Configs",
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "Retention reaches unread records within 15 min, or has deleted some. That comes first, whatever the \
-           verdict. lagtop advises more retention until you have raised it. A consumer whose commit is below the log \
-           start also skips the rest of the log by default, so reset its offsets with the given command before it \
-           starts. Figures: `topic`, `partition`, `consumed`, `needed` (the records per second that would save \
-           them), `time_to_loss_ms`, `gone`, `readable`. Settings: `auto.offset.reset`; `retention.ms` and \
-           `retention.bytes`, if they have a limit, with values that keep everything until the lag is gone.",
+    docs: "Retention has deleted unread records, or will delete some within 15 min. Raise the topic's retention, and \
+           if records are already gone, run the given offset reset before the consumers start. Figures: `topic`, \
+           `partition`, `consumed`, `needed` (the records per second that would save them), `time_to_loss_ms`, \
+           `gone`, `readable`. Settings: `auto.offset.reset`; `retention.ms` and `retention.bytes`, if they have a \
+           limit, with values that keep everything until the lag is gone.",
 };
 
 pub(in crate::cause) fn retention(case: &Case<'_>) -> Option<Found> {

@@ -153,19 +153,20 @@ fn lowercase_first_letter(sentence: &str) -> String {
     characters.next().into_iter().flat_map(char::to_lowercase).chain(characters).collect()
 }
 
+/// lagtop also waits if members were added or replaced, or the assignor changed, less than 5 min ago, and the
+/// throughput since is not known yet. lagtop waits the full 5 min if the group reads more than it receives, unless a
+/// member is still overloaded under the same assignor. It also waits for a minute after a member has sped up, and after
+/// a stop until the new speed is known. New members without partitions do not count as a change. Or the group is still
+/// in a rebalance storm, but the timeout that its members had missed was raised, and none has left since.
 pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     name: "await_effect",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, \
-           less than 5 min ago, and the throughput since is not known yet. lagtop waits the full 5 min if the \
-           group reads more than it receives, unless a member is still overloaded under the same assignor. It also \
-           waits for a minute after a member has sped up, and after a stop until the new speed is known. New members without partitions do not count \
-           as a change. Or the group is still in a rebalance storm, but the timeout that its members had missed was \
-           raised, and none has left since. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted \
-           the change).",
+    docs: "The members, their speed or the assignment have just changed, and lagtop has not measured the effect yet. \
+           Make no further change for the moment. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the \
+           change).",
 };
 
 pub(in crate::cause) fn advise_waiting_for_commits(case: &Case<'_>) -> Option<Found> {

@@ -10,16 +10,17 @@ use crate::cause::{AddressedRules, Case, Found, Remedy, RequiredData};
 use crate::model::Name;
 use crate::model::figures::capital;
 
+/// This remedy comes first, whatever the verdict. If brokers are at fault or many groups have stopped, no change to the
+/// consumers is advised. If the shared cause is only inferred, lagtop also names the member or offset that stands
+/// still, but offers no restart or reset.
 pub(crate) const SHARED_CAUSE: Remedy = Remedy {
     name: "shared_cause",
     source: "Kafka documentation, Operations",
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The group has a [shared cause](shared-causes.md). This remedy comes first, whatever the verdict. If \
-           brokers are at fault or many groups have stopped, no change to the consumers is advised. If the shared \
-           cause is only inferred, lagtop also names the member or offset that stands still, but offers no restart or \
-           reset. Figures: `shared_cause`, `subject`, `groups`.",
+    docs: "The group's trouble is [shared with other groups](shared-causes.md). Look at the broker, host or topic \
+           that lagtop names before you change this group's consumers. Figures: `shared_cause`, `subject`, `groups`.",
 };
 
 /// Drops or qualifies advice about a group's consumers if a fault that the group shares with others, such as a lost

@@ -26,17 +26,18 @@ fn with_throughput_figures(found: Found, output: Option<RateChange>) -> Found {
     ])
 }
 
+/// All members were replaced within 15 min before the incident, or they were replaced while the lag was growing and the
+/// throughput then fell clearly. The remedy does not apply if the new members have been faster at some time, or if the
+/// throughput rose with the input. If nothing shows that the replacement was a deployment, lagtop asks you to check
+/// that first.
 pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
     name: "slow_deployment",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "All members were replaced within 15 min before the incident, or they were replaced while the lag was \
-           growing and the throughput then fell clearly. The remedy does not apply if the new members have been \
-           faster at some time, or if the throughput rose with the input. lagtop advises a rollback only if the \
-           throughput fell. If nothing shows that the replacement was a deployment, lagtop asks you to check that \
-           first. Figures: `ago_ms`, `output_before`, `output`.",
+    docs: "The group fell behind after all its members were replaced. Check what was deployed, and roll it back if \
+           the throughput fell. Figures: `ago_ms`, `output_before`, `output`.",
 };
 
 pub(in crate::cause) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
@@ -89,17 +90,19 @@ pub(in crate::cause) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     Some(with_throughput_figures(found.with_figure("ago_ms", ago), output))
 }
 
+/// Several members got slower together, or a new member is as slow as the one that it replaced. The remedy also applies
+/// if the number of members grew by a third or more, but the throughput grew by less than a third as much despite a
+/// backlog. For example, twice the members read only 20 % more. After a late start, it applies if the timestamps of
+/// records prove that the group once read faster.
 pub(crate) const SHARED_BOTTLENECK: Remedy = Remedy {
     name: "shared_limit",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "Several members got slower together, or a new member is as slow as the one that it replaced. The remedy \
-           also applies if the number of members grew by a third or more, but the throughput grew by less than a \
-           third as much despite a backlog. For example, twice the members read only 20 % more. After a late start, \
-           it applies if the timestamps of records prove that the group once read faster. Figures: \
-           `members_before`, `members`, `output_before`, `output`.",
+    docs: "The members became slower together, or more members hardly raised the throughput. Look at what they share, \
+           such as a database, before you add members. Figures: `members_before`, `members`, `output_before`, \
+           `output`.",
 };
 
 fn shared_bottleneck_advice(case: &Case<'_>, evidence: &str, output: Option<RateChange>) -> Found {
@@ -163,16 +166,17 @@ pub(in crate::cause) fn all_members_slowed(case: &Case<'_>) -> Option<Found> {
     Some(found.with_appended_sentence("If those are fine, add members.").with_alternative_cause(&MORE_MEMBERS))
 }
 
+/// A member is slow because of one partition. Either its commits show that this partition's records take twice as long
+/// as the others, or the partition's former owner was just as slow. The remedy also applies if the owners of one topic
+/// are all behind and slow, and the other members keep up.
 pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
     name: "costly_records",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "A member is slow because of one partition. Either its commits show that this partition's records take \
-           twice as long as the others, or the partition's former owner was just as slow. The remedy also applies if \
-           the owners of one topic are all behind and slow, and the other members keep up. Figures: `topic`, \
-           `partition`, `capacity`.",
+    docs: "The records of one partition or topic take much longer to process than the others. Find out what is \
+           different about those records. Figures: `topic`, `partition`, `capacity`.",
 };
 
 /// Blames a topic's records if the slow members are exactly the owners of that topic, which is unlikely to be chance.
@@ -229,9 +233,8 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "One member is much slower than its peers, and has not just replaced another member. Look at its host \
-           first. Stop it without a replacement only if the others have capacity to spare. Figures: `member`, \
-           `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
+    docs: "One member is much slower than the others. Look at its host and replace it, or stop it if the others have \
+           capacity to spare. Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
 };
 
 fn describe_slowness_evidence(reference: SlownessEvidence) -> String {

@@ -24,16 +24,17 @@ const MIN_STALLED_TO_SUSPECT_QUOTA: usize = 3;
 /// lagtop suspects a fetch quota only if at least one in this many partitions stands still.
 const QUOTA_SUSPECTED_IF_ONE_STALLED_IN: usize = 3;
 
+/// At least three partitions, and a third of all, stand still although their owners are alive and other partitions
+/// advance. No single member explains the pattern. A broker that throttles a client serves only some fetches. No reset
+/// is offered.
 pub(crate) const FETCH_QUOTA: Remedy = Remedy {
     name: "fetch_quota",
     source: "Kafka documentation, Quotas",
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::STUCK, &rules::REPEATS]),
     #[cfg(test)]
-    docs: "At least three partitions, and a third of all, stand still although their owners are alive and other \
-           partitions advance. No single member explains the pattern. A broker that throttles a client serves only \
-           some fetches. The client's metric `fetch-throttle-time-max` shows whether the cause is throttling or stuck \
-           records. No reset is offered. Figures: `partitions`, `topic`, `partition`, `offset`.",
+    docs: "Many partitions stand still while others advance, as when a broker throttles the consumers. Check the \
+           client metric `fetch-throttle-time-max`. Figures: `partitions`, `topic`, `partition`, `offset`.",
 };
 
 pub(in crate::cause) fn fetch_quota(case: &Case<'_>) -> Option<Found> {
@@ -75,17 +76,19 @@ pub(in crate::cause) fn fetch_quota(case: &Case<'_>) -> Option<Found> {
     Some(found.with_check_command(case.list_quotas_command()))
 }
 
+/// A single silent member either hangs or is stuck at a record. Several silent members probably wait for the same
+/// dependency. If they keep rejoining, they probably fail at a record. A restart is advised once, and not in the first
+/// minute of a new owner. After a late start, it is enough that all partitions of the late members stop at one moment;
+/// the step is then only a check.
 pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     name: "silent_members",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::SILENT]),
     #[cfg(test)]
-    docs: "Members are in the group, and commit nothing although records wait. A single silent member either hangs or \
-           is stuck at a record. Several silent members probably wait for the same dependency. If they keep \
-           rejoining, they probably fail at a record. A restart is advised once, and not in the first minute of a new \
-           owner. After a late start, it is enough that all partitions of the late members stop at one moment; the \
-           step is then only a check. Figures: `cause`, `members`, `member`, `host`. Settings: `time-lag`, if it may be a sink.",
+    docs: "Members stay in the group, but commit nothing although records wait. Find out what they are waiting for, \
+           and restart them only if the `Do` line says so. Figures: `cause`, `members`, `member`, `host`. Settings: \
+           `time-lag`, if it may be a sink.",
 };
 
 /// Reports members that commit nothing during a rebalance storm. lagtop usually waits for commits after a rebalance,
@@ -184,17 +187,17 @@ fn static_member_hint(case: &Case<'_>, member: usize) -> Option<String> {
 /// The health rules for records that no member reads.
 const NO_READER_RULES: &[&rules::Rule] = &[&rules::NO_MEMBERS, &rules::NO_OWNER, &rules::NOT_SUBSCRIBED];
 
+/// If the partitions have no commit, the advice warns that their first owner may skip records. If the members have not
+/// discovered the partitions after 5 min, the advice is to make them rejoin; kafka-go members get that advice at once.
+/// A quick restart does not make a static member rejoin.
 pub(crate) const NO_CONSUMERS: Remedy = Remedy {
     name: "no_consumers",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(NO_READER_RULES),
     #[cfg(test)]
-    docs: "Records have waited too long in partitions without an owner: the group has no members, no member \
-           subscribes to their topic any more, or the assignor left them out. If the partitions have no commit, the \
-           advice warns that their first owner may skip records. If the members have not discovered the partitions \
-           after 5 min, the advice is to make them rejoin; kafka-go members get that advice at once. A quick restart \
-           does not make a static member rejoin. Figures: `partitions`, `topic`, `held`. Settings: \
+    docs: "Records are waiting in partitions that no member owns. Start the missing consumers, or make the running \
+           ones rejoin if they have not found new partitions. Figures: `partitions`, `topic`, `held`. Settings: \
            `auto.offset.reset`, or `time-lag` if it may be a job.",
 };
 

@@ -33,9 +33,8 @@ pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The severity is warn or critical, and nothing points to one cause. The advice says what lagtop saw, and \
-           where to look next. For example, it names a host whose members leave again within seconds, or the record \
-           locks of a share group. Figures: `cause`, `member`.",
+    docs: "The group is in trouble, and nothing points to one cause. The advice says what lagtop saw, and what to \
+           check next. Figures: `cause`, `member`.",
 };
 
 pub(in crate::cause) fn where_to_look(case: &Case<'_>) -> Option<Found> {

@@ -21,17 +21,18 @@ use crate::verdict::Distance::{self, Behind, BehindBy};
 use crate::verdict::{Reason, rules};
 use crate::view::PartitionView;
 
+/// The age of the unread records is steady in a whole topic, or the group's framework waits by design. A steady age
+/// does not count if the group was fine until its lag rose, or if it reads less than it receives. A group that reads
+/// exactly as much as it receives looks the same. If you add members and the age stays the same, the delay is probably
+/// intended.
 pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
     name: "waits_on_purpose",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "The age of the unread records is steady in a whole topic, or the group's [framework](#frameworks) waits by \
-           design. A steady age does not count if the group was fine until its lag rose, or if it reads less than it \
-           receives. The advice has the configuration that accepts this age. A group that reads exactly as much as it \
-           receives looks the same. If you add members and the age stays the same, the delay is probably intended. \
-           Figures: `level_ms`. Settings: `time-lag`.",
+    docs: "The group reads its records after a constant delay, as the consumer of a retry topic does. If the delay is \
+           intended, copy the given limit into lagtop's configuration. Figures: `level_ms`. Settings: `time-lag`.",
 };
 
 pub(in crate::cause) fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
@@ -88,14 +89,15 @@ fn advice_for_commits_without_members(case: &Case<'_>, level: Option<Duration>) 
     level.into_iter().fold(found, |found, level| case.with_time_lag_threshold(found, level + AGE_MARGIN))
 }
 
+/// An owner gives up a partition between two batches, and its successor commits a batch later.
 pub(crate) const PARTITION_HANDOVER: Remedy = Remedy {
     name: "handover",
     source: "KIP-848",
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Slowness(&[&rules::STUCK]),
     #[cfg(test)]
-    docs: "Members have joined a KIP-848 group, and wait for partitions whose owners still commit. An owner gives up \
-           a partition between two batches, and its successor commits a batch later. Figures: `joined`, `lasting_ms`.",
+    docs: "New members of a KIP-848 group are waiting for their partitions. Wait until the present owners have \
+           finished their batches. Figures: `joined`, `lasting_ms`.",
 };
 
 pub(in crate::cause) fn wait_for_handover(case: &Case<'_>) -> Option<Found> {
@@ -130,15 +132,14 @@ pub(in crate::cause) fn wait_for_fetched_batch(case: &Case<'_>) -> Option<Found>
     Some(found.with_figure("longest_ms", next_due.silent).with_figure("limit_ms", next_due.patience))
 }
 
+/// While a member is still slow, this remedy applies only if the verdict is CATCHING UP.
 pub(crate) const BACKLOG_DRAINING: Remedy = Remedy {
     name: "draining",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "The severity is still warn or critical, but the backlog drains within `--drain-within`, or has begun to \
-           drain. While a member is still slow, this remedy applies only if the verdict is CATCHING UP. Figures: \
-           `drain_ms`.",
+    docs: "The group is still a warning or critical, but its backlog has begun to drain. Wait. Figures: `drain_ms`.",
 };
 
 pub(in crate::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Found> {

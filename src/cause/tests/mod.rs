@@ -256,12 +256,15 @@ fn assert_parses(advice: &Advice) {
 
 #[test]
 fn the_manual_has_a_section_for_each_remedy() {
-    let section = |remedy: &Remedy| {
+    let (mut sections, mut table) = (Vec::new(), vec!["| remedy | figures |\n| --- | --- |\n".to_owned()]);
+    for Remedy { name, docs, .. } in REMEDIES {
         // The advice itself names its settings and its source.
-        let when = remedy.docs.split(" Settings: ").next().unwrap_or_default();
-        format!("### `{}`\n\n{when}\n", remedy.name)
-    };
-    crate::generated_docs::assert_generated("advice.md", &REMEDIES.iter().map(section).collect::<Vec<_>>().join("\n"));
+        let (meaning, figures) = docs.split(" Settings: ").next().unwrap().split_once(" Figures: ").unwrap();
+        sections.push(format!("### `{name}`\n\n{meaning}\n"));
+        table.push(format!("| `{name}` | {} |\n", figures.trim_end_matches('.')));
+    }
+    crate::generated_docs::assert_generated("advice.md", &sections.join("\n"));
+    crate::generated_docs::assert_generated("snapshot-json.md", &table.concat());
 }
 
 #[test]

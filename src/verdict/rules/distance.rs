@@ -17,31 +17,33 @@ use crate::verdict::{Finding, PartitionSigns, Records, u128_to_json};
 declare! {
     CAUGHT_UP = "caught_up", "OK",
         "no lag";
+    // Either the records are young and no more numerous than usual, or the last commit left no backlog and the next one
+    // is not due yet. After an outage, the records must also be no older than the group's commit rhythm explains.
     IN_FLIGHT = "in_flight", "OK",
-        "the records only wait for the next commit. Either they are young and no more numerous than usual, or the last \
-         commit left no backlog and the next one is not due yet. After an outage, the records must also be no older \
-         than the group's commit rhythm explains";
+        "the unread records are only waiting for the group's next regular commit";
     WITHIN = "within", "OK",
         "the records are within `--time-lag` and `--lag`";
     USUAL_PEAK = "usual_peak", "OK, note",
-        "older than `--time-lag`, but within [a learned limit](#the-limit), and the backlog does not grow from commit \
-         to commit";
+        "records are older than `--time-lag`, but within [a learned limit](#the-limit), and the backlog does not grow";
+    // The group is a warning until the partitions with each member's oldest records have cleared a tenth of their
+    // backlog, and while the rest would take longer than `--drain-within`.
     CATCHING_UP = "catching_up", "CATCHING UP; note, or warn for the group",
-        "records are late, and the lag falls. The group is a warning until the partitions with each member's oldest \
-         records have cleared a tenth of their backlog, and while the rest would take longer than `--drain-within`";
+        "records are late, and the lag falls. The group is a warning until its [drain is excused](#excuses)";
     STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
-        "older than `--time-lag`, and the age is [steady](#growing-and-draining)";
+        "records are late, but their age is [steady](#growing-and-draining)";
+    // The group stays a warning while it is within a learned limit, or while the age is only estimated from lag ÷
+    // input.
     BEHIND = "behind", "LAGGING, warn; critical once it has grown",
-        "records are late. The group is critical once the backlog [has grown](#growing-and-draining). It stays a \
-         warning while it is within a learned limit, or while the age is only estimated from lag ÷ input";
+        "records are late. The group is critical once the backlog [has grown](#growing-and-draining) beyond any \
+         learned limit";
     BEHIND_BY = "behind_by", "as for `behind`",
         "the partition has more unread records than `--lag`";
     NO_TREND = "no_trend", "LAGGING for the group, UNKNOWN for the partition; warn",
-        "older than `--time-lag`, and there are too few commits to show whether it drains";
+        "records are late, and lagtop has seen too few commits to tell whether the backlog drains";
+    // Records wait and their age is not known yet, or they are only old because of an outage. A group that never had
+    // members also gets this rule until a commit is overdue, because only commits show whether its consumer runs.
     WATCHED_SHORTLY = "watched_shortly", "UNKNOWN",
-        "records wait and their age is not known yet, or they are only old because of an outage. A group that never \
-         had members also gets this rule until a commit is overdue, because only commits show whether its consumer \
-         runs";
+        "records wait, and lagtop has not watched the group for long enough to judge it";
 }
 
 /// A partition that was watched for less than this time is described as having only one sample.

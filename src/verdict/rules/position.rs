@@ -21,15 +21,17 @@ declare! {
         "retention has deleted unread records, or the topic of a critical group [was deleted](#incidents)";
     MAYBE_LOST = "maybe_lost", "OK, note",
         "exactly one offset expired: a transaction marker, a commit that is one too low, or one record";
+    // lagtop takes the pace from two advances of the log start, or from the records' age once that exceeds half of
+    // `retention.ms`. The rule ignores a purge that follows the commit, as in the repartition topics of Kafka Streams.
     NEAR_LOSS = "near_loss", "LAGGING, critical",
-        "retention will delete unread records within 15 min at the current pace. lagtop takes the pace from two \
-         advances of the log start, or from the records' age once that exceeds half of `retention.ms`. The rule \
-         ignores a purge that follows the commit, as in the repartition topics of Kafka Streams";
+        "retention will delete unread records within 15 min at the current pace";
+    // The cause is `retention` if they had been deleted, and `reset` if the group had no members or its offsets had
+    // expired. It is `leap` if the commit passed most of the backlog 20 times faster than before, although a sudden
+    // recovery looks the same. The first commit of a partition that waited unassigned counts as a jump if it implies 3
+    // times its owner's speed.
     SKIPPED = "skipped", "LAGGING, warn; OK, note for one record",
-        "the commit jumped over records within the last 5 min. The cause is `retention` if they had been deleted, and \
-         `reset` if the group had no members or its offsets had expired. It is `leap` if the commit passed most of the \
-         backlog 20 times faster than before, although a sudden recovery looks the same. The first commit of a \
-         partition that waited unassigned counts as a jump if it implies 3 times its owner's speed";
+        "the commit jumped over records within the last 5 min. The finding's cause is `retention`, `reset`, or `leap` \
+         for a jump while the group was running";
     REWOUND = "rewound", "REWOUND, warn",
         "the commit moved back, and has not returned to where it was or to the end of the log";
 }

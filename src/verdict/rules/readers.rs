@@ -16,10 +16,11 @@ use crate::verdict::rules::{self, Rule, declare};
 use crate::verdict::{Finding, Judgement, Owner, PartitionSigns, Reason, Records, judge};
 
 declare! {
+    // The group is only a warning if the age of the records is not known, if they are over a day old and no more
+    // arrive, or if the group was never seen with a consumer.
     NO_MEMBERS = "no_members", "STOPPED; note while the records are young, then critical",
-        "records wait, and there are neither members nor commits. The group is only a warning if the age of the \
-         records is not known, if they are over a day old and no more arrive, or if the group was never seen with a \
-         consumer";
+        "records wait, and the group has neither members nor new commits. It is only a warning if it may be retired, \
+         or if the records' age is unknown";
     NO_OWNER = "no_owner", "as for `no_members`; OK, note without lag",
         "a member subscribes to the topic, but the partition has no owner although the group is Stable. Without a \
          commit, its whole log waits";
@@ -31,11 +32,12 @@ declare! {
          advance is enough if the group never had members";
     BETWEEN_RUNS = "between_runs", "OK, note",
         "the group has no members, but lagtop has [learned](#the-limit) that it is a job, and no record is late";
+    // These ids count as generated: `console-consumer-`, `perf-consumer-`, `spark-kafka-source-`,
+    // `spark-kafka-relation-`, `anonymous.`, transient ksqlDB queries, and an id with a UUID if a newer group reads the
+    // same topics and its id differs only in the UUID.
     DORMANT = "dormant", "STOPPED, note",
-        "the group has had no members or commits for 24 h, and [seems retired](#dormant-groups-and-abandoned-topics). \
-         An empty group with a generated id is dormant at once. These ids count as generated: `console-consumer-`, \
-         `perf-consumer-`, `spark-kafka-source-`, `spark-kafka-relation-`, `anonymous.`, transient ksqlDB queries, and \
-         an id with a UUID if a newer group reads the same topics and its id differs only in the UUID";
+        "the group [seems retired](#dormant-groups-and-abandoned-topics), or is empty and has a generated id, like \
+         those of console consumers, Spark and transient ksqlDB queries";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -18,10 +18,12 @@ declare! {
         "members without partitions, once the assignment is complete";
     NOTHING_ARRIVES = "nothing_arrives", "note",
         "members that only own partitions without new records, while other partitions receive some";
+    // A topic has received nothing for a minute, and for twice as long as its longest pause of the last day. A group
+    // with a `max-silence` is critical once all its topics have been silent for longer than that. Until then, it is
+    // UNKNOWN if lagtop does not know when the last record arrived.
     NO_INPUT = "no_input", "note; EMPTY, critical; or UNKNOWN",
-        "a topic has received nothing for a minute, and for twice as long as its longest pause of the last day. A \
-         group with a `max-silence` is critical once all its topics have been silent for longer than that. Until then, \
-         it is UNKNOWN if lagtop does not know when the last record arrived";
+        "a topic has been silent for much longer than usual. A group with a \
+         [`max-silence`](../fleet.md#input-that-stops) is critical once all its topics have been silent for that long";
     UNEVEN = "uneven", "note",
         "one member owns twice its fair share of the partitions, and at least two more than that share";
     PROBLEMS = "problems", "note; or UNKNOWN, warn",

@@ -22,12 +22,13 @@ declare! {
     REPEATS = "repeats", "STALLED; warn, critical when late",
         "the commit is overdue, and the same offset is committed again and again (only `__consumer_offsets` shows \
          this). The consumer may be paused, fail at a record, or be unable to fetch";
+    // Three owners in a row left or restarted at the same commit, which has stood still for at least 30 s. They went
+    // too soon to have been evicted for a slow poll.
     CRASH_LOOP = "crash_loop", "STALLED; warn, critical when late",
-        "three owners in a row left or restarted at the same commit, which has stood still for at least 30 s. They \
-         went too soon to have been evicted for a slow poll";
+        "three owners in a row left or restarted at the same commit, so one record probably crashes them";
+    // The rule no longer applies once lagtop has seen the group commit the end of a log.
     LAST_RECORD = "last_record", "OK, note; STALLED, warn when overdue",
-        "the lag is 1, and lagtop read a real record there (needs READ on the topic): the consumer is stuck there, or \
-         commits one offset too low. The rule no longer applies once lagtop has seen the group commit the end of a log";
+        "exactly one record is unread. The consumer is stuck at that record, or commits one offset too low";
 }
 
 /// Why a commit counts as overdue. `silent` is how long lagtop has waited for the commit, and `patience` is how long a

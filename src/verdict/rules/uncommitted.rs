@@ -13,8 +13,8 @@ use crate::verdict::{Finding, Owner, PartitionSigns, Records, u128_to_json};
 
 declare! {
     NEVER_CONSUMED = "never_consumed", "STALLED, critical",
-        "the partition has an owner but no commit, although the group commits or did, and records that arrived since \
-         are overdue. If the group is known to start at the oldest record, all records in the log count";
+        "the partition has an owner and overdue records, but [no commit](#partitions-without-a-commit), although the \
+         group commits elsewhere";
     COMMITS_NOTHING = "commits_nothing", "UNKNOWN",
         "the group was never seen with a commit";
     NO_COMMIT = "no_commit", "UNKNOWN, note",

@@ -17,10 +17,11 @@ declare! {
         "the lag is one record and nothing was written for 10 s: it may be a transaction marker";
     NO_RECORDS = "no_records", "OK",
         "lagtop read at the commit and found no committed record up to the end, as after aborted transactions";
+    // With `--isolation read_committed`, the lag does not include the records that are held back. The group gets no
+    // warning while those records are within the limit. When the transaction ends, the members get their usual time to
+    // commit.
     OPEN_TRANSACTION = "open_transaction", "OK; note after `--time-lag`; STALLED, warn after 5 min",
-        "an open transaction holds back all of the lag. With `--isolation read_committed`, the lag does not include \
-         the records that are held back. The group gets no warning while those records are within [the \
-         limit](#the-limit). When the transaction ends, the members get their usual time to commit";
+        "an open transaction keeps the consumers from reading the waiting records";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -15,9 +15,9 @@ use crate::verdict::rules::{self, Rule, declare, distance};
 use crate::verdict::{Distance, Finding, Judgement, Reason, Unread};
 
 declare! {
+    // A group that was late less than a minute ago, and is only just on time, is LAGGING with a warning.
     UNRESOLVED = "unresolved", "as before; UNKNOWN while it is not read",
-        "the group was critical and its recovery is not confirmed yet, or it was in trouble and cannot be judged now. \
-         A group that was late less than a minute ago, and is only just on time, is LAGGING with a warning";
+        "the group was in trouble, and lagtop has not yet seen enough to [end the incident](#incidents)";
 }
 
 /// The verdict and severity that remain from earlier trouble, because nothing shows a recovery. `lasting` is how long

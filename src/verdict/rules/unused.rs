@@ -15,10 +15,10 @@ declare! {
         "there is a commit, but the topic no longer exists";
     PARTITION_GONE = "partition_gone", "EMPTY, note",
         "there is a commit, but the partition no longer exists";
+    // No member subscribes to the topic, and it has had neither an owner nor a commit for a day (`abandoned-after`).
+    // All subscriptions must be known.
     ABANDONED = "abandoned", "EMPTY, note",
-        "no member subscribes to the topic, and it has had neither an owner nor a commit for a day \
-         (`abandoned-after`). All subscriptions must be known. [Some topics](#dormant-groups-and-abandoned-topics) \
-         become abandoned only if you have set that key";
+        "the group has [stopped reading the topic](#dormant-groups-and-abandoned-topics), but still has offsets there";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
