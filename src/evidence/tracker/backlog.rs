@@ -46,6 +46,9 @@ enum FetchStarvation {
     /// By this time, the owner had read records in other partitions that arrived after this partition stalled. It may
     /// still reach this partition later in the same fetch.
     Passed(At),
+    /// The same under a new KIP-848 owner. The first fetch of Java's client may have only one of its partitions, so only
+    /// the end of the second fetch can show that another one was skipped.
+    PassedInFirstFetch(At),
     /// The owner has read records from a later fetch, so it has skipped this partition. If `is_proven` is false, the
     /// write time of those records was only assumed, and the finding can be revised.
     Overtaken { is_proven: bool },
@@ -131,7 +134,7 @@ impl BacklogState {
     /// After a rebalance, which discards fetched records, withdraws the suspicion that the owner skips this partition.
     /// A long stall keeps the suspicion, so that endless rebalances cannot hide it.
     fn reset_starvation_after_rebalance(&mut self, rebalanced_at: Option<At>, stalled_out_of_turn: Duration) {
-        if matches!(self.fetch_starvation, FetchStarvation::Passed(at) if Some(at) <= rebalanced_at)
+        if matches!(self.fetch_starvation, FetchStarvation::Passed(at) | FetchStarvation::PassedInFirstFetch(at) if Some(at) <= rebalanced_at)
             && stalled_out_of_turn <= MAX_ASSUMED_COMMIT_INTERVAL
         {
             self.fetch_starvation = FetchStarvation::Waits;
@@ -146,7 +149,7 @@ impl BacklogState {
         read_frontier: NewestConsumedWriteTime,
         stalled_for: Duration,
         age: Duration,
-        has_moved: bool,
+        (has_moved, may_miss_first_fetch): (bool, bool),
         now: At,
     ) {
         let is_after = |time: At| matches!(read_frontier, NewestConsumedWriteTime::Known(at) | NewestConsumedWriteTime::Assumed(at) if at > time);
@@ -157,7 +160,11 @@ impl BacklogState {
                 FetchStarvation::Overtaken { is_proven: was || is_proven }
             }
             FetchStarvation::Passed(at) if is_after(at) => FetchStarvation::Overtaken { is_proven },
-            FetchStarvation::Passed(_) | FetchStarvation::Stuck => self.fetch_starvation,
+            FetchStarvation::PassedInFirstFetch(at) if is_after(at) => FetchStarvation::Passed(now),
+            FetchStarvation::Passed(_) | FetchStarvation::PassedInFirstFetch(_) | FetchStarvation::Stuck => {
+                self.fetch_starvation
+            }
+            _ if is_newer && may_miss_first_fetch => FetchStarvation::PassedInFirstFetch(now),
             _ if is_newer => FetchStarvation::Passed(now),
             _ if !has_moved && is_after(now.minus(age).plus(MIN_OVERTAKING_LEAD.max(age / 2))) => {
                 FetchStarvation::Doubtful
@@ -244,13 +251,21 @@ fn update_fetch_starvation(
                 .anomalies
                 .owner_changes
                 .map_or(Duration::MAX, |handover| now.since(handover.first_owner_at));
+            let may_miss_first_fetch =
+                owner.tracker.progress.commits_in_background && reading.track.anomalies.owner_changes.is_some();
             let has_blocked_handler = has_blocked_handler(reading, owner, stalled_for);
             let backlog = &mut reading.track.lagging_or_unassigned_state.to_mut().backlog;
             backlog.reset_starvation_after_rebalance(
                 context.rebalanced_at,
                 backlog.unexplained_stall_time(stalled_for, now),
             );
-            backlog.observe_commit_of_other_partition(read_frontier, stalled_for, age, has_moved, now);
+            backlog.observe_commit_of_other_partition(
+                read_frontier,
+                stalled_for,
+                age,
+                (has_moved, may_miss_first_fetch),
+                now,
+            );
             if has_blocked_handler && !backlog.is_stuck() {
                 backlog.fetch_starvation = FetchStarvation::Overtaken { is_proven: true };
             }
@@ -374,7 +389,11 @@ pub(super) fn owner_lag_trend_for_partition(
     let is_older_than_watch = reading.track.commit_moved_at.is_none()
         && reading.oldest_unread_record_age.unwrap_or_default().time > 2 * stall.stalled_commit.stalled_for;
     match (reading.track.lagging_or_unassigned_state.backlog.fetch_starvation, trend) {
-        (FetchStarvation::Passed(_), Direction::Falling) if is_older_than_watch => Direction::Unknown,
+        (FetchStarvation::Passed(_) | FetchStarvation::PassedInFirstFetch(_), Direction::Falling)
+            if is_older_than_watch =>
+        {
+            Direction::Unknown
+        }
         (FetchStarvation::Overtaken { .. } | FetchStarvation::Stuck, _)
         | (FetchStarvation::Doubtful, Direction::Falling) => Direction::Unknown,
         _ => trend,
@@ -407,4 +426,31 @@ pub(super) fn backlog_trends(
     // What an owner reads at a steady age may be its input, not its limit.
     trouble.backlog.recent_owner_throughputs = [None; 2];
     (Direction::Flat, AgeTrend::Steady(level))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A partition has stood still since second 0. Each pair is a commit elsewhere, and when its records were written.
+    #[test]
+    fn a_partition_that_may_have_missed_the_first_fetch_is_passed_over_only_in_the_third() {
+        let is_passed_over = |may_miss_first_fetch| {
+            let mut state = BacklogState::NONE;
+            [(300, 110), (315, 280), (345, 315), (385, 315), (470, 440)].map(|(now, written): (i64, i64)| {
+                let (frontier, age) =
+                    (NewestConsumedWriteTime::Known(At(1000 * written)), Duration::from_secs(now as u64));
+                state.observe_commit_of_other_partition(
+                    frontier,
+                    age,
+                    age,
+                    (true, may_miss_first_fetch),
+                    At(1000 * now),
+                );
+                state.is_passed_over_by_owner()
+            })
+        };
+        assert_eq!(is_passed_over(false), [false, false, true, true, true]);
+        assert_eq!(is_passed_over(true), [false, false, false, false, true]);
+    }
 }
