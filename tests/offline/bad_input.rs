@@ -5,11 +5,16 @@
 use std::{
     io::{Read, Write},
     net::TcpListener,
-    process::Stdio,
+};
+
+#[cfg(target_os = "linux")]
+use {
+    crate::support::{self, Running},
+    std::process::Stdio,
 };
 
 use crate::support::{
-    self, Running, lagtop as command,
+    lagtop as command,
     refused::{LONG, fails, runtime, steady, usage},
     run,
 };

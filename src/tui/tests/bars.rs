@@ -56,7 +56,7 @@ fn drawn_bars(bench: &Bench) -> Vec<(f64, f64)> {
     let (chart, head) = (group.bar_chart(true), bench.find("MEMBER ").1);
     let Some(divider) = lines[usize::from(head)]
         .contains("PLANNED")
-        .then(|| (1..).find(|x| buffer[(*x, head)].symbol() == "│"))
+        .then(|| (1..state.size.0).find(|x| buffer[(*x, head)].symbol() == "│"))
         .flatten()
     else {
         return Vec::new();

@@ -3,10 +3,13 @@
 
 mod client_files;
 mod hidden_surface;
+// The releases were frozen on Linux, and name an item that only exists there.
+#[cfg(target_os = "linux")]
 mod library_paths;
 
 /// It never runs. It stops compiling when a released field, variant, signature or trait is gone or has changed.
 #[allow(warnings, clippy::all, clippy::pedantic, clippy::restriction)]
+#[cfg(target_os = "linux")]
 mod frozen_program {
     include!("../../data/released/a8913ff.api.rs");
 
