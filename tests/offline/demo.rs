@@ -42,7 +42,7 @@ const ENDS: [End; 11] = [
         scene: "skew",
         group: "billing",
         screen: "group:billing",
-        shows: &["LAGGING", "Do Move 2 partitions with the lag-balanced plan", "2 moves; catches up in about"],
+        shows: &["LAGGING", "Do Move 2 partitions with the lag-balanced plan", "2 moves; catches up in 3m to 5m"],
         holds: |group| group["drains"]["drain"] == "never" && group["plan"]["drains"]["drain"] == "in",
     },
     End {
