@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::consumer::{ConsumerKind, ConsumerState, NewestConsumedWriteTime};
+use super::consumer::{ConsumerState, NewestConsumedWriteTime};
 use super::limit::StalledCommit;
 use super::track::PartitionReading;
 use super::track::ages::TimeLagPlateau;
@@ -13,8 +13,8 @@ use super::{AgeTrend, PollContext};
 use crate::evidence::{Direction, TimeLag};
 use crate::model::{At, Name};
 use crate::tuning::{
-    AGE_MARGIN, BATCH_GROWTH_FACTOR, COMMIT_GRACE, COMMIT_PAUSES_UNTIL_OVERDUE, FALLING_TREND_HOLD_TIME,
-    FIRST_COMMIT_OVERDUE_AFTER, MAX_ASSUMED_COMMIT_INTERVAL, MIN_COMMIT_OVERDUE_TIME, MIN_OVERTAKING_LEAD, PATIENCE,
+    AGE_MARGIN, BATCH_GROWTH_FACTOR, COMMIT_GRACE, FALLING_TREND_HOLD_TIME, MAX_ASSUMED_COMMIT_INTERVAL,
+    MIN_OVERTAKING_LEAD,
 };
 
 /// What lagtop remembers about a partition's backlog. This state outlasts a change of the owner.
@@ -118,6 +118,10 @@ impl BacklogState {
         (of(true), of(false))
     }
 
+    pub(super) fn longest_batch_time(&self) -> Duration {
+        self.longest_batch_time
+    }
+
     pub(super) fn has_trend(&self) -> bool {
         self.trend != Direction::Unknown
     }
@@ -195,40 +199,6 @@ impl BacklogState {
         };
         if self.lag_last_falling_at.is_some() { Direction::Falling } else { trend }
     }
-}
-
-/// How long a commit may take before it is overdue.
-fn commit_overdue_after(
-    reading: &PartitionReading<'_>,
-    owner: &ConsumerState<'_>,
-    usual_commit_pause: Duration,
-    context: &PollContext<'_>,
-) -> Duration {
-    let now = context.poll.now;
-    let usual = match (reading.track.usual_commit_pause(), owner.consumer_kind) {
-        (Some(_), _) => (usual_commit_pause * COMMIT_PAUSES_UNTIL_OVERDUE)
-            .clamp(MIN_COMMIT_OVERDUE_TIME, PATIENCE)
-            .max(2 * usual_commit_pause),
-        (None, ConsumerKind::Group)
-            if owner.time_since_non_member_commit.is_some() && owner.silence.next_commit_late_after.is_none() =>
-        {
-            MAX_ASSUMED_COMMIT_INTERVAL
-        }
-        (None, _) if owner.silence.next_commit_late_after.is_some() && reading.lag_exceeds_any_commit_interval(now) => {
-            MIN_COMMIT_OVERDUE_TIME.max(2 * usual_commit_pause)
-        }
-        (None, _) if owner.silence.next_commit_late_after.is_none() => {
-            FIRST_COMMIT_OVERDUE_AFTER.max(2 * usual_commit_pause)
-        }
-        (None, _) => PATIENCE.max(2 * usual_commit_pause),
-    };
-    let batch =
-        (2 * reading.track.lagging_or_unassigned_state.backlog.longest_batch_time).min(MAX_ASSUMED_COMMIT_INTERVAL);
-    context.limits.commit_overdue_after(
-        usual.max(batch).max(owner.silence.next_commit_late_after.unwrap_or_default()),
-        reading,
-        context,
-    )
 }
 
 /// Updates whether the owner is skipping this partition, from the records that it has just committed in its others.
@@ -326,7 +296,7 @@ impl CommitStall {
         let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
         let stalled_for = reading.track.stalled_for(now).min(if is_exact { age } else { Duration::MAX });
         let usual_commit_pause = reading.track.usual_commit_pause().unwrap_or_default().max(context.usual_commit_pause);
-        let patience = commit_overdue_after(reading, owner, usual_commit_pause, context);
+        let patience = context.limits.commit_overdue_after(owner.silence.overdue_after, reading, context);
 
         // An owner does not pass over what it cannot read.
         let readable_for = blocked_by_transaction_at.map_or(stalled_for, |at| stalled_for.min(now.since(at)));

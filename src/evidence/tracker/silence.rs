@@ -7,7 +7,10 @@ use std::time::Duration;
 use super::PollContext;
 use super::consumer::{ConsumerKind, ConsumerTracker};
 use super::track::PartitionReading;
-use crate::tuning::{FIRST_COMMIT_OVERDUE_AFTER, MAX_ASSUMED_COMMIT_INTERVAL, MIN_COMMIT_OVERDUE_TIME, SHORTEST};
+use crate::tuning::{
+    COMMIT_PAUSES_UNTIL_OVERDUE, FIRST_COMMIT_OVERDUE_AFTER, MAX_ASSUMED_COMMIT_INTERVAL, MIN_COMMIT_OVERDUE_TIME,
+    PATIENCE, SHORTEST,
+};
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Silence {
@@ -15,8 +18,11 @@ pub(super) struct Silence {
     pub lasted: Duration,
     /// How long a silence its rhythm and its client's batch explain; `None` before its second commit.
     pub next_commit_late_after: Option<Duration>,
-    /// Whether records have waited for longer than that.
+    /// Whether records have waited for longer than that. Its rates and forecasts are then void.
     pub is_stalled: bool,
+    /// How long a silence may last before it is a fault. This is longer than the time after which a commit is late,
+    /// because a page must allow for a rebalance, or a batch that is slower than the ones before.
+    pub overdue_after: Duration,
 }
 
 impl Silence {
@@ -54,11 +60,42 @@ impl Silence {
         };
         let is_stalled =
             lasted >= stalled_after && readings.iter().any(|reading| reading.track.stalled_for(seen) >= stalled_after);
-        Self { lasted, next_commit_late_after, is_stalled }
+        let overdue_after = overdue_after(readings, kind, next_commit_late_after, context);
+        Self { lasted, next_commit_late_after, is_stalled, overdue_after }
     }
 
     /// For how long after a commit the consumer counts as working at its measured pace.
     pub(super) fn explained_time(self) -> Duration {
         self.next_commit_late_after.unwrap_or(MIN_COMMIT_OVERDUE_TIME)
     }
+}
+
+/// A client commits all its partitions by one rhythm, so one time holds for all of them.
+fn overdue_after(
+    readings: &[PartitionReading<'_>],
+    kind: ConsumerKind,
+    late_after: Option<Duration>,
+    context: &PollContext<'_>,
+) -> Duration {
+    let own_pause = readings.iter().filter_map(|reading| reading.track.usual_commit_pause()).max();
+    let usual_pause = own_pause.unwrap_or_default().max(context.usual_commit_pause);
+    let any = |holds: &dyn Fn(&PartitionReading<'_>) -> bool| readings.iter().any(holds);
+    let by_rhythm = match (own_pause, late_after) {
+        (Some(_), _) => (usual_pause * COMMIT_PAUSES_UNTIL_OVERDUE).clamp(MIN_COMMIT_OVERDUE_TIME, PATIENCE),
+        // No rhythm would explain such a lag, so there is no need to wait until the rhythm is known.
+        (None, Some(_)) if any(&|reading| reading.lag_exceeds_any_commit_interval(context.poll.now)) => {
+            MIN_COMMIT_OVERDUE_TIME
+        }
+        (None, Some(_)) => PATIENCE,
+        // A job that assigns itself its partitions commits at its checkpoints, and has no poll interval to keep.
+        (None, None) if kind == ConsumerKind::Group && any(&|reading| reading.has_standalone_consumer(context)) => {
+            MAX_ASSUMED_COMMIT_INTERVAL
+        }
+        (None, None) => FIRST_COMMIT_OVERDUE_AFTER,
+    };
+    // The partitions remember this, because a new owner's batches take as long as those of the old one.
+    let batch_times =
+        readings.iter().map(|reading| reading.track.lagging_or_unassigned_state.backlog.longest_batch_time());
+    let by_batches = (2 * batch_times.max().unwrap_or_default()).min(MAX_ASSUMED_COMMIT_INTERVAL);
+    by_rhythm.max(2 * usual_pause).max(by_batches).max(late_after.unwrap_or_default())
 }
