@@ -80,10 +80,12 @@ struct Choice {
 impl Choice {
     /// The owners under the plan with the fewest moves that is about as quick in the forecast, and no less safe.
     fn without_needless_moves(self, best: &Best<'_>, mut forecast_capacities: Vec<f64>) -> Vec<u32> {
-        let (instance, packing) = (best.packing.instance(), best.packing.clone().with_owners(&self.owners));
-        if best.outcome == Outcome::Grows || packing.moves > FEW_MOVES {
+        let instance = best.packing.instance();
+        let moved = instance.homes.iter().zip(&self.owners).filter(|(home, owner)| **home != NOBODY && home != owner);
+        if best.outcome == Outcome::Grows || moved.count() > FEW_MOVES {
             return self.owners;
         }
+        let packing = best.packing.clone().with_owners(&self.owners);
         // A hot partition takes all of its member's capacity.
         for member in instance.pins.iter().filter(|member| **member != NOBODY) {
             forecast_capacities[*member as usize] = instance.capacities[*member as usize];

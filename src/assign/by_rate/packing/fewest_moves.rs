@@ -6,7 +6,7 @@
 
 use super::{Demand, Packing};
 
-/// Bounds the time of one search to about a millisecond.
+/// The most moves that one search tries. The search is exponential, and runs while a screen waits for its plan.
 const MAX_STEPS: usize = 20_000;
 /// Sums in another order differ in their last digits, which must not make an equal drain time a longer one.
 const ROUNDING: f64 = 1e-9;
