@@ -1,4 +1,4 @@
-//! How often lagtop makes each call while it polls. The table "A poll" in docs/reference/requests.md has the same intervals.
+//! How often lagtop makes each call while it polls. A table in docs/reference/requests.md has the same intervals.
 
 use std::time::Duration;
 

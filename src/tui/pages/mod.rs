@@ -75,7 +75,7 @@ const PANEL_KEYS: usize = 4;
 const VERDICTS: &[(&str, &str)] = &[
     ("OK", "not late; green if there is nothing to note"),
     ("CATCHING UP", "behind, and the lag shrinks"),
-    ("LAGGING", "behind, and the lag does not shrink"),
+    ("LAGGING", "behind, and not known to catch up"),
     ("STALLED", "a live consumer is stuck at one offset"),
     ("STOPPED", "a backlog, and no consumer or one that hangs"),
     ("REWOUND", "the committed offset moved back"),
