@@ -98,8 +98,6 @@ pub(crate) const MIN_TIME_TO_STEADY_AGE: Duration = seconds(120);
 pub(crate) const MAX_TIME_TO_STEADY_AGE: Duration = seconds(900);
 /// A backlog has changed direction once it has moved by its size divided by this number. One quick batch moves it less.
 pub(crate) const BACKLOG_REVERSAL_DIVISOR: u64 = 10;
-/// A growing backlog must fall by its size divided by this number to count as draining, if low input explains the fall.
-pub(crate) const LOW_INPUT_REVERSAL_DIVISOR: u64 = 4;
 /// A backlog without a direction so far must rise by its size divided by this number to count as growing.
 pub(crate) const FIRST_BACKLOG_RISE_DIVISOR: u64 = 30;
 /// A wait is still normal for a group up to this multiple of the group's usual wait.

@@ -77,7 +77,7 @@ impl LatenessExcuse {
             Self::NoCommit => "the partition has no commit, and none is due yet".to_owned(),
             Self::Rhythm => "the group commits this rarely, and its last commit left no backlog".to_owned(),
             Self::UsualWait(limit) => limit.to_string(),
-            Self::Drain => "a tenth of the backlog is gone, and the rest drains in time".to_owned(),
+            Self::Drain => "the backlog has been falling for a minute, and will be gone in time".to_owned(),
             Self::Outage => "the commits could not be read for a part of that time".to_owned(),
             Self::FirstCommit => "a consumer that assigns itself may commit rarely".to_owned(),
         }
@@ -122,7 +122,7 @@ fn candidate_excuses(
     if let Some(excuse) = excuse_if_abandoned_or_dormant(group, row) {
         return vec![ExcuseWithDeadline { excuse, deadline: None }];
     }
-    let drains = matches!(evidence.recovery, Recovery::Within(time) if time <= terms.drain_within);
+    let drains = matches!(evidence.recovery, Recovery::DrainsIn(time) if time <= terms.drain_within);
     // The member's forecast also knows the limits of single partitions.
     let is_held_up = row.owner.and_then(|owner| group.members.get(owner)).is_some_and(|member| {
         matches!(member.drain.drain, Drain::In(_) | Drain::Never)

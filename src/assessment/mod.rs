@@ -358,7 +358,7 @@ impl SeverityInputs<'_> {
         }
         if let Some(partition) = self.excuses.worst_unexcused_partition {
             return match verdict {
-                Verdict::CatchingUp if matches!(self.evidence[partition].recovery, Recovery::Within(_)) => {
+                Verdict::CatchingUp if matches!(self.evidence[partition].recovery, Recovery::DrainsIn(_)) => {
                     (Severity::Warn, verdict, SeverityReason::SlowDrain(conditions.drain_within))
                 }
                 Verdict::CatchingUp => (Severity::Warn, verdict, SeverityReason::UnprovenDrain(partition)),

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use crate::evidence::{Drain, PaceChange, RecoveryStage};
 use crate::model::figures::{and_more, rate};
+use crate::rank::Verdict;
 use crate::view::GroupView;
 
 /// After a change that works, another one must save this much. It takes a rollout, and its forecast may be off.
@@ -24,6 +25,14 @@ impl GroupView {
         self.changes.last().is_some_and(|change| change.is_in_open_incident)
             && self.late_members().all(|member| self.member_progress(member).recovery.is_some())
             && now < after + MIN_TIME_SAVED_BY_SECOND_CHANGE
+    }
+
+    /// The first late member of a group that is behind whose pace has only just changed.
+    pub(super) fn member_with_new_pace(&self) -> Option<usize> {
+        if !matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp) {
+            return None;
+        }
+        self.late_members().find(|member| self.member_progress(*member).is_pace_new)
     }
 
     /// `billing-1 reads 50/s, up from 17/s`, if late members have sped up or commit again.

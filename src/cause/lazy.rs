@@ -6,8 +6,8 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use super::input_past::InputPast;
+use super::remedies::checking::AWAIT_EFFECT;
 use super::remedies::observed::BROKER_TROUBLE;
-use super::remedies::settling::AWAIT_EFFECT;
 use super::shared_cause::SharedCause;
 use super::what_changed::{BrokerHistory, IncidentTimeline, TimelineEvent};
 use super::{

@@ -8,6 +8,8 @@
 //! | `measuring` | whether the speeds are known well enough for a cause |
 //! | `changes` | the scale-outs, deployments and assignor changes around an incident |
 //! | `effect` | what came of a fix |
+//! | `disturbance` | rebalances and outages that still spoil the measured speeds |
+//! | `phase` | whether the group is in trouble, is being checked after a change, or recovers |
 //! | `rejoins` | whether members were restarted, or only rejoined after an outage |
 //! | `what_changed` | the timeline of observed events around an open incident |
 //! | `shared_cause` | faults that affect several groups, such as a lost broker |
@@ -31,6 +33,7 @@
 
 mod case;
 pub(crate) mod changes;
+mod disturbance;
 mod effect;
 mod figure;
 pub(crate) mod input_past;
@@ -38,6 +41,7 @@ pub(crate) mod lag_rise;
 mod lazy;
 mod measuring;
 mod order;
+mod phase;
 mod planner;
 mod rejoins;
 mod remainder;
@@ -51,10 +55,11 @@ pub(crate) mod what_changed;
 use crate::model::Name;
 use crate::plan::PlannedChange;
 use crate::verdict::rules::{self, Rule};
-use remedies::{assignment, capacity, partitions, settling, slowness, waiting};
+use remedies::{assignment, capacity, checking, partitions, slowness, waiting};
 use what_changed::TimelineEvent;
 
 pub(crate) use case::{AdviceContext, Case, LagForecast, lagtop_plan_command};
+pub(crate) use disturbance::Disturbance;
 pub use figure::Figure;
 pub use lazy::LazyAdvice;
 pub(crate) use lazy::{AdviceSettings, has_just_switched_cluster};
@@ -63,7 +68,6 @@ pub use planner::Planner;
 pub(crate) use remedies::assignment::SKEWED_LAG;
 pub(crate) use remedies::producers::NO_INPUT;
 pub use remedies::retention::{Limit, Retention};
-pub(crate) use remedies::settling::Disturbance;
 pub(crate) use remedies::shared::SHARED_CAUSE;
 pub(crate) use remedies::unexplained::generic_first_step;
 pub use setting::Setting;
@@ -238,7 +242,7 @@ impl Advice {
     /// cause do not rule out a plan.
     fn rules_out_reassignment(&self) -> bool {
         self.rules_out_scaling()
-            && !self.is_from_remedy(&settling::AWAIT_EFFECT)
+            && !self.is_from_remedy(&checking::AWAIT_EFFECT)
             && self.cause_provenance() != Some(CauseProvenance::Unknown)
     }
 

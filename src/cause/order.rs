@@ -2,9 +2,11 @@
 //! a shared cause, an observed one, an inferred one, or else "unknown". To add a cause, add it to one of the lists
 //! here.
 
+use super::disturbance::{did_bottleneck_join_before_rebalance, may_be_rolling_out, pending_disturbance};
+use super::phase::IncidentPhase;
 use super::remedies::{
-    assignment, capacity, departures, late_start, losses, members, observed, offsets, own_limit, partitions, producers,
-    restarted, retention, settling, shared, slowness, stopped, unexplained, waiting,
+    assignment, capacity, checking, departures, late_start, losses, members, observed, offsets, own_limit, partitions,
+    producers, restarted, retention, shared, slowness, stopped, unexplained, waiting,
 };
 use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind};
 use crate::model::Name;
@@ -66,8 +68,7 @@ const INFERRED_CAUSES: &[RemedyWithDetector] = &[
     (&departures::LONG_BATCH, waiting::wait_for_fetched_batch),
     (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
     (&waiting::BACKLOG_DRAINING, waiting::wait_for_drain),
-    (&settling::AWAIT_EFFECT, settling::await_effect),
-    (&settling::AWAIT_EFFECT, settling::await_new_pace),
+    (&checking::AWAIT_EFFECT, checking::await_effect),
     (&unexplained::WHERE_TO_LOOK, unexplained::rare_commits_at_log_end),
     (&late_start::SILENT_SINCE_START, late_start::silent_since_start),
     (&unexplained::WHERE_TO_LOOK, unexplained::sole_lagging_member_not_committing),
@@ -97,16 +98,14 @@ const SLOWNESS_CAUSES: &[RemedyWithDetector] = &[
     (&capacity::MORE_MEMBERS, capacity::more_members),
 ];
 
-/// The remedies that lagtop tries after a disturbance such as a rebalance, until the group has [settled](settling),
-/// which means that its members have committed again. They avoid the speeds of single members, which are unreliable
-/// until then.
+/// The remedies that lagtop tries after a disturbance such as a rebalance, until the members have committed again.
+/// They avoid the speeds of single members, which are unreliable until then.
 const REMEDIES_SOON_AFTER_DISTURBANCE: &[RemedyWithDetector] = &[
     (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
     (&waiting::BACKLOG_DRAINING, waiting::wait_for_drain),
-    (&settling::AWAIT_EFFECT, settling::await_effect),
     (&slowness::SHARED_BOTTLENECK, slowness::advise_on_ineffective_scale_out),
     (&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_added_members),
-    (&settling::AWAIT_EFFECT, settling::advise_waiting_for_commits),
+    (&checking::AWAIT_EFFECT, checking::await_effect),
 ];
 
 /// Remedies that make rebalances rarer or cheaper. They are left out if a cause was found, so as not to distract from
@@ -115,7 +114,7 @@ const REBALANCE_TUNING_REMEDIES: &[RemedyWithDetector] = &[
     (&departures::SLOW_POLL, departures::slow_poll),
     (&departures::SESSION_TIMEOUT, departures::advise_graceful_shutdown),
     (&departures::SESSION_TIMEOUT, departures::session_timeout),
-    (&settling::AWAIT_EFFECT, departures::advise_wait_after_timeout_raised),
+    (&checking::AWAIT_EFFECT, departures::advise_wait_after_timeout_raised),
     (&departures::RESTARTS, departures::advise_static_membership),
     (&assignment::EAGER_PROTOCOL, assignment::eager_protocol),
 ];
@@ -185,16 +184,16 @@ impl Case<'_> {
 
     fn inferred_cause(&self) -> Option<Advice> {
         let infer = |candidates| self.first_applicable_cause(candidates, CauseProvenance::Inferred);
-        if self.judgement.severity > Severity::Warn && waiting::is_draining(self) {
+        if self.judgement.severity > Severity::Warn && matches!(self.phase(), IncidentPhase::Recovering) {
             return infer(REMEDIES_SOON_AFTER_DISTURBANCE);
         }
-        let mut step = match settling::pending_disturbance(self) {
+        let mut step = match pending_disturbance(self) {
             Some(_) => infer(REMEDIES_SOON_AFTER_DISTURBANCE)?,
             None => infer(INFERRED_CAUSES).or_else(|| infer(SLOWNESS_CAUSES))?,
         };
-        if !step.is_from_remedy(&settling::AWAIT_EFFECT)
-            || settling::await_new_pace(self).is_some()
-            || !settling::did_bottleneck_join_before_rebalance(self)
+        if !step.is_from_remedy(&checking::AWAIT_EFFECT)
+            || self.member_with_new_pace().is_some()
+            || !did_bottleneck_join_before_rebalance(self)
         {
             return Some(step);
         }
@@ -207,7 +206,7 @@ impl Case<'_> {
         else {
             return Some(step);
         };
-        if !settling::may_be_rolling_out(self) {
+        if !may_be_rolling_out(self) {
             return Some(cause);
         }
         step.found = step.found.with_figure("cause", &Name::new(cause.remedy));

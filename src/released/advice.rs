@@ -39,7 +39,7 @@ pub const REMEDIES: &[Remedy] = &[
     remedies::offsets::PARTITION_LEFT_BEHIND,
     remedies::waiting::WAITS_ON_PURPOSE,
     remedies::waiting::BACKLOG_DRAINING,
-    remedies::settling::AWAIT_EFFECT,
+    remedies::checking::AWAIT_EFFECT,
     remedies::slowness::SLOW_DEPLOYMENT,
     remedies::slowness::SHARED_BOTTLENECK,
     remedies::slowness::COSTLY_RECORDS,

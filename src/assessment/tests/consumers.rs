@@ -131,10 +131,13 @@ fn one_falling_step_does_not_hide_a_growing_lag() {
 fn one_that_comes_closer_is_catching_up() {
     let mut scene = Scene::new(&[&[0]]);
     scene.for_seconds(150, |scene, _| scene.write(100));
-    let group = scene.for_seconds(60, |scene, _| {
+    let gain = |scene: &mut Scene, _| {
         scene.write(10);
-        scene.commits = vec![scene.commits[0].map(|commit| commit + 240)];
-    });
+        scene.commits = vec![scene.commits[0].map(|commit| commit + 140)];
+    };
+    let group = scene.for_seconds(50, gain);
+    assert_eq!(verdict(&group), (Verdict::CatchingUp, Severity::Warn), "{:?}", group.judgement);
+    let group = scene.for_seconds(40, gain);
     assert_eq!(verdict(&group), (Verdict::CatchingUp, Severity::Note), "{:?}", group.judgement);
 }
 
@@ -270,10 +273,12 @@ fn one_that_takes_its_partitions_in_turn_leaves_none_of_them() {
     );
     let less = look(&mut scene, 5);
     assert!(less[65..].iter().all(|group| verdict(group) == (Verdict::CatchingUp, Severity::Note)));
-    // Only its input has fallen, so it is critical until a quarter is gone.
-    let turned = less.iter().find(|group| group.judgement.severity != Severity::Critical).unwrap();
-    let share = turned.totals.lag as f64 / less[0].totals.lag as f64;
-    assert!((0.73..=0.77).contains(&share), "{share}");
+    // Only its input has fallen, so the recovery begins when a tenth is gone. The page ends a minute later.
+    let began = less.iter().position(|group| group.judgement.verdict == Verdict::CatchingUp).unwrap();
+    let share = less[began].totals.lag as f64 / less[0].totals.lag as f64;
+    assert!((0.87..=0.91).contains(&share), "{share}");
+    let turned = less.iter().position(|group| group.judgement.severity != Severity::Critical).unwrap();
+    assert_eq!(turned - began, 30, "polls of 2 s");
     // A partition that is left out once its owner has time to spare is stuck.
     let group = scene.for_seconds(400, |scene, _| {
         scene.write(200);

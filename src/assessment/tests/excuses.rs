@@ -85,26 +85,26 @@ fn what_arrives_in_a_partition_without_a_commit_is_counted_and_not_excused_for_l
 
 /// A member reads 100/s of a backlog in partition 0, which receives 10/s, and has not reached partition 1. That one
 /// holds `held` records, and receives `per_second` more. The scene ends before those new records are late.
-fn with_unreached_partition(held: i64, per_second: i64, reset: Option<Reset>) -> GroupView {
+fn with_unreached_partition(held: i64, (per_second, from_second): (i64, i64), reset: Option<Reset>) -> GroupView {
     let mut scene = Scene::new(&[&[0, 1]]);
     let mut rules = RuleBook::default();
     rules.has_default_auto_offset_reset = reset.is_some();
     let preferences = Preferences { reset: reset.unwrap_or_default(), ..Preferences::default() };
     scene.monitor = Monitor::with_rules(preferences, rules.into());
-    (scene.ends, scene.commits) = (vec![9000, held], vec![Some(1000), None]);
-    scene.for_seconds(50, |scene, _| {
+    (scene.ends, scene.commits) = (vec![19_000, held], vec![Some(1000), None]);
+    scene.for_seconds(90, |scene, second| {
         scene.ends[0] += 2 * 10;
-        scene.ends[1] += 2 * per_second;
+        scene.ends[1] += if second < from_second { 0 } else { 2 * per_second };
         scene.commits[0] = scene.commits[0].map(|commit| commit + 2 * 100);
     })
 }
 
 #[test]
 fn a_drain_is_not_excused_if_a_partition_without_a_commit_prevents_it() {
-    let overloaded = with_unreached_partition(1000, 120, None);
+    let overloaded = with_unreached_partition(1000, (120, 0), None);
     assert_eq!((excuses(&overloaded), verdict(&overloaded)), (vec![], (Verdict::Lagging, Severity::Warn)));
     for reset in [None, Some(Reset::Earliest)] {
-        let slow = with_unreached_partition(500_000, 10, reset);
+        let slow = with_unreached_partition(500_000, (10, 40), reset);
         assert_eq!((excuses(&slow), verdict(&slow)), (vec![], (Verdict::CatchingUp, Severity::Warn)), "{reset:?}");
     }
 }
@@ -112,7 +112,8 @@ fn a_drain_is_not_excused_if_a_partition_without_a_commit_prevents_it() {
 #[test]
 fn a_drain_is_excused_if_it_has_time_for_the_partitions_without_a_commit() {
     for (held, per_second, reset) in [(1000, 10, None), (0, 0, None), (500_000, 10, Some(Reset::Latest))] {
-        let group = with_unreached_partition(held, per_second, reset);
+        // The recovery has had its minute before the new records are late.
+        let group = with_unreached_partition(held, (per_second, 40), reset);
         let expected = (vec!["Drain".to_owned()], (Verdict::CatchingUp, Severity::Note));
         assert_eq!((excuses(&group), verdict(&group)), expected, "{held} records");
     }

@@ -215,6 +215,11 @@ impl<'a> Case<'a> {
             .is_none_or(|incident| incident.or_earlier || ago <= self.context.monotonic_now.since(incident.began))
     }
 
+    /// Whether the group has an open incident that is older than the duration `ago`.
+    pub(super) fn is_incident_older_than(&self, ago: Duration) -> bool {
+        self.incident().is_some_and(|incident| ago < self.context.monotonic_now.since(incident.began))
+    }
+
     /// Whether the group kept up with its traffic until its lag rose. Such a group does not delay records on purpose.
     fn kept_up_before_lag_rose(&self) -> bool {
         self.lag_rise.as_ref().zip(self.incident()).is_some_and(|(rise, incident)| {

@@ -1,11 +1,11 @@
 //! Remedies that switch the assignor: for skewed lag, for frequent rebalances, and for several small topics.
 
-use super::settling::{Disturbance, pending_disturbance};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
 use crate::cause::case::absences::HOUR;
 use crate::cause::case::speeds::{is_overloaded, lacks_capacity};
+use crate::cause::disturbance::{Disturbance, pending_disturbance};
 use crate::cause::remainder::with_note_on_partitions_still_late;
 use crate::cause::{
     AddressedRules, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind, lagtop_plan_command,

@@ -3,6 +3,7 @@
 
 pub(crate) mod assignment;
 pub(crate) mod capacity;
+pub(crate) mod checking;
 pub(crate) mod departures;
 pub(crate) mod late_start;
 pub(crate) mod losses;
@@ -14,7 +15,6 @@ pub(crate) mod partitions;
 pub(crate) mod producers;
 pub(crate) mod restarted;
 pub(crate) mod retention;
-pub(crate) mod settling;
 pub(crate) mod shared;
 pub(crate) mod slowness;
 pub(crate) mod stopped;

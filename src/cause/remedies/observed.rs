@@ -1,8 +1,8 @@
 //! Trouble that an observed change explains: an outage, a broker, or a rebalance that does not end. These come before
 //! any cause that is inferred from speeds, because speeds mean little while one lasts.
 
-use super::settling::pending_disturbance;
 use super::slowness::SHARED_BOTTLENECK;
+use crate::cause::disturbance::pending_disturbance;
 use crate::cause::what_changed::{BrokerState, MAX_GROUP_RECOVERY_AFTER_OUTAGE, TimelineEventKind};
 use crate::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
 use crate::model::GroupKind;
@@ -17,7 +17,7 @@ const SLOWNESS_AND_REBALANCE_RULES: AddressedRules =
 
 /// The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its
 /// throughput fell while its coordinator or a leader of its partitions took seconds to answer lagtop. Or it stopped or
-/// rebalanced while the whole cluster was unreachable, less than 3 min ago, and has not settled since.
+/// rebalanced while the whole cluster was unreachable, less than 3 min ago, and its members have not committed since.
 pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
     name: "broker_trouble",
     source: "Kafka documentation, Operations",

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use super::departures::RESTARTS;
 use super::late_start::stands_still_since_start;
-use super::settling::{self, Disturbance};
 use super::slowness::COSTLY_RECORDS;
 use super::stopped::SILENT_MEMBERS;
+use crate::cause::disturbance::{Disturbance, pending_disturbance};
 use crate::cause::{
     AddressedRules, CONSUMER_CONFIGS_DOC_TITLE, Case, Found, MANAGING_GROUPS_DOC_TITLE, Remedy, RequiredData, Setting,
 };
@@ -51,10 +51,9 @@ fn still_stuck_partition<'a>(case: &'a Case<'_>) -> Option<&'a PartitionView> {
 /// Reports a record that blocks a partition, even right after a rebalance or a similar disturbance. That is safe if
 /// successive owners stop at one offset, or if the commit was already stuck before the disturbance.
 pub(in crate::cause) fn stuck_record_despite_disturbance(case: &Case<'_>) -> Option<Found> {
-    let was_proven =
-        settling::pending_disturbance(case).zip(still_stuck_partition(case)).is_some_and(|((ago, by), row)| {
-            by != Disturbance::SharedCause && row.signs.stalled_for > ago + row.signs.patience
-        });
+    let was_proven = pending_disturbance(case).zip(still_stuck_partition(case)).is_some_and(|((ago, by), row)| {
+        by != Disturbance::SharedCause && row.signs.stalled_for > ago + row.signs.patience
+    });
     if was_proven || case.finding_and_worst_partition(&rules::CRASH_LOOP).is_some() { stuck_record(case) } else { None }
 }
 

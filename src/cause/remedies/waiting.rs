@@ -4,21 +4,20 @@ use std::time::Duration;
 
 use super::capacity::MORE_MEMBERS;
 use super::stopped::SILENT_MEMBERS;
-use super::unexplained::{ask_for_auto_offset_reset_value, sole_lagging_member_not_committing};
+use super::unexplained::ask_for_auto_offset_reset_value;
 use crate::assign::reading::CommitBatch;
 use crate::cause::case::frameworks::ExpectedDelay;
-use crate::cause::case::speeds::OwnerRates;
 use crate::cause::lag_rise::RiseCause;
+use crate::cause::phase::IncidentPhase;
 use crate::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
 use crate::evidence::Drain;
 use crate::model::GroupKind;
 use crate::model::figures::{capital, duration, plural, rate};
 use crate::plan;
-use crate::rank::{Severity, Verdict};
+use crate::rank::Severity;
 use crate::rebalances::Change;
-use crate::tuning::{AGE_MARGIN, MIN_COMMIT_OVERDUE_TIME, RATE_RISE_FACTOR};
-use crate::verdict::Distance::{self, Behind, BehindBy};
-use crate::verdict::{Reason, rules};
+use crate::tuning::{AGE_MARGIN, MIN_COMMIT_OVERDUE_TIME};
+use crate::verdict::{Distance, Reason, rules};
 use crate::view::PartitionView;
 
 /// The age of the unread records is steady in a whole topic, or the group's framework waits by design. A steady age
@@ -143,7 +142,7 @@ pub(crate) const BACKLOG_DRAINING: Remedy = Remedy {
 };
 
 pub(in crate::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Found> {
-    if !is_draining(case) {
+    if !matches!(case.phase(), IncidentPhase::Recovering) {
         return None;
     }
     // The severity rests on the measured lag, which may be a small part of what the group has to read.
@@ -159,36 +158,6 @@ pub(in crate::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Found> {
     };
     let found = explain_backlog_origin(case, &action).unwrap_or_else(|| Found::new(format!("{action}.")));
     Some(found.with_known_figures([("drain_ms", time)]).with_advised_option(plan::PlannedChange::Leave))
-}
-
-/// Whether the backlog is expected to drain within `--drain-within`, or is shrinking and has no drain time yet.
-pub(in crate::cause) fn is_draining(case: &Case<'_>) -> bool {
-    let is_replay = case.lag_rise.as_ref().is_some_and(|rise| rise.cause == RiseCause::Rewind);
-    let mut behind = case.member_speeds.lagging_owners().peekable();
-    let all_gain = behind.peek().is_some()
-        && behind.all(|owner| owner.consume_rate_under_backlog > Some(RATE_RISE_FACTOR * owner.produce_rate));
-    let drains = match (case.forecast.drain_time, case.judgement.lead().map(|lead| lead.reason)) {
-        (Drain::In(time), _) => time <= case.context.target_drain_time,
-        // What is seen to grow does not drain, whatever the rates promise.
-        (Drain::Never, _)
-        | (_, Some(Reason::Distance(Behind { growing: true, .. } | BehindBy { growing: true, .. }))) => false,
-        // A drain time takes several commits. After a reset, or while every member gains, waiting for them is safe.
-        _ => case.judgement.verdict == Verdict::CatchingUp || is_replay || all_gain,
-    };
-    // Members that are still slow gain only while the input is low. A forecast does not clear them, only a real turn.
-    let may_be_lull = case.judgement.verdict != Verdict::CatchingUp
-        && case.member_speeds.lagging_owners().any(OwnerRates::has_slowed_on_single_topic);
-    // One member that falls silent while it alone is behind may hang. Several are more likely in long batches, and the
-    // causes that come after this one would mistake them for slow.
-    let may_hang = || {
-        case.members.iter().any(|member| member.is_silent(&case.partitions))
-            && sole_lagging_member_not_committing(case).is_some()
-    };
-    drains
-        && !may_be_lull
-        && !may_hang()
-        && case.member_speeds.is_group_behind
-        && case.finding_and_worst_partition(&rules::STEADILY_BEHIND).is_none()
 }
 
 /// Creates advice that says what caused the backlog, with `action` as the next step. `None` if the cause is unknown.

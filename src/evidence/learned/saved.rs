@@ -282,6 +282,10 @@ impl SavedGroup {
         self.rhythm.is_some() || !self.waits.is_empty() || self.runs_on_input
     }
 
+    pub(crate) fn was_critical(&self) -> bool {
+        self.incident.is_some_and(|incident| incident.latest.0 == Severity::Critical)
+    }
+
     /// Whether the group was catching up in time when it was saved, and that is recent enough to be the same recovery.
     pub(crate) fn was_recovering_shortly_before(&self, now: Wall) -> bool {
         self.incident.is_some_and(|incident| incident.latest == (Severity::Note, Verdict::CatchingUp))

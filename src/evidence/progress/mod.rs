@@ -228,13 +228,18 @@ impl ConsumerProgress {
     pub(crate) fn lag_trend_after_produce_burst(&self, input: impl FnOnce() -> Option<f64>) -> Option<Direction> {
         let window = self
             .rate_window
-            .filter(|window| window.lag_trend() == Direction::Rising && !window.has_recurring_produce_bursts)?;
+            .filter(|window| window.lag_trend() == Direction::Rising && window.burst_period.is_none())?;
         let input = input().filter(|input| *input < window.produce_rate / 2.0)?;
         if input < (1.0 - RELATIVE_RATE_NOISE) * window.consume_rate {
             return Some(Direction::Falling);
         }
         // Without a backlog, the throughput was only a lower bound.
         (!window.is_saturated_throughout).then_some(Direction::Unknown)
+    }
+
+    /// The mean time between the bursts that the rate window spans; `None` if the input comes evenly.
+    pub(crate) fn burst_period(&self) -> Option<Duration> {
+        self.rate_window?.burst_period
     }
 
     /// The longest time between two successive samples in the rate window.

@@ -2,6 +2,10 @@
 //!
 //! A short window follows a change quickly, and a long one is exact. So the window starts short, and reaches back for
 //! as long as the rates were the same. If bursts or pauses recur, it covers whole periods of them.
+//!
+//! Those bursts are seconds or a few minutes apart, as from a producer that flushes by the clock. They belong to the
+//! present input, which would otherwise swing between zero and a multiple of the mean. Longer cycles are found in the
+//! history of each log, and give the second rate of a workload.
 
 use std::time::Duration;
 
@@ -107,7 +111,8 @@ pub(super) struct RateWindow {
     /// The samples that the produce rate is measured over. They differ from the samples for the consume rate only if
     /// records arrive in recurring bursts.
     pub produce_rate_samples: SampleRange,
-    pub has_recurring_produce_bursts: bool,
+    /// The mean time from one of those bursts to the next.
+    pub burst_period: Option<Duration>,
     pub commit_count: u32,
     pub produce_rate: f64,
     pub consume_rate: f64,
@@ -132,11 +137,8 @@ impl RateWindow {
         let pauses: Vec<usize> =
             (backlog_from + 1..samples.len()).filter(|index| samples[*index].follows_commit_pause).collect();
         let stop_and_go = range_spanning_recurring_events(samples, &pauses, MIN_RECURRING_PAUSES);
-        let bursts = range_spanning_recurring_events(
-            samples,
-            &produce_burst_start_indices(samples, backlog_from),
-            MIN_RECURRING_BURSTS,
-        );
+        let burst_starts = produce_burst_start_indices(samples, backlog_from);
+        let bursts = range_spanning_recurring_events(samples, &burst_starts, MIN_RECURRING_BURSTS);
         let output_span =
             stop_and_go.or_else(|| range_of_steady_rates(samples, bursts.is_none(), max_records_committed_ahead))?;
         let input_span = bursts.unwrap_or(output_span);
@@ -163,7 +165,7 @@ impl RateWindow {
         Some(Self {
             consume_rate_samples: output_span,
             produce_rate_samples: input_span,
-            has_recurring_produce_bursts: bursts.is_some(),
+            burst_period: bursts.map(|span| span.length / (burst_starts.len() as u32 - 1)),
             commit_count: output_span.commit_count(samples),
             produce_rate: input,
             consume_rate: throughput,
@@ -185,7 +187,7 @@ impl RateWindow {
         Self {
             consume_rate_samples: span,
             produce_rate_samples: span,
-            has_recurring_produce_bursts: false,
+            burst_period: None,
             commit_count: span.commit_count(samples),
             produce_rate: span.produce_rate(samples),
             consume_rate: throughput,

@@ -1,23 +1,20 @@
-//! Whether a late backlog grows or drains. This decides if a consumer that still commits is critical.
+//! Whether a late backlog has grown, which makes a consumer that still commits critical.
 //!
 //! The decision uses no throughput and no timer. A consumer's backlog is sampled at its commits, so that batches leave
 //! no sawtooth, and is compared with its own high and low marks. Each partition keeps its part of the marks, so that
-//! the marks outlast a rebalance.
+//! the marks outlast a rebalance. Only a confirmed recovery ends the growth: see [`phase`](super::phase).
 
 use std::time::Duration;
 
-use crate::tuning::{
-    AGE_MARGIN, BACKLOG_REVERSAL_DIVISOR, FIRST_BACKLOG_RISE_DIVISOR, LOW_INPUT_REVERSAL_DIVISOR,
-    NOISE_STANDARD_DEVIATIONS,
-};
+use crate::tuning::{AGE_MARGIN, BACKLOG_REVERSAL_DIVISOR, FIRST_BACKLOG_RISE_DIVISOR, NOISE_STANDARD_DEVIATIONS};
 
 /// Whether a backlog that exceeds the time lag limit grows or drains. The variants are ordered from worst to best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum BacklogDirection {
-    /// The backlog rose above its recent minimum while its records got older. Only a clear fall ends this state.
+    /// The backlog rose above its recent minimum while its records got older.
     Growing,
     Undecided,
-    /// The backlog fell at least 10 % below its recent peak.
+    /// Its owner, or an earlier one, has recovered, and the backlog has not clearly risen since.
     Draining,
 }
 
@@ -32,10 +29,6 @@ pub(crate) struct BacklogSample {
     /// The number of records that are produced in a period as long as the time lag limit. A rise by this many records
     /// is enough to count as growth, even if it is a tiny fraction of a huge backlog.
     pub records_produced_per_time_lag_limit: Option<u64>,
-    /// Whether records arrive more slowly now than the records in the backlog did.
-    pub has_produce_rate_dropped: bool,
-    /// Whether the backlog began before lagtop restarted, so that its earlier growth and input rate are unknown.
-    pub began_before_lagtop_restart: bool,
 }
 
 /// The highest and the lowest size of a backlog since it last changed direction, in records, and its current direction.
@@ -91,8 +84,14 @@ impl BacklogExtremes {
             && self.highest_records - records >= self.highest_records / BACKLOG_REVERSAL_DIVISOR
     }
 
-    pub(super) fn drains_to_new_low(self, records: u64) -> bool {
-        self.direction == BacklogDirection::Draining && records < self.lowest_records
+    /// Whether the backlog has come down to this many records by more than chance, or a commit that is `records_ahead`
+    /// of the work, can explain. One that is already draining must reach a new low.
+    pub(super) fn has_fallen_to(self, records: u64, records_ahead: u64) -> bool {
+        if self.direction == BacklogDirection::Draining {
+            return records < self.lowest_records;
+        }
+        self.is_clearly_below_peak(records)
+            && self.highest_records - records > records_ahead.max(backlog_noise_in_records(self.highest_records))
     }
 
     /// Marks a backlog of this many records as draining, because its recovery is confirmed.
@@ -103,21 +102,19 @@ impl BacklogExtremes {
         }
     }
 
-    /// Resets the peak to the current backlog after the consumer has stalled. The backlog must fall from this size to
-    /// count as draining again.
+    /// Resets the peak to the current backlog after the consumer has stalled. An earlier recovery no longer
+    /// counts.
     pub(crate) fn updated_after_stall(self, records: u64) -> Self {
         Self { direction: self.direction.min(BacklogDirection::Undecided), highest_records: records, ..self }
     }
 
-    /// Updates the highest and lowest backlog, and whether it grows or drains, with the backlog that a commit left.
+    /// Updates the highest and lowest backlog, and whether it grows, with the backlog that a commit left.
     pub(crate) fn updated_after_commit(self, sample: BacklogSample) -> Self {
         let BacklogSample {
             records,
             max_committed_unprocessed_records: max_records_ahead,
             time_lag_range: age,
             records_produced_per_time_lag_limit: records_within_limit,
-            has_produce_rate_dropped: is_input_low,
-            began_before_lagtop_restart: is_resumed,
         } = sample;
         let high_mark = self.highest_records.max(records);
         let at_low = |course| Self {
@@ -127,11 +124,7 @@ impl BacklogExtremes {
             lowest_time_lag: age.map(|(_, most)| most),
         };
         let Some((lowest_age, (least, most))) = self.lowest_time_lag.zip(age) else {
-            return at_low(if self.is_clearly_below_peak(records) {
-                BacklogDirection::Draining
-            } else {
-                BacklogDirection::Undecided
-            });
+            return at_low(self.direction.max(BacklogDirection::Undecided));
         };
         let rise = records.saturating_sub(self.lowest_records);
         let has_risen_by = |step: u64| rise > step.max(backlog_noise_in_records(self.lowest_records));
@@ -140,19 +133,11 @@ impl BacklogExtremes {
         let first_rise = (self.lowest_records / FIRST_BACKLOG_RISE_DIVISOR)
             .min(records_within_limit.unwrap_or(u64::MAX))
             .max(max_records_ahead.min(tenth));
-        let reversal_divisor = if is_resumed || (is_input_low && self.direction == BacklogDirection::Growing) {
-            LOW_INPUT_REVERSAL_DIVISOR
-        } else {
-            BACKLOG_REVERSAL_DIVISOR
-        };
-        let has_turned = high_mark - records >= high_mark / reversal_divisor
-            && high_mark - records > max_records_ahead.max(backlog_noise_in_records(high_mark));
         match self.direction {
             BacklogDirection::Draining if has_risen_by(tenth.max(max_records_ahead)) => {
                 at_high(if is_older { BacklogDirection::Growing } else { BacklogDirection::Undecided })
             }
             BacklogDirection::Undecided if is_older && has_risen_by(first_rise) => at_high(BacklogDirection::Growing),
-            BacklogDirection::Growing | BacklogDirection::Undecided if has_turned => at_low(BacklogDirection::Draining),
             course if rise == 0 => at_low(course),
             _ => Self { highest_records: high_mark, lowest_time_lag: Some(lowest_age.min(most)), ..self },
         }
@@ -186,18 +171,27 @@ mod tests {
         })
     }
 
+    fn grown(from: u64, to: u64) -> BacklogExtremes {
+        [from, to].into_iter().fold(BacklogExtremes::starting_at(from), |marks, records| {
+            marks.updated_after_commit(late(records, records / 100))
+        })
+    }
+
     #[test]
-    fn it_turns_by_a_tenth() {
+    fn a_fall_alone_does_not_end_the_growth() {
         assert_eq!(
-            courses([20_000, 21_000, 21_100, 30_000, 27_001, 27_001, 27_000, 29_700, 29_701], |sample| sample),
-            [Undecided, Undecided, Growing, Growing, Growing, Growing, Draining, Draining, Growing]
+            courses([20_000, 21_000, 21_100, 30_000, 15_000], |sample| sample),
+            [Undecided, Undecided, Growing, Growing, Growing]
         );
     }
 
     #[test]
-    fn a_lull_must_take_a_quarter() {
-        let in_lull = |sample| BacklogSample { has_produce_rate_dropped: true, ..sample };
-        assert_eq!(courses([20_000, 40_000, 30_001, 30_000], in_lull), [Undecided, Growing, Growing, Draining]);
+    fn after_a_recovery_it_grows_again_by_a_tenth() {
+        let recovered = grown(20_000, 30_000).turned_at(27_000);
+        assert_eq!(
+            [29_700, 29_701].map(|records| recovered.updated_after_commit(late(records, records / 100)).direction),
+            [Draining, Growing]
+        );
     }
 
     #[test]
@@ -221,9 +215,8 @@ mod tests {
     }
 
     #[test]
-    fn a_batch_that_is_committed_early_is_no_turn() {
-        let early = |sample| BacklogSample { max_committed_unprocessed_records: 500, ..sample };
-        assert_eq!(courses([1000, 3000, 2500, 2499], early), [Undecided, Growing, Growing, Draining]);
+    fn a_batch_that_is_committed_early_is_no_fall() {
+        assert_eq!([2500, 2499].map(|records| grown(1000, 3000).has_fallen_to(records, 500)), [false, true]);
     }
 
     #[test]
@@ -234,19 +227,14 @@ mod tests {
         let part = BacklogExtremes::starting_at(5000)
             .updated_from_consumer_total(20_000, whole, 30_000)
             .merge(BacklogExtremes::starting_at(0));
-        assert_eq!(
-            [18_001, 18_000].map(|records| part.updated_after_commit(late(records, 300)).direction),
-            [Growing, Draining]
-        );
+        assert_eq!(part.direction, Growing);
+        assert_eq!([18_001, 18_000].map(|records| part.has_fallen_to(records, 0)), [false, true]);
     }
 
     #[test]
-    fn what_drained_before_a_stop_must_turn_again() {
-        let stopped =
-            BacklogExtremes::starting_at(10_000).updated_after_commit(late(5000, 100)).updated_after_stall(5200);
-        assert_eq!(
-            [5000, 4680].map(|records| stopped.updated_after_commit(late(records, 100)).direction),
-            [Undecided, Draining]
-        );
+    fn what_drained_before_a_stop_must_fall_again() {
+        let stopped = grown(5000, 10_000).turned_at(5000).updated_after_stall(5200);
+        assert_eq!(stopped.direction, Undecided);
+        assert_eq!([5000, 4680].map(|records| stopped.has_fallen_to(records, 0)), [false, true]);
     }
 }

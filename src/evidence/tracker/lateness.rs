@@ -4,31 +4,14 @@ use std::time::Duration;
 
 use super::consumer::ConsumerState;
 use super::course::{BacklogDirection, BacklogExtremes, BacklogSample};
-use super::phase::{Phase, RecoveryCourse, RecoveryStage};
+use super::phase::{Phase, RecoveryStage};
+use super::recovery::{Recovery, follow_recovering_owner, mark_draining_partitions};
 use super::track::PartitionReading;
 use super::track::ages::RecordAge;
-use super::{AgeTrend, PartitionEvidence, PollContext, Workload, waits};
-use crate::evidence::{Direction, Drain, TimeLag};
+use super::{AgeTrend, PartitionEvidence, PollContext, Workload};
+use crate::evidence::{Direction, TimeLag};
 use crate::model::At;
-use crate::tuning::{
-    AGE_MARGIN, MAX_ASSUMED_COMMIT_INTERVAL, MIN_OVERTAKING_LEAD, RELATIVE_RATE_NOISE, SAFE_THROUGHPUT_SHARE, SHORTEST,
-};
-
-/// A partition that waits this many times as long as any other did in this recovery may be stuck.
-const MAX_GROWTH_OF_TURN: f64 = 1.5;
-
-/// How far a late partition has got with draining its backlog.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Recovery {
-    #[default]
-    None,
-    /// The owner's total backlog has fallen by 10 %, but this partition may still be waiting for the owner, or be
-    /// stuck.
-    OfOwner,
-    /// Both the owner's and this partition's backlog have fallen by 10 %, and the rest is forecast to drain in this
-    /// time.
-    Within(Duration),
-}
+use crate::tuning::{AGE_MARGIN, MAX_ASSUMED_COMMIT_INTERVAL, SAFE_THROUGHPUT_SHARE, SHORTEST};
 
 /// Whether a consumer's records will be within the user's limit by the end of `--drain-within`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -42,7 +25,7 @@ pub(crate) enum CatchUpForecast {
 
 /// The age of the partition's oldest unread record. If only a lower bound is known, the lag divided by the produce rate
 /// is used when that is higher. Such an estimate is used for trends, but never raises an alert by itself.
-fn estimated_time_lag(reading: &PartitionReading<'_>, evidence: &PartitionEvidence) -> Duration {
+pub(super) fn estimated_time_lag(reading: &PartitionReading<'_>, evidence: &PartitionEvidence) -> Duration {
     reading
         .time_lag
         .at_least()
@@ -123,7 +106,7 @@ pub(super) fn update_backlog_direction(
             evidence.time_lag_limit.usual_wait_excusing_time_lag(age, likely_age)
         };
         // The incident keeps a page until the recovery is confirmed. Within a learned limit, only this keeps the warning.
-        let is_turning = evidence.recovery_stage.is_some() && usual.is_none();
+        let is_turning = evidence.recovery != Recovery::None && usual.is_none();
         let has_grown = (course == Some(BacklogDirection::Growing) && !is_turning)
             || owner.is_slower_than_producers()
             || (hangs && usual.is_none());
@@ -147,84 +130,6 @@ pub(super) fn update_backlog_direction(
             _ => *trend == Direction::Falling,
         };
         signs.owner_trend = signs.owner_trend.filter(has_stopped_growing).or(Some(Direction::Rising));
-    }
-}
-
-/// Notes for each partition of a draining consumer whether it shares in the drain. Returns whether all late ones prove
-/// that by themselves.
-fn mark_draining_partitions(
-    assigned: &[PartitionReading<'_>],
-    evidence: &mut [PartitionEvidence],
-    (owner, workload): (&ConsumerState<'_>, &Workload),
-    recovery: Option<RecoveryCourse>,
-    context: &PollContext<'_>,
-) -> bool {
-    let drains_in = match (recovery, workload.drain_time()) {
-        (Some(recovery), _) => recovery.time_left(context.poll.now),
-        (None, Drain::In(time)) => time,
-        (None, _) => Duration::MAX,
-    };
-    // Over a few batches that may be committed ahead, a level trend only means that the rates cannot be told apart.
-    let is_speed_rough = owner.max_committed_unprocessed_records() > 0
-        && workload.capacity.is_none()
-        && owner.tracker.progress.is_behind();
-    let shows_nothing = |trend| trend == Direction::Unknown || (trend == Direction::Flat && is_speed_rough);
-    let last_read = assigned.iter().max_by_key(|reading| (reading.track.commit_moved_at, reading.time_lag.at_least()));
-    let age_being_read = last_read.and_then(|reading| reading.time_lag.at_least()).unwrap_or_default();
-    let mut do_all_gain = true;
-    for reading in assigned {
-        let (state, age) = (&reading.track.lagging_or_unassigned_state, reading.time_lag.at_least());
-        let evidence = &mut evidence[reading.index];
-        // A lower bound must not pass for a young age.
-        let likely_age = estimated_time_lag(reading, evidence);
-        let signs = &mut evidence.signs;
-        let is_below_peak =
-            state.backlog_extremes.is_some_and(|marks| marks.is_clearly_below_peak(reading.lag_in_records()));
-        // The lag of such a partition swings with its turns. The one with the oldest records must prove the drain.
-        let yields_to_older_records =
-            signs.has_moved && age.is_some() && likely_age + MIN_OVERTAKING_LEAD < owner.oldest_record_age;
-        let gains = (is_below_peak || yields_to_older_records)
-            && signs.silent <= 2 * signs.patience
-            && signs.owner_trend == Some(Direction::Falling);
-        do_all_gain &= gains || likely_age <= context.poll.thresholds.time_lag;
-        // One that stands still while its owner reads newer records may be stuck.
-        let patience =
-            if age > Some(age_being_read + MIN_OVERTAKING_LEAD) { signs.patience } else { 2 * signs.patience };
-        let follows_owner = evidence.recovery_stage.and(recovery).is_some_and(|recovery| {
-            recovery.has_reached_all_partitions
-                && signs.silent <= patience.max(recovery.longest_turn.mul_f64(MAX_GROWTH_OF_TURN))
-        });
-        evidence.recovery = if gains || follows_owner { Recovery::Within(drains_in) } else { Recovery::OfOwner };
-        if signs.owner_trend.is_some_and(shows_nothing)
-            && signs.age_trend == Some(AgeTrend::Unsettled)
-            && !state.backlog.is_passed_over_by_owner()
-        {
-            signs.owner_trend = Some(Direction::Falling);
-        }
-    }
-    do_all_gain
-}
-
-/// Gives the partitions of a recovering consumer its trend, unless it may be passing them over.
-fn follow_recovering_owner(
-    assigned: &[PartitionReading<'_>],
-    evidence: &mut [PartitionEvidence],
-    recovery: RecoveryCourse,
-) {
-    for reading in assigned {
-        let (backlog, evidence) = (&reading.track.lagging_or_unassigned_state.backlog, &mut evidence[reading.index]);
-        // Under a new owner, its turn has not come yet.
-        let is_in_doubt = !evidence.signs.has_moved
-            && evidence.signs.new_owners == 0
-            && evidence.signs.owner_trend == Some(Direction::Unknown);
-        if backlog.is_passed_over_by_owner() || is_in_doubt {
-            continue;
-        }
-        evidence.recovery_stage = Some(recovery.stage);
-        let signs = &mut evidence.signs;
-        if signs.owner_trend.is_some() {
-            (signs.owner_trend, signs.age_trend) = (Some(Direction::Falling), Some(AgeTrend::Unsettled));
-        }
     }
 }
 
@@ -291,13 +196,7 @@ fn update_backlog_extremes(
         Some(RecordAge { time: time.saturating_sub(now.since(at)), ..known })
     });
     let input: Option<f64> = readings().map(|reading| Some(evidence[reading.index].rates.written?.per_second)).sum();
-    let oldest =
-        readings().map(|reading| estimated_time_lag(reading, &evidence[reading.index])).max().unwrap_or_default();
     let sample = BacklogSample {
-        has_produce_rate_dropped: input
-            .is_some_and(|input| input * oldest.as_secs_f64() < (1.0 - RELATIVE_RATE_NOISE) * total as f64),
-        began_before_lagtop_restart: readings()
-            .any(|reading| waits::wait_began_before_lagtop_restart(reading, context)),
         records: total,
         max_committed_unprocessed_records: owner.max_committed_unprocessed_records(),
         time_lag_range: if is_late {

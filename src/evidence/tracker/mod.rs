@@ -8,15 +8,16 @@
 //! | `signs` | the values that the rules read, and the terms for them |
 //! | `track` | one partition: its lag, its commits, their rhythm, record ages and skipped records |
 //! | `consumer` | one member's rates, by the model in `progress` |
-//! | `silence` | when that member's next commit is due |
+//! | `silence` | when that member's next commit is due, and when it is overdue |
 //! | `lag_trend` | whether it gains on its backlog |
 //! | `input` | the input of a partition whose commits give no window |
 //! | `workload` | what one member has to read, receives and reads, for forecasts |
 //! | `backlog` | whether a stalled partition waits for its turn, or was passed over |
 //! | `conclusion` | the steps that put a partition's evidence together |
 //! | `lateness` | a member's backlog compared with the limit |
-//! | `course` | whether a late backlog grows or drains |
+//! | `course` | whether a late backlog has grown |
 //! | `phase` | whether a member recovers, and when that ends |
+//! | `recovery` | whether each of its partitions shares in that |
 //! | `waits` | why a partition's records wait, and what lagtop learns from that |
 //! | `limit` | the time lag limit that applies to a partition |
 //! | `transaction` | a commit that an open transaction blocks |
@@ -37,6 +38,7 @@ mod lateness;
 mod limit;
 mod phase;
 mod poll;
+mod recovery;
 mod signs;
 mod silence;
 mod start;
@@ -61,12 +63,13 @@ use crate::tuning::{MAX_RECONNECT_TIME, SHORTEST, THROUGHPUT_DROP_RATIO};
 use comparison::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
 use consumer::ConsumerTracker;
 pub(crate) use input::recent_produce_rate;
-pub(crate) use lateness::{CatchUpForecast, Recovery};
+pub(crate) use lateness::CatchUpForecast;
 use limit::GroupLimits;
 pub(crate) use limit::TimeLagLimit;
 use phase::PhaseInput;
 pub(crate) use phase::RecoveryStage;
 pub(crate) use poll::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll};
+pub(crate) use recovery::Recovery;
 pub(crate) use start::StartPosition;
 use track::{PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
@@ -135,6 +138,8 @@ struct PollContext<'a> {
     wait_open_before_restart: Option<(Wait, At)>,
     /// Whether the previous lagtop process had just accepted that the group's backlog drains in time.
     was_recovering_before_restart: bool,
+    /// When the previous lagtop process last read the group, if the group was critical then.
+    was_critical_until: Option<At>,
     has_ever_committed_log_end: bool,
     group_has_ever_committed: bool,
     /// Where the group begins in a partition without a commit.
@@ -196,7 +201,7 @@ impl Tracker {
                 context: &context,
             };
             let mut phase = state.tracker.phase.next(&input);
-            workload.progress = workload.progress.in_phase(phase);
+            workload.progress = workload.progress.in_phase(phase, poll);
             lateness::update_backlog_direction(owned, &mut evidence, (&state, &workload), &mut phase, &context);
             match owner(&owned[0]).and_then(|index| workloads.get_mut(index)) {
                 Some(of_member) => *of_member = Some(workload),
@@ -293,6 +298,9 @@ impl Tracker {
             }),
             was_recovering_before_restart: resumed
                 .is_some_and(|saved| saved.was_recovering_shortly_before(poll.wall_time_at(poll.now))),
+            was_critical_until: resumed
+                .filter(|saved| saved.was_critical())
+                .map(|saved| poll.session_start_time.unwrap_or_default().when(saved.seen)),
             has_ever_committed_log_end: self.learned.has_ever_committed_log_end,
             group_has_ever_committed: self.has_committed,
             start_position: poll.configured_reset.map_or(self.start_position, StartPosition::Given),

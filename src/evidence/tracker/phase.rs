@@ -1,5 +1,6 @@
 //! The phase of one consumer's backlog, decided from its workload. A recovery begins with a forecast, and ends only on
-//! evidence against that forecast. So it does not follow each swing of the measured rates.
+//! evidence against that forecast. So it does not follow each swing of the measured rates. Nothing else decides that a
+//! backlog drains: the verdict CATCHING UP, the end of a page and the drain's excuse all follow from the phase.
 //!
 //! For example, a member has 6,000 records to read and gains 20 a second. If its rates then become unclear, it stays
 //! recovering for as long as it has gained at least half of that: 5,400 records may be left after a minute.
@@ -9,7 +10,7 @@ use std::time::Duration;
 use super::consumer::{ConsumerKind, ConsumerState};
 use super::course::{BacklogDirection, BacklogExtremes, backlog_noise_in_records};
 use super::track::PartitionReading;
-use super::{AgeTrend, PartitionEvidence, PollContext, Workload};
+use super::{AgeTrend, PartitionEvidence, PollContext, Workload, waits};
 use crate::evidence::forecast::{Demand, drains_within};
 use crate::evidence::{Direction, Drain};
 use crate::model::At;
@@ -23,7 +24,7 @@ const MIN_SHARE_OF_FORECAST_GAIN: f64 = 0.5;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(crate) enum Phase {
-    /// It has no backlog, or nothing shows that the backlog will be gone in time.
+    /// It has no backlog, or nothing shows that the backlog drains.
     #[default]
     NoRecovery,
     Stalled,
@@ -71,23 +72,42 @@ struct DrainForecast {
 }
 
 impl DrainForecast {
+    /// How long the backlog still takes; [`Duration::MAX`] if the rates are too rough to show a surplus.
+    fn time_left(self, now: At) -> Duration {
+        let demand = Demand { backlog: self.backlog, input: Some(self.input), speed_limit: None };
+        match demand.drain_time_at(self.throughput) {
+            Drain::In(time) => time.saturating_sub(now.since(self.made_at)),
+            Drain::Done => Duration::ZERO,
+            _ => Duration::MAX,
+        }
+    }
+
     /// Whether the `unread` records are no more than the forecast allows, given how imprecise commits are.
     fn is_coming_true(self, unread: u64, owner: &ConsumerState<'_>, now: At) -> bool {
+        // A forecast without a surplus cannot be missed, so it must be renewed.
+        if self.throughput <= self.input && now.since(self.made_at) >= RECOVERS_AFTER {
+            return false;
+        }
         let promised_gain = (self.throughput - self.input) * now.since(self.made_at).as_secs_f64();
         let batch_ahead = if owner.tracker.progress.commits_in_background { DEFAULT_MAX_POLL_RECORDS } else { 0.0 };
+        // The forecast may have been made just before a burst, which brings the input of a whole period at once.
+        let input_ahead = DEFAULT_COMMIT_INTERVAL + owner.tracker.progress.burst_period().unwrap_or_default();
         let imprecision =
-            batch_ahead + backlog_noise_in_records(unread) as f64 + self.input * DEFAULT_COMMIT_INTERVAL.as_secs_f64();
+            batch_ahead + backlog_noise_in_records(unread) as f64 + self.input * input_ahead.as_secs_f64();
         let left = (unread as f64 - self.throughput * owner.silence.lasted.as_secs_f64()).max(0.0);
         left <= self.backlog - MIN_SHARE_OF_FORECAST_GAIN * promised_gain + imprecision
     }
 }
 
 impl RecoveryCourse {
-    /// A recovery that the previous process had accepted need not prove itself again, or a restart would raise a warning.
     fn confirmed_if_it_has_held(self, context: &PollContext<'_>) -> Self {
+        // What the previous process had accepted need not prove itself again, or a restart would raise a warning.
         if context.was_recovering_before_restart {
-            Self { stage: RecoveryStage::Confirmed, has_reached_all_partitions: true, ..self }
-        } else if context.poll.now.since(self.began) >= RECOVERS_AFTER {
+            return Self { stage: RecoveryStage::Confirmed, has_reached_all_partitions: true, ..self };
+        }
+        // That process saw more than a replay of the past shows, so the replay must not end its page.
+        let counted_from = context.was_critical_until.map_or(self.began, |until| until.max(self.began));
+        if context.poll.now.since(counted_from) >= RECOVERS_AFTER {
             Self { stage: RecoveryStage::Confirmed, ..self }
         } else {
             self
@@ -96,11 +116,7 @@ impl RecoveryCourse {
 
     /// How long the backlog still takes, by the last clear forecast.
     pub(super) fn time_left(self, now: At) -> Duration {
-        let DrainForecast { made_at, backlog, throughput, input } = self.forecast;
-        match (Demand { backlog, input: Some(input), speed_limit: None }).drain_time_at(throughput) {
-            Drain::In(time) => time.saturating_sub(now.since(made_at)),
-            _ => Duration::ZERO,
-        }
+        self.forecast.time_left(now)
     }
 }
 
@@ -123,13 +139,12 @@ impl Phase {
         match self {
             _ if poll.owner.consumer_kind == ConsumerKind::Nobody => Self::NoRecovery,
             _ if poll.owner.silence.is_stalled => Self::Stalled,
-            Self::Stalled | Self::Checking if poll.workload.throughput.is_none() => Self::Checking,
             Self::Recovering(course) if !poll.refutes(course.forecast) => {
                 let turns = poll.readings.iter().filter_map(|reading| reading.commit_advance);
                 let turn = turns.map(|advance| advance.preceding_commit_pause).max().unwrap_or_default();
                 let course = RecoveryCourse {
                     longest_turn: course.longest_turn.max(turn.min(now.since(course.began))),
-                    forecast: poll.clear_forecast().unwrap_or(course.forecast),
+                    forecast: poll.renewed(course.forecast),
                     ..course
                 };
                 Self::Recovering(course.confirmed_if_it_has_held(poll.context))
@@ -141,6 +156,7 @@ impl Phase {
     fn without_recovery(self, poll: &PhaseInput<'_>) -> Self {
         let now = poll.context.poll.now;
         match self {
+            Self::Stalled | Self::Checking if poll.workload.throughput.is_none() => Self::Checking,
             _ if poll.own_evidence().all(|own| own.signs.age_trend.is_none()) => Self::NoRecovery,
             Self::NoRecovery => {
                 poll.lower_speed_before().map_or(self, |speed_before| Self::SpedUp { since: now, speed_before })
@@ -160,28 +176,48 @@ impl PhaseInput<'_> {
         self.readings.iter().map(|reading| &self.evidence[reading.index])
     }
 
-    /// The forecast, if the consumer has just committed, clearly reads more than it receives, and will be done in time.
+    /// The forecast, if the consumer has just committed, and clearly reads more than it receives. Without a measured
+    /// surplus, the forecast only says that the backlog will not rise.
     fn clear_forecast(&self) -> Option<DrainForecast> {
-        let poll = self.context.poll;
-        let is_clear = self.owner.newest_consumed_write_time.is_some()
-            && self.gains()
-            && self.owner.tracker.progress.is_behind()
-            && drains_within(self.workload.drain_time(), poll.allowed_drain_time);
-        let (throughput, input) = self.workload.throughput.zip(self.workload.demand.input)?;
-        (is_clear && throughput > input).then(|| DrainForecast {
-            made_at: poll.now,
-            backlog: self.unread() as f64,
-            throughput,
-            input,
-        })
+        self.owner.newest_consumed_write_time?;
+        let (poll, progress) = (self.context.poll, &self.owner.tracker.progress);
+        let input = self.workload.demand.input?;
+        let throughput = self.workload.throughput.unwrap_or(0.0).max(input);
+        let forecast = DrainForecast { made_at: poll.now, backlog: self.unread() as f64, throughput, input };
+        let is_quick = progress.is_behind() && drains_within(self.workload.drain_time(), poll.allowed_drain_time);
+        let gains = match self.owner.trend.direction {
+            // A surplus that needs hours is within the swings of the input, so the backlog must bear it out.
+            Some(Direction::Falling) => is_quick || self.has_backlog_fallen(),
+            // Rates are rough after a change of pace, and if commits may be ahead. The backlog still shows a gain.
+            Some(Direction::Flat) => {
+                let has_sped_up = is_quick && self.lower_speed_before().is_some();
+                (has_sped_up || progress.commits_in_background) && self.has_backlog_fallen()
+            }
+            // A new owner has no rates yet.
+            Some(Direction::Unknown) | None => self.has_backlog_fallen(),
+            Some(Direction::Rising) => false,
+        };
+        gains.then_some(forecast)
+    }
+
+    fn is_in_time(&self, forecast: DrainForecast) -> bool {
+        forecast.time_left(self.context.poll.now) <= self.context.poll.allowed_drain_time
+    }
+
+    /// The forecast to keep after this poll. A promise to be done in time stays until it is refuted.
+    fn renewed(&self, earlier: DrainForecast) -> DrainForecast {
+        match self.clear_forecast() {
+            Some(latest) if self.is_in_time(latest) || !self.is_in_time(earlier) => latest,
+            _ => earlier,
+        }
     }
 
     fn refutes(&self, forecast: DrainForecast) -> bool {
         let (owner, poll) = (self.owner, self.context.poll);
         // Commits that may be a batch ahead give rates that swing by more than a consumer's surplus.
         let are_rates_exact = !owner.tracker.progress.commits_in_background && owner.tracker.progress.is_saturated();
-        let is_too_slow = are_rates_exact && !drains_within(self.workload.drain_time(), poll.allowed_drain_time);
-        is_too_slow
+        let promised_time = if self.is_in_time(forecast) { poll.allowed_drain_time } else { Duration::MAX };
+        (are_rates_exact && !drains_within(self.workload.drain_time(), promised_time))
             || owner.trend.direction == Some(Direction::Rising)
             || owner.has_gained_partitions
             || owner.tracker.progress.has_unknown_offsets
@@ -194,16 +230,9 @@ impl PhaseInput<'_> {
         each.reduce(BacklogExtremes::merge)
     }
 
-    /// Whether the consumer clearly reads more than it receives. If its commits may be a batch ahead, its rates hide a
-    /// small surplus, but its backlog shows that by reaching new lows.
-    fn gains(&self) -> bool {
-        match self.owner.trend.direction {
-            Some(Direction::Falling) => true,
-            Some(Direction::Flat) if self.owner.tracker.progress.commits_in_background => {
-                self.extremes().is_some_and(|extremes| extremes.drains_to_new_low(self.unread()))
-            }
-            _ => false,
-        }
+    fn has_backlog_fallen(&self) -> bool {
+        let records_ahead = self.owner.max_committed_unprocessed_records();
+        self.extremes().is_some_and(|extremes| extremes.has_fallen_to(self.unread(), records_ahead))
     }
 
     fn new_recovery(&self) -> Option<RecoveryCourse> {
@@ -237,7 +266,7 @@ impl PhaseInput<'_> {
     /// Whether a backlog that grew only dips: its records arrived faster than the consumer reads, and less than a tenth
     /// of them is gone. The first lull of a wave looks like that, before any cycle is known.
     fn may_be_lull(&self, forecast: DrainForecast) -> bool {
-        let Some(extremes) = self.extremes() else { return false };
+        let extremes = self.extremes().unwrap_or(BacklogExtremes::starting_at(self.unread()));
         let arrival_rate: f64 = self
             .readings
             .iter()
@@ -245,7 +274,11 @@ impl PhaseInput<'_> {
                 Some(reading.lag_in_records() as f64 / reading.oldest_unread_record_age?.time.as_secs_f64().max(1.0))
             })
             .sum();
-        extremes.direction == BacklogDirection::Growing
+        // The state file does not say whether the backlog was seen to grow.
+        let began_before_restart = |reading| waits::wait_began_before_lagtop_restart(reading, self.context);
+        let may_have_grown =
+            !self.context.was_recovering_before_restart && self.readings.iter().any(began_before_restart);
+        (extremes.direction == BacklogDirection::Growing || may_have_grown)
             && forecast.throughput < (1.0 + RELATIVE_RATE_NOISE) * arrival_rate
             && !extremes.is_clearly_below_peak(self.unread())
     }

@@ -120,8 +120,6 @@ pub(crate) struct PartitionEvidence {
     pub rates: PartitionRates,
     pub signs: CommitSigns,
     pub recovery: Recovery,
-    /// How long its owner's recovery has held; `None` without one, and if the owner passes this partition over.
-    pub recovery_stage: Option<super::RecoveryStage>,
     pub catch_up_forecast: CatchUpForecast,
     pub time_lag_limit: TimeLagLimit,
     /// Whether, in a replay of history, the time lag exceeds the limit only by an unreliable interpolation between two

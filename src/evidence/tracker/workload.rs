@@ -5,7 +5,7 @@ use super::consumer::ConsumerState;
 use super::input::recent_produce_rate;
 use super::phase::{Phase, RecoveryStage};
 use super::track::PartitionReading;
-use super::{PartitionEvidence, PollContext};
+use super::{GroupPoll, PartitionEvidence, PollContext};
 use crate::evidence::Drain;
 use crate::evidence::forecast::{Demand, drains_within};
 use crate::evidence::progress::SpeedMeasurement;
@@ -32,8 +32,11 @@ pub(crate) struct Workload {
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(crate) struct MemberProgress {
     pub speed: SpeedMeasurement,
+    /// Set if it recovers, and will be done within `--drain-within`. A slower recovery still needs a remedy.
     pub recovery: Option<RecoveryStage>,
-    /// What has just changed about its pace. Its peers may be about to show the same.
+    /// Whether its pace has changed so recently that its peers may not show the same change yet.
+    pub is_pace_new: bool,
+    /// What has just changed about its pace.
     pub pace_change: Option<PaceChange>,
     /// Whether it has a backlog although its last commit in each partition, after a long pause, reached the log end.
     pub commits_rarely_at_log_end: bool,
@@ -47,14 +50,17 @@ pub(crate) enum PaceChange {
 }
 
 impl MemberProgress {
-    pub(super) fn in_phase(self, phase: Phase) -> Self {
+    pub(super) fn in_phase(self, phase: Phase, poll: &GroupPoll<'_>) -> Self {
         let pace_change = match phase {
             Phase::Checking => Some(PaceChange::Resumed),
             Phase::Recovering(course) => course.speed_before.map(PaceChange::Faster),
             Phase::SpedUp { speed_before, .. } => Some(PaceChange::Faster(speed_before)),
             Phase::NoRecovery | Phase::NotEnough | Phase::Stalled => None,
         };
-        Self { recovery: phase.recovery().map(|course| course.stage), pace_change, ..self }
+        let in_time = phase.recovery().filter(|course| course.time_left(poll.now) <= poll.allowed_drain_time);
+        let is_confirmed = phase.recovery().is_some_and(|course| course.stage == RecoveryStage::Confirmed);
+        let is_pace_new = pace_change.is_some() && !is_confirmed;
+        Self { recovery: in_time.map(|course| course.stage), pace_change, is_pace_new, ..self }
     }
 }
 

@@ -4,7 +4,7 @@
 use std::sync::OnceLock;
 
 use super::story::Moment;
-use crate::cause::remedies::settling::AWAIT_EFFECT;
+use crate::cause::remedies::checking::AWAIT_EFFECT;
 use crate::cause::remedies::waiting::PARTITION_HANDOVER;
 use crate::rank::Severity;
 use crate::view::GroupView;

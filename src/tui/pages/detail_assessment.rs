@@ -122,7 +122,7 @@ fn ground(group: &GroupView) -> String {
         }
         SeverityReason::UnprovenDrain(index) => {
             let partition = group.partitions.get(index).map_or_else(|| "a partition".to_owned(), PartitionView::name);
-            format!("it catches up, but {partition} has not yet drained a tenth of its backlog")
+            format!("it catches up, but the backlog of {partition} has not yet fallen clearly for a minute")
         }
         SeverityReason::Unexcused(_) => "records are late, and nothing excuses that".to_owned(),
         SeverityReason::Unrecovered(_) => format!(

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::{Finding, Judgement, Position, Reason, Silence, Unresolved};
 use crate::evidence::learned::saved::{SavedGroup, SavedIncident};
-use crate::evidence::{CatchUpForecast, PartitionEvidence, PartitionLag, Recovery, RecoveryStage, TimeLag};
+use crate::evidence::{CatchUpForecast, PartitionEvidence, PartitionLag, Recovery, TimeLag};
 use crate::model::{At, Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER, PATIENCE};
@@ -114,9 +114,6 @@ struct TroubledPartition {
     in_trouble_since: At,
     /// Whether the consumer was found to be stuck, or in a crash loop, at this partition's committed offset.
     is_stuck: bool,
-    /// Whether its owner stopped committing at this offset. A member that blocks at one record may read its other
-    /// partitions for a moment after a restart.
-    was_silent: bool,
 }
 
 /// A group's incidents, and the partitions that have not recovered yet.
@@ -160,7 +157,6 @@ impl Incidents {
                 severity,
                 in_trouble_since: began,
                 is_stuck: verdict == Verdict::Stalled,
-                was_silent: verdict < Verdict::Lagging,
             })
         });
         let mut partitions: Vec<TroubledPartition> = troubled.collect();
@@ -266,8 +262,6 @@ impl Incidents {
                         finding.reason,
                         Reason::Silence(Silence::Stuck { .. } | Silence::CrashLoop { .. })
                     ),
-                    was_silent: matches!(finding.reason, Reason::Silence(_))
-                        || open.is_some_and(|open| open.was_silent && open.commit == judged.commit),
                     topic: judged.topic.clone(),
                     partition: judged.partition,
                     commit: judged.commit,
@@ -422,14 +416,10 @@ impl TroubledPartition {
         // Beyond the user's own limit, it is no recovery that a backlog has turned or is steady, and one relapse is enough.
         let is_strict = evidence.time_lag_limit.is_group_specific() && self.severity == Severity::Critical;
         let must_be_on_time = relapses >= if is_strict { 1 } else { RELAPSES_OF_UNFINISHED_JOB };
-        let recovery_stage = evidence.recovery_stage.filter(|_| !must_be_on_time);
-        let needs_confirmation = relapses > 0 || (self.was_silent && !has_moved);
+        let recovery = if must_be_on_time { Recovery::None } else { evidence.recovery };
         let stands_still = self.verdict < Verdict::Lagging && !has_moved && !awaits_turn;
         let has_turned = match self.severity {
-            Severity::Critical => {
-                recovery_stage == Some(RecoveryStage::Confirmed)
-                    || (evidence.recovery != Recovery::None && !needs_confirmation)
-            }
+            Severity::Critical => recovery >= Recovery::Confirmed,
             _ => new.verdict == Verdict::CatchingUp,
         };
         let has_recovered = has_turned && (!is_strict || evidence.catch_up_forecast == CatchUpForecast::Surely);
@@ -442,7 +432,7 @@ impl TroubledPartition {
             Verdict::Stalled | Verdict::Stopped | Verdict::Rewound => new.verdict,
             Verdict::Rebalancing if new.severity == self.severity => new.verdict,
             _ if stands_still => self.verdict,
-            Verdict::CatchingUp if has_turned || recovery_stage.is_some() => new.verdict,
+            Verdict::CatchingUp if has_turned || recovery == Recovery::Begun => new.verdict,
             _ => Verdict::Lagging,
         };
         let unresolved = Unresolved {

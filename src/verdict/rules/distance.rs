@@ -25,8 +25,8 @@ declare! {
         "the records are within `--time-lag` and `--lag`";
     USUAL_PEAK = "usual_peak", "OK, note",
         "records are older than `--time-lag`, but within [a learned limit](#the-limit), and the backlog does not grow";
-    // The group is a warning until the partitions with each member's oldest records have cleared a tenth of their
-    // backlog, and while the rest would take longer than `--drain-within`.
+    // The group is a warning until the recovery is confirmed and has reached the partitions with each member's oldest
+    // records, and while the rest would take longer than `--drain-within`.
     CATCHING_UP = "catching_up", "CATCHING UP; note, or warn for the group",
         "records are late, and the lag falls. The group is a warning until its [drain is excused](#excuses)";
     STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",

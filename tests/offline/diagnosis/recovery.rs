@@ -10,20 +10,19 @@ use crate::support::{lagtop, run};
 
 #[test]
 #[ignore = "long: replays whole recordings"]
-fn a_fixed_group_runs_from_its_first_commits_and_is_critical_until_a_tenth_is_gone() {
+fn a_fixed_group_runs_from_its_first_commits_and_is_critical_until_it_has_recovered_for_a_minute() {
     for (mut simulation, has_stopped) in cases(2.0).take(8).zip([true, false].into_iter().cycle()) {
         simulation.watch(60);
         simulation.running = !has_stopped;
         simulation.consumers.iter_mut().for_each(|it| it.capacity /= 5.0);
-        let highest = simulation.watch(900).pop().expect("a poll").totals.lag;
+        simulation.watch(900);
         (simulation.running, simulation.restarts) = (true, has_stopped.into());
         simulation.consumers.iter_mut().for_each(|it| it.capacity *= 5.0);
         always(&mut simulation, 20, is_critical);
-        always(&mut simulation, 300, |group| {
-            // Members differ in speed, and each has to lose a tenth.
-            let left = 100 * group.totals.lag / highest;
-            is_running(group) && ((85..95).contains(&left) || is_critical(group) == (left >= 95))
-        });
+        always(&mut simulation, 40, |group| is_running(group) && is_critical(group));
+        // The recovery begins with the first commits that show the new speed.
+        simulation.watch(60);
+        always(&mut simulation, 200, |group| is(group, Verdict::CatchingUp) && !is_critical(group));
     }
 }
 

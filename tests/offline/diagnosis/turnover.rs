@@ -41,7 +41,7 @@ fn the_review_of_an_outage_begins_with_it() {
     let review = output("report", RESTART, &["--format", "markdown"]);
     for part in [
         "**Outage, 08:06:06 to 08:06:53:** The cluster was unreachable for 46s",
-        "1 of 7 groups was critical for less than 2m. 4 more had only warnings.",
+        "1 of 7 groups was in trouble: critical for 2m or at the end, or losing records. 4 more had only warnings.",
         "| REBALANCING | The cluster was unreachable for 46s at 08:06:06: lag +749 in 1m33s | 0 | rebalances ended |",
         "One rebalance: blue-0 rejoined after an outage",
     ] {
@@ -109,7 +109,7 @@ fn a_rack_that_changed_while_the_log_was_away_is_joined_to_its_rebalance() {
 fn a_review_tells_its_causes_in_the_past_tense() {
     let review = output("report", "three-incidents", &["--format", "markdown"]);
     for part in [
-        "2 more were critical for less than 2m.",
+        "1 more was critical for less than 2m.",
         "| It read only 6/s while 14/s arrived: lag +1.21k in 2m31s |",
         "got 40% more than it could read. Others had room | 0 | deployment, assignor roundrobin |",
         "**Remedy:** Switch to the roundrobin assignor (advised at 08:03:15)",

@@ -1,0 +1,127 @@
+//! The phase of a group's incident, which decides what kind of step lagtop may advise. The evidence stage follows each
+//! member's recovery. This file puts the members together, and adds what only the group's history shows.
+//!
+//! For example, three members join a late group at 03:10:00. The group is checking until their commits show what it reads
+//! now. It is then recovering if the backlog will be gone in time, and otherwise in trouble again, with a new step.
+
+use std::time::Duration;
+
+use super::case::speeds::OwnerRates;
+use super::disturbance::pending_disturbance;
+use super::lag_rise::RiseCause;
+use super::remedies::unexplained::sole_lagging_member_not_committing;
+use super::{Case, Disturbance};
+use crate::evidence::{Direction, Drain};
+use crate::rank::{Severity, Verdict};
+use crate::rebalances::Change;
+use crate::tuning::{PATIENCE, RATE_RISE_FACTOR};
+use crate::verdict::Distance::{Behind, BehindBy};
+use crate::verdict::{Reason, rules};
+use crate::view::MemberView;
+
+#[derive(Debug, Clone, Copy)]
+pub(super) enum IncidentPhase<'a> {
+    /// Nothing has changed, or the change was not enough. Only this phase compares the members' speeds.
+    InTrouble,
+    Checking(Check<'a>),
+    Recovering,
+}
+
+/// What has changed, so that lagtop waits for a new measurement.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Check<'a> {
+    /// Members were added or replaced, or the assignor changed.
+    Change(&'a Change),
+    Disturbance {
+        ago: Duration,
+        disturbance: Disturbance,
+    },
+    /// This member has just sped up or resumed. When a database recovers, the others are still in their slow batches,
+    /// and comparing them with that member would blame them.
+    NewPace {
+        member: usize,
+    },
+}
+
+impl Case<'_> {
+    pub(super) fn phase(&self) -> IncidentPhase<'_> {
+        // The rates of the members that still work must not make a stop or a rebalance look like a recovery.
+        let is_interrupted = self.has_stopped() || self.judgement.verdict == Verdict::Rebalancing;
+        if !is_interrupted && is_draining(self) {
+            return IncidentPhase::Recovering;
+        }
+        let check = unmeasured_change(self).map(Check::Change).or_else(|| awaited_commits(self));
+        check.map_or(IncidentPhase::InTrouble, IncidentPhase::Checking)
+    }
+}
+
+/// Whether the backlog is expected to drain within `--drain-within`, or is shrinking and has no drain time yet.
+fn is_draining(case: &Case<'_>) -> bool {
+    let is_replay = case.lag_rise.as_ref().is_some_and(|rise| rise.cause == RiseCause::Rewind);
+    let mut behind = case.member_speeds.lagging_owners().peekable();
+    let all_gain = behind.peek().is_some()
+        && behind.all(|owner| owner.consume_rate_under_backlog > Some(RATE_RISE_FACTOR * owner.produce_rate));
+    let drains = match (case.forecast.drain_time, case.judgement.lead().map(|lead| lead.reason)) {
+        (Drain::In(time), _) => time <= case.context.target_drain_time,
+        // What is seen to grow does not drain, whatever the rates promise.
+        (Drain::Never, _)
+        | (_, Some(Reason::Distance(Behind { growing: true, .. } | BehindBy { growing: true, .. }))) => false,
+        // A drain time takes several commits. After a reset, or while every member gains, waiting for them is safe.
+        _ => case.judgement.verdict == Verdict::CatchingUp || is_replay || all_gain,
+    };
+    // Members that are still slow gain only while the input is low. A forecast does not clear them, only a real turn.
+    let may_be_lull = case.judgement.verdict != Verdict::CatchingUp
+        && case.member_speeds.lagging_owners().any(OwnerRates::has_slowed_on_single_topic);
+    // One member that falls silent while it alone is behind may hang. Several are more likely in long batches, and the
+    // causes that come after this one would mistake them for slow.
+    let may_hang = || {
+        case.members.iter().any(|member| member.is_silent(&case.partitions))
+            && sole_lagging_member_not_committing(case).is_some()
+    };
+    drains
+        && !may_be_lull
+        && !may_hang()
+        && case.member_speeds.is_group_behind
+        && case.finding_and_worst_partition(&rules::STEADILY_BEHIND).is_none()
+}
+
+/// The last change of the incident, unless its effect is clear. lagtop waits for that for at most [`PATIENCE`].
+fn unmeasured_change<'a>(case: &'a Case<'_>) -> Option<&'a Change> {
+    let change = case.changes_during_incident().next()?;
+    // New members without partitions change nothing.
+    let has_effect =
+        change.replaced > 0 || change.assignor.is_some() || case.owner_counts_if_increased(change).is_some();
+    let (members_before, members_after) = change.members;
+    let may_help = has_effect && members_after >= members_before;
+    if !may_help || !case.member_speeds.is_group_behind || case.now.since(change.ended) >= PATIENCE {
+        return None;
+    }
+    let Some(throughput) = change.after else { return Some(change) };
+    let input: f64 = case.member_speeds.owner_rates.iter().map(|owner| owner.produce_rate).sum();
+    // Under a new assignment, each member's rates need some minutes to forget the old one. Until then they would
+    // advise yet another plan, although the group gains as a whole.
+    (throughput > input && (change.assignor.is_some() || is_unclear(case))).then_some(change)
+}
+
+/// Whether the group does not catch up yet, although a member holds its own, and none is seen to lose.
+fn is_unclear(case: &Case<'_>) -> bool {
+    let loses = |member: &MemberView| member.direction == Direction::Rising && member.drain.drain == Drain::Never;
+    case.judgement.verdict != Verdict::CatchingUp
+        && case.members.iter().any(|member| matches!(member.direction, Direction::Flat | Direction::Falling))
+        && !case.members.iter().any(loses)
+        && case.missed_forecast().is_none()
+}
+
+/// Why the next commits must be awaited although no fix is known.
+fn awaited_commits<'a>(case: &Case<'_>) -> Option<Check<'a>> {
+    if case.judgement.severity > Severity::Warn {
+        return None;
+    }
+    if let Some((ago, disturbance)) = pending_disturbance(case) {
+        // A storm does not end by waiting, and no commit explains a reset or a fact that is missing.
+        let is_about_commits = (case.is_behind() || case.has_stopped()) && case.rebalances.frequency.storm.is_none();
+        return is_about_commits.then_some(Check::Disturbance { ago, disturbance });
+    }
+    let member = case.member_with_new_pace()?;
+    Some(Check::NewPace { member })
+}
