@@ -21,7 +21,7 @@ use crate::view::MemberView;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum IncidentPhase<'a> {
-    /// Nothing has changed, or the change was not enough. Only this phase compares the members' speeds.
+    /// Nothing has changed, or the change was not enough.
     InTrouble,
     Checking(Check<'a>),
     Recovering,

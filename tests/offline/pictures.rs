@@ -36,7 +36,7 @@ fn answers(picture: &str) -> Vec<&'static str> {
         }
         "tutorial/storm" => SLOW_POLL.into(),
         "tutorial/hash" => vec!["Do Nothing"],
-        "tutorial/cure" => vec!["Why Input rose", "Do Wait: it reads more than it receives now"],
+        "tutorial/cure" => vec!["Why Input rose", "Do Wait: the backlog drains in"],
         "tour" => [
             [SKEW, MOVE],
             ["Why Input rose", "Do Add partitions and members"],

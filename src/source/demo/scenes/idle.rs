@@ -7,7 +7,7 @@ use super::{Caption, Scene, at};
 pub(super) const SCENE: Scene = Scene {
     name: "idle",
     about: "Eight consumers for six partitions: two get nothing, whatever the assignor",
-    lasts: 110,
+    lasts: 150,
     moment: (
         24,
         Caption {
