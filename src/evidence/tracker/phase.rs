@@ -58,7 +58,7 @@ pub(crate) struct RecoveryCourse {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RecoveryStage {
     Begun,
-    /// It has held for [`RECOVERS_AFTER`], which ends a page.
+    /// It has held for [`RECOVERS_AFTER`], or for the usual time between commits if that is longer. This ends a page.
     Confirmed,
 }
 
@@ -107,7 +107,8 @@ impl RecoveryCourse {
         }
         // That process saw more than a replay of the past shows, so the replay must not end its page.
         let counted_from = context.was_critical_until.map_or(self.began, |until| until.max(self.began));
-        if context.poll.now.since(counted_from) >= RECOVERS_AFTER {
+        // A sink seems to gain while it flushes its partitions, and loses that again before its next flush.
+        if context.poll.now.since(counted_from) >= RECOVERS_AFTER.max(context.usual_commit_pause) {
             Self { stage: RecoveryStage::Confirmed, ..self }
         } else {
             self

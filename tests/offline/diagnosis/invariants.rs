@@ -101,6 +101,14 @@ fn a_first_look_takes_neither_the_trend_of_an_owner_nor_a_lower_bound_for_an_exc
 
 #[test]
 #[ignore = "long: simulates many workloads"]
+fn the_flush_of_a_slow_sink_is_no_recovery() {
+    // It commits its partitions within a minute, and then nothing for three.
+    let score = Score::pinned(Watch::Disturbed, 47_000_054, |_, group, _| assert_consistent(group));
+    assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
+}
+
+#[test]
+#[ignore = "long: simulates many workloads"]
 fn old_records_are_not_in_flight_after_an_outage() {
     // While lagtop is away, a sink gets stuck, and a partition with checkpoints gets hot.
     for seed in [3421, 3918] {
