@@ -1,6 +1,6 @@
 //! The phase of one consumer's backlog, decided from its workload. A recovery begins with a forecast, and ends only on
-//! evidence against that forecast. So it does not follow each swing of the measured rates. Nothing else decides that a
-//! backlog drains: the verdict CATCHING UP, the end of a page and the drain's excuse all follow from the phase.
+//! evidence against that forecast. So it does not follow each swing of the measured rates. The end of a page during a
+//! drain, and the drain's excuse, need a confirmed recovery. A falling trend alone can make a warning CATCHING UP.
 //!
 //! For example, a member has 6,000 records to read and gains 20 a second. If its rates then become unclear, it stays
 //! recovering for as long as it has gained at least half of that: 5,400 records may be left after a minute.
