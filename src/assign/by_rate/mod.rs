@@ -81,7 +81,7 @@ impl Choice {
     /// The owners under the plan with the fewest moves that is about as quick in the forecast, and no less safe.
     fn without_needless_moves(self, best: &Best<'_>, mut forecast_capacities: Vec<f64>) -> Vec<u32> {
         let instance = best.packing.instance();
-        let moved = instance.homes.iter().zip(&self.owners).filter(|(home, owner)| **home != NOBODY && home != owner);
+        let moved = (0..).zip(&self.owners).filter(|(partition, owner)| instance.is_away(*partition, **owner));
         if best.outcome == Outcome::Grows || moved.count() > FEW_MOVES {
             return self.owners;
         }

@@ -110,6 +110,12 @@ pub(super) struct Instance {
 }
 
 impl Instance {
+    /// Whether giving the partition to this owner counts as a move.
+    pub(super) fn is_away(&self, partition: u32, owner: u32) -> bool {
+        let home = self.homes[partition as usize];
+        home != owner && home != NOBODY && owner != NOBODY
+    }
+
     pub(super) fn reads(&self, member: u32, partition: u32) -> bool {
         self.subscriptions.get(member as usize).is_none_or(|topics| topics[self.topics[partition as usize] as usize])
     }
@@ -285,14 +291,9 @@ impl<'a> Packing<'a> {
             }
     }
 
-    fn is_away(&self, partition: u32, owner: u32) -> bool {
-        let home = self.of.homes[partition as usize];
-        home != owner && home != NOBODY && owner != NOBODY
-    }
-
     fn added_moves(&self, Step { partition, to, back }: Step) -> isize {
         let from = self.owners[partition as usize];
-        let change = |it, from, to| isize::from(self.is_away(it, to)) - isize::from(self.is_away(it, from));
+        let change = |it, from, to| isize::from(self.of.is_away(it, to)) - isize::from(self.of.is_away(it, from));
         change(partition, from, to) + back.map_or(0, |back| change(back, to, from))
     }
 
@@ -304,7 +305,8 @@ impl<'a> Packing<'a> {
 
     fn put(&mut self, partition: u32, to: u32) {
         let (from, demand) = (self.owners[partition as usize], self.of.demands[partition as usize]);
-        self.moves = self.moves + usize::from(self.is_away(partition, to)) - usize::from(self.is_away(partition, from));
+        self.moves =
+            self.moves + usize::from(self.of.is_away(partition, to)) - usize::from(self.of.is_away(partition, from));
         self.owners[partition as usize] = to;
         let (topic, topics) = (self.of.topics[partition as usize] as usize, self.of.shares.len());
         let even_input = self.of.even_inputs.get(partition as usize).unwrap_or(&0.0);
@@ -461,7 +463,8 @@ impl<'a> Packing<'a> {
                 if from == home {
                     continue;
                 }
-                let guests = self.held.get(home as usize).into_iter().flatten().filter(|it| self.is_away(**it, home));
+                let guests =
+                    self.held.get(home as usize).into_iter().flatten().filter(|it| self.of.is_away(**it, home));
                 let backs = std::iter::once(None).chain(guests.take(CANDIDATES).copied().map(Some));
                 let home = backs.filter(|_| home != NOBODY).map(|back| Step { partition, to: home, back });
                 let has_fewer = |to: &&u32| self.held[**to as usize].len() + 1 < self.held[from as usize].len();
