@@ -157,8 +157,9 @@ pub(in crate::verdict) fn judge_partition_lag(signs: &PartitionSigns) -> Finding
             }
         };
     }
-    // The lag is not old as far as it is known. That says little until its commit has moved.
-    let has_seen_progress = signs.commit.watched >= SHORTEST && signs.commit.moves;
+    // The lag is not old as far as it is known. That says little until its commit has moved, and nothing while the
+    // consumer loses ground: the estimate assumes that it has kept pace with the input.
+    let has_seen_progress = signs.commit.watched >= SHORTEST && signs.commit.moves && !rising;
     if has_seen_progress || matches!(time, TimeLag::Known { .. }) {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::Within { time, estimate, threshold: longest });
     }

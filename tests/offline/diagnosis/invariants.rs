@@ -91,8 +91,8 @@ fn endless_rebalances_do_not_excuse_a_stuck_partition() {
 #[ignore = "long: simulates many workloads"]
 fn a_first_look_takes_neither_the_trend_of_an_owner_nor_a_lower_bound_for_an_excuse() {
     // Owners drain other partitions beside one that is stuck. Then the bound of an old age is as low as a usual peak,
-    // or as the age of records in flight.
-    let without_history = [1925, 2373, 1133, 1850, 1_700_203].map(|seed| (seed, false));
+    // or as the age of records in flight. The last one has far less input than when its old records arrived.
+    let without_history = [1925, 2373, 1133, 1850, 1_700_203, 47_000_069].map(|seed| (seed, false));
     for (seed, has_history) in [(2315, true)].into_iter().chain(without_history) {
         let score = Score::pinned(Watch::FirstLook { has_history }, seed, |_, group, _| assert_consistent(group));
         assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
@@ -104,6 +104,14 @@ fn a_first_look_takes_neither_the_trend_of_an_owner_nor_a_lower_bound_for_an_exc
 fn the_flush_of_a_slow_sink_is_no_recovery() {
     // It commits its partitions within a minute, and then nothing for three.
     let score = Score::pinned(Watch::Disturbed, 47_000_054, |_, group, _| assert_consistent(group));
+    assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
+}
+
+#[test]
+#[ignore = "long: simulates many workloads"]
+fn a_member_that_hung_teaches_no_commit_rhythm() {
+    // One of its partitions gets a new owner, and so is committed after two intervals. The other one stays with it.
+    let score = Score::pinned(Watch::Disturbed, 48_000_066, |_, group, _| assert_consistent(group));
     assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
 }
 

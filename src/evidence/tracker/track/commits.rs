@@ -36,7 +36,8 @@ impl PartitionTrack {
         });
         let from = last.map(|(offset, _)| offset).or(first).filter(|from| *from != commit.offset)?;
         let has_moved_before = self.commit_moved_at.replace(commit.seen).is_some();
-        let is_new_owner = self.anomalies.owner_changes.is_some();
+        let time_since_handover =
+            self.anomalies.owner_changes.map(|handover| commit.seen.since(handover.first_owner_at));
         let returned = self.anomalies.owner_changes.filter(|handover| handover.follows_unassigned_time);
         let owned_since_absence_for = returned.map(|handover| commit.seen.since(handover.first_owner_at));
         self.anomalies.update_if_present(|anomalies| {
@@ -90,7 +91,7 @@ impl PartitionTrack {
             preceding_commit_pause: pause,
             is_pause_fully_observed,
             has_moved_before,
-            is_new_owner,
+            time_since_handover,
             is_first_commit: last.is_none(),
             time_since_assigned_again: owned_since_absence_for,
         })

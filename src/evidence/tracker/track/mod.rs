@@ -101,7 +101,8 @@ pub(super) struct CommitAdvance {
     is_pause_fully_observed: bool,
     /// Whether lagtop had seen the commit move before.
     has_moved_before: bool,
-    is_new_owner: bool,
+    /// The time since the partition was handed over, if it has got a new owner since its previous commit.
+    time_since_handover: Option<Duration>,
     /// Whether this is the partition's first commit.
     is_first_commit: bool,
     /// The time since the partition was assigned again, if it was unassigned for a while since its previous commit.

@@ -90,8 +90,9 @@ impl PartitionReading<'_> {
         } else {
             advance.preceding_commit_pause
         };
-        // Nor is the time in which it was away. Otherwise a nightly job would be allowed to hang for a day.
-        let pause = advance.time_since_assigned_again.map_or(pause, |present| pause.min(present));
+        // Nor is the time before it got the partition. Otherwise a nightly job would be allowed to hang for a day, and
+        // a member that hung would teach a longer rhythm to the whole group.
+        let pause = advance.time_since_handover.map_or(pause, |owned_for| pause.min(owned_for));
         // A part of a pause shows no more than that pauses can be long.
         if !advance.is_pause_fully_observed && pause < MIN_RARE_COMMIT_INTERVAL {
             return None;

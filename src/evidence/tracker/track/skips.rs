@@ -57,7 +57,8 @@ impl PartitionReading<'_> {
             (leapt && step > lag && was_old() && !self.poll.is_compacted).then_some(SkipCause::Leap)
         };
         // Nobody knows when a new owner began to read.
-        let pace = (lag > step && cause.is_none() && !advance.is_new_owner).then_some(step as f64 / elapsed);
+        let pace =
+            (lag > step && cause.is_none() && advance.time_since_handover.is_none()).then_some(step as f64 / elapsed);
         if pace.is_some() || self.track.lagging_or_unassigned_state.consume_rate_at_last_commit.is_some() {
             self.track.lagging_or_unassigned_state.to_mut().consume_rate_at_last_commit = pace;
         }
