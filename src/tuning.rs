@@ -107,8 +107,6 @@ pub(crate) const USUAL_WAIT_TOLERANCE_FACTOR: f64 = 1.5;
 pub(crate) const MAX_EXCUSED_BACKLOG_AGE: Duration = seconds(1800);
 /// How long lagtop remembers a wait or a commit pause that it has learned. Traffic and schedules repeat each week.
 pub(crate) const LEARNED_WAIT_RETENTION: Duration = seconds(7 * 24 * 3600);
-/// How long a backlog still counts as falling after the rates last showed a fall. This is one rate window.
-pub(crate) const FALLING_TREND_HOLD_TIME: Duration = seconds(30);
 /// A consumer will surely meet its own limit in time if it needs less than this share of its throughput. Only then does
 /// a page end early: with 3 % to spare, the forecast is mostly noise.
 pub(crate) const SAFE_THROUGHPUT_SHARE: f64 = 0.95;

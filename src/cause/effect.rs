@@ -11,6 +11,10 @@ use crate::view::GroupView;
 const MIN_TIME_SAVED_BY_SECOND_CHANGE: Duration = Duration::from_secs(180);
 
 impl GroupView {
+    pub(super) fn is_behind(&self) -> bool {
+        matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp)
+    }
+
     /// Whether the group has late members, and each has been recovering for a minute.
     pub(super) fn is_recovery_confirmed(&self) -> bool {
         let mut late = self.late_members().peekable();
@@ -29,7 +33,7 @@ impl GroupView {
 
     /// The first late member of a group that is behind whose pace has only just changed.
     pub(super) fn member_with_new_pace(&self) -> Option<usize> {
-        if !matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp) {
+        if !self.is_behind() {
             return None;
         }
         self.late_members().find(|member| self.member_progress(*member).is_pace_new)

@@ -6,7 +6,6 @@
 
 use std::time::Duration;
 
-use super::case::speeds::OwnerRates;
 use super::disturbance::pending_disturbance;
 use super::lag_rise::RiseCause;
 use super::remedies::unexplained::sole_lagging_member_not_committing;
@@ -14,7 +13,7 @@ use super::{Case, Disturbance};
 use crate::evidence::{Direction, Drain};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::Change;
-use crate::tuning::{PATIENCE, RATE_RISE_FACTOR};
+use crate::tuning::PATIENCE;
 use crate::verdict::Distance::{Behind, BehindBy};
 use crate::verdict::{Reason, rules};
 use crate::view::MemberView;
@@ -55,31 +54,29 @@ impl Case<'_> {
     }
 }
 
-/// Whether the backlog is expected to drain within `--drain-within`, or is shrinking and has no drain time yet.
+/// Whether the members recover, and the backlog is expected to be gone within `--drain-within` or has no drain time yet.
 fn is_draining(case: &Case<'_>) -> bool {
-    let is_replay = case.lag_rise.as_ref().is_some_and(|rise| rise.cause == RiseCause::Rewind);
     let mut behind = case.member_speeds.lagging_owners().peekable();
-    let all_gain = behind.peek().is_some()
-        && behind.all(|owner| owner.consume_rate_under_backlog > Some(RATE_RISE_FACTOR * owner.produce_rate));
-    let drains = match (case.forecast.drain_time, case.judgement.lead().map(|lead| lead.reason)) {
+    // The verdict also speaks for consumers that assign themselves, and the members' phases for records that are not
+    // late yet. After a reset, the group reads old records on purpose, so waiting for its commits is safe.
+    let recovers = case.judgement.verdict == Verdict::CatchingUp
+        || (behind.peek().is_some() && behind.all(|owner| case.member_progress(owner.member_index).recovery.is_some()))
+        || case.lag_rise.as_ref().is_some_and(|rise| rise.cause == RiseCause::Rewind);
+    let is_in_time = match (case.forecast.drain_time, case.judgement.lead().map(|lead| lead.reason)) {
         (Drain::In(time), _) => time <= case.context.target_drain_time,
         // What is seen to grow does not drain, whatever the rates promise.
         (Drain::Never, _)
         | (_, Some(Reason::Distance(Behind { growing: true, .. } | BehindBy { growing: true, .. }))) => false,
-        // A drain time takes several commits. After a reset, or while every member gains, waiting for them is safe.
-        _ => case.judgement.verdict == Verdict::CatchingUp || is_replay || all_gain,
+        _ => true,
     };
-    // Members that are still slow gain only while the input is low. A forecast does not clear them, only a real turn.
-    let may_be_lull = case.judgement.verdict != Verdict::CatchingUp
-        && case.member_speeds.lagging_owners().any(OwnerRates::has_slowed_on_single_topic);
     // One member that falls silent while it alone is behind may hang. Several are more likely in long batches, and the
     // causes that come after this one would mistake them for slow.
     let may_hang = || {
         case.members.iter().any(|member| member.is_silent(&case.partitions))
             && sole_lagging_member_not_committing(case).is_some()
     };
-    drains
-        && !may_be_lull
+    recovers
+        && is_in_time
         && !may_hang()
         && case.member_speeds.is_group_behind
         && case.finding_and_worst_partition(&rules::STEADILY_BEHIND).is_none()

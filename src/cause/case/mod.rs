@@ -291,10 +291,6 @@ impl<'a> Case<'a> {
         self.lag_rise.as_ref().is_some_and(|rise| rise.cause == RiseCause::Burst)
     }
 
-    pub(super) fn is_behind(&self) -> bool {
-        matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp)
-    }
-
     pub(super) fn has_stopped(&self) -> bool {
         matches!(self.judgement.verdict, Verdict::Stopped | Verdict::Stalled)
     }

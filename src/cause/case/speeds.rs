@@ -62,7 +62,7 @@ impl OwnerRates {
 
     /// Whether the member has slowed and reads a single topic. With several topics, its rate also falls when the
     /// traffic merely shifts to a topic with costlier records.
-    pub(in crate::cause) fn has_slowed_on_single_topic(&self) -> bool {
+    fn has_slowed_on_single_topic(&self) -> bool {
         self.reads_single_topic && self.has_slowed()
     }
 }

@@ -12,10 +12,7 @@ use super::track::ages::TimeLagPlateau;
 use super::{AgeTrend, PollContext};
 use crate::evidence::{Direction, TimeLag};
 use crate::model::{At, Name};
-use crate::tuning::{
-    AGE_MARGIN, BATCH_GROWTH_FACTOR, COMMIT_GRACE, FALLING_TREND_HOLD_TIME, MAX_ASSUMED_COMMIT_INTERVAL,
-    MIN_OVERTAKING_LEAD,
-};
+use crate::tuning::{AGE_MARGIN, BATCH_GROWTH_FACTOR, COMMIT_GRACE, MAX_ASSUMED_COMMIT_INTERVAL, MIN_OVERTAKING_LEAD};
 
 /// What lagtop remembers about a partition's backlog. This state outlasts a change of the owner.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -25,8 +22,6 @@ pub(super) struct BacklogState {
     owner_last_read_older_records_at: Option<At>,
     /// The latest lag trend that was measured from the commits of a member that owned this partition.
     trend: Direction,
-    /// When the commits of an owner last showed a falling lag.
-    lag_last_falling_at: Option<At>,
     /// The longest time between two commits of an owner since the backlog began.
     longest_batch_time: Duration,
     /// The last two owners that worked on the backlog, newest first: a hash of the member id, and the member's lowest
@@ -61,7 +56,6 @@ impl BacklogState {
         fetch_starvation: FetchStarvation::Waits,
         owner_last_read_older_records_at: None,
         trend: Direction::Unknown,
-        lag_last_falling_at: None,
         longest_batch_time: Duration::ZERO,
         recent_owner_throughputs: [None; 2],
     };
@@ -91,7 +85,7 @@ impl BacklogState {
     /// After a gap in the polls, forgets that the lag was falling. If the brokers were down, also forgets that the
     /// owner skipped this partition.
     pub(super) fn reset_after_outage(&mut self, had_recent_broker_outage: bool) {
-        if self.lag_last_falling_at.take().is_some() {
+        if self.trend == Direction::Falling {
             self.trend = Self::NONE.trend;
         }
         if had_recent_broker_outage {
@@ -182,22 +176,16 @@ impl BacklogState {
 
     /// Records the trend of the owner's lag, and returns the trend that applies to this partition. A new owner needs
     /// some commits to show a trend, so the previous trend applies until then.
-    fn observe_owner_trend(&mut self, owner: &ConsumerState<'_>, now: At) -> Direction {
+    fn observe_owner_trend(&mut self, owner: &ConsumerState<'_>) -> Direction {
         if owner.newest_consumed_write_time.is_some() && self.has_trend() {
             self.longest_batch_time = self.longest_batch_time.max(owner.commit_pause_before_this_poll);
         }
         self.longest_batch_time =
             self.longest_batch_time.max(owner.batch_time_with_background_commits().mul_f64(BATCH_GROWTH_FACTOR));
         // An owner that has more to read than before may no longer gain.
-        let is_void = owner.silence.is_stalled || (owner.has_gained_partitions && self.lag_last_falling_at.is_some());
-        let trend = if is_void { Direction::Unknown } else { owner.trend.direction.unwrap_or(self.trend) };
-        self.trend = trend;
-        self.lag_last_falling_at = match trend {
-            Direction::Falling => Some(now),
-            Direction::Unknown => None,
-            _ => self.lag_last_falling_at.filter(|at| now.since(*at) <= FALLING_TREND_HOLD_TIME),
-        };
-        if self.lag_last_falling_at.is_some() { Direction::Falling } else { trend }
+        let is_void = owner.silence.is_stalled || (owner.has_gained_partitions && self.trend == Direction::Falling);
+        self.trend = if is_void { Direction::Unknown } else { owner.trend.direction.unwrap_or(self.trend) };
+        self.trend
     }
 }
 
@@ -289,6 +277,7 @@ impl CommitStall {
     pub(super) fn observe(
         reading: &mut PartitionReading<'_>,
         owner: &ConsumerState<'_>,
+        owner_overdue_after: Duration,
         blocked_by_transaction_at: Option<At>,
         context: &PollContext<'_>,
     ) -> Self {
@@ -296,7 +285,7 @@ impl CommitStall {
         let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
         let stalled_for = reading.track.stalled_for(now).min(if is_exact { age } else { Duration::MAX });
         let usual_commit_pause = reading.track.usual_commit_pause().unwrap_or_default().max(context.usual_commit_pause);
-        let patience = context.limits.commit_overdue_after(owner.silence.overdue_after, reading, context);
+        let patience = context.limits.commit_overdue_after(owner_overdue_after, reading, context);
 
         // An owner does not pass over what it cannot read.
         let readable_for = blocked_by_transaction_at.map_or(stalled_for, |at| stalled_for.min(now.since(at)));
@@ -382,7 +371,7 @@ pub(super) fn backlog_trends(
         owner.silence.next_commit_late_after.unwrap_or_default() / 2,
     );
     let trouble = reading.track.lagging_or_unassigned_state.to_mut();
-    let trend = trouble.backlog.observe_owner_trend(owner, now);
+    let trend = trouble.backlog.observe_owner_trend(owner);
     // The age of a backlog that was growing hardly falls at first when it drains.
     let ages = trouble.time_lag_plateau.filter(|ages| !ages.has_backlog_grown || trend != Direction::Falling);
     let Some(level) = ages.and_then(|ages| ages.steady_time_lag_above_limit(age, pause, limit)) else {

@@ -27,13 +27,14 @@ pub(super) fn partition_evidence(
     reading: &mut PartitionReading<'_>,
     index: usize,
     owner: &ConsumerState<'_>,
+    owner_overdue_after: Duration,
     context: &PollContext<'_>,
 ) -> PartitionEvidence {
     let (group, now) = (context.poll, context.poll.now);
     let (mut rates, direction) = owner.partition_rates_and_trend(reading, index, context);
     let open_transaction = if group.is_history_replay { 0 } else { reading.log.open_transaction(group.max_fresh_age) };
     let blocked_by_transaction_at = reading.observe_transaction(open_transaction, context);
-    let stall = CommitStall::observe(reading, owner, blocked_by_transaction_at, context);
+    let stall = CommitStall::observe(reading, owner, owner_overdue_after, blocked_by_transaction_at, context);
     let allowance = context.limits.limit_for_partition(reading, owner, stall.stalled_commit, context);
     decide_if_lag_only_awaits_commit(&mut rates, reading, &allowance, stall.stalled_commit.usual_commit_pause, context);
 

@@ -116,6 +116,10 @@ pub(super) fn update_backlog_direction(
             None => AgeTrend::Unsettled,
         });
         if !has_grown {
+            // Only the owner's phase decides that a backlog drains. A trend may be left over from an earlier owner.
+            if evidence.recovery == Recovery::None && signs.owner_trend == Some(Direction::Falling) {
+                signs.owner_trend = Some(Direction::Flat);
+            }
             continue;
         }
         reading

@@ -187,9 +187,13 @@ impl Tracker {
                 None => self.unassigned_partitions_consumer.get_or_insert_with(|| Box::new(new())),
             };
             let state = consumer.observe(owned, member, &context);
-            for (index, reading) in owned.iter_mut().enumerate() {
+            for reading in owned.iter_mut() {
                 confirmed_pause = confirmed_pause.max(reading.learn_from_commit(&state, &context));
-                evidence[reading.index] = conclusion::partition_evidence(reading, index, &state, &context);
+            }
+            let overdue_after = silence::overdue_after(owned, &state, &context);
+            for (index, reading) in owned.iter_mut().enumerate() {
+                evidence[reading.index] =
+                    conclusion::partition_evidence(reading, index, &state, overdue_after, &context);
                 has_backlog |= evidence[reading.index].signs.age_trend.is_some();
             }
             let mut workload = Workload::measure(owned, &evidence, &state, &context);

@@ -1,6 +1,6 @@
 //! The phase of one consumer's backlog, decided from its workload. A recovery begins with a forecast, and ends only on
-//! evidence against that forecast. So it does not follow each swing of the measured rates. The end of a page during a
-//! drain, and the drain's excuse, need a confirmed recovery. A falling trend alone can make a warning CATCHING UP.
+//! evidence against that forecast. So it does not follow each swing of the measured rates. Nothing but a recovery makes
+//! a group CATCHING UP. The end of a page during a drain, and the drain's excuse, need a confirmed one.
 //!
 //! For example, a member has 6,000 records to read and gains 20 a second. If its rates then become unclear, it stays
 //! recovering for as long as it has gained at least half of that: 5,400 records may be left after a minute.
@@ -10,7 +10,7 @@ use std::time::Duration;
 use super::consumer::{ConsumerKind, ConsumerState};
 use super::course::{BacklogDirection, BacklogExtremes, backlog_noise_in_records};
 use super::track::PartitionReading;
-use super::{AgeTrend, PartitionEvidence, PollContext, Workload, waits};
+use super::{AgeTrend, GroupPoll, PartitionEvidence, PollContext, Workload, waits};
 use crate::evidence::forecast::{Demand, drains_within};
 use crate::evidence::{Direction, Drain};
 use crate::model::At;
@@ -82,6 +82,10 @@ impl DrainForecast {
         }
     }
 
+    fn is_in_time(self, poll: &GroupPoll<'_>) -> bool {
+        self.time_left(poll.now) <= poll.allowed_drain_time
+    }
+
     /// Whether the `unread` records are no more than the forecast allows, given how imprecise commits are.
     fn is_coming_true(self, unread: u64, owner: &ConsumerState<'_>, now: At) -> bool {
         // A forecast without a surplus cannot be missed, so it must be renewed.
@@ -118,6 +122,11 @@ impl RecoveryCourse {
     /// How long the backlog still takes, by the last clear forecast.
     pub(super) fn time_left(self, now: At) -> Duration {
         self.forecast.time_left(now)
+    }
+
+    /// Whether that is within `--drain-within`.
+    pub(super) fn is_in_time(self, poll: &GroupPoll<'_>) -> bool {
+        self.forecast.is_in_time(poll)
     }
 }
 
@@ -187,8 +196,8 @@ impl PhaseInput<'_> {
         let forecast = DrainForecast { made_at: poll.now, backlog: self.unread() as f64, throughput, input };
         let is_quick = progress.is_behind() && drains_within(self.workload.drain_time(), poll.allowed_drain_time);
         let gains = match self.owner.trend.direction {
-            // A surplus that needs hours is within the swings of the input, so the backlog must bear it out.
-            Some(Direction::Falling) => is_quick || self.has_backlog_fallen(),
+            // A surplus that needs hours is within the swings of the input. It cannot outweigh growth that was seen.
+            Some(Direction::Falling) => is_quick || !self.has_backlog_grown() || self.has_backlog_fallen(),
             // Rates are rough after a change of pace, and if commits may be ahead. The backlog still shows a gain.
             Some(Direction::Flat) => {
                 let has_sped_up = is_quick && self.lower_speed_before().is_some();
@@ -201,14 +210,11 @@ impl PhaseInput<'_> {
         gains.then_some(forecast)
     }
 
-    fn is_in_time(&self, forecast: DrainForecast) -> bool {
-        forecast.time_left(self.context.poll.now) <= self.context.poll.allowed_drain_time
-    }
-
     /// The forecast to keep after this poll. A promise to be done in time stays until it is refuted.
     fn renewed(&self, earlier: DrainForecast) -> DrainForecast {
+        let poll = self.context.poll;
         match self.clear_forecast() {
-            Some(latest) if self.is_in_time(latest) || !self.is_in_time(earlier) => latest,
+            Some(latest) if latest.is_in_time(poll) || !earlier.is_in_time(poll) => latest,
             _ => earlier,
         }
     }
@@ -217,9 +223,10 @@ impl PhaseInput<'_> {
         let (owner, poll) = (self.owner, self.context.poll);
         // Commits that may be a batch ahead give rates that swing by more than a consumer's surplus.
         let are_rates_exact = !owner.tracker.progress.commits_in_background && owner.tracker.progress.is_saturated();
-        let promised_time = if self.is_in_time(forecast) { poll.allowed_drain_time } else { Duration::MAX };
+        let promised_time = if forecast.is_in_time(poll) { poll.allowed_drain_time } else { Duration::MAX };
         (are_rates_exact && !drains_within(self.workload.drain_time(), promised_time))
             || owner.trend.direction == Some(Direction::Rising)
+            || (self.is_any_age_steady() && !forecast.is_in_time(poll) && !self.is_clearly_below_peak())
             || owner.has_gained_partitions
             || owner.tracker.progress.has_unknown_offsets
             || !forecast.is_coming_true(self.unread(), owner, poll.now)
@@ -231,6 +238,19 @@ impl PhaseInput<'_> {
         each.reduce(BacklogExtremes::merge)
     }
 
+    /// A steady age speaks against a recovery, because the lag of a consumer that waits on purpose falls with its input.
+    fn is_any_age_steady(&self) -> bool {
+        self.own_evidence().any(|own| matches!(own.signs.age_trend, Some(AgeTrend::Steady(_))))
+    }
+
+    fn is_clearly_below_peak(&self) -> bool {
+        self.extremes().is_some_and(|extremes| extremes.is_clearly_below_peak(self.unread()))
+    }
+
+    fn has_backlog_grown(&self) -> bool {
+        self.extremes().is_some_and(|extremes| extremes.direction == BacklogDirection::Growing)
+    }
+
     fn has_backlog_fallen(&self) -> bool {
         let records_ahead = self.owner.max_committed_unprocessed_records();
         self.extremes().is_some_and(|extremes| extremes.has_fallen_to(self.unread(), records_ahead))
@@ -238,9 +258,7 @@ impl PhaseInput<'_> {
 
     fn new_recovery(&self) -> Option<RecoveryCourse> {
         let forecast = self.clear_forecast()?;
-        // The lag of a consumer that waits on purpose falls with its input.
-        let is_any_steady = self.own_evidence().any(|own| matches!(own.signs.age_trend, Some(AgeTrend::Steady(_))));
-        if is_any_steady || self.may_be_lull(forecast) {
+        if self.is_any_age_steady() || self.may_be_lull(forecast) {
             return None;
         }
         Some(RecoveryCourse {
@@ -267,7 +285,6 @@ impl PhaseInput<'_> {
     /// Whether a backlog that grew only dips: its records arrived faster than the consumer reads, and less than a tenth
     /// of them is gone. The first lull of a wave looks like that, before any cycle is known.
     fn may_be_lull(&self, forecast: DrainForecast) -> bool {
-        let extremes = self.extremes().unwrap_or(BacklogExtremes::starting_at(self.unread()));
         let arrival_rate: f64 = self
             .readings
             .iter()
@@ -279,8 +296,8 @@ impl PhaseInput<'_> {
         let began_before_restart = |reading| waits::wait_began_before_lagtop_restart(reading, self.context);
         let may_have_grown =
             !self.context.was_recovering_before_restart && self.readings.iter().any(began_before_restart);
-        (extremes.direction == BacklogDirection::Growing || may_have_grown)
+        (self.has_backlog_grown() || may_have_grown)
             && forecast.throughput < (1.0 + RELATIVE_RATE_NOISE) * arrival_rate
-            && !extremes.is_clearly_below_peak(self.unread())
+            && !self.is_clearly_below_peak()
     }
 }

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use super::PollContext;
-use super::consumer::{ConsumerKind, ConsumerTracker};
+use super::consumer::{ConsumerKind, ConsumerState, ConsumerTracker};
 use super::track::PartitionReading;
 use crate::tuning::{
     COMMIT_PAUSES_UNTIL_OVERDUE, FIRST_COMMIT_OVERDUE_AFTER, MAX_ASSUMED_COMMIT_INTERVAL, MIN_COMMIT_OVERDUE_TIME,
@@ -20,9 +20,6 @@ pub(super) struct Silence {
     pub next_commit_late_after: Option<Duration>,
     /// Whether records have waited for longer than that. Its rates and forecasts are then void.
     pub is_stalled: bool,
-    /// How long a silence may last before it is a fault. This is longer than the time after which a commit is late,
-    /// because a page must allow for a rebalance, or a batch that is slower than the ones before.
-    pub overdue_after: Duration,
 }
 
 impl Silence {
@@ -60,8 +57,7 @@ impl Silence {
         };
         let is_stalled =
             lasted >= stalled_after && readings.iter().any(|reading| reading.track.stalled_for(seen) >= stalled_after);
-        let overdue_after = overdue_after(readings, kind, next_commit_late_after, context);
-        Self { lasted, next_commit_late_after, is_stalled, overdue_after }
+        Self { lasted, next_commit_late_after, is_stalled }
     }
 
     /// For how long after a commit the consumer counts as working at its measured pace.
@@ -70,13 +66,17 @@ impl Silence {
     }
 }
 
-/// A client commits all its partitions by one rhythm, so one time holds for all of them.
-fn overdue_after(
+/// How long a consumer's silence may last before it is a fault. This is longer than the time after which a commit is
+/// late, because a page must allow for a rebalance, or a batch that is slower than the ones before.
+///
+/// A client commits all its partitions by one rhythm, so one time holds for all of them. They must have learned from
+/// this poll's commits, or a pause that has just proven harmless would still count as too long.
+pub(super) fn overdue_after(
     readings: &[PartitionReading<'_>],
-    kind: ConsumerKind,
-    late_after: Option<Duration>,
+    owner: &ConsumerState<'_>,
     context: &PollContext<'_>,
 ) -> Duration {
+    let (kind, late_after) = (owner.consumer_kind, owner.silence.next_commit_late_after);
     let own_pause = readings.iter().filter_map(|reading| reading.track.usual_commit_pause()).max();
     let usual_pause = own_pause.unwrap_or_default().max(context.usual_commit_pause);
     let any = |holds: &dyn Fn(&PartitionReading<'_>) -> bool| readings.iter().any(holds);

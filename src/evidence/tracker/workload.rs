@@ -57,7 +57,7 @@ impl MemberProgress {
             Phase::SpedUp { speed_before, .. } => Some(PaceChange::Faster(speed_before)),
             Phase::NoRecovery | Phase::NotEnough | Phase::Stalled => None,
         };
-        let in_time = phase.recovery().filter(|course| course.time_left(poll.now) <= poll.allowed_drain_time);
+        let in_time = phase.recovery().filter(|course| course.is_in_time(poll));
         let is_confirmed = phase.recovery().is_some_and(|course| course.stage == RecoveryStage::Confirmed);
         let is_pace_new = pace_change.is_some() && !is_confirmed;
         Self { recovery: in_time.map(|course| course.stage), pace_change, is_pace_new, ..self }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use lagtop::health::Change;
+use lagtop::health::{Change, Verdict};
 use lagtop::monitor::view::{Consequence, GroupView};
 
 use super::observed::{begins_with, group, lacks, says, snapshot};
@@ -27,7 +27,9 @@ fn an_outage_is_an_event_and_the_cause_of_what_follows() {
         assert!(events.contains(line), "{events}");
     }
     let payments = format!("{RESTART}/payments-svc");
-    throughout(&payments, "08:06:56", END, says("The cluster was unreachable for 46s"));
+    // Its backlog fell before the outage, but nobody has read it since.
+    throughout(&payments, "08:06:54", "08:07:45", |group| group.judgement.verdict != Verdict::CatchingUp);
+    throughout(&payments, "08:07:11", END, says("The cluster was unreachable for 46s"));
     throughout(&payments, "08:07:15", "08:08:10", says("restart none of them"));
 
     let snapshot = snapshot(RESTART, Some("08:07:47"));
