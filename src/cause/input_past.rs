@@ -46,11 +46,6 @@ impl InputPast {
             return None;
         }
         let all = SummedLogs::of(group.partitions.iter(), logs, now)?;
-        let rate_before = |step: u32| {
-            let until = now.minus(step * INPUT_CHART_STEP);
-            let records = all.end_at(until)?.saturating_sub(all.end_at(until.minus(INPUT_CHART_STEP))?);
-            Some(records as f32 / INPUT_CHART_STEP.as_secs_f32())
-        };
         let of_member = |member: &MemberView| {
             let rows = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
             let own = SummedLogs::of(rows, logs, now)?;
@@ -63,7 +58,7 @@ impl InputPast {
         let members = if group.lived_since.is_some() { &[] } else { &group.members[..] };
         Some(Self {
             rise: all.rise(started).filter(|_| all.has_all_input),
-            rates: (0..INPUT_CHART_STEPS).map_while(rate_before).collect(),
+            rates: all.chart_rates(now),
             until: now,
             members: members.iter().filter_map(of_member).collect(),
         })
@@ -109,12 +104,16 @@ impl<'a> SummedLogs<'a> {
         // The logs of a new topic begin seconds apart, so their sum would make the time before look like low input.
         let began = largest.write_time_of(0).and_then(|written| written.earliest);
         let times = largest.sample_times().filter(|at| *at >= known_since && Some(*at) >= began);
-        let ends = times.map(|at| (at, sum_of_ends(&logs, at))).collect();
+        let ends = summed_ends(&logs, times);
         (now.since(known_since) >= COMPLETE).then_some(Self { logs, has_all_input, committed, ends })
     }
 
-    fn end_at(&self, at: At) -> Option<i64> {
-        (self.has_all_input && at >= self.ends.first()?.0).then(|| sum_of_ends(&self.logs, at))
+    /// The records per second in each step of the chart that the logs are known for, newest first.
+    fn chart_rates(&self, now: At) -> Box<[f32]> {
+        let is_known = |at: &At| self.has_all_input && self.ends.first().is_some_and(|(first, _)| at >= first);
+        let times = (0..=INPUT_CHART_STEPS).map(|step| now.minus(step * INPUT_CHART_STEP)).take_while(is_known);
+        let rate = |pair: &[(At, i64)]| pair[0].1.saturating_sub(pair[1].1) as f32 / INPUT_CHART_STEP.as_secs_f32();
+        summed_ends(&self.logs, times).windows(2).map(rate).collect()
     }
 
     fn rise(&self, started: Wall) -> Option<InputRise> {
@@ -129,8 +128,16 @@ impl<'a> SummedLogs<'a> {
     }
 }
 
-fn sum_of_ends(logs: &[&LogHistory], at: At) -> i64 {
-    logs.iter().filter_map(|log| log.end_at(at)).fold(0, i64::saturating_add)
+/// Each of the times, with the sum of the logs' end offsets then.
+fn summed_ends(logs: &[&LogHistory], times: impl Iterator<Item = At>) -> Vec<(At, i64)> {
+    let mut sums: Vec<(At, i64)> = times.map(|at| (at, 0)).collect();
+    // One log at a time, because the samples of thousands do not fit into the processor's cache.
+    for log in logs {
+        for (at, sum) in &mut sums {
+            *sum = sum.saturating_add(log.end_at(*at).unwrap_or(0));
+        }
+    }
+    sums
 }
 
 impl InputRise {
