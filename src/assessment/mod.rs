@@ -1,4 +1,4 @@
-//! How bad is it? [`assess`] decides a group's severity once per poll, in steps 1 to 3 of
+//! How bad is it? [`assess`] decides a group's severity once per poll, by the table in
 //! docs/reference/health-rules.md. No other module sets that severity: the rules in [`crate::verdict`] rate single
 //! findings, and screens, alerts and advice read the result.
 //!
@@ -185,7 +185,7 @@ pub(crate) fn assess(
     memory: &mut AssessmentMemory<'_>,
     conditions: &AssessmentContext<'_>,
 ) {
-    // Steps 1 and 2 of health-rules.md: the limit, and whether records are late. Each partition has its own limit.
+    // First the limit, and whether records are late. Each partition has its own limit.
     let (now, drain_within) = (conditions.now, conditions.drain_within);
     let lateness_of = |index: usize| {
         Lateness::of(
@@ -209,7 +209,7 @@ pub(crate) fn assess(
     );
     let excuses = Excuses::of(group, evidence, ExcuseContext { now, drain_within, draining_excuse: drain });
 
-    // Step 3: the severity. A limit that the user set comes first, and makes each late partition critical.
+    // Then the severity. A limit that the user set comes first, and makes each late partition critical.
     let own_limit = UserSetLimitStatus::of(group, evidence, drain, now);
     let drains_to_own_limit = own_limit == UserSetLimitStatus::DrainsInTime;
     let beyond_own_limit = if let UserSetLimitStatus::Missed(late) = own_limit { late } else { Box::default() };

@@ -2,8 +2,6 @@
 //!
 //! # Terms
 //!
-//! docs/reference/health-rules.md has them in short.
-//!
 //! - **age, time lag**: the time since the log end passed the commit. It is a lower bound (`≥`) if the record is older
 //!   than the history or was written in an outage. Without a commit, records count from when lagtop first saw the
 //!   partition, or from the log start if it has no owner or the group is known to start there.

@@ -1,5 +1,6 @@
 //! Members with the same subscription are a pool. A Spring application has one for each listener and each retry topic,
-//! all in one group. A new member helps only the pool that it joins, and each pool has a speed of its own.
+//! all in one group. A new member helps only the pool that it joins, and each pool has a speed of its own. So a
+//! stuck record or a silent member in one pool leaves the options of the others.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

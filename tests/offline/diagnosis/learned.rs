@@ -1,4 +1,4 @@
-//! The five rules of docs/reference/health-rules.md that keep what lagtop learns from hiding a fault, each for seeded workloads.
+//! The rules that keep what lagtop learns from hiding a fault, each for seeded workloads.
 
 use fastrand::Rng;
 use lagtop::health::{Severity, TimeLag, Verdict};
