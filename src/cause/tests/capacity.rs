@@ -188,7 +188,7 @@ fn a_group_that_drains_in_time_is_told_to_wait() {
     let mut scene = overloaded();
     scene.context.lag_rise = Some(output_fell(NOW - 190_000));
     scene.plan = Some(Plan { drain: Drain::In(seconds(30)), gains: true, ..Plan::default() });
-    scene.drain = Drain::In(seconds(60));
+    (scene.judgement.verdict, scene.drain) = (Verdict::CatchingUp, Drain::In(seconds(60)));
     assert_eq!(scene.remedies(), ["draining"]);
     let text = scene.says("draining").unwrap();
     assert_eq!(text, "Throughput fell from 2k/s to 1k/s for 3m. Wait: the backlog drains in 1m.");
@@ -353,10 +353,11 @@ fn idle_members_are_the_cause_only_of_an_overload_that_has_settled() {
 }
 
 #[test]
-fn a_forecast_alone_does_not_clear_members_that_are_still_slow() {
+fn a_forecast_without_a_recovery_is_no_reason_to_wait() {
+    // The backlog has grown, and the input may only be in a lull.
     let mut scene = overloaded();
     scene.drain = Drain::In(seconds(300));
-    assert_eq!(scene.remedies(), ["draining"]);
+    assert_eq!(scene.remedies(), ["where_to_look"]);
     scene.context.kept_up_with = vec![Some(1000.0); 2];
     assert_eq!(scene.remedies(), ["shared_limit"]);
     (scene.judgement.verdict, scene.judgement.severity) = (Verdict::CatchingUp, Severity::Warn);
