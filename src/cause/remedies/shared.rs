@@ -19,7 +19,7 @@ pub(crate) const SHARED_CAUSE: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The group's trouble is [shared with other groups](shared-causes.md). Look at the broker, host or topic \
+    docs: "[One fault affects several groups](shared-causes.md) at once. Look at the broker, host or topic \
            that lagtop names before you change this group's consumers. Figures: `shared_cause`, `subject`, `groups`.",
 };
 
