@@ -6,6 +6,7 @@ use std::io::Read;
 use std::process::Stdio;
 use std::time::{Duration, SystemTime};
 
+use lagtop::health::Verdict;
 use lagtop::model::{Name, Wall, Zone};
 use lagtop::monitor::view::View;
 use lagtop::monitor::{Monitor, Preferences};
@@ -193,6 +194,20 @@ fn every_scene_ends_as_its_lesson_says() {
         let found = groups.into_iter().find(|found| found["group"] == group).expect("the group");
         assert!(holds(found), "{scene}: {found:#}");
     }
+}
+
+#[test]
+#[ignore = "long: plays whole scenes"]
+fn a_job_that_commits_regularly_is_never_stopped_while_its_rhythm_is_learned() {
+    let (mut monitor, started) = (Monitor::new(Preferences::default()), Wall(1_700_000_000_000));
+    monitor.fold(Frames::hello(started));
+    let mut verdicts = Vec::new();
+    for frame in Frames::new(Options { started, ..Options::default() }).history().flatten() {
+        monitor.fold(frame);
+        let view = monitor.view();
+        verdicts.extend(view.groups.iter().find(|group| group.id.raw() == "mirror").map(|it| it.judgement.verdict));
+    }
+    assert!(verdicts.contains(&Verdict::Ok) && !verdicts.contains(&Verdict::Stopped), "{verdicts:?}");
 }
 
 /// What the tour says in the order of its scenes, and what the screen shows at the same time.
