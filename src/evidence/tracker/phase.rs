@@ -196,8 +196,12 @@ impl PhaseInput<'_> {
         let forecast = DrainForecast { made_at: poll.now, backlog: self.unread() as f64, throughput, input };
         let is_quick = progress.is_behind() && drains_within(self.workload.drain_time(), poll.allowed_drain_time);
         let gains = match self.owner.trend.direction {
-            // A surplus that needs hours is within the swings of the input. It cannot outweigh growth that was seen.
-            Some(Direction::Falling) => is_quick || !self.has_backlog_grown() || self.has_backlog_fallen(),
+            // A surplus that needs hours is within the swings of the input. It counts by itself only if the rates are
+            // exact, and the backlog was not seen to grow.
+            Some(Direction::Falling) => {
+                let is_credible = !progress.commits_in_background && !self.has_backlog_grown();
+                is_quick || is_credible || self.has_backlog_fallen()
+            }
             // Rates are rough after a change of pace, and if commits may be ahead. The backlog still shows a gain.
             Some(Direction::Flat) => {
                 let has_sped_up = is_quick && self.lower_speed_before().is_some();
