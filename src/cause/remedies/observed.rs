@@ -32,13 +32,14 @@ pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
 /// the backlog needs more than time.
 pub(in crate::cause) fn wait_after_outage(case: &Case<'_>) -> Option<Found> {
     let seen = case.latest_possible_cause_event(|what| matches!(what, TimelineEventKind::Outage(_)));
-    let TimelineEventKind::Outage(outage) = &seen?.kind else { return None };
+    let outage = match seen.map(|event| &event.kind) {
+        Some(TimelineEventKind::Outage(outage)) if is_still_in_trouble(case) => outage,
+        // The members rejoin before the group is late, so it may have no incident, and no timeline.
+        _ if case.judgement.verdict == Verdict::Rebalancing => case.context.cluster_troubles.outages.last()?,
+        _ => return None,
+    };
     let ago = case.now.since(outage.ended_or_last_seen_at);
-    if !outage.is_over
-        || !is_still_in_trouble(case)
-        || ago > MAX_GROUP_RECOVERY_AFTER_OUTAGE
-        || pending_disturbance(case).is_none()
-    {
+    if !outage.is_over || ago > MAX_GROUP_RECOVERY_AFTER_OUTAGE || pending_disturbance(case).is_none() {
         return None;
     }
     let why = format!("The cluster was unreachable for {}, until {} ago", duration(outage.lasted()), duration(ago));

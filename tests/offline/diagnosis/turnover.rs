@@ -29,7 +29,7 @@ fn an_outage_is_an_event_and_the_cause_of_what_follows() {
     let payments = format!("{RESTART}/payments-svc");
     // Its backlog fell before the outage, but nobody has read it since.
     throughout(&payments, "08:06:54", "08:07:45", |group| group.judgement.verdict != Verdict::CatchingUp);
-    throughout(&payments, "08:07:11", END, says("The cluster was unreachable for 46s"));
+    throughout(&payments, "08:06:56", END, says("The cluster was unreachable for 46s"));
     throughout(&payments, "08:07:15", "08:08:10", says("restart none of them"));
 
     let snapshot = snapshot(RESTART, Some("08:07:47"));
