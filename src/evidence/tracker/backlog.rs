@@ -293,10 +293,20 @@ impl CommitStall {
         let backlog = reading.track.lagging_or_unassigned_state.backlog;
         let is_overtaken = backlog.is_passed_over_by_owner();
 
-        // The first new owner gets time for a commit of its own. So does one whose last commits may have been in the
-        // partitions that it gave up. Neither takes back a proof.
         let within = |ago: Option<Duration>| ago.is_some_and(|ago| ago <= patience);
-        let handover = reading.track.anomalies.owner_changes.map(|handover| handover.first_owner_at);
+        let in_turn = within(owner.time_since_last_seen_commit_advance)
+            && !is_overtaken
+            && !stalled_for.is_zero()
+            && reading.track.commit_unchanged_for(now) > owner.silence.lasted;
+        if reading.poll.owner_member_index.is_some() {
+            reading.track.anomalies.update_if_present(|anomalies| {
+                anomalies.owner_changes.iter_mut().for_each(|changes| changes.awaits_turn = in_turn);
+            });
+        }
+
+        // A new owner gets time for a commit of its own. So does one whose last commits may have been in the
+        // partitions that it gave up. Neither takes back a proof.
+        let handover = reading.track.anomalies.owner_changes.map(|changes| changes.commit_awaited_since);
         let gave_up_partitions_at =
             if within(owner.time_since_last_seen_commit_advance) { None } else { owner.lost_partitions_at };
         let began = if backlog.is_stuck() { None } else { handover.max(gave_up_partitions_at) };
@@ -306,10 +316,6 @@ impl CommitStall {
             || within(owner.lost_partitions_at.map(|at| now.since(at)));
         let owner_moves = within(owner.time_since_last_seen_commit_advance.map(|ago| ago + COMMIT_GRACE))
             || (backlog.is_stuck() && is_handed_over);
-        let in_turn = within(owner.time_since_last_seen_commit_advance)
-            && !is_overtaken
-            && !stalled_for.is_zero()
-            && reading.track.commit_unchanged_for(now) > owner.silence.lasted;
         let standstill = StalledCommit {
             stalled_for,
             unexplained_stall_time: backlog.unexplained_stall_time(stalled_for, now),

@@ -9,7 +9,7 @@
 //! - **patience**: when a commit is overdue: six pauses, between 1 and 5 min, and at least two. It is 5 min while no
 //!   rhythm is known, 15 s more before the first commit, and 11 min after the first commit of a standalone consumer. It
 //!   also covers a long batch, and two of the longest in this backlog up to 11 min, and starts over for the first new
-//!   owner.
+//!   owner, and for one that takes over from a working owner.
 //! - **long batch**: what waited after the last commit, at the member's throughput: for Java, kafka-python and unknown
 //!   clients at most 500 records and 5 min, for kafkajs one partition's records and 11 min, and for franz-go all
 //!   records and 11 min.

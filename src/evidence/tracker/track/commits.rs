@@ -36,10 +36,7 @@ impl PartitionTrack {
         });
         let from = last.map(|(offset, _)| offset).or(first).filter(|from| *from != commit.offset)?;
         let has_moved_before = self.commit_moved_at.replace(commit.seen).is_some();
-        let time_since_handover =
-            self.anomalies.owner_changes.map(|handover| commit.seen.since(handover.first_owner_at));
-        let returned = self.anomalies.owner_changes.filter(|handover| handover.follows_unassigned_time);
-        let owned_since_absence_for = returned.map(|handover| commit.seen.since(handover.first_owner_at));
+        let handover = self.anomalies.owner_changes;
         self.anomalies.update_if_present(|anomalies| {
             (anomalies.owner_changes, anomalies.blocked_by_transaction_at) = (None, None);
         });
@@ -91,9 +88,9 @@ impl PartitionTrack {
             preceding_commit_pause: pause,
             is_pause_fully_observed,
             has_moved_before,
-            time_since_handover,
+            time_since_handover: handover.map(|handover| commit.seen.since(handover.first_owner_at)),
+            follows_unassigned_time: handover.is_some_and(|handover| handover.follows_unassigned_time),
             is_first_commit: last.is_none(),
-            time_since_assigned_again: owned_since_absence_for,
         })
     }
 }

@@ -103,10 +103,16 @@ pub(super) struct CommitAdvance {
     has_moved_before: bool,
     /// The time since the partition was handed over, if it has got a new owner since its previous commit.
     time_since_handover: Option<Duration>,
+    /// Whether the partition was unassigned for a while before that handover.
+    follows_unassigned_time: bool,
     /// Whether this is the partition's first commit.
     is_first_commit: bool,
-    /// The time since the partition was assigned again, if it was unassigned for a while since its previous commit.
-    time_since_assigned_again: Option<Duration>,
+}
+
+impl CommitAdvance {
+    fn time_since_assigned_again(self) -> Option<Duration> {
+        self.time_since_handover.filter(|_| self.follows_unassigned_time)
+    }
 }
 
 impl PartitionTrack {
@@ -258,12 +264,17 @@ impl PartitionTrack {
                 let first = OwnerChanges {
                     first_owner_at: now,
                     last_owner_at: now,
+                    commit_awaited_since: now,
+                    awaits_turn: false,
                     owner_count: 0,
                     follows_unassigned_time,
                     was_stuck_under_previous_owner: was_stuck,
                 };
                 let handover = self.anomalies.to_mut().owner_changes.get_or_insert(first);
                 (handover.last_owner_at, handover.owner_count) = (now, handover.owner_count.saturating_add(1));
+                if handover.awaits_turn {
+                    handover.commit_awaited_since = now;
+                }
             }
             self.owner = Some(owner.clone());
         }
@@ -352,8 +363,12 @@ impl PartitionTrack {
     /// time without commits, with lag or without an owner. `away` is the length of that period, which ended at `now`.
     pub(super) fn exclude_outage_from_timers(&mut self, away: Duration, now: At) {
         let (trouble, anomalies) = (self.lagging_or_unassigned_state.to_mut(), self.anomalies.to_mut());
+        let handover = anomalies.owner_changes.as_mut();
+        let (first_owner_at, commit_awaited_since) =
+            handover.map(|handover| (&mut handover.first_owner_at, &mut handover.commit_awaited_since)).unzip();
         let counted_pauses = [
-            anomalies.owner_changes.as_mut().map(|handover| &mut handover.first_owner_at),
+            first_owner_at,
+            commit_awaited_since,
             trouble.unassigned_since_and_commit_count.as_mut().map(|(at, _)| at),
         ];
         for at in [self.watched_since.as_mut(), self.commit_moved_at.as_mut(), self.lagging_since.as_mut()]

@@ -28,7 +28,7 @@ impl PartitionReading<'_> {
         let Some((advance, offset)) = self.commit_advance.zip(self.committed_offset) else { return };
         let (step, lag) = (offset.abs_diff(advance.previous_offset), self.lag_in_records());
         let elapsed = advance.time.longest_record_wait.as_secs_f64().max(1.0);
-        let reading_for = match advance.time_since_assigned_again {
+        let reading_for = match advance.time_since_assigned_again() {
             Some(owned_for) if advance.is_first_commit => owned_for.as_secs_f64().max(1.0),
             _ => elapsed,
         };
@@ -40,7 +40,7 @@ impl PartitionReading<'_> {
         } else if self.is_offset_reset(advance, context) {
             Some(SkipCause::Reset)
         } else {
-            let leapt = if advance.is_first_commit && advance.time_since_assigned_again.is_some() {
+            let leapt = if advance.is_first_commit && advance.follows_unassigned_time {
                 // Added partitions wait for a rebalance. With `auto.offset.reset=latest`, their first owner then begins
                 // at the end. Its other partitions show how fast it has ever been.
                 step as f64 > MIN_SKIP_STEP_FACTOR * throughput.unwrap_or(0.0).max(peak_throughput) * reading_for
@@ -77,7 +77,7 @@ impl PartitionReading<'_> {
     /// A consumer whose offset has expired goes on at the start or at the end of the log, as `auto.offset.reset` says.
     /// If it then commits less than where the log ended before that choice, it chose the start.
     fn may_have_jumped_to_end(&self, advance: CommitAdvance, offset: i64, context: &PollContext<'_>) -> bool {
-        let since_choice = advance.time_since_assigned_again.unwrap_or(advance.time.longest_record_wait);
+        let since_choice = advance.time_since_assigned_again().unwrap_or(advance.time.longest_record_wait);
         // A poll sees the new owner only some time after it has joined.
         let before_choice = context.commits_read_at.minus(since_choice + context.poll.max_fresh_age);
         self.log.end_at(before_choice).is_none_or(|end| offset >= end)

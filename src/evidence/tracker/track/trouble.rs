@@ -90,6 +90,11 @@ impl SkippedOffsets {
 pub(in crate::evidence::tracker) struct OwnerChanges {
     pub first_owner_at: At,
     pub last_owner_at: At,
+    /// When the first of these owners came, or the last that took over from a working one. Owners that come and go
+    /// without any commit share one deadline, or a crash loop would never be overdue.
+    pub commit_awaited_since: At,
+    /// Whether the last owner commits its other partitions, and this one only waits for its turn.
+    pub awaits_turn: bool,
     pub owner_count: u8,
     /// Whether the partition was unassigned for a while before the first new owner, as between two runs of a job.
     pub follows_unassigned_time: bool,
