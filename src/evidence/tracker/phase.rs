@@ -21,6 +21,8 @@ use crate::tuning::{
 
 /// A forecast is missed if the backlog falls at less than this share of its pace. Early forecasts are rough.
 const MIN_SHARE_OF_FORECAST_GAIN: f64 = 0.5;
+/// One relapse is a fix that failed. This many are a job that is terminated before it finishes.
+const RELAPSES_OF_UNFINISHED_JOB: u8 = 2;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(crate) enum Phase {
@@ -55,8 +57,11 @@ pub(crate) struct RecoveryCourse {
     forecast: DrainForecast,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum RecoveryStage {
+    /// Stops have cut earlier drains of this backlog short. Each run of an overloaded job drains for a while, so its page
+    /// would end and return. Such a group must be on time instead.
+    Doubted,
     Begun,
     /// It has held for [`RECOVERS_AFTER`], or for the usual time between commits if that is longer. This ends a page.
     Confirmed,
@@ -104,19 +109,27 @@ impl DrainForecast {
 }
 
 impl RecoveryCourse {
-    fn confirmed_if_it_has_held(self, context: &PollContext<'_>) -> Self {
+    /// The recovery with the stage that it has reached in this poll.
+    fn staged(self, input: &PhaseInput<'_>) -> Self {
+        let (context, poll) = (input.context, input.context.poll);
+        if has_relapsed_too_often(poll) {
+            return Self { stage: RecoveryStage::Doubted, ..self };
+        }
         // What the previous process had accepted need not prove itself again, or a restart would raise a warning.
         if context.was_recovering_before_restart {
             return Self { stage: RecoveryStage::Confirmed, has_reached_all_partitions: true, ..self };
         }
-        // That process saw more than a replay of the past shows, so the replay must not end its page.
+        // The rates start over after a gap in the polls, so for a while nothing could refute the old forecast.
+        if context.outage_before_poll >= Some(RECOVERS_AFTER) {
+            return Self { began: poll.now, stage: RecoveryStage::Begun, ..self };
+        }
+        // The previous process saw more than a replay of the past shows, so the replay must not end its page.
         let counted_from = context.was_critical_until.map_or(self.began, |until| until.max(self.began));
         // A sink seems to gain while it flushes its partitions, and loses that again before its next flush.
-        if context.poll.now.since(counted_from) >= RECOVERS_AFTER.max(context.usual_commit_pause) {
-            Self { stage: RecoveryStage::Confirmed, ..self }
-        } else {
-            self
-        }
+        let has_held = poll.now.since(counted_from) >= RECOVERS_AFTER.max(context.usual_commit_pause);
+        let stage =
+            if has_held && !input.contradicts(self.forecast) { RecoveryStage::Confirmed } else { RecoveryStage::Begun };
+        Self { stage: stage.max(self.stage), ..self }
     }
 
     /// How long the backlog still takes, by the last clear forecast.
@@ -128,6 +141,11 @@ impl RecoveryCourse {
     pub(super) fn is_in_time(self, poll: &GroupPoll<'_>) -> bool {
         self.forecast.is_in_time(poll)
     }
+}
+
+/// Under the user's own limit, one relapse is enough.
+fn has_relapsed_too_often(poll: &GroupPoll<'_>) -> bool {
+    poll.relapses >= if poll.time_lag_limit.is_group_specific() { 1 } else { RELAPSES_OF_UNFINISHED_JOB }
 }
 
 /// One consumer in one poll.
@@ -157,7 +175,7 @@ impl Phase {
                     forecast: poll.renewed(course.forecast),
                     ..course
                 };
-                Self::Recovering(course.confirmed_if_it_has_held(poll.context))
+                Self::Recovering(course.staged(poll))
             }
             _ => poll.new_recovery().map_or_else(|| self.without_recovery(poll), Self::Recovering),
         }
@@ -223,12 +241,20 @@ impl PhaseInput<'_> {
         }
     }
 
+    /// Whether the measured rates do not keep the forecast's promise.
+    fn contradicts(&self, forecast: DrainForecast) -> bool {
+        let (progress, poll) = (&self.owner.tracker.progress, self.context.poll);
+        // Commits that may be a batch ahead give rates that swing by more than a consumer's surplus.
+        let are_rates_exact = !progress.commits_in_background && progress.is_saturated();
+        let promised_time = if forecast.is_in_time(poll) { poll.allowed_drain_time } else { Duration::MAX };
+        are_rates_exact && !drains_within(self.workload.drain_time(), promised_time)
+    }
+
     fn refutes(&self, forecast: DrainForecast) -> bool {
         let (owner, poll) = (self.owner, self.context.poll);
-        // Commits that may be a batch ahead give rates that swing by more than a consumer's surplus.
-        let are_rates_exact = !owner.tracker.progress.commits_in_background && owner.tracker.progress.is_saturated();
-        let promised_time = if forecast.is_in_time(poll) { poll.allowed_drain_time } else { Duration::MAX };
-        (are_rates_exact && !drains_within(self.workload.drain_time(), promised_time))
+        // A chance change of the input restarts the rate window, whose first rates are noisy.
+        let is_outdated = poll.now.since(forecast.made_at) >= RECENT_RATE_WINDOW;
+        (is_outdated && self.contradicts(forecast))
             || owner.trend.direction == Some(Direction::Rising)
             || (self.is_any_age_steady() && !forecast.is_in_time(poll) && !self.is_clearly_below_peak())
             || owner.has_gained_partitions
@@ -267,7 +293,11 @@ impl PhaseInput<'_> {
         }
         Some(RecoveryCourse {
             began: forecast.made_at,
-            stage: RecoveryStage::Begun,
+            stage: if has_relapsed_too_often(self.context.poll) {
+                RecoveryStage::Doubted
+            } else {
+                RecoveryStage::Begun
+            },
             speed_before: self.lower_speed_before(),
             has_reached_all_partitions: false,
             longest_turn: Duration::ZERO,

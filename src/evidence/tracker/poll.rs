@@ -43,6 +43,8 @@ pub(crate) struct GroupPoll<'a> {
     pub is_explicitly_selected: bool,
     /// Whether the group has an incident that has been open for long enough to have triggered an alert.
     pub has_lasting_incident: bool,
+    /// How often the consumers stopped again while they drained the backlog that the group pages for.
+    pub relapses: u8,
     /// Returns whether a topic may count as abandoned just because enough time has passed.
     pub may_count_as_abandoned: &'a dyn Fn(&Name) -> bool,
     /// How long a rewind or an outage is remembered.

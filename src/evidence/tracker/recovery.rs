@@ -21,7 +21,9 @@ const MAX_GROWTH_OF_TURN: f64 = 1.5;
 pub(crate) enum Recovery {
     #[default]
     None,
-    /// Its owner reads more than it receives, so the verdict is CATCHING UP.
+    /// Its owner reads more than it receives.
+    Doubted,
+    /// No relapses speak against that, so the verdict is CATCHING UP.
     Begun,
     /// That has held for a minute, which ends a page.
     Confirmed,
@@ -101,6 +103,7 @@ pub(super) fn follow_recovering_owner(
             continue;
         }
         evidence.recovery = match recovery.stage {
+            RecoveryStage::Doubted => Recovery::Doubted,
             RecoveryStage::Begun => Recovery::Begun,
             RecoveryStage::Confirmed => Recovery::Confirmed,
         };

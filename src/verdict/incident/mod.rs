@@ -22,10 +22,6 @@ const MAX_VERDICTS_PER_INCIDENT: usize = 64;
 /// The cap on the number of stuck committed offsets that are listed for one incident.
 const MAX_KEPT_STUCK_OFFSETS_PER_INCIDENT: usize = 16;
 
-/// One relapse is a fix that failed. This many are a job that is terminated before it finishes, and that recovers only by
-/// being on time.
-const RELAPSES_OF_UNFINISHED_JOB: u8 = 2;
-
 /// A period in which a group was in trouble. The period lasts until the group has caught up.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Incident {
@@ -172,7 +168,7 @@ impl Incidents {
             was_seen_healthy: false,
             backlog_progress: BacklogProgress::Open,
             // The file does not count them, and a restart must not end a page early.
-            relapses: if relapsed { RELAPSES_OF_UNFINISHED_JOB } else { 0 },
+            relapses: if relapsed { u8::MAX } else { 0 },
             late_period: spell,
         })
     }
@@ -199,6 +195,11 @@ impl Incidents {
         index
             .ok()
             .map(|index| (self.unrecovered_partitions[index].severity, self.unrecovered_partitions[index].verdict))
+    }
+
+    /// How often a stop has cut short the drain of the backlog that the group pages for.
+    pub(crate) fn relapses_of_page(&self) -> u8 {
+        if self.critical_topics().next().is_some() { self.relapses } else { 0 }
     }
 
     /// Whether a partition of this topic was critical, and has not recovered.
@@ -246,7 +247,7 @@ impl Incidents {
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
             let open = found.ok().map(|index| &before[index]);
             if let Some((open, unresolved)) =
-                open.and_then(|open| Some((open, open.verdict_kept_until_recovery(&judged, self.relapses, now)?)))
+                open.and_then(|open| Some((open, open.verdict_kept_until_recovery(&judged, now)?)))
             {
                 let verdict = if unresolved.verdict == Verdict::Unknown { open.verdict } else { unresolved.verdict };
                 self.unrecovered_partitions.push(TroubledPartition { verdict, ..open.clone() });
@@ -409,17 +410,15 @@ fn persists_until_recovery(finding: &Finding) -> bool {
 impl TroubledPartition {
     /// The earlier verdict and severity that this partition must keep, because its new verdict is milder without
     /// evidence of recovery; `None` if the new verdict applies. The mere passing of time never counts as a recovery.
-    fn verdict_kept_until_recovery(&self, judged: &JudgedPartition<'_>, relapses: u8, now: At) -> Option<Unresolved> {
+    fn verdict_kept_until_recovery(&self, judged: &JudgedPartition<'_>, now: At) -> Option<Unresolved> {
         let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
         // A stop ends with the owner's first commit, and a stuck record with its own. A share group has no turns.
         let awaits_turn = evidence.signs.in_turn && !self.is_stuck && !matches!(evidence.lag, PartitionLag::Backlog(_));
-        // Beyond the user's own limit, it is no recovery that a backlog has turned or is steady, and one relapse is enough.
+        // Beyond the user's own limit, it is no recovery that a backlog has turned or is steady.
         let is_strict = evidence.time_lag_limit.is_group_specific() && self.severity == Severity::Critical;
-        let must_be_on_time = relapses >= if is_strict { 1 } else { RELAPSES_OF_UNFINISHED_JOB };
-        let recovery = if must_be_on_time { Recovery::None } else { evidence.recovery };
         let stands_still = self.verdict < Verdict::Lagging && !has_moved && !awaits_turn;
         let has_turned = match self.severity {
-            Severity::Critical => recovery >= Recovery::Confirmed,
+            Severity::Critical => evidence.recovery >= Recovery::Confirmed,
             _ => new.verdict == Verdict::CatchingUp,
         };
         let has_recovered = has_turned && (!is_strict || evidence.catch_up_forecast == CatchUpForecast::Surely);
@@ -432,7 +431,7 @@ impl TroubledPartition {
             Verdict::Stalled | Verdict::Stopped | Verdict::Rewound => new.verdict,
             Verdict::Rebalancing if new.severity == self.severity => new.verdict,
             _ if stands_still => self.verdict,
-            Verdict::CatchingUp if has_turned || recovery == Recovery::Begun => new.verdict,
+            Verdict::CatchingUp if has_turned || evidence.recovery == Recovery::Begun => new.verdict,
             _ => Verdict::Lagging,
         };
         let unresolved = Unresolved {

@@ -26,6 +26,25 @@ fn a_cured_group_catches_up_within_a_minute_and_only_improves() {
 
 #[test]
 #[ignore = "long: replays whole recordings"]
+fn a_member_that_takes_over_from_a_working_one_gets_time_for_its_first_batch() {
+    // The first member gets all partitions, and hands most of them over after two batches.
+    throughout("paged-witness/dead-kip848", "07:56:12", END, |group| !is(group, Verdict::Stopped));
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn one_commit_with_noisy_rates_does_not_end_a_recovery() {
+    throughout("meters/meters", "12:20:10", "12:24:20", |group| is(group, Verdict::CatchingUp));
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn a_dip_of_a_growing_backlog_does_not_end_its_page() {
+    throughout("reset-forward/ledger-reader", "05:08:00", "05:12:00", is_critical);
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
 fn a_member_in_its_last_slow_batch_is_not_blamed() {
     throughout("paged-witness/slowdb-java", "07:55:47", END, |group| {
         !["slow_member", "more_members", "skewed_lag"].iter().any(|remedy| advises(group, remedy))

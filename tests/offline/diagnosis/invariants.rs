@@ -117,6 +117,14 @@ fn a_member_that_hung_teaches_no_commit_rhythm() {
 
 #[test]
 #[ignore = "long: simulates many workloads"]
+fn a_drain_must_prove_itself_again_after_a_gap_in_the_polls() {
+    // The input of a slow member rises while lagtop is away for three minutes.
+    let score = Score::pinned(Watch::Disturbed, 47_000_026, |_, group, _| assert_consistent(group));
+    assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
+}
+
+#[test]
+#[ignore = "long: simulates many workloads"]
 fn old_records_are_not_in_flight_after_an_outage() {
     // While lagtop is away, a sink gets stuck, and a partition with checkpoints gets hot.
     for seed in [3421, 3918] {
