@@ -83,37 +83,40 @@ impl<'a> SummedLogs<'a> {
     /// Sums the logs that are known as far back as those with a backlog. One whose known past begins later would look
     /// like a rise of the input.
     fn of<'r>(rows: impl Iterator<Item = &'r PartitionView> + Clone, all: &'a LogHistories, now: At) -> Option<Self> {
-        let log_of = |row: &PartitionView| all.partition_history(&row.topic, row.partition);
-        let late = rows.clone().filter(|row| row.oldest_unread_record_age() > COMMIT_GRACE);
-        let known_since = late.clone().filter_map(log_of).filter_map(LogHistory::known_since).max()?;
+        let with_log = |row: &'r PartitionView| {
+            let log = all.partition_history(&row.topic, row.partition)?;
+            Some((row, log, log.known_since()?))
+        };
+        let sampled: Vec<_> = rows.clone().filter_map(with_log).collect();
+        let late = sampled.iter().filter(|(row, ..)| row.oldest_unread_record_age() > COMMIT_GRACE);
+        let known_since = late.clone().map(|(.., since)| *since).max()?;
         // Searches reach back differently far, and a shorter past of more logs is worth more.
-        let known_since = rows
-            .clone()
-            .filter_map(|row| log_of(row)?.known_since())
+        let known_since = sampled
+            .iter()
+            .map(|(.., since)| *since)
             .filter(|since| now.since(*since) >= now.since(known_since) / 2)
             .fold(known_since, At::max);
-        let is_known =
-            |row: &&PartitionView| log_of(row).and_then(LogHistory::known_since).is_some_and(|at| at <= known_since);
-        let known = rows.clone().filter(is_known);
+        let known = sampled.iter().filter(|(.., since)| *since <= known_since);
         let input: f64 = rows.filter_map(PartitionView::produce_rate).sum();
-        let known_input: f64 = known.clone().filter_map(PartitionView::produce_rate).sum();
+        let known_input: f64 = known.clone().filter_map(|(row, ..)| row.produce_rate()).sum();
         let has_all_input = known_input >= (1.0 - RELATIVE_RATE_NOISE) * input;
-        let committed = known.clone().filter_map(|row| row.commit).fold(0, i64::saturating_add);
-        let logs: Vec<_> = known.filter_map(log_of).collect();
-        let largest = log_of(late.max_by_key(|row| row.lag.records())?)?;
+        let committed = known.clone().filter_map(|(row, ..)| row.commit).fold(0, i64::saturating_add);
+        let logs: Vec<_> = known.map(|(_, log, _)| *log).collect();
+        let (_, largest, _) = late.max_by_key(|(row, ..)| row.lag.records())?;
         // The logs of a new topic begin seconds apart, so their sum would make the time before look like low input.
         let began = largest.write_time_of(0).and_then(|written| written.earliest);
-        let times = largest.sample_times().filter(|at| *at >= known_since && Some(*at) >= began);
-        let ends = summed_ends(&logs, times);
+        let times: Vec<At> = largest.sample_times().filter(|at| *at >= known_since && Some(*at) >= began).collect();
+        let ends = summed_ends(&logs, &times);
         (now.since(known_since) >= COMPLETE).then_some(Self { logs, has_all_input, committed, ends })
     }
 
     /// The records per second in each step of the chart that the logs are known for, newest first.
     fn chart_rates(&self, now: At) -> Box<[f32]> {
         let is_known = |at: &At| self.has_all_input && self.ends.first().is_some_and(|(first, _)| at >= first);
-        let times = (0..=INPUT_CHART_STEPS).map(|step| now.minus(step * INPUT_CHART_STEP)).take_while(is_known);
-        let rate = |pair: &[(At, i64)]| pair[0].1.saturating_sub(pair[1].1) as f32 / INPUT_CHART_STEP.as_secs_f32();
-        summed_ends(&self.logs, times).windows(2).map(rate).collect()
+        let times: Vec<At> =
+            (0..=INPUT_CHART_STEPS).rev().map(|step| now.minus(step * INPUT_CHART_STEP)).filter(is_known).collect();
+        let rate = |pair: &[(At, i64)]| pair[1].1.saturating_sub(pair[0].1) as f32 / INPUT_CHART_STEP.as_secs_f32();
+        summed_ends(&self.logs, &times).windows(2).rev().map(rate).collect()
     }
 
     fn rise(&self, started: Wall) -> Option<InputRise> {
@@ -128,13 +131,13 @@ impl<'a> SummedLogs<'a> {
     }
 }
 
-/// Each of the times, with the sum of the logs' end offsets then.
-fn summed_ends(logs: &[&LogHistory], times: impl Iterator<Item = At>) -> Vec<(At, i64)> {
-    let mut sums: Vec<(At, i64)> = times.map(|at| (at, 0)).collect();
+/// Each of the times, which must ascend, with the sum of the logs' end offsets then.
+fn summed_ends(logs: &[&LogHistory], times: &[At]) -> Vec<(At, i64)> {
+    let mut sums: Vec<(At, i64)> = times.iter().map(|at| (*at, 0)).collect();
     // One log at a time, because the samples of thousands do not fit into the processor's cache.
     for log in logs {
-        for (at, sum) in &mut sums {
-            *sum = sum.saturating_add(log.end_at(*at).unwrap_or(0));
+        for ((_, sum), end) in sums.iter_mut().zip(log.ends_at(times.iter().copied())) {
+            *sum = sum.saturating_add(end.unwrap_or(0));
         }
     }
     sums

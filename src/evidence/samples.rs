@@ -125,13 +125,30 @@ impl Samples {
             while next > 0 && self.ring[next - 1].0 > at {
                 next -= 1;
             }
-            let (before, value) = *self.ring.get(next.checked_sub(1)?)?;
-            let Some((after, next)) = self.ring.get(next).filter(|(_, next)| *next != value) else {
-                return Some(value as f64);
-            };
-            let part = at.since(before).as_secs_f64() / after.since(before).as_secs_f64().max(0.001);
-            Some(value as f64 + (*next as f64 - value as f64) * part)
+            self.interpolate_before(next, at)
         })
+    }
+
+    /// The interpolated value at each of the times, which must ascend. This takes one pass over the samples.
+    pub(super) fn interpolate_at(&self, times: impl Iterator<Item = At>) -> impl Iterator<Item = Option<f64>> {
+        let mut next = 0;
+        times.map(move |at| {
+            while self.ring.get(next).is_some_and(|(sampled, _)| *sampled <= at) {
+                next += 1;
+            }
+            self.interpolate_before(next, at)
+        })
+    }
+
+    /// The value at the time `at`. `next` is the index of the first sample after that time.
+    fn interpolate_before(&self, next: usize, at: At) -> Option<f64> {
+        let (before, value) = *self.ring.get(next.checked_sub(1)?)?;
+        // Logs are polled together, so the times of one are mostly samples of the others, too.
+        let Some((after, next)) = self.ring.get(next).filter(|(_, next)| *next != value && at > before) else {
+            return Some(value as f64);
+        };
+        let part = at.since(before).as_secs_f64() / after.since(before).as_secs_f64().max(0.001);
+        Some(value as f64 + (*next as f64 - value as f64) * part)
     }
 }
 
@@ -195,6 +212,15 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn one_pass_gives_the_same_values_as_a_search_for_each(
+            samples in proptest::collection::btree_map(0i64..100, 0i64..5, 0..30),
+        ) {
+            let ring = filled(samples, 20);
+            let searched: Vec<_> = (-5..105).map(|at| value(&ring, at)).collect();
+            prop_assert_eq!(ring.interpolate_at((-5..105).map(At)).collect::<Vec<_>>(), searched);
+        }
+
         #[test]
         fn times_ascend_and_memory_is_bounded(
             samples in proptest::collection::vec((-50_000i64..50_000, -5i64..5), 0..300),

@@ -58,6 +58,11 @@ impl LogHistory {
         self.end_offsets.interpolate_backwards(at, Duration::ZERO).next().flatten().map(|end| end as i64)
     }
 
+    /// [`Self::end_at`] for each of the times, which must ascend.
+    pub(crate) fn ends_at(&self, times: impl Iterator<Item = At>) -> impl Iterator<Item = Option<i64>> {
+        self.end_offsets.interpolate_at(times).map(|end| Some(end? as i64))
+    }
+
     /// Adds the log end offset (high watermark) that was read at `at`. An offset below the previous one means that the
     /// log was replaced, so the history starts over.
     pub fn end(&mut self, at: At, end: i64, keep: Duration) {
