@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::model::{At, Name, Wall};
+use crate::model::{At, Name, OrderBy, Wall};
 use crate::rebalances::{GroupEvent, GroupEventKind, Rebalance};
 use crate::view::{GroupView, View};
 
@@ -61,7 +61,7 @@ impl EventCursor {
                 !is_expired
             });
         }
-        events.sort_by_key(|event| (event.wall, event.log, event.what != GroupEventKind::Created));
+        events.order_by_key(|event| (event.wall, event.log, event.what != GroupEventKind::Created));
         events
     }
 

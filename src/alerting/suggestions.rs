@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::page::PagedCause;
-use crate::model::{At, Name};
+use crate::model::{At, Name, OrderBy};
 use crate::rank::{Severity, Verdict};
 use crate::view::{GroupView, View};
 
@@ -83,7 +83,7 @@ impl Suggestions {
             due.extend(made.is_none_or(|at| view.now.since(at) >= KEPT_FOR).then_some((made, subject, group)));
             self.by_group.extend(kept.map(|kept| (group.id.clone(), kept)));
         }
-        due.sort_by_key(|(made, subject, _)| (*made, !subject.is_critical));
+        due.order_by_key(|(made, subject, _)| (*made, !subject.is_critical));
         due.truncate(most);
         for &(_, subject, group) in &due {
             let group = group.unpacked();

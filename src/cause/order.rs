@@ -9,7 +9,7 @@ use super::remedies::{
     producers, restarted, retention, shared, slowness, stopped, unexplained, waiting,
 };
 use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind};
-use crate::model::Name;
+use crate::model::{Name, OrderBy};
 use crate::plan::PlannedChange;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::FREQUENT_REBALANCES_PER_HOUR;
@@ -164,7 +164,7 @@ impl Case<'_> {
                 CauseProvenance::Unknown,
             ));
         }
-        given.sort_by_key(|advice| (advice.is_tuning_tip(), advice.is_secondary()));
+        given.order_by_key(|advice| (advice.is_tuning_tip(), advice.is_secondary()));
         // A user who followed the last advice needs to know that it failed before following the next.
         if let Some((first, broken)) = given.first_mut().zip(self.missed_forecast()) {
             first.found =

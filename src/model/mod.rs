@@ -14,6 +14,7 @@ mod interner;
 pub mod name;
 pub mod nearest;
 pub mod offsets;
+mod ordering;
 pub mod past;
 pub(crate) mod pattern;
 pub mod probe;
@@ -35,6 +36,7 @@ pub use group::{
 };
 pub use name::Name;
 pub use offsets::{Column, Commit, Commits, ShareOffsets, SharePartition, TopicOffsets};
+pub(crate) use ordering::{IntoMap, OrderBy};
 pub use past::{GroupPast, NoPast, Past, PastCommit, PastEnds};
 pub use probe::{Age, NoRecords, Probe, Probes, RecordTime, TimestampType};
 pub(crate) use problem::{BrokerDelay, ReplicaProblem};

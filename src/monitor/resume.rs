@@ -16,7 +16,7 @@ use super::memory::GroupMemory;
 use crate::evidence::TimeLag;
 use crate::evidence::learned::saved::{SavedGroup, SavedPartition};
 use crate::model::group_id::is_throwaway;
-use crate::model::{At, Name, Wall};
+use crate::model::{At, IntoMap, Name, OrderBy, Wall};
 use crate::rank::Severity;
 use crate::tuning::{COMPLETE, LEARNED_WAIT_RETENTION, PAGES_AFTER, VANISHED_GROUP_RETENTION};
 use crate::verdict::incident::Incidents;
@@ -259,7 +259,7 @@ impl Monitor {
         let watched = lasting.filter_map(|(id, memory)| Some((id.clone(), self.save_group(memory, started)?)));
         Some(SavedState {
             cluster_id,
-            groups: watched.chain(self.unlisted_groups.vanished_critical_groups.clone()).collect(),
+            groups: watched.chain(self.unlisted_groups.vanished_critical_groups.clone()).into_map(),
         })
     }
 
@@ -296,7 +296,7 @@ impl Monitor {
             })
         });
         let mut partitions: Vec<SavedPartition> = partitions.collect();
-        partitions.sort_by_key(|partition| {
+        partitions.order_by_key(|partition| {
             (partition.trouble.is_none(), partition.trouble, Reverse(partition.written.map(|(wall, _)| Reverse(wall))))
         });
         // The next run may read only one of the topics, so the worst partition of each is always kept.

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use super::{MemberLoads, basis};
 use crate::evidence::{PartitionLag, Reset};
-use crate::model::Name;
+use crate::model::{Name, OrderBy};
 use crate::rank::{Severity, Verdict};
 use crate::view::{GroupView, PartitionView};
 
@@ -187,7 +187,7 @@ impl<'a> AssignmentBarChart<'a> {
     /// The topics with their letters, largest backlog first, because a narrow legend has room for only some topics.
     pub(crate) fn topics_for_legend(self) -> Vec<&'a TopicLetter> {
         let mut topics: Vec<&TopicLetter> = self.group.topic_letters().iter().collect();
-        topics.sort_by_key(|topic| Reverse(topic.backlog_records));
+        topics.order_by_key(|topic| Reverse(topic.backlog_records));
         topics
     }
 }

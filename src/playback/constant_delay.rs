@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::model::{At, Name};
+use crate::model::{At, IntoMap, Name};
 use crate::monitor::Monitor;
 
 /// The snapshots show an age only to within the five minutes between them, and they are not exactly on time.
@@ -28,7 +28,7 @@ impl ConstantDelays {
     pub(super) fn among_late_groups(monitor: &Monitor, tape_began: At) -> Self {
         let view = monitor.view();
         let late = view.groups.iter().filter(|group| !group.time_lag.is_at_most(group.thresholds.time_lag));
-        let groups = late.map(|group| (group.id.clone(), Delay { lag: group.totals.lag, ages: None })).collect();
+        let groups = late.map(|group| (group.id.clone(), Delay { lag: group.totals.lag, ages: None })).into_map();
         Self { tape_began, groups }
     }
 

@@ -20,7 +20,7 @@ use crate::evidence::learned::WaitKind;
 use crate::evidence::learned::saved::SavedGroup;
 use crate::frame::{Attachment, Frame};
 use crate::model::group_id::is_throwaway;
-use crate::model::{At, GroupState, Name};
+use crate::model::{At, GroupState, IntoMap, Name};
 use crate::monitor::{Monitor, SavedState};
 use crate::rank::Verdict;
 use crate::recording::{Block, Tape};
@@ -106,7 +106,7 @@ impl<'a> Shortcut<'a> {
             let needed_from = [must_learn.then(|| tape.range().0), self.trouble(group, saved), wait];
             Some((group.id.clone(), needed_from.into_iter().flatten().min()?))
         });
-        let unfinished = unfinished.collect();
+        let unfinished = unfinished.into_map();
         cursor.monitor.restart_groups_from_saved_state(state);
         if let Some(at) = self.beginning(blocks[1]) {
             cursor.monitor.schedule_saved_state(at, at_moment);

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::distant_past::{self, SMALL_PAST_BYTES};
 use super::relevance::OnTheirOwn;
 use crate::frame::Frame;
-use crate::model::{At, Name};
+use crate::model::{At, IntoMap, Name};
 use crate::monitor::Monitor;
 use crate::recording::Tape;
 use crate::view::{GroupView, View};
@@ -55,7 +55,7 @@ impl Query<'_> {
         };
         let first = self.moments.iter().copied().min().unwrap_or_default();
         let mut cursor = distant_past::cross(self.tape, &blank, first, small, adjust);
-        let mut views: BTreeMap<At, View> = self.moments.iter().map(|at| (*at, View::default())).collect();
+        let mut views: BTreeMap<At, View> = self.moments.iter().map(|at| (*at, View::default())).into_map();
         for (at, view) in &mut views {
             cursor.play_until(self.tape, *at, adjust);
             *view = cursor.monitor.view();

@@ -25,7 +25,9 @@ use uuid::Uuid;
 
 use super::{Outcome, VanishedGroup};
 use crate::evidence::LagTotals;
-use crate::model::{At, GroupKind, LogProgress, Missing, Name, Problem, Scope, TopicSet, millis, print_id, rfc3339};
+use crate::model::{
+    At, GroupKind, IntoMap, LogProgress, Missing, Name, Problem, Scope, TopicSet, millis, print_id, rfc3339,
+};
 use crate::view::{Feed, GroupView, MemberView, View};
 use stream::{Form, Rows};
 pub(crate) use stream::{write, write_clusters};
@@ -434,7 +436,7 @@ fn member_row(member: &MemberView, group: &GroupView) -> Member {
         undecodable_bytes: member.undecodable,
         awaits: member.awaits.as_ref().map(held),
         elsewhere: member.elsewhere,
-        unnamed: member.unnamed.iter().flat_map(|unnamed| &unnamed.held).map(by_id).collect(),
+        unnamed: member.unnamed.iter().flat_map(|unnamed| &unnamed.held).map(by_id).into_map(),
         totals: totals(&member.totals),
         health: health::verdict(&member.judgement, group),
         time_lag: health::time_lag(member.time_lag),

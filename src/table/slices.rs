@@ -10,6 +10,7 @@ use super::sorting::SortKey;
 use super::{Cell, Column, Context, Table};
 use crate::look::text;
 use crate::look::theme::Role;
+use crate::model::OrderBy;
 use crate::rank::{Severity, Verdict};
 use crate::view::{BreakdownKey, GroupView, Slice, View};
 use crate::wording::breakdown::noun;
@@ -82,7 +83,7 @@ pub(crate) fn topics_of(group: &Arc<GroupView>) -> Vec<Slice> {
     let mut topics = View { groups: vec![Arc::clone(group)], ..View::default() }.breakdown_rows(BreakdownKey::Topics);
     // The order does not follow what is in flight.
     let is_quiet = crate::wording::verdict::is_quiet(group);
-    topics.sort_by_key(|topic| Reverse(topic.totals.behind().filter(|_| !is_quiet)));
+    topics.order_by_key(|topic| Reverse(topic.totals.behind().filter(|_| !is_quiet)));
     topics
 }
 

@@ -1,7 +1,7 @@
 //! What changed for a group lately, as a short list beside its chart.
 
 use crate::look::Look;
-use crate::model::Wall;
+use crate::model::{OrderBy, Wall};
 use crate::rebalances::GroupEventKind;
 use crate::view::GroupView;
 use crate::wording::{advice, cause, rebalance};
@@ -38,8 +38,8 @@ pub(crate) fn recent(group: &GroupView, limit: usize, now: Wall, look: &Look) ->
             all.map(|(at, words)| RecentChange { at, words, explains: false }).collect()
         }
     };
-    changes.sort_by_key(|change| std::cmp::Reverse((change.explains, change.at)));
+    changes.order_by_key(|change| std::cmp::Reverse((change.explains, change.at)));
     changes.truncate(limit);
-    changes.sort_by_key(|change| change.at);
+    changes.order_by_key(|change| change.at);
     changes
 }

@@ -6,6 +6,7 @@ use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::evidence::{Drain, MemberForecast, NoDrain};
 use crate::look::{Look, text};
+use crate::model::OrderBy;
 use crate::plan::{
     AssignmentBarChart, BarQuantity, Fit, PartialRecovery, PlanOption, PlanView, PlannedChange, Question,
 };
@@ -136,7 +137,7 @@ pub(crate) fn legend(bars: AssignmentBarChart<'_>, room: usize, look: &Look) -> 
     }
     let naming = |count: usize| {
         let mut listed = topics[..count].to_vec();
-        listed.sort_by_key(|topic| (topic.letter.len(), &topic.letter));
+        listed.order_by_key(|topic| (topic.letter.len(), &topic.letter));
         let more = and_more(topics.len() - count);
         let line = |width: usize| {
             let names = look.names(listed.iter().map(|topic| &topic.topic), width);

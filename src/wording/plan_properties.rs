@@ -7,9 +7,9 @@ use std::time::Duration;
 use crate::assign::client::{Client, PLANNED_CLASS, without_uuid};
 use crate::assign::switch::Setup;
 use crate::assign::{Assignor, Protocol, TopicPartition};
-use crate::model::Name;
 use crate::model::figures::{capital, plural};
 use crate::model::name::safe;
+use crate::model::{Name, OrderBy};
 use crate::plan::{Basis, MemberChange, PartialRecovery, PlanView};
 use crate::view::GroupView;
 use crate::wording::figures::likely_time;
@@ -125,7 +125,7 @@ fn sets(Planned { basis, plan, owners, .. }: &Planned<'_>) -> Vec<Vec<TopicParti
     }
     let input = |tp: &TopicPartition| basis.pace.written(*tp).unwrap_or(0.0);
     for set in &mut sets {
-        set.sort_by(|a, b| input(b).total_cmp(&input(a)).then(basis.pace.backlog(*b).cmp(&basis.pace.backlog(*a))));
+        set.order_by(|a, b| input(b).total_cmp(&input(a)).then(basis.pace.backlog(*b).cmp(&basis.pace.backlog(*a))));
     }
     sets
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::look::Look;
-use crate::model::{GroupKind, Name};
+use crate::model::{GroupKind, Name, OrderBy};
 use crate::rebalances::{CauseKind, DepartureCause, DepartureEvidence, MemberIdentity, Rebalance};
 use crate::view::GroupView;
 use crate::wording::cause::REJOINED;
@@ -40,7 +40,7 @@ pub(crate) fn by_cause(group: &GroupView, look: &Look) -> Vec<(usize, String)> {
     });
     let restart = restart.map(|it| (of_restart, format!("a rolling restart of {}", plural(it.members, "member"))));
     let mut all: Vec<_> = restart.into_iter().filter(|(count, _)| *count > 0).chain(worded).collect();
-    all.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
+    all.order_by_key(|(count, _)| std::cmp::Reverse(*count));
     all
 }
 

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use crate::assign::client::Client;
-use crate::model::{Name, Wall};
+use crate::model::{Name, OrderBy, Wall};
 use crate::rebalances::{CauseKind, DepartedMember, DepartureCause, Rebalance};
 use crate::tuning::DEFAULT_COMMIT_INTERVAL;
 use crate::verdict::rules;
@@ -58,7 +58,7 @@ pub(in crate::cause) fn member_absences_in_last_hour(group: &GroupView, client: 
         .any(|absence| needed(absence).is_some() && now.since(absence.left_at) <= MAX_TIME_AWAY_TO_COUNT_AS_REJOIN)
     {
         absences.extend(still_away.into_iter().filter(|absence| needed(absence).is_some()));
-        absences.sort_by_key(|absence| absence.left_at);
+        absences.order_by_key(|absence| absence.left_at);
     }
     let suspects = absences.iter().filter_map(needed).count();
     for absence in &mut absences {

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::cause::has_just_switched_cluster;
 use crate::cause::what_changed::{BrokerHistory, BrokerState, Outage};
-use crate::model::{At, Missing, Name, Problem, ReplicaProblem, Wall};
+use crate::model::{At, Missing, Name, OrderBy, Problem, ReplicaProblem, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::{GroupEvent, GroupEventKind};
 use crate::tuning::EVENT_DEBOUNCE_TIME;
@@ -96,7 +96,7 @@ impl SharedCauseTracker {
         let in_trouble = self.symptoms_by_group.iter().filter(|(_, symptoms)| symptoms.is_in_trouble);
         self.group_trouble_start_times =
             in_trouble.filter_map(|(id, symptoms)| Some((symptoms.trouble_began_at?, id.clone()))).collect();
-        self.group_trouble_start_times.sort_unstable_by_key(|(at, _)| *at);
+        self.group_trouble_start_times.order_by_key(|(at, _)| *at);
         let (ids, symptoms): (Vec<&Name>, Vec<&Symptoms>) = self.symptoms_by_group.iter().unzip();
         let peers = HealthyGroups {
             view,
@@ -264,7 +264,7 @@ impl View {
                 .map(SharedCause::without_affected_groups)
                 .map(Arc::new),
         );
-        causes.sort_by_key(|cause| {
+        causes.order_by_key(|cause| {
             (cause.affected_group_count == 0, !cause.is_broker_fault(), std::cmp::Reverse(cause.affected_group_count))
         });
         causes

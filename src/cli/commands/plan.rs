@@ -18,7 +18,7 @@ use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::evidence::Drain;
 use crate::model::figures::{and_more, plural};
-use crate::model::{Name, Problem, rfc3339};
+use crate::model::{IntoMap, Name, Problem, rfc3339};
 use crate::monitor::metadata::around;
 use crate::plan::{Question, QuestionError};
 use crate::report::plan::{MemberDetails, MemberNames, PlanFormat, PlanReport, Saved, describe, input};
@@ -193,7 +193,7 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
         simulated: view.cluster.simulated,
         basis: (**basis).clone(),
     };
-    let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).collect());
+    let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).into_map());
     let options = (!group.advice().is_empty()).then(|| group.plan_options().clone());
     let (held, stack) = (group.cached_option_search().cloned(), Some(group.library_and_framework()));
     let (capacity_errors, is_start_unknown) =

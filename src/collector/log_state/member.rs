@@ -6,7 +6,7 @@ use super::topics::{Held, TopicRef};
 use crate::kafka::records::consumer_group::{AssignedTopicPartitions, ClassicMemberMetadata, TopicPartitions as ById};
 use crate::kafka::records::streams_group::{AssignedTaskIds, TaskIds};
 use crate::kafka::records::{Key, Value};
-use crate::model::{EventMember, GroupKind, MemberEpoch, Name, Tasks, TopicPartitions, What};
+use crate::model::{EventMember, GroupKind, IntoMap, MemberEpoch, Name, Tasks, TopicPartitions, What};
 
 impl LogGroup {
     /// Applies records about one member of a KIP-848, share or streams group.
@@ -207,17 +207,17 @@ impl LogGroup {
 }
 
 fn by_id(topics: &[ById]) -> Held {
-    topics.iter().map(|topic| (TopicRef::Id(topic.topic_id), topic.partitions.clone())).collect()
+    topics.iter().map(|topic| (TopicRef::Id(topic.topic_id), topic.partitions.clone())).into_map()
 }
 
 fn assigned(topics: &[AssignedTopicPartitions]) -> Held {
-    topics.iter().map(|topic| (TopicRef::Id(topic.topic_id), topic.partitions.clone())).collect()
+    topics.iter().map(|topic| (TopicRef::Id(topic.topic_id), topic.partitions.clone())).into_map()
 }
 
 fn tasks(tasks: &[TaskIds]) -> TopicPartitions {
-    tasks.iter().map(|task| (task.subtopology_id.clone(), task.partitions.clone())).collect()
+    tasks.iter().map(|task| (task.subtopology_id.clone(), task.partitions.clone())).into_map()
 }
 
 fn assigned_tasks(tasks: &[AssignedTaskIds]) -> TopicPartitions {
-    tasks.iter().map(|task| (task.subtopology_id.clone(), task.partitions.clone())).collect()
+    tasks.iter().map(|task| (task.subtopology_id.clone(), task.partitions.clone())).into_map()
 }

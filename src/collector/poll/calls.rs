@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use tokio::task::{Id, JoinError, JoinSet};
 use tokio::time::Instant;
 
@@ -223,10 +224,14 @@ impl Calls {
     where
         F: Future<Output = Answer> + Send + 'static,
     {
+        self.spawn(call, Box::pin(request(Arc::clone(&self.client))));
+    }
+
+    /// The future is boxed, because each type of future would get its own copy of the runtime's code for a task.
+    fn spawn(&mut self, call: Call, answer: BoxFuture<'static, Answer>) {
         self.failed.remove(&call);
         let since = Instant::now();
         self.asked.insert(call.clone(), since);
-        let answer = request(Arc::clone(&self.client));
         let of = call.clone();
         let task = self.running.spawn(async move {
             let (answer, took) = timed(answer).await;

@@ -7,7 +7,7 @@ use super::calls::{Call, Calls, SlowCall};
 use super::state::ClusterState;
 use crate::collector::causes::Cause;
 use crate::kafka::OffsetSpec;
-use crate::model::{BrokerDelay, Missing, Name, Scope};
+use crate::model::{BrokerDelay, IntoMap, Missing, Name, OrderBy, Scope};
 
 /// A call that takes this long shows a slow broker at once. A shorter delay must happen twice in a row.
 const CLEARLY_SLOW: Duration = Duration::from_secs(3);
@@ -46,12 +46,12 @@ fn subject(call: &Call, state: &ClusterState) -> Option<(Scope, &'static str)> {
 /// Reports the brokers that are slow, or that throttle lagtop.
 pub(super) fn publish(calls: &Calls, state: &mut ClusterState) {
     let mut slow: Vec<_> = calls.slow().filter(|slow| slow.is_repeated || slow.takes >= CLEARLY_SLOW).collect();
-    slow.sort_by_key(|slow| slow.takes);
+    slow.order_by_key(|slow| slow.takes);
     let causes =
         slow.iter().filter_map(|slow| subject(slow.call, state).map(|(scope, request)| of_slow(scope, request, slow)));
     let throttles = calls.throttles().into_iter().map(|(broker, pause)| of_throttle(broker, pause));
     // The last cause of a broker stays: its throttle, or else its slowest call.
-    let mut causes: BTreeMap<Scope, Cause> = causes.chain(throttles).collect();
+    let mut causes: BTreeMap<Scope, Cause> = causes.chain(throttles).into_map();
     if causes.len() > 1 {
         // One slow broker delays the calls that go to all.
         causes.remove(&Scope::Cluster);

@@ -11,7 +11,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::waits::PastWait;
 use super::{LearnedBehavior, UsualCommitPause, Wait, WaitHistory, WaitKind};
-use crate::model::{Name, Wall};
+use crate::model::{Name, OrderBy, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{LEARNED_WAIT_RETENTION, MIN_RARE_COMMIT_INTERVAL, PAGES_AFTER};
 
@@ -243,7 +243,7 @@ impl SavedGroup {
         other.vanished_backlogs.retain(|new| self.vanished_backlogs.iter().all(|own| own.topic != new.topic));
         self.vanished_backlogs.append(&mut other.vanished_backlogs);
         self.partitions.append(&mut other.partitions);
-        self.partitions.sort_by_key(|partition| (partition.trouble.is_none(), partition.trouble));
+        self.partitions.order_by_key(|partition| (partition.trouble.is_none(), partition.trouble));
         self
     }
 

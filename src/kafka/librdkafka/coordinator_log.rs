@@ -25,7 +25,7 @@ use super::client::{Client, Context};
 use crate::kafka::connecting::connect_error::ConnectError;
 use crate::kafka::error::CallError;
 use crate::kafka::records::{self, Key, Value, share_state};
-use crate::model::{Name, Wall};
+use crate::model::{IntoMap, Name, Wall};
 
 /// The usual size of a record without its key and value, with its share of the batch header.
 const RECORD_OVERHEAD_BYTES: usize = 16;
@@ -314,7 +314,7 @@ impl Reader {
         let (ended, positions) = (std::mem::take(&mut self.ended), self.positions());
         if !ended.is_empty() {
             let next = |partition: i32| positions.get(&partition).and_then(|(next, _)| *next);
-            self.tell(Message::CaughtUp(ended.into_iter().map(|partition| (partition, next(partition))).collect()))?;
+            self.tell(Message::CaughtUp(ended.into_iter().map(|partition| (partition, next(partition))).into_map()))?;
         }
         // A poll may be waiting for the position, which also moves over records that are not sent.
         if positions == self.sent {
@@ -346,7 +346,7 @@ impl Reader {
             (CallError::from_code(code).is_none() && high >= 0).then_some((partition, (next, high)))
         };
         let assigned = positions.elements();
-        assigned.iter().filter_map(|place| known(place.partition(), place.offset())).collect()
+        assigned.iter().filter_map(|place| known(place.partition(), place.offset())).into_map()
     }
 }
 
@@ -432,6 +432,6 @@ impl Client {
             Offset::Offset(offset) => Some((element.partition(), offset)),
             _ => None,
         });
-        Ok(found.collect())
+        Ok(found.into_map())
     }
 }

@@ -17,7 +17,7 @@ use crate::kafka::connecting::address::Address;
 use crate::kafka::error::{CallError, code};
 use crate::kafka::lock;
 use crate::kafka::wire::Request;
-use crate::model::Name;
+use crate::model::{IntoMap, Name};
 
 /// How long a request that any broker can answer waits, beside the round trips, before it also goes to the next one.
 const HEDGE_DELAY: Duration = Duration::from_millis(750);
@@ -107,7 +107,7 @@ impl Pool {
             let lanes = endpoints.iter().filter(|((of, _), _)| of == address);
             lanes.filter_map(|(_, endpoint)| lock(endpoint.latency()).throttle()).max()
         };
-        brokers.iter().filter_map(|(id, address)| Some((*id, longest(address)?))).collect()
+        brokers.iter().filter_map(|(id, address)| Some((*id, longest(address)?))).into_map()
     }
 
     /// Runs `ask` on one broker after another until it succeeds. It does not wait long for a silent one.

@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 use super::facts::{GroupFacts, GroupsById};
 use crate::metadata::changes::{Change, Effect, Observation};
-use crate::model::{At, Event, Name, Snapshot, Wall, What};
+use crate::model::{At, Event, IntoMap, Name, Snapshot, Wall, What};
 use crate::view::{GroupMetadata, MetadataChange, MetadataLine, Noticed, TopicMetadata};
 use explain::MismatchCause;
 use group::{GroupHashTracker, SubscriptionChange};
@@ -99,7 +99,7 @@ impl MetadataWatch {
     pub fn look(&mut self, facts: &Snapshot, look: Look<'_>) -> BTreeSet<Name> {
         self.groups.retain(|name, _| facts.groups.contains_key(name));
         let groups = facts.groups.iter().map(|(name, group)| (name.clone(), Box::new(GroupFacts::from(group.clone()))));
-        self.update(facts, &groups.collect(), look)
+        self.update(facts, &groups.into_map(), look)
     }
 
     /// Compares the topics and brokers in `facts`, and the `groups`, with the last known metadata. Returns the groups

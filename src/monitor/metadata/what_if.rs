@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::metadata::changes::Observation;
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{EditError, Foresight, Impact, Reader, foresee};
-use crate::model::{GroupKind, Name};
+use crate::model::{GroupKind, IntoMap, Name};
 use crate::view::{GroupView, HashState, View};
 
 /// Predicts how hypothetical changes of topics or brokers (`edits`) would affect the groups in the view, for example by
@@ -28,7 +28,7 @@ pub fn readers(view: &View) -> impl Iterator<Item = Reader> {
 pub fn around(view: &View, group: &GroupView) -> (Observation, Reader) {
     let reader = prediction_input_for_group(group);
     let topics = view.observed.topics.iter().filter(|(name, _)| reader.topics.contains(*name));
-    let topics = topics.map(|(name, state)| (name.clone(), state.clone())).collect();
+    let topics = topics.map(|(name, state)| (name.clone(), state.clone())).into_map();
     (Observation { topics, brokers: view.observed.brokers.clone() }, reader)
 }
 

@@ -10,7 +10,7 @@ use super::solver::Solver;
 use crate::assign::{Assignor, TopicPartition};
 use crate::evidence::Drain;
 use crate::model::figures::rate;
-use crate::model::{Name, Wall};
+use crate::model::{Name, OrderBy, Wall};
 use crate::plan::{Basis, Question, StablePlanInputs};
 use crate::rebalances::Change;
 use crate::tuning::{COMPLETE, MAX_GAP_WITHIN_ROLLOUT, RATE_RISE_FACTOR};
@@ -217,7 +217,7 @@ impl GroupBeforeChange {
                 ));
             }
         }
-        cured.sort_by(|(a, _), (b, _)| b.total_cmp(a));
+        cured.order_by(|(a, _), (b, _)| b.total_cmp(a));
         let cured: Vec<RecoveringPartition> = cured.into_iter().map(|(_, cured)| cured).collect();
         (!cured.is_empty()).then(|| ChangeForecast {
             assignor,

@@ -13,8 +13,8 @@ use crate::assign::by_rate::{HotPartition, USABLE};
 use crate::assign::{GroupInput, TopicPartition};
 use crate::evidence::forecast::{Demand, drains_within, longest_drain};
 use crate::evidence::{Drain, MemberForecast};
-use crate::model::Name;
 use crate::model::figures::{and_more, plural, rate};
+use crate::model::{Name, OrderBy};
 use crate::plan::forecast::Pace;
 use crate::plan::forecast::solver::{Solution, Solver};
 use crate::tuning::HOT_PARTITION_INPUT_FACTOR;
@@ -102,7 +102,7 @@ pub(in crate::plan) fn hot_partitions(
             }
         }
     }
-    alone.sort_by(|a, b| b.seconds.total_cmp(&a.seconds));
+    alone.order_by(|a, b| b.seconds.total_cmp(&a.seconds));
     let hopeless = alone.partition_point(|hot| hot.seconds.is_infinite());
     let ends_hot_ones = |count: &usize| {
         let (last, next) = (alone[count - 1].seconds, alone.get(*count).map_or(0.0, |next| next.seconds));
@@ -111,7 +111,7 @@ pub(in crate::plan) fn hot_partitions(
     // Each hot partition needs a member of its own, and the other partitions need at least one member too.
     let most = alone.len().min(group.members.len().saturating_sub(1));
     alone.truncate((hopeless + 1..=most).rfind(ends_hot_ones).unwrap_or(hopeless));
-    alone.sort_unstable_by_key(|hot| hot.partition);
+    alone.order_by_key(|hot| hot.partition);
     alone
 }
 

@@ -21,6 +21,7 @@ use crate::assign::metrics::Metrics;
 use crate::assign::{Assignor, Protocol};
 use crate::evidence::forecast::drains_within;
 use crate::evidence::{Drain, MemberForecast};
+use crate::model::OrderBy;
 use crate::model::figures::count;
 use change::{AssignorAndScaleOut, ChangeObstacle, PlannedChange};
 use cure::RecoveryForecast;
@@ -103,7 +104,7 @@ fn rank_helpful_options<'a>(rows: impl Iterator<Item = &'a PlanOption>, within: 
     let mut rows: Vec<&PlanOption> = rows.filter(|row| row.helps()).collect();
     let times: Vec<(Outcome, Duration)> =
         rows.iter().filter_map(|row| Some((row.outcome, row.catch_up_time()?))).collect();
-    rows.sort_by_key(|row| {
+    rows.order_by_key(|row| {
         let quickest = times.iter().filter(|(outcome, _)| *outcome == row.outcome).map(|(_, time)| *time).min();
         let acceptable = quickest.unwrap_or_default().saturating_mul(MAX_SLOWDOWN_OF_CHEAPER_OPTION).max(within);
         (row.outcome, row.catch_up_time().filter(|time| *time > acceptable))
@@ -145,7 +146,7 @@ impl Options {
     pub(crate) fn helpful_options_best_first(&self) -> impl Iterator<Item = &PlanOption> {
         let mut helpful =
             rank_helpful_options(self.all_rows.iter().filter(|row| row.obstacle.is_none()), self.drain_within);
-        helpful.sort_by_key(|row| Some(&row.change) != self.preferred_change.as_ref());
+        helpful.order_by_key(|row| Some(&row.change) != self.preferred_change.as_ref());
         helpful.into_iter()
     }
 

@@ -12,6 +12,7 @@ use super::{OptionRater, Outcome};
 use crate::assign::client::Client;
 use crate::assign::{Assignment, Assignor, TopicPartition};
 use crate::evidence::forecast::drains_within;
+use crate::model::OrderBy;
 use crate::plan::basis::partition_limits::PartitionSpeedLimit;
 use crate::plan::forecast::solver::{Solution, Solver};
 use crate::plan::{Basis, Options, PlanOption, Question, SubscriptionScaleOut};
@@ -87,7 +88,7 @@ impl OptionSearchResult {
     pub(super) fn scale_outs(&self) -> Vec<AssignorAndScaleOut> {
         let mut all = if self.scale_outs.is_empty() { self.choices.clone() } else { self.scale_outs.clone() };
         all.retain(|choice| choice.more_members > 0);
-        all.sort_by_key(|choice| choice.effort_sort_key());
+        all.order_by_key(|choice| choice.effort_sort_key());
         all
     }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::assign::MemberInput;
-use crate::model::Name;
+use crate::model::{Name, OrderBy};
 use crate::plan::{Basis, rounded};
 use crate::tuning::SLOW_MEMBER_SPEED_RATIO;
 use crate::view::{GroupView, MemberView};
@@ -115,7 +115,7 @@ impl Basis {
 
 /// The slowest member with a backlog among `peers`, if it is clearly slower than their median.
 fn find_slow_member(mut peers: Vec<MemberSpeed>) -> Option<SlowMember> {
-    peers.sort_by(|a, b| a.consume_rate.total_cmp(&b.consume_rate));
+    peers.order_by(|a, b| a.consume_rate.total_cmp(&b.consume_rate));
     let slow = peers.remove(peers.iter().position(|speed| speed.has_backlog)?);
     // A peer with little input says nothing about how fast members can be.
     peers.retain(|peer| peer.is_measured_under_backlog || peer.consume_rate > slow.consume_rate);

@@ -8,7 +8,7 @@ use super::summary::labelled;
 use crate::cause::shared_cause::{Fault, SharedCause};
 use crate::cause::what_changed::Outage;
 use crate::model::figures::{capital, plural};
-use crate::model::{At, Tense};
+use crate::model::{At, OrderBy, Tense};
 use crate::monitor::Monitor;
 use crate::report::document::Part;
 use crate::view::View;
@@ -52,9 +52,9 @@ impl Incident {
     pub(super) fn shared_causes(&self) -> Vec<Part> {
         let mut outages: Vec<&Outage> =
             self.outages.iter().filter(|it| it.ended_or_last_seen_at >= self.wall(self.from)).collect();
-        outages.sort_by_key(|outage| Reverse(outage.lasted()));
+        outages.order_by_key(|outage| Reverse(outage.lasted()));
         let mut spans: Vec<&CauseSpan> = self.causes.iter().collect();
-        spans.sort_by_key(|span| Reverse(span.cause.affected_group_count));
+        spans.order_by_key(|span| Reverse(span.cause.affected_group_count));
         let left_out = [(outages.len(), "shorter outage"), (spans.len(), "smaller shared cause")];
 
         let started = self.last.started.unwrap_or_default();
@@ -65,7 +65,7 @@ impl Incident {
         let spans = spans.iter().take(MAX_LISTED);
         let spans = spans.map(|span| (span.began(), span.until, "Shared cause", span.cause.describe(Tense::Past)));
         let mut all: Vec<_> = outages.chain(spans).collect();
-        all.sort_by_key(|(began, ..)| *began);
+        all.order_by_key(|(began, ..)| *began);
         let item = |(began, until, kind, words): (At, At, &str, String)| {
             let until = if until == self.last.now { "the end".to_owned() } else { self.time(until) };
             labelled(&format!("{kind}, {} to {until}", self.time(began)), &capital(&words))

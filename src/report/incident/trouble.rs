@@ -6,6 +6,7 @@ use std::sync::OnceLock;
 use super::story::Moment;
 use crate::cause::remedies::checking::AWAIT_EFFECT;
 use crate::cause::remedies::waiting::PARTITION_HANDOVER;
+use crate::model::OrderBy;
 use crate::rank::Severity;
 use crate::view::GroupView;
 
@@ -61,7 +62,7 @@ impl Trouble {
 
     fn find_typical(&self) -> Option<&Moment> {
         let mut moments: Vec<&Moment> = self.samples.iter().chain(&self.worst).collect();
-        moments.sort_by_key(|moment| moment.at);
+        moments.order_by_key(|moment| moment.at);
         // Advice may take seconds to plan. So in a stretch in which nothing happens, one moment speaks for all.
         let stretches = moments.chunk_by(|a, b| is_same_situation(&a.group, &b.group));
         let speakers: Vec<(&Moment, usize)> = stretches

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use crate::metadata::changes::Effect;
-use crate::model::{At, GroupKind, Name, Presence, millis, print_id, rfc3339};
+use crate::model::{At, GroupKind, IntoMap, Name, Presence, millis, print_id, rfc3339};
 use crate::view::{Consequence, Explanation, GroupMetadata, HashState, MetadataChange, Outcome, TopicMetadata, View};
 
 /// The most changes in a report, the newest first.
@@ -136,7 +136,7 @@ pub fn topic_row(topic: &TopicMetadata) -> Topic {
         id: topic.id.map(print_id),
         partitions: topic.partitions,
         hash: topic.hash.map(|hash| hash.to_string()),
-        racks: topic.racks.iter().map(|(rack, replicas)| (rack.clone().unwrap_or_default(), *replicas)).collect(),
+        racks: topic.racks.iter().map(|(rack, replicas)| (rack.clone().unwrap_or_default(), *replicas)).into_map(),
         one_rack: topic.one_rack.clone(),
         last_seen_brokers: topic.last_seen.iter().copied().collect(),
         unknown_brokers: topic.unknown.iter().copied().collect(),

@@ -16,7 +16,7 @@ use crate::assign::{FormerMember, GroupInput, MemberInput, Protocol, TopicInput,
 use crate::evidence::{NoDrain, Reset};
 use crate::metadata::changes::Observation;
 use crate::metadata::what_if::Reader;
-use crate::model::{Name, millis};
+use crate::model::{IntoMap, Name, millis};
 use crate::plan::forecast::Pace;
 use crate::plan::{Basis, CapacityErrorMargins, OptionSearchResult, Options};
 use crate::report::hash::Input as Metadata;
@@ -294,7 +294,7 @@ impl Saved {
         let input: Input = crate::report::saved(text)?;
         let rows = input.members.iter();
         let names: Option<_> = rows.clone().map(|row| Some((row.member.clone(), row.name.clone()?))).collect();
-        let capacity_errors = rows.filter_map(|row| Some((row.member.clone(), row.capacity_error?))).collect();
+        let capacity_errors = rows.filter_map(|row| Some((row.member.clone(), row.capacity_error?))).into_map();
         let held = input.held.as_ref().filter(|held| held.figures == input.digest());
         let held = held.and_then(|held| OptionSearchResult::deserialize(&held.choice).ok());
         let is_start_unknown = input.start_unknown;

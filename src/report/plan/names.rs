@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::assign::MemberInput;
 use crate::assign::client::without_uuid;
-use crate::model::Name;
+use crate::model::{IntoMap, Name};
 use crate::rebalances::member_name::{NameParts, shortest_unique_name_forms};
 
 /// Names by member id.
@@ -21,7 +21,7 @@ impl MemberNames {
         let parts: Vec<_> =
             parts.map(|(it, client)| NameParts::new(&it.id, it.instance_id.as_ref(), client, &host)).collect();
         let names = parts.iter().zip(shortest_unique_name_forms(&parts)).map(|(parts, form)| parts.display_name(form));
-        Self(members.iter().map(|member| member.id.clone()).zip(names).collect())
+        Self(members.iter().map(|member| member.id.clone()).zip(names).into_map())
     }
 
     /// A member's name, or else its id.

@@ -9,7 +9,7 @@ use crate::collector::log_state::LogState;
 use crate::collector::log_state::start::Plan;
 use crate::kafka::records::{Key, Value, partition_of, share_state};
 use crate::kafka::{Log, Message, Position, Record};
-use crate::model::{At, Event, Name, Wall};
+use crate::model::{At, Event, IntoMap, Name, Wall};
 
 /// The partitions of both topics, as Kafka creates them by default.
 pub(super) const PARTITIONS: i32 = 50;
@@ -30,13 +30,13 @@ pub(super) struct CoordinatorLog {
 
 impl CoordinatorLog {
     pub(super) fn new(zero: Wall) -> Self {
-        let empty: BTreeMap<i32, i64> = (0..PARTITIONS).map(|partition| (partition, 0)).collect();
+        let empty: BTreeMap<i32, i64> = (0..PARTITIONS).map(|partition| (partition, 0)).into_map();
         let plan = Plan { from: empty.clone(), until: empty.clone(), whole: true, ..Plan::default() };
         let mut state = LogState::default();
         state.begin(&plan);
         state.begin_shares(&plan);
         for log in Log::BOTH {
-            let ended = empty.keys().map(|partition| (*partition, None)).collect();
+            let ended = empty.keys().map(|partition| (*partition, None)).into_map();
             state.take(log, Message::CaughtUp(ended), &|_, _| None);
         }
         let next = vec![0; PARTITIONS as usize];

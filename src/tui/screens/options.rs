@@ -9,6 +9,7 @@ use ratatui::widgets::{Row, Table};
 use crate::evidence::Drain;
 use crate::look::text;
 use crate::look::theme::Role;
+use crate::model::OrderBy;
 use crate::plan::{Outcome, PlanOption, PlannedChange};
 use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::tui::keymap::{self, Command};
@@ -71,11 +72,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
 /// The options that get a row, in their order. The marked one and the plan's are the last to go.
 fn fitting<'a>(all: &[&'a PlanOption], marked: Option<&PlanOption>, rows: usize) -> Vec<&'a PlanOption> {
     let mut kept: Vec<(usize, &PlanOption)> = all.iter().copied().enumerate().collect();
-    kept.sort_by_key(|(_, option)| {
+    kept.order_by_key(|(_, option)| {
         (Some(*option) != marked, !option.change.needs_custom_java_assignor(), !option.is_advisable())
     });
     kept.truncate(rows);
-    kept.sort_by_key(|(index, _)| *index);
+    kept.order_by_key(|(index, _)| *index);
     kept.into_iter().map(|(_, option)| option).collect()
 }
 

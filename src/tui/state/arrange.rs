@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::model::Problem;
+use crate::model::{OrderBy, Problem};
 use crate::table::slices::SliceRow;
 use crate::tui::state::list::List;
 use crate::tui::state::{Screen, State, event_rows};
@@ -83,7 +83,7 @@ impl State {
                 let rows = self.view.problems.iter().enumerate().filter(|(_, it)| self.problems.filter.accepts(*it));
                 let mut rows: Vec<_> =
                     rows.map(|(index, it)| (((it.scope.clone(), it.missing.clone()), index), it)).collect();
-                rows.sort_by(|(a, _), (b, _)| a.cmp(b));
+                rows.order_by(|(a, _), (b, _)| a.cmp(b));
                 self.problems.replace(self.problem_sort.sorted(rows.into_iter()), false);
             }
             Some(Screen::Events) => {

@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use regex::Regex;
 
+use crate::model::OrderBy;
 use crate::model::pattern::looks_like_regex;
 
 /// What a term can search.
@@ -216,7 +217,7 @@ impl Filter {
                 parts.filter_map(|part| found.get(part)).map(|part| part.range()).filter(|part| !part.is_empty()),
             );
         }
-        marks.sort_unstable_by_key(|mark| (mark.start, mark.end));
+        marks.order_by_key(|mark| (mark.start, mark.end));
         marks.dedup_by(|next, before| {
             let joined = next.start <= before.end;
             if joined {

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::model::{Name, Wall};
+use crate::model::{IntoMap, Name, OrderBy, Wall};
 use crate::rebalances::DepartureCause;
 use crate::view::GroupView;
 use crate::wording::rebalance::of_last_hour;
@@ -21,7 +21,7 @@ pub(in crate::tui) struct Lane {
 pub(in crate::tui) fn lanes(group: &GroupView, from: Wall, now: Wall) -> Vec<(Name, Lane)> {
     let current = group.members.iter().take(group.members_now());
     let mut lanes: BTreeMap<Name, Lane> =
-        current.map(|member| (member.name(), Lane { until: Some(now), ..Lane::default() })).collect();
+        current.map(|member| (member.name(), Lane { until: Some(now), ..Lane::default() })).into_map();
     // A member comes back with a new id. It is taken to be the next one that joined with its client id on its host.
     let mut successors: BTreeMap<(&Name, &Name), Vec<Name>> = BTreeMap::new();
     let mut lane_by_id: BTreeMap<&Name, Name> = BTreeMap::new();
@@ -50,6 +50,6 @@ pub(in crate::tui) fn lanes(group: &GroupView, from: Wall, now: Wall) -> Vec<(Na
         lane.memberships.extend(lane.until.take().map(|until| (from, until)));
     }
     let mut lanes: Vec<_> = lanes.into_iter().collect();
-    lanes.sort_by_key(|(_, lane)| Reverse((lane.departures.len(), lane.departures.first().copied())));
+    lanes.order_by_key(|(_, lane)| Reverse((lane.departures.len(), lane.departures.first().copied())));
     lanes
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use crate::assign::Assignor;
 use crate::look::theme::Theme;
 use crate::metadata::edit::{FORMS, edits};
-use crate::model::{At, Name, millis};
+use crate::model::{At, Name, OrderBy, millis};
 use crate::playback::Speed;
 use crate::tui::keymap::{Command, Place};
 use crate::tui::state::State;
@@ -120,7 +120,7 @@ fn find(state: &State, text: &str) -> Vec<Entry> {
         found.extend(asked(text));
     }
     found.extend(other_groups(state, text, &wanted));
-    found.sort_by_key(|(fits, _)| std::cmp::Reverse(*fits));
+    found.order_by_key(|(fits, _)| std::cmp::Reverse(*fits));
     found.truncate(LISTED);
     found.into_iter().map(|(_, entry)| entry).collect()
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::assign::Assignor;
-use crate::model::Name;
+use crate::model::{Name, OrderBy};
 use crate::plan::{self, Fit, PlanOption, PlanView, Question, QuestionError, what_if};
 use crate::tui::keymap::Change;
 use crate::tui::state::breakdown::Summing;
@@ -92,7 +92,7 @@ impl State {
         };
         // A plan that is drawn without being asked for ends the round, so nothing may come after it.
         let usual = self.offered_plan(group).map(|plan| &plan.question);
-        questions.sort_by_key(|question| Some(question) == usual);
+        questions.order_by_key(|question| Some(question) == usual);
         let position = questions.iter().position(|question| question == drawn)?;
         Some(questions.swap_remove((position + 1) % questions.len()))
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use super::{Finding, Judgement, Position, Reason, Silence, Unresolved};
 use crate::evidence::learned::saved::{SavedGroup, SavedIncident};
 use crate::evidence::{CatchUpForecast, PartitionEvidence, PartitionLag, Recovery, TimeLag};
-use crate::model::{At, Name, Wall};
+use crate::model::{At, Name, OrderBy, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER, PATIENCE};
 pub(crate) use spell::Timeliness;
@@ -156,7 +156,7 @@ impl Incidents {
             })
         });
         let mut partitions: Vec<TroubledPartition> = troubled.collect();
-        partitions.sort_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
+        partitions.order_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
         let verdicts = vec![VerdictSpan { at: started.when(since), verdict, severity }];
         let incident = Incident { began, or_earlier, ended: None, severity: worst, verdicts, stuck: Vec::new() };
         let mut spell = OverTimeLagLimitPeriod::default();

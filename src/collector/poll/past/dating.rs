@@ -13,7 +13,7 @@ use super::{Configs, Log, OffsetSpec, Searches, begin_search, rounds, some_of};
 use crate::collector::poll::calls::{Answer, Call, Calls};
 use crate::collector::poll::schedule;
 use crate::collector::poll::state::ClusterState;
-use crate::model::{Name, Wall};
+use crate::model::{IntoMap, Name, Wall};
 
 /// The most logs that are searched within [`schedule::DATING`].
 const LOGS_AT_A_TIME: usize = 60;
@@ -112,7 +112,7 @@ impl Dating {
     /// Fills the turn with the other logs of the chosen topics, once each. A topic's input is the sum of them all.
     fn add_siblings(&mut self, chosen: &mut BTreeMap<Log, Vec<Backlog>>, state: &ClusterState) {
         let topics: BTreeMap<Name, Wall> =
-            chosen.keys().filter_map(|log| Some((log.0.clone(), self.logs.get(log)?.watched_since))).collect();
+            chosen.keys().filter_map(|log| Some((log.0.clone(), self.logs.get(log)?.watched_since))).into_map();
         for (topic, watched_since) in topics {
             let ends = state.offsets(&topic, OffsetSpec::Latest).into_iter().flat_map(|ends| &ends.values);
             for (partition, _) in (0..).zip(ends) {

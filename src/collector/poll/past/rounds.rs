@@ -10,6 +10,7 @@ use super::search::{ROUNDS, Search};
 use super::{Log, Searches};
 use crate::collector::poll::calls::PastEnds;
 use crate::kafka::{CallError, ClusterClient, Timed};
+use crate::model::IntoMap;
 
 /// How long the age of commits is narrowed down.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(2);
@@ -17,11 +18,11 @@ const SEARCH_TIMEOUT: Duration = Duration::from_secs(2);
 /// Searches the logs of one leader, all at the same time.
 pub(super) async fn search(client: &dyn ClusterClient, leader: i32, mut logs: Searches) -> Result<PastEnds, CallError> {
     let began = Instant::now();
-    let first = logs.iter().map(|(log, search)| (log.clone(), search.first())).collect();
+    let first = logs.iter().map(|(log, search)| (log.clone(), search.first())).into_map();
     ask(client, leader, &mut logs, first).await?;
     let mut is_down = false;
     for _ in 0..ROUNDS {
-        let next: BTreeMap<Log, Vec<Timed>> = logs.iter().map(|(log, search)| (log.clone(), search.next())).collect();
+        let next: BTreeMap<Log, Vec<Timed>> = logs.iter().map(|(log, search)| (log.clone(), search.next())).into_map();
         // If the leader goes down meanwhile, the ages of the commits stay less exact.
         let is_over = (is_down || began.elapsed() > SEARCH_TIMEOUT) && logs.values().all(Search::is_answered);
         if is_over || next.values().all(Vec::is_empty) {
@@ -29,7 +30,7 @@ pub(super) async fn search(client: &dyn ClusterClient, leader: i32, mut logs: Se
         }
         is_down = ask(client, leader, &mut logs, next).await.is_err();
     }
-    Ok(logs.into_iter().map(|(log, search)| (log, search.flaw().map_or_else(|| Ok(search.ends()), Err))).collect())
+    Ok(logs.into_iter().map(|(log, search)| (log, search.flaw().map_or_else(|| Ok(search.ends()), Err))).into_map())
 }
 
 /// Asks for several times of each log. It is an error if no call was answered.
