@@ -145,7 +145,8 @@ pub(in crate::cause) fn rare_commits_at_log_end(case: &Case<'_>) -> Option<Found
     // Commits that may be a batch ahead reach the end, too.
     let is_rare =
         late.all(|member| case.member_progress(member).commits_rarely_at_log_end) && case.kind == GroupKind::Classic;
-    (is_rare && case.judgement.rank() == (Severity::Warn, Verdict::Lagging)).then(|| {
+    let is_in_trouble = case.judgement.verdict == Verdict::Lagging && case.judgement.severity <= Severity::Warn;
+    (is_rare && is_in_trouble).then(|| {
         let why = "Its commits have become rare, but each one reaches the end of its log".to_owned();
         Found::from_cause_and_action(
             why,

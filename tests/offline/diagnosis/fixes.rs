@@ -76,6 +76,8 @@ fn thin_evidence_gets_no_confident_step() {
         ("default-java-batches/scan-ocr", "07:45:12", "the burst is over"),
         ("default-java-batches/scan-ocr", "07:43:42", "or is in a batch"),
         ("java-overload/order-sync", "07:42:30", "Wait: members rejoin after their batch"),
+        // The group still pages for the pause before its last commit.
+        ("commits-only-matches/fraud-filter", "07:37:40", "commits only some records"),
         ("commits-only-matches/fraud-filter", "07:38:40", "commits only some records"),
         ("hidden-sarama/geo-enrich", "07:40:30", "--assume-client"),
     ] {
