@@ -260,7 +260,12 @@ impl MemberSpeeds {
             before: sum(|owner| owner.max_produce_rate_kept_up_with),
             now: sum(|owner| owner.consume_rate_under_backlog),
         };
-        Some(of_suspect.unwrap_or(Slowdown::All(self.consume_rate_drop.unwrap_or(of_slowed))))
+        let fall = self.consume_rate_drop.unwrap_or(of_slowed);
+        // Members that keep up read only what arrives, so a fall within the noise may be theirs.
+        let is_shared = RATE_RISE_FACTOR * fall.now < fall.before
+            || !slowed.is_empty()
+            || 2 * self.lagging_owners().count() > self.owner_rates.len();
+        of_suspect.or(is_shared.then_some(Slowdown::All(fall)))
     }
 
     /// Whether a member that reads `speed` records per second is merely the last to recover from `fall`, a drop in the

@@ -30,6 +30,13 @@ fn so_it_does_under_kip_848_and_where_one_partition_only_takes_longer() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
+fn a_slightly_lower_output_beside_a_hot_partition_is_no_shared_limit() {
+    // Two of twelve members are behind at their usual speed, and the group's output went from 157/s to 152/s.
+    throughout("hot-key/order-service-848", "08:10:00", "08:16:00", begins_with("hot_partition"));
+}
+
+#[test]
 fn a_measured_skew_is_the_cause_although_the_group_was_restarted() {
     throughout("skew-after-restart/media-jobs", "08:12:00", "08:13:40", begins_with("skewed_lag"));
 }
