@@ -86,9 +86,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         plot,
     );
 
-    if !input.is_empty() {
-        canvas.put(plot.x + 1, plot.y, plot.width - 1, &format!("input to {}", figures::rate(peak)), muted);
-    }
+    let label_end = if input.is_empty() {
+        plot.x
+    } else {
+        canvas.put(plot.x + 1, plot.y, plot.width - 1, &format!("input to {}", figures::rate(peak)), muted)
+    };
 
     let column = |share: f64| plot.x + (share * f64::from(plot.width - 1)).round() as u16;
     for (index, _) in lags.iter().enumerate().filter(|(_, lag)| lag.is_none()) {
@@ -103,8 +105,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     for change in changes {
         let share = 1.0 - now.since(change.at).as_secs_f64() / span.as_secs_f64();
         if share >= 0.0 {
-            // The line is seldom at the top when a change comes.
-            canvas.put(column(share), plot.y, 1, look.event_mark(), Style::reset().patch(look.style(Role::Text)));
+            // The line is seldom at the top when a change comes. In the label, a mark could hide a digit.
+            let row = if column(share) < label_end { plot.y + 1 } else { plot.y };
+            let row = row.min(plot.bottom() - 1);
+            canvas.put(column(share), row, 1, look.event_mark(), Style::reset().patch(look.style(Role::Text)));
         }
     }
 }

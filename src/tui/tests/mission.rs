@@ -168,3 +168,14 @@ fn a_late_start_draws_the_past_input_and_says_what_it_waits_for() {
     bench.key(Key::Enter);
     bench.assert_shows(&["Input, then lag", "input to "]);
 }
+
+#[test]
+fn the_mark_of_a_change_does_not_cover_the_label_of_the_input() {
+    let mut bench = recorded("paged/paged-describe", "08:13:35", "surge-java", (160, 50));
+    bench.key(Key::Enter);
+    let screen = bench.screen();
+    let label = screen.iter().position(|line| line.contains("input to 132/s")).expect("the whole label");
+    let column_of = |line: &str, text| line.find(text).map(|at| text::width(&line[..at]));
+    let (start, mark) = (column_of(&screen[label], "input to").unwrap(), column_of(&screen[label + 1], "◆").unwrap());
+    assert!((start..start + "input to 132/s".len()).contains(&mark), "{}", screen.join("\n"));
+}
