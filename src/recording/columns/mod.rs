@@ -5,59 +5,23 @@
 //!
 //! What remains of a frame is its text with holes, which is nearly the same in every frame and compresses to a few bytes.
 
-use std::collections::HashMap;
-use std::hash::{BuildHasherDefault, Hasher};
+mod places;
+mod walk;
 
-use hashbrown::HashTable;
-use rmp::Marker;
 use rmp::encode::write_sint;
-use xxhash_rust::xxh3::xxh3_64_with_seed;
+
+use places::{ByHash, Last, Places};
+use walk::{Figure, Visitor, walk};
 
 /// Stands where a figure was taken out. MessagePack never uses this byte.
 const HOLE: u8 = 0xc1;
-/// The most places whose last figure is remembered. Each takes about 35 bytes.
-const REMEMBERED: usize = 4 << 20;
 /// The most figures in one text. While a column is read, each takes 16 bytes. A million partitions have 10 million.
 const MOST_FIGURES: usize = 32 << 20;
-/// The deepest nesting of maps and lists.
-const DEEPEST: usize = 64;
 
-/// The last figure at each place. The writer and the reader of a block keep the same ones.
+/// Packs or unpacks the frames of one block, in their order.
 #[derive(Debug, Default)]
 pub(super) struct Columns {
-    /// Places and their figures, in the order in which they first appeared.
-    last: Vec<(u64, Last)>,
-    /// The index of each place. There are at most [`REMEMBERED`].
-    indexes: HashTable<u32>,
-    /// The index after the last one in use. Frames repeat their order, so this saves most lookups.
-    next: usize,
-    /// Places that the writer has left out. The reader remembers them, so they count towards the limit.
-    left_out: usize,
-}
-
-/// The last figure at a place, and its last difference that was not 0.
-#[derive(Debug, Clone, Copy, Default)]
-struct Last {
-    value: i64,
-    difference: i64,
-}
-
-/// Places are hashes already.
-#[derive(Debug, Default)]
-struct Same(u64);
-
-impl Hasher for Same {
-    fn write(&mut self, bytes: &[u8]) {
-        self.0 = bytes.iter().fold(self.0, |hash, byte| hash << 8 | u64::from(*byte));
-    }
-
-    fn write_u64(&mut self, place: u64) {
-        self.0 = place;
-    }
-
-    fn finish(&self) -> u64 {
-        self.0
-    }
+    places: Places,
 }
 
 /// What the differences of a column are expected to be.
@@ -90,52 +54,29 @@ pub(super) struct Packed {
     pub columns: Vec<Vec<u8>>,
 }
 
-/// A figure in a text, or the hole that it left.
-struct Figure {
-    start: usize,
-    end: usize,
-    value: i64,
-    /// Its place in the frame: the names of the fields around it, and its index in each list.
-    place: u64,
-    /// The innermost name around it.
-    column: u64,
-}
-
 impl Columns {
     /// Packs whole frames of a stream. `None` if they are malformed.
     pub(super) fn pack(&mut self, frames: &[u8]) -> Option<Packed> {
-        Self::split(frames, |figure| {
-            let last = self.last(figure.place);
-            self.remember(figure.place, last, figure.value.wrapping_sub(last.value));
-            last
-        })
+        self.split(frames, Recurrence::Likely)
     }
 
     /// The same for frames whose kinds occur only once in a block, so that no later figure is at their places.
     pub(super) fn pack_unique(&mut self, frames: &[u8]) -> Option<Packed> {
-        Self::split(frames, |_| {
-            self.left_out += 1;
-            Last::default()
-        })
+        self.split(frames, Recurrence::Never)
     }
 
-    fn split(frames: &[u8], mut last_at: impl FnMut(&Figure) -> Last) -> Option<Packed> {
-        let mut text = Vec::with_capacity(frames.len());
-        let mut columns: Vec<Vec<(i64, i64)>> = Vec::new();
-        let mut names = HashMap::<_, _, BuildHasherDefault<Same>>::default();
-        let mut taken = 0;
-        walk(frames, &mut |figure| {
-            text.extend_from_slice(&frames[taken..figure.start]);
-            text.push(HOLE);
-            taken = figure.end;
-            let column = *names.entry(figure.column).or_insert(columns.len());
-            if column == columns.len() {
-                columns.push(Vec::new());
-            }
-            let last = last_at(&figure);
-            columns[column].push((figure.value.wrapping_sub(last.value), last.difference));
-            Some(())
-        })?;
+    fn split(&mut self, frames: &[u8], recurrence: Recurrence) -> Option<Packed> {
+        let mut splitter = Splitter {
+            frames,
+            places: &mut self.places,
+            recurrence,
+            taken: 0,
+            text: Vec::with_capacity(frames.len()),
+            columns: Vec::new(),
+            column_indexes: ByHash::default(),
+        };
+        walk(frames, &mut splitter)?;
+        let Splitter { mut text, taken, columns, .. } = splitter;
         text.extend_from_slice(&frames[taken..]);
         Some(Packed { text, columns: columns.iter().map(|figures| write_column(figures)).collect() })
     }
@@ -144,9 +85,9 @@ impl Columns {
     /// frames would be longer than `longest` bytes.
     pub(super) fn unpack(&mut self, text: &[u8], mut rest: &[u8], longest: usize) -> Option<Vec<u8>> {
         let mut counts: Vec<usize> = Vec::new();
-        let mut names = HashMap::<_, _, BuildHasherDefault<Same>>::default();
+        let mut names = ByHash::default();
         let mut all = 0;
-        walk(text, &mut |hole| {
+        walk(text, &mut |hole: Figure| {
             all += 1;
             let column = *names.entry(hole.column).or_insert(counts.len());
             if column == counts.len() {
@@ -161,43 +102,85 @@ impl Columns {
             columns?.into_iter().map(|(expected, codes)| (expected, 0, codes.into_iter())).collect();
         let mut frames = Vec::with_capacity(text.len());
         let mut taken = 0;
-        walk(text, &mut |hole| {
+        walk(text, &mut |hole: Figure| {
             frames.extend_from_slice(&text[taken..hole.start]);
             taken = hole.end;
-            let last = self.last(hole.place);
+            let last = self.places.last(hole.place);
             let (expected, beside, codes) = columns.get_mut(*names.get(&hole.column)?)?;
             let difference = difference(codes.next()?, expected.of(last.difference, *beside));
             if difference != 0 {
                 *beside = difference;
             }
-            self.remember(hole.place, last, difference);
+            self.places.remember(hole.place, last, difference);
             write_sint(&mut frames, last.value.wrapping_add(difference)).ok()?;
             (frames.len() <= longest).then_some(())
         })?;
         frames.extend_from_slice(&text[taken..]);
         (rest.is_empty() && frames.len() <= longest).then_some(frames)
     }
+}
 
-    /// The last figure at a place. [`Self::remember`] must follow.
-    fn last(&mut self, place: u64) -> Last {
-        if self.last.get(self.next).is_none_or(|(expected, _)| *expected != place) {
-            let found = self.indexes.find(place, |index| self.last[*index as usize].0 == place);
-            self.next = found.map_or(self.last.len(), |index| *index as usize);
+/// Whether later frames of the block will have figures at the same places.
+#[derive(Debug, Clone, Copy)]
+enum Recurrence {
+    Never,
+    Likely,
+    /// The walk is within a subject that is new in the block, and has met this many of its figures.
+    Unknown {
+        figures: usize,
+    },
+}
+
+/// Takes the figures out of frames.
+struct Splitter<'a> {
+    frames: &'a [u8],
+    places: &'a mut Places,
+    recurrence: Recurrence,
+    /// How many bytes of the frames are done.
+    taken: usize,
+    text: Vec<u8>,
+    /// Each difference, with the last one at its place.
+    columns: Vec<Vec<(i64, i64)>>,
+    column_indexes: ByHash<usize>,
+}
+
+impl Visitor for Splitter<'_> {
+    fn figure(&mut self, figure: Figure) -> Option<()> {
+        self.text.extend_from_slice(&self.frames[self.taken..figure.start]);
+        self.text.push(HOLE);
+        self.taken = figure.end;
+        let column = *self.column_indexes.entry(figure.column).or_insert(self.columns.len());
+        if column == self.columns.len() {
+            self.columns.push(Vec::new());
         }
-        self.last.get(self.next).map(|(_, last)| *last).unwrap_or_default()
+        let last = match &mut self.recurrence {
+            Recurrence::Likely => self.places.replace(&figure),
+            Recurrence::Never => {
+                self.places.leave_out_one();
+                Last::default()
+            }
+            Recurrence::Unknown { figures } => {
+                *figures += 1;
+                Last::default()
+            }
+        };
+        self.columns[column].push((figure.value.wrapping_sub(last.value), last.difference));
+        Some(())
     }
 
-    /// Remembers the figure at a place, by its difference from the last one.
-    fn remember(&mut self, place: u64, last: Last, difference: i64) {
-        let value = last.value.wrapping_add(difference);
-        let entry = (place, Last { value, difference: if difference == 0 { last.difference } else { difference } });
-        if let Some(known) = self.last.get_mut(self.next) {
-            *known = entry;
-        } else if self.last.len() + self.left_out < REMEMBERED {
-            self.last.push(entry);
-            self.indexes.insert_unique(place, self.next as u32, |index| self.last[*index as usize].0);
+    fn enter_subject(&mut self, place: u64) -> Option<()> {
+        match self.recurrence {
+            Recurrence::Likely if self.places.has_subject(place) => return self.places.index_subject(place),
+            Recurrence::Likely => self.recurrence = Recurrence::Unknown { figures: 0 },
+            Recurrence::Never | Recurrence::Unknown { .. } => {}
         }
-        self.next += 1;
+        Some(())
+    }
+
+    fn leave_subject(&mut self, place: u64, text: &[u8]) -> Option<()> {
+        let Recurrence::Unknown { figures } = self.recurrence else { return Some(()) };
+        self.recurrence = Recurrence::Likely;
+        self.places.add_subject(place, text, figures)
     }
 }
 
@@ -286,117 +269,6 @@ fn read_column(rest: &mut &[u8], count: usize) -> Option<(Expected, Vec<u64>)> {
     left.is_empty().then_some((expected, numbers))
 }
 
-/// Calls `found` for every figure and every hole, except for keys of maps. `None` if the text is malformed.
-fn walk(frames: &[u8], found: &mut impl FnMut(Figure) -> Option<()>) -> Option<()> {
-    let mut walker = Walker { text: frames, at: 0, found };
-    // A frame begins with its length, in four bytes, and its kind.
-    while walker.at < frames.len() {
-        let kind = frames.get(walker.at + 4)?;
-        walker.at += 5;
-        walker.value(u64::from(*kind), u64::from(*kind), DEEPEST)?;
-    }
-    Some(())
-}
-
-struct Walker<'a, F> {
-    text: &'a [u8],
-    at: usize,
-    found: &'a mut F,
-}
-
-impl<F: FnMut(Figure) -> Option<()>> Walker<'_, F> {
-    fn value(&mut self, place: u64, column: u64, depth: usize) -> Option<()> {
-        let start = self.at;
-        let marker = self.marker()?;
-        let value = match marker {
-            Marker::Reserved => 0,
-            Marker::FixPos(value) => i64::from(value),
-            Marker::FixNeg(value) => i64::from(value),
-            Marker::U8 | Marker::U16 | Marker::U32 | Marker::U64 => {
-                let bytes = 1 << (marker.to_u8() - Marker::U8.to_u8());
-                // What does not fit stays in the text.
-                let Ok(value) = i64::try_from(self.unsigned(bytes)?) else { return Some(()) };
-                value
-            }
-            Marker::I8 | Marker::I16 | Marker::I32 | Marker::I64 => {
-                let bytes = 1 << (marker.to_u8() - Marker::I8.to_u8());
-                let unused = 64 - 8 * bytes as u32;
-                (self.unsigned(bytes)? << unused).cast_signed() >> unused
-            }
-            Marker::FixMap(_) | Marker::Map16 | Marker::Map32 => {
-                let depth = depth.checked_sub(1)?;
-                for _ in 0..self.length(marker)? {
-                    let key = self.at;
-                    let is_text = matches!(self.marker()?, Marker::FixStr(_) | Marker::Str8 | Marker::Str16);
-                    self.at = key;
-                    self.skip()?;
-                    let place = xxh3_64_with_seed(&self.text[key..self.at], place);
-                    let column = if is_text { xxh3_64_with_seed(&self.text[key..self.at], 0) } else { column };
-                    self.value(place, column, depth)?;
-                }
-                return Some(());
-            }
-            Marker::FixArray(_) | Marker::Array16 | Marker::Array32 => {
-                let depth = depth.checked_sub(1)?;
-                for index in 0..self.length(marker)? {
-                    self.value(xxh3_64_with_seed(&index.to_le_bytes(), place), column, depth)?;
-                }
-                return Some(());
-            }
-            _ => {
-                self.at = start;
-                return self.skip();
-            }
-        };
-        (self.found)(Figure { start, end: self.at, value, place, column })
-    }
-
-    /// Skips a value that is no map and no list.
-    fn skip(&mut self) -> Option<()> {
-        let marker = self.marker()?;
-        let length = match marker {
-            Marker::Null | Marker::False | Marker::True | Marker::FixPos(_) | Marker::FixNeg(_) => 0,
-            Marker::U8 | Marker::I8 => 1,
-            Marker::U16 | Marker::I16 => 2,
-            Marker::U32 | Marker::I32 | Marker::F32 => 4,
-            Marker::U64 | Marker::I64 | Marker::F64 => 8,
-            Marker::FixStr(_)
-            | Marker::Str8
-            | Marker::Str16
-            | Marker::Str32
-            | Marker::Bin8
-            | Marker::Bin16
-            | Marker::Bin32 => usize::try_from(self.length(marker)?).ok()?,
-            // Frames have no extension types.
-            _ => return None,
-        };
-        self.at = self.at.checked_add(length).filter(|end| *end <= self.text.len())?;
-        Some(())
-    }
-
-    fn marker(&mut self) -> Option<Marker> {
-        let marker = Marker::from_u8(*self.text.get(self.at)?);
-        self.at += 1;
-        Some(marker)
-    }
-
-    /// The length that belongs to a marker.
-    fn length(&mut self, marker: Marker) -> Option<u64> {
-        match marker {
-            Marker::FixStr(length) | Marker::FixMap(length) | Marker::FixArray(length) => Some(u64::from(length)),
-            Marker::Str8 | Marker::Bin8 => self.unsigned(1),
-            Marker::Str16 | Marker::Bin16 | Marker::Map16 | Marker::Array16 => self.unsigned(2),
-            _ => self.unsigned(4),
-        }
-    }
-
-    fn unsigned(&mut self, bytes: usize) -> Option<u64> {
-        let digits = self.text.get(self.at..self.at + bytes)?;
-        self.at += bytes;
-        Some(digits.iter().fold(0, |value, byte| value << 8 | u64::from(*byte)))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -426,6 +298,27 @@ mod tests {
         }
     }
 
+    fn frame_of(value: &serde_json::Value) -> Vec<u8> {
+        [vec![0, 0, 0, 9, 7], rmp_serde::to_vec_named(value).unwrap()].concat()
+    }
+
+    #[test]
+    fn a_subject_is_indexed_only_when_it_comes_again() {
+        let past = |group: &str| frame_of(&serde_json::json!({"body": {"groups": {group: [10, 20, 30]}}}));
+        let mut writer = Columns::default();
+        let mut indexed_after = |group| {
+            writer.pack(&past(group)).unwrap();
+            writer.places.indexed()
+        };
+        assert_eq!(["a", "b", "a", "a"].map(&mut indexed_after), [0, 0, 3, 3]);
+    }
+
+    /// A frame with a few of the same few groups, so that places recur.
+    fn any_groups() -> impl Strategy<Value = serde_json::Value> {
+        let groups = proptest::collection::btree_map("[a-e]", proptest::collection::vec(0i64..1000, 0..6), 0..4);
+        (0i64..1000, groups).prop_map(|(at, groups)| serde_json::json!({"at": at, "body": {"groups": groups}}))
+    }
+
     fn any_value() -> impl Strategy<Value = serde_json::Value> {
         let leaf = prop_oneof![
             any::<i64>().prop_map(Into::into),
@@ -450,8 +343,19 @@ mod tests {
         fn frames_are_restored(values in proptest::collection::vec(any_value(), 0..6)) {
             let (mut writer, mut reader) = (Columns::default(), Columns::default());
             for value in values {
-                let mut frame = vec![0, 0, 0, 9, 2];
-                frame.extend(rmp_serde::to_vec_named(&value).unwrap());
+                let frame = frame_of(&value);
+                let packed = writer.pack(&frame).unwrap();
+                prop_assert_eq!(reader.unpack(&packed.text, &joined(&packed), 1 << 20), Some(frame));
+            }
+        }
+
+        #[test]
+        fn the_writer_and_the_reader_remember_the_same_places_up_to_the_limit(
+            values in proptest::collection::vec(any_groups(), 0..12),
+            limit in 0usize..30,
+        ) {
+            let [mut writer, mut reader] = [(); 2].map(|()| Columns { places: Places::at_most(limit) });
+            for frame in values.iter().map(frame_of) {
                 let packed = writer.pack(&frame).unwrap();
                 prop_assert_eq!(reader.unpack(&packed.text, &joined(&packed), 1 << 20), Some(frame));
             }
