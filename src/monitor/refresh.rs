@@ -284,8 +284,8 @@ impl RefreshPass<'_> {
             );
             view.set_incident_timeline(changed);
         }
-        memory.inactive_group_offsets =
-            if packing.is_some() { InactiveGroupOffsets::capture_if_inactive(&view, &context) } else { None };
+        memory.inactive_group_offsets = packing
+            .and_then(|_| InactiveGroupOffsets::capture_if_inactive(&view, group.layout(cluster_state), &context));
         if let Some(metadata) = packing.cloned() {
             let (layout, group) = (Arc::clone(group.layout(cluster_state)), Arc::clone(&group.members_and_assignments));
             view.pack(UnpackInputs {

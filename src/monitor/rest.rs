@@ -2,7 +2,7 @@
 //! thousands. While such a group is packed and off screen, a poll updates only its lags, ages, write rates and times.
 //!
 //! Any other change ends the rest, and so does [`INACTIVE_GROUP_REBUILD_INTERVAL`], because verdicts also depend on
-//! time.
+//! time. A warning of a loss must not wait for that, so a group does not rest while retention nears its records.
 //!
 //! A group with members never rests, not even between two commits. Its forecasts move with every poll, and a change is
 //! judged against the last poll before it, so a skipped poll could change the advice that follows.
@@ -19,6 +19,8 @@ use crate::assessment::UnreadRecords;
 use crate::evidence::{PartitionLag, Rate, Tracker, recent_produce_rate};
 use crate::model::{At, GroupState, Name};
 use crate::rank::{Severity, Verdict};
+use crate::tuning::NEAR_LOSS;
+use crate::view::packed::layout::GroupLayout;
 use crate::view::packed::update::{PartitionRowsUpdate, PolledTopic, add_elapsed_to_time_lag};
 use crate::view::{GroupView, PartitionView};
 
@@ -73,7 +75,11 @@ impl PolledTopic {
 impl InactiveGroupOffsets {
     /// Captures the offsets of a group that was just rebuilt; `None` unless the group is inactive and its verdict is
     /// settled.
-    pub(super) fn capture_if_inactive(group: &GroupView, context: &GroupBuildContext<'_>) -> Option<Box<Self>> {
+    pub(super) fn capture_if_inactive(
+        group: &GroupView,
+        layout: &GroupLayout,
+        context: &GroupBuildContext<'_>,
+    ) -> Option<Box<Self>> {
         let is_at_rest = group.members.is_empty()
             && group.kind.is_consumer()
             && group.state == GroupState::Empty
@@ -84,7 +90,12 @@ impl InactiveGroupOffsets {
                 .is_some_and(|(since, _)| context.now.since(since) >= INACTIVE_GROUP_REBUILD_INTERVAL)
             && group.last_commit_age >= INACTIVE_GROUP_REBUILD_INTERVAL
             && group.problems.is_empty()
-            && group.drains.is_none();
+            && group.drains.is_none()
+            && !group
+                .partitions
+                .iter()
+                .zip(layout.partitions())
+                .any(|(row, (topic, _))| topic.retention.is_some_and(|retention| nears_retention(row, retention)));
         if !is_at_rest {
             return None;
         }
@@ -150,6 +161,15 @@ impl InactiveGroupOffsets {
         }
         gained
     }
+}
+
+/// Whether the partition's oldest unread record may come within [`NEAR_LOSS`] of the topic's `retention.ms` before the
+/// next rebuild. A dormant group gets no such warning, and neither does a commit that retention has already passed.
+fn nears_retention(row: &PartitionView, retention: Duration) -> bool {
+    let safe_age = retention.saturating_sub(NEAR_LOSS + INACTIVE_GROUP_REBUILD_INTERVAL);
+    matches!(row.lag, PartitionLag::Known(1..))
+        && row.signs.dormancy.is_none()
+        && row.time_lag.at_least() > Some(safe_age)
 }
 
 /// Updates the lags and ages of an inactive group without computing a new verdict. Returns false if the group must be

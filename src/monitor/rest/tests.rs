@@ -15,6 +15,7 @@ struct Facts {
     commit: i64,
     has_member: bool,
     is_unanswered: bool,
+    retention_ms: Option<i64>,
 }
 
 fn frame(second: i64, facts: Facts, before: Option<Facts>) -> Frame {
@@ -39,7 +40,13 @@ fn frame(second: i64, facts: Facts, before: Option<Facts>) -> Frame {
         ..Group::default()
     };
     let partitions = vec![Partition { leader: Some(1), ..Partition::default() }; 2];
-    let topic = Topic { presence: Presence::Present, partitions, ..Topic::default() };
+    let topic = Topic {
+        presence: Presence::Present,
+        partitions,
+        compacted: Some(false),
+        retention_ms: facts.retention_ms,
+        ..Topic::default()
+    };
     let offsets = TopicOffsets { start: column([facts.start; 2]), end: column(facts.ends), stable: None };
     let body = Snapshot {
         cluster: before.is_none().then(Cluster::default),
@@ -130,4 +137,12 @@ fn any_news_shows_in_the_same_poll() {
         rebuilds(|second| growing(after(second))),
     ];
     assert!(counts.iter().all(|count| (10..150).contains(count)), "{counts:?}");
+}
+
+#[test]
+fn a_near_loss_shows_in_the_same_poll_and_a_far_one_does_not_end_the_rest() {
+    let kept_for = |seconds: i64| rebuilds(|second| Facts { retention_ms: Some(1000 * seconds), ..growing(second) });
+    // The warning begins when the records are half as old as the limit, which falls between two regular rebuilds.
+    assert_eq!(kept_for(890), 150);
+    assert_eq!(kept_for(86_400), 10);
 }

@@ -73,8 +73,10 @@ fn fast_paths_agree_on_simulated_faults() {
 /// `tests/replay-diff` names more recordings, one a line.
 #[test]
 fn fast_paths_agree_on_recordings() {
-    let files =
-        std::env::var("LAGTOP_TEST_RECORDINGS").unwrap_or("tests/data/recordings/healthy/checkpoints.lagtop".into());
+    let files = std::env::var("LAGTOP_TEST_RECORDINGS").unwrap_or(
+        "tests/data/recordings/healthy/checkpoints.lagtop\ntests/data/recordings/offsets/stopped-past-retention.lagtop"
+            .into(),
+    );
     for file in files.lines() {
         let mut stream = Stream::open(File::open(file).unwrap()).unwrap();
         compare(file, std::iter::from_fn(|| stream.next_frame().ok().flatten()));
