@@ -265,3 +265,14 @@ fn the_incidents_and_waits_of_release_0_8_0_are_read() {
     encode(&mut written, &sections[0], &sections[1..]).unwrap();
     assert_eq!(String::from_utf8(written).unwrap(), released);
 }
+
+#[test]
+fn the_incidents_and_speeds_of_release_0_9_0_are_read() {
+    let released = include_str!("../../tests/data/released/2c60c8a8.state.json");
+    let sections = decode(released).unwrap();
+    let critical = sections[0].groups.iter().filter(|(_, group)| group.was_critical());
+    assert_eq!(critical.map(|(id, _)| id.raw()).collect::<Vec<_>>(), ["ledger-dead", "mail-send"]);
+    let mut written = Vec::new();
+    encode(&mut written, &sections[0], &sections[1..]).unwrap();
+    assert_eq!(String::from_utf8(written).unwrap(), released);
+}

@@ -27,7 +27,7 @@ use serde_json::Value;
 
 use crate::support::{lagtop, run};
 
-const RECORDINGS: [&str; 10] = [
+const RECORDINGS: [&str; 11] = [
     "0030ae0.frames",
     "266deeb.frames",
     "266deeb.lagtop",
@@ -38,6 +38,7 @@ const RECORDINGS: [&str; 10] = [
     "c1e4d6b9.lagtop",
     "42db74e0.lagtop",
     "14cac0ca.lagtop",
+    "2c60c8a8.lagtop",
 ];
 /// The moment of a8913ff.lagtop that its snapshot, plan and metrics show.
 const A8913FF_AT: &str = "05:23:20 UTC";
@@ -117,9 +118,10 @@ fn the_default_snapshot_has_every_json_path() {
     outputs.push(snapshot("a8913ff.lagtop", A8913FF_AT));
     // This group needs more members.
     outputs.push(snapshot("../recordings/overload/turn-batch.lagtop", "00:36:30Z"));
-    for release in
-        ["0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9", "8f09a03b", "c1e4d6b9", "42db74e0", "14cac0ca"]
-    {
+    for release in [
+        "0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9", "8f09a03b", "c1e4d6b9", "42db74e0", "14cac0ca",
+        "2c60c8a8",
+    ] {
         assert_has_paths_of(&format!("{release}.snapshot.json"), &outputs);
     }
 }
@@ -146,6 +148,7 @@ fn a_saved_plan_opens_with_every_json_path() {
         ("c1e4d6b9", "billing", "-0s"),
         ("42db74e0", "billing", "-0s"),
         ("14cac0ca", "skewed", "-0s"),
+        ("2c60c8a8", "mail-send", "-0s"),
     ] {
         let (file, recording) = (format!("{release}.plan.json"), path(&format!("{release}.lagtop")));
         let plan = run(&mut lagtop(&["plan", "--input", &path(&file), "--format", "json"])).json();
@@ -173,6 +176,7 @@ fn events_have_every_json_path() {
     assert_has_paths_of("c1e4d6b9.events.jsonl", &events("c1e4d6b9.lagtop"));
     assert_has_paths_of("42db74e0.events.jsonl", &events("42db74e0.lagtop"));
     assert_has_paths_of("14cac0ca.events.jsonl", &events("14cac0ca.lagtop"));
+    assert_has_paths_of("2c60c8a8.events.jsonl", &events("2c60c8a8.lagtop"));
 }
 
 /// The type of each metric, and each metric with the names of its labels.
@@ -197,6 +201,7 @@ fn metrics_have_their_types_and_labels() {
         ("c1e4d6b9", "-0s"),
         ("42db74e0", "-0s"),
         ("14cac0ca", "-0s"),
+        ("2c60c8a8", "-0s"),
     ] {
         let flags =
             ["--format", "prometheus", "--per-partition", "--per-member", "--compat", "kafka-exporter", "--at", at];
