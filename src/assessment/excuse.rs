@@ -12,7 +12,7 @@ use super::lateness::{Lateness, UnreadRecords};
 use crate::evidence::forecast::drains_within;
 use crate::evidence::learned::RaisedLimit;
 use crate::evidence::{
-    AgeTrend, Dormancy, Drain, PartitionEvidence, PartitionLag, Recovery, TimeLagLimit, is_blocked_by_transaction,
+    AgeTrend, Dormancy, Drain, PartitionEvidence, PartitionLag, TimeLagLimit, is_blocked_by_transaction,
 };
 use crate::model::At;
 use crate::model::figures::{count, duration};
@@ -122,7 +122,7 @@ fn candidate_excuses(
     if let Some(excuse) = excuse_if_abandoned_or_dormant(group, row) {
         return vec![ExcuseWithDeadline { excuse, deadline: None }];
     }
-    let drains = matches!(evidence.recovery, Recovery::DrainsIn(time) if time <= terms.drain_within);
+    let drains = evidence.recovery.and_then(|share| share.drains_in).is_some_and(|time| time <= terms.drain_within);
     // The member's forecast also knows the limits of single partitions.
     let is_held_up = row.owner.and_then(|owner| group.members.get(owner)).is_some_and(|member| {
         matches!(member.drain.drain, Drain::In(_) | Drain::Never)
@@ -133,10 +133,31 @@ fn candidate_excuses(
     if row.judgement.verdict == Verdict::CatchingUp {
         return drain.into_iter().collect();
     }
+    let mut candidates = excuses_without_forecast(group, row, evidence, terms.now);
+    candidates.extend(drain);
+    candidates
+}
+
+pub(super) fn has_excuse_without_forecast(
+    group: &GroupView,
+    row: &PartitionView,
+    evidence: &PartitionEvidence,
+    now: At,
+) -> bool {
+    excuses_without_forecast(group, row, evidence, now).iter().any(|excuse| excuse.is_valid_at(now))
+}
+
+/// The possible excuses that rest only on what lagtop has seen.
+fn excuses_without_forecast(
+    group: &GroupView,
+    row: &PartitionView,
+    evidence: &PartitionEvidence,
+    now: At,
+) -> Vec<ExcuseWithDeadline> {
     let (signs, given) = (&evidence.signs, group.thresholds.time_lag);
     let age = evidence.time_lag.at_least().unwrap_or_default();
     // An excuse for something that has lasted `so_far`, and may last `at_most`.
-    let lasting = |excuse, so_far, at_most| ExcuseWithDeadline::until(excuse, terms.now.minus(so_far).plus(at_most));
+    let lasting = |excuse, so_far, at_most| ExcuseWithDeadline::until(excuse, now.minus(so_far).plus(at_most));
     let mut candidate_excuses = Vec::new();
     if is_blocked_by_open_transaction(row) {
         let open_for = row.open_for.at_least().unwrap_or_default();
@@ -167,7 +188,6 @@ fn candidate_excuses(
     if let (TimeLagLimit::Raised(raised), Some(AgeTrend::Usual(_))) = (evidence.time_lag_limit, signs.age_trend) {
         candidate_excuses.push(lasting(LatenessExcuse::UsualWait(raised), age, raised.max_time_lag()));
     }
-    candidate_excuses.extend(drain);
     if let Some(away) = signs.away {
         candidate_excuses.push(lasting(LatenessExcuse::Outage, age, away.time + given));
     }

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use super::late_records::LateRecords;
 use super::own_limit::mark_partitions_critical;
 use super::{AssessmentContext, drain_times};
 use crate::assign::client::is_cooperative;
@@ -52,6 +53,7 @@ pub(crate) fn prepare_and_judge_partitions(
 pub(super) fn carry_over_unresolved_problems(
     group: &mut GroupView,
     evidence: &[PartitionEvidence],
+    late: &LateRecords,
     incidents: &mut Incidents,
     now: At,
 ) {
@@ -59,12 +61,14 @@ pub(super) fn carry_over_unresolved_problems(
     if !group.progress_read {
         return;
     }
-    let judged = group.partitions.iter().zip(evidence).map(|(row, evidence)| JudgedPartition {
+    let has_failed_recovery = incidents.phase.failure().is_some();
+    let judged = group.partitions.iter().zip(evidence).enumerate().map(|(index, (row, evidence))| JudgedPartition {
         topic: &row.topic,
         partition: row.partition,
         commit: row.commit,
         evidence,
         judgement: &row.judgement,
+        is_held_by_failed_recovery: has_failed_recovery && late.contains(index),
     });
     for (index, unresolved) in incidents.update_troubled_partitions(judged, now) {
         group.partitions[index].unresolved = Some(unresolved);
@@ -96,6 +100,8 @@ pub(crate) fn rejudge_partitions_and_members(group: &mut GroupView, at: Judgemen
     for row in &mut group.partitions {
         row.unresolved.into_iter().for_each(|unresolved| row.judgement.override_with_unresolved_verdict(unresolved));
     }
+    let worsening = group.severity_assessment().worsening_partition;
+    mark_partitions_critical(group, worsening.as_slice());
     judge_members(group, at);
     drain_times::set_trends_and_drain_ranges(group, group.judgement.verdict)
 }

@@ -9,6 +9,8 @@
 //! | [`lateness`] | whether unread records exceed a limit |
 //! | [`excuse`] | whether late records are acceptable, and until when |
 //! | [`own_limit`] | whether the group misses a limit that the user set for it |
+//! | [`late_records`] | which late records a failed recovery or the floor makes critical |
+//! | [`floor`] | whether a late group gets worse, whatever the forecasts say |
 //! | [`input`] | whether the group's topics still receive records |
 //! | [`vanished`] | whether a critical backlog disappeared unread, as with a deleted topic |
 //! | [`drain_times`] | the lag trends, and which drain times are reliable enough to show |
@@ -24,7 +26,9 @@
 pub(crate) mod drain_times;
 mod excuse;
 pub(crate) mod findings;
+mod floor;
 mod input;
+mod late_records;
 mod lateness;
 mod own_limit;
 #[cfg(test)]
@@ -39,7 +43,8 @@ use crate::evidence::learned::saved::{LastProducedRecord, SavedIncident, Vanishe
 use crate::evidence::limits::rule_book::RuleBook;
 use crate::evidence::logs::LogHistories;
 use crate::evidence::logs::inflow::ProducerStop;
-use crate::evidence::{NoDrain, PartitionEvidence, Recovery, TimeLagLimit};
+use crate::evidence::recovery::{GroupBacklog, GroupPhase};
+use crate::evidence::{NoDrain, PartitionEvidence, TimeLagLimit};
 use crate::model::{At, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::verdict::incident::{Incidents, Timeliness};
@@ -47,7 +52,9 @@ use crate::verdict::{Distance, Finding, Judgement, JudgementContext, Readers, Re
 use crate::view::{GroupView, PartitionView};
 use excuse::{ExcuseContext, ExcuseWithDeadline, Excuses, excuse_if_abandoned_or_dormant};
 pub(crate) use excuse::{GrantedExcuse, LatenessExcuse};
+pub(crate) use floor::BacklogHistory;
 use input::ProducerSilence;
+use late_records::LateRecords;
 pub(crate) use lateness::{BacklogTrend, Lateness, UnreadRecords};
 use own_limit::{UserSetLimitStatus, mark_partitions_critical};
 pub(crate) use vanished::VanishedBacklogs;
@@ -69,6 +76,7 @@ pub(crate) struct AssessmentContext<'a> {
 /// The state of one group that an assessment reads and updates, and that the monitor keeps between polls.
 pub(crate) struct AssessmentMemory<'a> {
     pub incidents: &'a mut Incidents,
+    pub backlog_history: &'a mut BacklogHistory,
     pub vanished_backlogs: &'a mut VanishedBacklogs,
     pub last_produced_record: &'a mut Option<LastProducedRecord>,
     /// The group's severity and verdict in the last poll whose lags were not stale.
@@ -89,6 +97,9 @@ pub(crate) struct Assessment {
     pub missed_drain_deadline: Option<At>,
     /// The indexes of the partitions that exceed the limit which the user set for this group.
     pub partitions_over_user_set_limit: Box<[usize]>,
+    /// The index of the partition with the oldest late record, if the floor applies because the group gets worse.
+    pub worsening_partition: Option<usize>,
+    pub phase: GroupPhase,
     /// The unread records in partitions without a commit. No lag includes them, but `lagtop check` counts them.
     pub records_without_commit: Option<UnreadRecords>,
     pub severity_reason: SeverityReason,
@@ -110,6 +121,8 @@ pub(crate) enum SeverityReason {
     Finding,
     /// The group exceeds the limit that the user set for it, and will not be on time within `--drain-within`.
     OwnLimit,
+    /// The group is late and gets worse, although no rule and no phase makes it critical.
+    GetsWorse,
     /// The group cannot be judged now, so it keeps the severity of an incident that has been open for this long.
     OpenIncident(Duration),
     /// The group's topics have (or may have) received no record for longer than its `max-silence`.
@@ -150,6 +163,11 @@ impl Assessment {
 }
 
 impl GroupView {
+    /// Whether the group pages because a recovery missed its forecast, and the lost ground is not regained.
+    pub(crate) fn has_failed_recovery(&self) -> bool {
+        self.judgement.severity == Severity::Critical && self.severity_assessment().phase.failure().is_some()
+    }
+
     /// The reasons why the group's late records raise no warning. Empty if the group is a warning or critical anyway.
     pub(crate) fn lateness_excuses(&self) -> &[GrantedExcuse] {
         if self.judgement.severity > Severity::Warn { &self.severity_assessment().excuses.granted } else { &[] }
@@ -181,6 +199,7 @@ impl GroupView {
 pub(crate) fn assess(
     group: &mut GroupView,
     evidence: &[PartitionEvidence],
+    consumers_backlog: GroupBacklog,
     at: JudgementContext,
     memory: &mut AssessmentMemory<'_>,
     conditions: &AssessmentContext<'_>,
@@ -214,12 +233,29 @@ pub(crate) fn assess(
     let drains_to_own_limit = own_limit == UserSetLimitStatus::DrainsInTime;
     let beyond_own_limit = if let UserSetLimitStatus::Missed(late) = own_limit { late } else { Box::default() };
     mark_partitions_critical(group, &beyond_own_limit);
-    // A partition's earlier trouble stays until something shows a recovery.
-    findings::carry_over_unresolved_problems(group, evidence, memory.incidents, conditions.now);
+    // The state of logs and replicas is known only for the present, and past ages and lags are interpolated.
+    let is_present = !conditions.is_backfilled_moment;
+    // A partition's earlier trouble stays until something shows a recovery, and returns if that recovery fails.
+    let late = LateRecords::of(group, evidence, now);
+    if backlog.is_some() {
+        let poll = late.recovery_poll(group, evidence, consumers_backlog, memory.incidents, now);
+        let phase = memory.incidents.phase.next(&poll);
+        if is_present || phase.failure() == memory.incidents.phase.failure() {
+            memory.incidents.phase = phase;
+        }
+    }
+    findings::carry_over_unresolved_problems(group, evidence, &late, memory.incidents, now);
+    // The floor comes after all that, so that nothing can overrule it.
+    let worsening_partition = if is_present && backlog.is_some() {
+        late.worsening_partition(evidence, memory.backlog_history, now)
+    } else {
+        None
+    };
+    let is_critical_only_by_floor = worsening_partition.is_some()
+        && group.partitions.iter().all(|row| row.judgement.severity != Severity::Critical);
+    mark_partitions_critical(group, worsening_partition.as_slice());
     let mut findings = findings::judge_members(group, at);
     let no_drain = drain_times::set_trends_and_drain_ranges(group, findings.verdict);
-    // The state of logs and replicas is known only for the present.
-    let is_present = !conditions.is_backfilled_moment;
     let wall = conditions.monitoring_started_at.unwrap_or_default().at(now);
     let vanished_backlogs =
         if is_present { memory.vanished_backlogs.report(group, &mut findings, wall) } else { Box::default() };
@@ -231,6 +267,7 @@ pub(crate) fn assess(
         evidence,
         excuses: &excuses,
         exceeds_user_set_limit: !beyond_own_limit.is_empty(),
+        is_critical_only_by_floor,
         producer_silence: if is_present { input::track_producer_silence(group, memory, conditions) } else { None },
         producer_stop: if has_readers { input_stop.as_deref() } else { None },
         has_topic_under_min_isr: is_present
@@ -259,6 +296,8 @@ pub(crate) fn assess(
         excuses,
         missed_drain_deadline: if drain.is_valid_at(now) { None } else { drain.deadline },
         partitions_over_user_set_limit: beyond_own_limit,
+        worsening_partition,
+        phase: memory.incidents.phase,
         records_without_commit: records_without_commit(group, evidence),
         severity_reason: ground,
         no_drain,
@@ -317,6 +356,7 @@ struct SeverityInputs<'a> {
     evidence: &'a [PartitionEvidence],
     excuses: &'a Excuses,
     exceeds_user_set_limit: bool,
+    is_critical_only_by_floor: bool,
     producer_silence: Option<ProducerSilence>,
     producer_stop: Option<&'a ProducerStop>,
     has_topic_under_min_isr: bool,
@@ -333,6 +373,9 @@ impl SeverityInputs<'_> {
         let (found, verdict) = self.findings.rank();
         if self.exceeds_user_set_limit {
             return (Severity::Critical, verdict, SeverityReason::OwnLimit);
+        }
+        if self.is_critical_only_by_floor {
+            return (Severity::Critical, verdict, SeverityReason::GetsWorse);
         }
         if found == Severity::Critical {
             return (found, verdict, SeverityReason::Finding);
@@ -358,7 +401,9 @@ impl SeverityInputs<'_> {
         }
         if let Some(partition) = self.excuses.worst_unexcused_partition {
             return match verdict {
-                Verdict::CatchingUp if matches!(self.evidence[partition].recovery, Recovery::DrainsIn(_)) => {
+                Verdict::CatchingUp
+                    if self.evidence[partition].recovery.and_then(|share| share.drains_in).is_some() =>
+                {
                     (Severity::Warn, verdict, SeverityReason::SlowDrain(conditions.drain_within))
                 }
                 Verdict::CatchingUp => (Severity::Warn, verdict, SeverityReason::UnprovenDrain(partition)),
@@ -409,7 +454,7 @@ impl SeverityReason {
             reasons.insert(0, Finding::new(severity, verdict, reason));
         };
         match self {
-            Self::Finding | Self::OwnLimit => {}
+            Self::Finding | Self::OwnLimit | Self::GetsWorse => {}
             Self::OpenIncident(lasting) | Self::Unrecovered(lasting) => {
                 lead_with(Unresolved { verdict, severity, lasting, time: group.time_lag }.into());
             }

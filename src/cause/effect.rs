@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::evidence::{Drain, PaceChange, RecoveryStage};
+use crate::evidence::{Drain, PaceChange};
 use crate::model::figures::{and_more, rate};
 use crate::rank::Verdict;
 use crate::view::GroupView;
@@ -19,7 +19,10 @@ impl GroupView {
     pub(super) fn is_recovery_confirmed(&self) -> bool {
         let mut late = self.late_members().peekable();
         late.peek().is_some()
-            && late.all(|member| self.member_progress(member).recovery == Some(RecoveryStage::Confirmed))
+            && late.all(|member| {
+                let progress = self.member_progress(member);
+                progress.recovers_in_time && progress.is_recovery_confirmed
+            })
     }
 
     /// Whether a change in this incident makes the backlog drain, and a further one, which would drain it in `after`,
@@ -27,7 +30,7 @@ impl GroupView {
     pub(crate) fn is_second_change_needless(&self, after: Drain) -> bool {
         let (Drain::In(now), Drain::In(after)) = (self.drain_at_present_rates(), after) else { return false };
         self.changes.last().is_some_and(|change| change.is_in_open_incident)
-            && self.late_members().all(|member| self.member_progress(member).recovery.is_some())
+            && self.late_members().all(|member| self.member_progress(member).recovers_in_time)
             && now < after + MIN_TIME_SAVED_BY_SECOND_CHANGE
     }
 

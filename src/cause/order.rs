@@ -3,7 +3,6 @@
 //! here.
 
 use super::disturbance::{did_bottleneck_join_before_rebalance, may_be_rolling_out, pending_disturbance};
-use super::phase::IncidentPhase;
 use super::remedies::{
     assignment, capacity, checking, departures, late_start, losses, members, observed, offsets, own_limit, partitions,
     producers, restarted, retention, shared, slowness, stopped, unexplained, waiting,
@@ -184,7 +183,7 @@ impl Case<'_> {
 
     fn inferred_cause(&self) -> Option<Advice> {
         let infer = |candidates| self.first_applicable_cause(candidates, CauseProvenance::Inferred);
-        if self.judgement.severity > Severity::Warn && matches!(self.phase(), IncidentPhase::Recovering) {
+        if self.judgement.severity > Severity::Warn && self.is_recovering() {
             return infer(REMEDIES_SOON_AFTER_DISTURBANCE);
         }
         let mut step = match pending_disturbance(self) {

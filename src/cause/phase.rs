@@ -1,5 +1,5 @@
-//! The phase of a group's incident, which decides what kind of step lagtop may advise. The evidence stage follows each
-//! member's recovery. This file puts the members together, and adds what only the group's history shows.
+//! Whether the advice is a step or a wait. That follows from the [phases](crate::evidence::recovery) of the members and
+//! of the group, and from the group's recent changes.
 //!
 //! For example, three members join a late group at 03:10:00. The group is checking until their commits show what it reads
 //! now. It is then recovering if the backlog will be gone in time, and otherwise in trouble again, with a new step.
@@ -18,14 +18,6 @@ use crate::verdict::Distance::{Behind, BehindBy};
 use crate::verdict::{Reason, rules};
 use crate::view::MemberView;
 
-#[derive(Debug, Clone, Copy)]
-pub(super) enum IncidentPhase<'a> {
-    /// Nothing has changed, or the change was not enough.
-    InTrouble,
-    Checking(Check<'a>),
-    Recovering,
-}
-
 /// What has changed, so that lagtop waits for a new measurement.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Check<'a> {
@@ -43,14 +35,19 @@ pub(super) enum Check<'a> {
 }
 
 impl Case<'_> {
-    pub(super) fn phase(&self) -> IncidentPhase<'_> {
+    /// Whether the group needs nothing but time.
+    pub(super) fn is_recovering(&self) -> bool {
         // The rates of the members that still work must not make a stop or a rebalance look like a recovery.
         let is_interrupted = self.has_stopped() || self.judgement.verdict == Verdict::Rebalancing;
-        if !is_interrupted && is_draining(self) {
-            return IncidentPhase::Recovering;
+        !is_interrupted && is_draining(self)
+    }
+
+    /// The change whose effect lagtop has yet to measure; `None` if the group is known to recover.
+    pub(super) fn pending_check(&self) -> Option<Check<'_>> {
+        if self.is_recovering() {
+            return None;
         }
-        let check = unmeasured_change(self).map(Check::Change).or_else(|| awaited_commits(self));
-        check.map_or(IncidentPhase::InTrouble, IncidentPhase::Checking)
+        unmeasured_change(self).map(Check::Change).or_else(|| awaited_commits(self))
     }
 }
 
@@ -60,7 +57,7 @@ fn is_draining(case: &Case<'_>) -> bool {
     // The verdict also speaks for consumers that assign themselves, and the members' phases for records that are not
     // late yet. After a reset, the group reads old records on purpose, so waiting for its commits is safe.
     let recovers = case.judgement.verdict == Verdict::CatchingUp
-        || (behind.peek().is_some() && behind.all(|owner| case.member_progress(owner.member_index).recovery.is_some()))
+        || (behind.peek().is_some() && behind.all(|owner| case.member_progress(owner.member_index).recovers_in_time))
         || case.lag_rise.as_ref().is_some_and(|rise| rise.cause == RiseCause::Rewind);
     let is_in_time = match (case.forecast.drain_time, case.judgement.lead().map(|lead| lead.reason)) {
         (Drain::In(time), _) => time <= case.context.target_drain_time,

@@ -13,6 +13,7 @@
 //! | `rate` | records per second, with the window of the measurement |
 //! | `trend` | the direction of a lag, and its sparkline |
 //! | `forecast` | the one function that computes drain times |
+//! | `recovery` | the phase of a member's recovery, and of a group's |
 //! | `drain` | a drain time, or why there is none |
 //! | `freshness` | when facts become stale, and which gaps between reads are outages |
 //! | `samples` | a time series in bounded memory |
@@ -34,6 +35,7 @@ pub(crate) mod limits;
 pub(crate) mod logs;
 pub(crate) mod progress;
 mod rate;
+pub(crate) mod recovery;
 mod samples;
 mod time_lag;
 pub(crate) mod tracker;
@@ -52,7 +54,6 @@ pub use tracker::{
 };
 pub(crate) use tracker::{
     CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, MemberProgress, PaceChange, PartitionEvidence,
-    PartitionPoll, Recovery, RecoveryStage, StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction,
-    recent_produce_rate,
+    PartitionPoll, StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction, recent_produce_rate,
 };
 pub use trend::Direction;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::events::EventReporter;
 use super::group::pairing::CommitAndEndOffsetPairing;
 use super::rest::InactiveGroupOffsets;
-use crate::assessment::{AssessmentMemory, VanishedBacklogs};
+use crate::assessment::{AssessmentMemory, BacklogHistory, VanishedBacklogs};
 use crate::cause::Disturbance;
 use crate::cause::input_past::InputPast;
 use crate::cause::lag_rise::LagAndRateHistory;
@@ -39,6 +39,7 @@ pub(super) struct GroupMemory {
     pub commit_and_end_offset_pairing: CommitAndEndOffsetPairing,
     pub evidence_tracker: Tracker,
     pub incidents: Incidents,
+    pub backlog_history: BacklogHistory,
     pub vanished_backlogs: VanishedBacklogs,
     pub last_disturbance: Option<(Wall, Disturbance)>,
     pub last_produce_activity: Option<LastProducedRecord>,
@@ -81,6 +82,7 @@ impl GroupMemory {
     pub(super) fn for_assessment(&mut self) -> AssessmentMemory<'_> {
         AssessmentMemory {
             incidents: &mut self.incidents,
+            backlog_history: &mut self.backlog_history,
             vanished_backlogs: &mut self.vanished_backlogs,
             last_produced_record: &mut self.last_produce_activity,
             last_fresh_severity_and_verdict: &mut self.verdict_before_data_went_stale,

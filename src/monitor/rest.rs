@@ -91,6 +91,8 @@ impl InactiveGroupOffsets {
             && group.last_commit_age >= INACTIVE_GROUP_REBUILD_INTERVAL
             && group.problems.is_empty()
             && group.drains.is_none()
+            // A promise is broken by the passing of time.
+            && group.severity_assessment().phase.promise().is_none()
             && !group
                 .partitions
                 .iter()
@@ -208,6 +210,7 @@ pub(super) fn try_update_inactive_group(
         return false;
     }
     let gained = rest.advance_end_offsets(&topics, &mut memory.evidence_tracker);
+    memory.backlog_history.observe_standstill(gained.try_into().unwrap_or(u64::MAX), now);
     let update =
         PartitionRowsUpdate { topics, time_since_rows_built: now.since(std::mem::replace(&mut rest.updated_at, now)) };
     let view = Arc::make_mut(view);

@@ -242,6 +242,7 @@ fn limit(group: &GroupView) -> Option<String> {
             Some(format!("Its limit is raised from {given} to {}: {limit}", duration(limit.max_time_lag())))
         }
         (_, SeverityReason::OwnLimit) => Some(format!("It is beyond its own limit of {given}")),
+        (_, SeverityReason::GetsWorse) => Some("It is further behind than 5 and 10 minutes ago".to_owned()),
         _ => None,
     }
 }

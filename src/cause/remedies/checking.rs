@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::cause::phase::{Check, IncidentPhase};
+use crate::cause::phase::Check;
 use crate::cause::{
     AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, CauseProvenance, Disturbance, Found, Remedy, RequiredData,
 };
@@ -26,8 +26,7 @@ pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
 };
 
 pub(in crate::cause) fn await_effect(case: &Case<'_>) -> Option<Found> {
-    let IncidentPhase::Checking(check) = case.phase() else { return None };
-    Some(match check {
+    Some(match case.pending_check()? {
         Check::Change(change) => advice_after_change(case, change),
         Check::Disturbance { ago, disturbance } => advice_after_disturbance(case, ago, disturbance),
         Check::NewPace { member } => Found::from_cause_and_action(case.describe_pace_change()?, WAIT_FOR_COMMITS)

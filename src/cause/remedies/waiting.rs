@@ -8,7 +8,6 @@ use super::unexplained::ask_for_auto_offset_reset_value;
 use crate::assign::reading::CommitBatch;
 use crate::cause::case::frameworks::ExpectedDelay;
 use crate::cause::lag_rise::RiseCause;
-use crate::cause::phase::IncidentPhase;
 use crate::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
 use crate::evidence::Drain;
 use crate::model::GroupKind;
@@ -142,7 +141,7 @@ pub(crate) const BACKLOG_DRAINING: Remedy = Remedy {
 };
 
 pub(in crate::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Found> {
-    if !matches!(case.phase(), IncidentPhase::Recovering) {
+    if !case.is_recovering() {
         return None;
     }
     // The severity rests on the measured lag, which may be a small part of what the group has to read.

@@ -11,6 +11,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::waits::PastWait;
 use super::{LearnedBehavior, UsualCommitPause, Wait, WaitHistory, WaitKind};
+use crate::evidence::recovery::DrainForecast;
 use crate::model::{Name, OrderBy, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{LEARNED_WAIT_RETENTION, MIN_RARE_COMMIT_INTERVAL, PAGES_AFTER};
@@ -121,9 +122,37 @@ pub(crate) struct SavedIncident {
     pub since: Wall,
     /// Whether the backlog began to drain during the incident, and then stopped draining.
     pub relapsed: bool,
+    /// The lowest backlog of that drain, in records.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lowest_before_relapse: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub promise: Option<SavedPromise>,
     /// When the backlog was forecast to be gone, and the lowest backlog in records since that forecast.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drain: Option<(Wall, u64)>,
+}
+
+/// The stored forecast of a recovery: the time and the size of the lowest backlog, and the records per second that the
+/// group was expected to read and to receive.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedPromise(Wall, u64, f32, f32);
+
+impl SavedPromise {
+    pub(crate) fn new(forecast: DrainForecast, started: Wall) -> Self {
+        // JSON has no infinity.
+        let rate = |per_second: f64| (per_second as f32).min(f32::MAX);
+        Self(started.at(forecast.made_at), forecast.backlog as u64, rate(forecast.throughput), rate(forecast.input))
+    }
+
+    pub(crate) fn to_forecast(self, started: Wall) -> DrainForecast {
+        let Self(made_at, backlog, throughput, input) = self;
+        DrainForecast {
+            made_at: started.when(made_at),
+            backlog: backlog as f64,
+            throughput: throughput.into(),
+            input: input.into(),
+        }
+    }
 }
 
 /// The stored state of a partition that has unread records or an unhealthy verdict.

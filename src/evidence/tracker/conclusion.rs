@@ -75,6 +75,7 @@ pub(super) fn partition_evidence(
         lag_trend: trends.partition_lag,
         rates,
         signs,
+        is_left_behind: reading.track.lagging_or_unassigned_state.is_left_behind,
         time_lag_limit: allowance.limit,
         is_late_only_by_interpolation: reading.is_late_by_interpolation(context),
         ..PartitionEvidence::default()

@@ -4,12 +4,12 @@
 use std::time::Duration;
 
 use super::lag_trend::LagTrend;
-use super::phase::Phase;
 use super::silence::Silence;
 use super::track::PartitionReading;
 use super::{MemberProgress, PartitionRates, PollContext, Workload};
 use crate::assign::client::Client;
 use crate::evidence::progress::{CommitTime, ConsumerProgress, Offsets, ProcessingTimeRegression};
+use crate::evidence::recovery::MemberPhase;
 use crate::evidence::{Direction, PartitionLag, Rate};
 use crate::model::{At, GroupKind, Member, Name};
 use crate::tuning::{MAX_ASSUMED_COMMIT_INTERVAL, MAX_UNCOMMITTED_LAG_SHARE, SHORTEST};
@@ -29,7 +29,7 @@ pub(super) enum ConsumerKind {
 pub(super) struct ConsumerTracker {
     pub progress: ConsumerProgress,
     pub client: Client,
-    pub phase: Phase,
+    pub phase: MemberPhase,
     /// The partitions whose offsets are sampled in `progress`.
     sampled_partitions: Vec<SampledPartition>,
     /// The processing cost of each sampled partition's records. This is empty unless the consumer has a backlog and

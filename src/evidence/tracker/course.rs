@@ -8,16 +8,6 @@ use std::time::Duration;
 
 use crate::tuning::{AGE_MARGIN, BACKLOG_REVERSAL_DIVISOR, FIRST_BACKLOG_RISE_DIVISOR, NOISE_STANDARD_DEVIATIONS};
 
-/// Whether a backlog that exceeds the time lag limit grows or drains. The variants are ordered from worst to best.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum BacklogDirection {
-    /// The backlog rose above its recent minimum while its records got older.
-    Growing,
-    Undecided,
-    /// Its owner, or an earlier one, has recovered, and the backlog has not clearly risen since.
-    Draining,
-}
-
 /// A consumer's backlog at one of its commits.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct BacklogSample {
@@ -31,10 +21,13 @@ pub(crate) struct BacklogSample {
     pub records_produced_per_time_lag_limit: Option<u64>,
 }
 
-/// The highest and the lowest size of a backlog since it last changed direction, in records, and its current direction.
+/// The highest and the lowest size of a backlog since it last changed direction, in records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct BacklogExtremes {
-    pub direction: BacklogDirection,
+    /// Whether the backlog rose above its recent minimum while its records got older.
+    pub has_grown: bool,
+    /// Whether the low mark belongs to a confirmed recovery. A new owner then goes on with that recovery.
+    pub has_turned: bool,
     highest_records: u64,
     lowest_records: u64,
     /// The lowest time lag since the backlog's recent minimum; `None` until a commit leaves it above the time lag
@@ -45,17 +38,19 @@ pub(crate) struct BacklogExtremes {
 impl BacklogExtremes {
     pub(crate) fn starting_at(records: u64) -> Self {
         Self {
-            direction: BacklogDirection::Undecided,
+            has_grown: false,
+            has_turned: false,
             highest_records: records,
             lowest_records: records,
             lowest_time_lag: None,
         }
     }
 
-    /// Combines two partitions by adding their highest and their lowest backlogs, and taking the worse direction.
+    /// Combines two partitions by adding their highest and their lowest backlogs, and taking the worse of both.
     pub(crate) fn merge(self, other: Self) -> Self {
         Self {
-            direction: self.direction.min(other.direction),
+            has_grown: self.has_grown || other.has_grown,
+            has_turned: self.has_turned && other.has_turned,
             highest_records: self.highest_records.saturating_add(other.highest_records),
             lowest_records: self.lowest_records.saturating_add(other.lowest_records),
             lowest_time_lag: self.lowest_time_lag.max(other.lowest_time_lag),
@@ -87,7 +82,7 @@ impl BacklogExtremes {
     /// Whether the backlog has come down to this many records by more than chance, or a commit that is `records_ahead`
     /// of the work, can explain. One that is already draining must reach a new low.
     pub(super) fn has_fallen_to(self, records: u64, records_ahead: u64) -> bool {
-        if self.direction == BacklogDirection::Draining {
+        if self.has_turned {
             return records < self.lowest_records;
         }
         self.is_clearly_below_peak(records)
@@ -96,16 +91,17 @@ impl BacklogExtremes {
 
     /// Marks a backlog of this many records as draining, because its recovery is confirmed.
     pub(super) fn turned_at(self, records: u64) -> Self {
-        match self.direction {
-            BacklogDirection::Draining => self,
-            _ => Self { direction: BacklogDirection::Draining, lowest_records: records, ..self },
+        if self.has_turned {
+            self
+        } else {
+            Self { has_grown: false, has_turned: true, lowest_records: records, ..self }
         }
     }
 
     /// Resets the peak to the current backlog after the consumer has stalled. An earlier recovery no longer
     /// counts.
     pub(crate) fn updated_after_stall(self, records: u64) -> Self {
-        Self { direction: self.direction.min(BacklogDirection::Undecided), highest_records: records, ..self }
+        Self { has_turned: false, highest_records: records, ..self }
     }
 
     /// Updates the highest and lowest backlog, and whether it grows, with the backlog that a commit left.
@@ -117,29 +113,33 @@ impl BacklogExtremes {
             records_produced_per_time_lag_limit: records_within_limit,
         } = sample;
         let high_mark = self.highest_records.max(records);
-        let at_low = |course| Self {
-            direction: course,
+        let at_low = Self {
             highest_records: high_mark,
             lowest_records: records,
             lowest_time_lag: age.map(|(_, most)| most),
+            ..self
         };
         let Some((lowest_age, (least, most))) = self.lowest_time_lag.zip(age) else {
-            return at_low(self.direction.max(BacklogDirection::Undecided));
+            return Self { has_grown: false, ..at_low };
         };
         let rise = records.saturating_sub(self.lowest_records);
         let has_risen_by = |step: u64| rise > step.max(backlog_noise_in_records(self.lowest_records));
         let (tenth, is_older) = (self.lowest_records / BACKLOG_REVERSAL_DIVISOR, least > lowest_age + AGE_MARGIN);
-        let at_high = |course| Self { direction: course, highest_records: records, ..self };
+        let at_high = Self { has_grown: is_older, has_turned: false, highest_records: records, ..self };
         let first_rise = (self.lowest_records / FIRST_BACKLOG_RISE_DIVISOR)
             .min(records_within_limit.unwrap_or(u64::MAX))
             .max(max_records_ahead.min(tenth));
-        match self.direction {
-            BacklogDirection::Draining if has_risen_by(tenth.max(max_records_ahead)) => {
-                at_high(if is_older { BacklogDirection::Growing } else { BacklogDirection::Undecided })
-            }
-            BacklogDirection::Undecided if is_older && has_risen_by(first_rise) => at_high(BacklogDirection::Growing),
-            course if rise == 0 => at_low(course),
-            _ => Self { highest_records: high_mark, lowest_time_lag: Some(lowest_age.min(most)), ..self },
+        let has_begun_to_rise = if self.has_turned {
+            has_risen_by(tenth.max(max_records_ahead))
+        } else {
+            !self.has_grown && is_older && has_risen_by(first_rise)
+        };
+        if has_begun_to_rise {
+            at_high
+        } else if rise == 0 {
+            at_low
+        } else {
+            Self { highest_records: high_mark, lowest_time_lag: Some(lowest_age.min(most)), ..self }
         }
     }
 }
@@ -151,7 +151,6 @@ pub(super) fn backlog_noise_in_records(records: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use super::BacklogDirection::{Draining, Growing, Undecided};
     use super::*;
 
     fn late(records: u64, seconds: u64) -> BacklogSample {
@@ -159,15 +158,12 @@ mod tests {
         BacklogSample { records, time_lag_range: Some((age, age)), ..BacklogSample::default() }
     }
 
-    /// The course after each commit. 100 records arrive in a second.
-    fn courses<const N: usize>(
-        backlogs: [u64; N],
-        adjust: impl Fn(BacklogSample) -> BacklogSample,
-    ) -> [BacklogDirection; N] {
+    /// Whether the backlog has grown after each commit. 100 records arrive in a second.
+    fn courses<const N: usize>(backlogs: [u64; N], adjust: impl Fn(BacklogSample) -> BacklogSample) -> [bool; N] {
         let mut marks = BacklogExtremes::starting_at(backlogs[0]);
         backlogs.map(|records| {
             marks = marks.updated_after_commit(adjust(late(records, records / 100)));
-            marks.direction
+            marks.has_grown
         })
     }
 
@@ -181,7 +177,7 @@ mod tests {
     fn a_fall_alone_does_not_end_the_growth() {
         assert_eq!(
             courses([20_000, 21_000, 21_100, 30_000, 15_000], |sample| sample),
-            [Undecided, Undecided, Growing, Growing, Growing]
+            [false, false, true, true, true]
         );
     }
 
@@ -189,14 +185,16 @@ mod tests {
     fn after_a_recovery_it_grows_again_by_a_tenth() {
         let recovered = grown(20_000, 30_000).turned_at(27_000);
         assert_eq!(
-            [29_700, 29_701].map(|records| recovered.updated_after_commit(late(records, records / 100)).direction),
-            [Draining, Growing]
+            [29_700, 29_701]
+                .map(|records| recovered.updated_after_commit(late(records, records / 100)))
+                .map(|marks| (marks.has_turned, marks.has_grown)),
+            [(true, false), (false, true)]
         );
     }
 
     #[test]
     fn more_records_of_the_same_age_are_no_growth() {
-        assert_eq!(courses([20_000, 40_000], |sample| late(sample.records, 200)), [Undecided; 2]);
+        assert_eq!(courses([20_000, 40_000], |sample| late(sample.records, 200)), [false; 2]);
     }
 
     #[test]
@@ -205,13 +203,13 @@ mod tests {
             time_lag_range: if sample.records > 6000 { sample.time_lag_range } else { None },
             ..sample
         };
-        assert_eq!(courses([100, 5000, 50_000, 49_000], late_from), [Undecided; 4]);
+        assert_eq!(courses([100, 5000, 50_000, 49_000], late_from), [false; 4]);
     }
 
     #[test]
     fn a_huge_backlog_grows_once_it_has_lost_the_limit_again() {
         let with_input = |sample| BacklogSample { records_produced_per_time_lag_limit: Some(6000), ..sample };
-        assert_eq!(courses([1_000_000, 1_006_000, 1_006_001], with_input), [Undecided, Undecided, Growing]);
+        assert_eq!(courses([1_000_000, 1_006_000, 1_006_001], with_input), [false, false, true]);
     }
 
     #[test]
@@ -227,14 +225,14 @@ mod tests {
         let part = BacklogExtremes::starting_at(5000)
             .updated_from_consumer_total(20_000, whole, 30_000)
             .merge(BacklogExtremes::starting_at(0));
-        assert_eq!(part.direction, Growing);
+        assert!(part.has_grown);
         assert_eq!([18_001, 18_000].map(|records| part.has_fallen_to(records, 0)), [false, true]);
     }
 
     #[test]
     fn what_drained_before_a_stop_must_fall_again() {
         let stopped = grown(5000, 10_000).turned_at(5000).updated_after_stall(5200);
-        assert_eq!(stopped.direction, Undecided);
+        assert!(!stopped.has_turned && !stopped.has_grown);
         assert_eq!([5000, 4680].map(|records| stopped.has_fallen_to(records, 0)), [false, true]);
     }
 }

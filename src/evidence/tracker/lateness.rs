@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use super::consumer::ConsumerState;
-use super::course::{BacklogDirection, BacklogExtremes, BacklogSample};
-use super::phase::{Phase, RecoveryStage};
-use super::recovery::{Recovery, follow_recovering_owner, mark_draining_partitions};
+use super::course::{BacklogExtremes, BacklogSample};
+use super::recovery_share::{follow_recovering_owner, mark_draining_partitions, mark_partitions_left_behind};
 use super::track::PartitionReading;
 use super::track::ages::RecordAge;
 use super::{AgeTrend, PartitionEvidence, PollContext, Workload};
+use crate::evidence::recovery::MemberPhase;
 use crate::evidence::{Direction, TimeLag};
 use crate::model::At;
 use crate::tuning::{AGE_MARGIN, MAX_ASSUMED_COMMIT_INTERVAL, SAFE_THROUGHPUT_SHARE, SHORTEST};
@@ -38,11 +38,12 @@ pub(super) fn update_backlog_direction(
     assigned: &mut [PartitionReading<'_>],
     evidence: &mut [PartitionEvidence],
     (owner, workload): (&ConsumerState<'_>, &Workload),
-    phase: &mut Phase,
+    phase: &mut MemberPhase,
     context: &PollContext<'_>,
 ) {
-    if let Phase::Recovering(recovery) = phase {
+    if let MemberPhase::Recovering(recovery) = phase {
         follow_recovering_owner(assigned, evidence, *recovery);
+        mark_partitions_left_behind(assigned, evidence, *recovery);
     }
     let is_unsettled =
         |reading: &PartitionReading<'_>| evidence[reading.index].signs.age_trend == Some(AgeTrend::Unsettled);
@@ -54,28 +55,29 @@ pub(super) fn update_backlog_direction(
     }
     update_backlog_extremes(assigned, evidence, owner, context);
     let recovery = phase.recovery();
-    let is_confirmed = recovery.is_some_and(|recovery| recovery.stage == RecoveryStage::Confirmed);
-    if is_confirmed {
-        for reading in assigned.iter_mut() {
-            let records = reading.lag_in_records();
-            reading.track.lagging_or_unassigned_state.update_if_present(|trouble| {
-                trouble.backlog_extremes = trouble.backlog_extremes.map(|marks| marks.turned_at(records));
-            });
-        }
+    let is_confirmed = recovery.is_some_and(|recovery| recovery.is_confirmed);
+    // Without the owner's own recovery, an earlier one counts only for as long as the group keeps its promise.
+    let has_no_recovery = !is_confirmed && context.poll.phase.promise().is_none();
+    for reading in assigned.iter_mut() {
+        let records = reading.lag_in_records();
+        reading.track.lagging_or_unassigned_state.update_if_present(|trouble| match &mut trouble.backlog_extremes {
+            Some(marks) if is_confirmed => *marks = marks.turned_at(records),
+            Some(marks) if has_no_recovery => marks.has_turned = false,
+            _ => {}
+        });
     }
-    let course = assigned
+    let marks = assigned
         .iter()
         .filter_map(|reading| reading.committed_offset.and(reading.track.lagging_or_unassigned_state.backlog_extremes))
-        .map(|marks| marks.direction)
-        .min()
-        // Near its end, a backlog is on time after each commit, and so has no marks.
-        .or(is_confirmed.then_some(BacklogDirection::Draining));
+        .reduce(BacklogExtremes::merge);
+    // Near its end, a backlog is on time after each commit, and so has no marks.
+    let is_draining = marks.map_or(is_confirmed, |marks| marks.has_turned);
     // A consumer that has stalled no longer has the pace of its last commits.
     let pace = if owner.silence.is_stalled { None } else { workload.throughput };
     let keeps_pace = workload.demand.input.is_some_and(|input| pace.unwrap_or(0.0) >= input);
-    if course == Some(BacklogDirection::Draining) {
+    if is_draining {
         let do_all_gain = mark_draining_partitions(assigned, evidence, (owner, workload), recovery, context);
-        if let Phase::Recovering(recovery) = phase {
+        if let MemberPhase::Recovering(recovery) = phase {
             // Records that are not late yet have had nothing to prove.
             let was_tested = owner.oldest_record_age > context.poll.thresholds.time_lag || is_confirmed;
             recovery.has_reached_all_partitions |= do_all_gain && was_tested;
@@ -106,8 +108,8 @@ pub(super) fn update_backlog_direction(
             evidence.time_lag_limit.usual_wait_excusing_time_lag(age, likely_age)
         };
         // The incident keeps a page until the recovery is confirmed. Within a learned limit, only this keeps the warning.
-        let is_turning = evidence.recovery != Recovery::None && usual.is_none();
-        let has_grown = (course == Some(BacklogDirection::Growing) && !is_turning)
+        let is_turning = evidence.recovery.is_some() && usual.is_none();
+        let has_grown = (marks.is_some_and(|marks| marks.has_grown) && !is_turning)
             || owner.is_slower_than_producers()
             || (hangs && usual.is_none());
         signs.age_trend = Some(match usual {
@@ -117,7 +119,7 @@ pub(super) fn update_backlog_direction(
         });
         if !has_grown {
             // Only the owner's phase decides that a backlog drains. A trend may be left over from an earlier owner.
-            if evidence.recovery == Recovery::None && signs.owner_trend == Some(Direction::Falling) {
+            if evidence.recovery.is_none() && signs.owner_trend == Some(Direction::Falling) {
                 signs.owner_trend = Some(Direction::Flat);
             }
             continue;

@@ -17,7 +17,7 @@
 //! | `lateness` | a member's backlog compared with the limit |
 //! | `course` | whether a late backlog has grown |
 //! | `phase` | whether a member recovers, and when that ends |
-//! | `recovery` | whether each of its partitions shares in that |
+//! | `recovery_share` | whether each of its partitions shares in that |
 //! | `waits` | why a partition's records wait, and what lagtop learns from that |
 //! | `limit` | the time lag limit that applies to a partition |
 //! | `transaction` | a commit that an open transaction blocks |
@@ -38,7 +38,7 @@ mod lateness;
 mod limit;
 mod phase;
 mod poll;
-mod recovery;
+mod recovery_share;
 mod signs;
 mod silence;
 mod start;
@@ -56,6 +56,7 @@ pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, Parti
 use super::PartitionLag;
 use super::freshness::Looks;
 use super::learned::{LearnedBehavior, Wait, WaitKind};
+use super::recovery::{GroupBacklog, GroupPhase};
 use crate::assign::client::Client;
 use crate::model::{At, Name, Wall};
 use crate::rebalances::membership;
@@ -67,9 +68,7 @@ pub(crate) use lateness::CatchUpForecast;
 use limit::GroupLimits;
 pub(crate) use limit::TimeLagLimit;
 use phase::PhaseInput;
-pub(crate) use phase::RecoveryStage;
 pub(crate) use poll::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll};
-pub(crate) use recovery::Recovery;
 pub(crate) use start::StartPosition;
 use track::{PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
@@ -166,6 +165,7 @@ impl Tracker {
         let (mut confirmed_pause, mut has_backlog) = (None, false);
         let mut workloads = vec![None; poll.description.members.len()];
         let mut standalone_workload = Workload::default();
+        let mut backlog = GroupBacklog::default();
         for owned in readings.chunk_by_mut(|a, b| owner(a) == owner(b)) {
             owned.sort_by_key(|reading| reading.committed_offset.is_none());
             let member = owner(&owned[0]).and_then(|index| poll.description.members.get(index));
@@ -205,6 +205,9 @@ impl Tracker {
                 context: &context,
             };
             let mut phase = state.tracker.phase.next(&input);
+            if poll.phase != GroupPhase::Cleared {
+                input.add_to_group_backlog(phase, &mut backlog);
+            }
             workload.progress = workload.progress.in_phase(phase, poll);
             lateness::update_backlog_direction(owned, &mut evidence, (&state, &workload), &mut phase, &context);
             match owner(&owned[0]).and_then(|index| workloads.get_mut(index)) {
@@ -261,6 +264,7 @@ impl Tracker {
             partitions: evidence,
             workloads: self.complete_workloads(workloads, poll),
             standalone_workload,
+            backlog,
             last_commit_age,
             likely_time_lag,
             rebalanced_at: context.rebalanced_at,

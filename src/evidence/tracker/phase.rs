@@ -1,6 +1,6 @@
-//! The phase of one consumer's backlog, decided from its workload. A recovery begins with a forecast, and ends only on
-//! evidence against that forecast. So it does not follow each swing of the measured rates. Nothing but a recovery makes
-//! a group CATCHING UP. The end of a page during a drain, and the drain's excuse, need a confirmed one.
+//! The steps of a [`MemberPhase`], decided from the consumer's workload. A recovery begins with a forecast, and ends only
+//! on evidence against that forecast. So it does not follow each swing of the measured rates. Nothing but a recovery
+//! makes a group CATCHING UP. The end of a page during a drain, and the drain's excuse, need a confirmed one.
 //!
 //! For example, a member has 6,000 records to read and gains 20 a second. If its rates then become unclear, it stays
 //! recovering for as long as it has gained at least half of that: 5,400 records may be left after a minute.
@@ -8,144 +8,43 @@
 use std::time::Duration;
 
 use super::consumer::{ConsumerKind, ConsumerState};
-use super::course::{BacklogDirection, BacklogExtremes, backlog_noise_in_records};
+use super::course::{BacklogExtremes, backlog_noise_in_records};
 use super::track::PartitionReading;
 use super::{AgeTrend, GroupPoll, PartitionEvidence, PollContext, Workload, waits};
-use crate::evidence::forecast::{Demand, drains_within};
-use crate::evidence::{Direction, Drain};
-use crate::model::At;
+use crate::evidence::Direction;
+use crate::evidence::forecast::drains_within;
+use crate::evidence::recovery::{DrainForecast, GroupBacklog, MemberPhase, RecoveryCourse};
 use crate::tuning::{
     DEFAULT_COMMIT_INTERVAL, DEFAULT_MAX_POLL_RECORDS, NOISE_STANDARD_DEVIATIONS, RECENT_RATE_WINDOW, RECOVERS_AFTER,
     RELATIVE_RATE_NOISE, SLOW_MEMBER_SPEED_RATIO,
 };
 
-/// A forecast is missed if the backlog falls at less than this share of its pace. Early forecasts are rough.
-const MIN_SHARE_OF_FORECAST_GAIN: f64 = 0.5;
-/// One relapse is a fix that failed. This many are a job that is terminated before it finishes.
-const RELAPSES_OF_UNFINISHED_JOB: u8 = 2;
-
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
-pub(crate) enum Phase {
-    /// It has no backlog, or nothing shows that the backlog drains.
-    #[default]
-    NoRecovery,
-    Stalled,
-    /// It commits again after a stall, and its new speed is not measured yet.
-    Checking,
-    /// It is clearly faster than it was, but its rates still include the slow time.
-    SpedUp {
-        since: At,
-        speed_before: f32,
-    },
-    /// A change of its pace has led to no recovery. This lasts as long as the backlog, so that a speed that swings is
-    /// waited for only once.
-    NotEnough,
-    Recovering(RecoveryCourse),
-}
-
-/// A recovery that is under way.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct RecoveryCourse {
-    began: At,
-    pub stage: RecoveryStage,
-    /// The consumer's lowest speed under this backlog, if it is clearly faster now.
-    pub speed_before: Option<f32>,
-    /// Whether its late partitions have all been seen to gain. After that, one that waits for its turn follows its owner.
-    pub(super) has_reached_all_partitions: bool,
-    /// The longest that one of them has waited for its commit.
-    pub(super) longest_turn: Duration,
-    forecast: DrainForecast,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum RecoveryStage {
-    /// Stops have cut earlier drains of this backlog short. Each run of an overloaded job drains for a while, so its page
-    /// would end and return. Such a group must be on time instead.
-    Doubted,
-    Begun,
-    /// It has held for [`RECOVERS_AFTER`], or for the usual time between commits if that is longer. This ends a page.
-    Confirmed,
-}
-
-/// The last clear forecast. Rates are in records per second.
-#[derive(Debug, Clone, Copy, PartialEq)]
-struct DrainForecast {
-    made_at: At,
-    backlog: f64,
-    throughput: f64,
-    input: f64,
-}
-
 impl DrainForecast {
-    /// How long the backlog still takes; [`Duration::MAX`] if the rates are too rough to show a surplus.
-    fn time_left(self, now: At) -> Duration {
-        let demand = Demand { backlog: self.backlog, input: Some(self.input), speed_limit: None };
-        match demand.drain_time_at(self.throughput) {
-            Drain::In(time) => time.saturating_sub(now.since(self.made_at)),
-            Drain::Done => Duration::ZERO,
-            _ => Duration::MAX,
-        }
-    }
-
-    fn is_in_time(self, poll: &GroupPoll<'_>) -> bool {
+    /// Whether the backlog will be gone within `--drain-within`.
+    pub(super) fn is_in_time(self, poll: &GroupPoll<'_>) -> bool {
         self.time_left(poll.now) <= poll.allowed_drain_time
-    }
-
-    /// Whether the `unread` records are no more than the forecast allows, given how imprecise commits are.
-    fn is_coming_true(self, unread: u64, owner: &ConsumerState<'_>, now: At) -> bool {
-        // A forecast without a surplus cannot be missed, so it must be renewed.
-        if self.throughput <= self.input && now.since(self.made_at) >= RECOVERS_AFTER {
-            return false;
-        }
-        let promised_gain = (self.throughput - self.input) * now.since(self.made_at).as_secs_f64();
-        let batch_ahead = if owner.tracker.progress.commits_in_background { DEFAULT_MAX_POLL_RECORDS } else { 0.0 };
-        // The forecast may have been made just before a burst, which brings the input of a whole period at once.
-        let input_ahead = DEFAULT_COMMIT_INTERVAL + owner.tracker.progress.burst_period().unwrap_or_default();
-        let imprecision =
-            batch_ahead + backlog_noise_in_records(unread) as f64 + self.input * input_ahead.as_secs_f64();
-        let left = (unread as f64 - self.throughput * owner.silence.lasted.as_secs_f64()).max(0.0);
-        left <= self.backlog - MIN_SHARE_OF_FORECAST_GAIN * promised_gain + imprecision
     }
 }
 
 impl RecoveryCourse {
-    /// The recovery with the stage that it has reached in this poll.
-    fn staged(self, input: &PhaseInput<'_>) -> Self {
-        let (context, poll) = (input.context, input.context.poll);
-        if has_relapsed_too_often(poll) {
-            return Self { stage: RecoveryStage::Doubted, ..self };
-        }
+    /// The recovery, confirmed if it has held for long enough by this poll.
+    fn confirmed_if_it_has_held(self, input: &PhaseInput<'_>) -> Self {
+        let context = input.context;
+        let now = context.poll.now;
         // What the previous process had accepted need not prove itself again, or a restart would raise a warning.
         if context.was_recovering_before_restart {
-            return Self { stage: RecoveryStage::Confirmed, has_reached_all_partitions: true, ..self };
+            return Self { is_confirmed: true, has_reached_all_partitions: true, ..self };
         }
         // The rates start over after a gap in the polls, so for a while nothing could refute the old forecast.
         if context.outage_before_poll >= Some(RECOVERS_AFTER) {
-            return Self { began: poll.now, stage: RecoveryStage::Begun, ..self };
+            return Self { began: now, is_confirmed: false, ..self };
         }
         // The previous process saw more than a replay of the past shows, so the replay must not end its page.
         let counted_from = context.was_critical_until.map_or(self.began, |until| until.max(self.began));
         // A sink seems to gain while it flushes its partitions, and loses that again before its next flush.
-        let has_held = poll.now.since(counted_from) >= RECOVERS_AFTER.max(context.usual_commit_pause);
-        let stage =
-            if has_held && !input.contradicts(self.forecast) { RecoveryStage::Confirmed } else { RecoveryStage::Begun };
-        Self { stage: stage.max(self.stage), ..self }
+        let has_held = now.since(counted_from) >= RECOVERS_AFTER.max(context.usual_commit_pause);
+        Self { is_confirmed: self.is_confirmed || (has_held && !input.contradicts(self.forecast)), ..self }
     }
-
-    /// How long the backlog still takes, by the last clear forecast.
-    pub(super) fn time_left(self, now: At) -> Duration {
-        self.forecast.time_left(now)
-    }
-
-    /// Whether that is within `--drain-within`.
-    pub(super) fn is_in_time(self, poll: &GroupPoll<'_>) -> bool {
-        self.forecast.is_in_time(poll)
-    }
-}
-
-/// Under the user's own limit, one relapse is enough.
-fn has_relapsed_too_often(poll: &GroupPoll<'_>) -> bool {
-    poll.relapses >= if poll.time_lag_limit.is_group_specific() { 1 } else { RELAPSES_OF_UNFINISHED_JOB }
 }
 
 /// One consumer in one poll.
@@ -157,11 +56,7 @@ pub(super) struct PhaseInput<'a> {
     pub context: &'a PollContext<'a>,
 }
 
-impl Phase {
-    pub(crate) fn recovery(self) -> Option<RecoveryCourse> {
-        if let Self::Recovering(course) = self { Some(course) } else { None }
-    }
-
+impl MemberPhase {
     pub(super) fn next(self, poll: &PhaseInput<'_>) -> Self {
         let now = poll.context.poll.now;
         match self {
@@ -175,7 +70,7 @@ impl Phase {
                     forecast: poll.renewed(course.forecast),
                     ..course
                 };
-                Self::Recovering(course.staged(poll))
+                Self::Recovering(course.confirmed_if_it_has_held(poll))
             }
             _ => poll.new_recovery().map_or_else(|| self.without_recovery(poll), Self::Recovering),
         }
@@ -259,7 +154,52 @@ impl PhaseInput<'_> {
             || (self.is_any_age_steady() && !forecast.is_in_time(poll) && !self.is_clearly_below_peak())
             || owner.has_gained_partitions
             || owner.tracker.progress.has_unknown_offsets
-            || !forecast.is_coming_true(self.unread(), owner, poll.now)
+            || !self.is_coming_true(forecast)
+    }
+
+    /// Whether the consumer's backlog is no larger than the forecast allows, given how imprecise commits are.
+    fn is_coming_true(&self, forecast: DrainForecast) -> bool {
+        let now = self.context.poll.now;
+        // A forecast without a surplus cannot be missed, so it must be renewed.
+        if forecast.throughput <= forecast.input && now.since(forecast.made_at) >= RECOVERS_AFTER {
+            return false;
+        }
+        let unread = self.unread();
+        let uncommitted = forecast.throughput * self.owner.silence.lasted.as_secs_f64();
+        (unread as f64 - uncommitted).max(0.0)
+            <= forecast.allowed_backlog(now) + self.backlog_imprecision(unread, forecast.input)
+    }
+
+    /// By how many records two measurements of the same backlog can differ, if `input` records arrive in a second.
+    fn backlog_imprecision(&self, unread: u64, input: f64) -> f64 {
+        let progress = &self.owner.tracker.progress;
+        let batch_ahead = if progress.commits_in_background { DEFAULT_MAX_POLL_RECORDS } else { 0.0 };
+        // The forecast may have been made just before a burst, which brings the input of a whole period at once.
+        let input_ahead = DEFAULT_COMMIT_INTERVAL + progress.burst_period().unwrap_or_default();
+        batch_ahead + backlog_noise_in_records(unread) as f64 + input * input_ahead.as_secs_f64()
+    }
+
+    /// Adds the consumer, which is in this `phase`, to the backlog of its group.
+    pub(super) fn add_to_group_backlog(&self, phase: MemberPhase, group: &mut GroupBacklog) {
+        let behind = || self.readings.iter().filter(|reading| !self.evidence[reading.index].rates.in_flight);
+        let records = behind().map(|reading| reading.records_to_read(self.context)).fold(0, u64::saturating_add);
+        if records == 0 {
+            return;
+        }
+        group.records = group.records.saturating_add(records);
+        if let Some(course) = phase.recovery() {
+            group.throughput += course.forecast.throughput;
+            group.input += course.forecast.input;
+        }
+        // A backlog that drains over several waves of input rises with each of them.
+        let cycles = behind().filter_map(|reading| reading.log.input_cycle(self.context.poll.now));
+        let input_of_one_cycle: f64 = cycles.map(|cycle| cycle.mean_rate * cycle.period.as_secs_f64()).sum();
+        // A new member may be as fast as any before it, until its first commits show its speed.
+        let speed = self.workload.throughput.unwrap_or(self.owner.tracker.peak_throughput());
+        let silence = self.owner.silence;
+        let uncommitted = if silence.is_stalled { 0.0 } else { speed * silence.lasted.as_secs_f64() };
+        let input = self.workload.demand.input.unwrap_or(0.0);
+        group.imprecision += self.backlog_imprecision(records, input) + input_of_one_cycle + uncommitted;
     }
 
     fn extremes(&self) -> Option<BacklogExtremes> {
@@ -278,7 +218,7 @@ impl PhaseInput<'_> {
     }
 
     fn has_backlog_grown(&self) -> bool {
-        self.extremes().is_some_and(|extremes| extremes.direction == BacklogDirection::Growing)
+        self.extremes().is_some_and(|extremes| extremes.has_grown)
     }
 
     fn has_backlog_fallen(&self) -> bool {
@@ -293,11 +233,7 @@ impl PhaseInput<'_> {
         }
         Some(RecoveryCourse {
             began: forecast.made_at,
-            stage: if has_relapsed_too_often(self.context.poll) {
-                RecoveryStage::Doubted
-            } else {
-                RecoveryStage::Begun
-            },
+            is_confirmed: false,
             speed_before: self.lower_speed_before(),
             has_reached_all_partitions: false,
             longest_turn: Duration::ZERO,

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, Recovery, TimeLagLimit, Workload};
+use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, TimeLagLimit, Workload};
 use crate::assign::client::Client;
+use crate::evidence::recovery::{GroupBacklog, GroupPhase, RecoveryShare};
 use crate::evidence::{Direction, LogHistory, PartitionFacts, PartitionLag, Reset, Thresholds, TimeLag};
 use crate::model::{At, Description, GroupKind, Name, Wall};
 use crate::rebalances::Rebalance;
@@ -43,8 +44,8 @@ pub(crate) struct GroupPoll<'a> {
     pub is_explicitly_selected: bool,
     /// Whether the group has an incident that has been open for long enough to have triggered an alert.
     pub has_lasting_incident: bool,
-    /// How often the consumers stopped again while they drained the backlog that the group pages for.
-    pub relapses: u8,
+    /// The phase of the group's incident after the previous poll.
+    pub phase: GroupPhase,
     /// Returns whether a topic may count as abandoned just because enough time has passed.
     pub may_count_as_abandoned: &'a dyn Fn(&Name) -> bool,
     /// How long a rewind or an outage is remembered.
@@ -121,7 +122,10 @@ pub(crate) struct PartitionEvidence {
     pub may_delay_records_on_purpose: bool,
     pub rates: PartitionRates,
     pub signs: CommitSigns,
-    pub recovery: Recovery,
+    /// Set if the partition shares in its owner's recovery.
+    pub recovery: Option<RecoveryShare>,
+    /// Whether it shared in one, and has stood still since while its owner read newer records.
+    pub is_left_behind: bool,
     pub catch_up_forecast: CatchUpForecast,
     pub time_lag_limit: TimeLagLimit,
     /// Whether, in a replay of history, the time lag exceeds the limit only by an unreliable interpolation between two
@@ -138,6 +142,8 @@ pub(crate) struct GroupEvidence {
     pub workloads: Vec<Workload>,
     /// The combined workload of the consumers that assign partitions themselves, without joining the group.
     pub standalone_workload: Workload,
+    /// Measured only while the group has the backlog of an incident.
+    pub backlog: GroupBacklog,
     /// A lower bound on the time since the group last committed.
     pub last_commit_age: Duration,
     /// The greatest likely age among the records whose age is known only as a lower bound.

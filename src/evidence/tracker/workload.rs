@@ -3,12 +3,12 @@
 
 use super::consumer::ConsumerState;
 use super::input::recent_produce_rate;
-use super::phase::{Phase, RecoveryStage};
 use super::track::PartitionReading;
 use super::{GroupPoll, PartitionEvidence, PollContext};
 use crate::evidence::Drain;
 use crate::evidence::forecast::{Demand, drains_within};
 use crate::evidence::progress::SpeedMeasurement;
+use crate::evidence::recovery::MemberPhase;
 
 /// The workload of a member, or of all consumers that assign themselves. Rates are in records per second.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -30,10 +30,12 @@ pub(crate) struct Workload {
 
 /// The part of a workload that the cause stage needs beside a member's row.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(crate) struct MemberProgress {
     pub speed: SpeedMeasurement,
-    /// Set if it recovers, and will be done within `--drain-within`. A slower recovery still needs a remedy.
-    pub recovery: Option<RecoveryStage>,
+    /// Whether it recovers, and will be done within `--drain-within`. A slower recovery still needs a remedy.
+    pub recovers_in_time: bool,
+    pub is_recovery_confirmed: bool,
     /// Whether its pace has changed so recently that its peers may not show the same change yet.
     pub is_pace_new: bool,
     /// What has just changed about its pace.
@@ -50,17 +52,17 @@ pub(crate) enum PaceChange {
 }
 
 impl MemberProgress {
-    pub(super) fn in_phase(self, phase: Phase, poll: &GroupPoll<'_>) -> Self {
+    pub(super) fn in_phase(self, phase: MemberPhase, poll: &GroupPoll<'_>) -> Self {
         let pace_change = match phase {
-            Phase::Checking => Some(PaceChange::Resumed),
-            Phase::Recovering(course) => course.speed_before.map(PaceChange::Faster),
-            Phase::SpedUp { speed_before, .. } => Some(PaceChange::Faster(speed_before)),
-            Phase::NoRecovery | Phase::NotEnough | Phase::Stalled => None,
+            MemberPhase::Checking => Some(PaceChange::Resumed),
+            MemberPhase::Recovering(course) => course.speed_before.map(PaceChange::Faster),
+            MemberPhase::SpedUp { speed_before, .. } => Some(PaceChange::Faster(speed_before)),
+            MemberPhase::NoRecovery | MemberPhase::NotEnough | MemberPhase::Stalled => None,
         };
-        let in_time = phase.recovery().filter(|course| course.is_in_time(poll));
-        let is_confirmed = phase.recovery().is_some_and(|course| course.stage == RecoveryStage::Confirmed);
-        let is_pace_new = pace_change.is_some() && !is_confirmed;
-        Self { recovery: in_time.map(|course| course.stage), pace_change, is_pace_new, ..self }
+        let recovers_in_time = phase.recovery().is_some_and(|course| course.forecast.is_in_time(poll));
+        let is_recovery_confirmed = phase.recovery().is_some_and(|course| course.is_confirmed);
+        let is_pace_new = pace_change.is_some() && !is_recovery_confirmed;
+        Self { recovers_in_time, is_recovery_confirmed, is_pace_new, pace_change, ..self }
     }
 }
 

@@ -223,7 +223,7 @@ pub(crate) fn gather_evidence(
         time_lag_limit: settings.time_lag_limit(),
         is_explicitly_selected: settings.is_explicitly_selected,
         has_lasting_incident: memory.has_incident_old_enough_to_page(now),
-        relapses: memory.incidents.relapses_of_page(),
+        phase: memory.incidents.phase,
         may_count_as_abandoned: &|topic| settings.is_abandoned_after_configured || !is_missed(topic),
         history_retention: preferences.keep,
         allowed_drain_time: preferences.drain_within,

@@ -175,7 +175,14 @@ pub(super) fn build_group_view(
         memory.verdict_since = VerdictSince::default();
         memory.incidents.record_observation_gap();
     } else {
-        assessment::assess(&mut view, &evidence.partitions, judged_at, &mut memory.for_assessment(), &conditions);
+        assessment::assess(
+            &mut view,
+            &evidence.partitions,
+            evidence.backlog,
+            judged_at,
+            &mut memory.for_assessment(),
+            &conditions,
+        );
         memory.incidents.record_group_verdict(&view.judgement, view.time_lag, context.now, preferences.keep);
         view.incident_list = memory.incidents.list();
     }

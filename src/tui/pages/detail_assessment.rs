@@ -116,6 +116,9 @@ fn ground(group: &GroupView) -> String {
         SeverityReason::OwnLimit => {
             "it is beyond its own limit, and not known to be on time within --drain-within".to_owned()
         }
+        SeverityReason::GetsWorse => {
+            "its oldest record is older, and its backlog no smaller, than 5 and 10 minutes ago".to_owned()
+        }
         SeverityReason::NoTrend => "nothing shows yet that the backlog drains".to_owned(),
         SeverityReason::SlowDrain(within) => {
             format!("it catches up, but is not known to be done within {}", duration(within))

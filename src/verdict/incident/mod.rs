@@ -7,11 +7,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{Finding, Judgement, Position, Reason, Silence, Unresolved};
-use crate::evidence::learned::saved::{SavedGroup, SavedIncident};
-use crate::evidence::{CatchUpForecast, PartitionEvidence, PartitionLag, Recovery, TimeLag};
+use crate::evidence::learned::saved::{SavedGroup, SavedIncident, SavedPromise};
+use crate::evidence::recovery::{FailedRecovery, GroupPhase};
+use crate::evidence::{CatchUpForecast, PartitionEvidence, PartitionLag, TimeLag};
 use crate::model::{At, Name, OrderBy, Wall};
 use crate::rank::{Severity, Verdict};
-use crate::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER, PATIENCE};
+use crate::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER};
 pub(crate) use spell::Timeliness;
 use spell::{BacklogDrainDeadline, OverTimeLagLimitPeriod};
 
@@ -96,6 +97,8 @@ pub(crate) struct JudgedPartition<'a> {
     pub commit: Option<i64>,
     pub evidence: &'a PartitionEvidence,
     pub judgement: &'a Judgement,
+    /// Whether its records are late, and a failed recovery keeps such records critical.
+    pub is_held_by_failed_recovery: bool,
 }
 
 /// A partition that was in trouble and has not recovered yet.
@@ -120,28 +123,24 @@ pub(crate) struct Incidents {
     /// The group's incidents, oldest first; `None` if there are none.
     list: Option<Arc<Vec<Incident>>>,
     was_seen_healthy: bool,
-    backlog_progress: BacklogProgress,
-    /// How often that backlog began to drain, and the consumers then stopped again.
-    relapses: u8,
+    pub phase: GroupPhase,
     pub late_period: OverTimeLagLimitPeriod,
-}
-
-/// Whether the lag that built up in the group's latest incident is still there, is draining, or has been cleared.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-enum BacklogProgress {
-    /// The group has caught up since, or there was no incident.
-    #[default]
-    Cleared,
-    Open,
-    /// The backlog has begun to drain.
-    Draining,
 }
 
 impl Incidents {
     /// Restores the open incident from a state file. `started` is the wall-clock time at which the frame stream began.
     pub(crate) fn restore_from_saved(saved: &SavedGroup, started: Wall) -> Option<Self> {
-        let SavedIncident { began, or_earlier, worst, latest: (severity, verdict), since, relapsed, drain } =
-            saved.incident?;
+        let SavedIncident {
+            began,
+            or_earlier,
+            worst,
+            latest: (severity, verdict),
+            since,
+            relapsed,
+            lowest_before_relapse,
+            promise,
+            drain,
+        } = saved.incident?;
         let began = started.when(began);
         let troubled = saved.partitions.iter().filter_map(|partition| {
             let (severity, verdict) = partition.trouble?;
@@ -162,13 +161,17 @@ impl Incidents {
         let mut spell = OverTimeLagLimitPeriod::default();
         spell.deadline =
             drain.map(|(due, lowest_backlog)| BacklogDrainDeadline { due: started.when(due), lowest_backlog });
+        // Earlier releases did not save how far a failed recovery had come. Such a group must be on time instead.
+        let failure = relapsed.then(|| FailedRecovery { lowest_backlog: lowest_before_relapse.unwrap_or(0) });
+        let phase = match promise {
+            Some(promise) => GroupPhase::Recovering { promise: promise.to_forecast(started), failure },
+            None => GroupPhase::InTrouble { failure },
+        };
         Some(Self {
             unrecovered_partitions: partitions,
             list: Some(Arc::new(vec![incident])),
             was_seen_healthy: false,
-            backlog_progress: BacklogProgress::Open,
-            // The file does not count them, and a restart must not end a page early.
-            relapses: if relapsed { u8::MAX } else { 0 },
+            phase,
             late_period: spell,
         })
     }
@@ -183,7 +186,9 @@ impl Incidents {
             worst: open.severity,
             latest: (latest.severity, latest.verdict),
             since: started.at(latest.at),
-            relapsed: self.relapses > 0,
+            relapsed: self.phase.failure().is_some(),
+            lowest_before_relapse: self.phase.failure().map(|failure| failure.lowest_backlog),
+            promise: self.phase.promise().map(|promise| SavedPromise::new(promise, started)),
             drain: self.late_period.deadline.map(|promise| (started.at(promise.due), promise.lowest_backlog)),
         })
     }
@@ -197,9 +202,9 @@ impl Incidents {
             .map(|index| (self.unrecovered_partitions[index].severity, self.unrecovered_partitions[index].verdict))
     }
 
-    /// How often a stop has cut short the drain of the backlog that the group pages for.
-    pub(crate) fn relapses_of_page(&self) -> u8 {
-        if self.critical_topics().next().is_some() { self.relapses } else { 0 }
+    /// Whether the group has been critical in its latest incident.
+    pub(crate) fn has_paged(&self) -> bool {
+        self.list.as_ref().and_then(|list| list.last()).is_some_and(|last| last.severity == Severity::Critical)
     }
 
     /// Whether a partition of this topic was critical, and has not recovered.
@@ -246,6 +251,8 @@ impl Incidents {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
             let open = found.ok().map(|index| &before[index]);
+            let paging = judged.is_held_by_failed_recovery.then(|| TroubledPartition::paging(open, &judged, now));
+            let open = paging.as_ref().or(open);
             if let Some((open, unresolved)) =
                 open.and_then(|open| Some((open, open.verdict_kept_until_recovery(&judged, now)?)))
             {
@@ -315,7 +322,9 @@ impl Incidents {
         }
         let or_earlier = !self.was_seen_healthy;
         self.was_seen_healthy |= is_fine;
-        self.update_backlog_progress(span, age);
+        if is_fine && age.is_at_most(COMPLETE) {
+            self.phase = GroupPhase::Cleared;
+        }
         if self.open_incident().is_none() {
             if span.severity > Severity::Warn {
                 return;
@@ -323,16 +332,16 @@ impl Incidents {
             let list = Arc::make_mut(self.list.get_or_insert_default());
             // An age that swings around the limit is one incident. So is a job whose runs only get back below
             // its limit.
-            let is_same_backlog = self.backlog_progress != BacklogProgress::Cleared;
+            let is_same_backlog = self.phase != GroupPhase::Cleared;
             if !is_same_backlog {
-                self.backlog_progress = BacklogProgress::Open;
+                self.phase = GroupPhase::InTrouble { failure: None };
             }
             if let Some(last) =
                 list.last_mut().filter(|last| is_same_backlog || last.ended >= Some(now.minus(INCIDENT_REOPEN_WINDOW)))
             {
                 last.ended = None;
             } else {
-                (self.backlog_progress, self.relapses) = (BacklogProgress::Open, 0);
+                self.phase = GroupPhase::InTrouble { failure: None };
                 list.drain(..(list.len() + 1).saturating_sub(MAX_KEPT_INCIDENTS_PER_GROUP));
                 let (verdicts, stuck) = Default::default();
                 list.push(Incident { began: now, or_earlier, ended: None, severity: span.severity, verdicts, stuck });
@@ -363,27 +372,6 @@ impl Incidents {
         }
     }
 
-    fn update_backlog_progress(&mut self, span: VerdictSpan, age: TimeLag) {
-        // A deployment also leaves a group without members, but not for minutes.
-        let latest = self.open_incident().and_then(|open| open.verdicts.last());
-        let has_stopped_again = latest.is_some_and(|latest| {
-            (latest.severity, latest.verdict) == (Severity::Critical, Verdict::Stopped)
-                && span.at.since(latest.at) >= PATIENCE
-        });
-        self.backlog_progress = match self.backlog_progress {
-            _ if span.ends_incident() && age.is_at_most(COMPLETE) => {
-                self.relapses = 0;
-                BacklogProgress::Cleared
-            }
-            BacklogProgress::Open if span.verdict == Verdict::CatchingUp => BacklogProgress::Draining,
-            BacklogProgress::Draining if has_stopped_again => {
-                self.relapses = self.relapses.saturating_add(1);
-                BacklogProgress::Open
-            }
-            fate => fate,
-        };
-    }
-
     /// Forgets all verdicts at or after the given time, so that the group can be judged again from that time.
     pub(crate) fn forget_verdicts_since(&mut self, at: At) {
         let Some(list) = self.list.as_mut().map(Arc::make_mut) else { return };
@@ -408,6 +396,20 @@ fn persists_until_recovery(finding: &Finding) -> bool {
 }
 
 impl TroubledPartition {
+    /// The partition as a critical one. `open` is the trouble that it has not recovered from, if any.
+    fn paging(open: Option<&Self>, judged: &JudgedPartition<'_>, now: At) -> Self {
+        let open = open.cloned().unwrap_or_else(|| Self {
+            topic: judged.topic.clone(),
+            partition: judged.partition,
+            commit: judged.commit,
+            verdict: Verdict::Lagging,
+            severity: Severity::Critical,
+            in_trouble_since: now,
+            is_stuck: false,
+        });
+        Self { severity: Severity::Critical, ..open }
+    }
+
     /// The earlier verdict and severity that this partition must keep, because its new verdict is milder without
     /// evidence of recovery; `None` if the new verdict applies. The mere passing of time never counts as a recovery.
     fn verdict_kept_until_recovery(&self, judged: &JudgedPartition<'_>, now: At) -> Option<Unresolved> {
@@ -417,8 +419,10 @@ impl TroubledPartition {
         // Beyond the user's own limit, it is no recovery that a backlog has turned or is steady.
         let is_strict = evidence.time_lag_limit.is_group_specific() && self.severity == Severity::Critical;
         let stands_still = self.verdict < Verdict::Lagging && !has_moved && !awaits_turn;
+        // The members of a restart loop gain in each of their runs. Only the regained ground shows more than that.
+        let recovery = if judged.is_held_by_failed_recovery { None } else { evidence.recovery };
         let has_turned = match self.severity {
-            Severity::Critical => evidence.recovery >= Recovery::Confirmed,
+            Severity::Critical => recovery.is_some_and(|share| share.is_confirmed),
             _ => new.verdict == Verdict::CatchingUp,
         };
         let has_recovered = has_turned && (!is_strict || evidence.catch_up_forecast == CatchUpForecast::Surely);
@@ -431,7 +435,7 @@ impl TroubledPartition {
             Verdict::Stalled | Verdict::Stopped | Verdict::Rewound => new.verdict,
             Verdict::Rebalancing if new.severity == self.severity => new.verdict,
             _ if stands_still => self.verdict,
-            Verdict::CatchingUp if has_turned || evidence.recovery == Recovery::Begun => new.verdict,
+            Verdict::CatchingUp if has_turned || recovery.is_some() => new.verdict,
             _ => Verdict::Lagging,
         };
         let unresolved = Unresolved {

@@ -24,6 +24,7 @@ const SEARCH_INTERVAL_MILLIS: i64 = 30_000;
 pub(crate) struct InputCycle {
     /// Records per second.
     pub mean_rate: f64,
+    pub period: Duration,
     /// When the next burst or crest begins, if the cycle repeats itself.
     pub next_rise_at: At,
 }
@@ -94,7 +95,11 @@ fn last_cycle(ends: impl DoubleEndedIterator<Item = (At, i64)> + Clone) -> Optio
     let [Some(earlier), Some(latest)] = last_two_troughs else { return None };
     let period = latest.0.since(earlier.0);
     let next_rise_at = latest.0.plus(period);
-    (newest.0.since(next_rise_at) <= period).then(|| InputCycle { mean_rate: rate(earlier, latest), next_rise_at })
+    (newest.0.since(next_rise_at) <= period).then(|| InputCycle {
+        mean_rate: rate(earlier, latest),
+        period,
+        next_rise_at,
+    })
 }
 
 #[cfg(test)]

@@ -40,6 +40,7 @@ impl PartitionTrack {
         self.anomalies.update_if_present(|anomalies| {
             (anomalies.owner_changes, anomalies.blocked_by_transaction_at) = (None, None);
         });
+        self.lagging_or_unassigned_state.update_if_present(|trouble| trouble.is_left_behind = false);
         if commit.offset < from {
             // A share group's start offset is only a lower bound while it is not known which records above it are done.
             if poll.facts.share.is_some_and(|share| share.unread_from.is_none() && share.done > Some(0)) {

@@ -11,7 +11,6 @@ mod trouble;
 use std::ops::Range;
 use std::time::Duration;
 
-use super::course::BacklogDirection;
 use super::{Away, PartitionPoll, PollContext, Rewound};
 use crate::evidence::progress::CommitTime;
 use crate::evidence::{LogHistory, PartitionFacts, PartitionLag, Reset, TimeLag};
@@ -380,7 +379,7 @@ impl PartitionTrack {
         }
         (anomalies.last_outage, trouble.consume_rate_at_last_commit) = (Some((now, away)), None);
         trouble.backlog.reset_after_outage(false);
-        trouble.backlog_extremes.take_if(|marks| marks.direction == BacklogDirection::Draining);
+        trouble.backlog_extremes.take_if(|marks| marks.has_turned);
     }
 
     /// The offsets from the commit to the log end, if the partition had a lag when both were last known.

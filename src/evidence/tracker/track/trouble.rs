@@ -23,6 +23,8 @@ pub(in crate::evidence::tracker) struct LaggingOrUnassignedState {
     pub time_lag_plateau: Option<TimeLagPlateau>,
     pub backlog: BacklogState,
     pub backlog_extremes: Option<BacklogExtremes>,
+    /// Whether the partition has dropped out of its owner's recovery. This lasts until its commit moves.
+    pub is_left_behind: bool,
     /// The partition's ongoing period of high time lag, from when it exceeds the limit until its consumer has caught
     /// up.
     pub open_wait: Option<Wait>,
@@ -36,6 +38,7 @@ impl HasEmptyValue for LaggingOrUnassignedState {
         time_lag_plateau: None,
         backlog: BacklogState::NONE,
         backlog_extremes: None,
+        is_left_behind: false,
         open_wait: None,
     };
 }

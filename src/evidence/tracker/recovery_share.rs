@@ -7,28 +7,19 @@ use std::time::Duration;
 
 use super::consumer::ConsumerState;
 use super::lateness::estimated_time_lag;
-use super::phase::{RecoveryCourse, RecoveryStage};
 use super::track::PartitionReading;
 use super::{AgeTrend, PartitionEvidence, PollContext, Workload};
+use crate::evidence::recovery::{RecoveryCourse, RecoveryShare};
 use crate::evidence::{Direction, Drain};
-use crate::tuning::MIN_OVERTAKING_LEAD;
+use crate::tuning::{MIN_OVERTAKING_LEAD, PATIENCE};
 
 /// A partition that waits this many times as long as any other did in this recovery may be stuck.
 const MAX_GROWTH_OF_TURN: f64 = 1.5;
 
-/// How far the recovery of a partition has got. Each variant includes the ones before it.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Recovery {
-    #[default]
-    None,
-    /// Its owner reads more than it receives.
-    Doubted,
-    /// No relapses speak against that, so the verdict is CATCHING UP.
-    Begun,
-    /// That has held for a minute, which ends a page.
-    Confirmed,
-    /// This partition gains, too, and the owner's backlog is forecast to be gone in this time.
-    DrainsIn(Duration),
+/// The age of the records in the partition that the consumer has committed last.
+fn age_being_read(assigned: &[PartitionReading<'_>]) -> Duration {
+    let last_read = assigned.iter().max_by_key(|reading| (reading.track.commit_moved_at, reading.time_lag.at_least()));
+    last_read.and_then(|reading| reading.time_lag.at_least()).unwrap_or_default()
 }
 
 /// Notes for each partition of a draining consumer whether it shares in the drain. Returns whether all late ones prove
@@ -41,7 +32,7 @@ pub(super) fn mark_draining_partitions(
     context: &PollContext<'_>,
 ) -> bool {
     let drains_in = match (recovery, workload.drain_time()) {
-        (Some(recovery), _) => recovery.time_left(context.poll.now),
+        (Some(recovery), _) => recovery.forecast.time_left(context.poll.now),
         (None, Drain::In(time)) => time,
         (None, _) => Duration::MAX,
     };
@@ -50,8 +41,7 @@ pub(super) fn mark_draining_partitions(
         && workload.capacity.is_none()
         && owner.tracker.progress.is_behind();
     let shows_nothing = |trend| trend == Direction::Unknown || (trend == Direction::Flat && is_speed_rough);
-    let last_read = assigned.iter().max_by_key(|reading| (reading.track.commit_moved_at, reading.time_lag.at_least()));
-    let age_being_read = last_read.and_then(|reading| reading.time_lag.at_least()).unwrap_or_default();
+    let age_being_read = age_being_read(assigned);
     let mut do_all_gain = true;
     for reading in assigned {
         let (state, age) = (&reading.track.lagging_or_unassigned_state, reading.time_lag.at_least());
@@ -72,11 +62,12 @@ pub(super) fn mark_draining_partitions(
         let patience =
             if age > Some(age_being_read + MIN_OVERTAKING_LEAD) { signs.patience } else { 2 * signs.patience };
         let follows_owner = recovery.is_some_and(|recovery| {
-            evidence.recovery != Recovery::None
+            evidence.recovery.is_some()
                 && recovery.has_reached_all_partitions
                 && signs.silent <= patience.max(recovery.longest_turn.mul_f64(MAX_GROWTH_OF_TURN))
         });
-        evidence.recovery = if gains || follows_owner { Recovery::DrainsIn(drains_in) } else { Recovery::Confirmed };
+        evidence.recovery =
+            Some(RecoveryShare { is_confirmed: true, drains_in: (gains || follows_owner).then_some(drains_in) });
         if signs.owner_trend.is_some_and(shows_nothing)
             && signs.age_trend == Some(AgeTrend::Unsettled)
             && !state.backlog.is_passed_over_by_owner()
@@ -102,14 +93,31 @@ pub(super) fn follow_recovering_owner(
         if backlog.is_passed_over_by_owner() || is_in_doubt {
             continue;
         }
-        evidence.recovery = match recovery.stage {
-            RecoveryStage::Doubted => Recovery::Doubted,
-            RecoveryStage::Begun => Recovery::Begun,
-            RecoveryStage::Confirmed => Recovery::Confirmed,
-        };
+        evidence.recovery = Some(RecoveryShare { is_confirmed: recovery.is_confirmed, drains_in: None });
         let signs = &mut evidence.signs;
         if signs.owner_trend.is_some() {
             (signs.owner_trend, signs.age_trend) = (Some(Direction::Falling), Some(AgeTrend::Unsettled));
+        }
+    }
+}
+
+/// Notes the partitions that took part in a recovery, and have stopped while their owner goes on with newer records.
+/// Such a partition may still wait for an unusually long turn, so this is no proof that it is stuck. But the owner's
+/// forecast no longer speaks for it.
+pub(super) fn mark_partitions_left_behind(
+    assigned: &mut [PartitionReading<'_>],
+    evidence: &[PartitionEvidence],
+    recovery: RecoveryCourse,
+) {
+    let longest_wait = PATIENCE.max(recovery.longest_turn.mul_f64(MAX_GROWTH_OF_TURN));
+    let age_being_read = age_being_read(assigned);
+    for reading in assigned {
+        let signs = &evidence[reading.index].signs;
+        if reading.track.commit_moved_at >= Some(recovery.began)
+            && signs.silent > longest_wait.max(signs.patience)
+            && reading.time_lag.at_least() > Some(age_being_read + MIN_OVERTAKING_LEAD)
+        {
+            reading.track.lagging_or_unassigned_state.to_mut().is_left_behind = true;
         }
     }
 }
