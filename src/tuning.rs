@@ -68,6 +68,11 @@ pub(crate) const MIN_COMMIT_OVERDUE_TIME: Duration = seconds(60);
 /// A commit is overdue after this many usual commit intervals. A consumer that commits by size pauses that much longer
 /// when its traffic is low.
 pub(crate) const COMMIT_PAUSES_UNTIL_OVERDUE: u32 = 6;
+/// Kafka Connect commits by a timer, whatever its traffic is, so a sink is overdue after this many missed commits.
+pub(crate) const MISSED_TIMER_COMMITS_UNTIL_OVERDUE: u32 = 3;
+/// How long lagtop watches a member with an unknown rhythm that has committed no record of the last [`PATIENCE`], before
+/// it calls that member stopped. The records show the rest of its silence, and most batches are shorter than this.
+pub(crate) const OVERDUE_AFTER_OLD_COMMITS: Duration = seconds(120);
 /// A commit is on time up to this multiple of the usual pause between commits.
 pub(crate) const COMMIT_PAUSE_TOLERANCE_FACTOR: f64 = 1.25;
 /// A learned commit pause shrinks by the elapsed time divided by this number. A pause of 10 min is thus forgotten in

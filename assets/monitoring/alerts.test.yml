@@ -382,7 +382,7 @@ tests:
             exp_annotations:
               runbook_url: ""
               summary: >-
-                Consumer group g vanished while it was critical: its offsets expired, or it was deleted.
+                Consumer group g vanished while it was critical: its offsets expired, it was deleted, or an ACL hides it.
                 Its consumers will start at their auto.offset.reset
               command: lagtop -b 'b'
       - eval_time: 25m

@@ -203,7 +203,7 @@ groups:
         annotations:
           runbook_url: *runbook
           summary: >-
-            Consumer group {{ $labels.group }} vanished while it was critical: its offsets expired, or it was deleted.
+            Consumer group {{ $labels.group }} vanished while it was critical: its offsets expired, it was deleted, or an ACL hides it.
             Its consumers will start at their auto.offset.reset
           command: lagtop -b '{{ $labels.bootstrap }}'
 

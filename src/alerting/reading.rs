@@ -22,6 +22,8 @@ pub(crate) struct Reading {
     pub now: At,
     /// The groups that vanished while they were critical.
     pub vanished: Vec<Name>,
+    /// How many groups of the view the brokers no longer list, probably because of an ACL.
+    pub hidden_group_count: usize,
     /// An earlier state file could not be read.
     pub was_state_lost: bool,
     /// Brokers, replicas and offsets. Only the metrics of kafka_exporter need them, so they may be left empty.
@@ -30,7 +32,14 @@ pub(crate) struct Reading {
 
 impl From<View> for Reading {
     fn from(view: View) -> Self {
-        Self { now: view.now, view, vanished: Vec::new(), was_state_lost: false, logs: Snapshot::default() }
+        Self {
+            now: view.now,
+            view,
+            vanished: Vec::new(),
+            hidden_group_count: 0,
+            was_state_lost: false,
+            logs: Snapshot::default(),
+        }
     }
 }
 

@@ -79,6 +79,7 @@ impl Watcher {
             view: self.monitor.view(),
             now,
             vanished: self.monitor.vanished_critical_groups(),
+            hidden_group_count: self.monitor.hidden_group_count(),
             was_state_lost: self.state_file.was_lost(),
             logs: Snapshot::default(),
         }

@@ -8,7 +8,7 @@ use super::late_records::LateRecords;
 use super::own_limit::mark_partitions_critical;
 use super::{AssessmentContext, drain_times};
 use crate::assign::client::is_cooperative;
-use crate::evidence::{NoDrain, PartitionEvidence};
+use crate::evidence::{HiddenTopic, NoDrain, PartitionEvidence};
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::membership::departed_last_subscriber;
@@ -26,6 +26,7 @@ use crate::view::{GroupView, MemberView, PartitionView};
 pub(crate) fn prepare_and_judge_partitions(
     group: &mut GroupView,
     membership: Membership,
+    job_time: Duration,
     conditions: &AssessmentContext<'_>,
 ) -> JudgementContext {
     let now = conditions.now;
@@ -38,9 +39,11 @@ pub(crate) fn prepare_and_judge_partitions(
     let between_rounds = wall.and_then(|wall| time_between_cooperative_rounds(group, wall));
     let is_calm =
         group.rebalances.frequency.storm.is_some() && wall.is_some_and(|wall| is_stable_without_backlog(group, wall));
+    let rebalancing = ongoing_rebalance_duration(group);
     let at = JudgementContext {
         now,
-        rebalancing: ongoing_rebalance_duration(group),
+        rebalancing,
+        may_rebalance_await_job: rebalancing.is_some_and(|(lasting, _)| lasting < job_time),
         wait_for_second_cooperative_round: between_rounds,
         has_rebalance_storm_subsided: is_calm,
         membership,
@@ -54,6 +57,7 @@ pub(super) fn carry_over_unresolved_problems(
     group: &mut GroupView,
     evidence: &[PartitionEvidence],
     late: &LateRecords,
+    hidden_topics: &[HiddenTopic],
     incidents: &mut Incidents,
     now: At,
 ) {
@@ -70,7 +74,7 @@ pub(super) fn carry_over_unresolved_problems(
         judgement: &row.judgement,
         is_held_by_failed_recovery: has_failed_recovery && late.contains(index),
     });
-    for (index, unresolved) in incidents.update_troubled_partitions(judged, now) {
+    for (index, unresolved) in incidents.update_troubled_partitions(judged, hidden_topics, now) {
         group.partitions[index].unresolved = Some(unresolved);
         group.partitions[index].judgement.override_with_unresolved_verdict(unresolved);
     }
@@ -113,8 +117,9 @@ fn judge_partitions(group: &mut GroupView, at: JudgementContext) {
         let has_lost_listener = signs.owner == (Owner::Nobody { subscribed: false })
             && row.lag.records() > Some(0)
             && departed_last_subscriber(&row.topic, row.partition, &group.rebalances).is_some();
+        let judgement = if has_lost_listener { judge_after_last_subscriber_left(&signs) } else { judge(&signs) };
         group.partitions[index].judgement =
-            if has_lost_listener { judge_after_last_subscriber_left(&signs) } else { judge(&signs) };
+            if at.may_rebalance_await_job { judgement.with_rebalance_awaiting_job() } else { judgement };
     }
 }
 

@@ -8,7 +8,7 @@ use crate::evidence::TimeLag;
 use crate::model::At;
 
 /// Younger records are left to the rules, and the group is compared with itself once and twice this long ago.
-pub(crate) const FLOOR_LOOKBACK: Duration = Duration::from_secs(300);
+const FLOOR_LOOKBACK: Duration = Duration::from_secs(300);
 /// Ages and lags saw up and down between commits, so each earlier time stands for the peak this close to it.
 const PEAK_RADIUS: Duration = Duration::from_secs(60);
 /// An age is clearly higher by this much. A group that reads nine tenths of its input ages by more between the peaks.
@@ -43,6 +43,7 @@ pub(crate) struct BacklogHistory {
     watch: Option<UnbrokenWatch>,
     /// The start of each sample's period, and the peak in that period. The oldest comes first.
     samples: VecDeque<(At, Backlog)>,
+    is_worsening: bool,
 }
 
 /// The time for which lagtop has known the group's backlog without a gap.
@@ -112,12 +113,20 @@ impl BacklogHistory {
         samples.map(|(_, backlog)| *backlog).fold(Backlog::default(), Backlog::peak)
     }
 
-    /// Whether the floor makes a group with this late backlog critical. It takes ten minutes of watching to tell.
-    pub(super) fn shows_worsening(&self, late: Backlog, now: At) -> bool {
+    /// Decides whether the floor makes the group critical. `late` is its backlog if it has late records. It takes ten
+    /// minutes of watching to tell.
+    pub(super) fn judge(&mut self, late: Option<Backlog>, now: At) -> bool {
         let is_watched = self.watch.is_some_and(|watch| {
             now.since(watch.since) >= 2 * FLOOR_LOOKBACK && now.since(watch.last_poll.0) <= FLOOR_LOOKBACK
         });
-        is_watched && gets_worse(late, [1, 2].map(|times| self.peak_around(now.minus(times * FLOOR_LOOKBACK))))
+        let earlier = || [1, 2].map(|times| self.peak_around(now.minus(times * FLOOR_LOOKBACK)));
+        self.is_worsening = is_watched && late.is_some_and(|late| gets_worse(late, earlier()));
+        self.is_worsening
+    }
+
+    /// What [`Self::judge`] has found last.
+    pub(crate) fn is_worsening(&self) -> bool {
+        self.is_worsening
     }
 }
 
@@ -134,7 +143,7 @@ mod tests {
             let backlog = Backlog { age: Duration::from_secs(age(second)), records: 100 * age(second) };
             let now = At(1000 * second as i64);
             history.observe(TimeLag::Known { time: backlog.age, error: Duration::from_secs(2) }, backlog.records, now);
-            if history.shows_worsening(backlog, now) {
+            if history.judge(Some(backlog), now) {
                 minutes.push(second / 60);
             }
         }
@@ -168,7 +177,7 @@ mod tests {
             let backlog = Backlog { age: Duration::from_secs(second), records: 9000 };
             let now = At(1000 * second as i64);
             history.observe(TimeLag::MoreThan(backlog.age), backlog.records, now);
-            assert!(!history.shows_worsening(backlog, now), "{second}");
+            assert!(!history.judge(Some(backlog), now), "{second}");
         }
     }
 }

@@ -99,7 +99,8 @@ impl LateRecords {
     ) -> Option<usize> {
         history.observe(self.age, self.records, now);
         let age_in = |index: usize| evidence[index].time_lag.at_least().unwrap_or(Duration::ZERO);
-        let oldest = self.partitions.iter().copied().max_by_key(|index| age_in(*index))?;
-        history.shows_worsening(Backlog { age: age_in(oldest), records: self.records }, now).then_some(oldest)
+        let oldest = self.partitions.iter().copied().max_by_key(|index| age_in(*index));
+        let late = oldest.map(|index| Backlog { age: age_in(index), records: self.records });
+        if history.judge(late, now) { oldest } else { None }
     }
 }

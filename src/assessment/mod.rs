@@ -44,7 +44,7 @@ use crate::evidence::limits::rule_book::RuleBook;
 use crate::evidence::logs::LogHistories;
 use crate::evidence::logs::inflow::ProducerStop;
 use crate::evidence::recovery::{GroupBacklog, GroupPhase};
-use crate::evidence::{NoDrain, PartitionEvidence, TimeLagLimit};
+use crate::evidence::{HiddenTopic, NoDrain, PartitionEvidence, TimeLagLimit};
 use crate::model::{At, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::verdict::incident::{Incidents, Timeliness};
@@ -78,6 +78,7 @@ pub(crate) struct AssessmentMemory<'a> {
     pub incidents: &'a mut Incidents,
     pub backlog_history: &'a mut BacklogHistory,
     pub vanished_backlogs: &'a mut VanishedBacklogs,
+    pub hidden_topics: &'a [HiddenTopic],
     pub last_produced_record: &'a mut Option<LastProducedRecord>,
     /// The group's severity and verdict in the last poll whose lags were not stale.
     pub last_fresh_severity_and_verdict: &'a mut Option<(Severity, Verdict)>,
@@ -221,7 +222,7 @@ pub(crate) fn assess(
     );
     let lateness = partition.map(lateness_of).unwrap_or_default();
     memory.incidents.late_period.record_timeliness(worst_partition_timeliness(group, evidence), now);
-    let backlog = total_backlog_if_complete(group);
+    let backlog = if memory.hidden_topics.is_empty() { total_backlog_if_complete(group) } else { None };
     let drain = ExcuseWithDeadline::until(
         LatenessExcuse::Drain,
         memory.incidents.late_period.drain_deadline(backlog, drain_within, now),
@@ -244,7 +245,7 @@ pub(crate) fn assess(
             memory.incidents.phase = phase;
         }
     }
-    findings::carry_over_unresolved_problems(group, evidence, &late, memory.incidents, now);
+    findings::carry_over_unresolved_problems(group, evidence, &late, memory.hidden_topics, memory.incidents, now);
     // The floor comes after all that, so that nothing can overrule it.
     let worsening_partition = if is_present && backlog.is_some() {
         late.worsening_partition(evidence, memory.backlog_history, now)
@@ -273,6 +274,7 @@ pub(crate) fn assess(
         has_topic_under_min_isr: is_present
             && has_readers
             && group.problems.iter().any(|problem| problem.starved_topic().is_some()),
+        hidden_trouble: memory.incidents.trouble_in(memory.hidden_topics),
         incidents: memory.incidents,
     };
     let (severity, verdict, ground) = signs.decide_severity(group, conditions);
@@ -360,6 +362,8 @@ struct SeverityInputs<'a> {
     producer_silence: Option<ProducerSilence>,
     producer_stop: Option<&'a ProducerStop>,
     has_topic_under_min_isr: bool,
+    /// The last severity of the topics that lagtop can no longer see, and when their trouble began.
+    hidden_trouble: Option<(Severity, At)>,
     incidents: &'a Incidents,
 }
 
@@ -382,6 +386,9 @@ impl SeverityInputs<'_> {
         }
         if let Some(silence) = self.producer_silence.filter(|silence| silence.duration > silence.max_silence) {
             return (Severity::Critical, Verdict::Empty, SeverityReason::Silence(silence));
+        }
+        if let Some((severity, began)) = self.hidden_trouble.filter(|(severity, _)| *severity < found) {
+            return (severity, Verdict::Unknown, SeverityReason::OpenIncident(conditions.now.since(began)));
         }
         // A restart of the coordinator or of lagtop must not close an incident.
         let is_unread = self.findings.lacks_current_offsets() && !group.totals.has_known();

@@ -169,6 +169,13 @@ impl Case<'_> {
             first.found =
                 std::mem::take(&mut first.found).with_appended_sentence(&format!("The last change {broken}."));
         }
+        if let Some(first) = given.first_mut()
+            && self.has_failed_recovery()
+        {
+            first.found = std::mem::take(&mut first.found).with_appended_sentence(
+                "The last recovery failed, so the group stays critical until it has regained the lost ground.",
+            );
+        }
         given
     }
 

@@ -193,6 +193,7 @@ pub(super) fn readings_at(
             view,
             now,
             vanished: vanished.collect(),
+            hidden_group_count: if now == last { monitor.hidden_group_count() } else { 0 },
             was_state_lost,
             logs: if now == last { monitor.logs() } else { Snapshot::default() },
         }

@@ -53,7 +53,7 @@ pub use tracker::{
     AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause,
 };
 pub(crate) use tracker::{
-    CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, MemberProgress, PaceChange, PartitionEvidence,
+    CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, HiddenTopic, MemberProgress, PaceChange, PartitionEvidence,
     PartitionPoll, StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction, recent_produce_rate,
 };
 pub use trend::Direction;

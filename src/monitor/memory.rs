@@ -10,9 +10,9 @@ use crate::cause::Disturbance;
 use crate::cause::input_past::InputPast;
 use crate::cause::lag_rise::LagAndRateHistory;
 use crate::cause::what_changed::CoordinatorHistory;
-use crate::evidence::Tracker;
 use crate::evidence::learned::saved::LastProducedRecord;
 use crate::evidence::logs::LogHistories;
+use crate::evidence::{HiddenTopic, Tracker};
 use crate::model::{At, Name, Wall};
 use crate::plan::StablePlanInputs;
 use crate::plan::basis::consumers::ConsumerObservations;
@@ -41,6 +41,7 @@ pub(super) struct GroupMemory {
     pub incidents: Incidents,
     pub backlog_history: BacklogHistory,
     pub vanished_backlogs: VanishedBacklogs,
+    pub hidden_topics: Vec<HiddenTopic>,
     pub last_disturbance: Option<(Wall, Disturbance)>,
     pub last_produce_activity: Option<LastProducedRecord>,
     /// The topics whose last consumer has left, other than for a redeployment. They are stored here because the
@@ -84,6 +85,7 @@ impl GroupMemory {
             incidents: &mut self.incidents,
             backlog_history: &mut self.backlog_history,
             vanished_backlogs: &mut self.vanished_backlogs,
+            hidden_topics: &self.hidden_topics,
             last_produced_record: &mut self.last_produce_activity,
             last_fresh_severity_and_verdict: &mut self.verdict_before_data_went_stale,
             incident_from_state_file: self

@@ -15,6 +15,7 @@
 //! | `resume` | saves state for the next process, and continues from saved state |
 //! | `selection` | groups that leave the selection and return |
 //! | `succession` | groups that expire, or that a group with a newer generated id replaces |
+//! | `hidden_groups` | groups that leave the list because an ACL hides them |
 //! | `preferences`, `recorded_limits` | the user's settings, and their form in a recording |
 //! | `parallel` | spreads work on many groups over threads |
 //!
@@ -29,6 +30,7 @@
 mod events;
 mod facts;
 mod group;
+mod hidden_groups;
 mod memory;
 pub mod metadata;
 mod parallel;
@@ -79,6 +81,7 @@ pub struct Monitor {
     /// The groups whose subscription and metadata hash (KIP-1101) must be checked for changes at their next rebuild.
     groups_needing_metadata_check: BTreeSet<Name>,
     group_memories: HashMap<Name, Box<GroupMemory>>,
+    hidden_groups: hidden_groups::HiddenGroups,
     expired_groups: succession::ExpiredGroups,
     unlisted_groups: resume::UnlistedGroups,
     selection: selection::GroupSelectionTracker,
@@ -147,7 +150,8 @@ impl Monitor {
 
     /// The newest data of the cluster and its groups, as a frame with a full snapshot.
     pub fn facts(&self) -> Frame {
-        let groups = self.groups.iter().map(|(id, group)| (id.clone(), group.to_model())).collect();
+        let listed = self.groups.iter().filter(|(_, group)| group.unlisted_since.is_none());
+        let groups = listed.map(|(id, group)| (id.clone(), group.to_model())).collect();
         Frame::Full(Stamped { at: self.view.now, body: Snapshot { groups, ..self.cluster_state.clone() } })
     }
 
@@ -189,7 +193,7 @@ impl Monitor {
             Frame::Full(Stamped { at, mut body }) => {
                 self.reset_if_other_cluster(&body, at);
                 self.detect_selection_change(&mut body, Extent::Full, at);
-                self.groups.clear();
+                self.forget_listed_groups(&body);
                 let groups = std::mem::take(&mut body.groups).into_iter();
                 self.groups.extend(groups.map(|(id, group)| (id, Box::new(group.into()))));
                 self.cluster_state = body;
@@ -214,6 +218,8 @@ impl Monitor {
                 self.reset_if_other_cluster(&body, at);
                 self.detect_selection_change(&mut body, Extent::Partial, at);
                 let mut touched = self.groups_affected_by(&body);
+                self.keep_hidden_groups(&mut body, at);
+                touched.extend(body.gone_groups.iter().cloned());
                 let topics: BTreeSet<Name> = body.topics.keys().cloned().collect();
                 touched.extend(self.groups_with_vanished_backlog_in(&topics));
                 let read: BTreeSet<Name> = body.offsets.keys().chain(&topics).cloned().collect();

@@ -60,6 +60,8 @@ pub(crate) struct JudgementContext {
     /// Whether a rebalance storm seems to be over, although the number of recent rebalances is still at the threshold
     /// of `--storm` or above.
     pub has_rebalance_storm_subsided: bool,
+    /// Whether the rebalance is younger than the jobs of the group's workers, and so may only wait for one to finish.
+    pub may_rebalance_await_job: bool,
     pub membership: Membership,
 }
 

@@ -50,6 +50,7 @@ impl Summary {
 }
 
 pub(crate) const NO_CAUSE: &str = "Cause unknown";
+const RECOVERY_FAILED: &str = "The recovery failed";
 /// A member with this many times the mean lag explains the lag of its group.
 const SKEWED: f64 = 1.5;
 
@@ -61,6 +62,10 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     let is_quiet = verdict::is_quiet(group) && !is_rebalancing;
     let mut facts = facts(group, fresh, now, look);
     let why = if fresh && (step.is_some() || !is_quiet) { take_why(group, &mut facts, look) } else { None };
+    let why = match why {
+        Some(cause) if group.has_failed_recovery() => Some(format!("{RECOVERY_FAILED}. {cause}")),
+        why => why,
+    };
     let repetitions =
         facts.extract_if(.., |(kind, fact)| why.as_deref().is_some_and(|why| repeats(group, why, *kind, fact)));
     let elaborations = repetitions.map(|(_, fact)| without_stop(&fact)).collect();

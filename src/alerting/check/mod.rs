@@ -95,7 +95,9 @@ impl Check {
         };
         if let Some(group) = reading.vanished.first().filter(|_| outcome.status != Status::Critical) {
             let more = and_more(reading.vanished.len() - 1);
-            let text = format!("{group}{more}: vanished while critical: its offsets expired, or it was deleted");
+            let text = format!(
+                "{group}{more}: vanished while critical: its offsets expired, it was deleted, or an ACL hides it"
+            );
             outcome = Outcome::settled(Status::Critical, text);
         }
         // A critical group decides the status, and must not hide that another one is not watched.

@@ -108,7 +108,8 @@ impl Scrape {
         out.scalar(
             "lagtop_groups",
             "Selected groups.",
-            (is_up && reading.has_all_groups()).then_some(groups.len() as f64),
+            (is_up && reading.has_all_groups())
+                .then_some(groups.len().saturating_sub(reading.hidden_group_count) as f64),
         )?;
         out.scalar(
             "lagtop_incomplete_groups",

@@ -7,6 +7,7 @@ mod consumers;
 mod events;
 mod excuses;
 mod figures;
+mod floor;
 mod input;
 mod invariance;
 mod members;

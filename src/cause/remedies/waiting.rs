@@ -152,6 +152,10 @@ pub(in crate::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     let (action, time) = match case.forecast.drain_time {
+        // Each run of a restart loop or a rewind loop has a drain time, too.
+        _ if case.has_failed_recovery() => {
+            ("Look for restarts or seeks that cut its drain short; it gains again for now".to_owned(), None)
+        }
         drain @ Drain::In(time) => (format!("Wait: the backlog drains in {drain}"), Some(time)),
         _ => ("Wait for the next commits before you change anything".to_owned(), None),
     };

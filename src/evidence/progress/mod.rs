@@ -20,8 +20,9 @@ use super::{Direction, Rate};
 use crate::assign::reading::CommitBatch;
 use crate::model::At;
 use crate::tuning::{
-    BATCH_GROWTH_FACTOR, CAPACITY_LIFETIME, COMMIT_GRACE, DEFAULT_MAX_POLL_RECORDS, MAX_ASSUMED_COMMIT_INTERVAL,
-    MAX_UNBATCHED_COMMIT_INTERVAL, MIN_RARE_COMMIT_INTERVAL, PATIENCE, RECENT_RATE_WINDOW, RELATIVE_RATE_NOISE,
+    BATCH_GROWTH_FACTOR, CAPACITY_LIFETIME, COMMIT_GRACE, COMMIT_INTERVAL_SAMPLES, DEFAULT_MAX_POLL_RECORDS,
+    MAX_ASSUMED_COMMIT_INTERVAL, MAX_UNBATCHED_COMMIT_INTERVAL, MIN_RARE_COMMIT_INTERVAL, PATIENCE, RECENT_RATE_WINDOW,
+    RELATIVE_RATE_NOISE,
 };
 use bounds::ConsumeRateBounds;
 pub(crate) use cost::ProcessingTimeRegression;
@@ -210,8 +211,10 @@ impl ConsumerProgress {
     /// the client commits per poll or per fetch. `waiting` yields each partition's unread records at the time of that
     /// fetch, because past commits do not show how large a batch can get.
     pub(crate) fn expected_batch_time(&self, batch: CommitBatch, waiting: impl Iterator<Item = f64>) -> Duration {
+        // A poll returns only what is left of a fetch, so a few small batches do not show a lower `max.poll.records`.
+        let knows_batch_size = self.is_saturated() && self.commits_seen as usize >= COMMIT_INTERVAL_SAMPLES;
         let (records, longest) = match batch {
-            CommitBatch::Poll if self.is_saturated() => (self.largest_recent_batch(), PATIENCE),
+            CommitBatch::Poll if knows_batch_size => (self.largest_recent_batch(), PATIENCE),
             CommitBatch::Poll => (waiting.sum::<f64>().min(DEFAULT_MAX_POLL_RECORDS), PATIENCE),
             // A member that has worked on its backlog in smaller steps limits its polls, as with `PollRecords`.
             CommitBatch::AllFetches if self.is_saturated() => (self.largest_recent_step(), MAX_ASSUMED_COMMIT_INTERVAL),

@@ -9,7 +9,7 @@ use super::consumer::{ConsumerState, NewestConsumedWriteTime};
 use super::limit::StalledCommit;
 use super::track::PartitionReading;
 use super::track::ages::TimeLagPlateau;
-use super::{AgeTrend, PollContext};
+use super::{AgeTrend, GroupPoll, PollContext};
 use crate::evidence::{Direction, TimeLag};
 use crate::model::{At, Name};
 use crate::tuning::{AGE_MARGIN, BATCH_GROWTH_FACTOR, COMMIT_GRACE, MAX_ASSUMED_COMMIT_INTERVAL, MIN_OVERTAKING_LEAD};
@@ -310,7 +310,14 @@ impl CommitStall {
         let gave_up_partitions_at =
             if within(owner.time_since_last_seen_commit_advance) { None } else { owner.lost_partitions_at };
         let began = if backlog.is_stuck() { None } else { handover.max(gave_up_partitions_at) };
-        let silent = began.map_or(readable_for, |since| readable_for.min(now.since(since)));
+        let mut silent = began.map_or(readable_for, |since| readable_for.min(now.since(since)));
+        // A useless restart must not put off the page, so a member that takes over from a silent one inherits its clock.
+        if owner.silence.has_only_old_commits
+            && backlog.fetch_starvation == FetchStarvation::Waits
+            && backlog.owner_last_read_older_records_at.is_none()
+        {
+            silent = silent.max(readable_for.min(owner.silence.lasted));
+        }
         let is_handed_over = reading.poll.owner_member_index.is_none()
             || handover.is_some()
             || within(owner.lost_partitions_at.map(|at| now.since(at)));
@@ -370,7 +377,7 @@ pub(super) fn backlog_trends(
     reading: &mut PartitionReading<'_>,
     owner: &ConsumerState<'_>,
     limit: Duration,
-    now: At,
+    poll: &GroupPoll<'_>,
 ) -> (Direction, AgeTrend) {
     let (age, pause) = (
         reading.oldest_unread_record_age.unwrap_or_default(),
@@ -378,6 +385,14 @@ pub(super) fn backlog_trends(
     );
     let trouble = reading.track.lagging_or_unassigned_state.to_mut();
     let trend = trouble.backlog.observe_owner_trend(owner);
+    if let Some(ages) = &mut trouble.time_lag_plateau {
+        // Where a recovery turns into a slow loss, the age stays level for some minutes. That must not end the matter.
+        ages.has_backlog_grown |= poll.phase.failure().is_some() || (poll.has_paged && poll.phase.promise().is_some());
+        if poll.is_worsening && ages.steady_time_lag_above_limit(age, pause, limit).is_some() {
+            *ages = TimeLagPlateau::starting_at(age, poll.now);
+            ages.has_backlog_grown = true;
+        }
+    }
     // The age of a backlog that was growing hardly falls at first when it drains.
     let ages = trouble.time_lag_plateau.filter(|ages| !ages.has_backlog_grown || trend != Direction::Falling);
     let Some(level) = ages.and_then(|ages| ages.steady_time_lag_above_limit(age, pause, limit)) else {
@@ -385,7 +400,7 @@ pub(super) fn backlog_trends(
     };
     // While an owner drains older records, its other partitions wait equally long for each of their turns.
     if trend == Direction::Falling && owner.oldest_record_age > level + MIN_OVERTAKING_LEAD {
-        trouble.time_lag_plateau = Some(TimeLagPlateau::starting_at(age, now));
+        trouble.time_lag_plateau = Some(TimeLagPlateau::starting_at(age, poll.now));
         return (trend, AgeTrend::Unsettled);
     }
     // What an owner reads at a steady age may be its input, not its limit.

@@ -3,6 +3,7 @@
 use super::consumer::ConsumerTracker;
 use super::track::PartitionTrack;
 use super::{Tracker, get_or_insert_by_name, search_by_name};
+use crate::assign::stack::Stack;
 use crate::evidence::learned::Wait;
 use crate::evidence::learned::saved::SavedGroup;
 use crate::model::{At, Name};
@@ -21,6 +22,7 @@ impl Tracker {
         self.learned.has_ever_committed_log_end = earlier.learned.has_ever_committed_log_end;
         self.start_position = self.start_position.combined_with(earlier.start_position);
         self.usage = earlier.usage.clone();
+        self.longest_job = earlier.longest_job;
         self.broker_outage = if earlier.had_recent_broker_outage(now) { earlier.broker_outage } else { None };
         for (topic, tracks) in &mut self.topics {
             let before = search_by_name(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);
@@ -43,7 +45,8 @@ impl Tracker {
             }
         }
         for (id, consumer) in &earlier.members {
-            get_or_insert_by_name(&mut self.members, id, 0, || ConsumerTracker::new(consumer.client, None, None, 0.0))
+            let stack = Stack { client: consumer.client, runtime: consumer.runtime };
+            get_or_insert_by_name(&mut self.members, id, 0, || ConsumerTracker::new(stack, None, None, 0.0))
                 .progress
                 .inherit_capacity(&consumer.progress);
         }
@@ -59,6 +62,7 @@ impl Tracker {
             self.sustained_rate_before_slowdown,
             self.peak_throughput,
         ) = Default::default();
+        self.longest_job = None;
         self.learned.forget_usual_commit_pause();
         self.topics.iter_mut().flat_map(|(_, tracks)| tracks).for_each(PartitionTrack::forget_commit_pauses);
     }
@@ -74,6 +78,11 @@ impl Tracker {
     /// When the group's commits were last read.
     pub(crate) fn commits_last_read_at(&self) -> Option<At> {
         self.last_read_at
+    }
+
+    /// The topics in which the group is known to have read.
+    pub(crate) fn topics(&self) -> impl Iterator<Item = &Name> {
+        self.topics.iter().map(|(topic, _)| topic)
     }
 
     /// Each partition with its committed offset.

@@ -114,7 +114,7 @@ fn observe_backlog(
     limit: Duration,
     context: &PollContext<'_>,
 ) -> LagTrends {
-    let (trend, of_age) = backlog::backlog_trends(reading, owner, limit, context.poll.now);
+    let (trend, of_age) = backlog::backlog_trends(reading, owner, limit, context.poll);
     let arrives = rates.written.is_some_and(|rate| rate.per_second > 0.0);
     let by_input = if arrives { Direction::Rising } else { Direction::Flat };
     let (own, of_owner) = if stall.is_not_being_consumed(owner) {

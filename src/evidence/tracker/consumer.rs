@@ -8,6 +8,7 @@ use super::silence::Silence;
 use super::track::PartitionReading;
 use super::{MemberProgress, PartitionRates, PollContext, Workload};
 use crate::assign::client::Client;
+use crate::assign::stack::{Runtime, Stack};
 use crate::evidence::progress::{CommitTime, ConsumerProgress, Offsets, ProcessingTimeRegression};
 use crate::evidence::recovery::MemberPhase;
 use crate::evidence::{Direction, PartitionLag, Rate};
@@ -29,6 +30,7 @@ pub(super) enum ConsumerKind {
 pub(super) struct ConsumerTracker {
     pub progress: ConsumerProgress,
     pub client: Client,
+    pub runtime: Runtime,
     pub phase: MemberPhase,
     /// The partitions whose offsets are sampled in `progress`.
     sampled_partitions: Vec<SampledPartition>,
@@ -92,14 +94,10 @@ pub(super) struct ConsumerState<'a> {
 }
 
 impl ConsumerTracker {
-    pub(super) fn new(
-        client: Client,
-        cycle: Option<Duration>,
-        kept_up_with: Option<f64>,
-        peak_throughput: f64,
-    ) -> Self {
+    pub(super) fn new(stack: Stack, cycle: Option<Duration>, kept_up_with: Option<f64>, peak_throughput: f64) -> Self {
         Self {
-            client,
+            client: stack.client,
+            runtime: stack.runtime,
             progress: ConsumerProgress::with_commit_interval(cycle),
             max_sustained_rate: kept_up_with,
             peak_throughput,

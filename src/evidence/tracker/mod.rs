@@ -57,7 +57,7 @@ use super::PartitionLag;
 use super::freshness::Looks;
 use super::learned::{LearnedBehavior, Wait, WaitKind};
 use super::recovery::{GroupBacklog, GroupPhase};
-use crate::assign::client::Client;
+use crate::assign::stack::Stack;
 use crate::model::{At, Name, Wall};
 use crate::rebalances::membership;
 use crate::tuning::{MAX_RECONNECT_TIME, SHORTEST, THROUGHPUT_DROP_RATIO};
@@ -68,7 +68,8 @@ pub(crate) use lateness::CatchUpForecast;
 use limit::GroupLimits;
 pub(crate) use limit::TimeLagLimit;
 use phase::PhaseInput;
-pub(crate) use poll::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll};
+pub(crate) use poll::{GroupEvidence, GroupPoll, HiddenTopic, PartitionEvidence, PartitionPoll};
+use silence::LongestJob;
 pub(crate) use start::StartPosition;
 use track::{PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
@@ -91,6 +92,7 @@ pub(crate) struct Tracker {
     sustained_rate_before_slowdown: Option<f64>,
     /// The highest throughput of any member so far, in records per second. A new member may be as fast.
     peak_throughput: f64,
+    longest_job: Option<LongestJob>,
     pub learned: LearnedBehavior,
     pub usage: GroupUsage,
     pub start_position: StartPosition,
@@ -131,6 +133,8 @@ struct PollContext<'a> {
     /// The newest commit timestamp, by the coordinator's clock.
     newest_commit_timestamp: Option<Wall>,
     usual_commit_pause: Duration,
+    /// How long a worker may be busy with one record, judging by the longest job that the group has finished.
+    job_time: Duration,
     limits: GroupLimits,
     /// The period of high time lag that was in progress when the previous lagtop process last read the group, and the
     /// time of that read.
@@ -173,10 +177,9 @@ impl Tracker {
                 if poll.description.members.len() == 1 { self.sustained_rate_before_slowdown } else { None };
             let saved = || self.learned.state_before_restart.as_ref()?.max_sustained_rate_of(&member?.id);
             let new = || {
-                let client =
-                    Client::of_group(member.map(|member| &member.client_id), poll.description.assignor.as_ref());
+                let stack = Stack::of_group(member.map(|member| &member.client_id), poll.description.assignor.as_ref());
                 ConsumerTracker::new(
-                    poll.configured_client.unwrap_or(client),
+                    poll.configured_client.unwrap_or(stack),
                     self.commit_interval,
                     rate_before_slowdown.or_else(saved),
                     self.peak_throughput,
@@ -190,6 +193,8 @@ impl Tracker {
             for reading in owned.iter_mut() {
                 confirmed_pause = confirmed_pause.max(reading.learn_from_commit(&state, &context));
             }
+            self.longest_job =
+                LongestJob::longest(self.longest_job, LongestJob::finished_by(owned, &state, &context), poll.now);
             let overdue_after = silence::overdue_after(owned, &state, &context);
             for (index, reading) in owned.iter_mut().enumerate() {
                 evidence[reading.index] =
@@ -267,6 +272,7 @@ impl Tracker {
             backlog,
             last_commit_age,
             likely_time_lag,
+            job_time: context.job_time,
             rebalanced_at: context.rebalanced_at,
         }
     }
@@ -288,8 +294,11 @@ impl Tracker {
         let previous_read_at = self.last_read_at;
         self.last_read_at = poll.commits_read_at.or(self.last_read_at);
         self.learned.forget_expired_observations(poll.wall_time_at(poll.now));
-        self.learned.time_between_job_runs =
-            poll.now_by_rebalance_clock.and_then(|now| membership::scheduled_job_period(poll.rebalances, now));
+        // A restart loop is as regular as a job, but its runs end before they have cleared the backlog.
+        self.learned.time_between_job_runs = match poll.now_by_rebalance_clock {
+            Some(now) if poll.phase.failure().is_none() => membership::scheduled_job_period(poll.rebalances, now),
+            _ => None,
+        };
         let resumed = self.learned.state_before_restart.as_deref();
         PollContext {
             poll,
@@ -300,6 +309,7 @@ impl Tracker {
             commits_stale_since: stale_since,
             newest_commit_timestamp: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
             usual_commit_pause: self.learned.usual_commit_pause(),
+            job_time: self.longest_job.map_or(Duration::ZERO, LongestJob::allowed_time),
             limits: GroupLimits::from_learned_and_configured(&self.learned, poll),
             wait_open_before_restart: resumed.and_then(|saved| {
                 Some((saved.open_wait()?, poll.session_start_time.unwrap_or_default().when(saved.seen)))
@@ -319,7 +329,10 @@ impl Tracker {
     /// Forgets the topics that have been missing from the polls for a while. The delay is needed because commits may go
     /// missing for a moment.
     fn forget_missing_topics(&mut self, poll: &GroupPoll<'_>, partitions: &[PartitionPoll<'_>]) {
-        let is_polled = |topic: &Name| partitions.binary_search_by(|partition| partition.topic.cmp(topic)).is_ok();
+        let is_polled = |topic: &Name| {
+            partitions.binary_search_by(|partition| partition.topic.cmp(topic)).is_ok()
+                || poll.hidden_topics.iter().any(|hidden| hidden.is_denied && hidden.name == *topic)
+        };
         let lacks = poll.knows_commits && !self.topics.iter().all(|(topic, _)| is_polled(topic));
         self.topic_missing_since = lacks.then(|| self.topic_missing_since.unwrap_or(poll.now));
         if self.topic_missing_since.is_some_and(|since| poll.now.since(since) >= SHORTEST) {

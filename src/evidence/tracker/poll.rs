@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, TimeLagLimit, Workload};
-use crate::assign::client::Client;
+use crate::assign::stack::Stack;
 use crate::evidence::recovery::{GroupBacklog, GroupPhase, RecoveryShare};
 use crate::evidence::{Direction, LogHistory, PartitionFacts, PartitionLag, Reset, Thresholds, TimeLag};
 use crate::model::{At, Description, GroupKind, Name, Wall};
@@ -46,6 +46,10 @@ pub(crate) struct GroupPoll<'a> {
     pub has_lasting_incident: bool,
     /// The phase of the group's incident after the previous poll.
     pub phase: GroupPhase,
+    /// Whether the group has been critical in its latest incident.
+    pub has_paged: bool,
+    /// Whether the previous poll found the group further behind than five and ten minutes earlier.
+    pub is_worsening: bool,
     /// Returns whether a topic may count as abandoned just because enough time has passed.
     pub may_count_as_abandoned: &'a dyn Fn(&Name) -> bool,
     /// How long a rewind or an outage is remembered.
@@ -54,7 +58,18 @@ pub(crate) struct GroupPoll<'a> {
     /// The group's `auto.offset.reset`, if the user gave it.
     pub configured_reset: Option<Reset>,
     /// The group's client library, if the user named it.
-    pub configured_client: Option<Client>,
+    pub configured_client: Option<Stack>,
+    /// The topics whose commits lagtop has seen, and cannot see now.
+    pub hidden_topics: &'a [HiddenTopic],
+}
+
+/// A topic whose commits the brokers no longer report for a group.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct HiddenTopic {
+    pub name: Name,
+    pub since: At,
+    /// Whether the brokers have said that lagtop may not describe it. They say so only a poll after its commits are gone.
+    pub is_denied: bool,
 }
 
 impl GroupPoll<'_> {
@@ -148,6 +163,8 @@ pub(crate) struct GroupEvidence {
     pub last_commit_age: Duration,
     /// The greatest likely age among the records whose age is known only as a lower bound.
     pub likely_time_lag: Option<Duration>,
+    /// How long a worker of this group may be busy with one record; zero if the group has finished no long job.
+    pub job_time: Duration,
     /// When the last rebalance ended.
     pub rebalanced_at: Option<At>,
 }

@@ -59,15 +59,16 @@ impl Monitor {
         self.group_memories.get_mut(id).into_iter().for_each(|memory| memory.inactive_group_offsets = None);
     }
 
-    /// The groups that no longer read these topics, and wait to learn whether one of them was deleted.
+    /// The groups that no longer read these topics, and wait to learn whether one of them was deleted or denied.
     pub(in crate::monitor) fn groups_with_vanished_backlog_in(&self, topics: &BTreeSet<Name>) -> Vec<Name> {
         if topics.is_empty() {
             return Vec::new();
         }
-        let concerned = self
-            .group_memories
-            .iter()
-            .filter(|(_, memory)| memory.vanished_backlogs.list.iter().any(|backlog| topics.contains(&backlog.topic)));
+        let concerned = self.group_memories.iter().filter(|(_, memory)| {
+            let vanished = memory.vanished_backlogs.list.iter().map(|backlog| &backlog.topic);
+            let mut missing = vanished.chain(memory.hidden_topics.iter().map(|topic| &topic.name));
+            missing.any(|topic| topics.contains(topic))
+        });
         concerned.map(|(id, _)| id.clone()).collect()
     }
 

@@ -35,6 +35,8 @@ pub(super) struct GroupFacts {
     pub offset_ranges_without_records: Option<BTreeMap<Name, BTreeMap<i32, NoRecords>>>,
     pub configs: Option<BTreeMap<Name, Name>>,
     pub session_timeout_ms: Option<i32>,
+    /// Since when the group is [hidden](super::hidden_groups).
+    pub unlisted_since: Option<At>,
     layout: OnceLock<Arc<GroupLayout>>,
 }
 
@@ -73,6 +75,11 @@ impl From<Group> for GroupFacts {
 }
 
 impl GroupFacts {
+    /// A group that the brokers no longer list, so that nothing about it is current.
+    pub(super) fn unlisted(kind: GroupKind, since: At) -> Self {
+        Self { kind, unlisted_since: Some(since), ..Self::default() }
+    }
+
     /// Applies the fields that `newer` contains, as [`Snapshot::apply`] does.
     pub(super) fn apply(&mut self, newer: Group) -> GroupChangeExtent {
         if newer.configs.is_some() {
@@ -81,6 +88,7 @@ impl GroupFacts {
         let mut has_new_members =
             self.kind != newer.kind || (self.described_at.is_none() && newer.described_at.is_some());
         self.kind = newer.kind;
+        self.unlisted_since = None;
         if let Some(described) = newer.description.map(|description| flatten(&self.kind, description))
             && (!self.is_described || *self.members_and_assignments != described)
         {

@@ -224,11 +224,14 @@ pub(crate) fn gather_evidence(
         is_explicitly_selected: settings.is_explicitly_selected,
         has_lasting_incident: memory.has_incident_old_enough_to_page(now),
         phase: memory.incidents.phase,
+        has_paged: memory.incidents.has_paged(),
+        is_worsening: memory.backlog_history.is_worsening(),
         may_count_as_abandoned: &|topic| settings.is_abandoned_after_configured || !is_missed(topic),
         history_retention: preferences.keep,
         allowed_drain_time: preferences.drain_within,
         configured_reset: context.configured_reset(id),
-        configured_client: settings.client_framework.map(|stack| stack.client),
+        configured_client: settings.client_framework,
+        hidden_topics: &memory.hidden_topics,
     };
     memory.evidence_tracker.observe(&poll, partitions)
 }

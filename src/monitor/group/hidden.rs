@@ -1,17 +1,54 @@
 //! What missing ACLs may hide about a group. Brokers silently leave out topics that the principal may not describe.
 //! So a group that seems to read nothing may just read nothing visible.
 
-use crate::model::{CommitTable, GroupKind, Missing, Problem, Snapshot};
+use crate::evidence::HiddenTopic;
+use crate::model::{At, CommitTable, GroupKind, Missing, Name, Presence, Problem, Snapshot};
 use crate::monitor::facts::GroupFacts;
+use crate::monitor::memory::GroupMemory;
+use crate::tuning::{SHORTEST, VANISHED_GROUP_RETENTION};
 use crate::verdict::Hidden;
 use crate::view::GroupView;
 
+/// Updates the list of topics whose commits lagtop has seen and now misses. Kafka drops a denied topic from its answer
+/// about a group, just as it drops deleted offsets. The tracker and the incidents must not have seen this poll yet.
+pub(super) fn update_hidden_topics(memory: &mut GroupMemory, commits: &CommitTable, cluster_state: &Snapshot, now: At) {
+    let GroupMemory { hidden_topics: hidden, evidence_tracker, incidents, .. } = memory;
+    let lacks_commits = |topic: &Name| commits.of_topic(topic).is_empty();
+    let presence = |topic: &Name| cluster_state.topics.get(topic).map_or(Presence::Unknown, |topic| topic.presence);
+    let denied = evidence_tracker.topics().filter(|topic| presence(topic) == Presence::Denied);
+    // Trouble must not end in the moment before the brokers say why its topic is missing.
+    for topic in denied.chain(incidents.troubled_topics_with_commits()).filter(|topic| lacks_commits(topic)) {
+        if hidden.iter().all(|known| known.name != *topic) {
+            hidden.push(HiddenTopic { name: topic.clone(), since: now, is_denied: false });
+        }
+    }
+    hidden.retain_mut(|topic| {
+        match presence(&topic.name) {
+            Presence::Gone => return false,
+            Presence::Denied => topic.is_denied = true,
+            // The permission is back, and the commits follow with the next poll.
+            Presence::Present if topic.is_denied => (topic.is_denied, topic.since) = (false, now),
+            Presence::Present | Presence::Unknown => {}
+        }
+        // lagtop stops asking about a topic that no group is seen to read, so it would never learn of its deletion.
+        let kept_for = if topic.is_denied { VANISHED_GROUP_RETENTION } else { SHORTEST };
+        lacks_commits(&topic.name) && now.since(topic.since) <= kept_for
+    });
+}
+
 /// Which of the group's data lagtop may be unable to see because it lacks ACLs, if any. `view.problems` must already be
 /// filled in.
-pub(crate) fn hidden_by_acls(view: &GroupView, group: &GroupFacts, cluster_state: &Snapshot) -> Option<Hidden> {
+pub(crate) fn hidden_by_acls(
+    view: &GroupView,
+    group: &GroupFacts,
+    hidden_topics: &[HiddenTopic],
+    cluster_state: &Snapshot,
+) -> Option<Hidden> {
     let layout = group.layout(cluster_state);
-    if layout.unauthorized_topic_count > 0 {
-        return Some(Hidden::Topics(layout.unauthorized_topic_count));
+    let denied_topics =
+        hidden_topics.iter().filter(|topic| topic.is_denied).count().max(layout.unauthorized_topic_count);
+    if denied_topics > 0 {
+        return Some(Hidden::Topics(denied_topics));
     }
     let of_group = |missing: &Missing| matches!(missing, Missing::Members | Missing::Commits | Missing::SomeCommits);
     if view.problems.iter().any(|problem| problem.lasting && of_group(&problem.missing)) {
@@ -69,7 +106,7 @@ mod tests {
             ..Group::default()
         };
         let view = GroupView { problems, ..GroupView::default() };
-        hidden_by_acls(&view, &group.into(), cluster_state)
+        hidden_by_acls(&view, &group.into(), &[], cluster_state)
     }
 
     #[test]
@@ -77,7 +114,7 @@ mod tests {
         let of = |incomplete| {
             let share = ShareOffsets { incomplete, ..ShareOffsets::default() };
             let group = Group { kind: GroupKind::Share, share: Some(share), ..Group::default() };
-            hidden_by_acls(&GroupView::default(), &group.into(), &Snapshot::default())
+            hidden_by_acls(&GroupView::default(), &group.into(), &[], &Snapshot::default())
         };
         assert_eq!((of(false), of(true)), (None, Some(Hidden::Shares)));
     }

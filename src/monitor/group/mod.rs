@@ -17,6 +17,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::facts::GroupFacts;
+use super::hidden_groups;
 use super::memory::GroupMemory;
 use crate::assessment::{self, drain_times, findings};
 use crate::cause::lag_rise;
@@ -63,7 +64,10 @@ pub(super) fn build_group_view(
     let GroupBuildContext { cluster_state, preferences, rules, .. } = *context;
     let settings = rules.settings_for_group(id);
     let (description, layout) = (&group.members_and_assignments.outline, group.layout(cluster_state));
-    if group.commits.is_some() && context.backfill_step_commits.is_none() {
+    if let Some(commits) = &group.commits
+        && context.backfill_step_commits.is_none()
+    {
+        hidden::update_hidden_topics(memory, commits, cluster_state, context.now);
         // This comes first, because the tracker forgets the lag of a log that is gone.
         let GroupMemory { vanished_backlogs, incidents, evidence_tracker, .. } = memory;
         let now = context.stream_started_at.unwrap_or_default().at(context.now);
@@ -140,7 +144,8 @@ pub(super) fn build_group_view(
         partitions,
         ..GroupView::default()
     };
-    view.hidden = hidden::hidden_by_acls(&view, group, cluster_state);
+    view.problems.extend(group.unlisted_since.map(|since| hidden_groups::problem(id, since)));
+    view.hidden = hidden::hidden_by_acls(&view, group, &memory.hidden_topics, cluster_state);
     // lagtop saw those commits, and nothing was denied since.
     if view.hidden == Some(Hidden::Commits) && !memory.vanished_backlogs.list.is_empty() {
         view.hidden = None;
@@ -167,7 +172,7 @@ pub(super) fn build_group_view(
         drain_times::set_standalone_drain_time(&mut view, &evidence.standalone_workload);
     }
     let conditions = context.assessment_context();
-    let judged_at = findings::prepare_and_judge_partitions(&mut view, membership, &conditions);
+    let judged_at = findings::prepare_and_judge_partitions(&mut view, membership, evidence.job_time, &conditions);
     let is_estimate = context.backfill_step_commits.is_some()
         && findings::is_late_only_by_interpolated_age(&view, &evidence.partitions);
     if is_estimate && memory.incidents.open_incident().is_none() {

@@ -82,7 +82,8 @@ impl<'a> PolledPartitions<'a> {
                     unanswered: end.is_some_and(|(_, at)| ends.is_some_and(|ends| !ends.answers(at))),
                     stable: if committed_only { stable } else { None },
                     share: share_group_progress(group, name, number),
-                    unread,
+                    // The brokers leave out the commits of a denied topic.
+                    unread: unread || (presence == Presence::Denied && commit.is_none()),
                     subscribed: topic.has_subscriber,
                     ..PartitionFacts::default()
                 };

@@ -196,6 +196,33 @@ fn a_recovery_that_was_accepted_need_not_prove_itself_again_after_a_restart() {
 }
 
 #[test]
+fn a_restart_of_lagtop_forgets_neither_a_promise_nor_its_failure() {
+    let severity_after =
+        |simulation: &mut Simulation, seconds| simulation.watch(seconds).pop().unwrap().judgement.severity;
+    let mut simulation = Simulation::of(Rng::with_seed(1), vec![150.0], 2, 100.0);
+    (simulation.style, simulation.fetch_records, simulation.poll_seconds) = (CommitStyle::All(5), 200, 5);
+    simulation.watch(MINUTE);
+    simulation.running = false;
+    simulation.watch(4 * MINUTE);
+    simulation.start();
+    assert_eq!(severity_after(&mut simulation, 2 * MINUTE), Severity::Note);
+
+    // The backlog then rises by far less than a tenth.
+    simulation.observer = restarted(&simulation.observer);
+    simulation.consumers[0].capacity = 95.0;
+    assert_eq!(severity_after(&mut simulation, 2 * MINUTE), Severity::Critical);
+
+    // It loses 6,000 records more, and then gains 30 a second.
+    simulation.running = false;
+    simulation.watch(MINUTE);
+    simulation.observer = restarted(&simulation.observer);
+    simulation.consumers[0].capacity = 130.0;
+    simulation.start();
+    assert_eq!(severity_after(&mut simulation, 3 * MINUTE), Severity::Critical);
+    assert!(severity_after(&mut simulation, 3 * MINUTE) > Severity::Critical);
+}
+
+#[test]
 fn the_state_of_another_cluster_or_of_the_future_is_not_used() {
     let (mut simulation, state) = dead_service();
     simulation.run(26 * 60 * MINUTE);

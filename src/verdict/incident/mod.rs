@@ -9,7 +9,7 @@ use std::time::Duration;
 use super::{Finding, Judgement, Position, Reason, Silence, Unresolved};
 use crate::evidence::learned::saved::{SavedGroup, SavedIncident, SavedPromise};
 use crate::evidence::recovery::{FailedRecovery, GroupPhase};
-use crate::evidence::{CatchUpForecast, PartitionEvidence, PartitionLag, TimeLag};
+use crate::evidence::{CatchUpForecast, HiddenTopic, PartitionEvidence, PartitionLag, TimeLag};
 use crate::model::{At, Name, OrderBy, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER};
@@ -222,6 +222,18 @@ impl Incidents {
         by_topic.filter_map(|open| open.iter().find(|open| open.severity == Severity::Critical)).map(|open| &open.topic)
     }
 
+    /// The topics with a partition that got into trouble at a committed offset, and has not recovered.
+    pub(crate) fn troubled_topics_with_commits(&self) -> impl Iterator<Item = &Name> {
+        let by_topic = self.unrecovered_partitions.chunk_by(|a, b| a.topic == b.topic);
+        by_topic.filter_map(|open| open.iter().find(|open| open.commit.is_some())).map(|open| &open.topic)
+    }
+
+    /// The worst severity that a partition of these topics had when lagtop last saw it, and since when it is in trouble.
+    pub(crate) fn trouble_in(&self, hidden: &[HiddenTopic]) -> Option<(Severity, At)> {
+        let in_hidden = self.unrecovered_partitions.iter().filter(|open| is_hidden(&open.topic, hidden));
+        in_hidden.map(|open| (open.severity, open.in_trouble_since)).min()
+    }
+
     /// Whether a group that has vanished was critical until then, and for long enough to fire an alert. The group's
     /// commits may vanish one poll before the group does, so a short final EMPTY or UNKNOWN is ignored.
     pub(crate) fn was_critical_until_it_vanished(&self, now: At) -> bool {
@@ -239,15 +251,16 @@ impl Incidents {
 
     /// Updates the list of partitions that have had a warning or a critical verdict and have not recovered. The given
     /// partitions must be sorted by topic and number. For each one that looks better now without evidence of recovery,
-    /// returns its index and the verdict that it must keep.
+    /// returns its index and the verdict that it must keep. The trouble in `hidden` topics stays as it is.
     pub(crate) fn update_troubled_partitions<'a>(
         &mut self,
         partitions: impl Iterator<Item = JudgedPartition<'a>>,
+        hidden: &[HiddenTopic],
         now: At,
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.unrecovered_partitions), Vec::new());
         self.unrecovered_partitions.reserve_exact(before.len());
-        for (index, judged) in partitions.enumerate() {
+        for (index, judged) in partitions.enumerate().filter(|(_, judged)| !is_hidden(judged.topic, hidden)) {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
             let open = found.ok().map(|index| &before[index]);
@@ -275,6 +288,10 @@ impl Incidents {
                     commit: judged.commit,
                 });
             }
+        }
+        if !hidden.is_empty() {
+            self.unrecovered_partitions.extend(before.into_iter().filter(|open| is_hidden(&open.topic, hidden)));
+            self.unrecovered_partitions.order_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
         }
         self.unrecovered_partitions.shrink_to_fit();
         carried
@@ -381,6 +398,10 @@ impl Incidents {
             last.ended = last.ended.filter(|ended| *ended < at);
         }
     }
+}
+
+fn is_hidden(topic: &Name, hidden: &[HiddenTopic]) -> bool {
+    hidden.iter().any(|hidden| hidden.name == *topic)
 }
 
 /// Whether a finding describes a problem that persists until the partition recovers. Skipped records do not count,

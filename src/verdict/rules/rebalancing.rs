@@ -11,7 +11,7 @@ use crate::rank::{Severity, Verdict};
 use crate::tuning::{LONG_REBALANCE, SHORTEST};
 use crate::verdict::reason::Explains;
 use crate::verdict::rules::{self, Rule, declare};
-use crate::verdict::{Finding, GroupSigns, PartitionSigns};
+use crate::verdict::{Finding, GroupSigns, Judgement, PartitionSigns, Reason};
 
 declare! {
     // The group is rebalancing, or waits up to 10 s for the second round of a cooperative rebalance. A rebalance that
@@ -50,6 +50,18 @@ pub(in crate::verdict) fn find_long_rebalance(signs: &PartitionSigns) -> Option<
         Severity::Warn
     };
     Some(Finding::new(severity, Verdict::Rebalancing, Rebalancing::Ongoing { lasting, at_least }))
+}
+
+impl Judgement {
+    /// The judgement of a partition whose group's rebalance may only wait for a worker to finish its job. That is no reason
+    /// to page. The released [`PartitionSigns`] cannot get a field for it.
+    pub(crate) fn with_rebalance_awaiting_job(self) -> Self {
+        let Self { mut reasons, completeness, .. } = self;
+        for finding in reasons.iter_mut().filter(|finding| matches!(finding.reason, Reason::Rebalancing(_))) {
+            finding.severity = Severity::Warn;
+        }
+        Self::from_findings(reasons, completeness)
+    }
 }
 
 pub(in crate::verdict) fn find_ongoing_rebalance_and_storm(

@@ -19,6 +19,7 @@ mod parts;
 mod production;
 mod promises;
 mod recovery;
+mod relapses;
 mod remedies;
 mod replay;
 mod severity;

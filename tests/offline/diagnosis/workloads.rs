@@ -130,14 +130,12 @@ fn bursts_do_not_hide_an_overload() {
 #[test]
 #[ignore = "long: simulates many workloads"]
 fn a_backlog_that_drains_between_short_bursts_keeps_its_verdict() {
-    let stays_catching_up = |mut simulation: Simulation| {
+    for mut simulation in cases(1.5) {
         simulation.burst_seconds = simulation.rng.i64(30..90);
         simulation.write(600.0);
         simulation.watch(3 * simulation.burst_seconds + 60);
-        simulation.watch(200).iter().all(|group| group.judgement.verdict == Verdict::CatchingUp)
-    };
-    let steady: Vec<bool> = cases(1.5).map(stays_catching_up).collect();
-    assert!(8 * steady.iter().filter(|is_steady| **is_steady).count() >= 7 * steady.len(), "{steady:?}");
+        always(&mut simulation, 200, is(Verdict::CatchingUp));
+    }
 }
 
 #[test]

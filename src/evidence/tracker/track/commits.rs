@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{CommitAdvance, PartitionTrack};
+use super::{CommitAdvance, PartitionReading, PartitionTrack};
 use crate::evidence::LogHistory;
 use crate::evidence::progress::CommitTime;
 use crate::evidence::tracker::backlog::BacklogState;
@@ -93,6 +93,16 @@ impl PartitionTrack {
             follows_unassigned_time: handover.is_some_and(|handover| handover.follows_unassigned_time),
             is_first_commit: last.is_none(),
         })
+    }
+}
+
+impl PartitionReading<'_> {
+    /// How long the record waited that this poll's commit has covered. `None` unless that is a single record, which had
+    /// the same owner all the time.
+    pub(in crate::evidence::tracker) fn wait_for_single_record(&self) -> Option<Duration> {
+        let advance = self.commit_advance?;
+        let is_single = self.committed_offset? - advance.previous_offset == 1;
+        (is_single && advance.time_since_handover.is_none()).then_some(advance.preceding_commit_pause)
     }
 }
 

@@ -1,4 +1,5 @@
-//! No combination of client, start, input and fault gives a false OK, or two different forecasts.
+//! No combination of client, start, input and fault gives a false OK or a false forecast, or breaks the fourth
+//! guarantee.
 
 use lagtop::frame::{Frame, Hello};
 use lagtop::health::{Drain, Verdict};
@@ -17,20 +18,47 @@ use crate::diagnosis::{describe, drain, remedies};
 /// Longer than the longest batch that lagtop waits for, and than a period of the bursts.
 const TIME_TO_NOTICE: i64 = 15 * MINUTE;
 
-/// The view after each minute of an hour.
-fn each_minute(scenario: Scenario, mut inspect: impl FnMut(&Run, View)) {
-    let (mut run, mut monitor) = (Run::new(scenario), Monitor::new(Preferences::default()));
+/// The view after each poll of an hour.
+fn each_poll(scenario: Scenario, mut inspect: impl FnMut(&Run, View)) {
+    let mut run = Run::new(scenario);
+    let mut monitor = Monitor::new(Preferences::default());
     monitor.fold(Frame::Hello(Hello::default()));
     while run.now < 60 * MINUTE {
         let frame = run.next_frame();
-        if run.now < scenario.watched_from {
-            continue;
+        if run.now >= scenario.watched_from {
+            monitor.fold(frame);
+            inspect(&run, monitor.view());
         }
-        monitor.fold(frame);
-        let view = monitor.view();
+    }
+}
+
+fn each_minute(scenario: Scenario, mut inspect: impl FnMut(&Run, View)) {
+    each_poll(scenario, |run, view| {
         if run.now % MINUTE == 0 {
-            inspect(&run, view);
+            inspect(run, view);
         }
+    });
+}
+
+/// The true age and lag at each poll at which lagtop can know them, for the fourth guarantee.
+#[derive(Default)]
+struct Backlogs(Vec<(i64, i64, i64)>);
+
+impl Backlogs {
+    /// Takes in a poll, and returns whether the group is clearly further behind than five and ten minutes ago.
+    fn gets_worse(&mut self, run: &Run, watched_from: i64) -> bool {
+        // Without timestamps, lagtop has only a lower bound for the age of a record that was there at its start.
+        let known = run.age_and_lag().filter(|(age, _)| run.now - age > watched_from + MINUTE / 2);
+        let Some((age, lag)) = known else {
+            self.0.clear();
+            return false;
+        };
+        self.0.push((run.now, age, lag));
+        let is_worse_than = |minutes_ago: i64| {
+            let mut around = self.0.iter().filter(|(at, ..)| (run.now - minutes_ago * MINUTE - at).abs() <= MINUTE);
+            around.all(|(_, age_then, lag_then)| age > age_then + MINUTE / 2 && lag >= *lag_then)
+        };
+        run.now - self.0[0].0 >= 11 * MINUTE && age > 6 * MINUTE && is_worse_than(5) && is_worse_than(10)
     }
 }
 
@@ -53,8 +81,9 @@ fn wrong_severity(scenario: Scenario, run: &Run, group: &GroupView) -> Option<&'
     (is_late && is_calm(group) && !drains && !never_ran && !seems_to_skip).then_some("a false OK")
 }
 
-/// Compares the group's drain time with the advice, the excuse and the option to leave it as it is.
-fn second_forecast(view: View) -> Option<&'static str> {
+/// Compares the group's drain time with the advice and the excuse, and that time and the one of the option to leave the
+/// group as it is with the time that the simulated members really need.
+fn false_forecast(scenario: Scenario, run: &Run, view: View) -> Option<&'static str> {
     let never_drains = drain(&view.groups[0]) == Drain::Never;
     if never_drains && remedies(&view.groups[0]).contains(&"draining") {
         return Some("the advice to wait");
@@ -66,26 +95,61 @@ fn second_forecast(view: View) -> Option<&'static str> {
     if never_drains && list("excuses").any(|excuse| excuse["excuse"] == "drain") {
         return Some("the excuse for a drain");
     }
-    let unchanged = list("all_options").find(|option| option["change"] == "none")?;
-    let differs = |field: &&str| unchanged["drains"][field] != group["drains"][field];
-    (group["drains"]["drain"] != "none" && ["drain", "ms"].iter().any(differs)).then_some("another time for leaving it")
+    let has_constant_rates = scenario.input == Input::Even
+        && run.age_and_lag().is_some()
+        && match scenario.fault {
+            Some(Fault::Slow { .. }) => !(0..TIME_TO_NOTICE).contains(&(run.now - scenario.fault_at)),
+            fault => fault.is_none() || run.now < scenario.fault_at,
+        };
+    let unchanged = list("all_options").filter(|option| option["change"] == "none");
+    let mut forecasts = unchanged.chain([group]).filter_map(|of| Some(of["drains"]["ms"].as_f64()? / 1000.0));
+    let is_right = |seconds: f64| run.drain_time().is_some_and(|truth| (seconds - truth).abs() <= 0.25 * truth + 60.0);
+    (has_constant_rates && !forecasts.all(is_right)).then_some("a false drain time")
 }
 
-#[test]
-#[ignore = "long: simulates days"]
-fn no_combination_gives_a_false_ok_or_a_second_forecast() {
+/// Fails with the first fault of each scenario. Returns in how many polls the fourth guarantee applied.
+fn check_every_poll(scenarios: impl Iterator<Item = (u64, Scenario)>) -> usize {
     let mut failures = Vec::new();
-    for seed in seeds(150) {
-        let (scenario, mut first_failure) = (Scenario::draw(seed), None);
-        each_minute(scenario, |run, view| {
-            let context = format!("seed {seed}, {scenario:?}, at {} s: {}", run.now, describe(&view.groups[0]));
-            if let Some(failure) = wrong_severity(scenario, run, &view.groups[0]).or_else(|| second_forecast(view)) {
+    let mut guaranteed_polls = 0;
+    for (seed, scenario) in scenarios {
+        let mut backlogs = Backlogs::default();
+        let mut first_failure = None;
+        each_poll(scenario, |run, view| {
+            let group = view.groups[0].clone();
+            let gets_worse = backlogs.gets_worse(run, scenario.watched_from);
+            guaranteed_polls += usize::from(gets_worse);
+            let failure = if gets_worse && !is_critical(&group) {
+                Some("no page although it gets worse")
+            } else if run.now % MINUTE == 0 {
+                wrong_severity(scenario, run, &group).or_else(|| false_forecast(scenario, run, view))
+            } else {
+                None
+            };
+            if let Some(failure) = failure {
+                let context = format!("seed {seed}, {scenario:?}, at {} s: {}", run.now, describe(&group));
                 first_failure.get_or_insert(format!("{failure}: {context}"));
             }
         });
         failures.extend(first_failure);
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
+    guaranteed_polls
+}
+
+#[test]
+#[ignore = "long: simulates days"]
+fn no_combination_gives_a_false_ok_or_a_false_forecast() {
+    assert!(check_every_poll(seeds(150).map(|seed| (seed, Scenario::draw(seed)))) > 1000);
+}
+
+#[test]
+#[ignore = "long: simulates days"]
+fn no_recovery_that_fails_gives_a_false_ok_or_hides_that_a_group_gets_worse() {
+    // These faults are defined by the mean input, which a backfill lacks.
+    let relapsing = seeds(80)
+        .map(|seed| (seed, Scenario { fault: Some(Fault::draw_relapse(seed)), ..Scenario::draw(seed) }))
+        .filter(|(_, scenario)| scenario.input != Input::Backfill);
+    assert!(check_every_poll(relapsing) > 500);
 }
 
 /// Asserts that the group of a librdkafka client fulfils a condition from so many minutes after its fault.

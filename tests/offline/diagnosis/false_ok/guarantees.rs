@@ -1,4 +1,4 @@
-//! The three guarantees of docs/reference/health-rules.md, at every poll. The oracle reads only the history's own logs and
+//! The first three guarantees of docs/reference/health-rules.md, at every poll. The oracle reads only the history's own logs and
 //! its story.
 
 use std::collections::BTreeSet;

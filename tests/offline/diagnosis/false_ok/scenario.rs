@@ -13,6 +13,8 @@ use super::logs::{Log, frame};
 /// All times here are seconds since the first record.
 const POLL_INTERVAL: i64 = 10;
 const NEW_GROUP_JOINS_AT: i64 = 10 * MINUTE;
+/// How long the members hang before a recovery that will fail.
+const HANG: i64 = 10 * MINUTE;
 const TOPIC: &str = "orders";
 const MEMBERS: usize = 2;
 const PARTITIONS_PER_MEMBER: usize = 3;
@@ -60,6 +62,37 @@ pub(super) enum Fault {
     Slow {
         percent: i64,
     },
+    /// The members are down for so many seconds, and then run for so many. They read four fifths of the mean input.
+    RestartLoop {
+        down: i64,
+        up: i64,
+    },
+    /// After a hang, the members seek back to the offsets of the hang at this interval.
+    RewindLoop {
+        every: i64,
+    },
+    /// After a hang, the members gain for so many seconds, and then read nine tenths of the mean input.
+    BriefRecovery {
+        lasting: i64,
+    },
+    /// After a hang, the members gain, but one partition sticks after so many seconds.
+    StuckInRecovery {
+        after: i64,
+    },
+}
+
+impl Fault {
+    /// A fault during which the members gain on their backlog from time to time.
+    pub(super) fn draw_relapse(seed: u64) -> Self {
+        let rng = &mut Rng::with_seed(seed);
+        let mut seconds = |polls: std::ops::Range<i64>| POLL_INTERVAL * rng.i64(polls);
+        match seed % 4 {
+            0 => Self::RestartLoop { down: seconds(4..12), up: seconds(9..20) },
+            1 => Self::RewindLoop { every: seconds(10..30) },
+            2 => Self::BriefRecovery { lasting: seconds(9..20) },
+            _ => Self::StuckInRecovery { after: seconds(9..20) },
+        }
+    }
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -120,6 +153,8 @@ pub(super) struct Run {
     positions: Vec<i64>,
     /// What each member has fetched and not finished: partitions, each with the offset at which its part ends.
     fetched: [VecDeque<(usize, i64)>; MEMBERS],
+    /// The positions when the fault began.
+    positions_at_fault: Vec<i64>,
 }
 
 impl Run {
@@ -128,7 +163,14 @@ impl Run {
             if scenario.start == Start::Behind { 20 * MINUTE / POLL_INTERVAL * scenario.mean_input } else { 0 };
         let log = |_| Log { topic: TOPIC, ends: vec![(0, backlog)], commit: (!scenario.is_new()).then_some(0) };
         let logs: Vec<Log> = (0..MEMBERS * PARTITIONS_PER_MEMBER).map(log).collect();
-        Self { scenario, now: 0, positions: vec![0; logs.len()], logs, fetched: Default::default() }
+        Self {
+            scenario,
+            now: 0,
+            positions: vec![0; logs.len()],
+            logs,
+            fetched: Default::default(),
+            positions_at_fault: Vec::new(),
+        }
     }
 
     fn fault(&self) -> Option<Fault> {
@@ -137,7 +179,59 @@ impl Run {
 
     fn member_count(&self) -> usize {
         let has_joined = !self.scenario.is_new() || self.now >= NEW_GROUP_JOINS_AT;
-        if has_joined && self.fault() != Some(Fault::AllDead) { MEMBERS } else { 0 }
+        let are_down = match self.fault() {
+            Some(Fault::AllDead) => true,
+            Some(Fault::RestartLoop { down, up }) => self.time_since_fault() % (down + up) < down,
+            _ => false,
+        };
+        if has_joined && !are_down { MEMBERS } else { 0 }
+    }
+
+    fn time_since_fault(&self) -> i64 {
+        self.now - self.scenario.fault_at
+    }
+
+    /// The members' speed as a percentage of the mean input.
+    fn speed_percent(&self) -> i64 {
+        let since_hang = self.time_since_fault() - HANG;
+        match self.fault() {
+            Some(Fault::Slow { percent }) => percent,
+            Some(Fault::RestartLoop { down, up }) => 80 * (down + up) / up,
+            Some(Fault::RewindLoop { .. } | Fault::BriefRecovery { .. } | Fault::StuckInRecovery { .. })
+                if since_hang < 0 =>
+            {
+                0
+            }
+            Some(Fault::BriefRecovery { lasting }) if since_hang >= lasting => 90,
+            _ => 250,
+        }
+    }
+
+    /// The seconds that the slower member needs for its backlog if the input is even; `None` if it does not gain.
+    pub(super) fn drain_time(&self) -> Option<f64> {
+        let gain_per_poll =
+            PARTITIONS_PER_MEMBER as i64 * self.scenario.mean_input * (self.speed_percent() - 100) / 100;
+        let backlog_of = |member| -> i64 {
+            partitions_of(member).map(|partition| self.logs[partition].end() - self.positions[partition]).sum()
+        };
+        let backlog = (0..MEMBERS).map(backlog_of).max()?;
+        (gain_per_poll > 0).then(|| (POLL_INTERVAL * backlog) as f64 / gain_per_poll as f64)
+    }
+
+    /// The age of the oldest record that is not committed, and the number of such records. `None` while a partition has
+    /// no commit.
+    pub(super) fn age_and_lag(&self) -> Option<(i64, i64)> {
+        let ages: Option<Vec<i64>> = self.logs.iter().map(|log| Some(log.age_of(log.commit?, self.now))).collect();
+        Some((ages?.into_iter().max()?, self.logs.iter().map(Log::unread).sum()))
+    }
+
+    /// Drops what the members have fetched, and lets them go on from these offsets.
+    fn seek(&mut self, offsets: Vec<i64>) {
+        for (log, offset) in self.logs.iter_mut().zip(&offsets) {
+            log.commit = log.commit.and(Some(*offset));
+        }
+        self.positions = offsets;
+        self.fetched = Default::default();
     }
 
     /// How long the oldest record has waited that the group is meant to process.
@@ -157,6 +251,13 @@ impl Run {
                 self.positions[partition] = log.end();
             }
         }
+        if self.time_since_fault() == 0 {
+            self.positions_at_fault = self.positions.clone();
+        }
+        let since_hang = self.time_since_fault() - HANG;
+        if matches!(self.fault(), Some(Fault::RewindLoop { every }) if since_hang > 0 && since_hang % every == 0) {
+            self.seek(self.positions_at_fault.clone());
+        }
         for member in usize::from(self.fault() == Some(Fault::OneHung))..self.member_count() {
             self.consume(member);
         }
@@ -167,9 +268,15 @@ impl Run {
 
     fn consume(&mut self, member: usize) {
         let Scenario { client, mean_input, .. } = self.scenario;
-        let percent = if let Some(Fault::Slow { percent }) = self.fault() { percent } else { 250 };
-        let per_partition = mean_input * percent / 100;
-        let is_stuck = self.fault() == Some(Fault::OneStuckPartition);
+        let per_partition = mean_input * self.speed_percent() / 100;
+        if per_partition == 0 {
+            return;
+        }
+        let is_stuck = match self.fault() {
+            Some(Fault::OneStuckPartition) => true,
+            Some(Fault::StuckInRecovery { after }) => self.time_since_fault() >= HANG + after,
+            _ => false,
+        };
         let partitions = partitions_of(member).filter(|partition| !is_stuck || *partition > 0);
         let Self { logs, positions, fetched, .. } = self;
         if client == Client::Sarama {
@@ -217,8 +324,12 @@ impl Run {
             Client::FranzGo => "kgo",
             Client::Sarama => "sarama",
         };
+        let run = match self.fault() {
+            Some(Fault::RestartLoop { down, up }) => 1 + self.time_since_fault() / (down + up),
+            _ => 0,
+        };
         Member {
-            id: Name::new(format!("{client_id}-{member}")),
+            id: Name::new(format!("{client_id}-{member}-{run}")),
             client_id: client_id.into(),
             subscription: Some([Name::new(TOPIC)].into_iter().collect()),
             assignment: Some(
