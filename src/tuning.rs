@@ -38,6 +38,9 @@ pub(crate) const MAX_RECONNECT_TIME: Duration = seconds(60);
 /// How far the log start may trail the commit after a purge, in seconds of consumption. Kafka Streams purges every 30
 /// s, and lagtop reads the log start every 30 s.
 pub(crate) const PURGE_DELAY_SECONDS: f64 = 75.0;
+/// How long a consumer counts as losing records after the log start has passed its moving commit. lagtop reads the log
+/// start every 30 s, and two reads fit into this time.
+pub(crate) const ONGOING_LOSS_DURATION: Duration = seconds(70);
 /// A lag of at most this many records is no backlog: it may be transaction markers, or a commit that is one too low.
 pub(crate) const NEGLIGIBLE_LAG: i64 = 2;
 
@@ -71,8 +74,9 @@ pub(crate) const COMMIT_PAUSES_UNTIL_OVERDUE: u32 = 6;
 /// Kafka Connect commits by a timer, whatever its traffic is, so a sink is overdue after this many missed commits.
 pub(crate) const MISSED_TIMER_COMMITS_UNTIL_OVERDUE: u32 = 3;
 /// How long lagtop watches a member with an unknown rhythm that has committed no record of the last [`PATIENCE`], before
-/// it calls that member stopped. The records show the rest of its silence, and most batches are shorter than this.
-pub(crate) const OVERDUE_AFTER_OLD_COMMITS: Duration = seconds(120);
+/// it calls that member stopped. The records show the rest of its silence, and most batches are shorter than this. With
+/// the time until the first poll, it makes two minutes.
+pub(crate) const OVERDUE_AFTER_OLD_COMMITS: Duration = seconds(110);
 /// A commit is on time up to this multiple of the usual pause between commits.
 pub(crate) const COMMIT_PAUSE_TOLERANCE_FACTOR: f64 = 1.25;
 /// A learned commit pause shrinks by the elapsed time divided by this number. A pause of 10 min is thus forgotten in

@@ -13,6 +13,9 @@ const FLOOR_LOOKBACK: Duration = Duration::from_secs(300);
 const PEAK_RADIUS: Duration = Duration::from_secs(60);
 /// An age is clearly higher by this much. A group that reads nine tenths of its input ages by more between the peaks.
 const CLEAR_AGE_GAIN: Duration = Duration::from_secs(20);
+/// How long the floor outlasts its last finding. Where a recovery leaves it behind, each commit would otherwise end the
+/// page, and the next poll bring it back.
+const FLOOR_HOLD_TIME: Duration = Duration::from_secs(30);
 /// The polls of this many milliseconds share a sample.
 const SAMPLE_MILLIS: i64 = 20_000;
 /// A group whose records are at most this old needs no samples: it counts as having no backlog.
@@ -43,7 +46,8 @@ pub(crate) struct BacklogHistory {
     watch: Option<UnbrokenWatch>,
     /// The start of each sample's period, and the peak in that period. The oldest comes first.
     samples: VecDeque<(At, Backlog)>,
-    is_worsening: bool,
+    /// When the group was last found to get worse, for as long as that finding holds.
+    got_worse_at: Option<At>,
 }
 
 /// The time for which lagtop has known the group's backlog without a gap.
@@ -120,13 +124,17 @@ impl BacklogHistory {
             now.since(watch.since) >= 2 * FLOOR_LOOKBACK && now.since(watch.last_poll.0) <= FLOOR_LOOKBACK
         });
         let earlier = || [1, 2].map(|times| self.peak_around(now.minus(times * FLOOR_LOOKBACK)));
-        self.is_worsening = is_watched && late.is_some_and(|late| gets_worse(late, earlier()));
-        self.is_worsening
+        self.got_worse_at = match late {
+            Some(late) if is_watched && gets_worse(late, earlier()) => Some(now),
+            Some(_) => self.got_worse_at.filter(|at| now.since(*at) < FLOOR_HOLD_TIME),
+            None => None,
+        };
+        self.is_worsening()
     }
 
     /// What [`Self::judge`] has found last.
     pub(crate) fn is_worsening(&self) -> bool {
-        self.is_worsening
+        self.got_worse_at.is_some()
     }
 }
 

@@ -6,7 +6,7 @@ use super::excuse::{excuse_if_abandoned_or_dormant, has_excuse_without_forecast,
 use super::floor::{Backlog, BacklogHistory};
 use super::lateness::Lateness;
 use crate::evidence::recovery::{GroupBacklog, RecoveryPoll};
-use crate::evidence::{AgeTrend, PartitionEvidence, TimeLag};
+use crate::evidence::{AgeTrend, PartitionEvidence, PartitionLag, TimeLag};
 use crate::model::At;
 use crate::rank::{Severity, Verdict};
 use crate::tuning::NEGLIGIBLE_LAG;
@@ -36,12 +36,19 @@ pub(super) struct LateRecords {
     age: TimeLag,
     /// The number of records that the group has to read.
     records: u64,
+    /// Whether these figures cover all partitions that lagtop may read. A partial sum would look like progress.
+    pub is_complete: bool,
 }
 
 impl LateRecords {
     /// The rules must have judged the group's partitions.
     pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], now: At) -> Self {
-        let mut late = Self { partitions: Vec::new(), age: TimeLag::None, records: 0 };
+        let is_unread = |row: &PartitionView| {
+            !row.denied
+                && matches!(row.lag, PartitionLag::Unknown | PartitionLag::Stale { .. } | PartitionLag::NoLeader)
+        };
+        let is_complete = group.progress_read && !group.partitions.iter().any(is_unread);
+        let mut late = Self { partitions: Vec::new(), age: TimeLag::None, records: 0, is_complete };
         for (index, (row, evidence)) in group.partitions.iter().zip(evidence).enumerate() {
             if !has_work(group, row, evidence) {
                 continue;

@@ -238,16 +238,17 @@ pub(crate) fn assess(
     let is_present = !conditions.is_backfilled_moment;
     // A partition's earlier trouble stays until something shows a recovery, and returns if that recovery fails.
     let late = LateRecords::of(group, evidence, now);
-    if backlog.is_some() {
+    if late.is_complete {
         let poll = late.recovery_poll(group, evidence, consumers_backlog, memory.incidents, now);
         let phase = memory.incidents.phase.next(&poll);
+        // The interpolated backlogs of the past may make a promise, but only a measured one can break it.
         if is_present || phase.failure() == memory.incidents.phase.failure() {
             memory.incidents.phase = phase;
         }
     }
     findings::carry_over_unresolved_problems(group, evidence, &late, memory.hidden_topics, memory.incidents, now);
     // The floor comes after all that, so that nothing can overrule it.
-    let worsening_partition = if is_present && backlog.is_some() {
+    let worsening_partition = if is_present && late.is_complete {
         late.worsening_partition(evidence, memory.backlog_history, now)
     } else {
         None

@@ -144,16 +144,22 @@ pub(crate) enum GroupPhase {
     },
 }
 
-/// A recovery that missed its forecast after the group had paged.
+/// A recovery that missed its forecast.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct FailedRecovery {
     /// The lowest backlog that it reached, in records. The next recovery must get below that to suspend the page.
     pub lowest_backlog: u64,
+    /// Whether there is a page to keep. A backfill that has never paged gets one only if it fails twice in a row.
+    pub keeps_page: bool,
 }
 
 impl GroupPhase {
     /// The failed recovery that keeps the group's late records critical.
     pub(crate) fn failure(self) -> Option<FailedRecovery> {
+        self.last_failure().filter(|failure| failure.keeps_page)
+    }
+
+    fn last_failure(self) -> Option<FailedRecovery> {
         match self {
             Self::Cleared => None,
             Self::InTrouble { failure } | Self::Recovering { failure, .. } => failure,
@@ -167,7 +173,7 @@ impl GroupPhase {
     pub(crate) fn next(self, poll: &RecoveryPoll) -> Self {
         let GroupBacklog { records, throughput, input, .. } = poll.backlog;
         let latest = DrainForecast { made_at: poll.now, backlog: records as f64, throughput, input };
-        let not_regained = self.failure().filter(|failure| records >= failure.lowest_backlog);
+        let not_regained = self.last_failure().filter(|failure| records >= failure.lowest_backlog);
         match self {
             Self::Cleared => self,
             _ if poll.is_steady => Self::InTrouble { failure: None },
@@ -181,8 +187,9 @@ impl GroupPhase {
                 if is_broken(promise, poll) {
                     // Each round of a restart loop has a higher low than the last, so none regains its ground. A cure
                     // need only make up for the last round.
-                    let failure = FailedRecovery { lowest_backlog: promise.backlog as u64 };
-                    return Self::InTrouble { failure: poll.has_paged.then_some(failure) };
+                    let lowest_backlog = promise.backlog as u64;
+                    let keeps_page = poll.has_paged || not_regained.is_some();
+                    return Self::InTrouble { failure: Some(FailedRecovery { lowest_backlog, keeps_page }) };
                 }
                 Self::Recovering { promise, failure: not_regained }
             }
@@ -203,10 +210,11 @@ fn renewed_promise(promise: DrainForecast, latest: DrainForecast) -> DrainForeca
 }
 
 fn is_broken(promise: DrainForecast, poll: &RecoveryPoll) -> bool {
-    // A rebalance pauses a group, and the next step after a fix often causes one. It has a minute to make up for that.
-    let elapsed = poll.now.since(promise.made_at);
-    let lost_in_pause = if elapsed < RECOVERS_AFTER { promise.throughput * elapsed.as_secs_f64() } else { 0.0 };
-    let allowed = promise.allowed_backlog(poll.now) + lost_in_pause + poll.backlog.imprecision;
+    // A rebalance pauses a group, and the next step after a fix often causes one. A burst of input has the same effect.
+    // The group gets a minute to make up for either, unless it has lost more than it can read in that time.
+    let is_recent = poll.now.since(promise.made_at) < RECOVERS_AFTER;
+    let grace = if is_recent { promise.throughput * RECOVERS_AFTER.as_secs_f64() } else { 0.0 };
+    let allowed = promise.allowed_backlog(poll.now) + grace + poll.backlog.imprecision;
     poll.has_partition_left_behind || poll.backlog.records as f64 > allowed.max(0.0)
 }
 
@@ -240,7 +248,7 @@ mod tests {
 
     #[test]
     fn a_rewind_breaks_the_promise_at_once() {
-        assert_eq!(ground_to_regain(true, [(0, 6000), (2, 9000)]), [None, Some(6000)]);
+        assert_eq!(ground_to_regain(true, [(0, 6000), (2, 15_000)]), [None, Some(6000)]);
     }
 
     #[test]
@@ -250,7 +258,10 @@ mod tests {
     }
 
     #[test]
-    fn a_group_that_never_paged_has_no_page_to_get_back() {
-        assert_eq!(ground_to_regain(false, [(0, 6000), (60, 9000)]), [None, None]);
+    fn a_group_that_never_paged_does_so_after_its_second_failure_in_a_row() {
+        let twice = [(0, 6000), (60, 9000), (70, 8800), (130, 12_000)];
+        assert_eq!(ground_to_regain(false, twice), [None, None, None, Some(8800)]);
+        let with_new_low_between = [(0, 6000), (60, 9000), (70, 5000), (130, 12_000)];
+        assert_eq!(ground_to_regain(false, with_new_low_between), [None; 4]);
     }
 }

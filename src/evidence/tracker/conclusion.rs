@@ -7,7 +7,7 @@ use super::consumer::{ConsumerKind, ConsumerState};
 use super::limit::AppliedLimit;
 use super::track::PartitionReading;
 use super::{AgeTrend, CommitSigns, PartitionEvidence, PartitionRates, PollContext};
-use crate::evidence::{Direction, TimeLag};
+use crate::evidence::{Direction, PartitionLag, TimeLag};
 use crate::rebalances::membership::{self, StalledPartition};
 use crate::tuning::{
     ARRIVES, COMMIT_GRACE, COMMIT_PAUSE_TOLERANCE_FACTOR, MIN_COMMIT_OVERDUE_TIME, MIN_CRASH_LOOP_OWNERS,
@@ -210,6 +210,9 @@ fn observe_retention(
 ) -> Option<Duration> {
     let pace = rates.consumed.map_or(0.0, |rate| rate.per_second);
     reading.track.purge_evidence.observe(reading.poll.facts.start, reading.committed_offset, pace);
+    if reading.is_losing_records() && !rates.in_flight && matches!(reading.lag, PartitionLag::Known(_)) {
+        return Some(Duration::ZERO);
+    }
     let is_safe =
         rates.in_flight || reading.track.purge_evidence.log_start_follows_commit() || context.poll.is_history_replay;
     if is_safe { None } else { time_until_retention_loss(reading, pace) }

@@ -19,6 +19,9 @@ pub(crate) struct BacklogSample {
     /// The number of records that are produced in a period as long as the time lag limit. A rise by this many records
     /// is enough to count as growth, even if it is a tiny fraction of a huge backlog.
     pub records_produced_per_time_lag_limit: Option<u64>,
+    /// Whether the consumer gains over whole bursts of input, and its group keeps to its forecast. A burst can then raise
+    /// the backlog by any share without ending the recovery.
+    pub gains_as_forecast: bool,
 }
 
 /// The highest and the lowest size of a backlog since it last changed direction, in records.
@@ -111,6 +114,7 @@ impl BacklogExtremes {
             max_committed_unprocessed_records: max_records_ahead,
             time_lag_range: age,
             records_produced_per_time_lag_limit: records_within_limit,
+            gains_as_forecast,
         } = sample;
         let high_mark = self.highest_records.max(records);
         let at_low = Self {
@@ -130,7 +134,7 @@ impl BacklogExtremes {
             .min(records_within_limit.unwrap_or(u64::MAX))
             .max(max_records_ahead.min(tenth));
         let has_begun_to_rise = if self.has_turned {
-            has_risen_by(tenth.max(max_records_ahead))
+            !gains_as_forecast && has_risen_by(tenth.max(max_records_ahead))
         } else {
             !self.has_grown && is_older && has_risen_by(first_rise)
         };

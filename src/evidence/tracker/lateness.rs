@@ -211,6 +211,7 @@ fn update_backlog_extremes(
             None
         },
         records_produced_per_time_lag_limit: input.map(|input| (input * limit.as_secs_f64()) as u64),
+        gains_as_forecast: owner.trend.direction == Some(Direction::Falling) && context.poll.phase.promise().is_some(),
     };
     let after =
         if committed.is_some() { before.updated_after_commit(sample) } else { before.updated_after_stall(total) };

@@ -62,6 +62,7 @@ impl MemberPhase {
         match self {
             _ if poll.owner.consumer_kind == ConsumerKind::Nobody => Self::NoRecovery,
             _ if poll.owner.silence.is_stalled => Self::Stalled,
+            _ if poll.readings.iter().any(PartitionReading::is_losing_records) => self.without_recovery(poll),
             Self::Recovering(course) if !poll.refutes(course.forecast) => {
                 let turns = poll.readings.iter().filter_map(|reading| reading.commit_advance);
                 let turn = turns.map(|advance| advance.preceding_commit_pause).max().unwrap_or_default();

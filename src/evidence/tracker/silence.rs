@@ -77,7 +77,8 @@ impl Silence {
 
 fn has_only_old_commits(readings: &[PartitionReading<'_>], context: &PollContext<'_>) -> bool {
     let now = context.poll.now;
-    let is_old = |reading: &PartitionReading<'_>| reading.time_lag.at_least() > Some(PATIENCE);
+    // A consumer that delays its records by five minutes commits them just after that time.
+    let is_old = |reading: &PartitionReading<'_>| reading.time_lag.at_least() > Some(FIRST_COMMIT_OVERDUE_AFTER);
     let has_recent_commit = |reading: &PartitionReading<'_>| {
         let written = reading.committed_offset.and_then(|offset| reading.log.write_time_of(offset.checked_sub(1)?));
         written.is_some_and(|written| written.earliest.is_some() && now.since(written.latest) < PATIENCE)

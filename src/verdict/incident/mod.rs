@@ -162,7 +162,8 @@ impl Incidents {
         spell.deadline =
             drain.map(|(due, lowest_backlog)| BacklogDrainDeadline { due: started.when(due), lowest_backlog });
         // Earlier releases did not save how far a failed recovery had come. Such a group must be on time instead.
-        let failure = relapsed.then(|| FailedRecovery { lowest_backlog: lowest_before_relapse.unwrap_or(0) });
+        let lowest_backlog = lowest_before_relapse.unwrap_or(0);
+        let failure = relapsed.then_some(FailedRecovery { lowest_backlog, keeps_page: true });
         let phase = match promise {
             Some(promise) => GroupPhase::Recovering { promise: promise.to_forecast(started), failure },
             None => GroupPhase::InTrouble { failure },

@@ -20,7 +20,10 @@ fn a_cured_group_catches_up_within_a_minute_and_only_improves() {
         throughout(&name, "07:56:47", END, |group| is(group, Verdict::CatchingUp) || is(group, Verdict::Ok));
         let severities = moments(&name, "07:56:47", END);
         assert!(severities.is_sorted_by_key(|(_, group)| group.judgement.severity.min(Severity::Note)), "{cured}");
-        at(&name, "07:57:47", |group| !is_critical(group));
+        // After a stop of five minutes, a group is further behind than five minutes earlier until it has drained for a
+        // while. The fourth guarantee keeps its page for that time.
+        let had_stopped = !cured.starts_with("skew") && !cured.starts_with("slowdb");
+        at(&name, if had_stopped { "07:59:07" } else { "07:57:47" }, |group| !is_critical(group));
     }
 }
 

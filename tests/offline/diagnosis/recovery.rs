@@ -22,7 +22,9 @@ fn a_fixed_group_runs_from_its_first_commits_and_is_critical_until_it_has_recove
         always(&mut simulation, 40, |group| is_running(group) && is_critical(group));
         // The recovery begins with the first commits that show the new speed.
         always(&mut simulation, 60, is_running);
-        always(&mut simulation, 200, |group| is(group, Verdict::CatchingUp) && !is_critical(group));
+        // The fourth guarantee keeps the page until the backlog is smaller than five minutes ago.
+        always(&mut simulation, 60, |group| is(group, Verdict::CatchingUp));
+        always(&mut simulation, 140, |group| is(group, Verdict::CatchingUp) && !is_critical(group));
     }
 }
 

@@ -6,7 +6,7 @@ use lagtop::health::{Severity, Verdict};
 
 use super::observed::{lacks, says};
 use super::production::is_critical;
-use super::replay::{END, at, is, is_calm, path, throughout};
+use super::replay::{END, advises, at, is, is_calm, path, throughout};
 use crate::support::{lagtop, run};
 
 #[test]
@@ -31,7 +31,8 @@ fn a_rewind_loop_pages_under_the_users_own_limit_and_why_says_so() {
     let at = ["-g", "billing", "--time-lag", "5m", "--at", "01:00:50 UTC"];
     assert_eq!(run(lagtop(&["check", &recording]).args(at)).code, Some(2));
     let screen = run(lagtop(&["snapshot", &recording, "--format", "svg", "--screen", "group:billing"]).args(at)).out;
-    assert!(screen.contains("The recovery failed"), "{screen}");
+    let words: Vec<&str> = screen.lines().filter_map(|line| line.strip_suffix("</text>")?.rsplit('>').next()).collect();
+    assert!(words.join(" ").contains("Why The recovery failed."), "{words:?}");
 }
 
 #[test]
@@ -41,8 +42,15 @@ fn a_partition_that_sticks_ends_the_recovery() {
 }
 
 #[test]
+fn a_consumer_that_keeps_pace_by_losing_records_is_not_catching_up() {
+    throughout("relapses/tick-store", "01:47:00", "01:55:00", |group| {
+        is_critical(group) && !is(group, Verdict::CatchingUp) && advises(group, "retention")
+    });
+}
+
+#[test]
 fn a_stop_from_before_the_start_pages_after_two_minutes() {
-    throughout("opened-database-down/stock-save", "01:48:10", "01:50:40", is_critical);
+    throughout("opened-database-down/stock-save", "01:48:00", "01:50:40", is_critical);
     // The members were restarted, and each got as far as the next bad record.
     throughout("opened-new-schema/claim-intake", "01:50:20", "01:52:40", is_critical);
 }

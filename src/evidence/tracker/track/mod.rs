@@ -16,7 +16,9 @@ use crate::evidence::progress::CommitTime;
 use crate::evidence::{LogHistory, PartitionFacts, PartitionLag, Reset, TimeLag};
 use crate::model::{At, GroupKind, Name, Wall};
 use crate::rebalances::membership;
-use crate::tuning::{CHECKPOINT_TIME_DIVISOR, MIN_ABSENCE, SHORTEST, SKIP_WARNING_DURATION};
+use crate::tuning::{
+    CHECKPOINT_TIME_DIVISOR, COMMIT_GRACE, MIN_ABSENCE, ONGOING_LOSS_DURATION, SHORTEST, SKIP_WARNING_DURATION,
+};
 use ages::RecordAge;
 use purge::{PurgeEvidence, is_repartition_topic};
 use trouble::{BoxedUnlessEmpty, CommitAnomalies, CommitPastLogEnd, LaggingOrUnassignedState, OwnerChanges};
@@ -208,7 +210,13 @@ impl PartitionTrack {
             ));
         }
         let is_recent = |at: At, time: Duration| now.since(at) <= time;
+        if matches!(lag, PartitionLag::Expired { lost: 2.., .. })
+            && self.commit_moved_at.is_some_and(|at| is_recent(at, COMMIT_GRACE))
+        {
+            self.anomalies.to_mut().overtaken_by_retention_at = Some(now);
+        }
         self.anomalies.update_if_present(|anomalies| {
+            anomalies.overtaken_by_retention_at.take_if(|at| !is_recent(*at, ONGOING_LOSS_DURATION));
             // At the end of the log there is nothing to read again. A reset of a commit past the end leads there.
             anomalies.rewound = anomalies
                 .rewound
@@ -475,6 +483,12 @@ impl PartitionTrack {
 impl PartitionReading<'_> {
     pub(super) fn lag_in_records(&self) -> u64 {
         self.lag.records().unwrap_or(0)
+    }
+
+    /// Whether retention has just deleted records from under a consumer that is reading. Its commits then keep pace with
+    /// the log start by skipping, so they show neither its speed nor that it is safe.
+    pub(super) fn is_losing_records(&self) -> bool {
+        self.track.anomalies.overtaken_by_retention_at.is_some()
     }
 
     /// A lower bound on the age, at commit time, of the oldest record that this poll's commit covered; zero if unknown.

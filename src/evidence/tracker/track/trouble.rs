@@ -52,6 +52,8 @@ pub(in crate::evidence::tracker) struct CommitAnomalies {
     pub(in crate::evidence::tracker) past_end: Option<CommitPastLogEnd>,
     pub rewound: Option<Rewound>,
     pub skip: Option<SkippedOffsets>,
+    /// When the log start was last seen ahead of a commit that still moves.
+    pub overtaken_by_retention_at: Option<At>,
     /// When the last outage ended, and how long it was.
     pub last_outage: Option<(At, Duration)>,
     /// The log end offset when lagtop first saw the partition without a commit. A consumer should have read all later
@@ -66,6 +68,7 @@ impl HasEmptyValue for CommitAnomalies {
         past_end: None,
         rewound: None,
         skip: None,
+        overtaken_by_retention_at: None,
         last_outage: None,
         log_end_when_seen_without_commit: None,
     };
