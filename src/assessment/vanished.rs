@@ -1,4 +1,4 @@
-//! A critical backlog that disappears without being read. Kafka deletes a group's commits together with their topic, so
+//! The backlog of an incident that disappears without being read. Kafka deletes a group's commits together with their topic, so
 //! the group then has no lag and would look recovered.
 
 use std::collections::BTreeMap;
@@ -18,7 +18,7 @@ use crate::view::GroupView;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct VanishedBacklogs {
     pub list: Vec<VanishedBacklog>,
-    /// The id that each critical topic had. A producer may create a deleted topic again before lagtop sees it gone.
+    /// The id that each topic with such a backlog had. A producer may create a deleted topic again before lagtop sees it gone.
     topic_ids: Vec<(Name, Uuid)>,
 }
 
@@ -45,7 +45,12 @@ impl VanishedBacklogs {
                 topic.presence == Presence::Gone || is_replaced
             })
         };
-        for topic in incidents.critical_topics().filter(|topic| is_deleted(topic) || !has_commit(topic)) {
+        // A group that catches up no longer pages, but it loses its backlog all the same.
+        let mut at_stake: Vec<&Name> = incidents.critical_topics().collect();
+        if incidents.open_incident().is_some() {
+            at_stake.extend(tracker.topics_with_late_backlog());
+        }
+        for topic in at_stake.iter().copied().filter(|topic| is_deleted(topic) || !has_commit(topic)) {
             if list.iter().all(|known| known.topic != *topic) {
                 let records = tracker.last_known_lag_in(topic);
                 list.push(VanishedBacklog { topic: topic.clone(), records, at: now, is_topic_deleted: false });
@@ -60,10 +65,8 @@ impl VanishedBacklogs {
             let is_denied = topic.is_some_and(|topic| topic.presence == Presence::Denied);
             backlog.is_topic_deleted || !(has_commit(&backlog.topic) || is_denied)
         });
-        topic_ids.retain(|(topic, _)| {
-            incidents.has_critical_partition_in(topic) || list.iter().any(|known| known.topic == *topic)
-        });
-        for topic in incidents.critical_topics() {
+        topic_ids.retain(|(topic, _)| at_stake.contains(&topic) || list.iter().any(|known| known.topic == *topic));
+        for topic in at_stake {
             if topic_ids.iter().all(|(known, _)| known != topic) {
                 topic_ids.extend(topics.get(topic).and_then(|described| Some((topic.clone(), described.id?))));
             }

@@ -71,6 +71,11 @@ impl Stack {
         Self { client: Client::of_group(ids, assignor), runtime }
     }
 
+    /// Whether it goes on at the log start by default, where it has no commit or retention has passed its commit.
+    pub(crate) fn starts_at_oldest(self) -> bool {
+        self.runtime == Runtime::Connect || self.client.starts_at_oldest()
+    }
+
     /// The name that [`FromStr`] reads. `None` for an unknown client.
     pub(crate) fn name(self) -> Option<&'static str> {
         let is_same = |other: Self| other.runtime == self.runtime && other.client.name() == self.client.name();

@@ -124,6 +124,7 @@ impl GroupView {
                 Box::default()
             },
             skipped_offsets: tracker.skipped_offsets().collect(),
+            starts_at_oldest_by_default: tracker.starts_at_oldest_by_default,
         };
         (self.lazy_advice.context, self.lazy_advice.is_hidden) = (Some(basis), !wishes.shows_advice);
     }

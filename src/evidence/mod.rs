@@ -54,6 +54,7 @@ pub use tracker::{
 };
 pub(crate) use tracker::{
     CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, HiddenTopic, MemberProgress, PaceChange, PartitionEvidence,
-    PartitionPoll, StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction, recent_produce_rate,
+    PartitionPoll, SkippedRange, StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction,
+    recent_produce_rate,
 };
 pub use trend::Direction;

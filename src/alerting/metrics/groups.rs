@@ -31,8 +31,8 @@ const GAUGES: [GroupGauge; 17] = [
     ("lagtop_group_lag_age_seconds", "Time since the oldest part of the lag was read.", |group| {
         group.lag.age.map(|age| age.as_secs_f64())
     }),
-    ("lagtop_group_lost_records", "Unread records that retention has deleted, until the commit moves on.", |group| {
-        let lost = group.view.totals.lost;
+    ("lagtop_group_lost_records", "Unread records that were deleted, until the group has moved on.", |group| {
+        let lost = group.view.totals.lost + group.view.records_in_deleted_topics();
         (group.is_complete || lost > 0).then_some(lost as f64)
     }),
     ("lagtop_group_complete", "Whether members and all offsets are current.", |group| Some(group.is_complete.into())),

@@ -6,7 +6,7 @@ pub(super) mod speeds;
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
-use std::ops::{Deref, Range};
+use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,8 +16,8 @@ use super::what_changed::{ClusterTroubles, TimelineEvent, TimelineEventKind};
 use super::{Disturbance, Found, Planner, Retention, Setting};
 use crate::assign::client::Client;
 use crate::assign::{Assignor, Protocol};
-use crate::evidence::Drain;
 use crate::evidence::logs::LogStartTrend;
+use crate::evidence::{Drain, Reset, SkippedRange, StartPosition};
 use crate::model::figures::count;
 use crate::model::{At, FetchQuota, GroupKind, MemberLog, Name, Wall};
 use crate::plan::{Options, PlanOption, SlowMember};
@@ -59,7 +59,9 @@ pub(crate) struct AdviceContext {
     /// Whether each topic goes on deleting records. Empty unless the group has lost some.
     pub log_start_trends: Box<[(Name, LogStartTrend)]>,
     /// The offsets that recent commits have skipped, with their topic and partition.
-    pub skipped_offsets: Box<[(Name, i32, Range<i64>)]>,
+    pub skipped_offsets: Box<[SkippedRange]>,
+    /// Whether the group's program goes on at the log start by default, if it has no valid commit.
+    pub starts_at_oldest_by_default: bool,
 }
 
 /// The forecasts for a group's lag, under the current assignment and under each possible change, such as more members.
@@ -418,6 +420,16 @@ impl<'a> Case<'a> {
         shell_quoted_command(
             &[&[tool, "--bootstrap-server", self.context.bootstrap_address.as_ref()?.raw()], arguments].concat(),
         )
+    }
+
+    /// The `auto.offset.reset` that the user gave for this group.
+    pub(super) fn given_offset_reset(&self) -> Option<Reset> {
+        if let StartPosition::Given(reset) = self.lazy_plan.start_without_commit { Some(reset) } else { None }
+    }
+
+    /// Whether the group goes on at the log start without a valid commit: by the user's word, or else by default.
+    pub(super) fn resumes_at_oldest(&self) -> bool {
+        self.given_offset_reset().map_or(self.context.starts_at_oldest_by_default, |reset| reset == Reset::Earliest)
     }
 
     /// A `kafka-consumer-groups.sh` command for this group.

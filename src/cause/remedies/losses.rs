@@ -4,7 +4,7 @@
 use super::retention::may_delete_more;
 use crate::cause::case::shell_quoted_command;
 use crate::cause::{AddressedRules, Case, Found, MANAGING_GROUPS_DOC_TITLE, Remedy, RequiredData, Setting};
-use crate::evidence::SkipCause;
+use crate::evidence::{SkipCause, SkippedRange};
 use crate::model::figures::{and_more, count};
 use crate::rank::Severity;
 use crate::verdict::{Position, Reason, rules};
@@ -35,14 +35,16 @@ struct ReadableSkip<'a> {
 }
 
 fn readable_skips<'a>(case: &'a Case<'_>) -> Vec<ReadableSkip<'a>> {
-    let skips = case.context.skipped_offsets.iter().filter_map(|(topic, number, offsets)| {
-        let index = case.partitions.binary_search_by(|row| (&row.topic, row.partition).cmp(&(topic, *number))).ok()?;
-        let partition = &case.partitions[index];
-        let first_offset = partition.start.map_or(offsets.start, |start| start.max(offsets.start));
-        // The offsets of several skips include what was read between them.
-        let records = offsets.end.abs_diff(first_offset).min(partition.signs.skipped?.records);
-        (first_offset < offsets.end).then_some(ReadableSkip { partition, first_offset, records })
-    });
+    let skips =
+        case.context.skipped_offsets.iter().filter_map(|SkippedRange { topic, partition: number, offsets, .. }| {
+            let index =
+                case.partitions.binary_search_by(|row| (&row.topic, row.partition).cmp(&(topic, *number))).ok()?;
+            let partition = &case.partitions[index];
+            let first_offset = partition.start.map_or(offsets.start, |start| start.max(offsets.start));
+            // The offsets of several skips include what was read between them.
+            let records = offsets.end.abs_diff(first_offset).min(partition.signs.skipped?.records);
+            (first_offset < offsets.end).then_some(ReadableSkip { partition, first_offset, records })
+        });
     skips.collect()
 }
 
@@ -58,7 +60,13 @@ pub(in crate::cause) fn skipped_records(case: &Case<'_>) -> Option<Found> {
         (0, _) => format!("The {} skipped records are still in the log", count(readable)),
         _ => format!("{} skipped records are still in the log, and {} are gone", count(readable), count(gone)),
     };
+    let offset_reset = case.consumer_client_library.dialect().offset_reset;
+    let has_started_at_end =
+        cause == SkipCause::Leap && case.context.skipped_offsets.iter().any(|skip| skip.is_start_at_end);
     let step = match cause {
+        SkipCause::Leap if has_started_at_end => {
+            format!("Check {offset_reset}: the members began at the end of partitions without a commit")
+        }
         SkipCause::Retention if readable == 0 => TELL_OWNERS.to_owned(),
         SkipCause::Retention => "Stop the group, and reset its offsets to read those that are left".to_owned(),
         SkipCause::Reset => "Find out who skipped these records".to_owned(),
@@ -76,8 +84,16 @@ pub(in crate::cause) fn skipped_records(case: &Case<'_>) -> Option<Found> {
             _ => "If they matter, stop the group and reset its offsets to before them. That repeats all later records.",
         });
     }
+    if cause == SkipCause::Retention || has_started_at_end {
+        found = found.with_setting(Setting::without_value(offset_reset));
+    }
     if cause == SkipCause::Retention {
-        found = found.with_setting(Setting::without_value(case.consumer_client_library.dialect().offset_reset));
+        if case.resumes_at_oldest() && case.given_offset_reset().is_none() {
+            found = found.with_appended_sentence(
+                "By default, its program then reads on from the log start. If it starts at the end, it has skipped the \
+                 rest of the log too: pass --assume-reset latest.",
+            );
+        }
         if may_delete_more(case, partition) {
             found = found
                 .with_appended_sentence("Raise retention.ms first.")
@@ -125,7 +141,7 @@ pub(crate) const VANISHED_BACKLOG: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The topic or the offsets of a critical group were deleted, so the group [never read its \
+    docs: "A topic or its offsets were deleted during an incident, so the group [never read its \
            backlog](health-rules.md#incidents). Find out whether those records must be sent again. Figures: `topic`, \
            `records`.",
 };

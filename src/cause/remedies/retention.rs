@@ -7,7 +7,7 @@ use super::offsets::retained_record_count;
 use crate::cause::setting::timeout_with_margin;
 use crate::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting};
 use crate::evidence::logs::LogStartTrend;
-use crate::evidence::{Drain, Reset, StartPosition, TimeLag};
+use crate::evidence::{Drain, TimeLag};
 use crate::model::figures::{capital, count, duration, rate};
 use crate::tuning::NEAR_LOSS;
 use crate::verdict::rules;
@@ -63,20 +63,24 @@ pub(crate) const RETENTION: Remedy = Remedy {
 
 pub(in crate::cause) fn retention(case: &Case<'_>) -> Option<Found> {
     let raise = raise_retention(case);
-    let expired: Vec<&PartitionView> = case.partitions.iter().filter(|row| row.has_finding(&rules::LOST)).collect();
+    // One expired offset may be no record, but it puts the commit out of range like any other number.
+    let is_expired = |row: &&PartitionView| {
+        row.has_finding(&rules::LOST) || (row.has_finding(&rules::MAYBE_LOST) && row.owner.is_none())
+    };
+    let expired: Vec<&PartitionView> = case.partitions.iter().filter(is_expired).collect();
     let readable: u128 = expired.iter().filter_map(|row| retained_record_count(row)).sum();
-    let reads_what_is_left = case.lazy_plan.start_without_commit == StartPosition::Given(Reset::Earliest);
     // A consumer that is reading makes its jump with its next fetch, before anyone can prevent it.
     let can_be_prevented = case.has_stopped() || expired.iter().all(|row| row.owner.is_none() && !row.signs.unheld);
-    if readable == 0 || reads_what_is_left || !can_be_prevented || !case.kind.is_consumer() {
+    if readable == 0 || case.resumes_at_oldest() || !can_be_prevented || !case.kind.is_consumer() {
         return if case.is_watched_long_enough { raise } else { None };
     }
     let (first, setting) = (expired.first()?, case.consumer_client_library.dialect().offset_reset);
-    let why = format!(
-        "{} records are gone, and by default a consumer also skips the {} that are still in the log",
-        count(case.totals.lost),
-        count(readable)
-    );
+    let gone = match case.totals.lost {
+        1 => "1 offset is gone".to_owned(),
+        lost => format!("{} records are gone", count(lost)),
+    };
+    let condition = if case.given_offset_reset().is_some() { "" } else { "if it starts at the end, " };
+    let why = format!("{gone}, and {condition}it also skips the {} that are still in the log", count(readable));
     let reset = if case.members.is_empty() {
         "reset the offsets to earliest before the consumers start"
     } else {

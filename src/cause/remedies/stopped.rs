@@ -284,7 +284,7 @@ fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Found> {
         return Some(found.with_figure("held", records).with_setting(Setting::with_exact_value(watch, &true)));
     }
     let needs_rejoin = new.iter().any(|partition| partition.oldest_unread_record_age() > DEFAULT_METADATA_MAX_AGE);
-    let may_skip = !case.consumer_client_library.starts_at_oldest();
+    let may_skip = !case.resumes_at_oldest();
     let precaution = format!("{reset} to the oldest record, or {} records may be skipped", count(records));
     let action = match (needs_rejoin, may_skip) {
         (true, true) => {
@@ -296,7 +296,7 @@ fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Found> {
                 capital(describe_how_to_force_rebalance(case, "restart a member"))
             )
         }
-        (false, true) => format!("Before any restart, set {precaution}"),
+        (false, true) => format!("Set {precaution} within minutes, even without a restart"),
         (false, false) => "Wait: members find new partitions within 5 min".to_owned(),
     };
     let found = Found::from_cause_and_action(why, action).with_appended_sentence(

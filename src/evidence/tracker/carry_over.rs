@@ -23,6 +23,7 @@ impl Tracker {
         self.start_position = self.start_position.combined_with(earlier.start_position);
         self.usage = earlier.usage.clone();
         self.longest_job = earlier.longest_job;
+        self.starts_at_oldest_by_default |= earlier.starts_at_oldest_by_default;
         self.broker_outage = if earlier.had_recent_broker_outage(now) { earlier.broker_outage } else { None };
         for (topic, tracks) in &mut self.topics {
             let before = search_by_name(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);

@@ -53,10 +53,10 @@ use std::time::Duration;
 
 pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause};
 
-use super::PartitionLag;
 use super::freshness::Looks;
 use super::learned::{LearnedBehavior, Wait, WaitKind};
 use super::recovery::{GroupBacklog, GroupPhase};
+use super::{PartitionLag, Reset};
 use crate::assign::stack::Stack;
 use crate::model::{At, Name, Wall};
 use crate::rebalances::membership;
@@ -73,7 +73,7 @@ use silence::LongestJob;
 pub(crate) use start::StartPosition;
 use track::{PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
-pub(crate) use usage::GroupUsage;
+pub(crate) use usage::{GroupUsage, SkippedRange};
 pub(crate) use workload::{MemberProgress, PaceChange, Workload};
 
 /// The history of one group's commits and consumers, from which the evidence of each poll is derived.
@@ -96,6 +96,8 @@ pub(crate) struct Tracker {
     pub learned: LearnedBehavior,
     pub usage: GroupUsage,
     pub start_position: StartPosition,
+    /// Whether the group's program goes on at the log start by default, if it has no valid commit.
+    pub starts_at_oldest_by_default: bool,
     has_committed: bool,
     /// Since when a tracked topic has been missing from the polls.
     topic_missing_since: Option<At>,
@@ -118,6 +120,7 @@ pub(crate) struct Tracker {
 }
 
 /// What all partitions have in common in one poll.
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 struct PollContext<'a> {
     poll: &'a GroupPoll<'a>,
     /// When the commits were last known to be current, as of this poll.
@@ -147,6 +150,8 @@ struct PollContext<'a> {
     group_has_ever_committed: bool,
     /// Where the group begins in a partition without a commit.
     start_position: StartPosition,
+    /// Whether the group goes on at the log start without a valid commit: by the user's word, or else by default.
+    resumes_at_oldest: bool,
     /// When the last rebalance ended.
     rebalanced_at: Option<At>,
 }
@@ -256,6 +261,9 @@ impl Tracker {
         let last_commit_age = unmoved.max(recorded).unwrap_or_default();
         let likely_time_lag = readings.iter().filter_map(|reading| reading.interpolated_time_lag(poll.now)).max();
         self.topics = topics;
+        if !poll.description.members.is_empty() || poll.configured_client.is_some() {
+            self.observe_default_start(poll);
+        }
         if has_backlog {
             spread_steady_time_lag_across_topic(&mut evidence, partitions, time_lag);
         }
@@ -322,6 +330,9 @@ impl Tracker {
             has_ever_committed_log_end: self.learned.has_ever_committed_log_end,
             group_has_ever_committed: self.has_committed,
             start_position: poll.configured_reset.map_or(self.start_position, StartPosition::Given),
+            resumes_at_oldest: poll
+                .configured_reset
+                .map_or(self.starts_at_oldest_by_default, |reset| reset == Reset::Earliest),
             rebalanced_at: poll.time_since_rebalance().map(|ago| poll.now.minus(ago)),
         }
     }

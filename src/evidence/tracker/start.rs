@@ -4,10 +4,11 @@
 use std::time::Duration;
 
 use super::track::PartitionReading;
-use super::{PartitionPoll, PollContext};
+use super::{GroupPoll, PartitionPoll, PollContext, Tracker};
+use crate::assign::stack::Stack;
 use crate::evidence::progress::ConsumerProgress;
 use crate::evidence::{PartitionLag, Reset};
-use crate::model::At;
+use crate::model::{At, GroupKind};
 
 /// Where the group starts reading a partition without a commit, and how lagtop knows.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -84,6 +85,19 @@ impl StartPosition {
         }
         // That it reads old records does not mean here that it began at the oldest.
         if self == Self::Newest { self } else { Self::Unknown }
+    }
+}
+
+impl Tracker {
+    /// Notes where the group's program starts by default. That must be remembered, because it matters most while the
+    /// group has no members that would show the program.
+    pub(super) fn observe_default_start(&mut self, poll: &GroupPoll<'_>) {
+        let of_member =
+            self.members.first().map(|(_, member)| Stack { client: member.client, runtime: member.runtime });
+        let Some(stack) = poll.configured_client.or(of_member) else { return };
+        let is_streams = *poll.kind == GroupKind::Streams
+            || poll.description.assignor.as_ref().is_some_and(|assignor| assignor.raw() == "stream");
+        self.starts_at_oldest_by_default = is_streams || stack.starts_at_oldest();
     }
 }
 

@@ -24,6 +24,16 @@ pub(crate) struct GroupUsage {
     unread_offsets_at_commit_expiry: BTreeMap<(Name, i32), Range<i64>>,
 }
 
+/// The offsets of a partition that recent commits have skipped.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct SkippedRange {
+    pub topic: Name,
+    pub partition: i32,
+    pub offsets: Range<i64>,
+    /// Whether the partition had no commit, and its first owner began at the end of the log.
+    pub is_start_at_end: bool,
+}
+
 impl GroupUsage {
     pub(crate) fn first_seen_at(&self) -> Option<Wall> {
         self.first_seen_at
@@ -125,12 +135,26 @@ impl Tracker {
         tracks.iter().filter_map(PartitionTrack::last_known_lag).reduce(u64::saturating_add)
     }
 
+    /// The topics in which a member reads a backlog that has been late, and is not gone yet.
+    pub(crate) fn topics_with_late_backlog(&self) -> impl Iterator<Item = &Name> {
+        let has_late_backlog = |track: &PartitionTrack| {
+            let state = &track.lagging_or_unassigned_state;
+            state.open_wait.is_some() && state.unassigned_since_and_commit_count.is_none()
+        };
+        self.topics.iter().filter(move |(_, tracks)| tracks.iter().any(has_late_backlog)).map(|(topic, _)| topic)
+    }
+
     /// The offsets that recent commits have skipped, with their topic and partition.
-    pub(crate) fn skipped_offsets(&self) -> impl Iterator<Item = (Name, i32, Range<i64>)> {
+    pub(crate) fn skipped_offsets(&self) -> impl Iterator<Item = SkippedRange> {
         self.topics.iter().flat_map(|(topic, tracks)| {
             (0..).zip(tracks).filter_map(|(partition, track)| {
                 let skipped = track.anomalies.skip?;
-                Some((topic.clone(), partition, skipped.from..skipped.until))
+                Some(SkippedRange {
+                    topic: topic.clone(),
+                    partition,
+                    offsets: skipped.from..skipped.until,
+                    is_start_at_end: skipped.is_start_at_end,
+                })
             })
         })
     }

@@ -18,7 +18,7 @@ declare! {
     PAST_END = "past_end", "STALLED, warn",
         "the commit is past the end of the log in two polls in a row";
     LOST = "lost", "LAGGING or STOPPED, critical",
-        "retention has deleted unread records, or the topic of a critical group [was deleted](#incidents)";
+        "retention has deleted unread records, or a topic [was deleted](#incidents) during an incident";
     MAYBE_LOST = "maybe_lost", "OK, note",
         "exactly one offset expired: a transaction marker, a commit that is one too low, or one record";
     // lagtop takes the pace from two advances of the log start, or from the records' age once that exceeds half of

@@ -3,15 +3,17 @@
 use lagtop::health::{Severity, Verdict};
 use lagtop::monitor::view::GroupView;
 
-use super::replay::{END, advises, is, is_calm, throughout};
+use super::replay::{END, advises, at, is, is_calm, throughout};
 use crate::support::{lagtop, recordings, run};
 
 const METER_STORE: &str = "stopped-past-retention/meter-store";
 
+fn resets_to_earliest_in(group: &GroupView, partitions: &str) -> bool {
+    group.advice()[0].command().is_some_and(|command| command.contains(partitions) && command.contains("--to-earliest"))
+}
+
 fn resets_to_earliest(group: &GroupView) -> bool {
-    group.advice()[0]
-        .command()
-        .is_some_and(|command| command.contains("meters:0,1,2") && command.contains("--to-earliest"))
+    resets_to_earliest_in(group, "meters:0,1,2")
 }
 
 fn says(group: &GroupView, words: &str) -> bool {
@@ -33,6 +35,36 @@ fn a_skip_is_split_into_what_is_gone_and_what_is_left() {
     throughout(METER_STORE, "07:45:00", "07:47:00", |group| {
         says(group, "still in the log, and 1.42k are gone") && resets_to_earliest(group) && !says(group, "Raise")
     });
+}
+
+#[test]
+fn a_reset_covers_a_partition_with_a_single_expired_offset() {
+    let resets_both = |group: &GroupView| group.advice()[0].command().is_some_and(|it| it.contains("probes:0,1"));
+    at("relapses/probe-store", "01:43:52", resets_both);
+    // Only the first partition was reset, so the consumer skipped the rest of the second.
+    at("relapses/probe-store", "01:44:20", |group| {
+        says(group, "still in the log") && resets_to_earliest_in(group, "probes:1")
+    });
+}
+
+#[test]
+fn a_skip_of_added_partitions_begins_at_their_log_start_whenever_lagtop_started() {
+    throughout("opened-new-partitions-left-alone/gate-count", "01:49:20", "01:50:00", |group| {
+        says(group, "auto.offset.reset") && resets_to_earliest_in(group, "") && group.skipped >= 670
+    });
+}
+
+#[test]
+fn a_connect_sink_that_resumes_after_retention_gets_no_reset() {
+    let name = "connect-past-retention/connect-bill-file";
+    throughout(name, "02:02:00", END, |group| group.advice().iter().all(|advice| advice.command().is_none()));
+    throughout(name, "02:09:20", "02:13:20", |group| says(group, "skipped records are gone from the log"));
+}
+
+#[test]
+fn the_backlog_of_a_topic_that_is_deleted_during_a_recovery_is_lost() {
+    throughout("relapses/del-warn", "01:45:40", "01:46:20", |group| says(group, "deleted the topic d4, with 1."));
+    at("relapses/del-fine", "01:44:30", is_calm);
 }
 
 #[test]

@@ -21,7 +21,7 @@ impl PartitionReading<'_> {
         context: &PollContext<'_>,
     ) {
         let was_expired = self.track.lagging_or_unassigned_state.is_commit_expired;
-        let is_expired = matches!(self.lag, PartitionLag::Expired { lost: 2.., .. });
+        let is_expired = matches!(self.lag, PartitionLag::Expired { .. });
         if is_expired != was_expired && self.lag.records().is_some() {
             self.track.lagging_or_unassigned_state.to_mut().is_commit_expired = is_expired;
         }
@@ -35,7 +35,13 @@ impl PartitionReading<'_> {
         let read = throughput.unwrap_or(0.0) * reading_for;
         let pace =
             self.track.lagging_or_unassigned_state.consume_rate_at_last_commit.map(|pace| pace.max(peak_throughput));
-        let cause = if was_expired && step as f64 > MIN_SKIP_STEP_FACTOR * read {
+        // A single expired offset may be a transaction marker, which a running consumer has passed. A new owner has to
+        // start at the commit, and so falls off the log all the same.
+        let has_lost_one_offset = self.poll.facts.start == Some(advance.previous_offset.saturating_add(1));
+        let may_skip_rest = !context.resumes_at_oldest && self.may_have_jumped_to_end(advance, offset, context);
+        let has_fallen_off_log =
+            was_expired && (!has_lost_one_offset || (may_skip_rest && advance.time_since_assigned_again().is_some()));
+        let cause = if has_fallen_off_log && step as f64 > MIN_SKIP_STEP_FACTOR * read {
             Some(SkipCause::Retention)
         } else if self.is_offset_reset(advance, context) {
             Some(SkipCause::Reset)
@@ -43,7 +49,8 @@ impl PartitionReading<'_> {
             let leapt = if advance.is_first_commit && advance.follows_unassigned_time {
                 // Added partitions wait for a rebalance. With `auto.offset.reset=latest`, their first owner then begins
                 // at the end. Its other partitions show how fast it has ever been.
-                step as f64 > MIN_SKIP_STEP_FACTOR * throughput.unwrap_or(0.0).max(peak_throughput) * reading_for
+                !context.resumes_at_oldest
+                    && step as f64 > MIN_SKIP_STEP_FACTOR * throughput.unwrap_or(0.0).max(peak_throughput) * reading_for
             } else {
                 pace.is_some_and(|pace| step as f64 > MIN_LEAP_SPEED_FACTOR * pace * elapsed)
                     && step >= MIN_LEAP_RECORDS
@@ -65,12 +72,17 @@ impl PartitionReading<'_> {
         if let Some(cause) = cause {
             let until = match (cause, self.poll.facts.start) {
                 _ if self.is_offset_reset(advance, context) => offset,
-                (SkipCause::Retention, Some(start)) if !self.may_have_jumped_to_end(advance, offset, context) => {
-                    start.min(offset)
-                }
+                (SkipCause::Retention, Some(start)) if !may_skip_rest => start.min(offset),
                 _ => offset.saturating_sub(read as i64),
             };
-            self.record_skip(advance.previous_offset..until.max(advance.previous_offset), cause, context);
+            // A consumer that starts at the end also skips what was there before lagtop began to watch.
+            let from = match self.poll.facts.start {
+                Some(start) if advance.is_first_commit && cause == SkipCause::Leap => {
+                    start.min(advance.previous_offset)
+                }
+                _ => advance.previous_offset,
+            };
+            self.record_skip(from..until.max(from), cause, context);
         }
     }
 
@@ -93,13 +105,19 @@ impl PartitionReading<'_> {
     ) {
         let Some(offset) = self.committed_offset.filter(|offset| *offset >= unread.end) else { return };
         let start = self.poll.facts.start.unwrap_or(unread.start);
-        if offset.abs_diff(start) >= MIN_LEAP_RECORDS {
+        if context.resumes_at_oldest {
+            if start > unread.start {
+                self.record_skip(unread.start..start, SkipCause::Retention, context);
+            }
+        } else if offset.abs_diff(start) >= MIN_LEAP_RECORDS {
             self.record_skip(unread.start..offset, SkipCause::Reset, context);
         }
     }
 
     fn record_skip(&mut self, offsets: Range<i64>, cause: SkipCause, context: &PollContext<'_>) {
         let records = offsets.end.abs_diff(offsets.start);
+        let is_start_at_end =
+            cause == SkipCause::Leap && self.commit_advance.is_some_and(|advance| advance.is_first_commit);
         (self.skipped_records, self.commit_advance, self.has_offset_discontinuity) = (records, None, true);
         let earlier = self.track.anomalies.skip;
         let records = records.saturating_add(earlier.map_or(0, |earlier| earlier.skip.records));
@@ -107,7 +125,7 @@ impl PartitionReading<'_> {
         let still_in_log = earlier.filter(|earlier| Some(earlier.until) > self.poll.facts.start);
         let from = still_in_log.map_or(offsets.start, |earlier| earlier.from.min(offsets.start));
         let skip = Skip { records, cause, at: context.commits_read_at };
-        self.track.anomalies.to_mut().skip = Some(SkippedOffsets { skip, from, until: offsets.end });
+        self.track.anomalies.to_mut().skip = Some(SkippedOffsets { skip, from, until: offsets.end, is_start_at_end });
     }
 
     /// Whether the commit looks like an offset reset by an admin tool, because it moved while the group had no members.

@@ -80,6 +80,8 @@ pub(in crate::evidence::tracker) struct SkippedOffsets {
     pub skip: Skip,
     pub from: i64,
     pub until: i64,
+    /// Whether the skip was the partition's first commit.
+    pub is_start_at_end: bool,
 }
 
 impl SkippedOffsets {
