@@ -23,9 +23,9 @@ const MAX_UNSAMPLED_AGE: Duration = Duration::from_secs(60);
 
 /// The age of a group's oldest unread record, and the number of its unread records.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) struct Backlog {
-    pub age: Duration,
-    pub records: u64,
+struct Backlog {
+    age: Duration,
+    records: u64,
 }
 
 impl Backlog {
@@ -35,9 +35,10 @@ impl Backlog {
 }
 
 /// Whether a late backlog is over five minutes old, and clearly older and no smaller than each of the `earlier` ones.
-fn gets_worse(now: Backlog, earlier: [Backlog; 2]) -> bool {
-    now.age > FLOOR_LOOKBACK
-        && earlier.iter().all(|then| now.age > then.age + CLEAR_AGE_GAIN && now.records >= then.records)
+/// The age may be off by `age_error`, because it is interpolated between two samples of the log end.
+fn gets_worse(now: Backlog, age_error: Duration, earlier: [Backlog; 2]) -> bool {
+    let margin = CLEAR_AGE_GAIN.max(age_error);
+    now.age > FLOOR_LOOKBACK && earlier.iter().all(|then| now.age > then.age + margin && now.records >= then.records)
 }
 
 /// A group's backlog in the last minutes.
@@ -117,15 +118,19 @@ impl BacklogHistory {
         samples.map(|(_, backlog)| *backlog).fold(Backlog::default(), Backlog::peak)
     }
 
-    /// Decides whether the floor makes the group critical. `late` is its backlog if it has late records. It takes ten
-    /// minutes of watching to tell.
-    pub(super) fn judge(&mut self, late: Option<Backlog>, now: At) -> bool {
+    /// Decides whether the floor makes the group critical. `late` has the age of its oldest late record and the number
+    /// of its unread records, if it is late. It takes ten minutes of watching to tell.
+    pub(super) fn judge(&mut self, late: Option<(TimeLag, u64)>, now: At) -> bool {
         let is_watched = self.watch.is_some_and(|watch| {
             now.since(watch.since) >= 2 * FLOOR_LOOKBACK && now.since(watch.last_poll.0) <= FLOOR_LOOKBACK
         });
-        let earlier = || [1, 2].map(|times| self.peak_around(now.minus(times * FLOOR_LOOKBACK)));
+        let is_worse = |(age, records): (TimeLag, u64)| {
+            let error = if let TimeLag::Known { error, .. } = age { error } else { Duration::ZERO };
+            let earlier = [1, 2].map(|times| self.peak_around(now.minus(times * FLOOR_LOOKBACK)));
+            gets_worse(Backlog { age: age.at_least().unwrap_or_default(), records }, error, earlier)
+        };
         self.got_worse_at = match late {
-            Some(late) if is_watched && gets_worse(late, earlier()) => Some(now),
+            Some(late) if is_watched && is_worse(late) => Some(now),
             Some(_) => self.got_worse_at.filter(|at| now.since(*at) < FLOOR_HOLD_TIME),
             None => None,
         };
@@ -145,13 +150,18 @@ mod tests {
     /// The minutes in which the floor applies to a group that receives 100 records a second for an hour. `age` gives the
     /// age of its oldest record at each second.
     fn critical_minutes(age: impl Fn(u64) -> u64) -> Vec<u64> {
+        critical_minutes_with_error(Duration::from_secs(2), age)
+    }
+
+    fn critical_minutes_with_error(error: Duration, age: impl Fn(u64) -> u64) -> Vec<u64> {
         let mut history = BacklogHistory::default();
         let mut minutes = Vec::new();
         for second in (0..3600).step_by(2) {
-            let backlog = Backlog { age: Duration::from_secs(age(second)), records: 100 * age(second) };
+            let time_lag = TimeLag::Known { time: Duration::from_secs(age(second)), error };
+            let records = 100 * age(second);
             let now = At(1000 * second as i64);
-            history.observe(TimeLag::Known { time: backlog.age, error: Duration::from_secs(2) }, backlog.records, now);
-            if history.judge(Some(backlog), now) {
+            history.observe(time_lag, records, now);
+            if history.judge(Some((time_lag, records)), now) {
                 minutes.push(second / 60);
             }
         }
@@ -171,6 +181,13 @@ mod tests {
     }
 
     #[test]
+    fn a_rise_within_the_error_of_the_age_is_not_clear() {
+        let delay = |second| if second < 1800 { 1800 } else { 1850 };
+        assert_eq!(critical_minutes_with_error(Duration::from_secs(60), delay), [0; 0]);
+        assert_eq!(critical_minutes(delay).first(), Some(&30));
+    }
+
+    #[test]
     fn one_rewind_is_no_worsening_but_a_loop_of_them_is() {
         let since_rewind = |second: u64| second.checked_sub(1200);
         assert_eq!(critical_minutes(|second| since_rewind(second).map_or(0, |since| 3000 - since)), [0; 0]);
@@ -182,10 +199,10 @@ mod tests {
     fn a_lower_bound_is_not_compared() {
         let mut history = BacklogHistory::default();
         for second in 0..1800 {
-            let backlog = Backlog { age: Duration::from_secs(second), records: 9000 };
+            let bound = TimeLag::MoreThan(Duration::from_secs(second));
             let now = At(1000 * second as i64);
-            history.observe(TimeLag::MoreThan(backlog.age), backlog.records, now);
-            assert!(!history.judge(Some(backlog), now), "{second}");
+            history.observe(bound, 9000, now);
+            assert!(!history.judge(Some((bound, 9000)), now), "{second}");
         }
     }
 }

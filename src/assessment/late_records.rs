@@ -1,9 +1,7 @@
 //! The late records that a consumer can and should read. A failed recovery and the floor make exactly these critical.
 
-use std::time::Duration;
-
 use super::excuse::{excuse_if_abandoned_or_dormant, has_excuse_without_forecast, is_blocked_by_open_transaction};
-use super::floor::{Backlog, BacklogHistory};
+use super::floor::BacklogHistory;
 use super::lateness::Lateness;
 use crate::evidence::recovery::{GroupBacklog, RecoveryPoll};
 use crate::evidence::{AgeTrend, PartitionEvidence, PartitionLag, TimeLag};
@@ -93,7 +91,8 @@ impl LateRecords {
             is_steady: is_late && late().all(is_steady),
             is_confirmed: late().any(is_confirmed) && late().all(|index| is_confirmed(index) || !pages(index)),
             has_partition_left_behind: late().any(|index| evidence[index].is_left_behind),
-            has_paged: incidents.has_paged(),
+            has_paged: incidents.has_paged,
+            has_own_limit: late().any(|index| evidence[index].time_lag_limit.is_group_specific()),
         }
     }
 
@@ -105,9 +104,8 @@ impl LateRecords {
         now: At,
     ) -> Option<usize> {
         history.observe(self.age, self.records, now);
-        let age_in = |index: usize| evidence[index].time_lag.at_least().unwrap_or(Duration::ZERO);
-        let oldest = self.partitions.iter().copied().max_by_key(|index| age_in(*index));
-        let late = oldest.map(|index| Backlog { age: age_in(index), records: self.records });
+        let oldest = self.partitions.iter().copied().max_by_key(|index| evidence[*index].time_lag.at_least());
+        let late = oldest.map(|index| (evidence[index].time_lag, self.records));
         if history.judge(late, now) { oldest } else { None }
     }
 }

@@ -241,6 +241,8 @@ pub(crate) fn assess(
     if late.is_complete {
         let poll = late.recovery_poll(group, evidence, consumers_backlog, memory.incidents, now);
         let phase = memory.incidents.phase.next(&poll);
+        // The incident of a consumer that waits on purpose never closes, but what it once paged for is over.
+        memory.incidents.has_paged &= !poll.is_steady;
         // The interpolated backlogs of the past may make a promise, but only a measured one can break it.
         if is_present || phase.failure() == memory.incidents.phase.failure() {
             memory.incidents.phase = phase;

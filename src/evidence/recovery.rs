@@ -123,8 +123,10 @@ pub(crate) struct RecoveryPoll {
     pub is_confirmed: bool,
     /// Whether a late partition has dropped out of its owner's recovery.
     pub has_partition_left_behind: bool,
-    /// Whether the group has been critical in this incident.
+    /// Whether the group has been critical for this backlog.
     pub has_paged: bool,
+    /// Whether the user gave the group a limit of its own.
+    pub has_own_limit: bool,
 }
 
 /// How far a group has got with the backlog of its latest incident.
@@ -173,18 +175,22 @@ impl GroupPhase {
     pub(crate) fn next(self, poll: &RecoveryPoll) -> Self {
         let GroupBacklog { records, throughput, input, .. } = poll.backlog;
         let latest = DrainForecast { made_at: poll.now, backlog: records as f64, throughput, input };
-        let not_regained = self.last_failure().filter(|failure| records >= failure.lowest_backlog);
+        // The user's own limit is exact, so a group that has broken one promise must be within it. Otherwise each run of
+        // an overloaded job that gains a little would end the page, and its next pause begin a new one.
+        let must_be_on_time = poll.has_own_limit && poll.is_late;
+        let not_regained = self.last_failure().filter(|failure| must_be_on_time || records >= failure.lowest_backlog);
         match self {
             Self::Cleared => self,
             _ if poll.is_steady => Self::InTrouble { failure: None },
-            _ if !poll.is_late => Self::InTrouble { failure: not_regained },
+            Self::InTrouble { .. } if !poll.is_late => Self::InTrouble { failure: not_regained },
             Self::InTrouble { .. } if poll.is_confirmed && !poll.has_partition_left_behind => {
                 Self::Recovering { promise: latest, failure: not_regained }
             }
             Self::InTrouble { .. } => self,
             Self::Recovering { promise, .. } => {
                 let promise = renewed_promise(promise, latest);
-                if is_broken(promise, poll) {
+                // A job whose run only gets back within its limit still owes the rest, if it is late again.
+                if poll.is_late && is_broken(promise, poll) {
                     // Each round of a restart loop has a higher low than the last, so none regains its ground. A cure
                     // need only make up for the last round.
                     let lowest_backlog = promise.backlog as u64;
@@ -235,6 +241,7 @@ mod tests {
                 is_confirmed: true,
                 has_partition_left_behind: false,
                 has_paged,
+                has_own_limit: false,
             });
             phase.failure().map(|failure| failure.lowest_backlog)
         })
@@ -255,6 +262,25 @@ mod tests {
     fn each_failure_sets_the_ground_for_the_next_recovery() {
         let polls = [(0, 6000), (60, 9000), (70, 8800), (130, 7600), (190, 11_000), (200, 10_800), (400, 7000)];
         assert_eq!(ground_to_regain(true, polls)[3..], [Some(6000), Some(7600), Some(7600), None]);
+    }
+
+    #[test]
+    fn under_its_own_limit_a_group_that_failed_once_must_be_on_time() {
+        let failure = Some(FailedRecovery { lowest_backlog: 6000, keeps_page: true });
+        let failure_after = |is_late| {
+            let poll = RecoveryPoll {
+                now: At(0),
+                backlog: GroupBacklog { records: 3000, imprecision: 0.0, throughput: 120.0, input: 100.0 },
+                is_late,
+                is_steady: false,
+                is_confirmed: true,
+                has_partition_left_behind: false,
+                has_paged: true,
+                has_own_limit: true,
+            };
+            GroupPhase::InTrouble { failure }.next(&poll).failure()
+        };
+        assert_eq!([true, false].map(failure_after), [failure, None]);
     }
 
     #[test]

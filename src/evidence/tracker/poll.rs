@@ -46,7 +46,7 @@ pub(crate) struct GroupPoll<'a> {
     pub has_lasting_incident: bool,
     /// The phase of the group's incident after the previous poll.
     pub phase: GroupPhase,
-    /// Whether the group has been critical in its latest incident.
+    /// Whether the group has been critical for its present backlog.
     pub has_paged: bool,
     /// Whether the previous poll found the group further behind than five and ten minutes earlier.
     pub is_worsening: bool,

@@ -224,7 +224,7 @@ pub(crate) fn gather_evidence(
         is_explicitly_selected: settings.is_explicitly_selected,
         has_lasting_incident: memory.has_incident_old_enough_to_page(now),
         phase: memory.incidents.phase,
-        has_paged: memory.incidents.has_paged(),
+        has_paged: memory.incidents.has_paged,
         is_worsening: memory.backlog_history.is_worsening(),
         may_count_as_abandoned: &|topic| settings.is_abandoned_after_configured || !is_missed(topic),
         history_retention: preferences.keep,

@@ -124,6 +124,8 @@ pub(crate) struct Incidents {
     list: Option<Arc<Vec<Incident>>>,
     was_seen_healthy: bool,
     pub phase: GroupPhase,
+    /// Whether the group has been critical since it last had no backlog, or a steady one.
+    pub has_paged: bool,
     pub late_period: OverTimeLagLimitPeriod,
 }
 
@@ -173,6 +175,7 @@ impl Incidents {
             list: Some(Arc::new(vec![incident])),
             was_seen_healthy: false,
             phase,
+            has_paged: worst == Severity::Critical,
             late_period: spell,
         })
     }
@@ -201,11 +204,6 @@ impl Incidents {
         index
             .ok()
             .map(|index| (self.unrecovered_partitions[index].severity, self.unrecovered_partitions[index].verdict))
-    }
-
-    /// Whether the group has been critical in its latest incident.
-    pub(crate) fn has_paged(&self) -> bool {
-        self.list.as_ref().and_then(|list| list.last()).is_some_and(|last| last.severity == Severity::Critical)
     }
 
     /// Whether a partition of this topic was critical, and has not recovered.
@@ -342,7 +340,9 @@ impl Incidents {
         self.was_seen_healthy |= is_fine;
         if is_fine && age.is_at_most(COMPLETE) {
             self.phase = GroupPhase::Cleared;
+            self.has_paged = false;
         }
+        self.has_paged |= span.severity == Severity::Critical;
         if self.open_incident().is_none() {
             if span.severity > Severity::Warn {
                 return;

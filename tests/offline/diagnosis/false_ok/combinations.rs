@@ -56,7 +56,7 @@ impl Backlogs {
         self.0.push((run.now, age, lag));
         let is_worse_than = |minutes_ago: i64| {
             let mut around = self.0.iter().filter(|(at, ..)| (run.now - minutes_ago * MINUTE - at).abs() <= MINUTE);
-            around.all(|(_, age_then, lag_then)| age > age_then + MINUTE / 2 && lag >= *lag_then)
+            around.all(|(_, age_then, lag_then)| age > age_then + (MINUTE / 2).max(age / 20) && lag >= *lag_then)
         };
         run.now - self.0[0].0 >= 11 * MINUTE && age > 6 * MINUTE && is_worse_than(5) && is_worse_than(10)
     }
