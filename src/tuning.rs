@@ -127,9 +127,12 @@ pub(crate) const NEAR_LOSS: Duration = seconds(900);
 
 // Skipped records
 
-/// A commit that was below the log start has skipped records if it advances this many times further than its consumer
-/// can have read.
+/// A commit that passes deleted offsets has jumped if its step is this many times the consumer's usual one.
+pub(crate) const MAX_STEP_VARIATION: f64 = 1.25;
+/// A consumer without a valid offset has started at the end if it advances this many times further than it can read.
 pub(crate) const MIN_SKIP_STEP_FACTOR: f64 = 3.0;
+/// The records per second that a consumer of unknown capacity may read from one partition.
+pub(crate) const MAX_PLAUSIBLE_READ_RATE: f64 = 100_000.0;
 /// A commit may have leapt over unread records if it advances this many times faster than before.
 pub(crate) const MIN_LEAP_SPEED_FACTOR: f64 = 20.0;
 /// The fewest records that a commit must pass to count as a leap over unread records.

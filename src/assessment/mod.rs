@@ -13,6 +13,7 @@
 //! | [`floor`] | whether a late group gets worse, whatever the forecasts say |
 //! | [`input`] | whether the group's topics still receive records |
 //! | [`vanished`] | whether a critical backlog disappeared unread, as with a deleted topic |
+//! | [`losses`] | how many records the group has lost, and whether it may have skipped some |
 //! | [`drain_times`] | the lag trends, and which drain times are reliable enough to show |
 //!
 //! # Example
@@ -30,6 +31,7 @@ mod floor;
 mod input;
 mod late_records;
 mod lateness;
+mod losses;
 mod own_limit;
 #[cfg(test)]
 mod tests;
@@ -40,6 +42,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::evidence::learned::saved::{LastProducedRecord, SavedIncident, VanishedBacklog};
+use crate::evidence::ledger::Ledger;
 use crate::evidence::limits::rule_book::RuleBook;
 use crate::evidence::logs::LogHistories;
 use crate::evidence::logs::inflow::ProducerStop;
@@ -78,6 +81,7 @@ pub(crate) struct AssessmentMemory<'a> {
     pub incidents: &'a mut Incidents,
     pub backlog_history: &'a mut BacklogHistory,
     pub vanished_backlogs: &'a mut VanishedBacklogs,
+    pub ledger: &'a Ledger,
     pub hidden_topics: &'a [HiddenTopic],
     pub last_produced_record: &'a mut Option<LastProducedRecord>,
     /// The group's severity and verdict in the last poll whose lags were not stale.
@@ -108,6 +112,8 @@ pub(crate) struct Assessment {
     pub no_drain: Option<NoDrain>,
     /// The backlogs that disappeared unread, and keep the group critical.
     pub vanished_backlogs: Box<[VanishedBacklog]>,
+    /// What the group has passed without reading; `None` if that is nothing, as for nearly all groups.
+    pub ledger: Option<Arc<Ledger>>,
     /// Set if one of the group's topics stopped receiving records, even if that did not decide the severity.
     pub producer_stop: Option<Arc<ProducerStop>>,
     /// The group's severity and verdict in the last poll whose lags were not stale.
@@ -291,6 +297,7 @@ pub(crate) fn assess(
         // Events and JSON quote the findings, and this one speaks only for the other partitions.
         group.judgement.reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
     }
+    losses::note_possible_skips(group, memory.ledger, now);
     if group.totals.stale == 0 || group.totals.has_known() {
         *memory.last_fresh_severity_and_verdict = Some((severity, verdict));
     }
@@ -307,6 +314,7 @@ pub(crate) fn assess(
         severity_reason: ground,
         no_drain,
         vanished_backlogs,
+        ledger: (!memory.ledger.is_empty()).then(|| Arc::new(memory.ledger.clone())),
         producer_stop: input_stop,
         last_fresh_severity_and_verdict: *memory.last_fresh_severity_and_verdict,
     };

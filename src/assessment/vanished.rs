@@ -1,13 +1,14 @@
-//! The backlog of an incident that disappears without being read. Kafka deletes a group's commits together with their topic, so
-//! the group then has no lag and would look recovered.
+//! The backlog of an incident that disappears without being read. Kafka deletes a group's commits together with their
+//! topic, so the group then has no lag and would look recovered.
 
 use std::collections::BTreeMap;
 
 use uuid::Uuid;
 
 use crate::evidence::learned::saved::VanishedBacklog;
+use crate::evidence::ledger::DeletedBacklog;
 use crate::evidence::{PartitionPoll, TimeLag, Tracker};
-use crate::model::{Name, Presence, Topic, Wall};
+use crate::model::{At, Name, Presence, Topic, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::{SKIP_WARNING_DURATION, VANISHED_GROUP_RETENTION};
 use crate::verdict::incident::Incidents;
@@ -18,19 +19,22 @@ use crate::view::GroupView;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct VanishedBacklogs {
     pub list: Vec<VanishedBacklog>,
-    /// The id that each topic with such a backlog had. A producer may create a deleted topic again before lagtop sees it gone.
+    /// The id that each topic with such a backlog had. A producer may create a deleted topic again before lagtop sees
+    /// it gone.
     topic_ids: Vec<(Name, Uuid)>,
 }
 
 impl VanishedBacklogs {
-    /// Takes in a poll that has read the group's commits. `incidents` and `tracker` must not have seen it yet.
+    /// Takes in a poll that has read the group's commits, and enters deleted backlogs in the tracker's ledger.
+    /// `incidents` and `tracker` must not have seen the poll yet.
     pub(crate) fn observe(
         &mut self,
         incidents: &Incidents,
-        tracker: &Tracker,
+        tracker: &mut Tracker,
         partitions: &[PartitionPoll<'_>],
         topics: &BTreeMap<Name, Topic>,
-        now: Wall,
+        started: Wall,
+        now: At,
     ) {
         let Self { list, topic_ids } = self;
         let of_topic = |topic: &Name| {
@@ -46,14 +50,19 @@ impl VanishedBacklogs {
             })
         };
         // A group that catches up no longer pages, but it loses its backlog all the same.
-        let mut at_stake: Vec<&Name> = incidents.critical_topics().collect();
+        let mut at_stake: Vec<Name> = incidents.critical_topics().cloned().collect();
         if incidents.open_incident().is_some() {
-            at_stake.extend(tracker.topics_with_late_backlog());
+            at_stake.extend(tracker.topics_with_late_backlog().cloned());
         }
-        for topic in at_stake.iter().copied().filter(|topic| is_deleted(topic) || !has_commit(topic)) {
+        for topic in at_stake.iter().filter(|topic| is_deleted(topic) || !has_commit(topic)) {
             if list.iter().all(|known| known.topic != *topic) {
                 let records = tracker.last_known_lag_in(topic);
-                list.push(VanishedBacklog { topic: topic.clone(), records, at: now, is_topic_deleted: false });
+                list.push(VanishedBacklog {
+                    topic: topic.clone(),
+                    records,
+                    at: started.at(now),
+                    is_topic_deleted: false,
+                });
             }
         }
         list.retain_mut(|backlog| {
@@ -61,12 +70,15 @@ impl VanishedBacklogs {
             // A broker that has just started may not know a topic yet. Only the id proves that it is the same one.
             let is_same_topic = topic_ids.iter().any(|(_, id)| topic.is_some_and(|topic| topic.id == Some(*id)));
             backlog.is_topic_deleted = is_deleted(&backlog.topic) || (backlog.is_topic_deleted && !is_same_topic);
+            let lost = backlog.records.filter(|_| backlog.is_topic_deleted);
+            let lost = lost.map(|records| DeletedBacklog { records, at: started.when(backlog.at) });
+            tracker.ledger.set_deleted_backlog(&backlog.topic, lost);
             // Commits go missing for a moment when a coordinator moves, and for good when an ACL is revoked.
             let is_denied = topic.is_some_and(|topic| topic.presence == Presence::Denied);
             backlog.is_topic_deleted || !(has_commit(&backlog.topic) || is_denied)
         });
-        topic_ids.retain(|(topic, _)| at_stake.contains(&topic) || list.iter().any(|known| known.topic == *topic));
-        for topic in at_stake {
+        topic_ids.retain(|(topic, _)| at_stake.contains(topic) || list.iter().any(|known| known.topic == *topic));
+        for topic in &at_stake {
             if topic_ids.iter().all(|(known, _)| known != topic) {
                 topic_ids.extend(topics.get(topic).and_then(|described| Some((topic.clone(), described.id?))));
             }

@@ -78,10 +78,11 @@ impl PartialEq for LazyAdvice {
 
 /// The user's settings that a group's advice depends on.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct AdviceSettings {
+pub(crate) struct AdviceSettings<'a> {
     pub target_drain_time: Duration,
     pub shows_advice: bool,
     pub has_group_time_lag_threshold: bool,
+    pub command_config: Option<&'a Name>,
 }
 
 impl GroupView {
@@ -92,7 +93,7 @@ impl GroupView {
         (tracker, disturbed): (&Tracker, Option<(Wall, Disturbance)>),
         (topics, logs): (&BTreeMap<Name, Topic>, &LogHistories),
         (view, brokers): (&View, &BrokerHistory),
-        wishes: AdviceSettings,
+        wishes: AdviceSettings<'_>,
     ) {
         if self.is_dormant() || (self.judgement.severity == Severity::Ok && self.rebalances.frequency.per_hour == 0) {
             return;
@@ -114,16 +115,16 @@ impl GroupView {
             was_stuck_before_owner_changed: self.judgement.verdict == Verdict::Stalled
                 && tracker.was_stuck_before_owner_change(),
             bootstrap_address: bootstrap_address(view),
+            command_config: wishes.command_config.cloned(),
             fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
             cluster_troubles: Arc::clone(&brokers.troubles),
             target_drain_time: wishes.target_drain_time,
             retention_by_topic: retention.collect(),
-            log_start_trends: if self.totals.lost > 0 || self.skipped > 0 {
+            log_start_trends: if self.unread_counts().lost_or_possibly_skipped() > 0 {
                 log_start_trends.collect()
             } else {
                 Box::default()
             },
-            skipped_offsets: tracker.skipped_offsets().collect(),
             starts_at_oldest_by_default: tracker.starts_at_oldest_by_default,
         };
         (self.lazy_advice.context, self.lazy_advice.is_hidden) = (Some(basis), !wishes.shows_advice);

@@ -7,6 +7,7 @@
 //! | `logs` | the log start and end offsets over time, shared by all groups |
 //! | `progress` | a consumer's throughput, capacity and trend, measured from commit to commit |
 //! | `learned` | the waits and commit pauses that are usual for a group, and their stored form |
+//! | `ledger` | the ranges of offsets that a group has passed without reading them |
 //! | `limits` | the thresholds and other settings that the user gives groups |
 //! | `lag` | the state and the lag in records of a partition, and totals |
 //! | `time_lag` | the lag in time |
@@ -31,6 +32,7 @@ pub(crate) mod forecast;
 pub(crate) mod freshness;
 pub(crate) mod lag;
 pub(crate) mod learned;
+pub(crate) mod ledger;
 pub(crate) mod limits;
 pub(crate) mod logs;
 pub(crate) mod progress;
@@ -54,7 +56,6 @@ pub use tracker::{
 };
 pub(crate) use tracker::{
     CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, HiddenTopic, MemberProgress, PaceChange, PartitionEvidence,
-    PartitionPoll, SkippedRange, StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction,
-    recent_produce_rate,
+    PartitionPoll, StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction, recent_produce_rate,
 };
 pub use trend::Direction;

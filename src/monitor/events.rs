@@ -29,8 +29,10 @@ pub(super) struct EventReporter {
     committed_topics: Vec<Name>,
     /// When lagtop saw the newest reported commit that moved backwards.
     last_rewind_at: Option<At>,
-    /// When lagtop saw the newest reported commit that skipped records, and the group's total of skipped records then.
-    last_skip_time_and_total: Option<(At, u64)>,
+    /// When lagtop saw the newest reported commit that skipped records.
+    last_skip_at: Option<At>,
+    /// The running total of the group's ledger at the last call.
+    reported_skipped_records: u64,
 }
 
 impl EventReporter {
@@ -135,17 +137,13 @@ impl EventReporter {
 
     /// One event for all commits that skipped records since the last call, with its time.
     fn skipped_records_event(&mut self, group: &GroupView) -> Option<(At, GroupEventKind)> {
-        let (reported, before) = self.last_skip_time_and_total.unzip();
-        let before = before.filter(|before| *before <= group.skipped).unwrap_or(0);
-        let records = Some(group.skipped - before).filter(|records| *records > 0)?;
+        let before = std::mem::replace(&mut self.reported_skipped_records, group.skipped);
+        let records = group.skipped.checked_sub(before).filter(|records| *records > 0)?;
+        let reported = self.last_skip_at;
         let mut leapt = group.partitions.iter().filter_map(|partition| Some((partition, partition.signs.skipped?)));
-        let first = leapt.find(|(_, skip)| Some(skip.at) > reported);
-        let Some((first, Skip { cause, at, .. })) = first else {
-            // A replay of the past has counted the same leaps again.
-            self.last_skip_time_and_total = reported.map(|at| (at, group.skipped));
-            return None;
-        };
-        self.last_skip_time_and_total = Some((at, group.skipped));
+        // If there is none, a replay of the past has counted the same leaps again.
+        let (first, Skip { cause, at, .. }) = leapt.find(|(_, skip)| Some(skip.at) > reported)?;
+        self.last_skip_at = Some(at);
         let partitions = 1 + leapt.filter(|(_, skip)| Some(skip.at) > reported).count();
         let (topic, partition) = (first.topic.clone(), first.partition);
         Some((at, GroupEventKind::Skipped { cause, partitions, records, topic, partition }))

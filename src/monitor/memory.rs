@@ -85,6 +85,7 @@ impl GroupMemory {
             incidents: &mut self.incidents,
             backlog_history: &mut self.backlog_history,
             vanished_backlogs: &mut self.vanished_backlogs,
+            ledger: &self.evidence_tracker.ledger,
             hidden_topics: &self.hidden_topics,
             last_produced_record: &mut self.last_produce_activity,
             last_fresh_severity_and_verdict: &mut self.verdict_before_data_went_stale,

@@ -264,6 +264,7 @@ impl RefreshPass<'_> {
             let wishes = AdviceSettings {
                 target_drain_time: preferences.drain_within,
                 shows_advice: preferences.advice,
+                command_config: context.rules.command_config(),
                 has_group_time_lag_threshold: settings.has_group_specific_time_lag_limit,
             };
             view.enable_advice(

@@ -240,8 +240,9 @@ fn is_in_trouble(group: &GroupView) -> bool {
     group.judgement.severity <= Severity::Warn
 }
 
-fn lost(group: &GroupView) -> Option<u128> {
-    Some(u128::from(group.lost_records().unwrap_or(0)) + group.totals.lost).filter(|lost| *lost > 1)
+/// A single offset does not count, because it may be a transaction marker.
+fn lost(group: &GroupView) -> Option<u64> {
+    Some(group.unread_counts().lost()).filter(|lost| *lost > 1)
 }
 
 fn metadata_change(group: &GroupView) -> &'static str {

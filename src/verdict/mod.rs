@@ -125,7 +125,12 @@ impl Judgement {
     }
 
     pub(crate) fn add_note(&mut self, reason: Reason) {
-        self.reasons.push(Finding::new(Severity::Note, self.verdict, reason));
+        self.add_note_about_partitions(reason, None, 1);
+    }
+
+    /// Adds a note that applies to `count` partitions, and most of all to the one with the index `worst`.
+    pub(crate) fn add_note_about_partitions(&mut self, reason: Reason, worst: Option<usize>, count: usize) {
+        self.reasons.push(Finding { partition: worst, count, ..Finding::new(Severity::Note, self.verdict, reason) });
         if self.severity == Severity::Ok {
             self.severity = Severity::Note;
         }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use crate::assessment::SeverityReason;
 use crate::cause::{Advice, CauseProvenance, NO_INPUT, SupportingFactKind, generic_first_step};
-use crate::evidence::{Drain, SkipCause, TimeLag, TimeLagLimit};
+use crate::evidence::{Drain, TimeLag, TimeLagLimit};
 use crate::look::Look;
 use crate::model::{Name, Problem, Tense, Wall};
 use crate::rank::{Severity, Verdict};
@@ -391,8 +391,8 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
             group.advice().iter().any(|it| it.is_from_remedy(&NO_INPUT))
         }
         Reason::Rebalancing(_) => past,
-        Reason::Position(Position::Skipped { cause, .. }) => {
-            *cause != SkipCause::Leap && group.lost_records().is_some()
+        Reason::Position(Position::Skipped { .. }) => {
+            *reason.rule_definition() == rules::SKIPPED && group.lost_records().is_some()
         }
         // The summary already says how much data the verdict is based on.
         Reason::Distance(Distance::WatchedShortly { .. }) => group.judgement.completeness < 1.0,

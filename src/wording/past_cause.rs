@@ -81,7 +81,11 @@ impl Cause<'_> {
             "shared_cause" => capital(&self.group.shared_cause()?.describe(Tense::Past)),
             "no_leader" => format!("{} had no leader", self.counted("partitions", "partition")?),
             "skipped_records" => {
-                format!("Its commits skipped {} records of {}", count(self.count("records")?), self.place()?)
+                let possible = self.count("possibly_skipped")?;
+                match self.count("records")?.saturating_sub(possible) {
+                    0 => format!("Its commits may have skipped {} records of {}", count(possible), self.place()?),
+                    lost => format!("Its commits skipped {} records of {}", count(lost), self.place()?),
+                }
             }
             "no_input" => match self.place() {
                 Some(topic) => format!("The input of {topic} stopped"),

@@ -36,19 +36,53 @@ fn the_age_announces_a_loss_before_the_log_start_moves() {
 }
 
 #[test]
-fn a_group_that_returns_at_the_log_end_after_it_expired_has_skipped_records() {
-    let skipped = |first_commit| {
+fn a_group_that_returns_at_the_log_end_after_it_expired_may_have_skipped_records() {
+    let unread = |log_end, first_commit| {
         let mut scene = stopped(Scene::new(&[&[0]]), 200);
         let body = Snapshot { gone_groups: ["g".into()].into(), ..Snapshot::default() };
         scene.monitor.fold(Frame::Partial(Stamped { at: scene.monitor.now(), body }));
         (scene.members, scene.state, scene.commits, scene.ends) =
-            (vec![vec![0]], GroupState::Stable, vec![None], vec![5000]);
-        scene.look();
+            (vec![vec![0]], GroupState::Stable, vec![None], vec![log_end]);
+        scene.for_seconds(20, |_, _| ());
         scene.commits = vec![Some(first_commit)];
         let group = scene.for_seconds(10, |_, _| ());
-        (group.skipped, rules(&group).contains(&"skipped"))
+        let rule = rules(&group).into_iter().find(|rule| rule.ends_with("skipped"));
+        (group.skipped, group.unread_counts().possibly_skipped, rule)
     };
-    assert_eq!([5000, 500].map(skipped), [(3700, true), (0, false)]);
+    assert_eq!(unread(5000, 5000), (0, 3700, Some("maybe_skipped")));
+    assert_eq!(unread(5000, 500), (0, 0, None));
+    assert_eq!(unread(50_001_300, 50_001_300), (50_000_000, 0, Some("skipped")), "nobody reads that quickly");
+}
+
+#[test]
+fn a_job_that_commits_without_joining_gets_no_reset() {
+    let advises_reset = |simple| {
+        let mut scene = Scene { simple, commits: vec![Some(100)], starts: vec![400], ..Scene::new(&[]) };
+        let mentions_reset = |group: GroupView| group.advice().iter().any(|advice| advice.figure("repeated").is_some());
+        let before_start = mentions_reset(scene.for_seconds(400, |scene, _| scene.write(10)));
+        scene.read_all();
+        [before_start, mentions_reset(scene.look())]
+    };
+    assert_eq!([false, true].map(advises_reset), [[true; 2], [false; 2]]);
+}
+
+/// A member that has read 100 records a second passes ten minutes of backlog at once.
+#[test]
+fn a_leap_is_a_loss_only_if_no_recovery_explains_it() {
+    let rule_after_leap = |healthy_input: i64| {
+        let mut scene = Scene::new(&[&[0]]);
+        scene.for_seconds(200, |scene, _| {
+            scene.write(healthy_input);
+            scene.read_all();
+        });
+        scene.for_seconds(600, |scene, _| {
+            scene.write(300);
+            scene.commits[0] = scene.commits[0].map(|commit| commit + 200);
+        });
+        scene.read_all();
+        rules(&scene.look()).into_iter().find(|rule| rule.ends_with("skipped"))
+    };
+    assert_eq!([50, 300].map(rule_after_leap), [Some("skipped"), Some("maybe_skipped")]);
 }
 
 #[test]

@@ -17,7 +17,7 @@ use super::{Disturbance, Found, Planner, Retention, Setting};
 use crate::assign::client::Client;
 use crate::assign::{Assignor, Protocol};
 use crate::evidence::logs::LogStartTrend;
-use crate::evidence::{Drain, Reset, SkippedRange, StartPosition};
+use crate::evidence::{Drain, Reset, StartPosition};
 use crate::model::figures::count;
 use crate::model::{At, FetchQuota, GroupKind, MemberLog, Name, Wall};
 use crate::plan::{Options, PlanOption, SlowMember};
@@ -51,6 +51,8 @@ pub(crate) struct AdviceContext {
     pub was_stuck_before_owner_changed: bool,
     /// The value of `--bootstrap-server` in suggested commands.
     pub bootstrap_address: Option<Name>,
+    /// The value of `--command-config` in suggested commands; `None` if the cluster needs no TLS and no login.
+    pub command_config: Option<Name>,
     pub fetch_quotas: Arc<[FetchQuota]>,
     /// The broker failures and outages of the last hour, whether or not the group had an incident.
     pub cluster_troubles: Arc<ClusterTroubles>,
@@ -58,8 +60,6 @@ pub(crate) struct AdviceContext {
     pub retention_by_topic: Box<[(Name, Retention)]>,
     /// Whether each topic goes on deleting records. Empty unless the group has lost some.
     pub log_start_trends: Box<[(Name, LogStartTrend)]>,
-    /// The offsets that recent commits have skipped, with their topic and partition.
-    pub skipped_offsets: Box<[SkippedRange]>,
     /// Whether the group's program goes on at the log start by default, if it has no valid commit.
     pub starts_at_oldest_by_default: bool,
 }
@@ -417,9 +417,10 @@ impl<'a> Case<'a> {
     /// A command line for a Kafka tool such as `kafka-configs.sh`, quoted for a POSIX shell. `None` if no broker
     /// address is known, or if an argument has unprintable characters.
     pub(super) fn kafka_tool_command(&self, tool: &str, arguments: &[&str]) -> Option<String> {
-        shell_quoted_command(
-            &[&[tool, "--bootstrap-server", self.context.bootstrap_address.as_ref()?.raw()], arguments].concat(),
-        )
+        let mut words = vec![tool, "--bootstrap-server", self.context.bootstrap_address.as_ref()?.raw()];
+        words.extend(self.context.command_config.iter().flat_map(|file| ["--command-config", file.raw()]));
+        words.extend(arguments);
+        shell_quoted_command(&words)
     }
 
     /// The `auto.offset.reset` that the user gave for this group.
@@ -430,6 +431,14 @@ impl<'a> Case<'a> {
     /// Whether the group goes on at the log start without a valid commit: by the user's word, or else by default.
     pub(super) fn resumes_at_oldest(&self) -> bool {
         self.given_offset_reset().map_or(self.context.starts_at_oldest_by_default, |reset| reset == Reset::Earliest)
+    }
+
+    /// Whether the group's program may keep its position elsewhere, as a Flink job does in its checkpoints. Such programs
+    /// commit without joining the group. So does a plain client that assigns itself, which only the user can tell.
+    pub(super) fn may_ignore_its_commits(&self) -> bool {
+        self.members.is_empty()
+            && (self.simple || self.partitions.iter().any(|row| row.signs.alone))
+            && self.lazy_advice.consumers.configured_library.is_none()
     }
 
     /// A `kafka-consumer-groups.sh` command for this group.

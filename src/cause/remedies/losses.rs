@@ -1,17 +1,14 @@
 //! Remedies for records that a group will not read by itself any more. They count separately what is gone, and what an
 //! offset reset can still bring back.
 
+use super::reset::with_reset;
 use super::retention::may_delete_more;
-use crate::cause::case::shell_quoted_command;
 use crate::cause::{AddressedRules, Case, Found, MANAGING_GROUPS_DOC_TITLE, Remedy, RequiredData, Setting};
-use crate::evidence::{SkipCause, SkippedRange};
+use crate::evidence::ledger::{SkipReason, UnreadCounts, UnreadKind};
 use crate::model::figures::{and_more, count};
 use crate::rank::Severity;
-use crate::verdict::{Position, Reason, rules};
-use crate::view::PartitionView;
+use crate::verdict::rules;
 
-/// The file from which Apache's tool takes a different offset for each partition.
-const OFFSETS_FILE: &str = "lagtop-reset.csv";
 const TELL_OWNERS: &str = "Tell the owners of the data: only its producers can send it again";
 
 pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
@@ -21,73 +18,78 @@ pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
     // The reset needs a stopped group, and its command must stay on screen then.
     addressed_rules: AddressedRules::Only(&[&rules::SKIPPED, &rules::NO_MEMBERS]),
     #[cfg(test)]
-    docs: "A commit has jumped over records in the last 5 min. To read the skipped records that are still in the log, \
-           stop the group and run the given reset, which also repeats all later records. Figures: `topic`, \
-           `partition`, `records`, and how many of those are `gone` and `readable`. Settings: `retention.ms`, \
-           `auto.offset.reset`.",
+    docs: "A commit has [passed unread records](health-rules.md#lost-records) in the last 5 min, or may have. If the skip \
+           is only possible, make the given check first. To read the skipped records that are still in the log, stop \
+           the group and run the given reset. Figures: `topic`, `partition`, `records`, how many of those are `gone`, \
+           `readable` and only `possibly_skipped`, and how many later records the reset makes the group read again \
+           (`repeated`). Settings: `retention.ms`, `auto.offset.reset`.",
 };
 
-/// The skipped records of a partition that are still in its log.
-struct ReadableSkip<'a> {
-    partition: &'a PartitionView,
-    first_offset: i64,
-    records: u64,
+/// The ranges of a group's ledger, summed up.
+struct Skips {
+    all: UnreadCounts,
+    /// Those that are still in the log.
+    readable: UnreadCounts,
+    /// The kind of the range that the advice is about: the newest that a reset can bring back, or else the newest. A
+    /// certain loss comes before a possible one.
+    leading_kind: UnreadKind,
 }
 
-fn readable_skips<'a>(case: &'a Case<'_>) -> Vec<ReadableSkip<'a>> {
-    let skips =
-        case.context.skipped_offsets.iter().filter_map(|SkippedRange { topic, partition: number, offsets, .. }| {
-            let index =
-                case.partitions.binary_search_by(|row| (&row.topic, row.partition).cmp(&(topic, *number))).ok()?;
-            let partition = &case.partitions[index];
-            let first_offset = partition.start.map_or(offsets.start, |start| start.max(offsets.start));
-            // The offsets of several skips include what was read between them.
-            let records = offsets.end.abs_diff(first_offset).min(partition.signs.skipped?.records);
-            (first_offset < offsets.end).then_some(ReadableSkip { partition, first_offset, records })
-        });
-    skips.collect()
+impl Skips {
+    fn of(case: &Case<'_>) -> Option<Self> {
+        let ranges = || case.partitions.iter().flat_map(|row| case.unread_ranges(row).iter().map(move |it| (row, it)));
+        let (_, leading) = ranges()
+            .max_by_key(|(row, range)| (range.readable_offsets(row.start).is_some(), range.kind.is_lost(), range.at))?;
+        let mut all = UnreadCounts::default();
+        ranges().for_each(|(_, range)| all.add(range.kind, range.records));
+        Some(Self { all, readable: case.readable_unread_counts(), leading_kind: leading.kind })
+    }
+
+    /// The records that are certainly lost, and no longer in the log.
+    fn gone(&self) -> u64 {
+        self.all.lost().saturating_sub(self.readable.skipped)
+    }
+
+    fn describe(&self) -> String {
+        let gone = self.gone();
+        let condition = match self.leading_kind.skip_reason() {
+            Some(SkipReason::Leap) => "it did not just recover",
+            _ => "it starts at the end",
+        };
+        let readable =
+            format!("{} skipped records are still in the log", count(self.readable.lost_or_possibly_skipped()));
+        match (self.leading_kind.is_lost(), self.readable.lost_or_possibly_skipped(), gone) {
+            (true, 0, _) => format!("The {} skipped records are gone from the log", count(gone)),
+            (true, _, 0) => format!("The {readable}"),
+            (true, ..) => format!("{readable}, and {} are gone", count(gone)),
+            (false, 0, _) => format!("It may have skipped {} records that are gone", count(self.all.possibly_skipped)),
+            (false, _, 0) => format!("If {condition}, {readable}"),
+            (false, ..) => format!("{} records are gone; if {condition}, {readable}", count(gone)),
+        }
+    }
 }
 
 pub(in crate::cause) fn skipped_records(case: &Case<'_>) -> Option<Found> {
-    let (finding, partition) =
-        case.finding_and_worst_partition(&rules::SKIPPED).filter(|(finding, _)| finding.severity <= Severity::Warn)?;
-    let Reason::Position(Position::Skipped { records, cause, .. }) = finding.reason else { return None };
-    let skips = readable_skips(case);
-    let readable = skips.iter().map(|skip| u128::from(skip.records)).sum::<u128>().min(records.count);
-    let gone = records.count - readable;
-    let why = match (gone, readable) {
-        (_, 0) => format!("The {} skipped records are gone from the log", count(gone)),
-        (0, _) => format!("The {} skipped records are still in the log", count(readable)),
-        _ => format!("{} skipped records are still in the log, and {} are gone", count(readable), count(gone)),
-    };
-    let offset_reset = case.consumer_client_library.dialect().offset_reset;
-    let has_started_at_end =
-        cause == SkipCause::Leap && case.context.skipped_offsets.iter().any(|skip| skip.is_start_at_end);
-    let step = match cause {
-        SkipCause::Leap if has_started_at_end => {
-            format!("Check {offset_reset}: the members began at the end of partitions without a commit")
-        }
-        SkipCause::Retention if readable == 0 => TELL_OWNERS.to_owned(),
-        SkipCause::Retention => "Stop the group, and reset its offsets to read those that are left".to_owned(),
-        SkipCause::Reset => "Find out who skipped these records".to_owned(),
-        SkipCause::Leap => {
-            format!("Check {} for a seek, an offset reset or dropped records", case.where_to_check_status_or("its log"))
-        }
-    };
-    let mut found = Found::from_cause_and_action(why, step);
-    if readable > 0 {
-        found = found.with_command(rewind_command(case, &skips)).with_appended_sentence(match cause {
-            // A consumer that read the whole log before its first commit leaves the same offsets.
-            SkipCause::Retention => {
-                "That repeats all later records, and is needless if the consumers began at earliest."
-            }
-            _ => "If they matter, stop the group and reset its offsets to before them. That repeats all later records.",
-        });
+    let loss = case.finding_and_worst_partition(&rules::SKIPPED);
+    let (_, partition) = loss.or_else(|| case.finding_and_worst_partition(&rules::MAYBE_SKIPPED))?;
+    let skips = Skips::of(case)?;
+    let readable = skips.readable.lost_or_possibly_skipped();
+    let offers_reset = readable > 0 && !case.may_ignore_its_commits();
+    let mut found = Found::from_cause_and_action(skips.describe(), step_after_skip(case, &skips));
+    if offers_reset {
+        found = with_reset(case, found.with_appended_sentence(when_to_reset(skips.leading_kind)));
+    } else if readable > 0 {
+        found = found.with_appended_sentence(
+            "It commits without joining the group, as Flink does, and a job that restores a checkpoint ignores a \
+             reset. If it is a plain consumer, pass --assume-client to get one.",
+        );
     }
-    if cause == SkipCause::Retention || has_started_at_end {
-        found = found.with_setting(Setting::without_value(offset_reset));
+    let reason = skips.leading_kind.skip_reason();
+    let may_have_started_over = !matches!(reason, Some(SkipReason::OffsetReset | SkipReason::Leap));
+    if may_have_started_over {
+        found = found.with_setting(Setting::without_value(case.consumer_client_library.dialect().offset_reset));
     }
-    if cause == SkipCause::Retention {
+    if skips.all.gone > 0 {
         if case.resumes_at_oldest() && case.given_offset_reset().is_none() {
             found = found.with_appended_sentence(
                 "By default, its program then reads on from the log start. If it starts at the end, it has skipped the \
@@ -101,38 +103,49 @@ pub(in crate::cause) fn skipped_records(case: &Case<'_>) -> Option<Found> {
         }
     }
     // After a deliberate reset, or with nothing to bring back, a stopped group's next step is to start.
-    let awaits_reset = cause == SkipCause::Retention && readable > 0;
-    found.is_secondary = !awaits_reset && case.rule_behind_verdict() == Some(&rules::NO_MEMBERS);
+    let awaits_reset = offers_reset && may_have_started_over;
+    let is_stopped = case.rule_behind_verdict() == Some(&rules::NO_MEMBERS);
+    found.is_secondary =
+        if is_stopped { !awaits_reset } else { loss.is_none() && case.judgement.severity <= Severity::Warn };
     let found = found.with_figure("topic", &partition.topic).with_figure("partition", partition.partition);
-    Some(found.with_figure("records", records.count).with_figure("gone", gone).with_figure("readable", readable))
+    let counts = [
+        ("records", skips.all.lost_or_possibly_skipped()),
+        ("gone", skips.gone()),
+        ("readable", readable),
+        ("possibly_skipped", skips.all.possibly_skipped),
+    ];
+    Some(counts.into_iter().fold(found, |found, (name, records)| found.with_figure(name, u128::from(records))))
 }
 
-/// The command that moves each partition's commit back to its first skipped record that is still in the log.
-fn rewind_command(case: &Case<'_>, skips: &[ReadableSkip<'_>]) -> Option<String> {
-    if skips.iter().all(|skip| Some(skip.first_offset) == skip.partition.start) {
-        return reset_to_earliest_command(case, &skips.iter().map(|skip| skip.partition).collect::<Vec<_>>());
+fn step_after_skip(case: &Case<'_>, skips: &Skips) -> String {
+    let offset_reset = case.consumer_client_library.dialect().offset_reset;
+    let log = case.where_to_check_status_or("its log");
+    let is_readable = skips.readable.lost_or_possibly_skipped() > 0;
+    match skips.leading_kind {
+        UnreadKind::Skipped(SkipReason::OffsetReset) => "Find out who skipped these records".to_owned(),
+        UnreadKind::Skipped(SkipReason::Leap) | UnreadKind::PossiblySkipped(SkipReason::Leap) => {
+            format!("Check {log} for a seek, an offset reset or dropped records")
+        }
+        UnreadKind::PossiblySkipped(_) if !is_readable => format!("Check {log} for an offset that was out of range"),
+        UnreadKind::Gone | UnreadKind::Skipped(_) if !is_readable => TELL_OWNERS.to_owned(),
+        _ if case.may_ignore_its_commits() => format!("Check {log} for where the job went on"),
+        UnreadKind::PossiblySkipped(_) => format!("Check whether {offset_reset} makes it start at the end"),
+        UnreadKind::Gone | UnreadKind::Skipped(_) => {
+            format!("Stop the group, and reset its offsets: {offset_reset} made it start at the end")
+        }
     }
-    let line = |skip: &ReadableSkip<'_>| {
-        format!("{},{},{}", skip.partition.topic.raw(), skip.partition.partition, skip.first_offset)
-    };
-    let lines: Vec<String> = skips.iter().map(line).collect();
-    let lines = shell_quoted_command(&lines.iter().map(String::as_str).collect::<Vec<_>>())?;
-    let reset = case.consumer_groups_command(&["--reset-offsets", "--from-file", OFFSETS_FILE, "--execute"])?;
-    Some(format!("printf '%s\\n' {lines} > {OFFSETS_FILE} && {reset}"))
 }
 
-/// The command that moves the commits of these partitions to their log starts. It names each partition, because the
-/// others would read their whole logs again.
-pub(super) fn reset_to_earliest_command(case: &Case<'_>, partitions: &[&PartitionView]) -> Option<String> {
-    let topics = partitions.chunk_by(|a, b| a.topic == b.topic).map(|rows| {
-        let numbers: Vec<String> = rows.iter().map(|row| row.partition.to_string()).collect();
-        format!("{}:{}", rows[0].topic.raw(), numbers.join(","))
-    });
-    let topics: Vec<String> = topics.collect();
-    let mut arguments = vec!["--reset-offsets"];
-    arguments.extend(topics.iter().flat_map(|topic| ["--topic", topic]));
-    arguments.extend(["--to-earliest", "--execute"]);
-    case.consumer_groups_command(&arguments)
+fn when_to_reset(kind: UnreadKind) -> &'static str {
+    match kind {
+        UnreadKind::PossiblySkipped(_) => {
+            "It may also have read them. Only if it has not, stop the group and reset its offsets."
+        }
+        UnreadKind::Skipped(SkipReason::OffsetReset | SkipReason::Leap) => {
+            "If they matter, stop the group and reset its offsets to before them."
+        }
+        UnreadKind::Gone | UnreadKind::Skipped(_) => "It then reads those that are left.",
+    }
 }
 
 pub(crate) const VANISHED_BACKLOG: Remedy = Remedy {

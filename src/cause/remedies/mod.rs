@@ -13,6 +13,7 @@ pub(crate) mod offsets;
 pub(super) mod own_limit;
 pub(crate) mod partitions;
 pub(crate) mod producers;
+mod reset;
 pub(crate) mod restarted;
 pub(crate) mod retention;
 pub(crate) mod shared;

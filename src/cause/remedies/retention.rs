@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use super::losses::reset_to_earliest_command;
 use super::offsets::retained_record_count;
+use super::reset::with_reset;
 use crate::cause::setting::timeout_with_margin;
 use crate::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting};
 use crate::evidence::logs::LogStartTrend;
@@ -57,8 +57,8 @@ pub(crate) const RETENTION: Remedy = Remedy {
     docs: "Retention has deleted unread records, or will delete some within 15 min. Raise the topic's retention, and \
            if records are already gone, run the given offset reset before the consumers start. Figures: `topic`, \
            `partition`, `consumed`, `needed` (the records per second that would save them), `time_to_loss_ms`, \
-           `gone`, `readable`. Settings: `auto.offset.reset`; `retention.ms` and `retention.bytes`, if they have a \
-           limit, with values that keep everything until the lag is gone.",
+           `gone`, `readable`, `repeated`. Settings: `auto.offset.reset`; `retention.ms` and `retention.bytes`, if \
+           they have a limit, with values that keep everything until the lag is gone.",
 };
 
 pub(in crate::cause) fn retention(case: &Case<'_>) -> Option<Found> {
@@ -71,7 +71,8 @@ pub(in crate::cause) fn retention(case: &Case<'_>) -> Option<Found> {
     let readable: u128 = expired.iter().filter_map(|row| retained_record_count(row)).sum();
     // A consumer that is reading makes its jump with its next fetch, before anyone can prevent it.
     let can_be_prevented = case.has_stopped() || expired.iter().all(|row| row.owner.is_none() && !row.signs.unheld);
-    if readable == 0 || case.resumes_at_oldest() || !can_be_prevented || !case.kind.is_consumer() {
+    let needs_reset = case.kind.is_consumer() && !case.resumes_at_oldest() && !case.may_ignore_its_commits();
+    if readable == 0 || !needs_reset || !can_be_prevented {
         return if case.is_watched_long_enough { raise } else { None };
     }
     let (first, setting) = (expired.first()?, case.consumer_client_library.dialect().offset_reset);
@@ -99,9 +100,8 @@ pub(in crate::cause) fn retention(case: &Case<'_>) -> Option<Found> {
         .with_appended_sentence(&format!("{why}."))
         .with_figure("gone", case.totals.lost)
         .with_figure("readable", readable)
-        .with_setting(Setting::without_value(setting))
-        .with_command(reset_to_earliest_command(case, &expired));
-    Some(Found { cause_summary: Some(why), ..found })
+        .with_setting(Setting::without_value(setting));
+    Some(Found { cause_summary: Some(why), ..with_reset(case, found) })
 }
 
 /// Whether retention still threatens the records that a partition has left after a loss.

@@ -322,7 +322,6 @@ fn a_measured_skew_keeps_its_options_while_its_coordinator_is_away() {
     let what = TimelineEventKind::Broker { trouble, role: Some(BrokerRole::Coordinator) };
     group.set_incident_timeline(Some(IncidentTimeline {
         events: vec![TimelineEvent { at: began, kind: what, could_explain_trouble: true }],
-        lost_record_count: 0,
     }));
     assert_eq!(group.advice()[0].remedy, "broker_trouble");
     assert!(

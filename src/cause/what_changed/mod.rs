@@ -15,12 +15,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::lag_rise::{LagRise, Onset, RiseCause};
-use crate::evidence::SkipCause;
 use crate::model::figures::{count, duration, plural, rate};
 use crate::model::input_rise::InputRise;
 use crate::model::{Name, Tense, Wall};
 use crate::rebalances::{Change, DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Summary};
-use crate::tuning::{LONG_REBALANCE, MAX_CHANGE_TO_INCIDENT_DELAY, PAGES_AFTER, RATE_RISE_FACTOR};
+use crate::tuning::{LONG_REBALANCE, MAX_CHANGE_TO_INCIDENT_DELAY, RATE_RISE_FACTOR};
 use brokers::MAX_GAP_WITHIN_BROKER_EPISODE;
 pub(crate) use brokers::{BrokerHistory, BrokerState, BrokerTrouble, ClusterTroubles, CoordinatorHistory};
 pub(crate) use of_group::incident_timeline_of_group;
@@ -46,8 +45,6 @@ const MAX_DELAY_FROM_LEAVE_TO_LAG_RISE: Duration = Duration::from_secs(180);
 pub(crate) struct IncidentTimeline {
     /// The observed events, oldest first.
     pub events: Vec<TimelineEvent>,
-    /// The number of records that the group skipped during the incident, because of retention or an offset reset.
-    pub lost_record_count: u64,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -141,7 +138,7 @@ impl IncidentTimeline {
             surplus -= usize::from(is_dropped);
             !is_dropped
         });
-        Self { events: list, lost_record_count: evidence.lost_records() }
+        Self { events: list }
     }
 
     /// Whether the group lost its coordinator, either as a single broker or in an outage of the whole cluster.
@@ -200,16 +197,6 @@ impl IncidentFacts<'_> {
         let all = members.chain(brokers).chain(outages).chain(single).chain(self.newest_event_of_each_kind(since));
         all.map(|(at, what)| TimelineEvent { at, could_explain_trouble: self.could_explain_trouble(&what), kind: what })
             .collect()
-    }
-
-    fn lost_records(&self) -> u64 {
-        // A skip can be what opens an incident, and has the time of its commit.
-        let since = self.incident_opened_at.minus(PAGES_AFTER);
-        let records = |event: &Arc<GroupEvent>| match event.what {
-            GroupEventKind::Skipped { cause: SkipCause::Retention | SkipCause::Reset, records, .. } => records,
-            _ => 0,
-        };
-        self.rebalances.side.iter().filter(|event| event.wall >= since).map(records).fold(0, u64::saturating_add)
     }
 
     fn long_rebalance_event(&self) -> Option<(Wall, TimelineEventKind)> {

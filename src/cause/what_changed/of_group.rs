@@ -60,12 +60,6 @@ fn is_current_or_preferred_leader(broker: i32, group: &GroupView, metadata: &Sna
 }
 
 impl GroupView {
-    /// The number of records that the group has lost for good during its open incident. A single offset does not count,
-    /// because it may be a transaction marker.
-    pub(crate) fn lost_records(&self) -> Option<u64> {
-        self.incident_timeline().map(|changed| changed.lost_record_count).filter(|records| *records > 1)
-    }
-
     /// Describes the records that the group has lost or is about to lose, unless the main reason for its verdict
     /// already says so.
     pub(crate) fn describe_additional_data_loss(&self) -> Option<String> {

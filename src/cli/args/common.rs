@@ -146,8 +146,8 @@ impl Watch {
 /// How the alternative assignments are made.
 #[derive(Debug, Clone, Copy, Default, ClapArgs)]
 pub struct Planning {
-    /// Where a group without a commit starts to read, for plans. No API reports its auto.offset.reset, so by default
-    /// lagtop infers it from the group's first commits.
+    /// Where a group without a valid commit starts to read. No API reports its auto.offset.reset, so by default lagtop
+    /// infers it from the group's program and its first commits.
     #[arg(long, value_enum, default_value_t, hide_default_value = true)]
     pub assume_reset: Reset,
     /// How many rebalances within what time (at most 1h) count as a rebalance storm.

@@ -96,6 +96,7 @@ pub(super) fn read(
             let blame = |error| stand_ins.values().next().map_or(error, |cause| UsageError::Other(safe(cause).into()));
             java_client::translate(&mut translation, overrides).map_err(blame)?;
             withhold_stand_ins(&mut translation.client, &stand_ins);
+            translation.client.is_java_properties = !is_spring;
         }
         Dialect::Librdkafka => {
             translation.ignore_all(|key| is_one_of(UNUSED, key) || is_java(key) && !is_known_property(key));

@@ -25,6 +25,8 @@ pub(in crate::cli) struct Client {
     pub unused: Vec<String>,
     pub warnings: Vec<String>,
     pub consumer: Option<Consumer>,
+    /// Whether Kafka's own tools can read the file, too.
+    pub is_java_properties: bool,
 }
 
 /// What the file says about its own group.

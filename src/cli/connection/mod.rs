@@ -73,6 +73,8 @@ pub(super) struct Connection {
     is_local: bool,
     /// The client's file that was read. It describes a whole connection, so layers below it only name servers.
     file: Option<String>,
+    /// The absolute path of that file, if Kafka's own tools can connect with it.
+    file_for_kafka_tools: Option<String>,
 }
 
 impl Connection {
@@ -111,6 +113,13 @@ impl Connection {
             };
             (key.as_str(), masked, origin.as_str())
         })
+    }
+
+    /// The `--command-config` for suggested commands; `None` if the cluster needs no TLS and no login. If lagtop has no
+    /// such file, the usual name stands for the one that the user must supply.
+    pub(super) fn command_config_for_kafka_tools(&self) -> Option<&str> {
+        let is_secured = self.get(PROTOCOL).is_some_and(|protocol| !protocol.eq_ignore_ascii_case("PLAINTEXT"));
+        is_secured.then(|| self.file_for_kafka_tools.as_deref().unwrap_or("client.properties"))
     }
 
     /// The value of a property, unless it is missing or empty.
@@ -212,6 +221,10 @@ impl Connection {
         for warning in &client.warnings {
             say(warning);
         }
+        // A pipe can be read only once, and flags above the file may hold what it lacks.
+        let is_whole_connection = client.is_java_properties && self.get(PROTOCOL).is_none() && file.path().is_file();
+        let path = std::path::absolute(file.path()).ok().filter(|_| is_whole_connection);
+        self.file_for_kafka_tools = path.and_then(|path| path.into_os_string().into_string().ok());
         self.unused.extend(client.unused);
         self.consumer = client.consumer;
         self.file = Some(safe(&file.path().to_string_lossy()).into_owned());

@@ -143,6 +143,8 @@ pub(crate) struct RuleBook {
     /// The group of the consumer properties file. It is set only when lagtop connects, because the file may be a pipe,
     /// and a replay never reads the file.
     properties_file_group: OnceLock<PropertiesFileGroup>,
+    /// The `--command-config` that Kafka's tools need for this cluster. It too is set only when lagtop connects.
+    command_config: OnceLock<Name>,
     default_thresholds: Thresholds,
     /// Whether the user has set `assume-reset` for all groups, so that lagtop does not infer it.
     pub has_default_auto_offset_reset: bool,
@@ -197,6 +199,14 @@ impl RuleBook {
 
     pub(crate) fn properties_file_group(&self) -> Option<&PropertiesFileGroup> {
         self.properties_file_group.get()
+    }
+
+    pub(crate) fn set_command_config(&self, file: Name) {
+        self.command_config.get_or_init(|| file);
+    }
+
+    pub(crate) fn command_config(&self) -> Option<&Name> {
+        self.command_config.get()
     }
 
     /// Whether the group uses `read_committed`; `None` unless its consumer properties file says so.

@@ -16,12 +16,14 @@ impl Tracker {
     }
 
     /// After a replay of history, copies from the previous tracker what the replay cannot reconstruct: member
-    /// capacities, ongoing waits, skipped records and a recent broker outage.
+    /// capacities, ongoing waits, the ledger and a recent broker outage.
     pub(crate) fn carry_over_state_from(&mut self, earlier: &Self, now: At) {
         self.has_committed |= earlier.has_committed;
         self.learned.has_ever_committed_log_end = earlier.learned.has_ever_committed_log_end;
         self.start_position = self.start_position.combined_with(earlier.start_position);
         self.usage = earlier.usage.clone();
+        let replayed_ledger = std::mem::replace(&mut self.ledger, earlier.ledger.clone());
+        self.ledger.add_replayed(replayed_ledger);
         self.longest_job = earlier.longest_job;
         self.starts_at_oldest_by_default |= earlier.starts_at_oldest_by_default;
         self.broker_outage = if earlier.had_recent_broker_outage(now) { earlier.broker_outage } else { None };
@@ -32,14 +34,14 @@ impl Tracker {
                     track.exclude_outage_from_timers(until.since(since), now);
                     track.lagging_or_unassigned_state.to_mut().backlog.reset_after_outage(true);
                 }
-                track.carry_over_skip_and_wait(before.get(index));
+                track.carry_over_wait(before.get(index));
             }
         }
         // A replay follows commits. Since when records wait in a partition without one, only watching has shown.
         for (topic, tracks) in &earlier.topics {
             for (index, watched) in tracks.iter().enumerate().filter(|(_, track)| track.awaits_first_commit()) {
                 let replayed = get_or_insert_by_name(&mut self.topics, topic, 0, Vec::new);
-                replayed.resize_with(replayed.len().max(index + 1), PartitionTrack::default);
+                replayed.resize_with(replayed.len().max(tracks.len()), PartitionTrack::default);
                 if replayed[index].committed_offset().is_none() {
                     replayed[index] = watched.clone();
                 }

@@ -187,7 +187,7 @@ fn commit_signs(
         away: reading.time_lag.at_least().and_then(|time| track.outage_within(time, now)),
         arrives: reading.log.grew_in_window_ending_at(ARRIVES, now),
         rewound: reading.rewound,
-        skipped: track.anomalies.skip.map(|skipped| skipped.skip),
+        skipped: reading.recent_loss,
         ..CommitSigns::default()
     }
 }

@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use super::lag_trend::LagTrend;
 use super::silence::Silence;
-use super::track::PartitionReading;
+use super::track::{PartitionReading, ReadingSpeed};
 use super::{MemberProgress, PartitionRates, PollContext, Workload};
 use crate::assign::client::Client;
 use crate::assign::stack::{Runtime, Stack};
+use crate::evidence::ledger::Ledger;
 use crate::evidence::progress::{CommitTime, ConsumerProgress, Offsets, ProcessingTimeRegression};
 use crate::evidence::recovery::MemberPhase;
 use crate::evidence::{Direction, PartitionLag, Rate};
@@ -45,6 +46,9 @@ pub(super) struct ConsumerTracker {
     peak_throughput: f64,
     /// The highest produce rate, in records per second, at which the consumer's lag stayed flat.
     pub max_sustained_rate: Option<f64>,
+    first_seen_at: Option<At>,
+    /// Whether this member was seen to begin at the oldest record, where it had no valid commit.
+    starts_at_oldest: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -129,6 +133,7 @@ impl ConsumerTracker {
         &mut self,
         readings: &mut [PartitionReading<'_>],
         member: Option<&Member>,
+        ledger: &mut Ledger,
         context: &PollContext<'_>,
     ) -> ConsumerState<'_> {
         let (group, seen) = (context.poll, context.commits_read_at);
@@ -137,8 +142,22 @@ impl ConsumerTracker {
         if let Some(rate) = throughput.and(self.progress.sustained_produce_rate()) {
             self.max_sustained_rate = Some(rate.max(self.max_sustained_rate.unwrap_or(0.0)));
         }
+        let speed = ReadingSpeed {
+            throughput,
+            peak_throughput: self.peak_throughput,
+            capacity: member.and(self.progress.capacity(group.now)),
+            max_sustained_rate: self.max_sustained_rate,
+            next_commit_late_after: self.progress.next_commit_late_after(),
+        };
+        let first_seen_at = *self.first_seen_at.get_or_insert(seen);
+        self.starts_at_oldest |=
+            member.is_some() && readings.iter().any(|reading| reading.shows_start_at_oldest(context));
         for reading in readings.iter_mut() {
-            reading.detect_skip(throughput, self.peak_throughput, context);
+            reading.update_ledger(ledger, speed, context);
+            // One setting decides for all partitions of a member, whichever of them shows it first.
+            if self.starts_at_oldest {
+                ledger.rule_out_start_at_end(reading.poll.topic, reading.poll.partition, first_seen_at);
+            }
         }
         let alone = |reading: &PartitionReading<'_>| reading.has_standalone_consumer(context);
         let consumer_kind = match member {

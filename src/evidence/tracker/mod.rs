@@ -55,12 +55,13 @@ pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, Parti
 
 use super::freshness::Looks;
 use super::learned::{LearnedBehavior, Wait, WaitKind};
+use super::ledger::Ledger;
 use super::recovery::{GroupBacklog, GroupPhase};
 use super::{PartitionLag, Reset};
 use crate::assign::stack::Stack;
 use crate::model::{At, Name, Wall};
 use crate::rebalances::membership;
-use crate::tuning::{MAX_RECONNECT_TIME, SHORTEST, THROUGHPUT_DROP_RATIO};
+use crate::tuning::{MAX_RECONNECT_TIME, PAGES_AFTER, SHORTEST, SKIP_WARNING_DURATION, THROUGHPUT_DROP_RATIO};
 use comparison::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
 use consumer::ConsumerTracker;
 pub(crate) use input::recent_produce_rate;
@@ -73,7 +74,7 @@ use silence::LongestJob;
 pub(crate) use start::StartPosition;
 use track::{PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
-pub(crate) use usage::{GroupUsage, SkippedRange};
+pub(crate) use usage::GroupUsage;
 pub(crate) use workload::{MemberProgress, PaceChange, Workload};
 
 /// The history of one group's commits and consumers, from which the evidence of each poll is derived.
@@ -115,8 +116,7 @@ pub(crate) struct Tracker {
     last_outage_start: Option<At>,
     /// Whether a commit seems to be past the end of its log, and another poll must confirm that.
     pub may_have_commit_past_log_end: bool,
-    /// The number of records that the group's commits have skipped since the first poll.
-    pub total_skipped_records: u64,
+    pub ledger: Ledger,
 }
 
 /// What all partitions have in common in one poll.
@@ -161,12 +161,15 @@ impl Tracker {
     pub(crate) fn observe(&mut self, poll: &GroupPoll<'_>, partitions: &[PartitionPoll<'_>]) -> GroupEvidence {
         let context = self.begin_poll(poll, partitions);
         self.forget_missing_topics(poll, partitions);
+        // A skip can be what opens an incident, and so comes a little before it.
+        let incident_began = poll.current_incident_began.map_or(poll.now, |began| began.minus(PAGES_AFTER));
+        self.ledger.forget_before(incident_began.min(poll.now.minus(SKIP_WARNING_DURATION)));
         let mut topics = std::mem::take(&mut self.topics);
         // A partition that cannot be read keeps this.
         let unread = PartitionEvidence { time_lag_limit: poll.time_lag_limit, ..PartitionEvidence::default() };
         let mut evidence = vec![unread; partitions.len()];
         let mut readings = observe_partitions(&mut topics, partitions, &mut evidence, &context);
-        self.usage.detect_skips_after_expiry(&mut readings, &context);
+        self.usage.continue_from_expired_commits(&mut readings);
         let owner = |reading: &PartitionReading<'_>| poll.consumer_index_of(reading.poll);
         if readings.first().is_none_or(|reading| owner(reading).is_some()) {
             self.unassigned_partitions_consumer = None;
@@ -194,7 +197,7 @@ impl Tracker {
                 Some((member, index)) => get_or_insert_by_name(&mut self.members, &member.id, index, new),
                 None => self.unassigned_partitions_consumer.get_or_insert_with(|| Box::new(new())),
             };
-            let state = consumer.observe(owned, member, &context);
+            let state = consumer.observe(owned, member, &mut self.ledger, &context);
             for reading in owned.iter_mut() {
                 confirmed_pause = confirmed_pause.max(reading.learn_from_commit(&state, &context));
             }
@@ -250,9 +253,6 @@ impl Tracker {
         self.learned.has_ever_committed_log_end =
             context.has_ever_committed_log_end || (!poll.is_history_replay && readings.iter().any(is_at_end));
         self.may_have_commit_past_log_end = readings.iter().any(|reading| reading.track.may_have_commit_past_log_end());
-        self.total_skipped_records = readings
-            .iter()
-            .fold(self.total_skipped_records, |sum, reading| sum.saturating_add(reading.skipped_records));
         let unmoved = readings.iter().map(|reading| reading.track.commit_unchanged_for(poll.now)).min();
         let recorded = poll
             .session_start_time
@@ -483,7 +483,18 @@ fn observe_partitions<'a>(
         // A new collector may not know the partitions of a topic yet.
         let count = same.iter().filter(|partition| partition.log.is_some()).count();
         let tracks = get_or_insert_by_name(topics, same[0].topic, index, || Vec::with_capacity(count));
-        tracks.resize_with(count.max(tracks.len()), PartitionTrack::default);
+        let known_count = tracks.len();
+        tracks.resize_with(count.max(known_count), PartitionTrack::default);
+        // In the past, a missing commit is only one that lagtop does not know.
+        if !context.poll.is_history_replay && same.iter().any(|partition| partition.commit.is_some()) {
+            for (number, (partition, track)) in same.iter().zip(tracks).enumerate() {
+                let is_added = (1..=number).contains(&known_count);
+                let was_added_unseen = is_added && context.outage_before_poll.is_some();
+                if (partition.commit.is_none() || was_added_unseen) && !partition.facts.unread {
+                    track.expect_first_commit(partition, is_added, context);
+                }
+            }
+        }
     }
     let (mut existing, mut all_tracks) = (Vec::with_capacity(partitions.len()), topics.iter_mut());
     let mut index = 0;

@@ -44,6 +44,8 @@ pub(crate) struct GroupPoll<'a> {
     pub is_explicitly_selected: bool,
     /// Whether the group has an incident that has been open for long enough to have triggered an alert.
     pub has_lasting_incident: bool,
+    /// When the group's incident began, if it is open or may still reopen.
+    pub current_incident_began: Option<At>,
     /// The phase of the group's incident after the previous poll.
     pub phase: GroupPhase,
     /// Whether the group has been critical for its present backlog.

@@ -91,7 +91,7 @@ pub struct CommitSigns {
     /// Whether records arrived in the log within [`ARRIVES`](crate::tuning::ARRIVES).
     pub arrives: bool,
     pub rewound: Option<Rewound>,
-    /// The last time that the commit skipped records, if that was recent.
+    /// The records that the partition has lost, if its commit has passed some of them recently.
     pub skipped: Option<Skip>,
     /// How long until retention reaches the commit.
     pub time_to_loss: Option<Duration>,
@@ -140,9 +140,9 @@ pub struct Skip {
 pub enum SkipCause {
     /// Retention deleted the records before the consumer read them.
     Retention,
-    /// The commit moved while the group had no members.
+    /// The commit moved while the group had no members, or a consumer without a commit started at the end.
     Reset,
-    /// The commit moved far faster than its consumer was ever seen to read. A sudden recovery looks the same.
+    /// The commit moved far faster than its consumer can read.
     Leap,
 }
 
@@ -155,7 +155,7 @@ impl SkipCause {
         match self {
             Self::Retention => format!("fell off the log and skipped {records}"),
             Self::Reset => format!("an offset reset skipped {records}"),
-            Self::Leap => format!("a commit leapt over {records}: skipped, or a sudden recovery"),
+            Self::Leap => format!("a commit leapt over {records}"),
         }
     }
 

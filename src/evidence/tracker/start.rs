@@ -97,7 +97,9 @@ impl Tracker {
         let Some(stack) = poll.configured_client.or(of_member) else { return };
         let is_streams = *poll.kind == GroupKind::Streams
             || poll.description.assignor.as_ref().is_some_and(|assignor| assignor.raw() == "stream");
-        self.starts_at_oldest_by_default = is_streams || stack.starts_at_oldest();
+        let first_member = poll.description.members.first();
+        let is_clickhouse = first_member.is_some_and(|member| member.client_id.raw().starts_with("ClickHouse-"));
+        self.starts_at_oldest_by_default = is_streams || is_clickhouse || stack.starts_at_oldest();
     }
 }
 

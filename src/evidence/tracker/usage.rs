@@ -1,11 +1,10 @@
 //! Whether a group is still in use, and what it had not read when its offsets expired.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 use std::time::Duration;
 
-use super::track::{PartitionReading, PartitionTrack};
-use super::{Dormancy, GroupPoll, PollContext, Tracker};
+use super::track::{CommitStep, PartitionReading, PartitionTrack};
+use super::{Dormancy, GroupPoll, Tracker};
 use crate::model::group_id::is_throwaway;
 use crate::model::{At, GroupState, Name, Wall};
 use crate::tuning::{DORMANT_AFTER, MAX_CHANGE_TO_INCIDENT_DELAY};
@@ -20,18 +19,8 @@ pub(crate) struct GroupUsage {
     pub is_replaced_by_newer_group: bool,
     /// The timestamp of the group's newest commit, and when a poll last reported that timestamp.
     newest_commit: Option<(Wall, At)>,
-    /// The offsets that were unread when a partition's commit expired, kept until the partition has a commit again.
-    unread_offsets_at_commit_expiry: BTreeMap<(Name, i32), Range<i64>>,
-}
-
-/// The offsets of a partition that recent commits have skipped.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct SkippedRange {
-    pub topic: Name,
-    pub partition: i32,
-    pub offsets: Range<i64>,
-    /// Whether the partition had no commit, and its first owner began at the end of the log.
-    pub is_start_at_end: bool,
+    /// The expired commits of partitions that had unread records, kept until the partition has a commit again.
+    expired_commits: BTreeMap<(Name, i32), i64>,
 }
 
 impl GroupUsage {
@@ -39,27 +28,19 @@ impl GroupUsage {
         self.first_seen_at
     }
 
-    /// Checks whether the first commits after the group's offsets expired have skipped records.
-    pub(super) fn detect_skips_after_expiry(
-        &mut self,
-        readings: &mut [PartitionReading<'_>],
-        context: &PollContext<'_>,
-    ) {
-        if self.unread_offsets_at_commit_expiry.is_empty() {
+    /// Lets each first commit after the group's offsets expired count from the commit that the partition had before.
+    pub(super) fn continue_from_expired_commits(&mut self, readings: &mut [PartitionReading<'_>]) {
+        if self.expired_commits.is_empty() {
             return;
         }
-        for reading in readings.iter_mut().filter(|reading| reading.committed_offset.is_some()) {
-            if let Some(unread) =
-                self.unread_offsets_at_commit_expiry.remove(&(reading.poll.topic.clone(), reading.poll.partition))
+        for reading in readings {
+            if let Some(commit) = reading.committed_offset
+                && let Some(expired) =
+                    self.expired_commits.remove(&(reading.poll.topic.clone(), reading.poll.partition))
             {
-                reading.detect_skip_after_expiry(&unread, context);
+                reading.commit_step = Some(CommitStep::after_expiry(expired, commit));
             }
         }
-    }
-
-    /// Remembers the offsets that were unread in a partition whose commit has expired.
-    pub(super) fn remember_unread(&mut self, topic: &Name, partition: i32, unread: Option<Range<i64>>) {
-        self.unread_offsets_at_commit_expiry.extend(unread.map(|unread| ((topic.clone(), partition), unread)));
     }
 }
 
@@ -123,9 +104,11 @@ impl Tracker {
     /// unread.
     pub(super) fn expire_topics(&mut self, is_gone: impl Fn(&Name) -> bool) {
         for (topic, tracks) in self.topics.extract_if(.., |(topic, _)| is_gone(topic)) {
-            (0..)
-                .zip(tracks)
-                .for_each(|(partition, track)| self.usage.remember_unread(&topic, partition, track.unread_offsets()));
+            for (partition, track) in (0..).zip(tracks) {
+                if let Some(commit) = track.first_unread_offset() {
+                    self.usage.expired_commits.insert((topic.clone(), partition), commit);
+                }
+            }
         }
     }
 
@@ -144,26 +127,10 @@ impl Tracker {
         self.topics.iter().filter(move |(_, tracks)| tracks.iter().any(has_late_backlog)).map(|(topic, _)| topic)
     }
 
-    /// The offsets that recent commits have skipped, with their topic and partition.
-    pub(crate) fn skipped_offsets(&self) -> impl Iterator<Item = SkippedRange> {
-        self.topics.iter().flat_map(|(topic, tracks)| {
-            (0..).zip(tracks).filter_map(|(partition, track)| {
-                let skipped = track.anomalies.skip?;
-                Some(SkippedRange {
-                    topic: topic.clone(),
-                    partition,
-                    offsets: skipped.from..skipped.until,
-                    is_start_at_end: skipped.is_start_at_end,
-                })
-            })
-        })
-    }
-
     /// What to remember about a deleted group in case it returns; `None` if the group had read everything, or was
     /// replaced.
     pub(crate) fn into_usage_if_records_unread(mut self) -> Option<GroupUsage> {
         self.expire_topics(|_| true);
-        Some(self.usage)
-            .filter(|usage| !usage.unread_offsets_at_commit_expiry.is_empty() && !usage.is_replaced_by_newer_group)
+        Some(self.usage).filter(|usage| !usage.expired_commits.is_empty() && !usage.is_replaced_by_newer_group)
     }
 }

@@ -47,7 +47,7 @@ pub(super) fn update_waits(
     for reading in assigned {
         let evidence = &evidence[reading.index];
         let age = reading.oldest_unread_record_age.and(reading.committed_offset).and(reading.time_lag.at_least());
-        if evidence.signs.rewound.is_some() || reading.skipped_records > 0 {
+        if evidence.signs.rewound.is_some() || reading.has_passed_unread_offsets {
             // An offset reset is no catching up.
             reading.track.lagging_or_unassigned_state.update_if_present(|trouble| trouble.open_wait = None);
         } else if is_back && (is_young(reading) || reading.commit_advance.is_some()) {

@@ -223,6 +223,7 @@ pub(crate) fn gather_evidence(
         time_lag_limit: settings.time_lag_limit(),
         is_explicitly_selected: settings.is_explicitly_selected,
         has_lasting_incident: memory.has_incident_old_enough_to_page(now),
+        current_incident_began: memory.incidents.open_or_reopenable_incident(now).map(|incident| incident.began),
         phase: memory.incidents.phase,
         has_paged: memory.incidents.has_paged,
         is_worsening: memory.backlog_history.is_worsening(),

@@ -70,8 +70,9 @@ pub(super) fn build_group_view(
         hidden::update_hidden_topics(memory, commits, cluster_state, context.now);
         // This comes first, because the tracker forgets the lag of a log that is gone.
         let GroupMemory { vanished_backlogs, incidents, evidence_tracker, .. } = memory;
-        let now = context.stream_started_at.unwrap_or_default().at(context.now);
-        vanished_backlogs.observe(incidents, evidence_tracker, &polled.partition_polls, &cluster_state.topics, now);
+        let started = context.stream_started_at.unwrap_or_default();
+        let topics = &cluster_state.topics;
+        vanished_backlogs.observe(incidents, evidence_tracker, &polled.partition_polls, topics, started, context.now);
     }
     let evidence = adapters::gather_evidence(memory, (id, group), &polled.partition_polls, &rebalances, context);
     let start = match (context.configured_reset(id), settings.auto_offset_reset_duration) {
@@ -94,7 +95,7 @@ pub(super) fn build_group_view(
     lag_rise::record_lag_sample(
         &mut memory.produce_and_consume_history,
         &partitions,
-        memory.evidence_tracker.total_skipped_records,
+        memory.evidence_tracker.ledger.running_total().lost_or_possibly_skipped(),
         preferences.keep,
     );
     // Nothing shows the curves of the past.
@@ -135,7 +136,7 @@ pub(super) fn build_group_view(
         lived_since: memory.backfilled_since,
         trend_span: trend.span,
         last_commit_age: evidence.last_commit_age,
-        skipped: memory.evidence_tracker.total_skipped_records,
+        skipped: memory.evidence_tracker.ledger.running_total().lost(),
         rebalances,
         thresholds: settings.thresholds,
         storm: preferences.storm,

@@ -7,11 +7,10 @@ use std::time::Duration;
 
 use super::story::Moment;
 use super::trouble::Trouble;
-use crate::cause::Figure;
 use crate::cause::lag_rise::{LagRise, RiseCause};
-use crate::cause::remedies::losses::SKIPPED_RECORDS;
 use crate::cause::what_changed::TimelineEvent;
 use crate::evidence::SkipCause;
+use crate::evidence::ledger::UnreadCounts;
 use crate::model::{At, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::{GroupEvent, GroupEventKind};
@@ -37,12 +36,12 @@ pub(super) struct Episode {
     latest: VerdictSpan,
     /// How long it was critical.
     critical: Duration,
-    /// The most unread records that retention had deleted at once.
-    expired: u128,
-    /// The unread records that went with a deleted topic.
-    pub deleted: u128,
-    /// The most skipped records that a reset could have brought back.
-    pub recoverable: u128,
+    /// What the group's ledger last showed.
+    pub unread: UnreadCounts,
+    /// Whether unread records went with a deleted topic.
+    pub has_lost_topic: bool,
+    /// The skipped records that a reset could still have brought back then.
+    pub recoverable: u64,
     /// Whether its backlog disappeared with the group's commits.
     pub has_backlog_vanished: bool,
     /// Its offset resets and leaps, oldest first.
@@ -70,17 +69,9 @@ impl Episode {
         self.latest.at
     }
 
-    /// The records that were deleted unread, or that a reset skipped.
-    pub(super) fn lost(&self) -> u128 {
-        self.expired.max(self.skipped(SkipCause::Retention)) + self.skipped(SkipCause::Reset) + self.deleted
-    }
-
-    pub(super) fn skipped(&self, by: SkipCause) -> u128 {
-        let records = |event: &Arc<GroupEvent>| match event.what {
-            GroupEventKind::Skipped { cause, records, .. } if cause == by => u128::from(records),
-            _ => 0,
-        };
-        self.skips.iter().map(records).sum()
+    /// The records that were deleted unread, or skipped and not read again.
+    pub(super) fn lost(&self) -> u64 {
+        self.unread.lost()
     }
 
     /// The reset of a group that had no worse trouble.
@@ -133,8 +124,8 @@ impl Episode {
             turned: first.at,
             latest: first,
             critical: Duration::ZERO,
-            expired: 0,
-            deleted: 0,
+            unread: UnreadCounts::default(),
+            has_lost_topic: false,
             recoverable: 0,
             has_backlog_vanished: false,
             skips: Vec::new(),
@@ -172,8 +163,11 @@ impl Episode {
         {
             self.stopped_at = Some(since);
         }
-        self.expired = self.expired.max(group.totals.lost);
-        self.deleted = self.deleted.max(group.records_in_deleted_topics());
+        // What is gone stays gone, although a group no longer shows it once its commits have expired.
+        let unread = group.unread_counts();
+        self.unread = UnreadCounts { gone: unread.gone.max(self.unread.gone), ..unread };
+        self.recoverable = group.readable_unread_counts().skipped;
+        self.has_lost_topic |= group.records_in_deleted_topics() > 0;
         if group.judgement.severity == Severity::Critical {
             self.has_backlog_vanished = !group.severity_assessment().vanished_backlogs.is_empty();
         }
@@ -182,16 +176,6 @@ impl Episode {
         let since = started.at(self.began.minus(PAGES_AFTER));
         let news = group.rebalances.side.iter().take_while(|event| event.wall >= since && Some(event.wall) > known);
         let skips: Vec<_> = news.filter(|event| matches!(event.what, GroupEventKind::Skipped { .. })).collect();
-        if !skips.is_empty() {
-            let readable = group
-                .advice()
-                .iter()
-                .find(|advice| advice.is_from_remedy(&SKIPPED_RECORDS))
-                .and_then(|advice| advice.figure("readable"));
-            if let Some(Figure::Count(records)) = readable {
-                self.recoverable = self.recoverable.max(*records);
-            }
-        }
         self.skips.extend(skips.into_iter().rev().cloned());
         if let Some(rise) = &group.lag_rise
             && self.rise.as_ref().is_none_or(|known| {

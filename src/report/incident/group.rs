@@ -98,6 +98,10 @@ impl Incident {
         if episode.recoverable > 0 {
             says.push(format!("{} skipped records were still in the log then", count(episode.recoverable)));
         }
+        if episode.unread.possibly_skipped > 0 {
+            let more = if episode.lost() > 0 { " more" } else { "" };
+            says.push(format!("It may have skipped {}{more} records", count(episode.unread.possibly_skipped)));
+        }
         says.extend(rebalances::sentence(self, story, episode));
         says.push(end);
         says.join(". ")

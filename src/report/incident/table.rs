@@ -3,7 +3,6 @@
 use super::Incident;
 use super::episode::{Count, End, Episode, MAX_LISTED};
 use super::story::{Moment, Story};
-use crate::evidence::SkipCause;
 use crate::model::figures::{and_more, count, duration, plural};
 use crate::rank::Verdict;
 use crate::rebalances::Change;
@@ -99,9 +98,9 @@ impl Incident {
         let is_deleted = || self.deleted.contains(&story.id);
         let ending = match (episode.end, episode.typical().zip(episode.last.as_ref())) {
             (None, _) if story.is_unwatched() => "still open, no longer watched",
-            (None, _) if episode.deleted > 0 => "still open, topic deleted",
+            (None, _) if episode.has_lost_topic => "still open, topic deleted",
             (None, _) => "still open",
-            _ if episode.deleted > 0 && episode.has_backlog_vanished => "topic deleted",
+            _ if episode.has_lost_topic && episode.has_backlog_vanished => "topic deleted",
             (Some(End::Vanished), _) if is_deleted() => "group deleted or expired",
             (Some(End::Vanished), _) => "group no longer listed",
             (_, None) => "not seen",
@@ -137,10 +136,11 @@ fn recovery(during: &Moment, after: &Moment) -> &'static str {
 }
 
 fn lost(episode: &Episode) -> String {
-    match (episode.lost(), episode.skipped(SkipCause::Leap)) {
+    match (episode.lost(), episode.unread.possibly_skipped) {
         (0, 0) if episode.last.is_some() && !episode.has_backlog_vanished => "0".to_owned(),
         (0, 0) => "?".to_owned(),
-        (0, leapt) => format!("≤{}", count(leapt)),
-        (lost, _) => count(lost),
+        (0, possible) => format!("≤{}", count(possible)),
+        (lost, 0) => count(lost),
+        (lost, _) => format!("≥{}", count(lost)),
     }
 }

@@ -327,6 +327,14 @@ impl Incidents {
         self.list.as_ref()?.last().filter(|incident| incident.ended.is_none())
     }
 
+    /// The incident that trouble at `now` would belong to. An age that swings around the limit is one incident. So is a
+    /// job whose runs only get back below its limit.
+    pub(crate) fn open_or_reopenable_incident(&self, now: At) -> Option<&Incident> {
+        let is_same_backlog = self.phase != GroupPhase::Cleared;
+        let last = self.list.as_ref()?.last()?;
+        (is_same_backlog || last.ended.is_none_or(|ended| now.since(ended) <= INCIDENT_REOPEN_WINDOW)).then_some(last)
+    }
+
     /// Records the group's final verdict of a poll, which may open, extend or close an incident. `age` is the age of
     /// the group's oldest unread record, and `keep` is how long closed incidents are retained.
     pub(crate) fn record_group_verdict(&mut self, judgement: &Judgement, age: TimeLag, now: At, keep: Duration) {
@@ -347,19 +355,14 @@ impl Incidents {
             if span.severity > Severity::Warn {
                 return;
             }
-            let list = Arc::make_mut(self.list.get_or_insert_default());
-            // An age that swings around the limit is one incident. So is a job whose runs only get back below
-            // its limit.
-            let is_same_backlog = self.phase != GroupPhase::Cleared;
-            if !is_same_backlog {
+            let reopens = self.open_or_reopenable_incident(now).is_some();
+            if !reopens || self.phase == GroupPhase::Cleared {
                 self.phase = GroupPhase::InTrouble { failure: None };
             }
-            if let Some(last) =
-                list.last_mut().filter(|last| is_same_backlog || last.ended >= Some(now.minus(INCIDENT_REOPEN_WINDOW)))
-            {
+            let list = Arc::make_mut(self.list.get_or_insert_default());
+            if let Some(last) = list.last_mut().filter(|_| reopens) {
                 last.ended = None;
             } else {
-                self.phase = GroupPhase::InTrouble { failure: None };
                 list.drain(..(list.len() + 1).saturating_sub(MAX_KEPT_INCIDENTS_PER_GROUP));
                 let (verdicts, stuck) = Default::default();
                 list.push(Incident { began: now, or_earlier, ended: None, severity: span.severity, verdicts, stuck });

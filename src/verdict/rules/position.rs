@@ -25,13 +25,13 @@ declare! {
     // `retention.ms`. The rule ignores a purge that follows the commit, as in the repartition topics of Kafka Streams.
     NEAR_LOSS = "near_loss", "LAGGING, critical",
         "retention will delete unread records within 15 min at the current pace";
-    // The cause is `retention` if they had been deleted, and `reset` if the group had no members or its offsets had
-    // expired. It is `leap` if the commit passed most of the backlog 20 times faster than before, although a sudden
-    // recovery looks the same. The first commit of a partition that waited unassigned counts as a jump if it implies 3
-    // times its owner's speed.
-    SKIPPED = "skipped", "LAGGING, warn; OK, note for one record",
-        "the commit jumped over records within the last 5 min. The finding's cause is `retention`, `reset`, or `leap` \
-         for a jump while the group was running";
+    // The cause is `retention` if the log start had passed the commit, and `reset` if the group had no members or no
+    // commit. It is `leap` if a running consumer passed most of its backlog 20 times faster than it can read.
+    SKIPPED = "skipped", "LAGGING, warn",
+        "a commit [passed unread records](#lost-records) within the last 5 min. The finding's cause is `retention`, \
+         `reset`, or `leap` for a jump while the group was running";
+    MAYBE_SKIPPED = "maybe_skipped", "note",
+        "a commit of the last 5 min may have skipped records, but reading them would have left the same offsets";
     REWOUND = "rewound", "REWOUND, warn",
         "the commit moved back, and has not returned to where it was or to the end of the log";
 }
@@ -49,8 +49,20 @@ pub enum Position {
     /// Exactly one unread offset expired. That offset may have been a transaction marker, or a record that the consumer
     /// read but committed one too low.
     MaybeLost,
-    /// The committed offset jumped over unread records. `ago` is the time since then.
+    /// The committed offset jumped over unread records. `ago` is the time since then. If all of the records are doubtful,
+    /// the consumer may also have read them.
     Skipped { records: Records, cause: SkipCause, ago: Duration },
+}
+
+impl Position {
+    /// A skip that is only possible. The released enum can get no variant for that.
+    pub(crate) fn maybe_skipped(count: u128, cause: SkipCause, ago: Duration) -> Self {
+        Self::Skipped { records: Records { count, doubtful: count }, cause, ago }
+    }
+
+    fn is_maybe_skipped(&self) -> bool {
+        matches!(self, Self::Skipped { records, .. } if records.count > 0 && records.doubtful == records.count)
+    }
 }
 
 pub(in crate::verdict) fn find_commit_past_log_end(signs: &PartitionSigns) -> Option<Finding> {
@@ -82,13 +94,12 @@ pub(in crate::verdict) fn find_commit_rewind(signs: &PartitionSigns) -> Option<F
 
 pub(in crate::verdict) fn find_skipped_records(signs: &PartitionSigns) -> Option<Finding> {
     let Skip { records, cause, at } = signs.commit.skipped?;
-    let (severity, verdict) =
-        if records > 1 { (Severity::Warn, Verdict::Lagging) } else { (Severity::Note, Verdict::Ok) };
-    Some(Finding::new(
-        severity,
-        verdict,
-        Position::Skipped { records: records.into(), cause, ago: signs.now.since(at) },
-    ))
+    let reason = Position::Skipped { records: records.into(), cause, ago: signs.now.since(at) };
+    // The tracker enters no single offset, but a program that uses the library may pass one.
+    Some(match records {
+        0 | 1 => Finding::new(Severity::Note, Verdict::Ok, reason),
+        _ => Finding::new(Severity::Warn, Verdict::Lagging, reason),
+    })
 }
 
 impl Explains for Position {
@@ -99,6 +110,7 @@ impl Explains for Position {
             Self::MaybeLost => &rules::MAYBE_LOST,
             Self::NearLoss { .. } => &rules::NEAR_LOSS,
             Self::Rewound { .. } => &rules::REWOUND,
+            Self::Skipped { .. } if self.is_maybe_skipped() => &rules::MAYBE_SKIPPED,
             Self::Skipped { .. } => &rules::SKIPPED,
         }
     }
@@ -136,6 +148,9 @@ impl fmt::Display for Position {
         match *self {
             Self::PastEnd { by } => write!(f, "committed offset is {} past the end of the log", count(by)),
             Self::Lost { records } => write!(f, "{records} records were deleted before they were read"),
+            Self::Skipped { records, ago, .. } if self.is_maybe_skipped() => {
+                write!(f, "may have skipped {} records, {} ago", count(records.count), duration(ago))
+            }
             Self::Skipped { records, cause, ago } => {
                 write!(f, "{}, {} ago", cause.describe(records.count), duration(ago))
             }

@@ -1,5 +1,9 @@
 //! Records that a group will never read, and those that it can still get back.
 
+mod bounds;
+mod simulation;
+
+use lagtop::health::advice::Figure;
 use lagtop::health::{Severity, Verdict};
 use lagtop::monitor::view::GroupView;
 
@@ -7,6 +11,15 @@ use super::replay::{END, advises, at, is, is_calm, throughout};
 use crate::support::{lagtop, recordings, run};
 
 const METER_STORE: &str = "stopped-past-retention/meter-store";
+
+/// A count in the group's advice from this remedy; zero if there is none.
+pub(super) fn figure(group: &GroupView, remedy: &str, name: &str) -> i64 {
+    let advice = group.advice().iter().filter(|advice| advice.remedy == remedy);
+    match advice.flat_map(|advice| &advice.found.figures).find(|(own, _)| *own == name) {
+        Some((_, Figure::Count(count))) => *count as i64,
+        _ => 0,
+    }
+}
 
 fn resets_to_earliest_in(group: &GroupView, partitions: &str) -> bool {
     group.advice()[0].command().is_some_and(|command| command.contains(partitions) && command.contains("--to-earliest"))
@@ -33,7 +46,9 @@ fn the_reset_is_advised_before_the_consumers_start() {
 #[test]
 fn a_skip_is_split_into_what_is_gone_and_what_is_left() {
     throughout(METER_STORE, "07:45:00", "07:47:00", |group| {
-        says(group, "still in the log, and 1.42k are gone") && resets_to_earliest(group) && !says(group, "Raise")
+        says(group, "1.42k records are gone; if it starts at the end, 3.28k skipped records are still in the log")
+            && resets_to_earliest(group)
+            && !says(group, "Raise")
     });
 }
 
@@ -50,8 +65,30 @@ fn a_reset_covers_a_partition_with_a_single_expired_offset() {
 #[test]
 fn a_skip_of_added_partitions_begins_at_their_log_start_whenever_lagtop_started() {
     throughout("opened-new-partitions-left-alone/gate-count", "01:49:20", "01:50:00", |group| {
-        says(group, "auto.offset.reset") && resets_to_earliest_in(group, "") && group.skipped >= 670
+        says(group, "auto.offset.reset")
+            && resets_to_earliest_in(group, "gate-count:4,5")
+            && figure(group, "skipped_records", "possibly_skipped") >= 670
     });
+}
+
+#[test]
+fn a_quick_first_commit_pages_nobody() {
+    throughout("opened-new-partitions-left-alone/gate-count", "01:49:20", "01:50:40", |group| {
+        is_calm(group) && group.skipped == 0
+    });
+}
+
+#[test]
+fn a_member_that_reads_one_new_partition_from_its_start_has_skipped_no_other() {
+    throughout("opened-new-partitions-followed/parcel-scan", "01:48:20", END, |group| {
+        !advises(group, "skipped_records")
+    });
+}
+
+#[test]
+fn a_slow_consumer_at_the_log_start_loses_what_it_does_not_read() {
+    // Its own log shows 8,900 records that it had never read by then.
+    at("relapses/tick-store", "01:56:23", |group| group.skipped.abs_diff(8900) < 200);
 }
 
 #[test]

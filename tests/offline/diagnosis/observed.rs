@@ -166,7 +166,9 @@ fn a_member_that_cannot_do_what_its_peers_do_is_the_cause_for_advice_and_plan() 
 #[test]
 fn what_new_partitions_may_have_skipped_is_counted() {
     // The truth is 1,080. The few records that were read before the first commit count, too.
-    at("new-partitions/presence", "19:33:00", |group| group.skipped.abs_diff(1080) <= 10);
+    at("new-partitions/presence", "19:33:00", |group| {
+        super::losses::figure(group, "skipped_records", "possibly_skipped").abs_diff(1080) <= 10
+    });
 }
 
 #[test]

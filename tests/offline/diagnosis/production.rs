@@ -127,9 +127,9 @@ fn a_commit_that_leaps_is_a_loss_and_no_throughput() {
         assert!(snapshot["groups"][0]["lag_rise"]["output_before"].as_f64().is_none_or(|rate| rate < most));
     }
     let check = output("check", "skipped-loss", &["--at", "05:17:59"]);
-    assert!(check.contains("LAGGING at metrics-0, lost 4.06k records; retention"), "{check}");
+    assert!(check.contains("LAGGING at metrics-0, lost 4.08k records; retention"), "{check}");
     let report = output("report", "skipped-loss", &["--format", "markdown", "--to", "05:19:00"]);
-    assert!(report.contains("fell off the log and skipped 4") && report.contains("Highest output: 7/s"), "{report}");
+    assert!(report.contains("fell off the log and skipped 4") && report.contains("Highest output: 6/s"), "{report}");
     let metrics = output("snapshot", "reset-forward", &["--format", "prometheus"]);
     assert!(
         metrics.contains(r#"lagtop_group_skipped_records_total{group="ledger-reader",cause="reset"} 27"#),

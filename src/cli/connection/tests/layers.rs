@@ -118,3 +118,16 @@ fn a_collector_on_this_machine_is_told_the_file_of_the_token() {
     let java = "security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\nsasl.oauthbearer.token.endpoint.url=file://";
     assert_eq!(over_file("", &format!("{java}{path}")).unwrap(), both);
 }
+
+#[test]
+fn suggested_commands_get_the_login_file_only_if_it_holds_the_whole_connection() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let command_config = |typed: &str, text: &str| {
+        std::fs::write(&file, text).unwrap();
+        let cluster = Cluster { command_config: Some(file.path().to_owned()), ..cluster(&words(typed)) };
+        Connection::of(&cluster).unwrap().command_config_for_kafka_tools().map(str::to_owned)
+    };
+    assert_eq!(command_config("", "security.protocol=SSL").as_deref(), file.path().to_str());
+    assert_eq!(command_config("security.protocol=ssl", "client.id=x").as_deref(), Some("client.properties"));
+    assert_eq!(command_config("", "security.protocol=PLAINTEXT"), None);
+}

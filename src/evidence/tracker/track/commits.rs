@@ -49,15 +49,9 @@ impl PartitionTrack {
             let from = self.anomalies.rewound.map_or(from, |before| before.from.max(from));
             let trouble = self.lagging_or_unassigned_state.to_mut();
             self.anomalies.to_mut().rewound = Some(Rewound { from, to: commit.offset, at: commit.seen });
-            self.anomalies.to_mut().skip =
-                self.anomalies.skip.and_then(|skipped| skipped.after_rewind_to(commit.offset));
             // The old lag says nothing about the trend from here on.
-            (
-                trouble.backlog,
-                trouble.time_lag_plateau,
-                trouble.consume_rate_at_last_commit,
-                trouble.backlog_extremes,
-            ) = (BacklogState::NONE, None, None, None);
+            (trouble.backlog, trouble.time_lag_plateau, trouble.last_step_on_backlog, trouble.backlog_extremes) =
+                (BacklogState::NONE, None, None, None);
             self.time_lag_seconds_after_commit = None;
             return None;
         }
@@ -90,8 +84,6 @@ impl PartitionTrack {
             is_pause_fully_observed,
             has_moved_before,
             time_since_handover: handover.map(|handover| commit.seen.since(handover.first_owner_at)),
-            follows_unassigned_time: handover.is_some_and(|handover| handover.follows_unassigned_time),
-            is_first_commit: last.is_none(),
         })
     }
 }

@@ -8,19 +8,17 @@ mod purge;
 mod skips;
 mod trouble;
 
-use std::ops::Range;
 use std::time::Duration;
 
-use super::{Away, PartitionPoll, PollContext, Rewound};
+use super::{Away, PartitionPoll, PollContext, Rewound, Skip};
 use crate::evidence::progress::CommitTime;
 use crate::evidence::{LogHistory, PartitionFacts, PartitionLag, Reset, TimeLag};
 use crate::model::{At, GroupKind, Name, Wall};
 use crate::rebalances::membership;
-use crate::tuning::{
-    CHECKPOINT_TIME_DIVISOR, COMMIT_GRACE, MIN_ABSENCE, ONGOING_LOSS_DURATION, SHORTEST, SKIP_WARNING_DURATION,
-};
+use crate::tuning::{CHECKPOINT_TIME_DIVISOR, COMMIT_GRACE, MIN_ABSENCE, ONGOING_LOSS_DURATION, SHORTEST};
 use ages::RecordAge;
 use purge::{PurgeEvidence, is_repartition_topic};
+pub(super) use skips::{CommitStep, ReadingSpeed};
 use trouble::{BoxedUnlessEmpty, CommitAnomalies, CommitPastLogEnd, LaggingOrUnassignedState, OwnerChanges};
 
 /// What the tracker remembers about one partition of a group from poll to poll.
@@ -54,6 +52,7 @@ pub(super) struct PartitionTrack {
 }
 
 /// One partition in one poll: the polled facts, the partition's history, and what follows from both.
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(super) struct PartitionReading<'a> {
     /// The partition's index in the poll.
     pub index: usize,
@@ -81,8 +80,14 @@ pub(super) struct PartitionReading<'a> {
     /// How long the commit had stood still before this poll changed anything.
     pub commit_pause_before_this_poll: Duration,
     pub rewound: Option<Rewound>,
-    /// The records that the commit leapt over in this poll.
-    pub skipped_records: u64,
+    /// How the commit moved since lagtop last saw it, even across a gap in the polls.
+    pub commit_step: Option<CommitStep>,
+    /// Whether that step passed offsets that the group has not read, or may not have.
+    pub has_passed_unread_offsets: bool,
+    /// What the partition has lost, if its commit has passed some of that recently.
+    pub recent_loss: Option<Skip>,
+    /// Whether the partition's log has been replaced since the last poll.
+    has_new_log: bool,
     /// Whether this poll shows the partition's first commit, and that commit lies in the older half of the records that
     /// were already in the log.
     pub began_near_log_start: bool,
@@ -90,7 +95,6 @@ pub(super) struct PartitionReading<'a> {
 
 /// A commit that moved forward.
 #[derive(Debug, Clone, Copy)]
-#[allow(clippy::struct_excessive_bools)] // they are independent
 pub(super) struct CommitAdvance {
     pub time: CommitTime,
     /// The offset that the commit advanced from.
@@ -104,16 +108,6 @@ pub(super) struct CommitAdvance {
     has_moved_before: bool,
     /// The time since the partition was handed over, if it has got a new owner since its previous commit.
     time_since_handover: Option<Duration>,
-    /// Whether the partition was unassigned for a while before that handover.
-    follows_unassigned_time: bool,
-    /// Whether this is the partition's first commit.
-    is_first_commit: bool,
-}
-
-impl CommitAdvance {
-    fn time_since_assigned_again(self) -> Option<Duration> {
-        self.time_since_handover.filter(|_| self.follows_unassigned_time)
-    }
 }
 
 impl PartitionTrack {
@@ -137,7 +131,8 @@ impl PartitionTrack {
         context: &PollContext<'_>,
     ) -> PartitionReading<'a> {
         let (group, now) = (context.poll, context.poll.now);
-        if self.log_generation != log.life() {
+        let has_new_log = self.log_generation != log.life();
+        if has_new_log {
             let past_end = self.anomalies.past_end;
             *self = Self { log_generation: log.life(), owner: self.owner.take(), ..Self::default() };
             self.anomalies.to_mut().past_end = past_end;
@@ -160,6 +155,7 @@ impl PartitionTrack {
             .zip(self.anomalies.log_end_when_seen_without_commit)
             .map(|(start, end)| start.midpoint(end));
         let began_near_log_start = poll.commit.is_some_and(|commit| Some(commit.offset) < middle);
+        let commit_step = self.commit_step(poll, context);
         let advance = if poll.facts.unread { None } else { self.observe_commit(poll, log, context) };
         // Read this before the lag clears it, so that a commit that moved back to the log end is reported once, too.
         let rewound = self.anomalies.rewound;
@@ -221,7 +217,6 @@ impl PartitionTrack {
             anomalies.rewound = anomalies
                 .rewound
                 .filter(|rewound| lag.behind() != Some(0) && is_recent(rewound.at, group.history_retention));
-            anomalies.skip = anomalies.skip.filter(|skipped| is_recent(skipped.skip.at, SKIP_WARNING_DURATION));
             anomalies.last_outage =
                 anomalies.last_outage.filter(|(ended, _)| is_recent(*ended, group.history_retention));
         });
@@ -247,7 +242,10 @@ impl PartitionTrack {
             has_offset_discontinuity: context.outage_before_poll.is_some() || before.is_none() || offset < before,
             commit_pause_before_this_poll: unmoved_before_poll,
             rewound,
-            skipped_records: 0,
+            commit_step,
+            has_passed_unread_offsets: false,
+            recent_loss: None,
+            has_new_log,
             began_near_log_start,
             track: self,
         }
@@ -385,19 +383,21 @@ impl PartitionTrack {
         {
             *at = at.plus(away).min(now);
         }
-        (anomalies.last_outage, trouble.consume_rate_at_last_commit) = (Some((now, away)), None);
+        anomalies.last_outage = Some((now, away));
         trouble.backlog.reset_after_outage(false);
         trouble.backlog_extremes.take_if(|marks| marks.has_turned);
     }
 
-    /// The offsets from the commit to the log end, if the partition had a lag when both were last known.
-    pub(super) fn unread_offsets(&self) -> Option<Range<i64>> {
-        let ((commit, _), (lag, _)) = self.commit.zip(self.last_lag)?;
-        (lag > 0).then(|| commit..commit.saturating_add_unsigned(lag))
+    /// The committed offset, if the partition had a lag when both were last known.
+    pub(super) fn first_unread_offset(&self) -> Option<i64> {
+        self.committed_offset().filter(|_| self.last_known_lag() > Some(0))
     }
 
+    /// The records after the commit when that was last known, including those that retention had deleted.
     pub(super) fn last_known_lag(&self) -> Option<u64> {
-        self.last_lag.map(|(lag, _)| lag)
+        let expired = self.lagging_or_unassigned_state.log_start_beyond_commit.zip(self.committed_offset());
+        let expired = expired.map_or(0, |(log_start, commit)| log_start.abs_diff(commit));
+        self.last_lag.map(|(readable, _)| readable.saturating_add(expired))
     }
 
     pub(super) fn committed_offset(&self) -> Option<i64> {
@@ -414,13 +414,10 @@ impl PartitionTrack {
         self.owner.is_some()
     }
 
-    /// Copies the last record-skipping commit from the previous state of the same partition. Also copies the ongoing
-    /// period of high time lag, if the committed offset is unchanged.
-    pub(super) fn carry_over_skip_and_wait(&mut self, earlier: Option<&Self>) {
+    /// Copies the ongoing period of high time lag from the previous state of the same partition, if the committed offset
+    /// is unchanged.
+    pub(super) fn carry_over_wait(&mut self, earlier: Option<&Self>) {
         let Some(earlier) = earlier else { return };
-        if let Some(skip) = earlier.anomalies.skip {
-            self.anomalies.to_mut().skip = Some(skip);
-        }
         if let Some(watched) = earlier.lagging_or_unassigned_state.open_wait
             && earlier.committed_offset() == self.committed_offset()
         {

@@ -6,18 +6,18 @@ use std::time::Duration;
 
 use super::ages::TimeLagPlateau;
 use crate::evidence::learned::Wait;
+use crate::evidence::tracker::Rewound;
 use crate::evidence::tracker::backlog::BacklogState;
 use crate::evidence::tracker::course::BacklogExtremes;
-use crate::evidence::tracker::{Rewound, Skip};
 use crate::model::At;
 
 /// The extra state of a partition that is behind, or has no owner.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(in crate::evidence::tracker) struct LaggingOrUnassignedState {
-    /// Whether the commit was below the log start offset in the last poll.
-    pub is_commit_expired: bool,
-    /// The records per second by which the last commit advanced, if that commit left a backlog.
-    pub consume_rate_at_last_commit: Option<f64>,
+    /// The log start in the last poll, if it had passed the commit.
+    pub log_start_beyond_commit: Option<i64>,
+    /// The last step of the commit that came from reading, if that step left a backlog.
+    pub last_step_on_backlog: Option<ReadingStep>,
     /// Since when the partition has been unassigned, and how often its commit has advanced since.
     pub unassigned_since_and_commit_count: Option<(At, u8)>,
     pub time_lag_plateau: Option<TimeLagPlateau>,
@@ -32,8 +32,8 @@ pub(in crate::evidence::tracker) struct LaggingOrUnassignedState {
 
 impl HasEmptyValue for LaggingOrUnassignedState {
     const EMPTY: &'static Self = &Self {
-        is_commit_expired: false,
-        consume_rate_at_last_commit: None,
+        log_start_beyond_commit: None,
+        last_step_on_backlog: None,
         unassigned_since_and_commit_count: None,
         time_lag_plateau: None,
         backlog: BacklogState::NONE,
@@ -51,7 +51,10 @@ pub(in crate::evidence::tracker) struct CommitAnomalies {
     pub blocked_by_transaction_at: Option<At>,
     pub(in crate::evidence::tracker) past_end: Option<CommitPastLogEnd>,
     pub rewound: Option<Rewound>,
-    pub skip: Option<SkippedOffsets>,
+    /// The first offset that the group is meant to read in a partition without a commit, if lagtop knows one.
+    pub expected_start: Option<i64>,
+    /// Whether a poll could not read the commit since lagtop last saw it.
+    pub has_missed_commits: bool,
     /// When the log start was last seen ahead of a commit that still moves.
     pub overtaken_by_retention_at: Option<At>,
     /// When the last outage ended, and how long it was.
@@ -67,29 +70,34 @@ impl HasEmptyValue for CommitAnomalies {
         blocked_by_transaction_at: None,
         past_end: None,
         rewound: None,
-        skip: None,
+        expected_start: None,
+        has_missed_commits: false,
         overtaken_by_retention_at: None,
         last_outage: None,
         log_end_when_seen_without_commit: None,
     };
 }
 
-/// A skip, and the offsets `from..until` that its records had.
+/// The records that a consumer read from one commit of a partition to the next, and how long that took.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(in crate::evidence::tracker) struct SkippedOffsets {
-    pub skip: Skip,
-    pub from: i64,
-    pub until: i64,
-    /// Whether the skip was the partition's first commit.
-    pub is_start_at_end: bool,
+pub(in crate::evidence::tracker) struct ReadingStep {
+    records: f32,
+    seconds: f32,
 }
 
-impl SkippedOffsets {
-    /// What stays skipped after the commit has moved back to `offset`.
-    pub(super) fn after_rewind_to(self, offset: i64) -> Option<Self> {
-        let until = offset.clamp(self.from, self.until);
-        let records = self.skip.records.saturating_sub(self.until.abs_diff(until));
-        (records > 0).then_some(Self { skip: Skip { records, ..self.skip }, until, ..self })
+impl ReadingStep {
+    pub(super) fn new(records: u64, time: Duration) -> Self {
+        Self { records: records as f32, seconds: time.as_secs_f32().max(1.0) }
+    }
+
+    pub(super) fn records_per_second(self) -> f64 {
+        f64::from(self.records / self.seconds)
+    }
+
+    /// The records in a like step that took `time`. Polls blur that time, so only a whole further commit counts, and
+    /// a consumer that had read for longer still would have committed in between.
+    pub(super) fn records_in(self, time: Duration) -> f64 {
+        f64::from(self.records * (time.as_secs_f32() / self.seconds).floor().clamp(1.0, 2.0))
     }
 }
 
