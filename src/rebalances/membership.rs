@@ -27,6 +27,12 @@ pub(crate) fn scheduled_job_period(rebalances: &[Arc<Rebalance>], now: Wall) -> 
     (regular && !evicted && now.since(absences[0].1) <= period + period / 2).then_some(period)
 }
 
+/// When the members came that have left the group empty; `None` while it has members. `rebalances` are newest first.
+pub(crate) fn last_run_began(rebalances: &[Arc<Rebalance>]) -> Option<Wall> {
+    let (_, run) = rebalances.split_first().filter(|(newest, _)| newest.emptied)?;
+    run.iter().take_while(|rebalance| !rebalance.emptied).last().map(|first| first.began)
+}
+
 fn was_evicted_for_slow_poll(member: &DepartedMember) -> bool {
     member.why.verdict == DepartureCause::SlowPoll
 }

@@ -19,6 +19,7 @@
 //! | `phase` | whether a member recovers, and when that ends |
 //! | `recovery_share` | whether each of its partitions shares in that |
 //! | `waits` | why a partition's records wait, and what lagtop learns from that |
+//! | `schedule` | whether a group that comes and goes is a scheduled job |
 //! | `limit` | the time lag limit that applies to a partition |
 //! | `transaction` | a commit that an open transaction blocks |
 //! | `comparison` | what only several partitions together show |
@@ -39,6 +40,7 @@ mod limit;
 mod phase;
 mod poll;
 mod recovery_share;
+mod schedule;
 mod signs;
 mod silence;
 mod start;
@@ -60,7 +62,6 @@ use super::recovery::{GroupBacklog, GroupPhase};
 use super::{PartitionLag, Reset};
 use crate::assign::stack::Stack;
 use crate::model::{At, Name, Wall};
-use crate::rebalances::membership;
 use crate::tuning::{MAX_RECONNECT_TIME, PAGES_AFTER, SHORTEST, SKIP_WARNING_DURATION, THROUGHPUT_DROP_RATIO};
 use comparison::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
 use consumer::ConsumerTracker;
@@ -94,6 +95,8 @@ pub(crate) struct Tracker {
     /// The highest throughput of any member so far, in records per second. A new member may be as fast.
     peak_throughput: f64,
     longest_job: Option<LongestJob>,
+    /// Whether the members have last left without reading all that was waiting when they came.
+    has_unfinished_run: bool,
     pub learned: LearnedBehavior,
     pub usage: GroupUsage,
     pub start_position: StartPosition,
@@ -302,11 +305,7 @@ impl Tracker {
         let previous_read_at = self.last_read_at;
         self.last_read_at = poll.commits_read_at.or(self.last_read_at);
         self.learned.forget_expired_observations(poll.wall_time_at(poll.now));
-        // A restart loop is as regular as a job, but its runs end before they have cleared the backlog.
-        self.learned.time_between_job_runs = match poll.now_by_rebalance_clock {
-            Some(now) if poll.phase.failure().is_none() => membership::scheduled_job_period(poll.rebalances, now),
-            _ => None,
-        };
+        self.learned.time_between_job_runs = self.observe_job_schedule(poll, partitions);
         let resumed = self.learned.state_before_restart.as_deref();
         PollContext {
             poll,

@@ -277,3 +277,20 @@ fn a_job_that_never_finishes_its_backlog_has_one_incident() {
         assert!(last_runs.iter().all(|group| is_critical(group) && group.judgement.verdict != Verdict::CatchingUp));
     }
 }
+
+/// Each run gains too briefly for a forecast, so no recovery fails. Only what the runs leave unread gives the loop away.
+#[test]
+fn a_restart_loop_is_not_learned_as_a_schedule() {
+    for (headroom, is_job) in [(1.5, false), (6.0, true)] {
+        let mut simulation = group(1, headroom);
+        simulation.poll_seconds = 5;
+        simulation.watch(MINUTE);
+        for round in 0..8 {
+            simulation.running = false;
+            let last_poll = simulation.watch(100).pop().expect("a poll");
+            assert!(round < 3 || is_critical(&last_poll) != is_job, "round {round}: {}", describe(&last_poll));
+            simulation.start();
+            simulation.watch(50);
+        }
+    }
+}
