@@ -80,6 +80,7 @@ pub(crate) use workload::{MemberProgress, PaceChange, Workload};
 
 /// The history of one group's commits and consumers, from which the evidence of each poll is derived.
 #[derive(Debug, Clone, Default)]
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(crate) struct Tracker {
     /// The remembered state of each topic's partitions, indexed by partition number. The list is sorted by topic.
     topics: Vec<(Name, Vec<PartitionTrack>)>,

@@ -17,7 +17,7 @@ const TIME_LAG_LIMIT: i64 = 60;
 
 fn monitor_for(scenario: &Scenario) -> Monitor {
     let start = if scenario.starts_at_end { Reset::Latest } else { Reset::Earliest };
-    let groups = globset::Glob::new("*").unwrap().compile_matcher();
+    let groups = globset::Glob::new("*").expect("a glob").compile_matcher();
     let reset = scenario.is_start_given.then_some(start);
     let rules = vec![Rule { groups, lag: None, time_lag: None, abandoned_after: None, reset }];
     let thresholds = Rules { rules, ..Rules::default() };
@@ -31,9 +31,9 @@ fn reset_offsets(group: &GroupView, logs: &[Log]) -> BTreeMap<usize, i64> {
     let mut commands = group.advice().iter().filter_map(|advice| advice.command());
     let Some(command) = commands.find(|command| command.contains("--reset-offsets")) else { return BTreeMap::new() };
     let mut offsets = BTreeMap::new();
-    for word in shlex::split(command).unwrap() {
+    for word in shlex::split(command).expect("shell words") {
         let Some(rest) = word.strip_prefix(TOPIC) else { continue };
-        let numbers: Vec<i64> = rest[1..].split(',').map(|number| number.parse().unwrap()).collect();
+        let numbers: Vec<i64> = rest[1..].split(',').map(|number| number.parse().expect("a number")).collect();
         if rest.starts_with(':') {
             assert!(command.contains("--to-earliest"), "{command}");
             offsets.extend(numbers.iter().map(|partition| (*partition as usize, logs[*partition as usize].start)));
@@ -45,7 +45,7 @@ fn reset_offsets(group: &GroupView, logs: &[Log]) -> BTreeMap<usize, i64> {
 }
 
 /// The jumps that began after lagtop's first poll. Nothing is left to show the earlier ones.
-fn watched_jumps<'a>(log: &'a Log, first_poll: i64) -> impl Iterator<Item = &'a Jump> {
+fn watched_jumps(log: &Log, first_poll: i64) -> impl Iterator<Item = &Jump> {
     log.jumps.iter().filter(move |jump| jump.at > first_poll)
 }
 
@@ -99,8 +99,8 @@ impl Truth {
 }
 
 /// The first poll at which lagtop breaks a bound, if any, and whether the group has lost records.
-fn check(scenario: Scenario) -> Result<bool, String> {
-    let mut monitor = monitor_for(&scenario);
+fn check(scenario: &Scenario) -> Result<bool, String> {
+    let mut monitor = monitor_for(scenario);
     let mut run = Run::new(scenario.clone());
     let mut first_poll = None;
     // A note expires, so its figure is summed up as it rises.
@@ -145,7 +145,8 @@ fn check(scenario: Scenario) -> Result<bool, String> {
 
 #[test]
 fn losses_are_counted_within_the_uncommitted_work_and_the_reset_leaves_no_readable_record() {
-    let results: Vec<(u64, Result<bool, String>)> = seeds(60).map(|seed| (seed, check(Scenario::draw(seed)))).collect();
+    let results: Vec<(u64, Result<bool, String>)> =
+        seeds(60).map(|seed| (seed, check(&Scenario::draw(seed)))).collect();
     let faults: Vec<String> =
         results.iter().filter_map(|(seed, result)| Some(format!("seed {seed}: {}", result.as_ref().err()?))).collect();
     assert!(faults.is_empty(), "{} of {} runs:\n{}", faults.len(), results.len(), faults.join("\n"));
