@@ -8,7 +8,7 @@ use lagtop::cli::{Args, harden, run};
 
 // Other builds have an empty jemalloc, which is enough for clippy.
 #[cfg(all(target_os = "linux", feature = "jemalloc", any(optimized, clippy)))]
-#[path = "kafka/librdkafka/allocator.rs"]
+#[path = "input/kafka/librdkafka/allocator.rs"]
 mod allocator;
 
 fn main() -> ExitCode {

@@ -8,20 +8,22 @@
 #![no_main]
 #![allow(dead_code, unused_imports)]
 
-#[path = "../../src/frame/mod.rs"]
-mod frame;
 #[path = "../../src/model/mod.rs"]
 mod model;
-#[path = "../../src/recording/mod.rs"]
-mod recording;
-#[path = "../../src/set_aside.rs"]
-mod set_aside;
+#[path = "../../src/input"]
+mod input {
+    pub mod recording;
+}
+#[path = "../../src/support"]
+mod support {
+    pub mod set_aside;
+}
 
 use std::io::Cursor;
 
-use frame::{Frame, Stamped};
+use input::recording::{Encoder, Stream};
 use libfuzzer_sys::fuzz_target;
-use recording::{Encoder, Stream};
+use model::frame::{Frame, Stamped};
 
 fuzz_target!(|data: &[u8]| {
     let Some((&kind, rest)) = data.split_first() else { return };

@@ -9,13 +9,17 @@
 
 #[path = "../../src/model/mod.rs"]
 mod model;
-#[path = "../../src/kafka"]
-mod kafka {
-    pub mod records;
+#[path = "../../src/input"]
+mod input {
+    pub mod kafka {
+        pub mod records;
+    }
 }
 
-use kafka::records::consumer_protocol::{Assignment, StickyUserData, Subscription, cooperative_sticky_generation};
-use kafka::records::{Key, Value, peek_group, share_state};
+use input::kafka::records::consumer_protocol::{
+    Assignment, StickyUserData, Subscription, cooperative_sticky_generation,
+};
+use input::kafka::records::{Key, Value, peek_group, share_state};
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|data: &[u8]| {

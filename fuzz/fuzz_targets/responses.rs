@@ -6,21 +6,23 @@
 
 #[path = "../../src/model/mod.rs"]
 mod model;
-#[path = "../../src/kafka"]
-mod kafka {
-    #[path = "wire/messages/mod.rs"]
-    mod messages;
-    pub mod records;
+#[path = "../../src/input"]
+mod input {
+    pub mod kafka {
+        #[path = "wire/messages/mod.rs"]
+        mod messages;
+        pub mod records;
 
-    pub fn decode(bytes: &[u8]) {
-        let mut reader = records::Reader::new(bytes);
-        reader.set_flexible(true);
-        let _ = messages::offset_fetch::decode(&mut reader.clone(), drop);
-        for version in [0, 1] {
-            let _ = messages::share_offsets::decode(&mut reader.clone(), version);
-            let _ = messages::streams_group::decode(&mut reader.clone(), version);
+        pub fn decode(bytes: &[u8]) {
+            let mut reader = records::Reader::new(bytes);
+            reader.set_flexible(true);
+            let _ = messages::offset_fetch::decode(&mut reader.clone(), drop);
+            for version in [0, 1] {
+                let _ = messages::share_offsets::decode(&mut reader.clone(), version);
+                let _ = messages::streams_group::decode(&mut reader.clone(), version);
+            }
         }
     }
 }
 
-libfuzzer_sys::fuzz_target!(|data: &[u8]| kafka::decode(data));
+libfuzzer_sys::fuzz_target!(|data: &[u8]| input::kafka::decode(data));

@@ -8,8 +8,8 @@ use clap::{Args as ClapArgs, Parser, Subcommand};
 use super::config::Provenance;
 use super::parse::{bytes, wait};
 use crate::assign::stack::Stack;
-use crate::evidence::limits::rule_book::GroupRule;
-use crate::tui::{ColourWish, Profile};
+use crate::diagnosis::evidence::limits::rule_book::GroupRule;
+use crate::output::tui::{ColourWish, Profile};
 use common::CLUSTER;
 
 mod anonymize;
@@ -36,13 +36,13 @@ pub use snapshot::{Snapshot, SnapshotFormat};
 #[doc(hidden)]
 pub use super::parse::{history, interval, keep, longer_than};
 #[doc(hidden)]
-pub use crate::evidence::Reset as AssumeReset;
+pub use crate::diagnosis::evidence::Reset as AssumeReset;
 #[doc(hidden)]
-pub use crate::frame::order::{Isolation, LogMode as CoordinatorLog};
+pub use crate::model::frame::order::{Isolation, LogMode as CoordinatorLog};
 #[doc(hidden)]
-pub use crate::report::Format;
+pub use crate::output::report::Format;
 #[doc(hidden)]
-pub use crate::report::plan::PlanFormat;
+pub use crate::output::report::plan::PlanFormat;
 
 /// top for Apache Kafka consumer groups: lag, members, and a lag-balanced assignment next to the current one.
 ///

@@ -2,7 +2,7 @@
 
 use thiserror::Error;
 
-use crate::collector::PatternError;
+use crate::input::collector::PatternError;
 
 /// An error in the input, with its remedy. The exit code is 2.
 #[derive(Debug, Error)]

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::error::UsageError;
 use crate::model::name::safe;
-use crate::text_file::read;
+use crate::support::text_file::read;
 
 /// The longest saved input of `plan` and `hash`, in bytes. A million partitions take less than half of it.
 const LONGEST_INPUT: u64 = 256 << 20;

@@ -13,8 +13,9 @@ use tracing_subscriber::{EnvFilter, Layer, fmt};
 
 use super::args::Log;
 use super::error::UsageError;
-use crate::background_writer::BackgroundWriter;
-use crate::journal::Journal;
+use crate::released::log_targets::with_current_module_paths;
+use crate::support::background_writer::BackgroundWriter;
+use crate::support::journal::Journal;
 
 /// How long a command that ends waits for stderr to take its last messages.
 const LAST_MESSAGES_TIMEOUT: Duration = Duration::from_secs(2);
@@ -32,7 +33,7 @@ pub(super) fn say(text: &str) {
     let queue = stderr_queue().clone();
     let _ = match queue {
         Some(mut queue) => queue.write_all(line.as_bytes()),
-        None => crate::report::progress::suspend(|| io::stderr().write_all(line.as_bytes())),
+        None => crate::output::report::progress::suspend(|| io::stderr().write_all(line.as_bytes())),
     };
 }
 
@@ -106,6 +107,8 @@ pub(super) fn log_to_stderr() {
 
 /// What `LAGTOP_LOG` asks for, except the HTTP client's log: it dumps whole requests, with their secrets.
 fn filter(default: &str) -> EnvFilter {
-    let asked = EnvFilter::try_from_env("LAGTOP_LOG").unwrap_or_else(|_| EnvFilter::new(default));
+    let directives = std::env::var("LAGTOP_LOG").map(|directives| with_current_module_paths(&directives));
+    let asked = directives.ok().and_then(|directives| EnvFilter::builder().parse(directives).ok());
+    let asked = asked.unwrap_or_else(|| EnvFilter::new(default));
     ["ureq=off", "ureq_proto=off"].into_iter().flat_map(str::parse).fold(asked, EnvFilter::add_directive)
 }

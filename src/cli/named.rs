@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use super::args::Watch;
-use crate::collector::Selection;
+use crate::diagnosis::view::{GroupView, View};
+use crate::input::collector::Selection;
 use crate::model::Name;
-use crate::view::{GroupView, View};
 
 /// The glob to watch for a name. A name that is not a valid glob is escaped.
 pub(super) fn pattern(name: &str) -> String {

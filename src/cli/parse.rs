@@ -6,7 +6,7 @@ use std::time::Duration;
 use ratatui::style::Color;
 
 use super::error::UsageError;
-use crate::frame::order::History;
+use crate::model::frame::order::History;
 use crate::model::millis;
 use crate::model::name::safe;
 

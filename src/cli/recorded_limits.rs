@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use super::parse::longer_than;
 use super::settings::Settings;
-use crate::collector::glob;
-use crate::evidence::limits::rule_book::GroupRule;
-use crate::frame::{Attachment, Pseudonyms};
+use crate::diagnosis::evidence::limits::rule_book::GroupRule;
+use crate::diagnosis::monitor::recorded_limits::{Limits, RecordedLimits};
+use crate::input::collector::glob;
+use crate::input::recording::Tape;
 use crate::model::At;
-use crate::monitor::recorded_limits::{Limits, RecordedLimits};
-use crate::recording::Tape;
+use crate::model::frame::{Attachment, Pseudonyms};
 
 const LAG: &str = "thresholds.lag";
 const TIME_LAG: &str = "thresholds.time-lag";

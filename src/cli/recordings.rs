@@ -11,17 +11,17 @@ use super::help::is_address;
 use super::logging::say;
 use super::recorded_limits;
 use super::settings::Settings;
-use crate::alerting::reading::Reading;
-use crate::collector::Selection;
-use crate::frame::Pseudonyms;
-use crate::model::name::safe;
-use crate::model::{At, Name, Snapshot, Wall, Zone};
-use crate::playback::{Found, Query, STRETCH};
-use crate::recording::{
+use crate::diagnosis::view::View;
+use crate::input::collector::Selection;
+use crate::input::recording::{
     Block, Loaded, Recorder, Tape, Target, Verify, anonymize, earlier_part, group_ids, load, load_stream,
 };
-use crate::report::progress;
-use crate::view::View;
+use crate::model::frame::Pseudonyms;
+use crate::model::name::safe;
+use crate::model::{At, Name, Snapshot, Wall, Zone};
+use crate::output::alerting::reading::Reading;
+use crate::output::report::progress;
+use crate::session::playback::{Found, Query, STRETCH};
 
 /// A view that is this much older than the requested moment gets a warning.
 const MAX_VIEW_AGE: Duration = Duration::from_secs(30);

@@ -9,9 +9,9 @@ use super::logging::{log_to_file, log_to_stderr, say};
 use super::resolve::is_check;
 use super::settings::Settings;
 use super::{clusters, commands};
-use crate::journal::Journal;
 use crate::model::name::safe;
-use crate::report::progress;
+use crate::output::report::progress;
+use crate::support::journal::Journal;
 
 /// Runs the command that was typed.
 pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {

@@ -15,16 +15,16 @@ use super::args::{
 use super::config::Provenance;
 use super::error::UsageError;
 use super::named;
-use crate::collector::{glob, matchers};
-use crate::evidence::limits::rule_book::{GroupRule, Ownership, RuleBook};
-use crate::evidence::{Rules, Thresholds};
-use crate::frame::order::{LogMode, PastMode};
+use crate::diagnosis::evidence::limits::rule_book::{GroupRule, Ownership, RuleBook};
+use crate::diagnosis::evidence::{Rules, Thresholds};
+use crate::diagnosis::monitor::{Monitor, Preferences};
+use crate::input::collector::{glob, matchers};
+use crate::model::frame::order::{LogMode, PastMode};
 use crate::model::nearest::did_you_mean;
 use crate::model::pattern::{Pattern, split};
 use crate::model::{Name, Zone};
-use crate::monitor::{Monitor, Preferences};
-use crate::report::Timeout;
-use crate::state_file::{Scope, StateFile, Warn};
+use crate::output::report::Timeout;
+use crate::session::state_file::{Scope, StateFile, Warn};
 
 /// How long the first poll may take before the default of `--timeout` begins.
 const FIRST_POLL_TIMEOUT: Duration = Duration::from_secs(30);

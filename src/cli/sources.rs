@@ -10,12 +10,12 @@ use super::error::UsageError;
 use super::logging::say;
 use super::settings::Settings;
 use super::signals::{self, Hangup};
-use crate::alerting::watcher::{SourceEnded, Watcher};
-use crate::frame::order;
+use crate::input::source::live::{self, Launch};
+use crate::input::source::{Source, demo};
+use crate::model::frame::order;
 use crate::model::name::safe;
 use crate::model::{At, Name, millis};
-use crate::source::live::{self, Launch};
-use crate::source::{Source, demo};
+use crate::output::alerting::watcher::{SourceEnded, Watcher};
 
 /// What a command asks of its source, beyond the settings.
 #[derive(Debug, Clone, Default)]

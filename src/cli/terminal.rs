@@ -13,15 +13,15 @@ use super::logging::say;
 use super::recordings::start_recorder;
 use super::settings::Settings;
 use super::sources::{Start, runtime};
-use crate::journal::Journal;
+use crate::diagnosis::monitor::Monitor;
+use crate::diagnosis::view::Feed;
+use crate::input::recording::Keep;
+use crate::input::source::Source;
 use crate::model::{Name, millis};
-use crate::monitor::Monitor;
-use crate::playback::Deck;
-use crate::recording::Keep;
-use crate::source::Source;
-use crate::state_file::StateFile;
-use crate::view::Feed;
-use crate::{report, tui};
+use crate::output::{report, tui};
+use crate::session::playback::Deck;
+use crate::session::state_file::StateFile;
+use crate::support::journal::Journal;
 
 /// The most memory for frames of the past, in bytes.
 const MAX_KEPT_BYTES: u64 = 64_000_000;

@@ -1,4 +1,5 @@
 //! The facts as plain data: what was observed in a cluster, and when. Other modules decide what the facts mean.
+//! `input` puts them into [`frame`]s, and `diagnosis` takes them out again.
 
 pub mod calendar;
 pub mod cluster;
@@ -6,6 +7,7 @@ mod commit_table;
 pub mod event;
 pub mod figures;
 mod flat;
+pub(crate) mod frame;
 pub mod group;
 pub(crate) mod group_id;
 pub(crate) mod if_known;

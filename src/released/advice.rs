@@ -2,17 +2,19 @@
 
 use std::time::Duration;
 
-use crate::assessment::SeverityReason;
 use crate::assign::Assignor;
-pub use crate::cause::{Advice, Figure, Found, Limit, Planner, Remedy, Retention, Setting};
-use crate::cause::{AdviceContext, Case, LagForecast, remedies};
-use crate::evidence::{CommitSigns, Drain, LagTotals, MemberForecast, PartitionLag, PartitionRates, Rate, TimeLag};
+use crate::diagnosis::assessment::SeverityReason;
+pub use crate::diagnosis::cause::{Advice, Figure, Found, Limit, Planner, Remedy, Retention, Setting};
+use crate::diagnosis::cause::{AdviceContext, Case, LagForecast, remedies};
+use crate::diagnosis::evidence::{
+    CommitSigns, Drain, LagTotals, MemberForecast, PartitionLag, PartitionRates, Rate, TimeLag,
+};
+pub use crate::diagnosis::plan::Needed;
+use crate::diagnosis::plan::{Options, Outcome, PlanOption, PlannedChange};
+use crate::diagnosis::rebalances::{IdleReason, Summary};
+use crate::diagnosis::verdict::{Judgement, Reason, RemarkContent};
+use crate::diagnosis::view::{GroupView, MemberView, PartitionView};
 use crate::model::{GroupKind, Name, Wall};
-pub use crate::plan::Needed;
-use crate::plan::{Options, Outcome, PlanOption, PlannedChange};
-use crate::rebalances::{IdleReason, Summary};
-use crate::verdict::{Judgement, Reason, RemarkContent};
-use crate::view::{GroupView, MemberView, PartitionView};
 
 /// Every remedy. The order decides nothing.
 pub const REMEDIES: &[Remedy] = &[

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use super::partition_history::PartitionHistory;
-use crate::evidence::{CommitSigns, LogHistory, Rate, Rewound, TimeLag};
+use crate::diagnosis::evidence::{CommitSigns, LogHistory, Rate, Rewound, TimeLag};
+use crate::diagnosis::tuning::ARRIVES;
 use crate::model::At;
-use crate::tuning::ARRIVES;
 
 /// What [`CommitSigns`] are computed from: the history of a partition and of its log, as of `now`.
 #[derive(Debug, Clone, Copy)]

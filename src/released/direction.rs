@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::evidence::{Direction, Samples};
+use crate::diagnosis::evidence::{Direction, Samples};
 
 /// The shortest history that shows a direction.
 const LEAST: Duration = Duration::from_secs(10);
@@ -71,8 +71,8 @@ fn median(values: &mut [f64]) -> f64 {
 #[allow(deprecated)]
 mod tests {
     use super::*;
-    use crate::evidence::trend::WINDOW;
-    use crate::evidence::trend::tests::samples;
+    use crate::diagnosis::evidence::trend::WINDOW;
+    use crate::diagnosis::evidence::trend::tests::samples;
 
     #[test]
     fn direction_is_that_of_the_window() {

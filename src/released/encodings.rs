@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use crate::rebalances::{GroupEventKind, SharedCauseEvent};
-use crate::tui::Run;
-use crate::verdict::{Remark, RemarkContent};
+use crate::diagnosis::rebalances::{GroupEventKind, SharedCauseEvent};
+use crate::diagnosis::verdict::{Remark, RemarkContent};
+use crate::output::tui::Run;
 
 impl Remark {
     /// The remark that no records have arrived for this long. A released enum gets no new variant.

@@ -1,8 +1,8 @@
 //! The former names of items that were renamed.
 
-use crate::kafka::{ErrorKind, OldListRow, ResourceConfigs};
-use crate::monitor::metadata::MetadataWatch;
-use crate::rebalances::{DepartedMember, DepartureEvidence, GroupEvent, MemberIdentity, ReadAt};
+use crate::diagnosis::monitor::metadata::MetadataWatch;
+use crate::diagnosis::rebalances::{DepartedMember, DepartureEvidence, GroupEvent, MemberIdentity, ReadAt};
+use crate::input::kafka::{ErrorKind, OldListRow, ResourceConfigs};
 
 #[doc(hidden)]
 #[deprecated(note = "use `DepartedMember`")]

@@ -4,11 +4,11 @@ mod single;
 
 use std::time::Duration;
 
-use crate::evidence::TimeLag;
-pub use crate::evidence::{Away, Between, Committed, Rewound};
+use crate::diagnosis::evidence::TimeLag;
+pub use crate::diagnosis::evidence::{Away, Between, Committed, Rewound};
+use crate::diagnosis::tuning::MIN_COMMIT_OVERDUE_TIME;
+pub use crate::diagnosis::tuning::PATIENCE;
 use crate::model::{At, Name, Wall};
-use crate::tuning::MIN_COMMIT_OVERDUE_TIME;
-pub use crate::tuning::PATIENCE;
 
 /// A commit is overdue after this many times the longest pause that the group came back from.
 const PAUSES: u32 = 2;
@@ -44,7 +44,7 @@ struct Anomalies {
 /// The history of one partition of one group.
 #[derive(Debug, Clone, Default)]
 pub struct PartitionHistory {
-    /// The log that this history is about. See [`crate::evidence::LogHistory::life`].
+    /// The log that this history is about. See [`crate::diagnosis::evidence::LogHistory::life`].
     life: u32,
     /// The newest commit.
     last: Option<LastCommit>,

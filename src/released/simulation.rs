@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use crate::frame::{Frame, Stamped};
+use crate::input::source::demo::{Frames, Options};
+use crate::model::frame::{Frame, Stamped};
 use crate::model::{At, Snapshot};
-use crate::source::demo::{Frames, Options};
 
 #[doc(hidden)]
 #[deprecated(note = "use `Frames`")]

@@ -1,11 +1,11 @@
-//! Checks the map of rooms in src/lib.rs: a room may use only the rooms that its row names.
+//! Checks which parts of src/ use which: the wings, the modules in each wing, and so the order of the stages.
 #![allow(clippy::unwrap_used, clippy::panic)]
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The sub-rooms of `tui` (folders or files of src/tui/), and the sub-rooms that each may use.
+/// The sub-rooms of `tui` (folders or files of src/output/tui/), and the sub-rooms that each may use.
 const TUI_ARROWS: &[(&str, &[&str])] = &[
     ("canvas", &[]),
     ("keymap", &[]),
@@ -23,55 +23,42 @@ const TUI_ARROWS: &[(&str, &[&str])] = &[
     ("run", &["attention", "options", "worker", "terminal", "picture", "update", "screens", "state", "keymap"]),
 ];
 
+/// The folders of src/, and the other folders that each may use. `cli` and `released` may use all.
+const WINGS: &[(&str, &[&str])] = &[
+    ("model", &[]),
+    ("support", &["model"]),
+    ("assign", &["model"]),
+    ("metadata", &["model"]),
+    ("input", &["model", "support", "assign", "metadata"]),
+    ("diagnosis", &["model", "assign", "metadata"]),
+    ("session", &["model", "support", "input", "diagnosis"]),
+    ("output", &["model", "support", "assign", "metadata", "input", "diagnosis", "session"]),
+];
+
+/// The modules of a wing in layers. A module may use only those of earlier layers.
+const LAYERS: &[(&str, &str)] = &[
+    ("support", "background_writer clock generated_docs journal set_aside text_file"),
+    ("input", "kafka recording → collector → source"),
+    ("diagnosis", "rank tuning → rebalances → evidence → verdict → view → assessment → plan → cause → monitor"),
+    ("session", "playback state_file"),
+    ("output", "look → wording → table → alerting report tui"),
+];
+
 /// Files whose released types hold what later stages find, so that they may name those stages.
-const HOLD_LATER_STAGES: [&str; 2] = ["view/group", "rebalances/event"];
+const HOLD_LATER_STAGES: [&str; 2] = ["diagnosis/view/group", "diagnosis/rebalances/event"];
 
-/// A row of the table in src/lib.rs.
-struct Room {
-    /// The folder or file in src/.
-    place: String,
-    is_stage: bool,
-    /// Whether the room has no clock, environment, randomness and I/O.
-    pure: bool,
-    /// The rooms that it may use, or `None` for all.
-    may_use: Option<BTreeSet<String>>,
-}
+/// These have no clock, environment, randomness and I/O: time is an argument.
+const PURE: [&str; 6] = ["model", "assign", "metadata", "diagnosis", "output/wording", "output/table"];
 
-/// Reads the table in src/lib.rs.
-fn rooms() -> Vec<Room> {
-    let map = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("src/lib.rs")).unwrap();
-    let row = |line: &str| {
-        let cells: Vec<&str> = line.strip_prefix("// | `")?.trim_end_matches(" |").split(" | ").collect();
-        let [room, what, may_use] = cells[..] else { panic!("not a row of three cells: {line}") };
-        let may_use = match may_use {
-            "all" => None,
-            "nobody" => Some(BTreeSet::new()),
-            rooms => Some(rooms.split(", ").map(str::to_owned).collect()),
-        };
-        let place = room.trim_end_matches('`').replace("::", "/");
-        Some(Room { place, is_stage: what.starts_with("stage: "), pure: what.contains("(pure)"), may_use })
+/// The files of the library that are not only tests, each as its path in src/ without the extension, and its text.
+fn sources() -> Vec<(String, String)> {
+    let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+    let source = |file: PathBuf| {
+        let place = file.strip_prefix(&src).unwrap().with_extension("").to_string_lossy().replace('\\', "/");
+        (place, fs::read_to_string(file).unwrap())
     };
-    let mut rooms: Vec<Room> = map.lines().filter_map(row).collect();
-    let mut stages_above = Vec::new();
-    for room in &mut rooms {
-        if let Some(may_use) = &mut room.may_use
-            && may_use.remove("the stages above")
-        {
-            may_use.extend(stages_above.iter().cloned());
-        }
-        if room.is_stage {
-            stages_above.push(room.place.clone());
-        }
-    }
-    let of_code =
-        map.lines().filter_map(|line| line.trim_start_matches("pub ").strip_prefix("mod ")?.strip_suffix(';'));
-    for module in of_code {
-        assert!(rooms.iter().any(|room| room.place == module), "{module} is not in the table of src/lib.rs");
-    }
-    for other in rooms.iter().filter_map(|room| room.may_use.as_ref()).flatten() {
-        assert!(rooms.iter().any(|room| room.place == *other), "{other} is no room");
-    }
-    rooms
+    let is_library = |place: &str| place.contains('/') && !place.split('/').any(|part| part == "tests");
+    files(&src).into_iter().map(source).filter(|(place, _)| is_library(place)).collect()
 }
 
 pub(crate) fn files(folder: &Path) -> Vec<PathBuf> {
@@ -122,30 +109,23 @@ pub(crate) fn used(text: &str, root: &str) -> BTreeSet<String> {
     rooms
 }
 
+/// The root of the crate also has the released paths, such as `crate::kafka`. They are no wings, and so fail here.
 #[test]
-fn rooms_use_what_their_arrows_name() {
-    let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    let rooms = rooms();
+fn wings_use_what_their_arrows_name() {
     let mut wrong = Vec::new();
-    for file in files(&src) {
-        let place = file.strip_prefix(&src).unwrap().with_extension("");
-        let place = place.to_string_lossy().replace('\\', "/");
-        // These files contain only tests.
-        if place.ends_with("/tests") || place.contains("/tests/") || place == "lib" || place == "main" {
-            continue;
-        }
-        let inside = |room: &str| place == room || place.starts_with(&format!("{room}/"));
-        let room = rooms.iter().filter(|room| inside(&room.place)).max_by_key(|room| room.place.len());
-        let Room { place: room, may_use, .. } = room.unwrap_or_else(|| panic!("{place} belongs to no room"));
-        let own = room.split('/').next().unwrap();
-        let Some(allowed) = may_use else { continue };
+    for (place, text) in sources() {
+        let own = place.split('/').next().unwrap();
+        let allowed: Vec<&str> = match WINGS.iter().find(|(wing, _)| *wing == own) {
+            Some((_, allowed)) => allowed.to_vec(),
+            None if own == "cli" || own == "released" => {
+                WINGS.iter().map(|(wing, _)| *wing).chain(["cli", "released"]).collect()
+            }
+            None => panic!("{place} belongs to no wing"),
+        };
         // What has moved leaves a re-export.
-        let text = fs::read_to_string(&file).unwrap().replace("pub use crate::released::", "");
-        for other in used(&text, "crate::") {
-            let is_held = HOLD_LATER_STAGES.contains(&place.as_str())
-                && (other == "rank" || rooms.iter().any(|room| room.is_stage && room.place == other));
-            if other != own && !allowed.contains(&other) && !other.is_empty() && !is_held {
-                wrong.push(format!("{place} uses {other}, which is no arrow of {room}"));
+        for other in used(&text.replace("pub use crate::released::", ""), "crate::") {
+            if other != own && !other.is_empty() && !allowed.contains(&other.as_str()) {
+                wrong.push(format!("{place} uses {other}, which is no arrow of {own}"));
             }
         }
     }
@@ -153,20 +133,38 @@ fn rooms_use_what_their_arrows_name() {
 }
 
 #[test]
-fn only_released_code_uses_the_former_paths_of_the_stages() {
-    let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    for file in files(&src).iter().filter(|file| !file.starts_with(src.join("released"))) {
-        let text = fs::read_to_string(file).unwrap();
-        for path in ["crate::health", "monitor::view", "monitor::plan", "monitor::metadata::view::", "monitor::what_if"]
-        {
-            assert!(!text.contains(path), "{} uses {path}", file.display());
+fn a_module_uses_only_earlier_layers_of_its_wing() {
+    let mut wrong = Vec::new();
+    for (place, text) in sources().iter().filter(|(place, _)| !HOLD_LATER_STAGES.contains(&place.as_str())) {
+        let mut parts = place.split('/');
+        let wing = parts.next().unwrap();
+        let own = parts.next().unwrap();
+        let Some((_, layers)) = LAYERS.iter().find(|(name, _)| *name == wing && own != "mod") else { continue };
+        let layer_of = |module: &str| {
+            let layer = layers.split(" → ").position(|layer| layer.split(' ').any(|name| name == module));
+            layer.unwrap_or_else(|| panic!("{place}: {wing}::{module} is in no layer"))
+        };
+        for other in used(text, &format!("crate::{wing}::")) {
+            if other != own && !other.is_empty() && layer_of(&other) >= layer_of(own) {
+                wrong.push(format!("{place} uses {other}, which does not come before {own}"));
+            }
         }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn later_wings_know_a_cluster_only_by_its_frames() {
+    for (place, text) in sources() {
+        let inputs = used(&text, "crate::input::");
+        let is_later_wing = place.starts_with("session/") || place.starts_with("output/");
+        assert!(!is_later_wing || !(inputs.contains("kafka") || inputs.contains("collector")), "{place}: {inputs:?}");
     }
 }
 
 #[test]
 fn sub_rooms_of_tui_use_what_their_arrows_name() {
-    let tui = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/tui");
+    let tui = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/output/tui");
     let mut wrong = Vec::new();
     for file in files(&tui) {
         let place = file.strip_prefix(&tui).unwrap().with_extension("");
@@ -179,7 +177,7 @@ fn sub_rooms_of_tui_use_what_their_arrows_name() {
         let (_, allowed) = arrows.unwrap_or_else(|| panic!("tui/{place} belongs to no sub-room"));
         // A name in upper case is an item that tui itself exports to all its sub-rooms.
         let is_room = |name: &String| name.starts_with(char::is_lowercase);
-        for other in used(&fs::read_to_string(&file).unwrap(), "crate::tui::").into_iter().filter(is_room) {
+        for other in used(&fs::read_to_string(&file).unwrap(), "crate::output::tui::").into_iter().filter(is_room) {
             if other != own && !allowed.contains(&other.as_str()) {
                 wrong.push(format!("tui/{place} uses {other}, which is no arrow of {own}"));
             }
@@ -188,17 +186,17 @@ fn sub_rooms_of_tui_use_what_their_arrows_name() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// An area of a poll (a file or folder of src/collector/poll/) may use the shared modules, but no other area.
+/// An area of a poll (a file or folder of src/input/collector/poll/) may use the shared modules, but no other area.
 #[test]
 fn areas_of_a_poll_know_no_other_area() {
     let shared = ["calls", "group_table", "schedule", "state"];
-    let poll = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/collector/poll");
+    let poll = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/input/collector/poll");
     let mut wrong = Vec::new();
     for file in files(&poll) {
         let place = file.strip_prefix(&poll).unwrap().with_extension("");
         let place = place.to_string_lossy().replace('\\', "/");
         let own = place.split('/').next().unwrap();
-        let root = if place.contains('/') { "crate::collector::poll::" } else { "super::" };
+        let root = if place.contains('/') { "crate::input::collector::poll::" } else { "super::" };
         for other in used(&fs::read_to_string(&file).unwrap(), root) {
             if own != "mod" && !shared.contains(&other.as_str()) {
                 wrong.push(format!("collector/poll/{place} uses {other}"));
@@ -213,26 +211,21 @@ fn unsafe_code_lives_in_one_folder() {
     let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     for file in files(&src) {
         let text = fs::read_to_string(&file).unwrap();
-        let calls_c = file.starts_with(src.join("kafka/librdkafka"));
+        let calls_c = file.starts_with(src.join("input/kafka/librdkafka"));
         assert!(calls_c || !text.contains("unsafe_code"), "{} allows unsafe code", file.display());
     }
 }
 
 #[test]
-fn pure_rooms_have_no_clock_environment_randomness_or_io() {
-    let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    let pure: Vec<Room> = rooms().into_iter().filter(|room| room.pure).collect();
-    assert!(pure.len() >= 6);
-    for room in pure {
-        let folder = src.join(room.place);
-        let files = if folder.is_dir() { files(&folder) } else { vec![folder.with_extension("rs")] };
-        let has_only_tests =
-            |file: &Path| file.strip_prefix(&src).unwrap().iter().any(|part| part == "tests" || part == "tests.rs");
-        for file in files.iter().filter(|file| !has_only_tests(file)) {
-            let text = fs::read_to_string(file).unwrap();
-            let code = without_test_modules(&text);
+fn pure_modules_have_no_clock_environment_randomness_or_io() {
+    let sources = sources();
+    for folder in PURE {
+        let mut inside = sources.iter().filter(|(place, _)| place.starts_with(&format!("{folder}/"))).peekable();
+        assert!(inside.peek().is_some(), "src/{folder} is gone");
+        for (place, text) in inside {
+            let code = without_test_modules(text);
             for word in ["Instant::now", "SystemTime::now", "std::env", "std::fs", "std::io", "std::net", "rand::"] {
-                assert!(!code.contains(word), "{} uses {word}", file.display());
+                assert!(!code.contains(word), "{place} uses {word}");
             }
         }
     }

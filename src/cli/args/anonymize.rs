@@ -4,7 +4,7 @@ use clap::Args;
 
 use crate::cli::error::UsageError;
 use crate::cli::parse::switch;
-use crate::frame::Pseudonyms;
+use crate::model::frame::Pseudonyms;
 
 #[derive(Clone, Default, Args)]
 pub struct Anonymize {

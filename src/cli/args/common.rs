@@ -10,12 +10,12 @@ use ratatui::style::Color;
 use crate::assign::Assignor;
 use crate::cli::parse::{broker_mapping, bytes, colour, history, interval, keep, longer_than, records, wait};
 use crate::cli::property::{ClientFile, ConnectionLayer, KafkaClient};
-use crate::collector::{PatternError, Selection};
-use crate::evidence::{Reset, Rules, Thresholds};
-use crate::frame::order::{History, Isolation, LogMode, PastMode, Settings};
-use crate::monitor::Preferences;
-use crate::rebalances::Storm;
-use crate::tui::{ColourWish, Columns, Keymap};
+use crate::diagnosis::evidence::{Reset, Rules, Thresholds};
+use crate::diagnosis::monitor::Preferences;
+use crate::diagnosis::rebalances::Storm;
+use crate::input::collector::{PatternError, Selection};
+use crate::model::frame::order::{History, Isolation, LogMode, PastMode, Settings};
+use crate::output::tui::{ColourWish, Columns, Keymap};
 
 /// The flags that say which cluster. They mean nothing where there is none.
 pub(super) const CLUSTER: [&str; 8] = [

@@ -3,7 +3,7 @@
 use clap::Args as ClapArgs;
 
 use super::common::Options;
-use crate::source::demo::Scenario;
+use crate::input::source::demo::Scenario;
 
 /// What the simulated cluster plays.
 #[derive(Debug, Clone, Copy, Default, ClapArgs)]

@@ -8,9 +8,9 @@ use clap::Args as ClapArgs;
 use super::common::{CLUSTER, Cluster, Log};
 use super::demo::Simulation;
 use crate::cli::parse::{history, wait};
-use crate::frame::order::{History, LogMode};
 use crate::metadata::edit::Edit;
-use crate::report::Format;
+use crate::model::frame::order::{History, LogMode};
+use crate::output::report::Format;
 
 #[derive(Debug, ClapArgs)]
 #[command(

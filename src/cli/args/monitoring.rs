@@ -7,8 +7,8 @@ use clap::{Args as ClapArgs, ValueEnum};
 
 use super::common::{CLUSTER, Cluster, Judging, Log, Watch};
 use super::demo::Simulation;
-use crate::alerting::metrics::{Extras, Topics};
 use crate::cli::parse::{bytes, longer_than, records, wait};
+use crate::output::alerting::metrics::{Extras, Topics};
 
 /// The flags of [`Watched`] that a recording has already decided.
 const POLLING: [&str; 7] = ["topics", "interval", "coordinator_log", "log_history", "past", "isolation", "demo"];

@@ -9,10 +9,10 @@ use super::common::{CLUSTER, Cluster, Log};
 use super::demo::Simulation;
 use crate::assign::Assignor;
 use crate::cli::parse::{history, members, partitions, wait};
-use crate::evidence::Reset;
-use crate::frame::order::{History, Isolation, LogMode, PastMode};
-use crate::monitor::Preferences;
-use crate::report::plan::PlanFormat;
+use crate::diagnosis::evidence::Reset;
+use crate::diagnosis::monitor::Preferences;
+use crate::model::frame::order::{History, Isolation, LogMode, PastMode};
+use crate::output::report::plan::PlanFormat;
 
 #[derive(Debug, ClapArgs)]
 #[command(

@@ -10,8 +10,8 @@ use super::common::{CLUSTER, Cluster, Judging, LIVE, Log, Watch};
 use super::demo::Simulation;
 use super::monitoring::Series;
 use crate::cli::parse::{size, wait};
-use crate::frame::Pseudonyms;
-use crate::tui::picture::ShotScreen;
+use crate::model::frame::Pseudonyms;
+use crate::output::tui::picture::ShotScreen;
 
 #[derive(Debug, ClapArgs)]
 #[command(

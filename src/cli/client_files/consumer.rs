@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use super::translation::{Consumer, Translation};
 use crate::assign::stack::Stack;
-use crate::evidence::Reset;
-use crate::evidence::limits::rule_book::PropertiesFileGroup;
-use crate::frame::order::Isolation;
+use crate::diagnosis::evidence::Reset;
+use crate::diagnosis::evidence::limits::rule_book::PropertiesFileGroup;
 use crate::model::Name;
+use crate::model::frame::order::Isolation;
 
 pub(super) const KEYS: [&str; 3] = ["group.id", "auto.offset.reset", "isolation.level"];
 

@@ -8,7 +8,7 @@ use super::syntax::MAX_FILE_BYTES;
 use super::translation::Translation;
 use crate::cli::error::UsageError;
 use crate::cli::input::locate;
-use crate::text_file;
+use crate::support::text_file;
 
 const RETRIEVER: &str = "sasl.oauthbearer.jwt.retriever.class";
 const JWT_BEARER_RETRIEVER: &str = "org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever";

@@ -9,7 +9,7 @@ use super::translation::{Overrides, Translation};
 use super::{java_login, java_tls};
 use crate::cli::error::UsageError;
 use crate::cli::property::canonical;
-use crate::kafka::is_known_property;
+use crate::input::kafka::is_known_property;
 use crate::model::nearest::did_you_mean;
 
 const SERVERS: &str = "bootstrap.servers";

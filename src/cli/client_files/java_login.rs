@@ -9,7 +9,7 @@ use super::syntax::MAX_FILE_BYTES;
 use super::translation::Translation;
 use crate::cli::error::UsageError;
 use crate::cli::input::expand_home;
-use crate::text_file;
+use crate::support::text_file;
 
 const MECHANISM: &str = "sasl.mechanism";
 const HANDLERS: [&str; 2] = ["sasl.login.callback.handler.class", "sasl.client.callback.handler.class"];

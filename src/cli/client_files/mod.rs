@@ -34,9 +34,9 @@ use super::error::UsageError;
 use super::input::locate_property;
 use super::property::{ClientFile, PropertyValue, is_one_of};
 use crate::assign::stack::Stack;
-use crate::kafka::is_known_property;
+use crate::input::kafka::is_known_property;
 use crate::model::name::safe;
-use crate::text_file::read_bytes;
+use crate::support::text_file::read_bytes;
 
 pub(super) use translation::{Consumer, Overrides};
 

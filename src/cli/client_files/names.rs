@@ -2,7 +2,7 @@
 
 use crate::cli::property::joined::runs_into_secret;
 use crate::cli::property::{is_one_of, is_property_name};
-use crate::kafka::is_known_property;
+use crate::input::kafka::is_known_property;
 
 /// Every property of Kafka's admin client, consumer and producer. A test compares the list with their `ConfigDef`s.
 const JAVA: &str = include_str!("java_names.txt");

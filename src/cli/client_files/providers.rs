@@ -10,7 +10,7 @@ use thiserror::Error;
 use super::java_properties::{self, Entry};
 use super::syntax::{MAX_FILE_BYTES, Variables, replace_placeholders};
 use crate::model::IntoMap;
-use crate::text_file;
+use crate::support::text_file;
 
 #[derive(Debug, Error)]
 pub(super) enum ProviderError {

@@ -15,8 +15,8 @@ use thiserror::Error;
 
 use super::pem;
 use crate::cli::input::expand_home;
-use crate::kafka::pkcs12_entries;
-use crate::text_file::{decode_by_bom, read_bytes};
+use crate::input::kafka::pkcs12_entries;
+use crate::support::text_file::{decode_by_bom, read_bytes};
 
 /// A trust store with every public authority has less than 300 KB.
 const MAX_STORE_BYTES: u64 = 16 << 20;

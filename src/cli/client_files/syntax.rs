@@ -5,7 +5,7 @@ use super::kcat;
 use super::names::java_names;
 use crate::cli::property::is_one_of;
 use crate::cli::property::joined::{JOINED, inner_names};
-use crate::text_file::decode_by_bom;
+use crate::support::text_file::decode_by_bom;
 
 /// Real files are far shorter, also with certificates in them.
 pub(super) const MAX_FILE_BYTES: u64 = 1 << 20;

@@ -13,7 +13,7 @@ use super::syntax::Variables;
 use crate::cli::error::UsageError;
 use crate::cli::property::joined::{JOINED, may_hide_line};
 use crate::cli::property::{Property, PropertyValue};
-use crate::evidence::limits::rule_book::PropertiesFileGroup;
+use crate::diagnosis::evidence::limits::rule_book::PropertiesFileGroup;
 use crate::model::IntoMap;
 use crate::model::name::safe;
 

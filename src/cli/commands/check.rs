@@ -4,7 +4,6 @@ use std::process::ExitCode;
 
 use anyhow::{Context, ensure};
 
-use crate::alerting::check::{Check, Limit, Measure, Outcome, Status};
 use crate::cli::args::{self, monitoring::Limits};
 use crate::cli::clusters::{self, Each};
 use crate::cli::error::first_paragraph;
@@ -12,9 +11,10 @@ use crate::cli::recordings::reading_at;
 use crate::cli::settings::Settings;
 use crate::cli::signals::Hangup;
 use crate::cli::sources::{self, Polling, Start};
-use crate::collector::matchers;
-use crate::report::{print_text, progress};
-use crate::view::View;
+use crate::diagnosis::view::View;
+use crate::input::collector::matchers;
+use crate::output::alerting::check::{Check, Limit, Measure, Outcome, Status};
+use crate::output::report::{print_text, progress};
 
 pub(in crate::cli) fn run(args: &args::Check, settings: &Settings) -> anyhow::Result<ExitCode> {
     let check = check(args, settings)?;

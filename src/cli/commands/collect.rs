@@ -14,9 +14,9 @@ use crate::cli::connection::Connection;
 use crate::cli::error::UsageError;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
-use crate::collector;
-use crate::frame::encode;
-use crate::source::{Input, Source, demo};
+use crate::input::collector;
+use crate::input::source::{Input, Source, demo};
+use crate::model::frame::encode;
 
 pub(in crate::cli) fn run(args: &Collect, settings: &Settings) -> anyhow::Result<ExitCode> {
     let polling = Polling::every(settings.interval());

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use clap::CommandFactory;
 
 use crate::cli::args::{Args, Completions};
-use crate::report::print_text;
+use crate::output::report::print_text;
 
 /// Prints the completions for a shell.
 pub(in crate::cli) fn run(args: &Completions) -> anyhow::Result<ExitCode> {

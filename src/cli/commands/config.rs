@@ -8,7 +8,7 @@ use crate::cli::connection::Connection;
 use crate::cli::error::UsageError;
 use crate::cli::settings::Settings;
 use crate::model::name::safe;
-use crate::report::print_text;
+use crate::output::report::print_text;
 
 pub(in crate::cli) fn run(args: &Configuration, settings: &Settings) -> anyhow::Result<ExitCode> {
     match args {

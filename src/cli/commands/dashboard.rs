@@ -8,11 +8,11 @@ use crate::cli::connection::Connection;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::cli::terminal::{deck, finish, screen, show_several, warn_on_screen};
-use crate::collector::matchers;
-use crate::journal::Journal;
+use crate::input::collector::matchers;
+use crate::input::source::live;
 use crate::model::Name;
-use crate::source::live;
-use crate::tui;
+use crate::output::tui;
+use crate::support::journal::Journal;
 
 pub(in crate::cli) fn run(
     args: &Args,

@@ -8,11 +8,11 @@ use crate::cli::clusters::Each;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling, Start};
 use crate::cli::terminal::{deck, screen, show, show_several, warn_on_screen};
-use crate::journal::Journal;
+use crate::input::source::demo::{self, Options, Scenario};
 use crate::model::Name;
 use crate::model::figures::duration;
-use crate::report;
-use crate::source::demo::{self, Options, Scenario};
+use crate::output::report;
+use crate::support::journal::Journal;
 
 pub(in crate::cli) fn run(
     args: &Demo,

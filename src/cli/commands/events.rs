@@ -6,20 +6,20 @@ use std::process::ExitCode;
 use anyhow::ensure;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
-use crate::alerting::events::EventCursor;
 use crate::cli::args::monitoring::{EventFormat, Events};
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
 use crate::cli::recordings::{Opened, open, warn_of_unmatched};
 use crate::cli::settings::Settings;
 use crate::cli::sources;
+use crate::diagnosis::rebalances::GroupEvent;
+use crate::diagnosis::view::View;
+use crate::input::recording::Verify;
 use crate::model::name::safe;
-use crate::playback::play_every_poll;
-use crate::rebalances::GroupEvent;
-use crate::recording::Verify;
-use crate::report::json::event_line;
-use crate::view::View;
-use crate::wording::cause;
+use crate::output::alerting::events::EventCursor;
+use crate::output::report::json::event_line;
+use crate::output::wording::cause;
+use crate::session::playback::play_every_poll;
 
 pub(in crate::cli) fn run(args: &Events, settings: &Settings) -> anyhow::Result<ExitCode> {
     let ended =

@@ -5,16 +5,16 @@ use std::process::ExitCode;
 
 use tokio::net::TcpListener;
 
-use crate::alerting::exporter;
 use crate::cli::args::Exporter;
 use crate::cli::error::UsageError;
 use crate::cli::logging::{NonBlockingStderr, say};
 use crate::cli::settings::Settings;
 use crate::cli::signals::Hangup;
 use crate::cli::sources::{self, Polling};
-use crate::collector::matchers;
-use crate::playback::BackgroundRecorder;
-use crate::recording::Target;
+use crate::input::collector::matchers;
+use crate::input::recording::Target;
+use crate::output::alerting::exporter;
+use crate::session::playback::BackgroundRecorder;
 
 pub(in crate::cli) fn run(args: &Exporter, settings: &Settings) -> anyhow::Result<ExitCode> {
     let groups = matchers(&settings.watch.groups)?;

@@ -12,10 +12,10 @@ use crate::cli::input::read_input;
 use crate::cli::named;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
+use crate::diagnosis::view::Feed;
 use crate::model::Name;
 use crate::model::name::safe;
-use crate::report::{self, hash::Report};
-use crate::view::Feed;
+use crate::output::report::{self, hash::Report};
 
 pub(in crate::cli) fn run(args: &Hash, settings: &Settings) -> anyhow::Result<ExitCode> {
     if let Some(file) = &args.input {

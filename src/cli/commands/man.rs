@@ -10,7 +10,7 @@ use crate::cli::args::{Args, Man};
 use crate::cli::error::UsageError;
 use crate::model::name::safe;
 use crate::model::nearest::did_you_mean;
-use crate::report::print_text;
+use crate::output::report::print_text;
 
 /// Prints the manual page of lagtop or of one of its commands: as text on a terminal, and otherwise as roff, for `man`.
 pub(in crate::cli) fn run(args: &Man) -> anyhow::Result<ExitCode> {

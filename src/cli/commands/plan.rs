@@ -16,15 +16,15 @@ use crate::cli::named;
 use crate::cli::recordings::reading_at;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
-use crate::evidence::Drain;
+use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::monitor::metadata::around;
+use crate::diagnosis::plan::{Question, QuestionError};
+use crate::diagnosis::verdict::Unread;
+use crate::diagnosis::view::{Feed, GroupView, View};
 use crate::model::figures::{and_more, plural};
 use crate::model::{IntoMap, Name, Problem, rfc3339};
-use crate::monitor::metadata::around;
-use crate::plan::{Question, QuestionError};
-use crate::report::plan::{MemberDetails, MemberNames, PlanFormat, PlanReport, Saved, describe, input};
-use crate::report::{self, Outcome, Stay};
-use crate::verdict::Unread;
-use crate::view::{Feed, GroupView, View};
+use crate::output::report::plan::{MemberDetails, MemberNames, PlanFormat, PlanReport, Saved, describe, input};
+use crate::output::report::{self, Outcome, Stay};
 
 /// The time between polls while the rates are not known.
 const INTERVAL: Duration = Duration::from_secs(1);

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use crate::cli::config::Provenance;
 use crate::cli::settings::Settings;
 use crate::model::name::safe;
-use crate::report::print_text;
+use crate::output::report::print_text;
 
 pub(in crate::cli) fn run(settings: &Settings) -> anyhow::Result<ExitCode> {
     let Provenance { path, profiles, .. } = &settings.provenance;

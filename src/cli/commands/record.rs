@@ -13,13 +13,13 @@ use crate::cli::recordings::{cannot_record, start_recorder};
 use crate::cli::settings::Settings;
 use crate::cli::signals;
 use crate::cli::sources::{self, Polling};
-use crate::frame::{Frame, Stamped};
+use crate::input::recording::{Encoder, Piece, Recorder};
+use crate::input::source::availability::Availability;
+use crate::input::source::{Input, Source};
 use crate::model::Name;
 use crate::model::figures::{byte_size, duration};
+use crate::model::frame::{Frame, Stamped};
 use crate::model::name::safe;
-use crate::recording::{Encoder, Piece, Recorder};
-use crate::source::availability::Availability;
-use crate::source::{Input, Source};
 
 const STATUS_INTERVAL: Duration = Duration::from_secs(1);
 

@@ -10,17 +10,17 @@ use crate::cli::recordings::{Opened, moment, open, selects};
 use crate::cli::settings::Settings;
 use crate::cli::sources::runtime;
 use crate::cli::terminal::{deck, finish, screen, show, warn_on_screen};
-use crate::evidence::limits::rule_book::PropertiesFileGroup;
-use crate::frame::Pseudonyms;
-use crate::journal::Journal;
+use crate::diagnosis::evidence::limits::rule_book::PropertiesFileGroup;
+use crate::diagnosis::monitor::Monitor;
+use crate::input::recording::{Follower, Tape, Verify, group_ids};
+use crate::input::source::{Source, recording};
+use crate::model::frame::Pseudonyms;
 use crate::model::name::safe;
 use crate::model::{At, Name};
-use crate::monitor::Monitor;
-use crate::playback::{Deck, Place, Player};
-use crate::recording::{Follower, Tape, Verify, group_ids};
-use crate::source::{Source, recording};
-use crate::state_file::StateFile;
-use crate::tui;
+use crate::output::tui;
+use crate::session::playback::{Deck, Place, Player};
+use crate::session::state_file::StateFile;
+use crate::support::journal::Journal;
 
 /// How much of a stream from a pipe is kept, to go back in it.
 const KEPT: Duration = Duration::from_secs(3600);

@@ -15,14 +15,14 @@ use crate::cli::logging::say;
 use crate::cli::recordings::{Opened, moment, open, selects, warn_of_unmatched};
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
-use crate::frame::{Frame, Pseudonyms};
+use crate::diagnosis::monitor::Monitor;
+use crate::input::recording::{Encoder, Tape, Verify};
+use crate::input::source::Input;
+use crate::model::frame::{Frame, Pseudonyms};
 use crate::model::{At, Name};
-use crate::monitor::Monitor;
-use crate::playback::play_between;
-use crate::recording::{Encoder, Tape, Verify};
-use crate::report::{self, Stay, incident, print_text, progress};
-use crate::source::Input;
-use crate::tui::{Charset, Look, Theme};
+use crate::output::report::{self, Stay, incident, print_text, progress};
+use crate::output::tui::{Charset, Look, Theme};
+use crate::session::playback::play_between;
 
 /// What a cluster is asked for if the user names no time.
 const LAST: Duration = Duration::from_secs(3600);

@@ -4,8 +4,6 @@ use std::future::pending;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use crate::alerting::metrics::render_once;
-use crate::alerting::reading::Reading;
 use crate::cli::args::{Snapshot, SnapshotFormat};
 use crate::cli::clusters::{self, Each};
 use crate::cli::error::UsageError;
@@ -13,15 +11,17 @@ use crate::cli::logging::say;
 use crate::cli::recordings::readings_at;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling, Start};
-use crate::collector::matchers;
+use crate::diagnosis::view::View;
+use crate::input::collector::matchers;
+use crate::input::source::Source;
 use crate::model;
-use crate::playback::{Player, Timeline};
-use crate::report::table::Contents;
-use crate::report::{self, Outcome, Shape, Stay};
-use crate::source::Source;
-use crate::tui::{self, picture};
-use crate::view::View;
-use crate::wording::selection::may_read_selected_topics;
+use crate::output::alerting::metrics::render_once;
+use crate::output::alerting::reading::Reading;
+use crate::output::report::table::Contents;
+use crate::output::report::{self, Outcome, Shape, Stay};
+use crate::output::tui::{self, picture};
+use crate::output::wording::selection::may_read_selected_topics;
+use crate::session::playback::{Player, Timeline};
 
 pub(in crate::cli) fn run(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {
     if args.screen.is_some() && args.format != SnapshotFormat::Svg {

@@ -7,8 +7,8 @@ use ratatui::backend::IntoCrossterm;
 use ratatui::crossterm::style::{ContentStyle, force_color_output};
 
 use crate::cli::args::Themes;
-use crate::report::print_text;
-use crate::tui::{ColourWish, Depth, Environment, Role, Theme, depth};
+use crate::output::report::print_text;
+use crate::output::tui::{ColourWish, Depth, Environment, Role, Theme, depth};
 
 /// The words that show each theme, as they look on the screen.
 const SAMPLE: [(&str, Role); 8] = [

@@ -8,12 +8,12 @@ use clap::ValueEnum;
 use crate::assign::Assignor;
 use crate::cli::parse;
 use crate::cli::property::KafkaClient;
-use crate::collector;
-use crate::evidence::Reset;
-use crate::frame::order::{Isolation, LogMode, PastMode};
+use crate::diagnosis::evidence::Reset;
+use crate::diagnosis::rebalances::Storm;
+use crate::input::collector;
+use crate::model::frame::order::{Isolation, LogMode, PastMode};
 use crate::model::name::safe;
-use crate::rebalances::Storm;
-use crate::tui::{ColourWish, Depth, Theme};
+use crate::output::tui::{ColourWish, Depth, Theme};
 
 pub(in crate::cli) struct Key {
     pub name: &'static str,

@@ -17,7 +17,7 @@ use super::error::UsageError;
 use super::property::{ClientFile, ConnectionLayer, Property, PropertyValue};
 use crate::model::name::safe;
 use crate::model::nearest::did_you_mean;
-use crate::text_file;
+use crate::support::text_file;
 use document::{Document, Value, plain};
 use keys::{BOOTSTRAP_SERVER, COMMAND_CONFIG};
 use tables::Tables;

@@ -10,12 +10,12 @@ use serde::de::{self, Deserialize, Deserializer, SeqAccess, Visitor};
 use super::keys::parse_choice;
 use crate::assign::stack::Stack;
 use crate::cli::parse;
-use crate::collector;
-use crate::evidence::limits::rule_book::{GroupRule, Ownership};
-use crate::evidence::{Reset, Rule, Rules};
+use crate::diagnosis::evidence::limits::rule_book::{GroupRule, Ownership};
+use crate::diagnosis::evidence::{Reset, Rule, Rules};
+use crate::input::collector;
 use crate::model::Name;
 use crate::model::name::safe;
-use crate::tui::{self, Keymap};
+use crate::output::tui::{self, Keymap};
 
 #[derive(Debug, Default, serde::Deserialize)]
 #[serde(default)]
@@ -95,8 +95,8 @@ impl OfGroups {
 
 impl Thresholds {
     /// The thresholds for all groups. `unless` has the defaults for what the file does not set.
-    pub(in crate::cli) fn rules(&self, unless: crate::evidence::Thresholds) -> Rules {
-        let default = crate::evidence::Thresholds {
+    pub(in crate::cli) fn rules(&self, unless: crate::diagnosis::evidence::Thresholds) -> Rules {
+        let default = crate::diagnosis::evidence::Thresholds {
             lag: self.lag.or(unless.lag),
             time_lag: self.time_lag.unwrap_or(unless.time_lag),
             abandoned_after: self.abandoned_after.unwrap_or(unless.abandoned_after),

@@ -22,10 +22,10 @@ use super::property::{
     ClientFile, ConnectionLayer, KafkaClient, Property, PropertyValue, canonical, is_conventional_variable,
     is_property_name, is_secret,
 };
-use crate::kafka::Properties;
+use crate::input::kafka::Properties;
 use crate::model::IntoMap;
 use crate::model::name::safe;
-use crate::text_file;
+use crate::support::text_file;
 use sources::Chosen;
 
 const MAX_PROPERTY_BYTES: u64 = 1 << 20;
@@ -104,7 +104,8 @@ impl Connection {
         properties.map(|(key, Setting { value, origin, .. })| {
             let value = value.expose_secret();
             // An unknown name may be that of a password, misspelt.
-            let is_public = !is_secret(key) && (key.starts_with("lagtop.") || crate::kafka::is_known_property(key));
+            let is_public =
+                !is_secret(key) && (key.starts_with("lagtop.") || crate::input::kafka::is_known_property(key));
             let masked = match value.split_once("-----BEGIN ") {
                 _ if !is_public => "…".to_owned(),
                 Some(_) => "-----BEGIN …".to_owned(),

@@ -23,9 +23,9 @@ use super::error::UsageError;
 use super::help;
 use super::parse::months_warning;
 use super::settings::CommonFlags;
-use crate::evidence::Thresholds;
+use crate::diagnosis::evidence::Thresholds;
 use crate::model::Name;
-use crate::tui;
+use crate::output::tui;
 use command_line::{CommandLine, innermost, is_incomplete};
 use profiles::Selected;
 

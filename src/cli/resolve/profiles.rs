@@ -6,7 +6,7 @@ use super::command_line::CommandLine;
 use super::environment::variable_name;
 use crate::cli::config::{Config, Environment};
 use crate::cli::error::UsageError;
-use crate::collector::matchers;
+use crate::input::collector::matchers;
 use crate::model::figures::plural;
 use crate::model::name::safe;
 

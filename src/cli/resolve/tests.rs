@@ -7,10 +7,10 @@ use crate::assign::Assignor;
 use crate::cli::args::{Cluster, Demo, Plan};
 use crate::cli::connection::Connection;
 use crate::cli::settings::Settings;
-use crate::evidence::Reset;
-use crate::frame::order::{History, Isolation, LogMode, PastMode};
+use crate::diagnosis::evidence::Reset;
 use crate::model::Name;
-use crate::tui::ColourWish;
+use crate::model::frame::order::{History, Isolation, LogMode, PastMode};
+use crate::output::tui::ColourWish;
 
 const ALL: &str = r#"
 bootstrap-server = "file:1"
@@ -82,7 +82,10 @@ fn servers(cluster: &Cluster) -> String {
 #[test]
 fn the_file_is_over_the_defaults() {
     let plain = options("", &[], &[]);
-    assert_eq!((plain.watch.interval, plain.preferences.keep), (Some(Duration::from_secs(2)), crate::monitor::KEEP));
+    assert_eq!(
+        (plain.watch.interval, plain.preferences.keep),
+        (Some(Duration::from_secs(2)), crate::diagnosis::monitor::KEEP)
+    );
     let none = plain.preferences;
     assert_eq!(none.thresholds.of(&Name::new("billing")), Thresholds::default());
 

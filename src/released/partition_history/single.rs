@@ -5,8 +5,8 @@
 use std::time::Duration;
 
 use super::{Committed, LastCommit, PartitionHistory};
-use crate::evidence::progress::{CommitTime, ConsumerProgress, Offsets};
-use crate::evidence::{Direction, Rate, Samples, trend};
+use crate::diagnosis::evidence::progress::{CommitTime, ConsumerProgress, Offsets};
+use crate::diagnosis::evidence::{Direction, Rate, Samples, trend};
 use crate::model::At;
 
 const MAX_LAG_SAMPLES: usize = 48;

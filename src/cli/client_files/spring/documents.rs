@@ -9,7 +9,7 @@ use super::error::SpringError;
 use super::yaml::{self, MAX_DOCUMENTS, YamlError};
 use crate::cli::client_files::java_properties::{Entry, Malformed};
 use crate::cli::client_files::syntax::{self, Dialect, MAX_FILE_BYTES};
-use crate::text_file::read_bytes;
+use crate::support::text_file::read_bytes;
 
 /// An application has one file, and one for each of a few active profiles.
 const MAX_FILES: usize = 16;

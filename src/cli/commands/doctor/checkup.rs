@@ -4,10 +4,10 @@ use std::fmt::Write;
 
 use serde::Serialize;
 
-use crate::kafka::{Address, BrokerMap, Certificate, Reached, Step};
+use crate::input::kafka::{Address, BrokerMap, Certificate, Reached, Step};
 use crate::model::Problem;
 use crate::model::name::safe;
-use crate::report::json::shared_cause::SharedCauseRow;
+use crate::output::report::json::shared_cause::SharedCauseRow;
 
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Checkup {
@@ -161,7 +161,7 @@ impl BrokerLine {
         Self {
             broker,
             address: address.to_string(),
-            release: reached.versions.as_ref().map(crate::kafka::Versions::release),
+            release: reached.versions.as_ref().map(crate::input::kafka::Versions::release),
             problem: obstacle.map(|obstacle| safe(&obstacle.cause).into_owned()),
             remedy: obstacle.map(|obstacle| {
                 if reached.is_unreachable() { map.remedy(broker, address) } else { safe(&obstacle.remedy).into_owned() }

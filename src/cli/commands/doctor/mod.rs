@@ -13,15 +13,15 @@ use crate::cli::connection::Connection;
 use crate::cli::error::UsageError;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
-use crate::collector::permissions::{Authorizer, Permission};
-use crate::frame::{Frame, Order, Stamped, order};
-use crate::kafka::{Address, Properties, library_version, reach, reach_issuer, server_address};
+use crate::diagnosis::monitor::Monitor;
+use crate::input::collector::permissions::{Authorizer, Permission};
+use crate::input::kafka::{Address, Properties, library_version, reach, reach_issuer, server_address};
+use crate::input::source::{Input, Source, live};
 use crate::model::figures::plural;
+use crate::model::frame::{Frame, Order, Stamped, order};
 use crate::model::{Missing, Name, Problem, Snapshot};
-use crate::monitor::Monitor;
-use crate::report::json::shared_cause::{self, SharedCauseRow};
-use crate::report::{Format, print_text};
-use crate::source::{Input, Source, live};
+use crate::output::report::json::shared_cause::{self, SharedCauseRow};
+use crate::output::report::{Format, print_text};
 use checkup::{BrokerLine, Checkup, Finding, LogLine, Server, SlowLine};
 
 /// The longest time for a step on the way to a broker.

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::cli::sources::{Polling, launch};
-use crate::frame::order;
+use crate::model::frame::order;
 
 // A command line for each command. The empty one is the dashboard.
 const SCREENS: &[&str] = &["", "config show", "demo", "replay f"];

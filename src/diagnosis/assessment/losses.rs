@@ -1,0 +1,59 @@
+//! What a group's [`Ledger`] means for its view: the counts that screens and reviews give, and the note about records
+//! that it may have skipped. A certain loss is a finding of its partition instead, by the rules in `verdict`.
+
+use crate::diagnosis::evidence::ledger::{Ledger, UnreadCounts, UnreadKind, UnreadRange};
+use crate::diagnosis::verdict::Position;
+use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::model::At;
+
+/// Adds a note to the group's judgement if a recent commit may have skipped records.
+pub(super) fn note_possible_skips(group: &mut GroupView, ledger: &Ledger, now: At) {
+    if ledger.is_empty() {
+        return;
+    }
+    let possible = group.partitions.iter().enumerate().filter_map(|(index, row)| {
+        let mut ranges = ledger.ranges_of(&row.topic, row.partition).iter().filter(|range| !range.kind.is_lost());
+        let newest = ranges.next_back().filter(|newest| newest.is_recent(now))?;
+        Some((index, newest, ranges.map(|range| range.records).fold(newest.records, u64::saturating_add)))
+    });
+    let possible: Vec<(usize, &UnreadRange, u64)> = possible.collect();
+    let Some(&(worst, newest, _)) = possible.iter().max_by_key(|(.., records)| *records) else { return };
+    let records = possible.iter().map(|(.., records)| u128::from(*records)).sum();
+    let reason = Position::maybe_skipped(records, newest.kind.cause(), now.since(newest.at));
+    group.judgement.add_note_about_partitions(reason.into(), Some(worst), possible.len());
+}
+
+impl GroupView {
+    /// The ranges of a partition that the group has passed without reading, oldest first.
+    pub(crate) fn unread_ranges(&self, row: &PartitionView) -> &[UnreadRange] {
+        let ledger = self.severity_assessment().ledger.as_ref();
+        ledger.map_or(&[], |ledger| ledger.ranges_of(&row.topic, row.partition))
+    }
+
+    /// What the group has not read in its current incident, and will not read by itself.
+    pub(crate) fn unread_counts(&self) -> UnreadCounts {
+        let mut counts = self.severity_assessment().ledger.as_ref().map(|ledger| ledger.counts()).unwrap_or_default();
+        counts.add(UnreadKind::Gone, u64::try_from(self.totals.lost).unwrap_or(u64::MAX));
+        counts
+    }
+
+    /// The part of [`Self::unread_counts`] that a reset can bring back.
+    pub(crate) fn readable_unread_counts(&self) -> UnreadCounts {
+        let mut counts = UnreadCounts::default();
+        for row in &self.partitions {
+            for range in self.unread_ranges(row) {
+                let readable = range.readable_offsets(row.start).unwrap_or_default();
+                counts.add(range.kind, readable.end.abs_diff(readable.start));
+            }
+        }
+        counts
+    }
+
+    /// The records that the group has lost and moved past during its open incident. A finding tells of those that its
+    /// commits have not passed yet.
+    pub(crate) fn lost_records(&self) -> Option<u64> {
+        let ledger = self.incident().and(self.severity_assessment().ledger.as_ref())?;
+        let in_finding = u64::try_from(self.records_in_deleted_topics()).unwrap_or(u64::MAX);
+        Some(ledger.counts().lost().saturating_sub(in_finding)).filter(|records| *records > 0)
+    }
+}

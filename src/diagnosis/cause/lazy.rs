@@ -1,0 +1,477 @@
+//! Computes a group's advice when a screen or a report first asks for it. Advice is lazy because it is costly: finding
+//! out how many members are enough takes several simulated plans.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use super::input_past::InputPast;
+use super::remedies::checking::AWAIT_EFFECT;
+use super::remedies::observed::BROKER_TROUBLE;
+use super::shared_cause::SharedCause;
+use super::what_changed::{BrokerHistory, IncidentTimeline, TimelineEvent};
+use super::{
+    Advice, AdviceContext, Case, CauseProvenance, Disturbance, LagForecast, Limit, Planner, Retention,
+    lagtop_plan_command,
+};
+use crate::assign::Assignor;
+use crate::diagnosis::assessment::Assessment;
+use crate::diagnosis::evidence::limits::rule_book::Ownership;
+use crate::diagnosis::evidence::logs::LogHistories;
+use crate::diagnosis::evidence::{Direction, Drain, NoDrain, Tracker};
+use crate::diagnosis::plan::basis::consumers::ConsumerFacts;
+use crate::diagnosis::plan::{
+    AssignmentBarChart, Needed, OptionRatingSettings, Options, Outcome, PlanOption, PlannedChange, Question,
+    is_gain_worth_a_rebalance, view_with_recommended_plan,
+};
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::rebalances::DepartureCause;
+use crate::diagnosis::view::{GroupView, View};
+use crate::model::{Name, Topic, Wall};
+
+/// How long lagtop gives no advice after its address starts leading to another cluster. Offsets from the old cluster,
+/// and consumers that have not moved yet, would look like faults.
+const ADVICE_PAUSE_AFTER_CLUSTER_SWITCH: Duration = Duration::from_secs(600);
+
+/// Whether lagtop's address began to lead to another cluster less than [`ADVICE_PAUSE_AFTER_CLUSTER_SWITCH`] ago.
+pub(crate) fn has_just_switched_cluster(view: &View) -> bool {
+    view.switched.as_ref().is_some_and(|switched| view.now.since(switched.at) < ADVICE_PAUSE_AFTER_CLUSTER_SWITCH)
+}
+
+/// The inputs of a group's advice, and the advice itself once it has been computed.
+#[derive(Debug, Clone, Default)]
+pub struct LazyAdvice {
+    /// What the advice needs besides the group's view. `None` if the group gets no advice.
+    context: Option<AdviceContext>,
+    /// Set by `--advice=false`. lagtop then hides the advice, but still finds the cause.
+    is_hidden: bool,
+    /// What lagtop knows about the group's consumers, such as their client library. Set even if the group gets no
+    /// advice.
+    pub(crate) consumers: ConsumerFacts,
+    shared_cause: Option<Arc<SharedCause>>,
+    pub(crate) assessment: Assessment,
+    /// By how much the oldest record is probably older than the lower bound of its age. Both grow alike between polls.
+    pub(crate) likely_excess_over_time_lag: Duration,
+    pub(crate) input_past: Option<Arc<InputPast>>,
+    incident_timeline: Option<Arc<IncidentTimeline>>,
+    pub(crate) ownership: Option<Arc<Ownership>>,
+    cached_advice: OnceLock<Vec<Advice>>,
+    /// The changes that could clear the lag, such as more members, simulated from the rates alone without regard to the
+    /// cause.
+    simulated_plan_options: OnceLock<Box<Options>>,
+    /// The changes that could clear the lag, such as more members, limited to those that suit the cause of the trouble.
+    applicable_plan_options: OnceLock<Box<Options>>,
+    /// A copy of the group's view with the recommended assignment plan, if that differs from the plan that the view
+    /// shows.
+    view_with_recommended_plan: OnceLock<Option<Arc<GroupView>>>,
+}
+
+/// Compares what the stages have concluded. The advice itself may not be computed yet: compare [`GroupView::advice`].
+impl PartialEq for LazyAdvice {
+    fn eq(&self, other: &Self) -> bool {
+        self.assessment == other.assessment
+            && self.shared_cause == other.shared_cause
+            && self.incident_timeline == other.incident_timeline
+            && self.ownership == other.ownership
+    }
+}
+
+/// The user's settings that a group's advice depends on.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct AdviceSettings<'a> {
+    pub target_drain_time: Duration,
+    pub shows_advice: bool,
+    pub has_group_time_lag_threshold: bool,
+    pub command_config: Option<&'a Name>,
+}
+
+impl GroupView {
+    /// Stores the inputs that the group's advice will need. A dormant group, or a healthy one without recent
+    /// rebalances, gets no advice.
+    pub(crate) fn enable_advice(
+        &mut self,
+        (tracker, disturbed): (&Tracker, Option<(Wall, Disturbance)>),
+        (topics, logs): (&BTreeMap<Name, Topic>, &LogHistories),
+        (view, brokers): (&View, &BrokerHistory),
+        wishes: AdviceSettings<'_>,
+    ) {
+        if self.is_dormant() || (self.judgement.severity == Severity::Ok && self.rebalances.frequency.per_hour == 0) {
+            return;
+        }
+        let read = self.partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(|same| same.first());
+        let log_start_trends = read.clone().map(|row| (row.topic.clone(), logs.log_start_trend(&row.topic)));
+        let retention = read
+            .filter_map(|partition| Some((partition.topic.clone(), retention_limits(topics.get(&partition.topic)?))));
+        let basis = AdviceContext {
+            now: view.wall(view.now).unwrap_or_default(),
+            monotonic_now: view.now,
+            last_disturbance: disturbed,
+            may_pause_by_design: tracker.may_intentionally_lag_for(self.thresholds.time_lag)
+                && !wishes.has_group_time_lag_threshold,
+            slow_partition_consume_rates: tracker
+                .slow_to_process_partitions()
+                .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
+                .collect(),
+            was_stuck_before_owner_changed: self.judgement.verdict == Verdict::Stalled
+                && tracker.was_stuck_before_owner_change(),
+            bootstrap_address: bootstrap_address(view),
+            command_config: wishes.command_config.cloned(),
+            fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
+            cluster_troubles: Arc::clone(&brokers.troubles),
+            target_drain_time: wishes.target_drain_time,
+            retention_by_topic: retention.collect(),
+            log_start_trends: if self.unread_counts().lost_or_possibly_skipped() > 0 {
+                log_start_trends.collect()
+            } else {
+                Box::default()
+            },
+            starts_at_oldest_by_default: tracker.starts_at_oldest_by_default,
+        };
+        (self.lazy_advice.context, self.lazy_advice.is_hidden) = (Some(basis), !wishes.shows_advice);
+    }
+}
+
+/// The bootstrap address to put into suggested commands: the address that the user gave, or else that of a broker.
+fn bootstrap_address(view: &View) -> Option<Name> {
+    let cluster = &view.cluster;
+    let is_address = |text: &str| text.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+    if cluster.name.raw().split(',').all(is_address) {
+        return Some(cluster.name.clone());
+    }
+    cluster.nodes.values().next().map(|broker| Name::new(format!("{}:{}", broker.host.raw(), broker.port)))
+}
+
+impl GroupView {
+    /// The fault that this group shares with other groups, or the cluster fault that affects it.
+    pub(crate) fn shared_cause(&self) -> Option<&Arc<SharedCause>> {
+        self.lazy_advice.shared_cause.as_ref()
+    }
+
+    /// Sets the group's shared cause, and discards the cached advice, which depends on it.
+    pub(super) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
+        let (cached_advice, simulated_options, options, recommended_view) = Default::default();
+        self.lazy_advice = LazyAdvice {
+            shared_cause,
+            cached_advice,
+            simulated_plan_options: simulated_options,
+            applicable_plan_options: options,
+            view_with_recommended_plan: recommended_view,
+            ..std::mem::take(&mut self.lazy_advice)
+        };
+        self.packed.iter_mut().for_each(|packed| packed.drop_cached_unpacked_view());
+    }
+
+    /// Whether a broker failure may explain why a member left the group at `time`.
+    pub(crate) fn may_broker_fault_explain_departure(&self, departure: DepartureCause, time: Wall) -> bool {
+        self.lazy_advice
+            .context
+            .as_ref()
+            .is_some_and(|basis| basis.cluster_troubles.may_explain_departure(departure, time))
+    }
+
+    /// The events that lagtop observed around the group's open incident.
+    pub(crate) fn incident_timeline(&self) -> Option<&IncidentTimeline> {
+        self.lazy_advice.incident_timeline.as_deref()
+    }
+
+    pub(crate) fn set_incident_timeline(&mut self, what_changed: Option<IncidentTimeline>) {
+        self.lazy_advice.incident_timeline = what_changed.map(Arc::new);
+    }
+
+    pub(crate) fn set_ownership(&mut self, ownership: Option<Arc<Ownership>>) {
+        self.lazy_advice.ownership = ownership;
+    }
+
+    /// The instruction for applying `change` to this group, if the change needs a client setting.
+    pub(crate) fn instruction_to_apply(&self, change: &PlannedChange) -> Option<String> {
+        let bootstrap = self.lazy_advice.context.as_ref().and_then(|basis| basis.bootstrap_address.as_ref());
+        change.assignor_switch_instruction(self.consumer_setup(), |more_members| {
+            lagtop_plan_command(bootstrap, &self.id, more_members)
+        })
+    }
+
+    /// Whether another assignment or more members could help, given the cause of the group's trouble.
+    fn may_benefit_from_scaling(&self) -> bool {
+        !self.lazy_advice.is_hidden
+            && !self.has_cause_outside_consumers()
+            && !self.advice().iter().any(Advice::rules_out_scaling)
+    }
+
+    /// Whether one member is measurably overloaded while others have spare capacity, and the diagnosed cause leaves
+    /// that measurement valid. An unknown cause and a lost coordinator do, for example.
+    fn has_measured_load_skew(&self) -> bool {
+        let is_beside_skew = self.root_cause_advice().is_some_and(|cause| {
+            let has_lost_coordinator = self.incident_timeline().is_some_and(IncidentTimeline::has_lost_coordinator);
+            cause.cause_provenance() == Some(CauseProvenance::Unknown)
+                || cause.advised_option().is_some()
+                || (has_lost_coordinator
+                    && (cause.is_from_remedy(&AWAIT_EFFECT) || cause.is_from_remedy(&BROKER_TROUBLE)))
+        });
+        let is_overloaded = || {
+            self.current_member_loads()
+                .most_loaded_member()
+                .is_some_and(|(_, load)| load.produce_rate_over_capacity > 1.0)
+        };
+        is_beside_skew
+            && !self.lazy_advice.is_hidden
+            && !self.has_cause_outside_consumers()
+            && is_overloaded()
+            && self.is_unevenly_assigned()
+    }
+
+    fn has_cause_outside_consumers(&self) -> bool {
+        self.shared_cause().is_some_and(|cause| cause.rules_out_consumer_fault())
+    }
+
+    /// Whether the planned assignment is worth its partition moves, because the lag of the group or of some partitions
+    /// drains clearly sooner. Without drain times, it must clearly cut the largest lag of a member. Always false if a
+    /// consumer hangs or is stuck, or if the advice rules out a reassignment.
+    pub fn would_gain(&self) -> bool {
+        let drain = self.drain_at_present_rates();
+        let is_blocked = matches!(self.judgement.rank(), (Severity::Critical, Verdict::Stopped | Verdict::Stalled));
+        if drain == Drain::Done || is_blocked {
+            return false;
+        }
+        let plan = self.plan().filter(|plan| plan.moves > 0);
+        // A silent member is a fault to mend, and no reason to rebalance the others.
+        let plan = plan.filter(|plan| plan.question.without.is_empty() || self.is_plan_requested());
+        let plan =
+            plan.filter(|plan| self.is_plan_requested() || !self.is_second_change_needless(plan.drains.group.drain));
+        plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
+            let then = (plan.drains.group.drain, plan.metrics.largest_lag);
+            is_gain_worth_a_rebalance((drain, now.largest_lag), then) || self.is_partial_recovery_worthwhile()
+        }) && !self.is_plan_ruled_out()
+    }
+
+    /// Whether reassigning partitions is pointless whatever the forecasts say, because the trouble has another cause or
+    /// the group keeps rebalancing.
+    pub(crate) fn is_plan_ruled_out(&self) -> bool {
+        let is_in_storm = self.rebalances.frequency.storm.is_some() && self.advised_reassignment().is_none();
+        let is_ruled_out_by_cause =
+            self.advice().iter().any(Advice::rules_out_reassignment) && !self.has_measured_load_skew();
+        is_in_storm || self.has_cause_outside_consumers() || is_ruled_out_by_cause
+    }
+
+    /// Whether the members or the assignor changed so recently that the rates still mix the old and the new assignment.
+    pub(crate) fn awaits_effect_of_change(&self) -> bool {
+        self.advice_even_if_hidden().first().is_some_and(|advice| advice.is_from_remedy(&AWAIT_EFFECT))
+    }
+
+    /// The bars of the current assignment and, with `shows_plan`, those of the plan.
+    pub(crate) fn bar_chart(&self, shows_plan: bool) -> AssignmentBarChart<'_> {
+        AssignmentBarChart { group: self, shows_plan, is_plan_ruled_out: shows_plan && self.is_plan_ruled_out() }
+    }
+
+    /// The parameters for a what-if simulation, such as the assignor and the added members, that shows the effect of
+    /// `option`.
+    pub(crate) fn what_if_question_for(&self, option: &PlanOption) -> Option<Question> {
+        match option.change {
+            PlannedChange::Members(_) => Some(Question {
+                members: option.added_members.try_into().ok()?,
+                ..Question::of(self.current_assignor().unwrap_or_default())
+            }),
+            _ => option.change.question_for_assignor_switch(),
+        }
+    }
+
+    /// The way to clear the lag that the screen presents as the next step: the one that the user asked to simulate, or
+    /// else the advised one.
+    pub(crate) fn highlighted_option(&self) -> Option<&PlanOption> {
+        if self.is_plan_requested() {
+            let is_asked =
+                |option: &&PlanOption| self.what_if_question_for(option).as_ref() == Some(&self.lazy_plan.question);
+            return self.plan_options().all_rows().iter().find(is_asked);
+        }
+        self.plan_options().option_for_change(self.advised_change()?)
+    }
+
+    /// The changes that could clear the group's lag, such as more members, with the advised one marked as recommended.
+    /// The list is empty if the cause of the trouble invalidates the forecasts.
+    pub(crate) fn plan_options(&self) -> &Options {
+        self.lazy_advice.applicable_plan_options.get_or_init(|| {
+            let (Some(basis), Some(terms)) = (&self.basis, self.plan_option_constraints()) else {
+                return Box::default();
+            };
+            if !self.lazy_advice.is_hidden
+                && !self.has_cause_outside_consumers()
+                && let Some(options) = self.options_of_unblocked_pools(terms)
+            {
+                return Box::new(options);
+            }
+            if !self.may_benefit_from_scaling() && !self.has_measured_load_skew() {
+                return Box::default();
+            }
+            let options = self.simulated_plan_options().clone();
+            let mut primary = self.advice().iter().filter(|advice| !advice.is_secondary());
+            Box::new(match primary.find_map(Advice::advised_option) {
+                // The plan finds the slowest member, and the diagnosis decides whether that is the cause.
+                Some(change) if change.targets_slow_member() => match basis.slow_member(&self.capacity_error_margins())
+                {
+                    Some(slow) => options.with_slow_member_options(basis, &slow),
+                    None => options,
+                },
+                Some(change @ PlannedChange::Members(members)) => {
+                    options.with_scale_out_option(basis, *members, terms).with_preferred_change(change.clone())
+                }
+                Some(change) if options.option_for_change(change).is_some() => {
+                    options.with_preferred_change(change.clone())
+                }
+                _ => options,
+            })
+        })
+    }
+
+    fn plan_option_constraints(&self) -> Option<OptionRatingSettings> {
+        Some(OptionRatingSettings {
+            client_library: self.client_library(),
+            drain_within: self.lazy_advice.context.as_ref()?.target_drain_time,
+        })
+    }
+
+    /// Whether the group's current members would be enough under another assignment, even one that the group cannot
+    /// use.
+    pub(crate) fn is_unevenly_assigned(&self) -> bool {
+        let options = self.simulated_plan_options();
+        // An assignment that only halves a wait of hours is not the cause, beside members that would end it in time.
+        let best = options.recommended().map_or(Outcome::Helps, |best| best.outcome);
+        options.best_assignor_switch().is_some_and(|option| option.is_based_on_rates && option.outcome <= best)
+    }
+
+    /// How many members would drain the group's lag within `--drain-within`; never fewer than it has. `None` if no
+    /// number is known to be enough, as when all members wait for one database.
+    pub(crate) fn members_needed(&self) -> Option<usize> {
+        let within = self.lazy_advice.context.as_ref()?.target_drain_time;
+        if matches!(self.drains?.group.drain, Drain::In(time) if time <= within) {
+            return Some(self.members_now());
+        }
+        if self.may_benefit_from_scaling() { Planner::needed(self, within)?.in_time } else { None }
+    }
+
+    pub(super) fn simulated_plan_options(&self) -> &Options {
+        self.lazy_advice.simulated_plan_options.get_or_init(|| {
+            let (Some(basis), Some(terms)) = (&self.basis, self.plan_option_constraints()) else {
+                return Box::default();
+            };
+            let options =
+                self.options_with_forecasts().unwrap_or_else(|| basis.options(&basis.search_options(terms), terms));
+            let options = options.with_current_forecast(self.drains.unwrap_or_default().group);
+            Box::new(if self.was_last_scale_out_ineffective() { options.without_scale_outs() } else { options })
+        })
+    }
+
+    /// The change of members or assignor that the advice recommends as the next step. It may be missing from the
+    /// simulated ways to clear the lag, because an assignor that uses idle members is advised even without a backlog.
+    pub(crate) fn advised_change(&self) -> Option<&PlannedChange> {
+        self.advice().first()?.advised_option()
+    }
+
+    /// The parameters for a what-if simulation of the advised change, if that change reassigns partitions with another
+    /// assignor or with lagtop's own plan. It may also add members.
+    pub(crate) fn advised_reassignment(&self) -> Option<Question> {
+        self.advised_change()?.question_for_assignor_switch()
+    }
+
+    /// The view of this group that shows the recommended plan. This is `self`, unless the advice adds members to the
+    /// plan.
+    pub(crate) fn with_recommended_plan(&self) -> &Self {
+        let other = || {
+            let question = self.advised_reassignment().filter(|advised| advised.assignor == Assignor::LagBalanced)?;
+            if question.is_plain() || self.is_plan_requested() {
+                return None;
+            }
+            view_with_recommended_plan(self, &question).map(Arc::new)
+        };
+        self.lazy_advice.view_with_recommended_plan.get_or_init(other).as_deref().unwrap_or(self)
+    }
+
+    /// Computes and caches the plans and the advice now, so that drawing a screen does not have to.
+    pub(crate) fn precompute_plans_and_advice(&self) {
+        self.plan_options();
+        self.precompute_bar_chart();
+        self.with_recommended_plan().plan_options();
+        self.with_recommended_plan().precompute_bar_chart();
+    }
+
+    /// The advice for this group, with the root cause first. Empty with `--advice=false`.
+    pub fn advice(&self) -> &[Advice] {
+        if self.lazy_advice.is_hidden { &[] } else { self.advice_even_if_hidden() }
+    }
+
+    fn advice_even_if_hidden(&self) -> &[Advice] {
+        let advise = |context| Case::new(self, context, self.client_library(), self.lag_forecast(), self).advise();
+        self.lazy_advice.cached_advice.get_or_init(|| self.lazy_advice.context.as_ref().map(advise).unwrap_or_default())
+    }
+
+    fn lag_forecast(&self) -> LagForecast<'_> {
+        let shown = self.drains.unwrap_or_default().group.drain;
+        // A group whose capacity about equals its input has no drain time that could be shown, and still needs advice.
+        let stagnates = shown == Drain::None(NoDrain::Uncertain) && self.direction == Direction::Flat;
+        LagForecast {
+            drain_time: if stagnates { self.drain_at_present_rates() } else { shown },
+            plan_options: self.simulated_plan_options(),
+            slow_member: self.basis.as_ref().and_then(|basis| {
+                let limits = self.partition_speed_limits();
+                basis
+                    .slow_member(&self.capacity_error_margins())
+                    .filter(|slow| !basis.is_as_fast_per_partition_as_peers(slow.member_index, limits))
+            }),
+        }
+    }
+
+    /// The advice that names the cause of the group's trouble. It is computed on first use, because that takes
+    /// simulated plans.
+    pub(crate) fn root_cause_advice(&self) -> Option<&Advice> {
+        let primary = || self.advice_even_if_hidden().iter().filter(|advice| !advice.is_secondary());
+        // A loss, or restarts that make a storm, may be all that is wrong.
+        let first = primary().find(|advice| advice.cause_provenance().is_some()).or_else(|| primary().next())?;
+        Some(first.found.cause_before_rebalance.as_deref().unwrap_or(first))
+    }
+
+    /// Whether `observation` is the event that led to the cause of the group's trouble.
+    pub(crate) fn is_explained_by(&self, observation: &TimelineEvent) -> bool {
+        self.root_cause_advice().is_some_and(|cause| cause.found.triggering_event.as_ref() == Some(observation))
+    }
+}
+
+fn retention_limits(topic: &Topic) -> Retention {
+    Retention {
+        time: Limit::of(topic.retention_ms),
+        size: Limit::of(topic.retention_bytes),
+        segment: Limit::of(topic.segment_bytes),
+    }
+}
+
+impl Planner for GroupView {
+    fn nearest(&self) -> Option<(&'static str, &'static str, Assignor, u128)> {
+        let (assignor, option) =
+            self.simulated_plan_options().helpful_options_best_first().find_map(|option| match option.change {
+                PlannedChange::Assignor(assignor, 0) if assignor.is_built_in() => Some((assignor, option)),
+                _ => None,
+            })?;
+        let (property, value) = self.client_library().setting(assignor)?;
+        Some((property, value, assignor, option.largest_member_lag))
+    }
+
+    fn needed(&self, within: Duration) -> Option<Needed> {
+        let is_cached = self.lazy_advice.context.as_ref().is_some_and(|context| context.target_drain_time == within);
+        match self.cached_option_search() {
+            Some(held) if is_cached => held.needed,
+            _ => self.basis.as_ref()?.needed(within),
+        }
+    }
+}
+
+impl GroupView {
+    /// Whether the next step shown to the user is an assignment plan, because the user asked for one or the advice
+    /// recommends it.
+    pub(crate) fn is_plan_requested_or_advised(&self) -> bool {
+        self.is_plan_requested()
+            || self.advised_reassignment().is_some_and(|advised| advised.assignor == Assignor::LagBalanced)
+    }
+
+    /// Whether to offer the assignment plan for copying. That is so if the plan is the next step, or if it would help
+    /// and the advice names no other change.
+    pub(crate) fn should_offer_plan_for_copying(&self) -> bool {
+        self.is_plan_requested_or_advised() || (self.would_gain() && self.advised_change().is_none())
+    }
+}

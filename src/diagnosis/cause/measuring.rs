@@ -1,0 +1,68 @@
+//! Decides whether the members' speeds are known well enough to name a cause, and says what lagtop waits for until then.
+
+use std::fmt;
+
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::tuning::PATIENCE;
+use crate::diagnosis::verdict::Reason;
+use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::model::Name;
+
+/// The late member whose next commit lagtop waits for.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct AwaitedCommit {
+    pub member: Name,
+    commits_seen: u32,
+}
+
+impl fmt::Display for AwaitedCommit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Measuring: {} has ", self.member)?;
+        match self.commits_seen {
+            0 => f.write_str("not committed yet"),
+            1 => f.write_str("committed once"),
+            commits => write!(f, "committed {commits} times, and its speed is still unclear"),
+        }
+    }
+}
+
+impl GroupView {
+    /// The members with a backlog that is half way to the limit or beyond, by index.
+    pub(super) fn late_members(&self) -> impl Iterator<Item = usize> + Clone {
+        let is_late =
+            |row: &PartitionView| row.has_backlog() && row.oldest_unread_record_age() > self.thresholds.time_lag / 2;
+        (0..self.members.len()).filter(move |member| self.partitions_of(*member).any(is_late))
+    }
+
+    pub(super) fn partitions_of(&self, member: usize) -> impl Iterator<Item = &PartitionView> + Clone {
+        self.members[member].partitions.iter().flatten().filter_map(|index| self.partitions.get(*index))
+    }
+
+    fn has_conclusive_speed(&self, member: usize) -> bool {
+        let (range, input) = (self.speed_measurement(member).range, self.members[member].rates.written);
+        range.zip(input).is_some_and(|(range, input)| range.is_conclusive_for(input.per_second))
+    }
+
+    /// Whether the speeds of most late members are conclusive. In a large group, one of them always takes longer.
+    pub(super) fn are_late_members_measured(&self) -> bool {
+        let late = self.late_members();
+        2 * late.clone().filter(|member| self.has_conclusive_speed(*member)).count() > late.count()
+    }
+
+    /// The commit that lagtop waits for before it names the cause of a backlog that it did not see begin. It waits no
+    /// longer than a batch may take.
+    pub(crate) fn awaited_commit(&self) -> Option<AwaitedCommit> {
+        let is_late = self.judgement.verdict == Verdict::Lagging && self.judgement.severity <= Severity::Warn
+            // No speed explains lost or skipped records.
+            && !matches!(self.judgement.lead()?.reason, Reason::Position(_));
+        let has_just_begun_watching = self.partitions.iter().all(|row| row.signs.watched < PATIENCE);
+        if !(is_late && self.kind.is_consumer() && self.incident()?.or_earlier && has_just_begun_watching)
+            || self.are_late_members_measured()
+        {
+            return None;
+        }
+        let unmeasured = self.late_members().filter(|member| !self.has_conclusive_speed(*member));
+        let (commits_seen, member) = unmeasured.map(|member| (self.speed_measurement(member).commits, member)).min()?;
+        Some(AwaitedCommit { member: self.members[member].name(), commits_seen })
+    }
+}

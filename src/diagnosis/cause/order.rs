@@ -1,0 +1,258 @@
+//! Decides why a group is in trouble, by trying the remedies in a fixed order. The first one that applies is the cause:
+//! a shared cause, an observed one, an inferred one, or else "unknown". To add a cause, add it to one of the lists
+//! here.
+
+use super::disturbance::{did_bottleneck_join_before_rebalance, may_be_rolling_out, pending_disturbance};
+use super::remedies::{
+    assignment, capacity, checking, departures, late_start, losses, members, observed, offsets, own_limit, partitions,
+    producers, restarted, retention, shared, slowness, stopped, unexplained, waiting,
+};
+use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind};
+use crate::diagnosis::plan::PlannedChange;
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
+use crate::model::{Name, OrderBy};
+
+/// How lagtop knows the cause of a group's trouble.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum CauseProvenance {
+    Shared,
+    Observed,
+    Inferred,
+    Unknown,
+}
+
+/// A remedy, and a function that returns its advice if the remedy applies to a group.
+type RemedyWithDetector = (&'static Remedy, fn(&Case<'_>) -> Option<Found>);
+
+/// Remedies for records that are lost or unreadable. Their advice is listed before the cause of the group's other
+/// trouble.
+const DATA_LOSS_REMEDIES: &[RemedyWithDetector] = &[
+    (&partitions::NO_LEADER, partitions::no_leader),
+    (&losses::VANISHED_BACKLOG, losses::vanished_backlog),
+    (&retention::RETENTION, retention::retention),
+    (&losses::SKIPPED_RECORDS, losses::skipped_records),
+];
+
+/// Causes that lagtop saw directly or repeatedly. The order matters, because an earlier cause can produce the symptoms
+/// of a later one: an evicted member cannot commit, so its partitions seem stuck.
+const OBSERVED_CAUSES: &[RemedyWithDetector] = &[
+    (&producers::NO_INPUT, producers::no_input),
+    (&partitions::OPEN_TRANSACTION, partitions::open_transaction),
+    (&observed::BROKER_TROUBLE, observed::wait_after_outage),
+    (&observed::BROKER_TROUBLE, observed::broker_trouble),
+    (&departures::SLOW_POLL, departures::slow_poll),
+    (&observed::BLOCKED_REBALANCE, observed::blocked_rebalance),
+    (&restarted::SHARED_INSTANCE_ID, restarted::shared_instance_id),
+    (&restarted::RESTORING_STATE_STORES, restarted::wait_for_state_restore),
+    (&departures::LONG_BATCH, departures::wait_for_long_batch),
+    (&waiting::PARTITION_HANDOVER, waiting::wait_for_handover),
+    (&offsets::STUCK_RECORD, offsets::stuck_record_despite_disturbance),
+    (&stopped::SILENT_MEMBERS, stopped::no_commits_during_rebalance_storm),
+    (&offsets::COMMIT_PAST_LOG_END, offsets::commit_past_log_end),
+    (&members::SHARED_GROUP_ID, members::shared_group_id),
+    (&stopped::NO_CONSUMERS, stopped::no_consumers),
+    (&members::SURPLUS_MEMBERS, members::blame_rebalances_on_surplus_members),
+    (&members::NEW_TOPICS, members::blame_rebalances_on_topic_changes),
+    (&offsets::PARTITION_LEFT_BEHIND, offsets::commit_stuck_across_owners),
+];
+
+/// Causes that lagtop infers from offsets and rates. They are tried if no observed cause applies.
+const INFERRED_CAUSES: &[RemedyWithDetector] = &[
+    (&stopped::FETCH_QUOTA, stopped::fetch_quota),
+    (&offsets::STUCK_RECORD, offsets::stuck_record),
+    (&stopped::SILENT_MEMBERS, stopped::silent_members),
+    (&offsets::PARTITION_LEFT_BEHIND, offsets::partition_left_behind),
+    // What needs no action comes next, because a needless restart or rebalance slows a group down.
+    (&departures::LONG_BATCH, waiting::wait_for_fetched_batch),
+    (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
+    (&waiting::BACKLOG_DRAINING, waiting::wait_for_drain),
+    (&checking::AWAIT_EFFECT, checking::await_effect),
+    (&unexplained::WHERE_TO_LOOK, unexplained::rare_commits_at_log_end),
+    (&late_start::SILENT_SINCE_START, late_start::silent_since_start),
+    (&unexplained::WHERE_TO_LOOK, unexplained::sole_lagging_member_not_committing),
+];
+
+/// Causes for members that consume, but too slowly. They are tried after [`INFERRED_CAUSES`].
+const SLOWNESS_CAUSES: &[RemedyWithDetector] = &[
+    // First what more members would not cure, unless members were seen to go.
+    (&slowness::SHARED_BOTTLENECK, slowness::advise_on_ineffective_scale_out),
+    (&capacity::MORE_MEMBERS, capacity::advise_restoring_lost_members),
+    (&slowness::COSTLY_RECORDS, slowness::topic_with_slow_records),
+    (&slowness::SLOW_DEPLOYMENT, slowness::slow_deployment),
+    (&slowness::COSTLY_RECORDS, slowness::partition_with_slow_records),
+    (&unexplained::WHERE_TO_LOOK, slowness::ambiguous_slow_member),
+    (&slowness::SLOW_MEMBER, slowness::slow_member),
+    (&slowness::SHARED_BOTTLENECK, slowness::all_members_slowed),
+    (&slowness::SHARED_BOTTLENECK, late_start::group_reads_less),
+    (&unexplained::WHERE_TO_LOOK, late_start::member_reads_less),
+    (&unexplained::WHERE_TO_LOOK, unexplained::overload_or_slowdown),
+    (&partitions::HOT_PARTITION, own_limit::partition_at_its_throughput_limit),
+    (&partitions::HOT_PARTITION, partitions::hot_partition),
+    (&unexplained::WHERE_TO_LOOK, unexplained::advise_on_unknown_reset_policy),
+    // An overload, with the cheapest cure first.
+    (&assignment::SKEWED_LAG, assignment::skewed_lag),
+    (&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members_in_overload),
+    (&assignment::SKEWED_LAG, capacity::more_members_against_skew),
+    (&capacity::MORE_MEMBERS, capacity::more_members),
+];
+
+/// The remedies that lagtop tries after a disturbance such as a rebalance, until the members have committed again.
+/// They avoid the speeds of single members, which are unreliable until then.
+const REMEDIES_SOON_AFTER_DISTURBANCE: &[RemedyWithDetector] = &[
+    (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
+    (&waiting::BACKLOG_DRAINING, waiting::wait_for_drain),
+    (&slowness::SHARED_BOTTLENECK, slowness::advise_on_ineffective_scale_out),
+    (&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_added_members),
+    (&checking::AWAIT_EFFECT, checking::await_effect),
+];
+
+/// Remedies that make rebalances rarer or cheaper. They are left out if a cause was found, so as not to distract from
+/// it.
+const REBALANCE_TUNING_REMEDIES: &[RemedyWithDetector] = &[
+    (&departures::SLOW_POLL, departures::slow_poll),
+    (&departures::SESSION_TIMEOUT, departures::advise_graceful_shutdown),
+    (&departures::SESSION_TIMEOUT, departures::session_timeout),
+    (&checking::AWAIT_EFFECT, departures::advise_wait_after_timeout_raised),
+    (&departures::RESTARTS, departures::advise_static_membership),
+    (&assignment::EAGER_PROTOCOL, assignment::eager_protocol),
+];
+
+/// Remedies that are worth following whether or not the group is in trouble.
+const HOUSEKEEPING_REMEDIES: &[RemedyWithDetector] = &[
+    (&producers::NO_INPUT, producers::no_input),
+    (&offsets::COMMIT_PAST_LOG_END, offsets::commit_past_log_end),
+    (&partitions::OPEN_TRANSACTION, partitions::open_transaction),
+    (&members::SHARED_GROUP_ID, members::shared_group_id),
+    (&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members),
+    (&members::SURPLUS_MEMBERS, members::surplus_members),
+    (&offsets::COMMITS_NOTHING, offsets::commits_nothing),
+    (&offsets::FIRST_COMMIT, offsets::partitions_without_commit),
+    (&offsets::NOT_SUBSCRIBED, offsets::abandoned_topic),
+];
+
+impl Case<'_> {
+    /// Returns all advice for the group, with the cause of its trouble first.
+    pub(crate) fn advise(&self) -> Vec<Advice> {
+        let shared =
+            self.first_applicable_cause(&[(&shared::SHARED_CAUSE, shared::shared_cause)], CauseProvenance::Shared);
+        let own =
+            self.first_applicable_cause(OBSERVED_CAUSES, CauseProvenance::Observed).or_else(|| self.inferred_cause());
+        let has_cause = shared.is_some() || own.is_some();
+        let is_cleanly_deployed = self.has_only_rebalanced_in_one_rollout();
+        let mut given: Vec<Advice> =
+            shared.into_iter().chain(self.applicable_advice(DATA_LOSS_REMEDIES)).chain(own).collect();
+        for mut advice in self
+            .applicable_advice(if has_cause { &[] } else { REBALANCE_TUNING_REMEDIES })
+            .chain(self.applicable_advice(HOUSEKEEPING_REMEDIES))
+        {
+            advice.found.is_secondary |= has_cause;
+            advice.found.is_tuning_tip =
+                is_cleanly_deployed && advice.supporting_fact_kind() == SupportingFactKind::Rebalances;
+            if !given.iter().any(|earlier| makes_redundant(earlier, &advice)) {
+                given.push(advice);
+            }
+        }
+        // While a cause may still show, only housekeeping needs something to come before it.
+        let may_still_show = !self.is_watched_long_enough
+            || self.awaited_commit().is_some()
+            || self.judgement.verdict == Verdict::Unknown;
+        if given.iter().all(Advice::is_secondary) && !(may_still_show && given.is_empty()) {
+            given.extend(self.first_applicable_cause(
+                &[(&unexplained::WHERE_TO_LOOK, unexplained::where_to_look)],
+                CauseProvenance::Unknown,
+            ));
+        }
+        given.order_by_key(|advice| (advice.is_tuning_tip(), advice.is_secondary()));
+        // A user who followed the last advice needs to know that it failed before following the next.
+        if let Some((first, broken)) = given.first_mut().zip(self.missed_forecast()) {
+            first.found =
+                std::mem::take(&mut first.found).with_appended_sentence(&format!("The last change {broken}."));
+        }
+        if let Some(first) = given.first_mut()
+            && self.has_failed_recovery()
+        {
+            first.found = std::mem::take(&mut first.found).with_appended_sentence(
+                "The last recovery failed, so the group stays critical until it has regained the lost ground.",
+            );
+        }
+        given
+    }
+
+    /// Whether the group is healthy, and one rolling restart explains nearly all its rebalances of the last hour. The
+    /// first members to join a group make a few, too.
+    fn has_only_rebalanced_in_one_rollout(&self) -> bool {
+        let others = |rebalances: usize| self.rebalances.frequency.per_hour.saturating_sub(rebalances);
+        self.judgement.verdict == Verdict::Ok
+            && self.rebalances.frequency.storm.is_none()
+            && self.rolling_restart().is_some_and(|restart| others(restart.rebalances) < FREQUENT_REBALANCES_PER_HOUR)
+    }
+
+    fn inferred_cause(&self) -> Option<Advice> {
+        let infer = |candidates| self.first_applicable_cause(candidates, CauseProvenance::Inferred);
+        if self.judgement.severity > Severity::Warn && self.is_recovering() {
+            return infer(REMEDIES_SOON_AFTER_DISTURBANCE);
+        }
+        let mut step = match pending_disturbance(self) {
+            Some(_) => infer(REMEDIES_SOON_AFTER_DISTURBANCE)?,
+            None => infer(INFERRED_CAUSES).or_else(|| infer(SLOWNESS_CAUSES))?,
+        };
+        if !step.is_from_remedy(&checking::AWAIT_EFFECT)
+            || self.member_with_new_pace().is_some()
+            || !did_bottleneck_join_before_rebalance(self)
+        {
+            return Some(step);
+        }
+        // These follow from input rates, the assignment and capacities. The others compare the group's output with its
+        // past, and that includes the pause of the rebalance.
+        let lasting =
+            [assignment::SKEWED_LAG, capacity::MORE_MEMBERS, partitions::HOT_PARTITION, slowness::SLOW_MEMBER];
+        let Some(cause) =
+            infer(SLOWNESS_CAUSES).filter(|cause| lasting.iter().any(|remedy| cause.is_from_remedy(remedy)))
+        else {
+            return Some(step);
+        };
+        if !may_be_rolling_out(self) {
+            return Some(cause);
+        }
+        step.found = step.found.with_figure("cause", &Name::new(cause.remedy));
+        step.found.cause_before_rebalance = Some(Box::new(cause));
+        Some(step)
+    }
+
+    fn first_applicable_cause(&self, candidates: &[RemedyWithDetector], provenance: CauseProvenance) -> Option<Advice> {
+        let mut cause = self.applicable_advice(candidates).find(|advice| !advice.is_secondary())?;
+        let provenance =
+            if cause.is_from_remedy(&unexplained::WHERE_TO_LOOK) { CauseProvenance::Unknown } else { provenance };
+        cause.found.cause_provenance.get_or_insert(provenance);
+        Some(cause)
+    }
+
+    /// Returns the advice of each listed remedy that applies to the group. If the group is behind or in trouble, advice
+    /// that is unrelated to the reason for its verdict is marked as secondary.
+    fn applicable_advice(&self, candidates: &[RemedyWithDetector]) -> impl Iterator<Item = Advice> {
+        let needs_answer = self.judgement.severity <= Severity::Warn || self.judgement.verdict == Verdict::CatchingUp;
+        let reason = if needs_answer { self.rule_behind_verdict() } else { None };
+        let ready = candidates.iter().filter(|(remedy, _)| match remedy.required_data {
+            RequiredData::Facts => true,
+            RequiredData::Speeds => self.are_speeds_known,
+            RequiredData::Rates => self.is_watched_long_enough,
+        });
+        ready.filter_map(move |(remedy, find)| {
+            let mut found = shared::adjust_for_shared_cause(self, remedy, find(self)?)?;
+            found.is_secondary |= reason.is_some_and(|reason| !remedy.addressed_rules.contains(reason));
+            Some(Advice { remedy: remedy.name, source: remedy.source, found: self.framework.rename_settings(found) })
+        })
+    }
+}
+
+/// Whether earlier advice makes later advice redundant. No remedy is given twice, a group can have only one assignor,
+/// and tuning rebalances or commits does not end evictions.
+fn makes_redundant(earlier: &Advice, later: &Advice) -> bool {
+    earlier.remedy == later.remedy
+        || (earlier.is_from_remedy(&departures::SLOW_POLL)
+            && (later.supporting_fact_kind() == SupportingFactKind::Rebalances
+                || later.is_from_remedy(&offsets::COMMITS_NOTHING)))
+        || (matches!(earlier.advised_option(), Some(PlannedChange::Assignor(..)))
+            && later.is_from_remedy(&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE))
+}

@@ -1,0 +1,273 @@
+//! Remedies that switch the assignor: for skewed lag, for frequent rebalances, and for several small topics.
+
+use crate::assign::Assignor;
+use crate::assign::client::Client;
+use crate::assign::switch::Setup;
+use crate::diagnosis::cause::case::absences::HOUR;
+use crate::diagnosis::cause::case::speeds::{is_overloaded, lacks_capacity};
+use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
+use crate::diagnosis::cause::remainder::with_note_on_partitions_still_late;
+use crate::diagnosis::cause::{
+    AddressedRules, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind, lagtop_plan_command,
+};
+use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::plan::{PlannedChange, SubscriptionScaleOut};
+use crate::diagnosis::rank::Severity;
+use crate::diagnosis::rebalances::IdleReason;
+use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
+use crate::diagnosis::verdict::rules;
+use crate::diagnosis::view::MemberView;
+use crate::model::figures::{count, plural};
+use crate::model::{GroupKind, Name};
+
+/// Adds to the advice the client setting that selects the new assignor (`to`), and any cautions about the switch. For
+/// an unknown client library, only the setting's name is given, because each library spells the value differently.
+fn with_assignor_setting(case: &Case<'_>, found: Found, to: Assignor) -> Found {
+    let client = case.consumer_client_library;
+    let found = found.with_figure("assignor", &Name::new(to.kafka_name()));
+    let topics = case.partitions.chunk_by(|a, b| a.topic == b.topic).count();
+    let setup = Setup { client, assignor: case.assignor(), topics, ..case.consumer_setup() };
+    let Some(((name, _), value)) = client.setting(to).zip(setup.value(to)) else { return found };
+    let setting =
+        if client.knows_value(to) { Setting::with_exact_value(name, &value) } else { Setting::without_value(name) };
+    let found = setup
+        .cautions(to)
+        .fold(found.with_setting(setting.with_current_value(case.assignor.as_ref())), Found::with_appended_sentence);
+    let found = match (client, to) {
+        (Client::Java, Assignor::LagBalanced) => found,
+        (_, Assignor::LagBalanced) => {
+            match case
+                .forecast
+                .plan_options
+                .helpful_options_best_first()
+                .find(|option| !option.change.needs_custom_java_assignor())
+            {
+                Some(other) => found.with_appended_sentence(&format!(
+                    "Clients other than Java: {} ({}).",
+                    other.label(),
+                    other.describe_effect()
+                )),
+                None => found,
+            }
+        }
+        (Client::Sarama, Assignor::CooperativeSticky) => {
+            found.with_appended_sentence("sarama 1.62 has it, but 1.60 does not.")
+        }
+        (Client::Unknown, Assignor::CooperativeSticky) => found.with_appended_sentence("Not every client has it."),
+        _ => found,
+    };
+    if value.contains(',') && to != Assignor::LagBalanced {
+        return found
+            .with_appended_sentence("Keep the current assignor in the list until the last member has restarted.");
+    }
+    found
+}
+
+/// If the group cannot use the assignment that would cure it, the step and its figures are those of `more_members`.
+/// lagtop advises no further members until the last scale-out is measured.
+pub(crate) const SKEWED_LAG: Remedy = Remedy {
+    name: "skewed_lag",
+    source: "KAFKA-5337",
+    required_data: RequiredData::Speeds,
+    addressed_rules: AddressedRules::Slowness(&[]),
+    #[cfg(test)]
+    docs: "Some members receive more than they can read, while others have capacity to spare. Apply the recommended \
+           [option](#options), which is usually another assignor. Figures: `assignor`, `moves`, `more_members`, \
+           `largest_lag`, `planned_largest_lag`, `nearest_largest_lag` (under the best built-in assignor), `cured` \
+           and `late` (partitions, if it cures a part). Settings: `partition.assignment.strategy`, \
+           `group.remote.assignor`.",
+};
+
+pub(in crate::diagnosis::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
+    let row = case.recommended_reassignment_option()?;
+    let PlannedChange::Assignor(assignor, adds) = row.change else { return None };
+    if !is_overloaded(case) || (case.judgement.severity > Severity::Warn && !lacks_capacity(case)) {
+        return None;
+    }
+    // Members that were just added may turn out to be enough, or to share a limit. Only a member that the assignment
+    // still overloads, beside others with room, need not wait for that.
+    let is_still_overloaded = adds == 0 && case.forecast.drain_time == Drain::Never;
+    if case.is_scale_out_effect_unmeasured() && !is_still_overloaded {
+        return None;
+    }
+    let (now, then) = (
+        case.forecast.plan_options.option_for_change(&PlannedChange::Leave)?.largest_member_lag,
+        row.largest_member_lag,
+    );
+    let effect = match (case.forecast.drain_time, row.drain.drain, &row.recovery_forecast.partial_recovery) {
+        (.., Some(partial)) => partial.describe_partitions_catching_up(),
+        (before @ (Drain::In(_) | Drain::Never), after @ Drain::In(_), _) => {
+            format!("drains in {after} (now {before})")
+        }
+        (_, after @ Drain::In(_), _) => format!("drains in {after}"),
+        _ => format!("largest member lag {} (now {})", count(then), count(now)),
+    };
+    let added = SubscriptionScaleOut::describe_member_counts(&row.scale_outs_by_subscription, |pool| pool.more_members)
+        .unwrap_or_else(|| plural(adds, "member"));
+    let more = if adds > 0 { format!(" and add {added}") } else { String::new() };
+    // The screen has the drain time under the plan, so Do leaves it out.
+    let (moves, partitions) =
+        (plural(row.moved_partition_count, "move"), plural(row.moved_partition_count, "partition"));
+    let found = if assignor == Assignor::LagBalanced {
+        let text = format!("Apply the lag-balanced plan with lagtop's Java assignor{more}: {effect}, {moves}.");
+        Found { next_step: format!("Move {partitions} with the lag-balanced plan{more}"), ..Found::new(text) }
+            .with_command(lagtop_plan_command(case.context.bootstrap_address.as_ref(), &case.id, adds))
+    } else {
+        let action = format!("Switch to the {} assignor{more}", assignor.kafka_name());
+        let text = format!("{action}: {effect}, {moves}.");
+        Found { next_step: action, ..Found::new(text) }
+    };
+    let found = with_note_on_partitions_still_late(case, found, row)
+        .with_supporting_fact_kind(SupportingFactKind::Load)
+        .with_triggering_event(case.produce_rate_rise_event());
+    let mut found = found.with_figure("moves", row.moved_partition_count).with_figure("more_members", adds);
+    if let Some(client) = row.failing_library {
+        let name = client.name();
+        found = found.with_appended_sentence(&format!(
+            "With {name}, the busy partitions would stay together: name your library with --assume-client."
+        ));
+        found.next_step = format!("{}, unless it uses {name}", found.next_step);
+    }
+    if row.is_forecast_approximate {
+        found = found.with_appended_sentence("This is approximate: no known client assigns as this group does.");
+    }
+    let found = with_assignor_setting(
+        case,
+        found.with_figure("largest_lag", now).with_figure("planned_largest_lag", then),
+        assignor,
+    );
+    Some(found.with_known_figures([("nearest_largest_lag", case.planner.nearest().map(|(.., lag)| lag))]))
+}
+
+/// There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling restart adds the
+/// cooperative assignor to the list, and a second removes the old one. Java clients since 3.0 list both by default and
+/// need only the second. librdkafka and kafka-python cannot list both, so all their members must stop first.
+pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
+    name: "eager_protocol",
+    source: "KIP-429",
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::REBALANCING]),
+    #[cfg(test)]
+    docs: "The group rebalances often, and its assignor pauses all partitions each time. Switch to the \
+           cooperative-sticky assignor, with the steps that lagtop gives for your client. Figures: `assignor`, \
+           `rebalances`, `members`, `paused`, `cooperative_paused`. Settings: `partition.assignment.strategy`.",
+};
+
+pub(in crate::diagnosis::cause) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
+    let eager = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky];
+    case.assignor().filter(|own| case.kind == GroupKind::Classic && eager.contains(own))?;
+    case.consumer_client_library.setting(Assignor::CooperativeSticky)?;
+    // Rebalances up to the last slow poll or crash loop had another cure.
+    let cured = case
+        .member_absences
+        .iter()
+        .rfind(|absence| absence.is_slow_poll_eviction || absence.is_crash_loop())
+        .map(|last| last.left_at.plus(last.time_until_rejoin));
+    let began = case.rebalances.list.iter().map(|rebalance| rebalance.began);
+    let explained = began
+        .filter(|began| case.now.since(*began) < HOUR && (Some(*began) <= cured || case.may_be_fix_attempt_at(*began)))
+        .count();
+    let (rebalances, members) = (case.rebalances.frequency.per_hour, case.members.len());
+    if rebalances < FREQUENT_REBALANCES_PER_HOUR + explained || members < 2 {
+        return None;
+    }
+    let cost = case.rebalances.cost.as_ref();
+    let found = match cost.and_then(|cost| Some((cost.paused, cost.by(Assignor::CooperativeSticky)?))) {
+        Some((paused, cooperative)) if paused <= cooperative => return None,
+        Some((paused, cooperative)) => Found::new(format!(
+            "Switch to the cooperative-sticky assignor: {}% fewer pauses of partitions.",
+            100 * (paused - cooperative) / paused
+        ))
+        .with_figure("paused", paused)
+        .with_figure("cooperative_paused", cooperative),
+        None => Found::new(format!(
+            "Switch to the cooperative-sticky assignor: it pauses only the partitions that move, not all {members} \
+             members."
+        )),
+    };
+    let found = found
+        .with_figure("rebalances", rebalances)
+        .with_figure("members", members)
+        .with_supporting_fact_kind(SupportingFactKind::Rebalances);
+    // `group.protocol=consumer` helps too, but clients refuse it beside this setting.
+    Some(with_assignor_setting(case, found, Assignor::CooperativeSticky))
+}
+
+pub(crate) const SMALL_TOPICS_LEAVE_MEMBERS_IDLE: Remedy = Remedy {
+    name: "small_topics",
+    source: "Kafka documentation, RangeAssignor",
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Slowness(&[]),
+    #[cfg(test)]
+    docs: "The range assignor leaves members idle that another assignor would use. Switch the assignor, unless the \
+           application joins topics by partition number. Figures: `assignor`, `idle`, `members`, `partitions`. \
+           Settings: `partition.assignment.strategy`, `group.remote.assignor`.",
+};
+
+/// Advises an assignor that uses the idle members of an overloaded group. That is cheaper than adding members, and
+/// safer than adding partitions, which cannot be removed again.
+pub(in crate::diagnosis::cause) fn advise_on_idle_members_in_overload(case: &Case<'_>) -> Option<Found> {
+    let found = advise_assignor_for_idle_members(case)?;
+    if is_overloaded(case) { Some(found) } else { None }
+}
+
+/// Advises another assignor if members were added during an overload but got no partitions. The assignment alone shows
+/// that, so lagtop need not wait for commits.
+pub(in crate::diagnosis::cause) fn advise_on_idle_added_members(case: &Case<'_>) -> Option<Found> {
+    let last =
+        case.changes_during_incident().next().filter(|last| last.members.1 > last.members.0 && last.replaced == 0)?;
+    let is_in_vain =
+        case.owner_counts_if_increased(last).is_none() && pending_disturbance(case)?.1 == Disturbance::Rebalance;
+    if is_in_vain { advise_on_idle_members_in_overload(case) } else { None }
+}
+
+/// Advises an assignor that gives partitions to the idle members. If the group is behind, the advice is listed last:
+/// without an overload, more readers may not help, and the switch would pause the working members.
+pub(in crate::diagnosis::cause) fn advise_on_idle_members(case: &Case<'_>) -> Option<Found> {
+    Some(Found { is_secondary: case.member_speeds.is_group_behind, ..advise_assignor_for_idle_members(case)? })
+}
+
+fn advise_assignor_for_idle_members(case: &Case<'_>) -> Option<Found> {
+    let (own, client) = (case.assignor()?, case.consumer_client_library);
+    // Range has left nobody out of partitions that it has not dealt yet.
+    if case.partitions.iter().any(|partition| partition.owner.is_none() && partition.subscribed == Some(true)) {
+        return None;
+    }
+    let left_out = |member: &&MemberView| member.idle == Some(IdleReason::LeftOut) && !member.idle_assumed;
+    let idle = Some(case.members.iter().filter(left_out).count()).filter(|idle| *idle > 0)?;
+    let switch = case.recommended_reassignment_option().and_then(|option| option.change.question_for_assignor_switch());
+    let listed = switch.map(|question| question.assignor).filter(|assignor| assignor.is_built_in());
+    let fails = |assignor| case.basis.as_ref().is_some_and(|basis| client.may_fail(assignor, &basis.input));
+    let better = match own {
+        _ if client == Client::KafkaGo => None,
+        Assignor::Range if listed.is_some() => listed,
+        Assignor::Range
+            if !matches!(client, Client::Unknown | Client::Sarama)
+                && client.setting(Assignor::CooperativeSticky).is_some() =>
+        {
+            Some(Assignor::CooperativeSticky)
+        }
+        Assignor::Range if !fails(Assignor::RoundRobin) => Some(Assignor::RoundRobin),
+        Assignor::ServerRange => Some(Assignor::Uniform),
+        _ => return None,
+    };
+    let members = plural(idle, "member");
+    let found = if let Some(better) = better {
+        let text = format!("Switch to the {better} assignor, to use the {members} that range leaves out.");
+        with_assignor_setting(case, Found::new(text).with_advised_option(PlannedChange::Assignor(better, 0)), better)
+    } else {
+        let why = format!("kafka-go's balancers deal each topic by itself, and leave {members} idle");
+        Found::from_cause_and_action(
+            why,
+            "Use one group per topic, and copy this group's offsets to each one before it starts",
+        )
+        .with_appended_sentence(&case.new_group_offsets_warning())
+    };
+    let found = found.with_supporting_fact_kind(SupportingFactKind::IdleMembers);
+    Some(
+        found
+            .with_figure("idle", idle)
+            .with_figure("members", case.members.len())
+            .with_figure("partitions", case.partitions.len()),
+    )
+}

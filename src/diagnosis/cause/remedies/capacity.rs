@@ -1,0 +1,305 @@
+//! Remedies for groups whose members are as fast as ever, but too few.
+
+use super::partitions::HOT_PARTITION;
+use super::slowness::SHARED_BOTTLENECK;
+use crate::diagnosis::cause::case::speeds::{
+    OwnerRates, handled_load_with_as_few_members, is_overloaded, lacks_capacity,
+};
+use crate::diagnosis::cause::remainder::with_note_on_partitions_still_late;
+use crate::diagnosis::cause::what_changed::TimelineEventKind;
+use crate::diagnosis::cause::{
+    AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, CauseProvenance, Found, Remedy, RequiredData, Setting,
+    SupportingFactKind,
+};
+use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::plan::{Needed, Outcome, PlanOption, PlannedChange, SubscriptionScaleOut};
+use crate::diagnosis::rank::Severity;
+use crate::diagnosis::view::PartitionView;
+use crate::model::figures::{duration, plural};
+
+const SHARED_BOTTLENECK_HINT: &str = "If the throughput does not rise, look for a slow database or a quota.";
+
+/// lagtop simulates each number of members with the group's own assignor. A new member gets the median capacity of its
+/// pool, and the numbers count only the pools that are behind. Without capacities, it advises at most twice the
+/// members, which shows whether the group scales. lagtop does not advise more members if the last scale-out is not
+/// measured yet, or did not help, or if another assignor would use idle members. If members left when the lag began,
+/// lagtop advises bringing them back, unless the group has kept up with equally few members before.
+pub(crate) const MORE_MEMBERS: Remedy = Remedy {
+    name: "more_members",
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Speeds,
+    addressed_rules: AddressedRules::Slowness(&[]),
+    #[cfg(test)]
+    docs: "The members receive more than they can read, and no cheaper [option](#options) clears the lag in time. \
+           Scale to the advised number of members. Figures: `members`, `most`, `drain_within_ms`, `to_fall` and \
+           `in_time` (the members that shrink the lag, and that clear it in time), `first_step` (the number at which \
+           the throughput must have risen), `target` (the number that Do names), `topic` (of the pool), `cured` and \
+           `late` (partitions, if it cures a part). Settings: `tasks.max`, `num.stream.threads`.",
+};
+
+pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found> {
+    let are_all_busy =
+        case.owners_of_matching_partitions(PartitionView::has_backlog) == case.owners_of_matching_partitions(|_| true);
+    let has_added_nothing =
+        |change| case.owner_counts_if_increased(change).is_some() && are_all_busy && change.after <= change.before;
+    if !is_overloaded(case)
+        || case.last_scale_out().is_some_and(has_added_nothing)
+        || case.is_scale_out_effect_unmeasured()
+    {
+        return None;
+    }
+    if case.was_last_scale_out_ineffective() {
+        return None;
+    }
+    // The list of options has something cheaper.
+    if case.recommended_reassignment_option().is_some() {
+        return None;
+    }
+    let is_in_trouble = case.judgement.severity <= Severity::Warn;
+    let scope = ScalingScope::for_case(case);
+    let has_forecast = lacks_capacity(case) || (is_in_trouble && scope.scale_out_option.is_some());
+    let found = match has_forecast.then(|| case.planner.needed(case.context.target_drain_time)).flatten() {
+        Some(needed) => scale_out_advice_from_forecast(case, &scope, needed),
+        None if is_in_trouble => scale_out_advice_without_forecast(case, &scope),
+        None => return None,
+    };
+    // Partitions cannot be removed again, and rates that include a burst overstate the input.
+    if case.has_burst_ended() && !matches!(case.forecast.drain_time, Drain::In(_)) && found.advised_option.is_none() {
+        return None;
+    }
+    let found = match unusable_balanced_option(case) {
+        Some(balanced) => found.with_appended_sentence(&format!(
+            "The load is uneven: balanced, its present members would clear the lag in {}, but this group cannot use \
+             that assignment.",
+            balanced.drain.drain
+        )),
+        None => found,
+    };
+    let topics = scope.subscription_pools_to_scale.iter().filter_map(|pool| pool.topics.first());
+    let found = found.with_names_to_shorten(topics.clone()).with_known_figures([("topic", topics.clone().next())]);
+    let found = found
+        .with_figure("members", scope.member_count)
+        .with_supporting_fact_kind(SupportingFactKind::Load)
+        .with_triggering_event(case.produce_rate_rise_event());
+    Some(match case.framework.member_count_setting {
+        Some(setting) => found
+            .with_appended_sentence(&format!("Members are added with {setting}."))
+            .with_setting(Setting::without_value(setting)),
+        None => found,
+    })
+}
+
+/// The assignment that would cure an overloaded group, if the group cannot use it.
+fn unusable_balanced_option<'a>(case: &Case<'a>) -> Option<&'a PlanOption> {
+    let is_out_of_reach = |option: &&PlanOption| {
+        option.obstacle.is_some() && option.outcome == Outcome::InTime && option.added_members == 0
+    };
+    if case.forecast.drain_time == Drain::Never {
+        case.forecast.plan_options.all_rows().iter().find(is_out_of_reach)
+    } else {
+        None
+    }
+}
+
+/// More members for a group that has enough capacity, but no other way to part its busy partitions. The cause is the skew.
+pub(in crate::diagnosis::cause) fn more_members_against_skew(case: &Case<'_>) -> Option<Found> {
+    unusable_balanced_option(case)?;
+    more_members(case).filter(|found| found.advised_option.is_some())
+}
+
+/// Advises bringing back the members that left when the lag began. This comes before advice to scale out or to check a
+/// slow member, because the remaining members get unequal shares, so some only seem slow.
+pub(in crate::diagnosis::cause) fn advise_restoring_lost_members(case: &Case<'_>) -> Option<Found> {
+    if !case.member_speeds.is_group_behind || case.judgement.severity > Severity::Warn {
+        return None;
+    }
+    let loss = case.member_loss_event();
+    let TimelineEventKind::Members { change, .. } = &loss?.kind else { return None };
+    // Members that went are no reason for the others to read at half their speed.
+    let have_slowed = case.member_speeds.lagging_owners().next().is_some()
+        && case.member_speeds.lagging_owners().all(OwnerRates::has_slowed);
+    if have_slowed || handled_load_with_as_few_members(case) {
+        return None;
+    }
+    let (before, ago) = (change.members.0, duration(case.now.since(change.ended)));
+    let why = format!("{before} members became {} after a change {ago} ago", case.members.len());
+    let found = Found::from_cause_and_action(
+        why,
+        format!(
+            "Go back to at least {before} members, and check {} for failures",
+            case.where_to_check_status_or("their logs")
+        ),
+    );
+    let found = Found { cause_provenance: Some(CauseProvenance::Observed), ..found.with_triggering_event(loss) };
+    Some(match more_members(case) {
+        Some(Found { full_text: text, figures, .. }) => {
+            Found { figures, ..found }.with_appended_sentence(&format!("If they were stopped on purpose: {text}"))
+        }
+        None => found.with_figure("members", case.members.len()),
+    })
+}
+
+/// The member count to try first: at most twice the current count, and no more than is useful. With 12 partitions, 10
+/// members are no better than 6, because the busiest member has 2 partitions either way.
+fn first_scale_out_member_count(members: usize, partitions: usize) -> Option<usize> {
+    (1..partitions).contains(&members).then(|| partitions.div_ceil(partitions.div_ceil(2 * members)))
+}
+
+/// The members that a scale-out applies to: the lagging pools, or else the whole group. A pool is a set of members with
+/// the same subscription.
+struct ScalingScope<'a> {
+    /// The option that adds members and changes nothing else, if that option helps.
+    scale_out_option: Option<&'a PlanOption>,
+    subscription_pools_to_scale: Vec<SubscriptionScaleOut>,
+    member_count: usize,
+    /// The number of members that the scale-out leaves alone, because they subscribe to other topics.
+    unscaled_member_count: usize,
+    /// The number of partitions that the members being scaled subscribe to. `None` if the whole group is scaled.
+    partition_count: Option<usize>,
+}
+
+impl<'a> ScalingScope<'a> {
+    fn for_case(case: &Case<'a>) -> Self {
+        let option = case
+            .forecast
+            .plan_options
+            .helpful_options_best_first()
+            .find(|option| matches!(option.change, PlannedChange::Members(_)));
+        let pools = match (option, &case.basis) {
+            (Some(option), _) => option.scale_outs_by_subscription.clone(),
+            (None, Some(basis)) => basis.lagging_subscriptions(case.context.target_drain_time),
+            (None, None) => Vec::new(),
+        };
+        let sum = |of: fn(&SubscriptionScaleOut) -> usize| pools.iter().map(of).reduce(|a, b| a + b);
+        let members = sum(|pool| pool.members).unwrap_or(case.members.len());
+        let partitions = sum(|pool| pool.partitions);
+        Self {
+            scale_out_option: option,
+            subscription_pools_to_scale: pools,
+            member_count: members,
+            unscaled_member_count: case.members.len().saturating_sub(members),
+            partition_count: partitions,
+        }
+    }
+
+    /// A phrase that says which subscriptions get more members, such as ` for rebates`. Empty if the whole group is
+    /// scaled.
+    fn describe_scaled_subscriptions(&self) -> String {
+        match &self.subscription_pools_to_scale[..] {
+            [] => String::new(),
+            pools if SubscriptionScaleOut::are_few_enough_to_name(pools) => {
+                format!(" for {}", pools.iter().map(SubscriptionScaleOut::topics_label).collect::<Vec<_>>().join(", "))
+            }
+            pools => format!(" in {} pools", pools.len()),
+        }
+    }
+
+    /// Creates the advice to scale to `target` members, such as `Scale from 6 to 12 members for rebates`.
+    fn advice_to_scale_to(&self, target: usize) -> Found {
+        let is_sized =
+            self.subscription_pools_to_scale.iter().map(SubscriptionScaleOut::target_member_count).sum::<usize>()
+                == target;
+        let action = if is_sized && SubscriptionScaleOut::are_few_enough_to_name(&self.subscription_pools_to_scale) {
+            format!(
+                "Scale {}",
+                self.subscription_pools_to_scale
+                    .iter()
+                    .map(SubscriptionScaleOut::describe_scale_out)
+                    .collect::<Vec<_>>()
+                    .join(", and ")
+            )
+        } else {
+            format!("Scale from {} to {target} members{}", self.member_count, self.describe_scaled_subscriptions())
+        };
+        Found::new(action).with_advised_option(PlannedChange::Members(target + self.unscaled_member_count))
+    }
+}
+
+/// Completes the advice's next-step sentence with the suffix `end`, and also uses that sentence as the advice's full
+/// text.
+fn finish_action_sentence(step: Found, end: &str) -> Found {
+    let sentence = format!("{}{end}", step.next_step);
+    Found { full_text: sentence.clone(), next_step: sentence, ..step }
+}
+
+fn scale_out_advice_without_forecast(case: &Case<'_>, scope: &ScalingScope<'_>) -> Found {
+    let most = scope.partition_count.or(case.max_useful_members()).unwrap_or(case.partitions.len());
+    let Some(step) = first_scale_out_member_count(scope.member_count, most) else {
+        let topics = scope.describe_scaled_subscriptions();
+        return Found::new(format!(
+            "Add partitions and members{topics}, or speed up the consumers: no partition is left for another member."
+        ));
+    };
+    let found = finish_action_sentence(scope.advice_to_scale_to(step), " first: more records arrive than are read.");
+    found
+        .with_appended_sentence(SHARED_BOTTLENECK_HINT)
+        .with_alternative_cause(&SHARED_BOTTLENECK)
+        .with_figure("first_step", step)
+        .with_figure("target", step)
+}
+
+fn scale_out_advice_from_forecast(case: &Case<'_>, scope: &ScalingScope<'_>, needed: Needed) -> Found {
+    let (now, within) = (scope.member_count, duration(case.context.target_drain_time));
+    let in_pools = |members: usize| members.saturating_sub(scope.unscaled_member_count);
+    let (to_fall, in_time) = (needed.to_fall.map(in_pools), needed.in_time.map(in_pools));
+    let most = scope.partition_count.unwrap_or(needed.most);
+    let to_shrink = if case.forecast.drain_time == Drain::Never { to_fall } else { None };
+    // A group that is assigned whole tasks has no rows, and only the numbers.
+    let goal = scope.scale_out_option.map(|option| now + option.added_members).or(in_time).or(to_shrink);
+    let found = match (goal, scope.scale_out_option) {
+        (Some(goal), Some(option)) => match &option.recovery_forecast.partial_recovery {
+            Some(partial) => {
+                let step = scope.advice_to_scale_to(goal);
+                let text = format!("{}: {}.", step.next_step, partial.describe_partitions_catching_up());
+                with_note_on_partitions_still_late(case, Found { full_text: text, ..step }, option)
+            }
+            None => finish_action_sentence(
+                scope.advice_to_scale_to(goal),
+                &format!(", to clear the lag in {}.", option.drain.drain),
+            ),
+        },
+        (Some(goal), None) if in_time.is_some() => {
+            finish_action_sentence(scope.advice_to_scale_to(goal), &format!(", to clear the lag within {within}."))
+        }
+        (Some(goal), None) => finish_action_sentence(scope.advice_to_scale_to(goal), ", to shrink the lag."),
+        (None, _) if case.forecast.drain_time == Drain::Never => Found::new(format!(
+            "Add partitions and members{}, or speed up the consumers: with {}, no number of members keeps up.",
+            scope.describe_scaled_subscriptions(),
+            plural(most, "partition")
+        ))
+        .with_alternative_cause(&HOT_PARTITION),
+        (None, _) => {
+            Found::new(format!("Speed up the consumers: no number of members clears the lag within {within}."))
+        }
+    };
+    // Nothing has shown yet that the group scales, and a database that all members share would stop it on the way.
+    // Under a skew, half the way would leave busy partitions together, and show nothing.
+    let is_untested = Some(2 * now) < goal && case.last_scale_out().is_none() && !is_load_skewed(case);
+    let most_owners = scope.partition_count.or(case.max_useful_members()).filter(|max| *max > now).unwrap_or(most);
+    let checkpoint = if is_untested { first_scale_out_member_count(now, most_owners) } else { None };
+    let found = match checkpoint {
+        Some(members) => found
+            .with_appended_sentence(&format!(
+                "If the throughput has not risen at {members}, stop and look for a slow database or a quota."
+            ))
+            .with_alternative_cause(&SHARED_BOTTLENECK),
+        None => found,
+    };
+    let found = match to_shrink.zip(goal) {
+        Some((fall, done)) if fall < done => {
+            found.with_appended_sentence(&format!("With {fall}, the lag would shrink."))
+        }
+        _ => found,
+    };
+    let figures = [("to_fall", to_fall), ("in_time", in_time), ("first_step", checkpoint), ("target", goal)];
+    found
+        .with_figure("most", most)
+        .with_figure("drain_within_ms", case.context.target_drain_time)
+        .with_known_figures(figures)
+}
+
+/// Whether another assignment would help, or some partitions are much busier than the others.
+fn is_load_skewed(case: &Case<'_>) -> bool {
+    case.forecast.plan_options.best_assignor_switch().is_some()
+        || case.basis.as_ref().is_some_and(|basis| basis.has_skewed_partition_load(case.context.target_drain_time))
+}

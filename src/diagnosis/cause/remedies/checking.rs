@@ -1,0 +1,87 @@
+//! What lagtop says while an incident is in the [phase](crate::diagnosis::cause::phase) of checking.
+
+use std::time::Duration;
+
+use crate::diagnosis::cause::phase::Check;
+use crate::diagnosis::cause::{
+    AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, CauseProvenance, Disturbance, Found, Remedy, RequiredData,
+};
+use crate::diagnosis::rebalances::Change;
+use crate::diagnosis::tuning::COMMIT_GRACE;
+use crate::model::figures::{duration, plural};
+
+const WAIT_FOR_COMMITS: &str = "Wait for the members' next commits before you change anything";
+
+/// A group also gets this remedy if it is still in a rebalance storm, but the timeout that its members had missed was
+/// raised, and none has left since.
+pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
+    name: "await_effect",
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Any,
+    #[cfg(test)]
+    docs: "The members, their speed or the assignment have just changed, and lagtop has not measured the effect yet. \
+           Make no further change for the moment. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the \
+           change).",
+};
+
+pub(in crate::diagnosis::cause) fn await_effect(case: &Case<'_>) -> Option<Found> {
+    Some(match case.pending_check()? {
+        Check::Change(change) => advice_after_change(case, change),
+        Check::Disturbance { ago, disturbance } => advice_after_disturbance(case, ago, disturbance),
+        Check::NewPace { member } => Found::from_cause_and_action(case.describe_pace_change()?, WAIT_FOR_COMMITS)
+            .with_names_to_shorten([&case.members[member].name()]),
+    })
+}
+
+fn advice_after_change(case: &Case<'_>, change: &Change) -> Found {
+    let ago = case.now.since(change.ended);
+    let action = match change.after {
+        None => "Wait until the effect of the change is measured",
+        Some(_) => "Wait: it reads more than it receives now",
+    };
+    let why = match change.members {
+        (0, started) => format!("{} started {} ago", plural(started, "member"), duration(ago)),
+        _ => format!("Changed {} ago: {}", duration(ago), change.describe("to")),
+    };
+    advice_to_wait_after(case, why, ago, action)
+}
+
+fn advice_after_disturbance(case: &Case<'_>, ago: Duration, disturbance: Disturbance) -> Found {
+    let what = match disturbance {
+        Disturbance::SharedCause => "A shared cause ended",
+        Disturbance::Transaction => "A transaction that held it ended",
+        Disturbance::LostCoordinator { broker } => &format!("Broker {broker}, its coordinator, was lost"),
+        Disturbance::Outage { lasted } => &format!("The cluster was unreachable for {}, until", duration(lasted)),
+        Disturbance::Restart => "A static member restarted",
+        Disturbance::Rebalance => "It rebalanced",
+        Disturbance::OngoingRebalance => "A rebalance began",
+    };
+    let event = format!("{what} {} ago", duration(ago));
+    let found = match disturbance {
+        Disturbance::Outage { .. } | Disturbance::Restart | Disturbance::Rebalance | Disturbance::OngoingRebalance => {
+            advice_to_wait_after(case, event, ago, WAIT_FOR_COMMITS)
+        }
+        // These have made the backlog that is left.
+        _ => Found::from_cause_and_action(event, WAIT_FOR_COMMITS).with_figure("ago_ms", ago),
+    };
+    Found { cause_provenance: Some(CauseProvenance::Observed), ..found }
+}
+
+/// Creates the advice to wait after an event, which `event` describes and whose age is `ago`. If the group was already
+/// behind before it, the summary mentions the event with the next step and not as the cause.
+fn advice_to_wait_after(case: &Case<'_>, event: String, ago: Duration, action: &str) -> Found {
+    let step = format!("{action} ({})", lowercase_first_letter(&event));
+    let found = Found::from_cause_and_action(event, action).with_figure("ago_ms", ago);
+    let was_behind = case.is_behind() && case.time_lag.at_least() > Some(ago + COMMIT_GRACE);
+    if was_behind || case.is_incident_older_than(ago) {
+        Found { cause_summary: None, next_step: step, ..found }
+    } else {
+        found
+    }
+}
+
+fn lowercase_first_letter(sentence: &str) -> String {
+    let mut characters = sentence.chars();
+    characters.next().into_iter().flat_map(char::to_lowercase).chain(characters).collect()
+}

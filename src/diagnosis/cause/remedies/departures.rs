@@ -1,0 +1,447 @@
+//! Remedies for members that left or were removed, and came back: slow polls, expired sessions, and restarts.
+
+use std::time::Duration;
+
+use crate::assign::client::Client;
+use crate::diagnosis::cause::case::absences::{Absence, HOUR, MAX_TIME_AWAY_TO_COUNT_AS_REJOIN};
+use crate::diagnosis::cause::setting::timeout_with_margin;
+use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind};
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::rebalances::{DepartedMember, DepartureCause};
+use crate::diagnosis::verdict::rules;
+use crate::diagnosis::view::PartitionView;
+use crate::model::figures::{and_more, duration, times};
+use crate::model::{GroupKind, Name, millis};
+
+/// The longest time that a member may be away for lagtop to advise a session timeout that outlasts it. A longer timeout
+/// is harmful, because a dead member's partitions stay unread until its session ends.
+const MAX_ABSENCE_FOR_SESSION_ADVICE: Duration = MAX_TIME_AWAY_TO_COUNT_AS_REJOIN;
+/// The default of the broker's `group.consumer.max.session.timeout.ms`, and of its equivalents for share and streams
+/// groups.
+const DEFAULT_MAX_SESSION_TIMEOUT: Duration = Duration::from_secs(60);
+/// The shortest time without an eviction after which a series of evictions counts as over.
+const QUIET_TIME_TO_END_EVICTION_SERIES: Duration = Duration::from_secs(90);
+/// How many consecutive rebalances must replace a killed member before lagtop blames the rollout. One kill may be an
+/// accident.
+const MIN_KILLS_TO_BLAME_ROLLOUT: usize = 3;
+
+fn client_id_and_host(gone: &DepartedMember) -> [&Name; 2] {
+    [&gone.who.client_id, &gone.who.host]
+}
+
+/// Whether a timeout is longer now than it was when a member left, which means that the user has followed the advice.
+fn was_timeout_raised(then: Option<Duration>, now: Option<Duration>) -> bool {
+    then.zip(now).is_some_and(|(then, now)| now > then)
+}
+
+/// lagtop names this cause until no member has been evicted for three times the longest batch, and for at least 90 s.
+/// After three or more evictions, the advice disappears once that calm also exceeds three times the longest gap between
+/// them. It also disappears while the group recovers, 90 s after the last eviction. A single departure does not count
+/// if it could be a crash, or if the group has recovered. For a KIP-848 group, the advised interval allows for two
+/// batches. If all members left at once and the input did not rise, something blocked them, so lagtop advises no
+/// setting.
+pub(crate) const SLOW_POLL: Remedy = Remedy {
+    name: "slow_poll",
+    source: "KIP-62",
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Slowness(&[
+        &rules::STORM,
+        &rules::REBALANCING,
+        &rules::SILENT,
+        &rules::STUCK,
+        &rules::REPEATS,
+        &rules::CRASH_LOOP,
+        &rules::NO_MEMBERS,
+        &rules::NO_OWNER,
+        &rules::NOT_SUBSCRIBED,
+        &rules::NEVER_CONSUMED,
+        &rules::COMMITS_NOTHING,
+        &rules::UNRESOLVED,
+    ]),
+    #[cfg(test)]
+    docs: "Members were removed from the group because they took too long between two polls. Lower \
+           `max.poll.records`, or raise `max.poll.interval.ms` to the advised value. Figures: `removed`, \
+           `longest_ms`, `limit_ms`. Settings: `max.poll.interval.ms`, `max.poll.records`.",
+};
+
+pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
+    let client = case.consumer_client_library;
+    // aiokafka's rebalance timeout is not its poll interval.
+    let limit_of = |absence: &Absence<'_>| {
+        if client == Client::Aiokafka { None } else { absence.departed_member.why.rebalance_timeout }
+    };
+    let unfixed = |absence: &&Absence<'_>| {
+        absence.is_slow_poll_eviction
+            && !case.may_broker_fault_explain_departure(absence.departed_member.why.verdict, absence.left_at)
+            && !was_timeout_raised(limit_of(absence), case.rebalance_timeout())
+    };
+    let removed: Vec<&Absence<'_>> = case.member_absences.iter().filter(unfixed).collect();
+    let worst = removed.iter().max_by_key(|absence| absence.batch_duration_upper_bound())?;
+    let (gone, busy, limit) = (worst.departed_member, worst.batch_duration_upper_bound(), limit_of(worst));
+    let pause = removed.windows(2).map(|pair| pair[1].left_at.since(pair[0].left_at)).max().unwrap_or_default();
+    let calm = case.now.since(removed.last()?.left_at);
+    // Smaller batches show in no setting, only in a series that ends.
+    if removed.len() > 2 && !pause.is_zero() && calm > QUIET_TIME_TO_END_EVICTION_SERIES.max(3 * pause.max(busy)) {
+        return None;
+    }
+    // Under a backlog every batch is full. Members that drain it without an eviction have had their step. That
+    // says nothing about a limit that only applies during a rebalance.
+    let applies_to_each_batch = client != Client::Sarama && case.rebalances.ongoing.is_none();
+    if applies_to_each_batch && calm > QUIET_TIME_TO_END_EVICTION_SERIES && case.is_recovery_confirmed() {
+        return None;
+    }
+    // One eviction that the group has got over is no reason to change a timeout.
+    if removed.len() == 1 && case.judgement.severity > Severity::Warn {
+        return None;
+    }
+    // A KIP-848 member may need two polls to give up a partition, and the same timeout limits that.
+    let value = timeout_with_margin(if case.kind == GroupKind::Consumer { 2 * busy } else { busy });
+    let dialect = client.dialect();
+    let (name, who) = (
+        dialect.poll_interval,
+        format!("{}{}", case.short_member_name(&gone.who), and_more(count_distinct_clients(&removed) - 1)),
+    );
+    let less = dialect.poll_records.map_or_else(|| "do less work per poll".to_owned(), |name| format!("lower {name}"));
+    // Batches do not grow too large for all members at the same moment, unless a burst fills them all.
+    let has_input_risen = case.produce_rate_rise_event().is_some();
+    let is_outage = !has_input_risen
+        && count_distinct_clients(&removed) > 1
+        && removed.iter().all(|absence| absence.left_at.since(removed[0].left_at) <= QUIET_TIME_TO_END_EVICTION_SERIES)
+        && case.rebalances.list.iter().any(|rebalance| {
+            rebalance.emptied && removed.iter().any(|absence| absence.rebalance.began == rebalance.began)
+        });
+    let found = if is_outage {
+        let why = format!("All members were blocked at once for up to {}, and were evicted", duration(busy));
+        Found::from_cause_and_action(why, "Check what they waited for: a database or an API")
+            .with_figure("longest_ms", busy)
+    } else if let Some(limit) = limit {
+        let (to, now, took) = (duration(value), duration(limit), duration(busy));
+        let (evidence, why) = if gone.why.was_evicted_at_rebalance_timeout() {
+            let why = format!("The broker removed {who}, which took up to {took} to rejoin; limit {now}");
+            (format!("the broker removed {who}, which took up to {took} to join a rebalance"), why)
+        } else {
+            let why = format!("{who} probably took up to {took} between polls; limit {now}");
+            (format!("{who} probably took up to {took} between two polls"), why)
+        };
+        Found::new(format!("Raise {name} to {to} (now {now}), or {less}: {evidence}."))
+            .with_cause_and_action_summary(why, format!("Raise {name} to {to}, or {less}"))
+            .with_figure("longest_ms", busy)
+            .with_figure("limit_ms", limit)
+            .with_setting(Setting::with_minimum_duration(name, value).with_current_value(Some(millis(limit))))
+    } else {
+        // Members that go together have left once.
+        let times = times(removed.chunk_by(|a, b| a.left_at == b.left_at).count());
+        Found::new(format!(
+            "Check the log of {who} for a poll timeout, then raise {name} or {less}: members left and came back \
+             {times}. \
+             Restarts can look the same."
+        ))
+        .with_cause_and_action_summary(
+            format!("{who} left and came back {times}: slow polls or restarts"),
+            format!("If the log shows a poll timeout, raise {name} or {less}"),
+        )
+        .with_setting(Setting::without_value(name))
+    };
+    let mut found = found.with_names_to_shorten(client_id_and_host(gone)).with_figure("removed", removed.len());
+    if !is_outage {
+        found.settings.extend(dialect.poll_records.map(Setting::without_value));
+    }
+    // One eviction may be an accident. But after a burst, the next owner gets the same full batch.
+    let is_series = removed.len() > 1
+        || (has_input_risen && matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Rebalancing));
+    let goes_on = is_series && calm <= QUIET_TIME_TO_END_EVICTION_SERIES.max(3 * busy);
+    Some(Found { is_secondary: !goes_on, ..found }.with_triggering_event(case.produce_rate_rise_event()))
+}
+
+/// Members were evicted for slow polls, their poll interval was raised, and the new interval has not yet passed since
+/// the last commit or rebalance. Or the client commits only after a whole fetch, as franz-go and KafkaJS do, and a
+/// burst explains why it has not committed for over a minute.
+pub(crate) const LONG_BATCH: Remedy = Remedy {
+    name: "long_batch",
+    source: "KIP-62",
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[
+        &rules::SILENT,
+        &rules::STUCK,
+        &rules::REPEATS,
+        &rules::UNRESOLVED,
+        &rules::NO_TREND,
+    ]),
+    #[cfg(test)]
+    docs: "The members have not committed for a while, but may still be working on one large batch. Wait, because a \
+           restart would repeat that batch. Figures: `longest_ms`, `limit_ms`.",
+};
+
+pub(in crate::diagnosis::cause) fn wait_for_long_batch(case: &Case<'_>) -> Option<Found> {
+    let limit = case.rebalance_timeout()?;
+    let cured = case.member_absences.iter().filter(|absence| {
+        absence.is_slow_poll_eviction && was_timeout_raised(absence.departed_member.why.rebalance_timeout, Some(limit))
+    });
+    let longest = cured.map(Absence::batch_duration_upper_bound).max()?;
+    // A member's batch began with its last commit in any partition, or when it got its partitions.
+    let silence_of = |member: usize| {
+        case.partitions
+            .iter()
+            .filter(|partition| partition.owner == Some(member))
+            .map(|partition| partition.signs.silent)
+            .min()
+    };
+    let silent =
+        case.owners_of_matching_partitions(PartitionView::has_backlog).into_iter().filter_map(silence_of).max()?;
+    let batch = silent.min(case.now.since(case.rebalances.list.first()?.ended));
+    if batch > limit || !matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Stalled) {
+        return None;
+    }
+    let why = format!("Its batches took up to {}, and the poll interval is now {}", duration(longest), duration(limit));
+    let found = Found::from_cause_and_action(why, "Wait for the next commit: a restart would begin the batch again");
+    let found = found.with_figure("longest_ms", longest).with_figure("limit_ms", limit);
+    Some(found)
+}
+
+/// Counts the different clients, by client id and host, among these absences.
+fn count_distinct_clients(absences: &[&Absence<'_>]) -> usize {
+    absences
+        .iter()
+        .map(|absence| client_id_and_host(absence.departed_member))
+        .collect::<std::collections::BTreeSet<_>>()
+        .len()
+}
+
+/// Returns the absences of members that left for the given reason, and that a longer session timeout could have
+/// bridged. Each comes with how long the member sent no heartbeat.
+fn absences_fixable_by_longer_session<'a>(
+    case: &'a Case<'_>,
+    reason: DepartureCause,
+) -> Vec<(&'a Absence<'a>, Duration)> {
+    let explained = |absence: &Absence<'_>| {
+        let was_done = absence.rebalance.ends_scheduled_job_run(Some(absence.time_until_rejoin));
+        let is_due_to_broker =
+            case.may_broker_fault_explain_departure(absence.departed_member.why.verdict, absence.left_at);
+        let is_cure = case.may_be_fix_attempt_at(absence.left_at);
+        absence.is_slow_poll_eviction
+            || if reason == DepartureCause::Crashed {
+                absence.may_be_slow_poll_eviction || is_due_to_broker
+            } else {
+                was_done || is_cure
+            }
+    };
+    let absences = case
+        .member_absences
+        .iter()
+        .filter(|absence| absence.departure_cause(case.consumer_client_library) == reason && !explained(absence));
+    let silent = absences.map(|absence| {
+        let unnoticed =
+            if reason == DepartureCause::Crashed { absence.departed_member.why.session_timeout } else { None };
+        (absence, unnoticed.unwrap_or_default() + absence.time_until_rejoin)
+    });
+    silent.filter(|(_, silent)| *silent <= MAX_ABSENCE_FOR_SESSION_ADVICE).collect()
+}
+
+/// Members lost their session in at least two rebalances of the last hour, and were back within 5 min. Until a silent
+/// member's session ends, nobody reads its partitions. A session that was lost with a broker does not count. If three
+/// members in a row lost their session while their successors joined, the application does not close its consumer.
+pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
+    name: "session_timeout",
+    source: "KIP-345",
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
+    #[cfg(test)]
+    docs: "Members have repeatedly lost their sessions and come back. Check whether they crashed, and otherwise raise \
+           the session timeout as advised. Figures: `expired`, `longest_ms`, `session_ms`. Settings: \
+           `session.timeout.ms` and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other protocols \
+           have `consumer.session.timeout.ms`, `share.session.timeout.ms` or `streams.session.timeout.ms`, which need \
+           more than 1 min in `group.consumer.max.session.timeout.ms`, `group.share.max.session.timeout.ms` or \
+           `group.streams.max.session.timeout.ms`.",
+};
+
+pub(in crate::diagnosis::cause) fn session_timeout(case: &Case<'_>) -> Option<Found> {
+    let mut expired = absences_fixable_by_longer_session(case, DepartureCause::Crashed);
+    expired.retain(|(absence, _)| {
+        !was_timeout_raised(absence.departed_member.why.session_timeout, case.session_timeout())
+    });
+    // One loss is no reason to change a timeout. Its eviction may even have rescued the member's partitions.
+    let losses = expired.chunk_by(|(a, _), (b, _)| a.left_at == b.left_at).count();
+    if losses < 2 {
+        return None;
+    }
+    let (&Absence { departed_member: gone, .. }, absence) =
+        expired.iter().copied().max_by_key(|(_, absence)| *absence)?;
+    let (session, (name, _)) = (gone.why.session_timeout?, session_timeout_and_cap_names(case)?);
+    let (value, client) = (timeout_with_margin(absence), case.consumer_client_library);
+    // Share and streams groups have no static members.
+    let dynamic = gone.who.instance_id.is_none() && case.kind.is_consumer();
+    let instance_id =
+        if dynamic && !case.framework.failure_looks_like_shutdown { client.dialect().instance_id } else { None };
+    let caveat = match instance_id {
+        Some(instance_id) => Some(format!("A restarted member also needs a {instance_id} of its own.")),
+        None if client == Client::KafkaJs => Some("kafkajs sends no heartbeat while a handler runs.".to_owned()),
+        None => dynamic.then(|| "This does not help a member that restarted.".to_owned()),
+    };
+    let lost: Vec<&Absence<'_>> = expired.iter().map(|(absence, _)| *absence).collect();
+    let who = format!("{}{}", case.short_member_name(&gone.who), and_more(count_distinct_clients(&lost) - 1));
+    let (to, now, back) = (duration(value), duration(session), duration(absence));
+    let why = format!("{who} lost the session {}, and came back within {back}", times(losses));
+    let found = Found::new(format!("Raise {name} to {to} (now {now}): {why}."))
+        .with_appended_sentence("If the logs show crashes or memory limits, mend those instead.")
+        .with_cause_and_action_summary(why, format!("Raise {name} to {to}, unless the logs show crashes"));
+    let found = caveat.iter().fold(found, |found, caveat| found.with_appended_sentence(caveat));
+    let found = found
+        .with_names_to_shorten(client_id_and_host(gone))
+        .with_figure("expired", expired.len())
+        .with_supporting_fact_kind(SupportingFactKind::Rebalances);
+    let mut found = with_longer_session_timeout(
+        case,
+        found.with_figure("longest_ms", absence).with_figure("session_ms", session),
+        gone,
+        value,
+    )?;
+    found.settings.extend(instance_id.map(Setting::without_value));
+    Some(found)
+}
+
+/// Advises waiting if the user has raised the timeout that caused a rebalance storm, and no member has left since. The
+/// storm is still reported for a while, because it counts the rebalances of the last minutes.
+pub(in crate::diagnosis::cause) fn advise_wait_after_timeout_raised(case: &Case<'_>) -> Option<Found> {
+    let is_storm = case.rebalances.frequency.storm.is_some() && case.judgement.verdict == Verdict::Rebalancing;
+    if !is_storm || case.rebalances.ongoing.is_some() {
+        return None;
+    }
+    let (session, poll_interval) = (case.session_timeout(), case.rebalance_timeout());
+    let had_shorter_session = |gone: &DepartedMember| was_timeout_raised(gone.why.session_timeout, session);
+    let had_shorter_interval = |gone: &DepartedMember| was_timeout_raised(gone.why.rebalance_timeout, poll_interval);
+    // Departures that have left the storm's window do not explain the rebalances that are still in it.
+    let mut in_window =
+        case.rebalances.list.iter().take_while(|rebalance| case.now.since(rebalance.ended) <= case.storm.window);
+    let newest_departures = &in_window.find(|rebalance| rebalance.gone.count > 0)?.gone.list;
+    let lost_sessions = absences_fixable_by_longer_session(case, DepartureCause::Crashed).len();
+    let slow_polls = case.member_absences.iter().filter(|absence| absence.is_slow_poll_eviction).count();
+    let (departures, timeout) = if lost_sessions >= 2 && newest_departures.iter().all(had_shorter_session) {
+        ("lost their session", format!("session timeout is now {}", duration(session?)))
+    } else if slow_polls >= 2 && newest_departures.iter().all(had_shorter_interval) {
+        ("polled too slowly", format!("poll interval is now {}", duration(poll_interval?)))
+    } else {
+        return None;
+    };
+    let why = format!("Members repeatedly {departures}, and the {timeout}");
+    Some(
+        Found::from_cause_and_action(why, "Wait: no member has left under the new timeout")
+            .with_supporting_fact_kind(SupportingFactKind::Rebalances),
+    )
+}
+
+/// Advises closing the consumer on SIGTERM if a rollout kills its members. A killed member sends no leave request, so
+/// its successor waits for the session to end, and a longer session timeout would make that worse.
+pub(in crate::diagnosis::cause) fn advise_graceful_shutdown(case: &Case<'_>) -> Option<Found> {
+    let recent = case.rebalances.list.iter().take_while(|rebalance| case.now.since(rebalance.ended) < HOUR);
+    let killed = recent.filter(|rebalance| rebalance.gone.count > 0).map_while(|rebalance| {
+        let (gone, successor) = (rebalance.gone.list.first()?, rebalance.joined.list.first()?);
+        let is_replaced =
+            gone.who.instance_id.is_none() && client_id_and_host(gone) != [&successor.client_id, &successor.host];
+        (gone.why.verdict == DepartureCause::Crashed && is_replaced).then_some(rebalance.gone.count)
+    });
+    let killed: Vec<usize> = killed.collect();
+    let members: usize = killed.iter().sum();
+    let why = format!(
+        "{members} members vanished without leaving as they were replaced, so the group waited for their sessions"
+    );
+    let found = Found::from_cause_and_action(why, "Close the consumer when its process gets SIGTERM");
+    (killed.len() >= MIN_KILLS_TO_BLAME_ROLLOUT)
+        .then(|| found.with_figure("expired", members).with_supporting_fact_kind(SupportingFactKind::Rebalances))
+}
+
+/// The name of the group's session timeout setting, and of the broker setting that caps it if that cap is low by
+/// default. Members of classic groups choose their own timeout; other members get it from the group's configuration.
+fn session_timeout_and_cap_names(case: &Case<'_>) -> Option<(&'static str, Option<&'static str>)> {
+    match case.kind {
+        GroupKind::Classic | GroupKind::Other(_) => {
+            Some((case.consumer_client_library.dialect().session_timeout, None))
+        }
+        GroupKind::Consumer => Some(("consumer.session.timeout.ms", Some("group.consumer.max.session.timeout.ms"))),
+        GroupKind::Share => Some(("share.session.timeout.ms", Some("group.share.max.session.timeout.ms"))),
+        GroupKind::Streams => Some(("streams.session.timeout.ms", Some("group.streams.max.session.timeout.ms"))),
+        GroupKind::ShareOrStreams | GroupKind::Unknown => None,
+    }
+}
+
+/// Adds the advice to raise the session timeout to `value`, and any other setting that must rise for the broker and the
+/// client to accept it.
+fn with_longer_session_timeout(case: &Case<'_>, found: Found, gone: &DepartedMember, value: Duration) -> Option<Found> {
+    let (name, cap) = session_timeout_and_cap_names(case)?;
+    let found = found.with_setting(
+        Setting::with_minimum_duration(name, value).with_current_value(gone.why.session_timeout.map(millis)),
+    );
+    let client = case.consumer_client_library;
+    let may_be_librdkafka = matches!(client, Client::Librdkafka | Client::Unknown);
+    Some(match (cap, gone.why.rebalance_timeout) {
+        (Some(cap), _) if value > DEFAULT_MAX_SESSION_TIMEOUT => found
+            .with_appended_sentence(&format!(
+                "First raise the brokers' {cap} ({} by default).",
+                duration(DEFAULT_MAX_SESSION_TIMEOUT)
+            ))
+            .with_setting(Setting::with_minimum_duration(cap, value)),
+        (None, Some(interval)) if may_be_librdkafka && value > interval => {
+            let name = client.dialect().poll_interval;
+            found
+                .with_appended_sentence(&format!("librdkafka needs {name} to be at least as long."))
+                .with_setting(Setting::with_minimum_duration(name, value).with_current_value(Some(millis(interval))))
+        }
+        _ => found,
+    })
+}
+
+/// At least two members shut down in the last hour, and were back within 5 min. The remedy does not apply to a single
+/// stop of the whole group, a job that had finished, a crash loop, restarts during a backlog, a group that is scaled
+/// down in steps, or Kafka Connect.
+pub(crate) const RESTARTS: Remedy = Remedy {
+    name: "restarts",
+    source: "KIP-345",
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
+    #[cfg(test)]
+    docs: "Restarts of members have caused rebalances. Give each member a `group.instance.id`, so that it keeps its \
+           partitions through a quick restart. Figures: `restarts`, `longest_ms`. Settings: `group.instance.id`, \
+           `session.timeout.ms`, `consumer.session.timeout.ms`.",
+};
+
+pub(in crate::diagnosis::cause) fn advise_static_membership(case: &Case<'_>) -> Option<Found> {
+    if !case.kind.is_consumer() {
+        return None;
+    }
+    let instance_id = case.consumer_client_library.dialect().instance_id?;
+    let is_static = case.members.iter().any(|member| member.instance_id.is_some());
+    // One stop of the whole group is no habit, and an instance id would only hide a crash loop.
+    let (first, last) = case.member_absences.first().zip(case.member_absences.last())?;
+    let emptied = case.rebalances.list.iter().any(|rebalance| rebalance.emptied && rebalance.ended >= first.left_at);
+    let stopped_once = emptied && last.left_at <= first.left_at.plus(first.time_until_rejoin);
+    if is_static
+        || case.framework.failure_looks_like_shutdown
+        || stopped_once
+        || case.member_absences.iter().any(Absence::is_crash_loop)
+    {
+        return None;
+    }
+    // A static member that is scaled away keeps its partitions until its session ends, and nobody reads them.
+    if case.member_absences.windows(2).any(|pair| pair[1].is_next_scale_in_step(&pair[0])) {
+        return None;
+    }
+    let mut restarted = absences_fixable_by_longer_session(case, DepartureCause::Left);
+    restarted.retain(|(absence, _)| absence.departed_member.who.instance_id.is_none());
+    if restarted.len() < 2 {
+        return None;
+    }
+    let (&Absence { departed_member: gone, .. }, absence) =
+        restarted.iter().copied().max_by_key(|(_, absence)| *absence)?;
+    let (value, (name, _)) = (timeout_with_margin(absence), session_timeout_and_cap_names(case)?);
+    // The session timeout that they have may be long enough.
+    let longer = gone.why.session_timeout.is_none_or(|session| session < value) && !value.is_zero();
+    let and = if longer { format!(", and {name} of at least {}", duration(value)) } else { String::new() };
+    let text = format!(
+        "Give each member a {instance_id} of its own{and}: {} restarts would have caused no rebalance.",
+        restarted.len()
+    );
+    let found = Found::new(text).with_figure("restarts", restarted.len()).with_figure("longest_ms", absence);
+    let found = found
+        .with_setting(Setting::without_value(instance_id))
+        .with_supporting_fact_kind(SupportingFactKind::Rebalances);
+    if longer { with_longer_session_timeout(case, found, gone, value) } else { Some(found) }
+}

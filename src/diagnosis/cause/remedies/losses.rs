@@ -1,0 +1,185 @@
+//! Remedies for records that a group will not read by itself any more. They count separately what is gone, and what an
+//! offset reset can still bring back.
+
+use super::reset::with_reset;
+use super::retention::may_delete_more;
+use crate::diagnosis::cause::{AddressedRules, Case, Found, MANAGING_GROUPS_DOC_TITLE, Remedy, RequiredData, Setting};
+use crate::diagnosis::evidence::ledger::{SkipReason, UnreadCounts, UnreadKind};
+use crate::diagnosis::rank::Severity;
+use crate::diagnosis::verdict::rules;
+use crate::model::figures::{and_more, count};
+
+const TELL_OWNERS: &str = "Tell the owners of the data: only its producers can send it again";
+
+pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
+    name: "skipped_records",
+    source: MANAGING_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    // The reset needs a stopped group, and its command must stay on screen then.
+    addressed_rules: AddressedRules::Only(&[&rules::SKIPPED, &rules::NO_MEMBERS]),
+    #[cfg(test)]
+    docs: "A commit has [passed unread records](health-rules.md#lost-records) in the last 5 min, or may have. If the skip \
+           is only possible, make the given check first. To read the skipped records that are still in the log, stop \
+           the group and run the given reset. Figures: `topic`, `partition`, `records`, how many of those are `gone`, \
+           `readable` and only `possibly_skipped`, and how many later records the reset makes the group read again \
+           (`repeated`). Settings: `retention.ms`, `auto.offset.reset`.",
+};
+
+/// The ranges of a group's ledger, summed up.
+struct Skips {
+    all: UnreadCounts,
+    /// Those that are still in the log.
+    readable: UnreadCounts,
+    /// The kind of the range that the advice is about: the newest that a reset can bring back, or else the newest. A
+    /// certain loss comes before a possible one.
+    leading_kind: UnreadKind,
+}
+
+impl Skips {
+    fn of(case: &Case<'_>) -> Option<Self> {
+        let ranges = || case.partitions.iter().flat_map(|row| case.unread_ranges(row).iter().map(move |it| (row, it)));
+        let (_, leading) = ranges()
+            .max_by_key(|(row, range)| (range.readable_offsets(row.start).is_some(), range.kind.is_lost(), range.at))?;
+        let mut all = UnreadCounts::default();
+        ranges().for_each(|(_, range)| all.add(range.kind, range.records));
+        Some(Self { all, readable: case.readable_unread_counts(), leading_kind: leading.kind })
+    }
+
+    /// The records that are certainly lost, and no longer in the log.
+    fn gone(&self) -> u64 {
+        self.all.lost().saturating_sub(self.readable.skipped)
+    }
+
+    fn describe(&self) -> String {
+        let gone = self.gone();
+        let condition = match self.leading_kind.skip_reason() {
+            Some(SkipReason::Leap) => "it did not just recover",
+            _ => "it starts at the end",
+        };
+        let readable =
+            format!("{} skipped records are still in the log", count(self.readable.lost_or_possibly_skipped()));
+        match (self.leading_kind.is_lost(), self.readable.lost_or_possibly_skipped(), gone) {
+            (true, 0, _) => format!("The {} skipped records are gone from the log", count(gone)),
+            (true, _, 0) => format!("The {readable}"),
+            (true, ..) => format!("{readable}, and {} are gone", count(gone)),
+            (false, 0, _) => format!("It may have skipped {} records that are gone", count(self.all.possibly_skipped)),
+            (false, _, 0) => format!("If {condition}, {readable}"),
+            (false, ..) => format!("{} records are gone; if {condition}, {readable}", count(gone)),
+        }
+    }
+}
+
+pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Found> {
+    let loss = case.finding_and_worst_partition(&rules::SKIPPED);
+    let (_, partition) = loss.or_else(|| case.finding_and_worst_partition(&rules::MAYBE_SKIPPED))?;
+    let skips = Skips::of(case)?;
+    let readable = skips.readable.lost_or_possibly_skipped();
+    let offers_reset = readable > 0 && !case.may_ignore_its_commits();
+    let mut found = Found::from_cause_and_action(skips.describe(), step_after_skip(case, &skips));
+    if offers_reset {
+        found = with_reset(case, found.with_appended_sentence(when_to_reset(skips.leading_kind)));
+    } else if readable > 0 {
+        found = found.with_appended_sentence(
+            "It commits without joining the group, as Flink does, and a job that restores a checkpoint ignores a \
+             reset. If it is a plain consumer, pass --assume-client to get one.",
+        );
+    }
+    let reason = skips.leading_kind.skip_reason();
+    let may_have_started_over = !matches!(reason, Some(SkipReason::OffsetReset | SkipReason::Leap));
+    if may_have_started_over {
+        found = found.with_setting(Setting::without_value(case.consumer_client_library.dialect().offset_reset));
+    }
+    if skips.all.gone > 0 {
+        if case.resumes_at_oldest() && case.given_offset_reset().is_none() {
+            found = found.with_appended_sentence(
+                "By default, its program then reads on from the log start. If it starts at the end, it has skipped the \
+                 rest of the log too: pass --assume-reset latest.",
+            );
+        }
+        if may_delete_more(case, partition) {
+            found = found
+                .with_appended_sentence("Raise retention.ms first.")
+                .with_setting(Setting::without_value("retention.ms"));
+        }
+    }
+    // After a deliberate reset, or with nothing to bring back, a stopped group's next step is to start.
+    let awaits_reset = offers_reset && may_have_started_over;
+    let is_stopped = case.rule_behind_verdict() == Some(&rules::NO_MEMBERS);
+    found.is_secondary =
+        if is_stopped { !awaits_reset } else { loss.is_none() && case.judgement.severity <= Severity::Warn };
+    let found = found.with_figure("topic", &partition.topic).with_figure("partition", partition.partition);
+    let counts = [
+        ("records", skips.all.lost_or_possibly_skipped()),
+        ("gone", skips.gone()),
+        ("readable", readable),
+        ("possibly_skipped", skips.all.possibly_skipped),
+    ];
+    Some(counts.into_iter().fold(found, |found, (name, records)| found.with_figure(name, u128::from(records))))
+}
+
+fn step_after_skip(case: &Case<'_>, skips: &Skips) -> String {
+    let offset_reset = case.consumer_client_library.dialect().offset_reset;
+    let log = case.where_to_check_status_or("its log");
+    let is_readable = skips.readable.lost_or_possibly_skipped() > 0;
+    match skips.leading_kind {
+        UnreadKind::Skipped(SkipReason::OffsetReset) => "Find out who skipped these records".to_owned(),
+        UnreadKind::Skipped(SkipReason::Leap) | UnreadKind::PossiblySkipped(SkipReason::Leap) => {
+            format!("Check {log} for a seek, an offset reset or dropped records")
+        }
+        UnreadKind::PossiblySkipped(_) if !is_readable => format!("Check {log} for an offset that was out of range"),
+        UnreadKind::Gone | UnreadKind::Skipped(_) if !is_readable => TELL_OWNERS.to_owned(),
+        _ if case.may_ignore_its_commits() => format!("Check {log} for where the job went on"),
+        UnreadKind::PossiblySkipped(_) => format!("Check whether {offset_reset} makes it start at the end"),
+        UnreadKind::Gone | UnreadKind::Skipped(_) => {
+            format!("Stop the group, and reset its offsets: {offset_reset} made it start at the end")
+        }
+    }
+}
+
+fn when_to_reset(kind: UnreadKind) -> &'static str {
+    match kind {
+        UnreadKind::PossiblySkipped(_) => {
+            "It may also have read them. Only if it has not, stop the group and reset its offsets."
+        }
+        UnreadKind::Skipped(SkipReason::OffsetReset | SkipReason::Leap) => {
+            "If they matter, stop the group and reset its offsets to before them."
+        }
+        UnreadKind::Gone | UnreadKind::Skipped(_) => "It then reads those that are left.",
+    }
+}
+
+pub(crate) const VANISHED_BACKLOG: Remedy = Remedy {
+    name: "vanished_backlog",
+    source: MANAGING_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Any,
+    #[cfg(test)]
+    docs: "A topic or its offsets were deleted during an incident, so the group [never read its \
+           backlog](health-rules.md#incidents). Find out whether those records must be sent again. Figures: `topic`, \
+           `records`.",
+};
+
+pub(in crate::diagnosis::cause) fn vanished_backlog(case: &Case<'_>) -> Option<Found> {
+    let all = &case.severity_assessment().vanished_backlogs;
+    let worst = all.iter().max_by_key(|backlog| (backlog.is_topic_deleted, backlog.records))?;
+    let alike = || all.iter().filter(|backlog| backlog.is_topic_deleted == worst.is_topic_deleted);
+    let records: Option<u128> = alike().map(|backlog| backlog.records.map(u128::from)).sum();
+    let unread =
+        records.map_or_else(|| "unread records".to_owned(), |records| format!("{} unread records", count(records)));
+    let topics = format!("{}{}", worst.topic, and_more(alike().count() - 1));
+    let found = if worst.is_topic_deleted {
+        Found::from_cause_and_action(format!("Someone deleted the topic {topics}, with {unread}"), TELL_OWNERS)
+    } else {
+        Found::from_cause_and_action(
+            format!("Its offsets in {topics} vanished, with {unread}"),
+            "Check whether the topic still exists; if so, set the offsets before a consumer starts",
+        )
+    };
+    let found = found.with_appended_sentence("If the group is retired, pass --exclude-group.");
+    Some(
+        found
+            .with_names_to_shorten([&worst.topic])
+            .with_figure("topic", &worst.topic)
+            .with_known_figures([("records", records)]),
+    )
+}

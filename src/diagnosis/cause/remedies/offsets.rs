@@ -1,0 +1,402 @@
+//! Remedies for committed offsets that are missing, stuck, past the log end, or no longer needed.
+//!
+//! Advice that moves an offset always says which records are read again or never read.
+
+use std::time::Duration;
+
+use super::departures::RESTARTS;
+use super::late_start::stands_still_since_start;
+use super::slowness::COSTLY_RECORDS;
+use super::stopped::SILENT_MEMBERS;
+use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
+use crate::diagnosis::cause::{
+    AddressedRules, CONSUMER_CONFIGS_DOC_TITLE, Case, Found, MANAGING_GROUPS_DOC_TITLE, Remedy, RequiredData, Setting,
+};
+use crate::diagnosis::evidence::PartitionLag;
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::tuning::MIN_CRASH_LOOP_OWNERS;
+use crate::diagnosis::verdict::rules;
+use crate::diagnosis::view::PartitionView;
+use crate::model::Name;
+use crate::model::figures::{and_more, capital, count, duration};
+
+/// How long a new group may take for its first commit.
+const FIRST_COMMIT_GRACE: Duration = Duration::from_secs(180);
+
+/// If several partitions stand still, up to three are named. No reset is offered for several partitions, or if the
+/// member may hang. A quiet partition of a Connect sink may be buffering instead, and a consumer that assigns itself
+/// may be gone; the advice then names that possibility first.
+pub(crate) const STUCK_RECORD: Remedy = Remedy {
+    name: "stuck_record",
+    source: MANAGING_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::CRASH_LOOP, &rules::REPEATS, &rules::STUCK, &rules::SILENT]),
+    #[cfg(test)]
+    docs: "A running consumer does not get past an offset. Find the failing record in the consumer's log before you \
+           skip anything, because the commit only shows where the failing batch begins. Figures: `topic`, \
+           `partition`, `offset`, `partitions`.",
+};
+
+/// The partition that the open incident found to be stuck, if its committed offset has not moved since.
+fn still_stuck_partition<'a>(case: &'a Case<'_>) -> Option<&'a PartitionView> {
+    if case.judgement.verdict != Verdict::Stalled {
+        return None;
+    }
+    case.incident()?.stuck.iter().find_map(|stuck| {
+        let location = (&stuck.topic, stuck.partition, Some(stuck.offset));
+        case.partitions.iter().find(|partition| (&partition.topic, partition.partition, partition.commit) == location)
+    })
+}
+
+/// Reports a record that blocks a partition, even right after a rebalance or a similar disturbance. That is safe if
+/// successive owners stop at one offset, or if the commit was already stuck before the disturbance.
+pub(in crate::diagnosis::cause) fn stuck_record_despite_disturbance(case: &Case<'_>) -> Option<Found> {
+    let was_proven = pending_disturbance(case).zip(still_stuck_partition(case)).is_some_and(|((ago, by), row)| {
+        by != Disturbance::SharedCause && row.signs.stalled_for > ago + row.signs.patience
+    });
+    if was_proven || case.finding_and_worst_partition(&rules::CRASH_LOOP).is_some() { stuck_record(case) } else { None }
+}
+
+pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found> {
+    let crashes = case.finding_and_worst_partition(&rules::CRASH_LOOP);
+    // The next owner of a silent member's partitions has stopped there too, while other members go on.
+    let stopped_again = case.finding_and_worst_partition(&rules::SILENT).filter(|(_, worst)| {
+        let was_replaced =
+            case.changes_during_incident().any(|change| change.replaced > 0 && !change.replaces_all_members());
+        // If the partition changed hands before the incident, its former owner was not seen to stop.
+        let is_second_owner = |partition: &PartitionView| {
+            partition.signs.new_owners > 0 && case.was_in_incident_time_ago(partition.signs.silent)
+        };
+        let again = case.owners_of_matching_partitions(|partition| {
+            partition.has_finding(&rules::SILENT) && (is_second_owner(partition) || was_replaced)
+        });
+        again.len() == 1
+            && again.first().copied() == worst.owner
+            && case.owners_of_matching_partitions(|partition| partition.has_finding(&rules::SILENT)) == again
+            && case.owners_of_matching_partitions(|_| true).len() > 1
+    });
+    let found = crashes
+        .or_else(|| case.finding_and_worst_partition(&rules::REPEATS))
+        .or_else(|| case.finding_and_worst_partition(&rules::STUCK))
+        .or(stopped_again);
+    let (rule, count, partition) = found
+        .map(|(finding, partition)| (finding.reason.rule_definition(), finding.count, partition))
+        .or_else(|| Some((&rules::STUCK, 1, still_stuck_partition(case)?)))?;
+    let (name, offset, label) = (partition.name(), partition.commit?, case.member_name(partition.owner));
+    let log = case.where_to_check_status_or("the consumer's log");
+    let who = if crashes.is_some() { "every owner stops at".to_owned() } else { format!("{label} does not get past") };
+    let why = format!("{} offset {offset} of {name}", if crashes.is_some() { capital(&who) } else { who.clone() });
+    let found = Found::new(format!("Check {log}: {who} offset {offset} of {name}."));
+    let found = found.with_cause_and_action_summary(why, format!("Search {log} for offset {offset}"));
+    let found = found.with_names_to_shorten([&partition.topic, &label]).with_figure("topic", &partition.topic);
+    let found = found.with_figure("partition", partition.partition).with_figure("offset", offset);
+    let found = found.with_figure("partitions", count);
+    let (number, at) = (partition.partition.to_string(), offset.to_string());
+    let location = ["--topic", partition.topic.raw(), "--partition", &number, "--offset", &at];
+    let found = found.with_check_command(
+        case.kafka_tool_command("kafka-console-consumer.sh", &[&location[..], &["--max-messages", "1"]].concat()),
+    );
+    if *rule != rules::CRASH_LOOP
+        && let Some((why, action)) = cause_other_than_bad_record(case, partition)
+    {
+        let text = format!("{why}. {action}. Otherwise search {log} for offset {offset}.");
+        return Some(Found { full_text: text, ..found }.with_cause_and_action_summary(why, action));
+    }
+    // Only an owner that still commits shows that it does not hang.
+    let commits = |other: &PartitionView| {
+        other.owner == partition.owner
+            && other.consume_rate() > Some(0.0)
+            && (!other.has_backlog() || other.signs.silent < case.thresholds.time_lag)
+    };
+    let may_hang = *rule == rules::SILENT || (*rule == rules::STUCK && !case.partitions.iter().any(commits));
+    let found = if may_hang {
+        found.with_appended_sentence("Or that member hangs.").with_alternative_cause(&SILENT_MEMBERS)
+    } else {
+        found
+    };
+    if count > 1 {
+        // A consumer that dies at one record also stops its other partitions, so each of them may have that record.
+        let others = case.partitions.iter().filter(|other| other.has_finding(rule) && other.name() != name);
+        let others = others.filter_map(|other| Some(format!("offset {} of {}", other.commit?, other.name())));
+        let others: Vec<String> = others.take(2).collect();
+        let found =
+            found.with_appended_sentence(&format!("{count} partitions stand still, so the cause may not be a record."));
+        let also = format!("Also look at {}{}.", others.join(", "), and_more(count.saturating_sub(1 + others.len())));
+        return Some(if others.is_empty() { found } else { found.with_appended_sentence(&also) });
+    }
+    // A reset loses a record for good, and a shared cause may yet turn out to be right.
+    if may_hang || case.has_inferred_shared_cause() {
+        return Some(found);
+    }
+    // A consumer commits whole batches, so the record that fails may be a later one.
+    let next = offset.saturating_add(1).to_string();
+    let mut found = found.with_appended_sentence(&format!(
+        "Only if the log blames that record, stop the group and skip it with a reset to {next}."
+    ));
+    if crashes.is_none() {
+        found = found.with_appended_sentence("If it shows no error, restart that member.");
+        found.next_step.push_str("; if it shows no error, restart the member");
+    }
+    Some(found.with_command(reset_offsets_command(case, partition, &["--to-offset", &next])))
+}
+
+/// Returns a sentence about the cause and one about the next step, if something other than a bad record may have
+/// stopped this partition: a standalone consumer that is gone, or a sink that is buffering. An offset reset is unsafe
+/// then.
+fn cause_other_than_bad_record(case: &Case<'_>, stopped: &PartitionView) -> Option<(String, String)> {
+    let name = stopped.name();
+    // A process that repeats its commit is running.
+    if case.simple && case.members.is_empty() && !stopped.signs.repeats {
+        let why = format!("{name} has stopped while others go on, and its consumer assigns itself");
+        return Some((why, format!("Check that the process that reads {name} is running")));
+    }
+    if stopped.owner.is_some_and(|owner| case.member_progress(owner).commits_rarely_at_log_end)
+        && !case.framework.buffers_before_commit
+    {
+        let why = format!("{name} stands still, but its owner commits rarely, and then up to the end of the log");
+        return Some((why, "Check whether it commits only some records, or is stuck at one".to_owned()));
+    }
+    let input = stopped.produce_rate()?;
+    let is_quiet = case.partitions.iter().any(|other| other.produce_rate() > Some(2.0 * input));
+    (case.framework.buffers_before_commit && is_quiet).then(|| {
+        let why = format!("{name} gets few records, so the sink may still be buffering them");
+        (why, "Check the connector's flush size, and let it rotate by time or raise the group's time-lag".to_owned())
+    })
+}
+
+/// The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its owner's
+/// other partitions. That owner has time to spare, and could read all its input. The remedy also applies if three new
+/// owners have not moved the commit. A stuck record is only suspected, so no reset is offered. If it has not moved
+/// since lagtop started, its owner's second commit is enough.
+pub(crate) const PARTITION_LEFT_BEHIND: Remedy = Remedy {
+    name: "left_behind",
+    source: MANAGING_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    // Owners that keep failing soon make a storm, and their commit becomes overdue. The cause is still the same.
+    addressed_rules: AddressedRules::Slowness(&[&rules::SILENT, &rules::STORM, &rules::UNRESOLVED]),
+    #[cfg(test)]
+    docs: "One partition stands still, although its owner keeps up with its other partitions. Look in the owner's log \
+           for a failing record or a paused partition. Figures: `cause`, `topic`, `partition`, `offset`.",
+};
+
+/// Reports a committed offset that several new owners in a row have not moved, even if the commit is not overdue yet.
+pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -> Option<Found> {
+    let late =
+        case.partitions.iter().filter(|partition| partition.oldest_unread_record_age() > case.thresholds.time_lag);
+    let row = late.max_by_key(|partition| (partition.signs.new_owners, partition.oldest_unread_record_age()))?;
+    // Owners that were evicted in mid-batch, or restarted in turn, had no chance to commit.
+    let had_no_chance =
+        case.rebalances.restart.is_some() || case.member_absences.iter().any(|absence| absence.is_slow_poll_eviction);
+    if usize::from(row.signs.new_owners) < MIN_CRASH_LOOP_OWNERS
+        || had_no_chance
+        || case.judgement.severity > Severity::Warn
+    {
+        return None;
+    }
+    let why = format!("{} new owners have not moved {} past offset {}", row.signs.new_owners, row.name(), row.commit?);
+    let action = "Read the logs of the members that left: they fail at a record, or are restarted";
+    Some(
+        Found::from_cause_and_action(why, action)
+            .with_cause_and_alternative(&STUCK_RECORD, &RESTARTS)
+            .with_names_to_shorten([&row.topic]),
+    )
+}
+
+pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>) -> Option<Found> {
+    let is_trouble = case.is_behind() && case.judgement.severity <= Severity::Warn;
+    let partition = case.partitions.iter().max_by_key(|partition| partition.oldest_unread_record_age())?;
+    let (owner, offset, time_lag) = (partition.owner?, partition.commit?, case.thresholds.time_lag);
+    let others =
+        || case.partitions.iter().filter(|other| other.owner == Some(owner) && !std::ptr::eq(*other, partition));
+    let is_hot = case.members.get(owner)?.capacity.is_some_and(|capacity| partition.produce_rate() > Some(capacity));
+    // After a late start, the record's age stands in for the time that lagtop has not watched.
+    let was_passed_twice = stands_still_since_start(partition) && case.speed_measurement(owner).commits >= 2;
+    let is_read =
+        |other: &PartitionView| other.consume_rate() > Some(0.0) || (was_passed_twice && other.signs.has_moved);
+    let has_time = !is_hot
+        && others().all(|other| !case.has_unusual_backlog(other))
+        && others().any(|other| is_read(other) && other.signs.silent < partition.signs.silent);
+    let lead = partition.oldest_unread_record_age().saturating_sub(
+        others()
+            .filter(|partition| partition.has_backlog())
+            .map(PartitionView::oldest_unread_record_age)
+            .max()
+            .unwrap_or_default(),
+    );
+    let is_long_silent = partition.signs.silent > time_lag;
+    let is_suspect = partition.has_backlog() && has_time && lead > time_lag && (is_long_silent || was_passed_twice);
+    if !is_suspect || !is_trouble {
+        return None;
+    }
+    let name = partition.name();
+    let stop = if is_long_silent {
+        format!("has not moved for {}", duration(partition.signs.silent))
+    } else {
+        format!("stands still at a record that is {} old", duration(partition.oldest_unread_record_age()))
+    };
+    let why = format!("{name} {stop}, while its owner keeps up elsewhere");
+    let action = format!(
+        "Search {} for offset {offset}: a record is stuck, or the records are slow",
+        case.where_to_check_status_or("its log")
+    );
+    let found = Found::from_cause_and_action(why, action)
+        .with_cause_and_alternative(&STUCK_RECORD, &COSTLY_RECORDS)
+        .with_names_to_shorten([&partition.topic]);
+    Some(
+        found
+            .with_figure("topic", &partition.topic)
+            .with_figure("partition", partition.partition)
+            .with_figure("offset", offset),
+    )
+}
+
+fn reset_offsets_command(case: &Case<'_>, partition: &PartitionView, target: &[&str]) -> Option<String> {
+    let topic = format!("{}:{}", partition.topic.raw(), partition.partition);
+    case.consumer_groups_command(&[&["--reset-offsets", "--topic", &topic], target, &["--execute"]].concat())
+}
+
+pub(crate) const COMMIT_PAST_LOG_END: Remedy = Remedy {
+    name: "past_end",
+    source: CONSUMER_CONFIGS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::PAST_END]),
+    #[cfg(test)]
+    docs: "A commit is past the end of its log. Stop the group, and reset that offset. Figures: `partitions`, `held` \
+           (the records in the log). Settings: `auto.offset.reset`.",
+};
+
+pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Option<Found> {
+    let (finding, partition) = case.finding_and_worst_partition(&rules::PAST_END)?;
+    let retained = retained_record_count(partition)?;
+    let name = partition.name();
+    let text = match retained {
+        0 => format!("Reset the offset of {name}: its log is empty, so nothing is lost."),
+        retained => format!(
+            "Reset the offset of {name}: --to-earliest reads {} records again, --to-latest skips them.",
+            count(retained)
+        ),
+    };
+    let why = format!("The log of {name} was recreated or truncated, or the commit was meant for another log");
+    let found = Found { cause_summary: Some(why), ..Found::new(text) }.with_names_to_shorten([&partition.topic]);
+    let found = found.with_figure("partitions", finding.count).with_figure("held", retained);
+    let found = found.with_command(reset_offsets_command(case, partition, &["--to-earliest"]));
+    Some(found.with_setting(Setting::without_value(case.consumer_client_library.dialect().offset_reset)))
+}
+
+/// The number of records in the partition's log: the log end offset minus the log start offset.
+pub(super) fn retained_record_count(partition: &PartitionView) -> Option<u128> {
+    u128::try_from(partition.end?.checked_sub(partition.start?)?).ok()
+}
+
+/// The group's total lag in `topic`, in records.
+pub(super) fn unread_records_in_topic(case: &Case<'_>, topic: &Name) -> u128 {
+    let of_topic = case.partitions.iter().filter(|partition| partition.topic == *topic);
+    of_topic.filter_map(|partition| partition.lag.behind()).map(u128::from).sum()
+}
+
+/// Whether lagtop has known the group for so short a time that its first commit may still come.
+fn is_new_group(case: &Case<'_>) -> bool {
+    case.rebalances.since.is_some_and(|since| case.now.since(since) < FIRST_COMMIT_GRACE)
+}
+
+/// Records arrive, and the group has members but no commit, although lagtop has known it for 3 min. A console consumer
+/// without `--group` gets this at once.
+pub(crate) const COMMITS_NOTHING: Remedy = Remedy {
+    name: "commits_nothing",
+    source: CONSUMER_CONFIGS_DOC_TITLE,
+    required_data: RequiredData::Rates,
+    addressed_rules: AddressedRules::Only(&[&rules::COMMITS_NOTHING]),
+    #[cfg(test)]
+    docs: "The group has members and receives records, but has never committed, so its lag is unknown. Check whether \
+           its consumers are meant to commit. Figures: `partitions`. Settings: `enable.auto.commit`.",
+};
+
+pub(in crate::diagnosis::cause) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
+    let (finding, _) = case.finding_and_worst_partition(&rules::COMMITS_NOTHING)?;
+    // kafka-console-consumer.sh turns auto-commit off when it makes up the group id.
+    if case.id.raw().starts_with("console-consumer-") {
+        let why = "A console consumer commits nothing by default, so its lag cannot be known";
+        return Some(
+            Found::from_cause_and_action(why.to_owned(), "Start it with --group NAME to see its lag")
+                .with_figure("partitions", finding.count),
+        );
+    }
+    let written: f64 = case.partitions.iter().filter_map(PartitionView::produce_rate).sum();
+    if case.members.is_empty() || is_new_group(case) || written <= 0.0 {
+        return None;
+    }
+    let auto_commit = case.consumer_client_library.dialect().auto_commit;
+    let check = auto_commit.unwrap_or("how the application commits");
+    let mut found = Found::new(format!("Check {check}: no member commits, so the group's progress is unknown."));
+    found.settings.extend(auto_commit.map(|name| Setting::with_exact_value(name, &true)));
+    Some(found.with_figure("partitions", finding.count))
+}
+
+/// Some partitions with records and an owner have no commit, although lagtop has known the group for 3 min.
+pub(crate) const FIRST_COMMIT: Remedy = Remedy {
+    name: "first_commit",
+    source: CONSUMER_CONFIGS_DOC_TITLE,
+    required_data: RequiredData::Rates,
+    addressed_rules: AddressedRules::Only(&[&rules::NO_COMMIT]),
+    #[cfg(test)]
+    docs: "Some partitions have records and an owner, but no commit. Check `auto.offset.reset`, which decides whether \
+           the group reads those records. Figures: `partitions`, `held`. Settings: `auto.offset.reset`.",
+};
+
+pub(in crate::diagnosis::cause) fn partitions_without_commit(case: &Case<'_>) -> Option<Found> {
+    // A group that starts at the oldest record skips nothing. But a member without other work would have reached those
+    // records, so then the assumption is in doubt.
+    if case.backlog_assumed_without_commit().is_some() && case.partitions.iter().any(PartitionView::has_backlog) {
+        return None;
+    }
+    let waits = |partition: &&PartitionView| {
+        let has_records = matches!(partition.lag, PartitionLag::NoCommit { held: Some(records) } if records > 0);
+        has_records && partition.owner.is_some()
+    };
+    let waiting: Vec<&PartitionView> = case.partitions.iter().filter(waits).collect();
+    let first = waiting.first()?;
+    if waiting.len() == case.partitions.len() || is_new_group(case) {
+        return None;
+    }
+    let records: u128 = waiting.iter().filter_map(|partition| retained_record_count(partition)).sum();
+    let reset = case.consumer_client_library.dialect().offset_reset;
+    let text = format!(
+        "Check {reset}: {}{} has no commit, so latest skips {} records, and earliest reads them.",
+        first.name(),
+        and_more(waiting.len() - 1),
+        count(records),
+    );
+    let found = Found::new(text)
+        .with_names_to_shorten([&first.topic])
+        .with_figure("partitions", waiting.len())
+        .with_figure("held", records);
+    Some(found.with_setting(Setting::without_value(reset)))
+}
+
+pub(crate) const NOT_SUBSCRIBED: Remedy = Remedy {
+    name: "not_subscribed",
+    source: "KIP-496",
+    required_data: RequiredData::Rates,
+    addressed_rules: AddressedRules::Only(&[&rules::ABANDONED]),
+    #[cfg(test)]
+    docs: "The group has offsets in a topic that it no longer reads. Delete those offsets if nobody needs the unread \
+           records. Figures: `partitions`, and the unread `records`.",
+};
+
+pub(in crate::diagnosis::cause) fn abandoned_topic(case: &Case<'_>) -> Option<Found> {
+    let (finding, partition) = case.finding_and_worst_partition(&rules::ABANDONED)?;
+    let (topic, unread) = (&partition.topic, unread_records_in_topic(case, &partition.topic));
+    let text = format!(
+        "If the group no longer needs {topic}, delete its offsets there, which gives up {} unread records.",
+        count(unread)
+    );
+    let command = case.consumer_groups_command(&["--delete-offsets", "--topic", partition.topic.raw()]);
+    let found = Found::new(text).with_appended_sentence("The group then forgets its progress.");
+    Some(
+        found
+            .with_names_to_shorten([topic])
+            .with_figure("partitions", finding.count)
+            .with_figure("records", unread)
+            .with_command(command),
+    )
+}

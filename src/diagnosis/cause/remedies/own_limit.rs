@@ -1,0 +1,66 @@
+//! The remedy for a partition that lags because of [a throughput limit of its
+//! own](crate::diagnosis::plan::basis::partition_limits), and not because its member is at capacity.
+
+use super::assignment::SKEWED_LAG;
+use super::capacity::MORE_MEMBERS;
+use super::partitions::TARGET_UTILIZATION_AFTER_REKEYING;
+use super::slowness::SHARED_BOTTLENECK;
+use crate::diagnosis::cause::case::speeds::{drains_too_late, is_overloaded};
+use crate::diagnosis::cause::{Case, Found};
+use crate::diagnosis::evidence::forecast::Demand;
+use crate::diagnosis::plan::PlannedChange;
+use crate::diagnosis::plan::basis::partition_limits::PartitionSpeedLimit;
+use crate::model::figures::{plural, rate};
+
+pub(in crate::diagnosis::cause) fn partition_at_its_throughput_limit(case: &Case<'_>) -> Option<Found> {
+    // An option that cures other partitions is the first step, and names this one as what remains.
+    if !is_overloaded(case) || case.forecast.plan_options.helpful_options_best_first().next().is_some() {
+        return None;
+    }
+    let (basis, held) = (case.basis.as_ref()?, case.cached_option_search()?);
+    let backlog = |limit: &PartitionSpeedLimit| basis.pace.backlog(limit.partition);
+    let input = |limit: &PartitionSpeedLimit| basis.pace.written(limit.partition).unwrap_or(0.0);
+    let stays_late = |limit: &&PartitionSpeedLimit| {
+        backlog(limit) > 0
+            && drains_too_late(
+                case,
+                Demand { backlog: backlog(limit) as f64, input: Some(input(limit)), speed_limit: None }
+                    .drain_time_at(limit.per_second),
+            )
+    };
+    let limit = held.limits.iter().filter(stays_late).max_by_key(|limit| backlog(limit))?;
+    let (topic, number) = (&basis.input.topics.get(limit.partition.topic as usize)?.name, limit.partition.partition);
+    let (input, speed) = (input(limit), limit.per_second);
+    let evidence = if case.consumer_client_library.reads_partitions_in_parallel() {
+        "sarama runs one handler for each partition"
+    } else {
+        "it got no faster when it lost its neighbours"
+    };
+    let why = format!("{topic}-{number} receives {} and is read at {}: {evidence}", rate(input), rate(speed));
+    let spread = ((input / (speed * TARGET_UTILIZATION_AFTER_REKEYING)).ceil() as usize).max(2);
+    let found = if let Some(change) = held.fix_if_partitions_are_unlimited(basis) {
+        // Only the application's code tells the two cases apart, and new keys cannot be undone.
+        let (step, remedy) = match change {
+            PlannedChange::Members(members) => (format!("scale to {members} members"), &MORE_MEMBERS),
+            PlannedChange::Assignor(assignor, 0) => (format!("switch to {assignor}"), &SKEWED_LAG),
+            PlannedChange::Assignor(assignor, more) => {
+                (format!("switch to {assignor} and add {}", plural(more, "member")), &SKEWED_LAG)
+            }
+            PlannedChange::Leave | PlannedChange::Without(_) | PlannedChange::Replace(_) => return None,
+        };
+        let action = format!("Speed up the handlers; if those of a member share a lock or a pool, {step} instead");
+        Found::from_cause_and_action(why, action).with_alternative_cause(remedy)
+    } else {
+        let action = format!("Speed up its handler, or spread its keys over {spread} partitions: no assignment helps");
+        Found::from_cause_and_action(why, action)
+            .with_appended_sentence("A database that all members share would look the same.")
+            .with_alternative_cause(&SHARED_BOTTLENECK)
+    };
+    let found =
+        found.with_appended_sentence("A handler can also process records concurrently, if their order allows it.");
+    let share = backlog(limit) as f64 / case.totals.lag.max(1) as f64;
+    let found =
+        found.with_names_to_shorten([topic]).with_figure("topic", topic).with_figure("partition", number as usize);
+    let found = found.with_figure("share_of_lag", share).with_triggering_event(case.produce_rate_rise_event());
+    Some(found.with_figure("written", input).with_figure("capacity", speed).with_figure("spread_over", spread))
+}

@@ -1,0 +1,43 @@
+//! The remedy for a group that receives no records, which points to the producers.
+
+use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::verdict::rules;
+use crate::model::figures::{duration, rate};
+
+pub(crate) const NO_INPUT: Remedy = Remedy {
+    name: "no_input",
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::NO_INPUT]),
+    #[cfg(test)]
+    docs: "A busy topic has stopped receiving records, or the group has had no input for longer than its \
+           `max-silence`. Check the producers. Figures: `topic`, `before` (records per second), if lagtop saw the \
+           input stop.",
+};
+
+pub(in crate::diagnosis::cause) fn no_input(case: &Case<'_>) -> Option<Found> {
+    let silence = duration(case.severity_assessment().reported_time_without_new_records()?);
+    if case.judgement.verdict == Verdict::Unknown {
+        let why =
+            format!("No input for at least {silence}. lagtop cannot tell yet whether that is over its max-silence");
+        return Some(Found::from_cause_and_action(why, "Keep watching, or check the producers of its topics"));
+    }
+    let is_limited = case.judgement.severity == Severity::Critical;
+    let unless = if is_limited { "" } else { ", unless they are meant to pause" };
+    let Some(stop) = &case.severity_assessment().producer_stop else {
+        let why = format!("No input for at least {silence}, which is over its max-silence");
+        return Some(Found::from_cause_and_action(why, "Check the producers of its topics"));
+    };
+    let has_others = case.partitions.iter().any(|partition| partition.topic != stop.topic);
+    let in_topic = if has_others { format!(" in {}", stop.topic) } else { String::new() };
+    let why =
+        format!("No input{in_topic} for {}; it was {}", duration(stop.duration), rate(stop.produce_rate_before_stop));
+    let found = Found::from_cause_and_action(why, format!("Check the producers of {}{unless}", stop.topic));
+    Some(
+        found
+            .with_figure("topic", &stop.topic)
+            .with_figure("before", stop.produce_rate_before_stop)
+            .with_names_to_shorten([&stop.topic]),
+    )
+}

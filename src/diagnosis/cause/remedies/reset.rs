@@ -1,0 +1,99 @@
+//! The one offset reset that brings back all records that a group has skipped, or is about to skip. People run it as
+//! printed, so it names every partition concerned and no other: the others would read their whole logs again.
+
+use crate::diagnosis::cause::case::shell_quoted_command;
+use crate::diagnosis::cause::{Case, Found};
+use crate::diagnosis::evidence::PartitionLag;
+use crate::diagnosis::evidence::ledger::{SkipReason, UnreadRange};
+use crate::diagnosis::view::PartitionView;
+use crate::model::figures::count;
+
+/// The file from which Apache's tool takes a different offset for each partition.
+const OFFSETS_FILE: &str = "lagtop-reset.csv";
+
+/// Where one partition's commit goes.
+struct Target<'a> {
+    partition: &'a PartitionView,
+    offset: i64,
+    /// The records from there on that the group has already read.
+    repeated: u64,
+}
+
+impl<'a> Target<'a> {
+    /// The first unread offset that is still in the log.
+    fn before_ranges(partition: &'a PartitionView, ranges: &[UnreadRange]) -> Option<Self> {
+        let readable = || ranges.iter().filter_map(|range| range.readable_offsets(partition.start));
+        let offset = readable().map(|offsets| offsets.start).min()?;
+        let unread: u64 = readable().map(|offsets| offsets.end.abs_diff(offsets.start)).sum();
+        let passed = partition.commit.map_or(0, |commit| commit.max(offset).abs_diff(offset));
+        Some(Self { partition, offset, repeated: passed.saturating_sub(unread) })
+    }
+
+    fn at_log_start(partition: &'a PartitionView) -> Option<Self> {
+        Some(Self { partition, offset: partition.start?, repeated: 0 })
+    }
+}
+
+/// Adds the reset to a piece of advice, with the number of records that it makes the group read twice.
+pub(super) fn with_reset(case: &Case<'_>, found: Found) -> Found {
+    let targets = targets(case);
+    let repeated = targets.iter().map(|target| target.repeated).fold(0, u64::saturating_add);
+    let cost = match repeated {
+        0 => "The reset repeats no record that was committed.".to_owned(),
+        1 => "The reset makes the group read 1 later record again.".to_owned(),
+        _ => format!("The reset makes the group read {} later records again.", count(repeated)),
+    };
+    found
+        .with_appended_sentence(&cost)
+        .with_figure("repeated", u128::from(repeated))
+        .with_command(command(case, &targets))
+}
+
+fn targets<'a>(case: &'a Case<'_>) -> Vec<Target<'a>> {
+    let mut targets = Vec::new();
+    for rows in case.partitions.chunk_by(|a, b| a.topic == b.topic) {
+        let has_begun_at_end = rows
+            .iter()
+            .flat_map(|row| case.unread_ranges(row))
+            .any(|range| range.kind.skip_reason() == Some(SkipReason::MissingCommit));
+        // The restart after the reset would skip these. Some clients commit only once a new record has arrived.
+        let lacks_valid_commit = |row: &PartitionView| match row.lag {
+            PartitionLag::Expired { .. } => true,
+            PartitionLag::NoCommit { .. } => has_begun_at_end,
+            _ => false,
+        };
+        targets.extend(rows.iter().filter_map(|row| {
+            if lacks_valid_commit(row) {
+                Target::at_log_start(row)
+            } else {
+                Target::before_ranges(row, case.unread_ranges(row))
+            }
+        }));
+    }
+    targets
+}
+
+fn command(case: &Case<'_>, targets: &[Target<'_>]) -> Option<String> {
+    if targets.iter().all(|target| Some(target.offset) == target.partition.start) {
+        return to_earliest_command(case, targets);
+    }
+    let line = |target: &Target<'_>| {
+        format!("{},{},{}", target.partition.topic.raw(), target.partition.partition, target.offset)
+    };
+    let lines: Vec<String> = targets.iter().map(line).collect();
+    let lines = shell_quoted_command(&lines.iter().map(String::as_str).collect::<Vec<_>>())?;
+    let reset = case.consumer_groups_command(&["--reset-offsets", "--from-file", OFFSETS_FILE, "--execute"])?;
+    Some(format!("printf '%s\\n' {lines} > {OFFSETS_FILE} && {reset}"))
+}
+
+fn to_earliest_command(case: &Case<'_>, targets: &[Target<'_>]) -> Option<String> {
+    let topics = targets.chunk_by(|a, b| a.partition.topic == b.partition.topic).map(|of_topic| {
+        let numbers: Vec<String> = of_topic.iter().map(|target| target.partition.partition.to_string()).collect();
+        format!("{}:{}", of_topic[0].partition.topic.raw(), numbers.join(","))
+    });
+    let topics: Vec<String> = topics.collect();
+    let mut arguments = vec!["--reset-offsets"];
+    arguments.extend(topics.iter().flat_map(|topic| ["--topic", topic]));
+    arguments.extend(["--to-earliest", "--execute"]);
+    case.consumer_groups_command(&arguments)
+}

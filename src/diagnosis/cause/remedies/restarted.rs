@@ -1,0 +1,122 @@
+//! Remedies for members that have just started and cannot work: they restore their state, or fence each other.
+
+use std::time::Duration;
+
+use super::offsets::STUCK_RECORD;
+use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting};
+use crate::diagnosis::rank::Severity;
+use crate::diagnosis::rebalances::{GroupEventKind, IdleReason};
+use crate::diagnosis::tuning::{COMMIT_GRACE, MIN_COMMIT_OVERDUE_TIME, MIN_CRASH_LOOP_OWNERS};
+use crate::diagnosis::verdict::rules;
+use crate::model::GroupKind;
+use crate::model::figures::{and_more, duration};
+
+/// How often a static member must be replaced before lagtop suspects a shared instance id. A rollout and its rollback
+/// replace a member only twice.
+const MIN_RESTARTS_TO_SUSPECT_FENCING: usize = 4;
+/// How far back lagtop counts the replacements of a static member. Kubernetes restarts a failing pod at least every
+/// 5 min, so four restarts fit into this time.
+const STATIC_MEMBER_RESTART_WINDOW: Duration = Duration::from_secs(900);
+
+/// A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. The
+/// remedy does not apply if three owners have stopped at the same offset, or if the commit was already stuck before the
+/// member started.
+pub(crate) const RESTORING_STATE_STORES: Remedy = Remedy {
+    name: "restoring",
+    source: "KIP-441",
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Any,
+    #[cfg(test)]
+    docs: "A new Kafka Streams member may be restoring its state stores. Wait, because a restart could make the \
+           restoration start over. Figures: `partitions`.",
+};
+
+pub(in crate::diagnosis::cause) fn wait_for_state_restore(case: &Case<'_>) -> Option<Found> {
+    let is_behind = case.is_behind() || case.has_stopped();
+    if !(case.framework.has_standby_tasks || case.kind == GroupKind::Streams)
+        || !is_behind
+        || case.context.was_stuck_before_owner_changed
+        || case.judgement.severity > Severity::Warn
+    {
+        return None;
+    }
+    let late = case.partitions.iter().filter(|partition| {
+        partition.owner.is_some() && partition.oldest_unread_record_age() > case.thresholds.time_lag
+    });
+    let waiting: Vec<_> =
+        late.filter(|partition| (1..MIN_CRASH_LOOP_OWNERS).contains(&partition.signs.new_owners.into())).collect();
+    let why = if let Some(first) = waiting.first() {
+        format!(
+            "It may be restoring its state: a new member has not committed {}{}",
+            first.name(),
+            and_more(waiting.len() - 1)
+        )
+    } else {
+        // The classic protocol does not show warm-up tasks, only a new member that got nothing.
+        let warming = case.members.iter().find(|member| match member.idle {
+            Some(IdleReason::NoActiveTask { warmup, .. }) => warmup,
+            Some(IdleReason::MoreMembersThanTasks { .. }) | None => false,
+            Some(_) => case.last_scale_out().is_some(),
+        });
+        if !case.is_behind() {
+            return None;
+        }
+        format!("{} may be warming up: it has no active task yet", warming?.name())
+    };
+    let found = Found::from_cause_and_action(
+        why,
+        "Search its log for \"Restoration in progress\", and wait: a restart can begin that again",
+    );
+    let found = found
+        .with_appended_sentence("If nothing is being restored, search the log for an error.")
+        .with_alternative_cause(&STUCK_RECORD);
+    Some(
+        found
+            .with_names_to_shorten(waiting.first().map(|partition| &partition.topic))
+            .with_figure("partitions", waiting.len()),
+    )
+}
+
+/// One static member was replaced four times in 15 min, and is still being replaced. The remedy does not apply if a
+/// commit has stood still since the first replacement, because that points to a bad record.
+pub(crate) const SHARED_INSTANCE_ID: Remedy = Remedy {
+    name: "shared_instance_id",
+    source: "KIP-345",
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Any,
+    #[cfg(test)]
+    docs: "Two processes probably have the same `group.instance.id`, and keep replacing each other. Give each process \
+           its own id. Figures: `instance_id`, `restarts`. Settings: `group.instance.id`.",
+};
+
+pub(in crate::diagnosis::cause) fn shared_instance_id(case: &Case<'_>) -> Option<Found> {
+    let (least, window) = (MIN_RESTARTS_TO_SUSPECT_FENCING, STATIC_MEMBER_RESTART_WINDOW);
+    let restarts = case.rebalances.side.iter().filter_map(|event| match &event.what {
+        GroupEventKind::StaticRestarted(Some(who)) => Some((who.instance_id.as_ref()?, case.now.since(event.wall))),
+        _ => None,
+    });
+    let (id, calm) = restarts.clone().next()?;
+    let times: Vec<Duration> =
+        restarts.filter(|(other, ago)| *other == id && *ago <= window).map(|(_, ago)| ago).collect();
+    let goes_on = calm <= MIN_COMMIT_OVERDUE_TIME.max(times.get(least - 1)?.saturating_sub(calm));
+    let first = *times.last()?;
+    let stopped_before = case.partitions.iter().any(|partition| partition.signs.stalled_for + COMMIT_GRACE >= first);
+    if !goes_on || stopped_before || case.finding_and_worst_partition(&rules::NO_MEMBERS).is_some() {
+        return None;
+    }
+    let setting = case.consumer_client_library.dialect().instance_id?;
+    let why = format!("Probably a shared instance id: {id} was replaced {} times in {}", times.len(), duration(first));
+    let found = Found::from_cause_and_action(
+        why,
+        format!("Search the logs for \"fenced\", and give each process its own {setting}"),
+    );
+    let found = found
+        .with_appended_sentence("If no member was fenced, one process keeps crashing.")
+        .with_names_to_shorten([id]);
+    Some(
+        found
+            .with_figure("instance_id", id)
+            .with_figure("restarts", times.len())
+            .with_setting(Setting::without_value(setting)),
+    )
+}

@@ -1,0 +1,319 @@
+//! Remedies for consumption that has stopped in several partitions: members that hang, are throttled, or are gone.
+
+use std::time::Duration;
+
+use super::departures::LONG_BATCH;
+use super::offsets::{STUCK_RECORD, retained_record_count, unread_records_in_topic};
+use super::slowness::{COSTLY_RECORDS, SHARED_BOTTLENECK};
+use crate::diagnosis::cause::{
+    AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind,
+};
+use crate::diagnosis::rank::Severity;
+use crate::diagnosis::rebalances::membership::departed_last_subscriber;
+use crate::diagnosis::tuning::{MIN_CRASH_LOOP_OWNERS, MIN_OVERTAKING_LEAD};
+use crate::diagnosis::verdict::rules;
+use crate::diagnosis::view::PartitionView;
+use crate::model::GroupKind;
+use crate::model::figures::{and_more, capital, count, duration};
+
+/// The default of `metadata.max.age.ms`. Members that have not discovered a new partition by then will not do so by
+/// themselves.
+const DEFAULT_METADATA_MAX_AGE: Duration = Duration::from_secs(300);
+/// How many partitions must stand still before lagtop suspects a fetch quota. Bad records rarely stop so many at once.
+const MIN_STALLED_TO_SUSPECT_QUOTA: usize = 3;
+/// lagtop suspects a fetch quota only if at least one in this many partitions stands still.
+const QUOTA_SUSPECTED_IF_ONE_STALLED_IN: usize = 3;
+
+/// At least three partitions, and a third of all, stand still although their owners are alive and other partitions
+/// advance. No single member explains the pattern. A broker that throttles a client serves only some fetches. No reset
+/// is offered.
+pub(crate) const FETCH_QUOTA: Remedy = Remedy {
+    name: "fetch_quota",
+    source: "Kafka documentation, Quotas",
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::STUCK, &rules::REPEATS]),
+    #[cfg(test)]
+    docs: "Many partitions stand still while others advance, as when a broker throttles the consumers. Check the \
+           client metric `fetch-throttle-time-max`. Figures: `partitions`, `topic`, `partition`, `offset`.",
+};
+
+pub(in crate::diagnosis::cause) fn fetch_quota(case: &Case<'_>) -> Option<Found> {
+    let (_, first) = case
+        .finding_and_worst_partition(&rules::STUCK)
+        .or_else(|| case.finding_and_worst_partition(&rules::REPEATS))?;
+    let stands_still = |partition: &PartitionView| {
+        partition.signs.stalled_for >= MIN_OVERTAKING_LEAD
+            && partition.owner.is_some()
+            && !partition.has_finding(&rules::SILENT)
+    };
+    let going_on = case.owners_of_matching_partitions(|partition| {
+        !stands_still(partition) && partition.consume_rate().is_some_and(|rate| rate > 0.0)
+    });
+    // One record can stop a whole member, but not several.
+    let held_back = case.owners_of_matching_partitions(stands_still);
+    let is_one_member = held_back.len() < 2 && held_back.is_disjoint(&going_on);
+    let waiting = case.partitions.iter().filter(|row| stands_still(row)).count();
+    let (all, offset) = (case.partitions.len(), first.commit?);
+    let is_many = waiting >= MIN_STALLED_TO_SUSPECT_QUOTA && QUOTA_SUSPECTED_IF_ONE_STALLED_IN * waiting >= all;
+    if !is_many || going_on.is_empty() || is_one_member {
+        return None;
+    }
+    let why = format!("{waiting} of {all} partitions wait while the others go on");
+    let otherwise =
+        format!("If the consumers are not throttled, search their logs for offset {offset} of {}.", first.name());
+    let found = Found::from_cause_and_action(
+        why,
+        format!("Check whether {} throttles the consumers", case.describe_fetch_quota()),
+    )
+    .with_appended_sentence(&otherwise)
+    .with_alternative_cause(&STUCK_RECORD)
+    .with_names_to_shorten([&first.topic])
+    .with_figure("partitions", waiting);
+    let found = found
+        .with_figure("topic", &first.topic)
+        .with_figure("partition", first.partition)
+        .with_figure("offset", offset);
+    Some(found.with_check_command(case.list_quotas_command()))
+}
+
+/// A single silent member either hangs or is stuck at a record. Several silent members probably wait for the same
+/// dependency. If they keep rejoining, they probably fail at a record. A restart is advised once, and not in the first
+/// minute of a new owner. After a late start, it is enough that all partitions of the late members stop at one moment;
+/// the step is then only a check.
+pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
+    name: "silent_members",
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(&[&rules::SILENT]),
+    #[cfg(test)]
+    docs: "Members stay in the group, but commit nothing although records wait. Find out what they are waiting for, \
+           and restart them only if the `Do` line says so. Figures: `cause`, `members`, `member`, `host`. Settings: \
+           `time-lag`, if it may be a sink.",
+};
+
+/// Reports members that commit nothing during a rebalance storm. lagtop usually waits for commits after a rebalance,
+/// but offsets that stand still through so many rebalances are evidence enough.
+pub(in crate::diagnosis::cause) fn no_commits_during_rebalance_storm(case: &Case<'_>) -> Option<Found> {
+    let (_, worst) = case.rebalance_count_in_storm().and(case.finding_and_worst_partition(&rules::SILENT))?;
+    let (silent, where_to_check) = (
+        case.owners_of_matching_partitions(|partition| partition.has_finding(&rules::SILENT)).len(),
+        case.where_to_check_status_or("their logs"),
+    );
+    let why = match silent {
+        2.. => format!("{silent} members keep rejoining, and commit nothing"),
+        // One member may also hang in a storm that others make.
+        _ if usize::from(worst.signs.new_owners) < MIN_CRASH_LOOP_OWNERS && case.members.len() > 1 => return None,
+        _ => format!("The owner of {} keeps rejoining, and commits nothing", worst.name()),
+    };
+    let action = format!(
+        "Search {where_to_check} for a record that fails, from offset {} of {} on",
+        worst.commit?,
+        worst.name()
+    );
+    let found = Found::from_cause_and_action(why, action)
+        .with_names_to_shorten([&worst.topic])
+        .with_cause_and_alternative(&STUCK_RECORD, &SHARED_BOTTLENECK);
+    Some(found.with_figure("members", silent))
+}
+
+pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Found> {
+    if case.judgement.severity > Severity::Warn {
+        return None;
+    }
+    let (_, worst) = case.finding_and_worst_partition(&rules::SILENT)?;
+    let (member, silent) = (
+        worst.owner?,
+        case.owners_of_matching_partitions(|partition| partition.has_finding(&rules::SILENT)).len().max(1),
+    );
+    let (label, who) =
+        (case.member_name(Some(member)), format!("{}{}", case.member_name_with_host(member), and_more(silent - 1)));
+    let batch = case.batch_time(member).filter(|batch| *batch > worst.signs.silent);
+    let mut found = if let Some(batch) = batch {
+        let where_to_check = case.where_to_check_status_or(&format!("the log or a thread dump of {who}"));
+        Found::new(format!("Check {where_to_check}: it hangs, or is in a batch that can take {}.", duration(batch)))
+            .with_names_to_shorten([&label])
+            .with_alternative_cause(&LONG_BATCH)
+    } else if silent > 1 {
+        let all = if silent == case.owners_of_matching_partitions(|_| true).len() { "all " } else { "" };
+        let text = format!("Check what {all}{silent} members wait for: a database, an API, or the brokers.");
+        let where_to_check = case.where_to_check_status_or(&format!("the logs of {who}"));
+        Found::new(text)
+            .with_appended_sentence(&format!("Look at {where_to_check}."))
+            .with_names_to_shorten([&label])
+            .with_alternative_cause(&SHARED_BOTTLENECK)
+    } else if case.changes_during_incident().any(|change| change.replaced == 1) {
+        let why = format!("{label} has stopped, although a member was replaced");
+        let action = format!(
+            "Check {}: a record is stuck, a batch takes very long, or it hangs too",
+            case.where_to_check_status_or("its log")
+        );
+        Found::from_cause_and_action(why, action)
+            .with_names_to_shorten([&label])
+            .with_cause_and_alternative(&STUCK_RECORD, &COSTLY_RECORDS)
+    } else {
+        let where_to_check = case.where_to_check_status_or(&format!("the log or a thread dump of {who}"));
+        let found = if case.has_inferred_shared_cause() {
+            Found::new(format!("Check {where_to_check}."))
+        } else if let Some(offset) = case.sole_active_partition_of_member(member).and(worst.commit) {
+            Found::new(format!("Check {where_to_check}: it may wait at offset {offset}."))
+                .with_appended_sentence("Restart it only if no record is to blame.")
+        } else {
+            Found::new(format!("Check {where_to_check}, then restart it."))
+                .with_appended_sentence("If the next owner stops there too, a record is stuck.")
+        };
+        case.with_restart_data_loss_warning(found).with_names_to_shorten([&label]).with_alternative_cause(&STUCK_RECORD)
+    };
+    found
+        .cause_summary
+        .get_or_insert_with(|| format!("{label}{} stopped committing, but did not leave", and_more(silent - 1)));
+    let found = static_member_hint(case, member).iter().fold(found, |found, hint| found.with_appended_sentence(hint));
+    let id = case.members.get(member).map(|who| &who.id);
+    let found = found
+        .with_figure("members", silent)
+        .with_known_figures([("member", id), ("host", case.member_host(member).as_ref())]);
+    let is_whole_group = silent == case.owners_of_matching_partitions(|_| true).len();
+    let found = if is_whole_group { case.with_intended_pause_hint(found, "sink") } else { found };
+    Some(case.with_quota_hint(found))
+}
+
+/// A hint for a static member, which sends no leave request when it stops and therefore seems to hang. `None` for a
+/// dynamic member.
+fn static_member_hint(case: &Case<'_>, member: usize) -> Option<String> {
+    case.members.get(member)?.instance_id.as_ref()?;
+    let timeout = case.session_timeout().map_or_else(String::new, |timeout| format!(" of {}", duration(timeout)));
+    Some(format!("It is static: if it was stopped, it keeps its partitions until its session{timeout} ends."))
+}
+
+/// The health rules for records that no member reads.
+const NO_READER_RULES: &[&rules::Rule] = &[&rules::NO_MEMBERS, &rules::NO_OWNER, &rules::NOT_SUBSCRIBED];
+
+/// If the partitions have no commit, the advice warns that their first owner may skip records. If the members have not
+/// discovered the partitions after 5 min, the advice is to make them rejoin; kafka-go members get that advice at once.
+/// A quick restart does not make a static member rejoin.
+pub(crate) const NO_CONSUMERS: Remedy = Remedy {
+    name: "no_consumers",
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Only(NO_READER_RULES),
+    #[cfg(test)]
+    docs: "Records are waiting in partitions that no member owns. Start the missing consumers, or make the running \
+           ones rejoin if they have not found new partitions. Figures: `partitions`, `topic`, `held`. Settings: \
+           `auto.offset.reset`, or `time-lag` if it may be a job.",
+};
+
+pub(in crate::diagnosis::cause) fn no_consumers(case: &Case<'_>) -> Option<Found> {
+    let (finding, partition) = NO_READER_RULES.iter().find_map(|rule| {
+        case.finding_and_worst_partition(rule).filter(|(finding, _)| finding.severity <= Severity::Warn)
+    })?;
+    let (rule, topic) = (finding.reason.rule_definition(), &partition.topic);
+    let found = if *rule == rules::NO_OWNER
+        && let Some(found) = advise_on_unassigned_new_partitions(case)
+    {
+        found
+    } else if *rule == rules::NO_OWNER {
+        Found::new(format!(
+            "{}, so that {}{} is assigned.",
+            capital(describe_how_to_force_rebalance(case, "restart a member")),
+            partition.name(),
+            and_more(finding.count - 1)
+        ))
+        .with_appended_sentence(&format!("If it is not, check the assignor and who may read {topic}."))
+    } else if *rule == rules::NOT_SUBSCRIBED {
+        unsubscribed_topic_advice(case, partition)
+    } else if case.framework.failure_looks_like_shutdown {
+        Found::new(format!(
+            "Check {}: a failed task leaves the group like a stopped one.",
+            case.where_to_check_status_or("its log")
+        ))
+    } else if let Some(blocked) = time_without_commit_before_leaving(case) {
+        let why = format!("Its members committed nothing for {} before they left", duration(blocked));
+        Found::from_cause_and_action(
+            why,
+            "Check what they wait for, such as a database: they may still run, blocked and evicted",
+        )
+    } else {
+        Found::new("Check whether its consumers should be running.")
+    };
+    let found =
+        found.with_names_to_shorten([topic]).with_figure("partitions", finding.count).with_figure("topic", topic);
+    let found =
+        found.with_supporting_fact_kind(SupportingFactKind::Rebalances).with_triggering_event(case.member_loss_event());
+    Some(if *rule == rules::NO_MEMBERS { case.with_intended_pause_hint(found, "job") } else { found })
+}
+
+/// Creates the advice for a topic that no member subscribes to any more. Deleting the offsets cannot be undone, so that
+/// is never the first step.
+fn unsubscribed_topic_advice(case: &Case<'_>, partition: &PartitionView) -> Found {
+    let topic = &partition.topic;
+    let found = if let Some(listener) = departed_last_subscriber(topic, partition.partition, &case.rebalances) {
+        let who = case.short_member_name(&listener.who);
+        let why = format!("{who}, the last reader of {topic}, left while the other members stayed");
+        Found::from_cause_and_action(why, format!("Check the log of {who} for a poll timeout, an error or a shutdown"))
+            .with_names_to_shorten([&who])
+    } else {
+        Found::new(format!(
+            "Check whether the group should still read {topic}: a deployment dropped it, or its listener failed."
+        ))
+    };
+    found.with_appended_sentence(&format!(
+        "If the topic was dropped on purpose, set abandoned-after for this group, or remove the group's offsets in it \
+         with kafka-consumer-groups.sh --delete-offsets. That gives up {} unread records.",
+        count(unread_records_in_topic(case, topic))
+    ))
+}
+
+/// A phrase that tells the user how to force a rebalance. It is the given phrase `restart`, unless all members are
+/// static: a static member that returns within its session gets its old assignment without a rebalance.
+fn describe_how_to_force_rebalance(case: &Case<'_>, restart: &'static str) -> &'static str {
+    let are_static = case.kind == GroupKind::Classic && case.members.iter().all(|member| member.instance_id.is_some());
+    if are_static { "add a member, or stop a static one until its session ends" } else { restart }
+}
+
+/// Creates the advice for partitions that have neither an owner nor a commit, and so are probably new. Their first
+/// owner starts where `auto.offset.reset` says, which by default skips their records.
+fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Found> {
+    let is_new = |partition: &&PartitionView| partition.has_finding(&rules::NO_OWNER) && partition.commit.is_none();
+    let new: Vec<&PartitionView> = case.partitions.iter().filter(is_new).collect();
+    let (first, reset) = (new.first()?, case.consumer_client_library.dialect().offset_reset);
+    let records: u128 = new.iter().filter_map(|partition| retained_record_count(partition)).sum();
+    let why = format!("{}{} has no owner and no commit: it is probably new", first.name(), and_more(new.len() - 1));
+    if let Some(watch) = case.consumer_client_library.dialect().watch_partitions {
+        let action = format!("Set {watch} to true, and restart the members: they see no new partitions without it");
+        let found = Found::from_cause_and_action(why, action)
+            .with_appended_sentence("By default, they then read those from the oldest record.");
+        return Some(found.with_figure("held", records).with_setting(Setting::with_exact_value(watch, &true)));
+    }
+    let needs_rejoin = new.iter().any(|partition| partition.oldest_unread_record_age() > DEFAULT_METADATA_MAX_AGE);
+    let may_skip = !case.resumes_at_oldest();
+    let precaution = format!("{reset} to the oldest record, or {} records may be skipped", count(records));
+    let action = match (needs_rejoin, may_skip) {
+        (true, true) => {
+            format!("Set {precaution}; then {}", describe_how_to_force_rebalance(case, "restart the members"))
+        }
+        (true, false) => {
+            format!(
+                "{}: they find it only when they rejoin",
+                capital(describe_how_to_force_rebalance(case, "restart a member"))
+            )
+        }
+        (false, true) => format!("Set {precaution} within minutes, even without a restart"),
+        (false, false) => "Wait: members find new partitions within 5 min".to_owned(),
+    };
+    let found = Found::from_cause_and_action(why, action).with_appended_sentence(
+"Most clients look for new partitions every 5 min, and start at their end (auto.offset.reset=latest). If one has \
+         skipped the records, stop the group and reset those partitions with --to-earliest.");
+    Some(found.with_figure("held", records).with_setting(Setting::without_value(reset)))
+}
+
+/// How long records had waited without any commit when the last members left, if that exceeds twice `--time-lag`. A
+/// clean shutdown commits last, so a long silence means that the members were blocked.
+fn time_without_commit_before_leaving(case: &Case<'_>) -> Option<Duration> {
+    let left = case.rebalances.list.first().filter(|rebalance| rebalance.emptied)?;
+    let silent = case
+        .partitions
+        .iter()
+        .filter(|partition| partition.has_backlog())
+        .map(|partition| partition.signs.silent.min(partition.oldest_unread_record_age()))
+        .min()?;
+    silent.checked_sub(case.now.since(left.began)).filter(|before| *before > 2 * case.thresholds.time_lag)
+}

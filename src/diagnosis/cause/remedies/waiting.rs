@@ -1,0 +1,190 @@
+//! Remedies for backlogs that need no action now: an intended delay, a backlog that drains, and a handover in progress.
+
+use std::time::Duration;
+
+use super::capacity::MORE_MEMBERS;
+use super::stopped::SILENT_MEMBERS;
+use super::unexplained::ask_for_auto_offset_reset_value;
+use crate::assign::reading::CommitBatch;
+use crate::diagnosis::cause::case::frameworks::ExpectedDelay;
+use crate::diagnosis::cause::lag_rise::RiseCause;
+use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
+use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::plan;
+use crate::diagnosis::rank::Severity;
+use crate::diagnosis::rebalances::Change;
+use crate::diagnosis::tuning::{AGE_MARGIN, MIN_COMMIT_OVERDUE_TIME};
+use crate::diagnosis::verdict::{Distance, Reason, rules};
+use crate::diagnosis::view::PartitionView;
+use crate::model::GroupKind;
+use crate::model::figures::{capital, duration, plural, rate};
+
+/// The age of the unread records is steady in a whole topic, or the group's framework waits by design. A steady age
+/// does not count if the group was fine until its lag rose, or if it reads less than it receives. A group that reads
+/// exactly as much as it receives looks the same. If you add members and the age stays the same, the delay is probably
+/// intended.
+pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
+    name: "waits_on_purpose",
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Slowness(&[]),
+    #[cfg(test)]
+    docs: "The group reads its records after a constant delay, as the consumer of a retry topic does. If the delay is \
+           intended, copy the given limit into lagtop's configuration. Figures: `level_ms`. Settings: `time-lag`.",
+};
+
+pub(in crate::diagnosis::cause) fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
+    let level = case.judgement.reasons.iter().find_map(|finding| match finding.reason {
+        Reason::Distance(Distance::Steady { level, .. })
+            if case.partitions.iter().any(|row| case.may_delay_on_purpose(row)) =>
+        {
+            Some(level)
+        }
+        _ => None,
+    });
+    let is_growing = case.judgement.severity == Severity::Critical;
+    let scaled = case.last_scale_out().filter(|change| change.after.is_some());
+    let level = if is_growing || scaled.is_some_and(Change::has_raised_consume_rate) { None } else { level };
+    let (why, is_proven) = match (case.framework.expected_delay, scaled.map(|change| change.members)) {
+        _ if !WAITS_ON_PURPOSE.addressed_rules.contains(case.rule_behind_verdict()?) => return None,
+        (Some(ExpectedDelay::ByDesign(why)), _) => (why.to_owned(), true),
+        (Some(ExpectedDelay::CommitsTrail), _) if !is_growing => {
+            return Some(advice_for_commits_without_members(case, level));
+        }
+        _ if level.is_none() || case.forecast.drain_time == Drain::Never => return None,
+        (_, Some((from, to))) => {
+            (format!("Going from {from} to {to} members did not cut the delay: it is probably intended"), true)
+        }
+        _ => ("The delay is constant: it is intended, or there is no spare capacity".to_owned(), false),
+    };
+    let action = match level {
+        Some(_) if is_proven => "Set its time-lag in [[thresholds.group]]",
+        Some(_) => "Check whether its members are busy; if they wait, set its time-lag in [[thresholds.group]]",
+        None if is_growing => "Check the consumer's log: the age grows beyond any fixed delay",
+        None => "Nothing: this delay is expected",
+    };
+    let found = Found::from_cause_and_action(why, action).with_known_figures([("level_ms", level)]);
+    let found = level.into_iter().fold(found, |found, level| case.with_time_lag_threshold(found, level + AGE_MARGIN));
+    Some(if is_proven {
+        found
+    } else {
+        found.with_appended_sentence("If they are busy, add a member.").with_alternative_cause(&MORE_MEMBERS)
+    })
+}
+
+/// Creates the advice for a group that commits without members, as MirrorMaker and Flink do. Offsets do not show which
+/// tool it is, and a Flink job may really be late, so the advice does not call the delay expected.
+fn advice_for_commits_without_members(case: &Case<'_>, level: Option<Duration>) -> Found {
+    let why = "It commits without members, as MirrorMaker, Flink and Spark do, so its commits may trail its work";
+    let found = Found::from_cause_and_action(
+        why.to_owned(),
+        "Check the lag in the job's own metrics, or in MirrorMaker's source cluster",
+    )
+    .with_appended_sentence(
+        "MirrorMaker's commits trail by its sync interval and offset.lag.max, and Flink's by a checkpoint.",
+    );
+    let found = found.with_known_figures([("level_ms", level)]);
+    level.into_iter().fold(found, |found, level| case.with_time_lag_threshold(found, level + AGE_MARGIN))
+}
+
+/// An owner gives up a partition between two batches, and its successor commits a batch later.
+pub(crate) const PARTITION_HANDOVER: Remedy = Remedy {
+    name: "handover",
+    source: "KIP-848",
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Slowness(&[&rules::STUCK]),
+    #[cfg(test)]
+    docs: "New members of a KIP-848 group are waiting for their partitions. Wait until the present owners have \
+           finished their batches. Figures: `joined`, `lasting_ms`.",
+};
+
+pub(in crate::diagnosis::cause) fn wait_for_handover(case: &Case<'_>) -> Option<Found> {
+    let ongoing = case.rebalances.ongoing.as_ref().filter(|ongoing| ongoing.joined.count > ongoing.gone.count)?;
+    let is_handover = case.kind == GroupKind::Consumer && case.finding_and_worst_partition(&rules::SILENT).is_none();
+    case.rule_behind_verdict().filter(|reason| is_handover && PARTITION_HANDOVER.addressed_rules.contains(reason))?;
+    let (joined, lasting) = (plural(ongoing.joined.count, "member"), duration(ongoing.lasting));
+    let why = format!("{joined} joined {lasting} ago, and partitions move when their owners finish a batch");
+    let found = Found::from_cause_and_action(why, "Wait until the new members have committed");
+    Some(found.with_figure("joined", ongoing.joined.count).with_figure("lasting_ms", ongoing.lasting))
+}
+
+/// Explains the silence of members that took a burst in one batch. They may also hang, so the advice has a deadline.
+pub(in crate::diagnosis::cause) fn wait_for_fetched_batch(case: &Case<'_>) -> Option<Found> {
+    let batch = case.consumer_client_library.reading_model().batch?;
+    if batch == CommitBatch::Poll || case.rule_behind_verdict()? != &rules::NO_TREND {
+        return None;
+    }
+    let late = || case.partitions.iter().filter(|row| row.has_backlog());
+    // A member keeps its rate for only as long as the records that waited after its last commit explain its silence.
+    let is_in_batch =
+        |row: &PartitionView| row.signs.silent >= MIN_COMMIT_OVERDUE_TIME && row.consume_rate() > Some(0.0);
+    let next_due = late().map(|row| row.signs).min_by_key(|signs| signs.patience.saturating_sub(signs.silent))?;
+    if !late().all(is_in_batch) {
+        return None;
+    }
+    let why =
+        format!("No commit for {}, but its client first finishes all that it has fetched", duration(next_due.silent));
+    let left = duration(next_due.patience.checked_sub(next_due.silent)?);
+    let action = format!("Wait up to {left} for a commit: a restart would begin the batch again");
+    let found = Found::from_cause_and_action(why, action).with_alternative_cause(&SILENT_MEMBERS);
+    Some(found.with_figure("longest_ms", next_due.silent).with_figure("limit_ms", next_due.patience))
+}
+
+/// While a member is still slow, this remedy applies only if the verdict is CATCHING UP.
+pub(crate) const BACKLOG_DRAINING: Remedy = Remedy {
+    name: "draining",
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Slowness(&[]),
+    #[cfg(test)]
+    docs: "The group is still a warning or critical, but its backlog has begun to drain. Wait. Figures: `drain_ms`.",
+};
+
+pub(in crate::diagnosis::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Found> {
+    if !case.is_recovering() {
+        return None;
+    }
+    // The severity rests on the measured lag, which may be a small part of what the group has to read.
+    if let Some(question) = ask_for_auto_offset_reset_value(case) {
+        return Some(question);
+    }
+    if case.judgement.severity > Severity::Warn {
+        return None;
+    }
+    let (action, time) = match case.forecast.drain_time {
+        // Each run of a restart loop or a rewind loop has a drain time, too.
+        _ if case.has_failed_recovery() => {
+            ("Look for restarts or seeks that cut its drain short; it gains again for now".to_owned(), None)
+        }
+        drain @ Drain::In(time) => (format!("Wait: the backlog drains in {drain}"), Some(time)),
+        _ => ("Wait for the next commits before you change anything".to_owned(), None),
+    };
+    let found = explain_backlog_origin(case, &action).unwrap_or_else(|| Found::new(format!("{action}.")));
+    Some(found.with_known_figures([("drain_ms", time)]).with_advised_option(plan::PlannedChange::Leave))
+}
+
+/// Creates advice that says what caused the backlog, with `action` as the next step. `None` if the cause is unknown.
+fn explain_backlog_origin(case: &Case<'_>, action: &str) -> Option<Found> {
+    let rise = case.lag_rise.as_ref()?;
+    let (ago, lasted) = (duration(case.now.since(rise.began)), duration(rise.lasted));
+    let absence = case.changes.windows(2).rfind(|pair| pair[0].members.1 == 0 && pair[1].ended > rise.began);
+    let seen = if rise.cause != RiseCause::Rewind && absence.is_none() {
+        case.latest_possible_cause_event(|_| true)
+    } else {
+        None
+    };
+    let why = match (rise.cause, rise.rates_before, absence) {
+        (RiseCause::Rewind, ..) => format!("Its offsets were moved back {ago} ago, so it reads records again"),
+        (.., Some([left, back])) => format!("It had no members for {}", duration(back.began.since(left.ended))),
+        _ if seen.is_some() => capital(&seen?.kind.to_string()),
+        (RiseCause::OutputDown, Some(before), _) => {
+            format!(
+                "Throughput fell from {} to {} for {lasted}",
+                rate(before.consume_rate),
+                rate(rise.rates_during.consume_rate)
+            )
+        }
+        _ => return None,
+    };
+    Some(Found::from_cause_and_action(why, action).with_triggering_event(seen))
+}

@@ -1,0 +1,305 @@
+//! Runs the search for shared causes after a poll, gives each group its cause, and reports when one begins and ends.
+//!
+//! A view has no field for the causes. Its groups carry theirs, and it shows what Metadata says about the replicas.
+
+use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::{
+    BrokerOrHost, CommitProgress, CommonFactor, Fault, HealthyPeers, ReplicaFault, SharedCause, Symptoms, symptoms,
+};
+use crate::diagnosis::cause::has_just_switched_cluster;
+use crate::diagnosis::cause::what_changed::{BrokerHistory, BrokerState, Outage};
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::rebalances::{GroupEvent, GroupEventKind};
+use crate::diagnosis::tuning::EVENT_DEBOUNCE_TIME;
+use crate::diagnosis::view::{self, GroupView, View};
+use crate::model::{At, Missing, Name, OrderBy, Problem, ReplicaProblem, Wall};
+
+/// Two groups count as getting into trouble "in the same minute" if their trouble began at most this far apart.
+const SAME_MINUTE_TOLERANCE: Duration = Duration::from_secs(30);
+
+/// The state of the search for shared causes, which is kept from poll to poll.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct SharedCauseTracker {
+    symptoms_by_group: BTreeMap<Name, Symptoms>,
+    /// The shared cause of each affected group, by group id.
+    cause_by_group: BTreeMap<Name, Arc<SharedCause>>,
+    tracked_causes: Vec<TrackedCause>,
+    pub broker_history: BrokerHistory,
+    /// When the trouble of each group began, with the group id, as of the last search. Sorted by time.
+    group_trouble_start_times: Vec<(At, Name)>,
+}
+
+/// A shared cause that is active, or that ended too recently to be reported as over.
+#[derive(Debug, Clone)]
+struct TrackedCause {
+    cause: Arc<SharedCause>,
+    first_seen: At,
+    /// The cause as it was when it affected the most groups.
+    cause_at_most_groups_affected: Arc<SharedCause>,
+    /// The time of the first search that no longer found the cause.
+    missing_since: Option<At>,
+    /// The kind of cause, such as `broker_down`, that the last event about this cause reported. `None` before the first
+    /// event.
+    last_reported_kind_name: Option<&'static str>,
+}
+
+impl SharedCauseTracker {
+    /// Records the symptoms of a group that has just got its verdict, and gives the group its cause from the last
+    /// search. A troubled group keeps its old symptoms while its verdict is unknown.
+    pub(crate) fn record_group_symptoms(&mut self, group: &mut GroupView, now: At, started: Option<Wall>) {
+        match symptoms::symptoms_of_group(group, now, started) {
+            Some(mut symptoms) => {
+                let has_stopped = |candidate: &Symptoms| candidate.commit_progress == CommitProgress::StandStill;
+                let before = self
+                    .symptoms_by_group
+                    .get(&group.id)
+                    .filter(|before| has_stopped(before) && has_stopped(&symptoms));
+                symptoms.has_members |= before.is_some_and(|before| before.has_members);
+                self.symptoms_by_group.insert(group.id.clone(), symptoms);
+            }
+            None if group.judgement.verdict == Verdict::Unknown && group.judgement.severity <= Severity::Warn => {}
+            None => {
+                self.symptoms_by_group.remove(&group.id);
+                return;
+            }
+        }
+        group.set_shared_cause(self.cause_by_group.get(&group.id).cloned());
+    }
+
+    /// Forgets the shared causes of groups that lagtop no longer watches, without reporting those causes as over.
+    pub(crate) fn forget_causes_of(&mut self, groups: &BTreeSet<Name>) {
+        for cause in groups.iter().filter_map(|id| self.cause_by_group.get(id)) {
+            self.tracked_causes.retain(|tracked| !cause.is_same_fault_as(&tracked.cause));
+        }
+    }
+
+    /// How many other groups got into trouble in the same minute as this one, and when the first of them did.
+    pub(in crate::diagnosis::cause) fn other_groups_hit_in_same_minute(&self, id: &Name) -> Option<(usize, At)> {
+        let onset = self.symptoms_by_group.get(id)?.trouble_began_at?;
+        let from = self.group_trouble_start_times.partition_point(|(at, _)| *at < onset.minus(SAME_MINUTE_TOLERANCE));
+        let until = self.group_trouble_start_times.partition_point(|(at, _)| *at <= onset.plus(SAME_MINUTE_TOLERANCE));
+        let mut others = self.group_trouble_start_times[from..until].iter().filter(|(_, other)| other != id);
+        let (first, _) = others.next()?;
+        Some((1 + others.count(), *first))
+    }
+
+    /// Searches for shared causes, and sets each group's cause in the view. Returns an event for each cause or outage
+    /// that began or ended.
+    pub(crate) fn find_and_assign_causes(&mut self, view: &mut View) -> Vec<GroupEvent> {
+        let index = |view: &View, id: &Name| view.groups.binary_search_by(|group| group.id.cmp(id)).ok();
+        self.symptoms_by_group.retain(|id, _| index(view, id).is_some());
+        let replicas = self.observe_brokers(view);
+        let in_trouble = self.symptoms_by_group.iter().filter(|(_, symptoms)| symptoms.is_in_trouble);
+        self.group_trouble_start_times =
+            in_trouble.filter_map(|(id, symptoms)| Some((symptoms.trouble_began_at?, id.clone()))).collect();
+        self.group_trouble_start_times.order_by_key(|(at, _)| *at);
+        let (ids, symptoms): (Vec<&Name>, Vec<&Symptoms>) = self.symptoms_by_group.iter().unzip();
+        let peers = HealthyGroups {
+            view,
+            symptoms_of_troubled_groups: &self.symptoms_by_group,
+            groups: OnceCell::new(),
+            cached_counts_by_location: Default::default(),
+        };
+        let found = super::find_shared_causes(replicas, &symptoms, &peers, view.now);
+        let before = std::mem::take(&mut self.cause_by_group);
+        for tracked in &mut self.tracked_causes {
+            tracked.missing_since.get_or_insert(view.now);
+        }
+        for (cause, groups) in found {
+            let cause = track_cause(&mut self.tracked_causes, cause, view.now);
+            self.cause_by_group.extend(groups.into_iter().map(|group| (ids[group].clone(), Arc::clone(&cause))));
+        }
+        for id in before.keys().chain(self.cause_by_group.keys()) {
+            let cause = self.cause_by_group.get(id);
+            if let Some(index) = index(view, id).filter(|index| view.groups[*index].shared_cause() != cause) {
+                Arc::make_mut(&mut view.groups[index]).set_shared_cause(cause.cloned());
+            }
+        }
+        self.observe_connection(view).into_iter().chain(self.report_cause_changes(view)).collect()
+    }
+
+    /// Records whether the cluster answers lagtop. Returns an event if an outage has just begun or ended.
+    fn observe_connection(&mut self, view: &View) -> Option<GroupEvent> {
+        let started = view.started?;
+        // A broker that refuses the login is up.
+        let lost = view.problems.iter().find(|problem| problem.missing == Missing::Connection && !problem.lasting);
+        let outage =
+            self.broker_history.observe_connection(lost.map(|lost| started.at(lost.since)), started.at(view.now))?;
+        let what = GroupEventKind::of_shared_cause(Outage::EVENT_NAME, &outage.to_string(), outage.is_over);
+        let wall = if outage.is_over { outage.ended_or_last_seen_at } else { outage.began };
+        Some(GroupEvent { group: Name::default(), wall, log: None, what })
+    }
+
+    /// Adds the brokers that are lost or slow to their history. Returns what is wrong with the replicas.
+    fn observe_brokers(&mut self, view: &View) -> ReplicaFault {
+        let fault = view.replica_fault();
+        let Some(started) = view.started else { return fault };
+        let slow = view.problems.iter().filter_map(Problem::slow_broker).map(|id| (id, BrokerState::Slow));
+        let lost = fault.down_broker_ids.iter().map(|id| (*id, BrokerState::Lost));
+        self.broker_history.record_broker_states(
+            view.cluster.nodes.keys().copied(),
+            lost.chain(slow),
+            started.at(view.now),
+        );
+        // `None` is the least, so one loss without a time leaves the time of all unknown.
+        let first_loss = fault.down_broker_ids.iter().map(|id| self.broker_history.lost_at(*id)).min().flatten();
+        ReplicaFault { down_since: first_loss.map(|wall| started.when(wall)), ..fault }
+    }
+
+    /// Returns an event for each shared cause that has lasted for [`EVENT_DEBOUNCE_TIME`], has changed its kind, or has
+    /// been gone for that long.
+    fn report_cause_changes(&mut self, view: &View) -> Vec<GroupEvent> {
+        let mut events = Vec::new();
+        let mut report = |at: At, cause: &SharedCause, has_ended| {
+            let what = GroupEventKind::of_shared_cause(cause.kind_name(), &cause.to_string(), has_ended);
+            events.extend(view.wall(at).map(|wall| GroupEvent { group: Name::default(), wall, log: None, what }));
+        };
+        self.tracked_causes.retain_mut(
+            |TrackedCause { cause, first_seen, missing_since, last_reported_kind_name: reported_name, .. }| {
+                let has_held = |since: &At| view.now.since(*since) >= EVENT_DEBOUNCE_TIME;
+                let ended = missing_since.filter(has_held);
+                if let Some(at) = ended
+                    && reported_name.is_some()
+                {
+                    report(at, cause, true);
+                } else if missing_since.is_none() && has_held(first_seen) && *reported_name != Some(cause.kind_name()) {
+                    report(if reported_name.is_some() { view.now } else { *first_seen }, cause, false);
+                    *reported_name = Some(cause.kind_name());
+                }
+                ended.is_none()
+            },
+        );
+        events
+    }
+}
+
+/// Records that a cause is active now. A known cause keeps its start time, because each poll estimates that time a
+/// little differently.
+fn track_cause(tracked: &mut Vec<TrackedCause>, mut cause: SharedCause, now: At) -> Arc<SharedCause> {
+    if let Some(tracked) = tracked.iter_mut().find(|tracked| cause.is_same_fault_as(&tracked.cause)) {
+        cause.began = tracked.cause.began.or(cause.began);
+        (tracked.cause, tracked.missing_since) = (Arc::new(cause), None);
+        if tracked.cause.affected_group_count > tracked.cause_at_most_groups_affected.affected_group_count {
+            tracked.cause_at_most_groups_affected = Arc::clone(&tracked.cause);
+        }
+        return Arc::clone(&tracked.cause);
+    }
+    let cause = Arc::new(cause);
+    tracked.push(TrackedCause {
+        cause: Arc::clone(&cause),
+        first_seen: now,
+        cause_at_most_groups_affected: Arc::clone(&cause),
+        missing_since: None,
+        last_reported_kind_name: None,
+    });
+    cause
+}
+
+struct HealthyGroups<'a> {
+    view: &'a View,
+    symptoms_of_troubled_groups: &'a BTreeMap<Name, Symptoms>,
+    groups: OnceCell<Vec<&'a GroupView>>,
+    /// The cached counts of healthy partitions, groups or members for each broker or host, indexed by [`CommonFactor`].
+    cached_counts_by_location: [OnceCell<BTreeMap<BrokerOrHost, usize>>; 3],
+}
+
+impl<'a> HealthyGroups<'a> {
+    fn healthy_groups(&self) -> &[&'a GroupView] {
+        let consumes = |group: &&GroupView| symptoms::is_being_consumed(group.rates.consumed, group.time_lag);
+        let groups = self.view.groups.iter().map(Arc::as_ref).filter(consumes);
+        self.groups
+            .get_or_init(|| groups.filter(|group| !self.symptoms_of_troubled_groups.contains_key(&group.id)).collect())
+    }
+}
+
+impl HealthyPeers for HealthyGroups<'_> {
+    fn group_count(&self) -> usize {
+        self.healthy_groups().len()
+    }
+
+    fn counts_by_location(&self, factor: CommonFactor) -> &BTreeMap<BrokerOrHost, usize> {
+        self.cached_counts_by_location[factor as usize].get_or_init(|| {
+            let mut locations = BTreeMap::new();
+            let mut count = |location: BrokerOrHost| *locations.entry(location).or_default() += 1;
+            for group in self.healthy_groups() {
+                match factor {
+                    CommonFactor::Leader => group.partition_leaders().map(BrokerOrHost::Broker).for_each(&mut count),
+                    CommonFactor::Coordinator => {
+                        group.coordinator.into_iter().map(BrokerOrHost::Broker).for_each(&mut count);
+                    }
+                    CommonFactor::Host => {
+                        let hosts =
+                            group.member_summaries().filter_map(|member| view::host_without_leading_slash(member.host));
+                        hosts.map(BrokerOrHost::Host).for_each(&mut count);
+                    }
+                }
+            }
+            locations
+        })
+    }
+}
+
+impl View {
+    /// The faults that affect several groups or the whole cluster, the most serious first.
+    pub(crate) fn shared_causes(&self) -> Vec<Arc<SharedCause>> {
+        let mut causes: Vec<Arc<SharedCause>> = Vec::new();
+        for cause in self.groups.iter().filter_map(|group| group.shared_cause()) {
+            if !causes.iter().any(|tracked| Arc::ptr_eq(tracked, cause) || cause.is_same_fault_as(tracked)) {
+                causes.push(Arc::clone(cause));
+            }
+        }
+        let has_replicas = causes.iter().any(|cause| matches!(cause.fault, Fault::Replicas(_)));
+        let replicas = (!has_replicas).then(|| self.replica_fault()).filter(ReplicaFault::is_worth_reporting);
+        let switched = if has_just_switched_cluster(self) { self.switched.as_ref() } else { None };
+        let another = switched.map(|switch| Fault::AnotherCluster { from: switch.from.clone(), to: switch.to.clone() });
+        causes.extend(
+            replicas
+                .map(Fault::Replicas)
+                .into_iter()
+                .chain(another)
+                .map(SharedCause::without_affected_groups)
+                .map(Arc::new),
+        );
+        causes.order_by_key(|cause| {
+            (cause.affected_group_count == 0, !cause.is_broker_fault(), std::cmp::Reverse(cause.affected_group_count))
+        });
+        causes
+    }
+
+    fn replica_fault(&self) -> ReplicaFault {
+        ReplicaFault {
+            down_broker_ids: self.offline_brokers_with_replicas().into_iter().collect(),
+            out_of_sync_broker_ids: self
+                .out_of_sync_brokers()
+                .filter(|id| self.cluster.nodes.contains_key(id))
+                .collect(),
+            topics_under_min_isr: self.problems.iter().filter_map(Problem::starved_topic).cloned().collect(),
+            offsets_topic_meets_min_isr: self
+                .scopes_with_replica_problem(ReplicaProblem::SpareOutOfSync)
+                .next()
+                .is_some(),
+            ..ReplicaFault::default()
+        }
+    }
+}
+
+impl SharedCauseTracker {
+    /// The outages of the last hour, oldest first.
+    pub(crate) fn outages(&self) -> &[Outage] {
+        &self.broker_history.troubles.outages
+    }
+
+    /// The active shared causes that have lasted long enough to be reported, each with the time when lagtop first saw
+    /// it.
+    pub(crate) fn confirmed_causes(&self) -> impl Iterator<Item = (At, &Arc<SharedCause>)> {
+        let confirmed = self
+            .tracked_causes
+            .iter()
+            .filter(|tracked| tracked.last_reported_kind_name.is_some() && tracked.missing_since.is_none());
+        confirmed.map(|tracked| (tracked.first_seen, &tracked.cause_at_most_groups_affected))
+    }
+}

@@ -1,0 +1,371 @@
+//! What a state file stores for one group: what lagtop has learned, and what was in progress at the last poll.
+//!
+//! This is a stored format. Fields may be added, but none may change its name or its meaning. Points in time are
+//! milliseconds since the Unix epoch, and lengths of time whole seconds.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::waits::PastWait;
+use super::{LearnedBehavior, UsualCommitPause, Wait, WaitHistory, WaitKind};
+use crate::diagnosis::evidence::recovery::DrainForecast;
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::tuning::{LEARNED_WAIT_RETENTION, MIN_RARE_COMMIT_INTERVAL, PAGES_AFTER};
+use crate::model::{Name, OrderBy, Wall};
+
+/// The maximum number of members whose consume rate is saved. A few are enough to show whether all have slowed down.
+const MAX_SAVED_MEMBER_SPEEDS: usize = 8;
+/// How long a saved group with an open incident is kept. Time alone closes no incident: this limit only keeps the file
+/// from growing for ever.
+const OPEN_INCIDENT_RETENTION: Duration = Duration::from_secs(366 * 24 * 3600);
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedGroup {
+    /// When lagtop last read the group.
+    pub seen: Wall,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    alive: Option<Wall>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    reached_end: bool,
+    /// The group's usual pause between commits, and when a commit last confirmed that pause.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    rhythm: Option<(Seconds, Wall)>,
+    /// How long the group has run within its time lag limit since its last long pauses in committing.
+    #[serde(default)]
+    on_time: Seconds,
+    /// How long the group has run since its last periods without members; `None` if that equals `on_time`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    present: Option<Seconds>,
+    /// Whether the group's consumers start when records arrive. Without this flag, its past rebalances would look like
+    /// a fixed schedule after lagtop restarts.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    runs_on_input: bool,
+    /// The kind, the highest record age and the end time of each wait that the group has recovered from.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    waits: Vec<(WaitKind, Seconds, Wall)>,
+    /// The start and end times of the past downtimes that are longer than the job's schedule explains, such as nights.
+    /// Other waits need no start time, because it is taken to be their end minus their peak time lag.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    rests: Vec<(Wall, Wall)>,
+    /// The highest produce rate that each member has kept up with, in records per second. Only this baseline reveals a
+    /// slowdown over days.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    kept_up_with: Vec<(MemberHash, f32)>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    open_wait: Option<SavedWait>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub incident: Option<SavedIncident>,
+    /// The partitions that are worst off, the worst first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub partitions: Vec<SavedPartition>,
+    /// When the group's topics last received a record. This is saved only for a group with a `max-silence`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_input: Option<LastProducedRecord>,
+    /// The topics whose last subscribed member left outside a deployment.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lost_listeners: Vec<Name>,
+    /// Whether the group disappeared from the cluster while its health was critical. `seen` is then the time of that.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub vanished: bool,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub vanished_backlogs: Vec<VanishedBacklog>,
+}
+
+/// The unread records of a critical group in a topic in which the group has no commits any more.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct VanishedBacklog {
+    pub topic: Name,
+    /// `None` if the commits vanished between two processes.
+    pub records: Option<u64>,
+    pub at: Wall,
+    /// Whether the topic is known to be deleted. Otherwise the offsets alone may have expired or been deleted.
+    pub is_topic_deleted: bool,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct Seconds(u32);
+
+/// A hash that is stored instead of a member id, which is long and may name a host.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+struct MemberHash(u32);
+
+/// The stored form of a [`Wait`].
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+struct SavedWait {
+    kind: WaitKind,
+    began: Wall,
+    peak: Seconds,
+    silence: Seconds,
+    watched: Seconds,
+}
+
+/// When a group's topics last received a record. If their logs end at the same offsets later, none has arrived since.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct LastProducedRecord {
+    pub at: Wall,
+    pub or_earlier: bool,
+    /// The sum of the log end offsets.
+    pub log_ends: u64,
+}
+
+/// The stored form of an open incident.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedIncident {
+    pub began: Wall,
+    pub or_earlier: bool,
+    pub worst: Severity,
+    pub latest: (Severity, Verdict),
+    /// When the incident got its current verdict, which is stored in `latest`.
+    pub since: Wall,
+    /// Whether the backlog began to drain during the incident, and then stopped draining.
+    pub relapsed: bool,
+    /// The lowest backlog of that drain, in records.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lowest_before_relapse: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub promise: Option<SavedPromise>,
+    /// When the backlog was forecast to be gone, and the lowest backlog in records since that forecast.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub drain: Option<(Wall, u64)>,
+}
+
+/// The stored forecast of a recovery: the time and the size of the lowest backlog, and the records per second that the
+/// group was expected to read and to receive.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedPromise(Wall, u64, f32, f32);
+
+impl SavedPromise {
+    pub(crate) fn new(forecast: DrainForecast, started: Wall) -> Self {
+        // JSON has no infinity.
+        let rate = |per_second: f64| (per_second as f32).min(f32::MAX);
+        Self(started.at(forecast.made_at), forecast.backlog as u64, rate(forecast.throughput), rate(forecast.input))
+    }
+
+    pub(crate) fn to_forecast(self, started: Wall) -> DrainForecast {
+        let Self(made_at, backlog, throughput, input) = self;
+        DrainForecast {
+            made_at: started.when(made_at),
+            backlog: backlog as f64,
+            throughput: throughput.into(),
+            input: input.into(),
+        }
+    }
+}
+
+/// The stored state of a partition that has unread records or an unhealthy verdict.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedPartition {
+    pub topic: Name,
+    pub partition: i32,
+    pub commit: Option<i64>,
+    /// When the record at the committed offset was written, and whether that time is exact (true) or the latest
+    /// possible.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub written: Option<(Wall, bool)>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trouble: Option<(Severity, Verdict)>,
+}
+
+impl From<Duration> for Seconds {
+    fn from(time: Duration) -> Self {
+        Self(time.as_secs().try_into().unwrap_or(u32::MAX))
+    }
+}
+
+impl From<Seconds> for Duration {
+    fn from(Seconds(seconds): Seconds) -> Self {
+        Self::from_secs(seconds.into())
+    }
+}
+
+impl From<&Name> for MemberHash {
+    fn from(id: &Name) -> Self {
+        Self(xxh3_64(id.raw().as_bytes()) as u32)
+    }
+}
+
+impl SavedGroup {
+    /// Builds the stored form of a group's learned behavior. `seen` is when lagtop last read the group, and `open_wait`
+    /// is the period of high lag that was in progress then, if any.
+    pub(crate) fn new(learned: &LearnedBehavior, open_wait: Option<Wait>, seen: Wall) -> Self {
+        // A short rhythm excuses nothing, and the next two commits show it again.
+        let rhythm = learned
+            .usual_commit_pause
+            .filter(|rhythm| rhythm.pause >= MIN_RARE_COMMIT_INTERVAL && !rhythm.is_limited_by_poll_interval);
+        let (on_time, present) = (
+            learned.waits.uptime_since_commit_pause.time.into(),
+            learned.waits.uptime_since_group_was_empty.time.into(),
+        );
+        Self {
+            seen,
+            alive: learned.last_had_consumers_at,
+            reached_end: learned.has_ever_committed_log_end,
+            rhythm: rhythm.map(|rhythm| (rhythm.pause.into(), rhythm.last_confirmed_at)),
+            on_time,
+            present: (present != on_time).then_some(present),
+            runs_on_input: learned.waits.starts_when_records_arrive,
+            waits: learned.waits.waits.iter().map(|wait| (wait.kind, wait.peak_time_lag.into(), wait.ended)).collect(),
+            rests: learned.waits.off_schedule_waits().map(|wait| (wait.began, wait.ended)).collect(),
+            open_wait: open_wait.map(
+                |Wait {
+                     kind,
+                     began,
+                     peak_time_lag: peak,
+                     longest_time_without_commit: silence,
+                     observed_duration: watched,
+                 }| SavedWait {
+                    kind,
+                    began,
+                    peak: peak.into(),
+                    silence: silence.into(),
+                    watched: watched.into(),
+                },
+            ),
+            ..Self::default()
+        }
+    }
+
+    /// Adds the highest produce rate that each member has kept up with, in records per second.
+    pub(crate) fn with_member_sustained_rates<'a>(self, members: impl Iterator<Item = (&'a Name, f64)>) -> Self {
+        // JSON has no infinity.
+        let speeds = members.map(|(id, rate)| (id.into(), rate as f32)).filter(|(_, rate)| rate.is_finite());
+        Self { kept_up_with: speeds.take(MAX_SAVED_MEMBER_SPEEDS).collect(), ..self }
+    }
+
+    pub(crate) fn max_sustained_rate_of(&self, member: &Name) -> Option<f64> {
+        let member = MemberHash::from(member);
+        self.kept_up_with.iter().find(|(id, _)| *id == member).map(|(_, rate)| f64::from(*rate))
+    }
+
+    /// Drops the partitions of topics that are not kept. The incident is dropped too if no troubled partition remains.
+    pub(crate) fn retain_topics(&mut self, is_kept: impl Fn(&Name) -> bool) {
+        let had_trouble = self.has_troubled_partition();
+        self.partitions.retain(|partition| is_kept(&partition.topic));
+        self.lost_listeners.retain(&is_kept);
+        self.vanished_backlogs.retain(|backlog| is_kept(&backlog.topic));
+        if had_trouble && !self.has_troubled_partition() {
+            (self.incident, self.open_wait) = (None, None);
+        }
+    }
+
+    /// Merges in the partitions and the incident that another lagtop process, which watched other topics, saved for
+    /// this group.
+    pub(crate) fn merge_partitions_and_incident(mut self, mut other: Self) -> Self {
+        other.partitions.retain(|new| {
+            !self.partitions.iter().any(|own| (&own.topic, own.partition) == (&new.topic, new.partition))
+        });
+        if other.has_troubled_partition() {
+            self.incident = self
+                .incident
+                .into_iter()
+                .chain(other.incident)
+                .min_by_key(|incident| (incident.latest.0, incident.began));
+            (self.seen, self.vanished) = (self.seen.max(other.seen), false);
+            self.open_wait = self.open_wait.or(other.open_wait);
+        }
+        self.alive = self.alive.max(other.alive);
+        other.lost_listeners.retain(|topic| !self.lost_listeners.contains(topic));
+        self.lost_listeners.append(&mut other.lost_listeners);
+        other.vanished_backlogs.retain(|new| self.vanished_backlogs.iter().all(|own| own.topic != new.topic));
+        self.vanished_backlogs.append(&mut other.vanished_backlogs);
+        self.partitions.append(&mut other.partitions);
+        self.partitions.order_by_key(|partition| (partition.trouble.is_none(), partition.trouble));
+        self
+    }
+
+    fn has_troubled_partition(&self) -> bool {
+        self.partitions.iter().any(|partition| partition.trouble.is_some())
+    }
+
+    /// Removes and returns the worst partition of each troubled topic, except for the topic of the worst partition
+    /// overall.
+    pub(crate) fn take_worst_of_each_other_topic(&mut self) -> Vec<SavedPartition> {
+        let mut topics: BTreeSet<Name> = self.partitions.iter().take(1).map(|worst| worst.topic.clone()).collect();
+        self.partitions
+            .extract_if(.., |partition| partition.trouble.is_some() && topics.insert(partition.topic.clone()))
+            .collect()
+    }
+
+    /// Drops one detail to make the saved group smaller, and returns false if nothing can be dropped. The worst
+    /// partition always stays, because it keeps the alert open after a restart.
+    pub(crate) fn drop_least_important_detail(&mut self) -> bool {
+        if self.kept_up_with.pop().is_some() {
+            return true;
+        }
+        if self.partitions.len() > 1 {
+            return self.partitions.pop().is_some();
+        }
+        if !self.rests.is_empty() {
+            self.rests.remove(0);
+            return true;
+        }
+        let lowest = (0..self.waits.len()).min_by_key(|index| self.waits[*index].1.0);
+        lowest.map(|index| self.waits.remove(index)).is_some() || self.lost_listeners.pop().is_some()
+    }
+
+    /// Whether the saved group holds anything that could change the group's time lag limit.
+    pub(crate) fn affects_time_lag_limit(&self) -> bool {
+        self.rhythm.is_some() || !self.waits.is_empty() || self.runs_on_input
+    }
+
+    pub(crate) fn was_critical(&self) -> bool {
+        self.incident.is_some_and(|incident| incident.latest.0 == Severity::Critical)
+    }
+
+    /// Whether the group was catching up in time when it was saved, and that is recent enough to be the same recovery.
+    pub(crate) fn was_recovering_shortly_before(&self, now: Wall) -> bool {
+        self.incident.is_some_and(|incident| incident.latest == (Severity::Note, Verdict::CatchingUp))
+            && now >= self.seen
+            && now.since(self.seen) <= PAGES_AFTER
+    }
+
+    pub(crate) fn is_expired(&self, now: Wall) -> bool {
+        now.since(self.seen) > if self.incident.is_some() { OPEN_INCIDENT_RETENTION } else { LEARNED_WAIT_RETENTION }
+    }
+
+    /// The period of high time lag that was in progress when lagtop last read the group.
+    pub(crate) fn open_wait(&self) -> Option<Wait> {
+        let SavedWait { kind, began, peak, silence, watched } = self.open_wait?;
+        Some(Wait {
+            kind,
+            began,
+            peak_time_lag: peak.into(),
+            longest_time_without_commit: silence.into(),
+            observed_duration: watched.into(),
+        })
+    }
+}
+
+impl From<SavedGroup> for LearnedBehavior {
+    fn from(saved: SavedGroup) -> Self {
+        let mut waits = WaitHistory::default();
+        waits.uptime_since_commit_pause.time = saved.on_time.into();
+        waits.uptime_since_group_was_empty.time = saved.present.unwrap_or(saved.on_time).into();
+        waits.starts_when_records_arrive = saved.runs_on_input;
+        let past_wait = |&(kind, peak, ended): &(WaitKind, Seconds, Wall)| {
+            let rest = saved.rests.iter().find(|(_, end)| *end == ended);
+            PastWait {
+                kind,
+                peak_time_lag: peak.into(),
+                began: rest.map_or(ended.minus(peak.into()), |(began, _)| *began),
+                ended,
+            }
+        };
+        waits.waits = saved.waits.iter().map(past_wait).collect();
+        Self {
+            usual_commit_pause: saved.rhythm.map(|(pause, confirmed)| UsualCommitPause {
+                pause: pause.into(),
+                last_confirmed_at: confirmed,
+                is_limited_by_poll_interval: false,
+            }),
+            waits,
+            time_between_job_runs: None,
+            last_had_consumers_at: saved.alive,
+            has_ever_committed_log_end: saved.reached_end,
+            state_before_restart: Some(Box::new(saved)),
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! The parts of a tracker that outlast a replay of the past, a restart, or skipped polls.
+
+use super::consumer::ConsumerTracker;
+use super::track::PartitionTrack;
+use super::{Tracker, get_or_insert_by_name, search_by_name};
+use crate::assign::stack::Stack;
+use crate::diagnosis::evidence::learned::Wait;
+use crate::diagnosis::evidence::learned::saved::SavedGroup;
+use crate::model::{At, Name};
+
+impl Tracker {
+    /// A fresh tracker for replaying the group's history, which keeps the group's learned behavior. Without that, the
+    /// replay would mistake the gap between a job's runs for an outage.
+    pub(crate) fn for_replay(&self) -> Self {
+        Self { learned: self.learned.clone(), ..Self::default() }
+    }
+
+    /// After a replay of history, copies from the previous tracker what the replay cannot reconstruct: member
+    /// capacities, ongoing waits, the ledger and a recent broker outage.
+    pub(crate) fn carry_over_state_from(&mut self, earlier: &Self, now: At) {
+        self.has_committed |= earlier.has_committed;
+        self.learned.has_ever_committed_log_end = earlier.learned.has_ever_committed_log_end;
+        self.start_position = self.start_position.combined_with(earlier.start_position);
+        self.usage = earlier.usage.clone();
+        let replayed_ledger = std::mem::replace(&mut self.ledger, earlier.ledger.clone());
+        self.ledger.add_replayed(replayed_ledger);
+        self.longest_job = earlier.longest_job;
+        self.starts_at_oldest_by_default |= earlier.starts_at_oldest_by_default;
+        self.broker_outage = if earlier.had_recent_broker_outage(now) { earlier.broker_outage } else { None };
+        for (topic, tracks) in &mut self.topics {
+            let before = search_by_name(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);
+            for (index, track) in tracks.iter_mut().enumerate() {
+                if let Some((since, until)) = self.broker_outage {
+                    track.exclude_outage_from_timers(until.since(since), now);
+                    track.lagging_or_unassigned_state.to_mut().backlog.reset_after_outage(true);
+                }
+                track.carry_over_wait(before.get(index));
+            }
+        }
+        // A replay follows commits. Since when records wait in a partition without one, only watching has shown.
+        for (topic, tracks) in &earlier.topics {
+            for (index, watched) in tracks.iter().enumerate().filter(|(_, track)| track.awaits_first_commit()) {
+                let replayed = get_or_insert_by_name(&mut self.topics, topic, 0, Vec::new);
+                replayed.resize_with(replayed.len().max(tracks.len()), PartitionTrack::default);
+                if replayed[index].committed_offset().is_none() {
+                    replayed[index] = watched.clone();
+                }
+            }
+        }
+        for (id, consumer) in &earlier.members {
+            let stack = Stack { client: consumer.client, runtime: consumer.runtime };
+            get_or_insert_by_name(&mut self.members, id, 0, || ConsumerTracker::new(stack, None, None, 0.0))
+                .progress
+                .inherit_capacity(&consumer.progress);
+        }
+    }
+
+    /// Forgets the measured rates and commit intervals. If polls were minutes apart, every consumer seemed to commit
+    /// that rarely, which would excuse a consumer that hangs.
+    pub(crate) fn forget_rates_and_commit_intervals(&mut self) {
+        (
+            self.members,
+            self.unassigned_partitions_consumer,
+            self.commit_interval,
+            self.sustained_rate_before_slowdown,
+            self.peak_throughput,
+        ) = Default::default();
+        self.longest_job = None;
+        self.learned.forget_usual_commit_pause();
+        self.topics.iter_mut().flat_map(|(_, tracks)| tracks).for_each(PartitionTrack::forget_commit_pauses);
+    }
+
+    /// Takes over what another tracker learned from a longer history of the same group.
+    pub(crate) fn adopt_learned_behavior(&mut self, saved: &SavedGroup) {
+        self.learned.adopt_pauses_and_waits_from(saved.clone().into());
+        for (id, consumer) in &mut self.members {
+            consumer.max_sustained_rate = saved.max_sustained_rate_of(id).or(consumer.max_sustained_rate);
+        }
+    }
+
+    /// When the group's commits were last read.
+    pub(crate) fn commits_last_read_at(&self) -> Option<At> {
+        self.last_read_at
+    }
+
+    /// The topics in which the group is known to have read.
+    pub(crate) fn topics(&self) -> impl Iterator<Item = &Name> {
+        self.topics.iter().map(|(topic, _)| topic)
+    }
+
+    /// Each partition with its committed offset.
+    pub(crate) fn committed_offsets(&self) -> impl Iterator<Item = (&Name, i32, Option<i64>)> {
+        self.topics.iter().flat_map(|(topic, tracks)| {
+            (0..).zip(tracks).map(move |(partition, track)| (topic, partition, track.committed_offset()))
+        })
+    }
+
+    /// The ongoing periods of high time lag in all the group's partitions, merged into one.
+    pub(crate) fn open_wait(&self) -> Option<Wait> {
+        let tracks = self.topics.iter().flat_map(|(_, tracks)| tracks);
+        tracks.filter_map(|track| track.lagging_or_unassigned_state.open_wait).reduce(Wait::merge)
+    }
+
+    /// The highest produce rate that each member has kept up with, in records per second.
+    pub(crate) fn max_sustained_rate_by_member(&self) -> impl Iterator<Item = (&Name, f64)> {
+        self.members.iter().filter_map(|(id, consumer)| Some((id, consumer.max_sustained_rate?)))
+    }
+}

@@ -1,0 +1,348 @@
+//! The plan in a group's view. It is computed only when a screen, a report or the advice asks for it, because most
+//! groups of a cluster are never displayed.
+
+use std::borrow::Cow;
+use std::sync::{Arc, OnceLock};
+
+use super::bars::{self, TopicLetter};
+use super::forecast::load::DrainRange;
+use super::options::review::SearchResultWithForecasts;
+use super::{
+    Answer, Basis, Drawbacks, MemberLoads, OptionSearchResult, Options, PartialRecovery, PlanView, Question,
+    StablePlanInputs, Way,
+};
+use crate::assign::Assignor;
+use crate::diagnosis::evidence::{Drain, NoDrain, StartPosition};
+use crate::diagnosis::view::{GroupView, MemberView, PartitionView};
+use crate::model::Name;
+
+/// A group's plan, computed on first use and then cached.
+#[derive(Debug, Clone, Default)]
+pub struct LazyPlan {
+    pub(crate) question: Question,
+    /// The offset at which the group is assumed to start in partitions without a commit.
+    pub(crate) start_without_commit: StartPosition,
+    origin: PlanOrigin,
+    /// The rates and backlogs that plans are made from. They are kept across polls so that the plan stays stable.
+    plan_inputs: Option<StablePlanInputs>,
+    /// The changes that could reduce the group's lag, each with its forecast. Computed on first use.
+    options_with_forecasts: OnceLock<Option<Arc<SearchResultWithForecasts>>>,
+    cached_plan: OnceLock<Option<Box<PlanWithPartitionOwners>>>,
+    closest_built_in_assignor: OnceLock<Option<Box<Way>>>,
+    /// The load of each member under the current assignment.
+    current_member_loads: OnceLock<Box<MemberLoads>>,
+    topic_letters: OnceLock<Box<[TopicLetter]>>,
+}
+
+/// What chose the plan in a view: the configuration, a what-if question, or the advice.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum PlanOrigin {
+    #[default]
+    Configured,
+    Asked,
+    Recommended,
+}
+
+/// A plan, with its owners mapped to the partition rows of a [`GroupView`].
+#[derive(Debug, Clone)]
+struct PlanWithPartitionOwners {
+    plan: PlanView,
+    /// The planned owner of each partition, in the order of [`GroupView::partitions`].
+    owner_by_partition: Vec<Option<usize>>,
+    /// The partition indexes of each member. Computed only when the plan is drawn.
+    partition_indexes_by_member: OnceLock<Vec<Vec<usize>>>,
+    member_loads: MemberLoads,
+    drawbacks: Drawbacks,
+    partial_recovery: Option<PartialRecovery>,
+    is_partial_recovery_worthwhile: bool,
+}
+
+impl PlanWithPartitionOwners {
+    fn new(answer: Answer, partitions: &[PartitionView]) -> Box<Self> {
+        // The basis has the topics in the same order as the partitions.
+        let topics = partitions.chunk_by(|a, b| a.topic == b.topic).enumerate();
+        let owners = topics.flat_map(|(topic, same)| same.iter().map(move |partition| (topic, partition.partition)));
+        let owners = owners.map(|(topic, partition)| answer.owner(topic, partition)).collect();
+        Box::new(Self {
+            plan: answer.plan,
+            owner_by_partition: owners,
+            partition_indexes_by_member: OnceLock::new(),
+            member_loads: answer.member_loads.into_iter().collect(),
+            drawbacks: answer.drawbacks,
+            partial_recovery: answer.partial_recovery,
+            is_partial_recovery_worthwhile: answer.is_partial_recovery_worthwhile,
+        })
+    }
+}
+
+/// Two plans are equal if they answer the same what-if question. All else follows from the group's other fields.
+impl PartialEq for LazyPlan {
+    fn eq(&self, other: &Self) -> bool {
+        self.question == other.question
+    }
+}
+
+impl LazyPlan {
+    /// Creates a plan that will answer `question` on first use.
+    pub fn of(question: Question) -> Self {
+        Self { question, ..Self::default() }
+    }
+
+    /// Returns a copy that holds the already computed plan in `answer`. `partitions` are the group's partitions, and
+    /// `origin` says who asked for the plan.
+    pub(super) fn with_answer(&self, answer: Answer, partitions: &[PartitionView], origin: PlanOrigin) -> Self {
+        let (question, computed) =
+            (answer.plan.question.clone(), Some(PlanWithPartitionOwners::new(answer, partitions)).into());
+        let (start, figures, review) =
+            (self.start_without_commit, self.plan_inputs.clone(), self.options_with_forecasts.clone());
+        Self {
+            question,
+            start_without_commit: start,
+            origin,
+            plan_inputs: figures,
+            options_with_forecasts: review,
+            cached_plan: computed,
+            ..Self::default()
+        }
+    }
+
+    /// Sets the rates and backlogs that plans are made from, and discards all results computed from the previous ones.
+    pub(super) fn set_plan_inputs(&mut self, figures: StablePlanInputs) {
+        self.clear_cached_results();
+        self.plan_inputs = Some(figures);
+    }
+
+    /// Discards the cached plan. Call this after the group's members, lags or rates have changed.
+    pub(crate) fn clear_cached_results(&mut self) {
+        (
+            self.options_with_forecasts,
+            self.cached_plan,
+            self.closest_built_in_assignor,
+            self.current_member_loads,
+            self.topic_letters,
+        ) = Default::default();
+    }
+
+    fn option_search(&self, basis: &Basis) -> Option<&OptionSearchResult> {
+        Some(&self.options_with_forecasts(basis)?.search_result)
+    }
+
+    fn options_with_forecasts(&self, basis: &Basis) -> Option<&SearchResultWithForecasts> {
+        self.options_with_forecasts
+            .get_or_init(|| Some(self.plan_inputs.as_ref()?.options_with_forecasts(basis)))
+            .as_deref()
+    }
+
+    fn compute(&self, group: &GroupView) -> Option<Box<PlanWithPartitionOwners>> {
+        let mut whole = Cow::Borrowed(group);
+        if group.packed.is_some() {
+            whole.to_mut().unpack();
+        }
+        let basis = whole.basis.as_ref().filter(|basis| !basis.current().is_empty())?;
+        let answer = basis
+            .answer_reusing_cached_plans(
+                &whole.question_without_stalled_members(&self.question),
+                self.option_search(basis),
+                whole.client_library(),
+            )
+            .ok()?;
+        Some(PlanWithPartitionOwners::new(answer, &group.partitions))
+    }
+}
+
+/// Wraps a finished plan, for tests and benchmarks. The result has no partition-to-member mapping.
+impl From<PlanView> for LazyPlan {
+    fn from(plan: PlanView) -> Self {
+        let question = plan.question.clone();
+        Self {
+            question,
+            cached_plan: Some(Box::new(PlanWithPartitionOwners {
+                plan,
+                owner_by_partition: Vec::new(),
+                partition_indexes_by_member: OnceLock::new(),
+                member_loads: MemberLoads::default(),
+                drawbacks: Drawbacks::default(),
+                partial_recovery: None,
+                is_partial_recovery_worthwhile: false,
+            }))
+            .into(),
+            ..Self::default()
+        }
+    }
+}
+
+impl GroupView {
+    /// The input for the group's plans. A group that is stored in compact ("packed") form has none, so a copy of that
+    /// group is unpacked first.
+    pub(crate) fn plan_basis_unpacking_if_needed(&self) -> Option<Arc<Basis>> {
+        if self.packed.is_none() {
+            return self.basis.clone();
+        }
+        let mut whole = self.clone();
+        whole.unpack();
+        whole.basis
+    }
+
+    /// The time that the current assignment needs to clear the lag at the present rates. Unlike the displayed drain
+    /// time, it is returned even if the observed lag trend does not confirm it yet.
+    pub(crate) fn drain_at_present_rates(&self) -> Drain {
+        match self.drains.unwrap_or_default().group.drain {
+            shown @ Drain::None(NoDrain::Uncertain) => self
+                .plan_basis_unpacking_if_needed()
+                .map_or(shown, |basis| basis.now_with_limits(self.partition_speed_limits()).drains.group.drain),
+            shown => shown,
+        }
+    }
+
+    fn plan_with_partition_owners(&self) -> Option<&PlanWithPartitionOwners> {
+        self.lazy_plan.cached_plan.get_or_init(|| self.lazy_plan.compute(self)).as_deref()
+    }
+
+    /// Returns a copy of `question` that excludes stalled members from a lag-balanced plan. A member is stalled if it
+    /// has a backlog but reads nothing while others read, as after a crash until its session times out.
+    pub(super) fn question_without_stalled_members(&self, question: &Question) -> Question {
+        let is_silent = |member: &&MemberView| member.is_silent(&self.partitions);
+        let others_read = self.rates.consumed.is_some_and(|rate| rate.per_second > 0.0);
+        let mut question = question.clone();
+        if question.assignor == Assignor::LagBalanced && question.without.is_empty() && others_read {
+            question.without = self.members.iter().filter(is_silent).map(|member| member.id.clone()).collect();
+        }
+        question
+    }
+
+    /// The planned assignment, for comparison with the current one. `None` while nothing is assigned (during a
+    /// rebalance, or without topics), for groups that assign no partitions, and if the owners are unknown.
+    pub fn plan(&self) -> Option<&PlanView> {
+        self.plan_with_partition_owners().map(|mapped_plan| &mapped_plan.plan)
+    }
+
+    /// The load (produce rate ÷ capacity) of each member under the current assignment.
+    pub(crate) fn current_member_loads(&self) -> &MemberLoads {
+        self.lazy_plan.current_member_loads.get_or_init(|| {
+            Box::new(
+                self.plan_basis_unpacking_if_needed().map(|basis| basis.current_member_loads()).unwrap_or_default(),
+            )
+        })
+    }
+
+    /// The load of each member under the plan, in the order of [`PlanView::members`].
+    pub(crate) fn planned_loads(&self) -> Option<&MemberLoads> {
+        self.plan_with_partition_owners().map(|mapped_plan| &mapped_plan.member_loads)
+    }
+
+    /// Which late partitions catch up under the plan, if only some of them do.
+    pub(crate) fn planned_partial_recovery(&self) -> Option<&PartialRecovery> {
+        self.plan_with_partition_owners()?.partial_recovery.as_ref()
+    }
+
+    /// Whether the plan is worth a rebalance for the partitions that catch up, although others stay behind.
+    pub(crate) fn is_partial_recovery_worthwhile(&self) -> bool {
+        self.plan_with_partition_owners().is_some_and(|mapped_plan| mapped_plan.is_partial_recovery_worthwhile)
+    }
+
+    /// Sentences on the plan's lasting disadvantages, such as reads across racks.
+    pub(crate) fn plan_drawbacks(&self) -> Vec<String> {
+        self.plan_with_partition_owners()
+            .map(|mapped_plan| mapped_plan.drawbacks.sentences(&|id| self.member_name_by_id(id)))
+            .unwrap_or_default()
+    }
+
+    /// The display name of the member with this id, or the id itself if the group has no such member.
+    pub(crate) fn member_name_by_id(&self, id: &Name) -> Name {
+        self.members.iter().find(|member| member.id == *id).map_or_else(|| id.clone(), MemberView::name)
+    }
+
+    /// The cached result of the search for changes that reduce the lag: candidate assignments and the recommended
+    /// change. `None` unless the group has a backlog and known rates.
+    pub(crate) fn cached_option_search(&self) -> Option<&OptionSearchResult> {
+        self.lazy_plan.option_search(self.basis.as_ref()?)
+    }
+
+    /// The changes that could reduce the group's lag, each with its forecast, from the cached search.
+    pub(crate) fn options_with_forecasts(&self) -> Option<Options> {
+        Some(self.lazy_plan.options_with_forecasts(self.basis.as_ref()?)?.options.clone())
+    }
+
+    /// Whether the user asked for the plan, with a what-if question or `--plan-assignor`.
+    pub(crate) fn is_plan_requested(&self) -> bool {
+        match self.lazy_plan.origin {
+            PlanOrigin::Configured => self.lazy_plan.question != Question::of(Assignor::default()),
+            PlanOrigin::Asked => true,
+            PlanOrigin::Recommended => false,
+        }
+    }
+
+    /// The partitions that the plan gives a member, as indexes into [`Self::partitions`].
+    pub(crate) fn planned_partitions(&self, member: usize) -> &[usize] {
+        let Some(mapped_plan) = self.plan_with_partition_owners() else { return &[] };
+        let by_member = mapped_plan.partition_indexes_by_member.get_or_init(|| {
+            let mut by_member = vec![Vec::new(); mapped_plan.plan.members.len()];
+            for (index, owner) in mapped_plan.owner_by_partition.iter().enumerate() {
+                if let Some(partitions) = owner.and_then(|owner| by_member.get_mut(owner)) {
+                    partitions.push(index);
+                }
+            }
+            by_member
+        });
+        by_member.get(member).map_or(&[], Vec::as_slice)
+    }
+
+    /// Computes and caches all data for the assignment bar chart in advance, so that drawing the chart is fast.
+    pub(crate) fn precompute_bar_chart(&self) {
+        self.current_member_loads();
+        self.topic_letters();
+        self.planned_partitions(0);
+    }
+
+    /// The letter that abbreviates each topic, sorted by topic name.
+    pub(super) fn topic_letters(&self) -> &[TopicLetter] {
+        self.lazy_plan.topic_letters.get_or_init(|| bars::topic_letters(&self.partitions))
+    }
+
+    /// The shortest and the longest likely drain time under the plan.
+    pub(crate) fn planned_drain_range(&self) -> Option<DrainRange> {
+        self.planned_loads()?.drain_range(self.plan()?)
+    }
+
+    /// The built-in assignor that produces the planned assignment or comes closest to it. `None` if no built-in
+    /// assignor beats the current assignment.
+    pub fn way(&self) -> Option<&Way> {
+        self.lazy_plan
+            .closest_built_in_assignor
+            .get_or_init(|| self.basis.as_ref()?.way(self.plan()?).map(Box::new))
+            .as_deref()
+    }
+
+    /// The owner under the plan of the partition at `index` in [`Self::partitions`], as an index into
+    /// [`PlanView::members`].
+    pub fn planned_owner(&self, index: usize) -> Option<usize> {
+        *self.plan_with_partition_owners()?.owner_by_partition.get(index)?
+    }
+}
+
+impl GroupView {
+    /// By how many records the plan lowers the largest member lag. Negative if that lag rises; `None` without a plan.
+    pub fn gain(&self) -> Option<i128> {
+        let (plan, now) = (self.plan()?, self.metrics.as_ref()?);
+        Some(signed_difference(now.largest_lag, plan.metrics.largest_lag))
+    }
+
+    /// By how many records the plan lowers the lag of the member at `index`. Negative if the lag rises; `None` without
+    /// a plan.
+    pub fn member_gain(&self, index: usize) -> Option<i128> {
+        let then = self.plan()?.members.get(index)?.lag;
+        let now = self.metrics.as_ref()?.loads.get(index).map_or(0, |load| load.lag);
+        Some(signed_difference(now, then))
+    }
+
+    /// Why this kind of group never has a plan, in a few words. `None` for groups that can have one.
+    pub fn no_plan(&self) -> Option<&'static str> {
+        let tasks = self.basis.as_ref().is_some_and(|basis| basis.assigns_tasks());
+        tasks.then_some("no plan: Kafka Streams assigns whole tasks")
+    }
+}
+
+/// Returns `a − b` with its sign. Sums of lags are far too small to overflow 128 bits.
+fn signed_difference(a: u128, b: u128) -> i128 {
+    i128::try_from(a).unwrap_or(i128::MAX) - i128::try_from(b).unwrap_or(i128::MAX)
+}

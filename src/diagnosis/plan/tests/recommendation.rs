@@ -1,0 +1,147 @@
+use super::by_rates::group;
+use super::*;
+use crate::diagnosis::view::GroupView;
+use crate::model::At;
+
+/// Three busy partitions on the first of four members, and nine quiet ones.
+fn skewed(busy: [f64; 3], quiet: f64) -> Basis {
+    let partitions: Vec<(f64, u64)> = busy.map(|input| (input, 3000)).into_iter().chain([(quiet, 0); 9]).collect();
+    group(4, &partitions)
+}
+
+#[test]
+fn the_cheapest_change_that_is_enough_comes_first() {
+    let first = |basis: &Basis, client| changes(basis, client).remove(0);
+    let planned = PlannedChange::Assignor(Assignor::LagBalanced, 0);
+    assert_eq!(first(&skewed([50.0; 3], 5.0), Client::Java), PlannedChange::Assignor(Assignor::RoundRobin, 0));
+    // Round robin would leave the first member 98 of 100.
+    let zipf = skewed([68.0, 38.0, 27.0], 15.0);
+    assert_eq!(first(&zipf, Client::Java), planned);
+    assert_eq!(first(&zipf, Client::Librdkafka), PlannedChange::Assignor(Assignor::RoundRobin, 2));
+    // kafka-go's range gives the busiest partition a member of its own from seven members on.
+    assert_eq!(first(&zipf, Client::KafkaGo), PlannedChange::Members(7));
+    assert_eq!(first(&group(2, &[(35.0, 3000); 6]), Client::Java), PlannedChange::Members(3));
+}
+
+#[test]
+fn a_group_that_follows_a_plan_needs_a_new_one_for_more_members() {
+    let basis = Basis { assignor: Some("lag-balanced".into()), ..group(2, &[(35.0, 3000); 6]) };
+    assert!(matches!(changes(&basis, Client::Java)[..], [PlannedChange::Assignor(_, 1), ..]));
+    assert!(!changes(&basis, Client::Java).contains(&PlannedChange::Members(3)));
+}
+
+/// The plan and the recommendation after each of these polls, which are 15 s apart.
+fn held(polls: impl Iterator<Item = Basis>) -> Vec<OptionSearchResult> {
+    let mut figures = None;
+    let after = |(poll, basis): (i64, Basis)| {
+        let metrics = Some(basis.now().metrics);
+        let mut group = GroupView { metrics, basis: Some(basis.into()), ..GroupView::default() };
+        figures = StablePlanInputs::keep_or_renew_after_poll(
+            figures.take(),
+            &mut group,
+            At(15_000 * poll),
+            terms(Client::Java).drain_within,
+        );
+        group.cached_option_search().unwrap().clone()
+    };
+    (0..).zip(polls).map(after).collect()
+}
+
+/// How often the plan and the recommendation change.
+fn changes_of(reviews: &[OptionSearchResult]) -> [usize; 2] {
+    let count = |differs: fn(&[OptionSearchResult]) -> bool| reviews.windows(2).filter(|pair| differs(pair)).count();
+    [
+        count(|pair| {
+            pair[0].lag_balanced_assignment(&Question::default())
+                != pair[1].lag_balanced_assignment(&Question::default())
+        }),
+        count(|pair| pair[0].choices.first() != pair[1].choices.first()),
+    ]
+}
+
+#[test]
+fn noise_changes_the_plan_and_the_recommendation_once_in_five_minutes_at_most() {
+    let mut noise = (1..).map(|step: u32| 1.0 + 0.08 * f64::from(step * step).sin());
+    // Round robin leaves the first member exactly its headroom.
+    let mut polls = vec![skewed([60.0, 38.0, 27.0], 17.5); 60];
+    for basis in &mut polls {
+        basis.pace.written.iter_mut().flatten().flatten().for_each(|rate| *rate *= noise.next().unwrap());
+    }
+    let fresh = changes_of(&polls.iter().map(|basis| basis.search_options(terms(Client::Java))).collect::<Vec<_>>());
+    let held = changes_of(&held(polls.into_iter()));
+    assert!(
+        fresh.iter().all(|changes| *changes > 15) && held.iter().all(|changes| *changes <= 2),
+        "{fresh:?} {held:?}"
+    );
+}
+
+#[test]
+fn a_plan_is_replaced_when_a_partition_gets_busy() {
+    let basis = skewed([60.0, 38.0, 27.0], 5.0);
+    let plan = basis.search_options(terms(Client::Java)).lag_balanced_assignment(&Question::default()).unwrap();
+    let beside = plan.members.iter().find(|held| held.contains(&tp(0, 1))).unwrap().last().unwrap().partition;
+    assert!(beside > 2);
+    let new_plans = [10.0, 40.0].map(|input| {
+        let mut changed = basis.clone();
+        changed.pace.written[0][beside as usize] = Some(input);
+        changes_of(&held([basis.clone(), changed].into_iter()))[0]
+    });
+    assert_eq!(new_plans, [0, 1]);
+}
+
+#[test]
+fn a_held_recommendation_yields_once_a_cheaper_one_has_worked_for_a_minute() {
+    // Round robin leaves the first member 97 of 100, and then 92. That is too small a change for new figures.
+    let [tight, roomy] = [67.0, 62.0].map(|busiest| skewed([busiest, 38.0, 27.0], 15.0));
+    let planned_polls = |polls: Vec<Basis>| {
+        held(polls.into_iter()).iter().filter(|review| review.choices[0].assignor == Assignor::LagBalanced).count()
+    };
+    assert_eq!(planned_polls([vec![tight.clone()], vec![roomy.clone(); 9], vec![tight.clone(); 2]].concat()), 6);
+    assert_eq!(planned_polls([vec![tight.clone()], vec![roomy; 4], vec![tight; 7]].concat()), 12);
+}
+
+#[test]
+fn the_rows_of_a_large_group_are_forecast_only_when_its_figures_are_renewed() {
+    let shared_lists = |members: usize| {
+        let (basis, mut figures) = (group(members, &vec![(30.0, 3000); 4 * members]), None);
+        let lists: Vec<_> = (0..10)
+            .map(|poll| {
+                let mut group = GroupView {
+                    metrics: Some(basis.now().metrics),
+                    basis: Some(basis.clone().into()),
+                    ..GroupView::default()
+                };
+                figures = StablePlanInputs::keep_or_renew_after_poll(
+                    figures.take(),
+                    &mut group,
+                    At(2000 * poll),
+                    terms(Client::Java).drain_within,
+                );
+                figures.as_ref().unwrap().options_with_forecasts(&basis)
+            })
+            .collect();
+        lists.windows(2).filter(|pair| std::sync::Arc::ptr_eq(&pair[0], &pair[1])).count()
+    };
+    assert_eq!([2, 50].map(shared_lists), [0, 8]);
+}
+
+#[test]
+fn the_list_has_the_rows_that_do_not_help_and_those_that_the_client_lacks() {
+    let rows = |basis: &Basis| {
+        let terms = terms(Client::Librdkafka);
+        let options = basis.options(&basis.search_options(terms), terms);
+        let describe =
+            |row: &PlanOption| format!("{}: {}, {}", row.label(), row.outcome.json_name(), row.obstacle.is_none());
+        options.all_rows().iter().map(describe).collect::<Vec<_>>().join("; ")
+    };
+    assert_eq!(
+        rows(&group(2, &[(80.0, 3000), (80.0, 3000), (10.0, 0), (10.0, 0)])),
+        "leave it: no_gain, true; roundrobin assignor: in_time, true; lag-balanced assignor: in_time, false; \
+         4 members: in_time, true"
+    );
+    assert_eq!(
+        rows(&group(2, &[(120.0, 3000), (10.0, 0), (10.0, 0), (10.0, 0)])),
+        "leave it: no_gain, true; roundrobin assignor: no_gain, true; lag-balanced assignor: helps, false; \
+         4 members: helps, true"
+    );
+}

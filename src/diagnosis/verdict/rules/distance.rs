@@ -1,0 +1,314 @@
+//! The symptom: the oldest record of a partition has waited too long. Only positive evidence excuses it.
+
+use std::fmt;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use crate::diagnosis::evidence::{AgeTrend, Away, Direction, PartitionLag, Thresholds, TimeLag, TimeLagLimit};
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::tuning::{AGE_MARGIN, SHORTEST};
+use crate::diagnosis::verdict::reason::Explains;
+use crate::diagnosis::verdict::rules::{self, Rule, declare};
+use crate::diagnosis::verdict::{Finding, PartitionSigns, Records, u128_to_json};
+use crate::model::figures::{count, duration};
+use crate::model::millis;
+
+declare! {
+    CAUGHT_UP = "caught_up", "OK",
+        "no lag";
+    // Either the records are young and no more numerous than usual, or the last commit left no backlog and the next one
+    // is not due yet. After an outage, the records must also be no older than the group's commit rhythm explains.
+    IN_FLIGHT = "in_flight", "OK",
+        "the unread records are only waiting for the group's next regular commit";
+    WITHIN = "within", "OK",
+        "the records are within `--time-lag` and `--lag`";
+    USUAL_PEAK = "usual_peak", "OK, note",
+        "records are older than `--time-lag`, but within [a learned limit](#the-limit), and the backlog does not grow";
+    // The group is a warning until the recovery is confirmed and has reached the partitions with each member's oldest
+    // records, and while the rest would take longer than `--drain-within`.
+    CATCHING_UP = "catching_up", "CATCHING UP; note, or warn for the group",
+        "records are late, and the lag falls. The group is a warning until its [drain is excused](#excuses)";
+    STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
+        "records are late, but their age is [steady](#growing-and-draining)";
+    // The group stays a warning while it is within a learned limit, or while the age is only estimated from lag ÷
+    // input.
+    BEHIND = "behind", "LAGGING, warn; critical once it has grown",
+        "records are late. The group is critical once the backlog [has grown](#growing-and-draining) beyond any \
+         learned limit";
+    BEHIND_BY = "behind_by", "as for `behind`",
+        "the partition has more unread records than `--lag`";
+    NO_TREND = "no_trend", "LAGGING for the group, UNKNOWN for the partition; warn",
+        "records are late, and lagtop has seen too few commits to tell whether the backlog drains";
+    // Records wait and their age is not known yet, or they are only old because of an outage. A group that never had
+    // members also gets this rule until a commit is overdue, because only commits show whether its consumer runs.
+    WATCHED_SHORTLY = "watched_shortly", "UNKNOWN",
+        "records wait, and lagtop has not watched the group for long enough to judge it";
+}
+
+/// A partition that was watched for less than this time is described as having only one sample.
+const MAX_WATCH_TIME_SHOWN_AS_ONE_SAMPLE: Duration = Duration::from_secs(1);
+
+/// How far behind a partition is. `estimate` is the lag divided by the write rate, and is set only if the time lag is
+/// not known exactly. The estimate is not an age, because the records may have come in one burst.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Distance {
+    /// The oldest unread record is older than `threshold`.
+    Behind {
+        time: TimeLag,
+        estimate: Option<Duration>,
+        threshold: Duration,
+        growing: bool,
+    },
+    /// The partition has more unread records than `threshold`.
+    BehindBy {
+        lag: Records,
+        threshold: u128,
+        growing: bool,
+    },
+    CatchingUp {
+        time: TimeLag,
+        estimate: Option<Duration>,
+    },
+    CaughtUp,
+    /// The lag is only what arrives between two commits of a consumer that keeps up.
+    InFlight {
+        lag: Records,
+        threshold: u128,
+    },
+    /// The partition has a lag, but its oldest unread record is no older than `threshold`.
+    Within {
+        time: TimeLag,
+        estimate: Option<Duration>,
+        threshold: Duration,
+    },
+    /// The oldest unread record is older than `threshold`, but lagtop has not watched long enough to see whether the
+    /// consumer catches up.
+    NoTrend {
+        time: TimeLag,
+        threshold: Duration,
+        watched: Duration,
+    },
+    /// lagtop has not watched the partition long enough to judge its lag.
+    WatchedShortly {
+        watched: Duration,
+    },
+    /// The consumer is behind by a steady time lag (`level`) that exceeds the time-lag limit (`threshold`).
+    Steady {
+        level: Duration,
+        threshold: Duration,
+    },
+    /// The time lag exceeds its limit, but is not much above the peak time lag that the group has recovered from
+    /// before.
+    UsualPeak {
+        time: TimeLag,
+        peak: Duration,
+    },
+}
+
+pub(in crate::diagnosis::verdict) fn caught_up_finding() -> Finding {
+    Finding::new(Severity::Ok, Verdict::Ok, Distance::CaughtUp)
+}
+
+/// Judges the age and size of the backlog of a partition that has a consumer and a lag.
+pub(in crate::diagnosis::verdict) fn judge_partition_lag(signs: &PartitionSigns) -> Finding {
+    let Thresholds { lag: most, time_lag: longest, .. } = signs.thresholds;
+    let (lag, time, direction) = (signs.unread_records(), signs.time_lag, signs.owner_or_partition_lag_trend());
+    let rising = direction == Direction::Rising;
+    let has_grown = signs.commit.age_trend.map_or(rising, |trend| trend == AgeTrend::Growing);
+    let (growing, estimate) = (has_grown && rising, signs.time_lag_estimated_from_produce_rate());
+    let severity = if has_grown && signs.exceeds_lag_or_time_lag_limit() { Severity::Critical } else { Severity::Warn };
+    // Retention alone also makes a lag fall, so the commit must move. A share group may finish records while its start
+    // stays.
+    let goes_on = signs.commit.moves || signs.commit.owner_moves || matches!(signs.lag, PartitionLag::Backlog(_));
+    let falling = direction == Direction::Falling && goes_on && !has_grown;
+    let catching_up = || Finding::new(Severity::Note, Verdict::CatchingUp, Distance::CatchingUp { time, estimate });
+    if let Some(threshold) = most.map(u128::from).filter(|most| lag.count > *most) {
+        let reason = Distance::BehindBy { lag, threshold, growing };
+        return if falling { catching_up() } else { Finding::new(severity, Verdict::Lagging, reason) };
+    }
+    if let Some(threshold) = signs.in_flight {
+        return Finding::new(Severity::Ok, Verdict::Ok, Distance::InFlight { lag, threshold: threshold.into() });
+    }
+    if signs.exceeds_time_lag_limit() || estimate > Some(longest) {
+        // No consumer could commit during an outage. Only the time since then shows whether this one lags.
+        let seen = |away: &Away| time.at_least().map(|time| time.saturating_sub(away.time)).max(estimate);
+        let excused = signs.commit.away.filter(|away| seen(away) <= Some(longest));
+        let awaits_trend = signs.commit.owner_trend == Some(Direction::Unknown);
+        return match (signs.commit.age_trend, excused) {
+            (Some(AgeTrend::Steady(level)), _) => {
+                Finding::new(Severity::Warn, Verdict::Lagging, Distance::Steady { level, threshold: longest })
+            }
+            // A lower bound within the learned limit does not prove that the true age is within that limit.
+            (Some(AgeTrend::Usual(peak)), _)
+                if !TimeLagLimit::is_normal_gap_between_job_runs(peak, estimate.unwrap_or_default()) =>
+            {
+                watched_too_briefly_finding(signs.commit.watched)
+            }
+            (Some(AgeTrend::Usual(peak)), _) => {
+                Finding::new(Severity::Note, Verdict::Ok, Distance::UsualPeak { time, peak })
+            }
+            _ if falling => catching_up(),
+            (_, Some(away)) => watched_too_briefly_finding(away.since),
+            _ if signs.commit.watched < SHORTEST || awaits_trend => unknown_lag_trend_finding(signs),
+            (_, None) => {
+                let reason = Distance::Behind { time, estimate, threshold: longest, growing };
+                Finding::new(severity, Verdict::Lagging, reason)
+            }
+        };
+    }
+    // The lag is not old as far as it is known. That says little until its commit has moved, and nothing while the
+    // consumer loses ground: the estimate assumes that it has kept pace with the input.
+    let has_seen_progress = signs.commit.watched >= SHORTEST && signs.commit.moves && !rising;
+    if has_seen_progress || matches!(time, TimeLag::Known { .. }) {
+        return Finding::new(Severity::Ok, Verdict::Ok, Distance::Within { time, estimate, threshold: longest });
+    }
+    watched_too_briefly_finding(signs.commit.watched)
+}
+
+pub(super) fn unknown_lag_trend_finding(signs: &PartitionSigns) -> Finding {
+    let (time, threshold, watched) = (signs.time_lag, signs.thresholds.time_lag, signs.commit.watched);
+    Finding::new(Severity::Warn, Verdict::Unknown, Distance::NoTrend { time, threshold, watched })
+}
+
+pub(in crate::diagnosis::verdict) fn watched_too_briefly_finding(watched: Duration) -> Finding {
+    Finding::new(Severity::Unknown, Verdict::Unknown, Distance::WatchedShortly { watched })
+}
+
+impl Explains for Distance {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::Behind { .. } => &rules::BEHIND,
+            Self::BehindBy { .. } => &rules::BEHIND_BY,
+            Self::CatchingUp { .. } => &rules::CATCHING_UP,
+            Self::CaughtUp => &rules::CAUGHT_UP,
+            Self::InFlight { .. } => &rules::IN_FLIGHT,
+            Self::Within { .. } => &rules::WITHIN,
+            Self::NoTrend { .. } => &rules::NO_TREND,
+            Self::WatchedShortly { .. } => &rules::WATCHED_SHORTLY,
+            Self::Steady { .. } => &rules::STEADILY_BEHIND,
+            Self::UsualPeak { .. } => &rules::USUAL_PEAK,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::Behind { time, estimate, threshold, growing } => {
+                json!({
+                    "time_lag": time.to_json(),
+                    "estimate_ms": estimate.map(millis),
+                    "threshold_ms": millis(threshold),
+                    "growing": growing,
+                })
+            }
+            Self::BehindBy { lag, threshold, growing } => {
+                lag.add_to_json(json!({ "threshold": u128_to_json(threshold), "growing": growing }))
+            }
+            Self::CatchingUp { time, estimate } => {
+                json!({ "time_lag": time.to_json(), "estimate_ms": estimate.map(millis) })
+            }
+            Self::InFlight { lag, threshold } => lag.add_to_json(json!({ "threshold": u128_to_json(threshold) })),
+            Self::Within { time, estimate, threshold } => {
+                json!({
+                    "time_lag": time.to_json(),
+                    "estimate_ms": estimate.map(millis),
+                    "threshold_ms": millis(threshold),
+                })
+            }
+            Self::NoTrend { time, threshold, watched } => {
+                json!({ "time_lag": time.to_json(), "threshold_ms": millis(threshold), "watched_ms": millis(watched) })
+            }
+            Self::WatchedShortly { watched } => json!({ "watched_ms": millis(watched) }),
+            Self::Steady { level, threshold } => {
+                json!({ "level_ms": millis(level), "threshold_ms": millis(threshold) })
+            }
+            Self::UsualPeak { time, peak } => json!({ "time_lag": time.to_json(), "peak_ms": millis(peak) }),
+            Self::CaughtUp => Value::Null,
+        }
+    }
+
+    fn records(&mut self) -> Option<&mut Records> {
+        if let Self::InFlight { lag, .. } = self { Some(lag) } else { None }
+    }
+
+    fn problem_size(&self) -> u128 {
+        match self {
+            Self::BehindBy { lag, .. } => lag.count,
+            Self::Behind { time, estimate, .. }
+            | Self::CatchingUp { time, estimate }
+            | Self::Within { time, estimate, .. } => millis(time.at_least().max(*estimate).unwrap_or_default()).into(),
+            Self::NoTrend { time, .. } | Self::UsualPeak { time, .. } => {
+                millis(time.at_least().unwrap_or_default()).into()
+            }
+            Self::Steady { level, .. } => millis(*level).into(),
+            Self::InFlight { .. } | Self::CaughtUp | Self::WatchedShortly { .. } => 0,
+        }
+    }
+
+    fn after_verdict(&self) -> String {
+        if let Self::CatchingUp { time, estimate } = *self {
+            describe_time_lag(time, estimate)
+        } else {
+            self.to_string()
+        }
+    }
+}
+
+/// Describes a time lag as `12m behind` or `more than 4.0s behind`. `estimate` is the lag divided by the produce rate.
+/// If the time lag is under four fifths of it, the text adds it, as in `with 40m of input unread`.
+pub(in crate::diagnosis::verdict) fn describe_time_lag(time: TimeLag, estimate: Option<Duration>) -> String {
+    let age = match time {
+        TimeLag::Known { time, .. } => format!("{} behind", duration(time)),
+        TimeLag::MoreThan(time) => format!("more than {} behind", duration(time)),
+        TimeLag::None | TimeLag::Unknown => "behind".to_owned(),
+    };
+    match estimate.filter(|estimate| Some(*estimate / 5 * 4) > time.at_least()) {
+        Some(estimate) => format!("{age}, with {} of input unread", duration(estimate)),
+        None => age,
+    }
+}
+
+/// Rounds an age to the nearest 10 s, because finer digits are only noise.
+fn round_time_lag_for_display(age: Duration) -> Duration {
+    let step = AGE_MARGIN.as_secs();
+    Duration::from_secs((age.as_secs() + step / 2) / step * step)
+}
+
+impl fmt::Display for Distance {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let towards = |growing: bool| if growing { ", and growing" } else { "" };
+        match *self {
+            Self::Behind { time, estimate, growing, .. } => {
+                write!(f, "{}{}", describe_time_lag(time, estimate), towards(growing))
+            }
+            Self::BehindBy { lag, threshold, growing } => {
+                write!(f, "{lag} records behind, more than {}{}", count(threshold), towards(growing))
+            }
+            Self::CatchingUp { .. } => write!(f, "{}, catching up", self.after_verdict()),
+            Self::CaughtUp => f.write_str("caught up"),
+            Self::InFlight { lag, .. } => write!(f, "{lag} in flight"),
+            Self::Within { time: time @ TimeLag::Known { .. }, threshold, .. } => {
+                write!(f, "{}, within its {} limit", describe_time_lag(time, None), duration(threshold))
+            }
+            Self::Within { time, threshold, .. } => {
+                write!(f, "{}, probably within its {} limit", describe_time_lag(time, None), duration(threshold))
+            }
+            Self::Steady { level, .. } => write!(f, "steadily {} behind", duration(round_time_lag_for_display(level))),
+            Self::UsualPeak { time, peak } => {
+                write!(
+                    f,
+                    "{}; peaks of {} are usual for this group",
+                    describe_time_lag(time, None),
+                    duration(round_time_lag_for_display(peak))
+                )
+            }
+            Self::NoTrend { time, .. } => write!(f, "{}; no trend yet", describe_time_lag(time, None)),
+            Self::WatchedShortly { watched } if watched < MAX_WATCH_TIME_SHOWN_AS_ONE_SAMPLE => {
+                f.write_str("one sample; no trend yet")
+            }
+            Self::WatchedShortly { watched } => {
+                write!(f, "{} of data; no trend yet", duration(watched))
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! The table of rules. Each is declared beside its check, and other code names it by its constant here.
+
+pub(super) mod distance;
+pub(super) mod position;
+pub(super) mod readers;
+pub(super) mod rebalancing;
+pub(super) mod remarks;
+pub(super) mod silence;
+pub(super) mod uncommitted;
+pub(super) mod unread;
+pub(super) mod unreadable;
+pub(super) mod unresolved;
+pub(super) mod unused;
+
+pub(crate) use distance::declared::*;
+pub(crate) use position::declared::*;
+pub(crate) use readers::declared::*;
+pub(crate) use rebalancing::declared::*;
+pub(crate) use remarks::declared::*;
+pub(crate) use silence::declared::*;
+pub(crate) use uncommitted::declared::*;
+pub(crate) use unread::declared::*;
+pub(crate) use unreadable::declared::*;
+pub(crate) use unresolved::declared::*;
+pub(crate) use unused::declared::*;
+
+/// A rule and its documentation.
+#[derive(Debug)]
+pub(crate) struct Rule {
+    /// The rule's name in JSON, such as `in_flight`. A released name keeps its meaning.
+    pub name: &'static str,
+    /// Two Markdown cells for the manual: the verdict and severity that the rule leads to, and when the rule applies.
+    #[cfg(test)]
+    pub docs: [&'static str; 2],
+}
+
+impl PartialEq for Rule {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::eq(self, other)
+    }
+}
+
+/// Declares a family of rules. Each rule has a constant, a name for JSON, and two cells for the table in the manual.
+macro_rules! declare {
+    ($($constant:ident = $name:literal, $leads_to:literal, $when:literal;)*) => {
+        pub(super) mod declared {
+            use crate::diagnosis::verdict::rules::Rule;
+            $(pub(crate) static $constant: Rule = Rule { name: $name, #[cfg(test)] docs: [$leads_to, $when] };)*
+        }
+
+        #[cfg(test)]
+        pub(super) static RULES: &[&crate::diagnosis::verdict::rules::Rule] = &[$(&declared::$constant),*];
+    };
+}
+pub(super) use declare;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_manual_has_the_table() {
+        let families = [
+            ("The age of the oldest record", [distance::RULES, unresolved::RULES].concat()),
+            ("Nothing to read", [unreadable::RULES, unused::RULES].concat()),
+            ("Consumption has stopped", [silence::RULES, readers::RULES, uncommitted::RULES].concat()),
+            ("Offsets in a bad place", position::RULES.to_vec()),
+            ("Rebalances and remarks", [rebalancing::RULES, remarks::RULES].concat()),
+            ("Facts that are missing", unread::RULES.to_vec()),
+        ];
+        let tables = families.map(|(title, rules)| {
+            let rows = rules
+                .iter()
+                .map(|Rule { name, docs: [leads_to, when] }| format!("| `{name}` | {leads_to} | {when} |\n"));
+            format!(
+                "### {title}\n\n| rule | verdict, severity | when |\n| --- | --- | --- |\n{}",
+                rows.collect::<String>()
+            )
+        });
+        crate::support::generated_docs::assert_generated("health-rules.md", &tables.join("\n"));
+    }
+}

@@ -1,0 +1,165 @@
+//! Where a commit lies in its log: past the end, before the log start or close to it, moved back, or jumped forward.
+
+use std::fmt;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use crate::diagnosis::evidence::{PartitionLag, Rewound, Skip, SkipCause};
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::tuning::NEAR_LOSS;
+use crate::diagnosis::verdict::reason::Explains;
+use crate::diagnosis::verdict::rules::{self, Rule, declare};
+use crate::diagnosis::verdict::{Finding, PartitionSigns, Records, u128_to_json};
+use crate::model::figures::{count, duration};
+use crate::model::millis;
+
+declare! {
+    PAST_END = "past_end", "STALLED, warn",
+        "the commit is past the end of the log in two polls in a row";
+    LOST = "lost", "LAGGING or STOPPED, critical",
+        "retention has deleted unread records, or a topic [was deleted](#incidents) during an incident";
+    MAYBE_LOST = "maybe_lost", "OK, note",
+        "exactly one offset expired: a transaction marker, a commit that is one too low, or one record";
+    // lagtop takes the pace from two advances of the log start, or from the records' age once that exceeds half of
+    // `retention.ms`. The rule ignores a purge that follows the commit, as in the repartition topics of Kafka Streams.
+    NEAR_LOSS = "near_loss", "LAGGING, critical",
+        "retention will delete unread records within 15 min at the current pace";
+    // The cause is `retention` if the log start had passed the commit, and `reset` if the group had no members or no
+    // commit. It is `leap` if a running consumer passed most of its backlog 20 times faster than it can read.
+    SKIPPED = "skipped", "LAGGING, warn",
+        "a commit [passed unread records](#lost-records) within the last 5 min. The finding's cause is `retention`, \
+         `reset`, or `leap` for a jump while the group was running";
+    MAYBE_SKIPPED = "maybe_skipped", "note",
+        "a commit of the last 5 min may have skipped records, but reading them would have left the same offsets";
+    REWOUND = "rewound", "REWOUND, warn",
+        "the commit moved back, and has not returned to where it was or to the end of the log";
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Position {
+    /// The commit is past the end of the log.
+    PastEnd { by: u128 },
+    /// Records were deleted before they were read.
+    Lost { records: Records },
+    /// Retention will soon delete unread records. `time` is the estimated time until then.
+    NearLoss { time: Duration },
+    /// The committed offset moved backwards. `ago` is the time since then.
+    Rewound { from: i64, to: i64, ago: Duration },
+    /// Exactly one unread offset expired. That offset may have been a transaction marker, or a record that the consumer
+    /// read but committed one too low.
+    MaybeLost,
+    /// The committed offset jumped over unread records. `ago` is the time since then. If all of the records are doubtful,
+    /// the consumer may also have read them.
+    Skipped { records: Records, cause: SkipCause, ago: Duration },
+}
+
+impl Position {
+    /// A skip that is only possible. The released enum can get no variant for that.
+    pub(crate) fn maybe_skipped(count: u128, cause: SkipCause, ago: Duration) -> Self {
+        Self::Skipped { records: Records { count, doubtful: count }, cause, ago }
+    }
+
+    fn is_maybe_skipped(&self) -> bool {
+        matches!(self, Self::Skipped { records, .. } if records.count > 0 && records.doubtful == records.count)
+    }
+}
+
+pub(in crate::diagnosis::verdict) fn find_commit_past_log_end(signs: &PartitionSigns) -> Option<Finding> {
+    let PartitionLag::PastEnd { by } = signs.lag else { return None };
+    Some(Finding::new(Severity::Warn, Verdict::Stalled, Position::PastEnd { by: by.into() }))
+}
+
+pub(in crate::diagnosis::verdict) fn find_lost_records(signs: &PartitionSigns) -> Option<Finding> {
+    let PartitionLag::Expired { lost, .. } = signs.lag else { return None };
+    if lost == 1 {
+        return Some(Finding::new(Severity::Note, Verdict::Ok, Position::MaybeLost));
+    }
+    Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::Lost { records: lost.into() }))
+}
+
+pub(in crate::diagnosis::verdict) fn find_imminent_retention_loss(signs: &PartitionSigns) -> Option<Finding> {
+    let time = signs.commit.time_to_loss.filter(|time| *time < NEAR_LOSS)?;
+    if signs.control_record || u128::from(signs.without_records) >= signs.unread_records().count {
+        return None;
+    }
+    Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::NearLoss { time }))
+}
+
+pub(in crate::diagnosis::verdict) fn find_commit_rewind(signs: &PartitionSigns) -> Option<Finding> {
+    let Rewound { from, to, at } = signs.commit.rewound?;
+    let reason = Position::Rewound { from, to, ago: signs.now.since(at) };
+    Some(Finding::new(Severity::Warn, Verdict::Rewound, reason))
+}
+
+pub(in crate::diagnosis::verdict) fn find_skipped_records(signs: &PartitionSigns) -> Option<Finding> {
+    let Skip { records, cause, at } = signs.commit.skipped?;
+    let reason = Position::Skipped { records: records.into(), cause, ago: signs.now.since(at) };
+    // The tracker enters no single offset, but a program that uses the library may pass one.
+    Some(match records {
+        0 | 1 => Finding::new(Severity::Note, Verdict::Ok, reason),
+        _ => Finding::new(Severity::Warn, Verdict::Lagging, reason),
+    })
+}
+
+impl Explains for Position {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::PastEnd { .. } => &rules::PAST_END,
+            Self::Lost { .. } => &rules::LOST,
+            Self::MaybeLost => &rules::MAYBE_LOST,
+            Self::NearLoss { .. } => &rules::NEAR_LOSS,
+            Self::Rewound { .. } => &rules::REWOUND,
+            Self::Skipped { .. } if self.is_maybe_skipped() => &rules::MAYBE_SKIPPED,
+            Self::Skipped { .. } => &rules::SKIPPED,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::PastEnd { by } => json!({ "by": u128_to_json(by) }),
+            Self::Lost { records } => json!({ "records": u128_to_json(records.count) }),
+            Self::MaybeLost => Value::Null,
+            Self::NearLoss { time } => json!({ "time_to_loss_ms": millis(time) }),
+            Self::Rewound { from, to, ago } => json!({ "from": from, "to": to, "ago_ms": millis(ago) }),
+            Self::Skipped { records, cause, ago } => {
+                json!({ "records": u128_to_json(records.count), "cause": cause.name(), "ago_ms": millis(ago) })
+            }
+        }
+    }
+
+    fn records(&mut self) -> Option<&mut Records> {
+        if let Self::Lost { records } | Self::Skipped { records, .. } = self { Some(records) } else { None }
+    }
+
+    fn problem_size(&self) -> u128 {
+        match self {
+            Self::PastEnd { by } => *by,
+            Self::MaybeLost | Self::Lost { .. } | Self::Skipped { .. } => 0,
+
+            Self::NearLoss { time } => u128::from(u64::MAX - millis(*time)),
+            Self::Rewound { from, to, .. } => from.abs_diff(*to).into(),
+        }
+    }
+}
+
+impl fmt::Display for Position {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self::PastEnd { by } => write!(f, "committed offset is {} past the end of the log", count(by)),
+            Self::Lost { records } => write!(f, "{records} records were deleted before they were read"),
+            Self::Skipped { records, ago, .. } if self.is_maybe_skipped() => {
+                write!(f, "may have skipped {} records, {} ago", count(records.count), duration(ago))
+            }
+            Self::Skipped { records, cause, ago } => {
+                write!(f, "{}, {} ago", cause.describe(records.count), duration(ago))
+            }
+            Self::MaybeLost => f.write_str("one offset expired: a transaction marker, or at most one unread record"),
+            Self::NearLoss { time: Duration::ZERO } => f.write_str("retention can delete unread records at any moment"),
+            Self::NearLoss { time } => write!(f, "retention deletes unread records in about {}", duration(time)),
+            Self::Rewound { from, to, ago } => {
+                write!(f, "committed offset moved back from {from} to {to}, {} ago", duration(ago))
+            }
+        }
+    }
+}

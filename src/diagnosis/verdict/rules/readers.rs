@@ -1,0 +1,193 @@
+//! Records without a consumer: STOPPED. Also consumers that are not members of the group.
+
+use std::fmt;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use super::distance::{self, Distance};
+use crate::diagnosis::evidence::{Dormancy, TimeLag};
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::tuning::DORMANT_AFTER;
+use crate::diagnosis::verdict::reason::Explains;
+use crate::diagnosis::verdict::rules::{self, Rule, declare};
+use crate::diagnosis::verdict::{Finding, Judgement, Owner, PartitionSigns, Reason, Records, judge};
+use crate::model::figures::duration;
+use crate::model::millis;
+
+declare! {
+    // The group is only a warning if the age of the records is not known, if they are over a day old and no more
+    // arrive, or if the group was never seen with a consumer.
+    NO_MEMBERS = "no_members", "STOPPED; note while the records are young, then critical",
+        "records wait, and the group has neither members nor new commits. It is only a warning if it may be retired, \
+         or if the records' age is unknown";
+    NO_OWNER = "no_owner", "as for `no_members`; OK, note without lag",
+        "a member subscribes to the topic, but the partition has no owner although the group is Stable. Without a \
+         commit, its whole log waits";
+    NOT_SUBSCRIBED = "not_subscribed", "STOPPED; note, then warn or critical",
+        "no member subscribes to the topic, but it is not abandoned yet. Critical if its last reader left while the \
+         other members stayed and none joined; a warning if a deployment may have dropped the topic";
+    STANDALONE = "standalone", "depends on the age of the records",
+        "the group has no members, but its commit advanced twice, so a consumer assigns itself the partition. One \
+         advance is enough if the group never had members";
+    BETWEEN_RUNS = "between_runs", "OK, note",
+        "the group has no members, but lagtop has [learned](#the-limit) that it is a job, and no record is late";
+    // These ids count as generated: `console-consumer-`, `perf-consumer-`, `spark-kafka-source-`,
+    // `spark-kafka-relation-`, `anonymous.`, transient ksqlDB queries, and an id with a UUID if a newer group reads the
+    // same topics and its id differs only in the UUID.
+    DORMANT = "dormant", "STOPPED, note",
+        "the group [seems retired](#dormant-groups-and-abandoned-topics), or is empty and has a generated id, like \
+         those of console consumers, Spark and transient ksqlDB queries";
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Readers {
+    /// The group has no members. `lag` is 0 if there is also nothing to read, and `growing` means that records keep
+    /// arriving.
+    NoMembers { lag: Records, growing: bool },
+    /// The partition is unassigned although the group is Stable.
+    NoOwner { lag: Records },
+    /// No member subscribes to the partition's topic.
+    NotSubscribed { lag: Records },
+    /// The group has no members, but commits move: a standalone consumer.
+    Standalone,
+    /// The group is a scheduled job that has no members now, and whose next run is not overdue. `period` is the usual
+    /// wait for a run.
+    BetweenRuns { period: Duration },
+    /// Nobody uses the group any more. `unused_for` is `None` if the group id shows that a tool generated it for a
+    /// single run.
+    Dormant { lag: Records, unused_for: Option<Duration> },
+}
+
+/// Reports a group that is a scheduled job and has no members between two runs; `None` for any other group.
+pub(in crate::diagnosis::verdict) fn find_scheduled_job_between_runs(signs: &PartitionSigns) -> Option<Finding> {
+    if !matches!(signs.owner, Owner::NoMembers { .. }) {
+        return None;
+    }
+    let period = signs.commit.run_period?;
+    Some(Finding::new(Severity::Note, Verdict::Ok, Readers::BetweenRuns { period }))
+}
+
+/// Reports unread records in a group that nobody uses any more; `None` if the group is in use.
+pub(in crate::diagnosis::verdict) fn find_dormant_group(signs: &PartitionSigns) -> Option<Finding> {
+    let unused_for = match signs.commit.dormancy? {
+        Dormancy::Unused(time) => Some(time),
+        Dormancy::Throwaway => None,
+    };
+    Some(Finding::new(Severity::Note, Verdict::Stopped, Readers::Dormant { lag: signs.unread_records(), unused_for }))
+}
+
+/// Reports unread records that no consumer is there to read; `None` if the partition has or may have a consumer. The
+/// severity depends on `symptom`, which is the finding about the records' age.
+pub(in crate::diagnosis::verdict) fn find_missing_consumer(
+    signs: &PartitionSigns,
+    lag: Records,
+    symptom: &Finding,
+) -> Option<Finding> {
+    let commit = &signs.commit;
+    if commit.unheld {
+        return None;
+    }
+    // Without a record of its last use, a group that was given up long ago looks the same.
+    let is_recent = commit.arrives || matches!(signs.time_lag, TimeLag::Known { time, .. } if time < DORMANT_AFTER);
+    let has_read = signs.owner != (Owner::NoMembers { ever: false }) || commit.alone;
+    let severity = match symptom.reason {
+        Reason::Distance(Distance::Within { .. } | Distance::InFlight { .. }) => Severity::Note,
+        Reason::Distance(Distance::WatchedShortly { .. }) if !has_read => Severity::Note,
+        Reason::Distance(Distance::WatchedShortly { .. }) => Severity::Warn,
+        _ if is_recent && signs.exceeds_lag_or_time_lag_limit() => Severity::Critical,
+        _ => Severity::Warn,
+    };
+    let (growing, at_most_warn) = (commit.arrives, severity.max(Severity::Warn));
+    let (severity, reason) = match signs.owner {
+        // A consumer that assigns itself shows only by its commits, and those may be rare.
+        Owner::NoMembers { ever: false } if growing && commit.watched <= commit.patience => {
+            return Some(distance::watched_too_briefly_finding(commit.watched));
+        }
+        Owner::NoMembers { .. } if has_read => (severity, Readers::NoMembers { lag, growing }),
+        Owner::NoMembers { .. } => (at_most_warn, Readers::NoMembers { lag, growing }),
+        Owner::Nobody { subscribed: true } => (severity, Readers::NoOwner { lag }),
+        // The subscription may have been changed on purpose.
+        Owner::Nobody { subscribed: false } => (at_most_warn, Readers::NotSubscribed { lag }),
+        Owner::Member | Owner::Unsettled => return None,
+    };
+    Some(Finding::new(severity, Verdict::Stopped, reason))
+}
+
+/// The verdict on a partition whose only subscriber has left while the other members stayed. This is as severe as a
+/// stop of the whole group, unlike a changed subscription. The function is separate from [`judge`] because the released
+/// [`PartitionSigns`] cannot get another field.
+pub(crate) fn judge_after_last_subscriber_left(signs: &PartitionSigns) -> Judgement {
+    let mut judgement = judge(&PartitionSigns { owner: Owner::Nobody { subscribed: true }, ..*signs });
+    for finding in &mut judgement.reasons {
+        if let Reason::Readers(Readers::NoOwner { lag }) = finding.reason {
+            finding.reason = Readers::NotSubscribed { lag }.into();
+        }
+    }
+    judgement
+}
+
+/// Reports a partition of a subscribed topic that has no lag, but also no owner that would read new records.
+pub(in crate::diagnosis::verdict) fn find_unassigned_without_lag(signs: &PartitionSigns) -> Option<Finding> {
+    let reason = Readers::NoOwner { lag: Records::default() };
+    (signs.owner == (Owner::Nobody { subscribed: true })).then(|| Finding::new(Severity::Note, Verdict::Ok, reason))
+}
+
+/// The finding for a standalone consumer, which commits for the group without being a member.
+pub(in crate::diagnosis::verdict) fn find_standalone_consumer(signs: &PartitionSigns) -> Option<Finding> {
+    let alone = matches!(signs.owner, Owner::NoMembers { .. });
+    alone.then(|| Finding::new(Severity::Ok, Verdict::Ok, Readers::Standalone))
+}
+
+impl Explains for Readers {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::NoMembers { .. } => &rules::NO_MEMBERS,
+            Self::NoOwner { .. } => &rules::NO_OWNER,
+            Self::NotSubscribed { .. } => &rules::NOT_SUBSCRIBED,
+            Self::Standalone => &rules::STANDALONE,
+            Self::BetweenRuns { .. } => &rules::BETWEEN_RUNS,
+            Self::Dormant { .. } => &rules::DORMANT,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::NoMembers { lag, growing } => lag.add_to_json(json!({ "growing": growing })),
+            Self::NoOwner { lag } | Self::NotSubscribed { lag } => lag.add_to_json(json!({})),
+            Self::BetweenRuns { period } => json!({ "period_ms": millis(period) }),
+            Self::Dormant { lag, unused_for } => lag.add_to_json(json!({ "unused_ms": unused_for.map(millis) })),
+            Self::Standalone => Value::Null,
+        }
+    }
+
+    fn records(&mut self) -> Option<&mut Records> {
+        match self {
+            Self::NoMembers { lag, .. }
+            | Self::NoOwner { lag }
+            | Self::NotSubscribed { lag }
+            | Self::Dormant { lag, .. } => Some(lag),
+            Self::Standalone | Self::BetweenRuns { .. } => None,
+        }
+    }
+}
+
+impl fmt::Display for Readers {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoMembers { lag: Records { count: 0, .. }, .. } => f.write_str("no members, and no lag"),
+            Self::NoMembers { lag, growing: true } => write!(f, "no consumers; backlog {lag} and growing"),
+            Self::NoMembers { lag, growing: false } => write!(f, "no consumers; backlog {lag}"),
+            Self::NoOwner { lag: Records { count: 0, .. } } => f.write_str("no member owns this partition"),
+            Self::NoOwner { lag } => write!(f, "no member owns this partition; backlog {lag}"),
+            Self::NotSubscribed { lag: Records { count: 0, .. } } => f.write_str("no member subscribes to its topic"),
+            Self::NotSubscribed { lag } => write!(f, "no member subscribes to its topic; backlog {lag}"),
+            Self::BetweenRuns { period } => write!(f, "between runs; waits of {} are usual", duration(*period)),
+            Self::Dormant { lag, unused_for: None } => write!(f, "dormant: a generated id; backlog {lag}"),
+            Self::Dormant { lag, unused_for: Some(time) } => {
+                write!(f, "dormant: no members or commits for {}; backlog {lag}", duration(*time))
+            }
+            Self::Standalone => f.write_str("no members, but commits move: a standalone consumer"),
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! Facts that lagtop could not read, or not lately: UNKNOWN.
+
+use std::fmt;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use crate::diagnosis::evidence::PartitionLag;
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::verdict::reason::Explains;
+use crate::diagnosis::verdict::rules::{self, Rule, declare};
+use crate::diagnosis::verdict::{Finding, GroupSigns, PartitionSigns};
+use crate::model::figures::{duration, plural};
+use crate::model::millis;
+
+declare! {
+    NOT_READ = "not_read", "UNKNOWN",
+        "the end, the commit or the members were not read yet, or cannot be read";
+    STALE = "stale", "UNKNOWN",
+        "the log end or the commit was not read recently, or the two were read too far apart. After 30 s, a stale \
+         partition makes a healthy group UNKNOWN";
+    NO_LEADER = "no_leader", "UNKNOWN, critical",
+        "the partition has no leader";
+    NO_OFFSETS = "no_offsets", "UNKNOWN",
+        "the group has members, but its protocol commits no offsets, as with the workers of Kafka Connect";
+    NEEDS_LOG = "needs_log", "UNKNOWN",
+        "the group is a share or streams group, lagtop polls with librdkafka, and it lacks READ on \
+         `__consumer_offsets`";
+    NOT_DECODABLE = "not_decodable", "UNKNOWN",
+        "the assignment of this member cannot be decoded, or the broker leaves it out, as Tansu does";
+    HIDDEN = "hidden", "UNKNOWN instead of OK and EMPTY",
+        "missing ACLs may hide something";
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Unread {
+    /// lagtop has not read the offsets or members yet, or lacks the permission to read them.
+    NotRead,
+    /// The log end offset, or the group's commits, were last read this long ago.
+    Stale {
+        since: Duration,
+    },
+    NoLeader,
+    /// The group uses a protocol that commits no offsets, as the workers of Kafka Connect do.
+    NoOffsets,
+    /// This is a share or streams group, and lagtop has no READ on `__consumer_offsets`.
+    NeedsLog,
+    /// A member's assignment cannot be decoded. `bytes` is the size of the encoded assignment.
+    NotDecodable {
+        bytes: usize,
+    },
+    /// Missing ACLs may hide a part of the group.
+    Hidden(Hidden),
+}
+
+/// The part of a group that missing ACLs may hide. Brokers silently leave out the topics on which the principal lacks
+/// DESCRIBE.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Hidden {
+    /// The broker returned no commits at all for the group. It may have left them out for lack of DESCRIBE on their
+    /// topics.
+    Commits,
+    /// The group is known to read this many topics on which lagtop lacks DESCRIBE.
+    Topics(usize),
+    /// lagtop lacks the permission to read the group's members or commits.
+    Group,
+    /// A share group's progress in some topics is not known, because lagtop cannot read the topics' names or some of
+    /// the group's records.
+    Shares,
+    /// Some commits are visible, but the principal lacks DESCRIBE on some topics, so the group may have more commits.
+    More,
+}
+
+pub(in crate::diagnosis::verdict) fn find_unavailable_offsets(signs: &PartitionSigns) -> Option<Finding> {
+    let (severity, reason) = match signs.lag {
+        PartitionLag::Unknown => (Severity::Unknown, Unread::NotRead),
+        PartitionLag::Stale { since, .. } => (Severity::Unknown, Unread::Stale { since: signs.now.since(since) }),
+        PartitionLag::NoLeader => (Severity::Critical, Unread::NoLeader),
+        _ => return None,
+    };
+    Some(Finding::new(severity, Verdict::Unknown, reason))
+}
+
+pub(in crate::diagnosis::verdict) fn find_unavailable_group_data(signs: &GroupSigns) -> Option<Finding> {
+    let reason = match signs {
+        GroupSigns { needs_log: true, .. } => Unread::NeedsLog,
+        GroupSigns { described: false, .. } => Unread::NotRead,
+        GroupSigns { reads_partitions: false, members: 1.., .. } => Unread::NoOffsets,
+        _ => return None,
+    };
+    Some(Finding::new(Severity::Unknown, Verdict::Unknown, reason))
+}
+
+impl Explains for Unread {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::NotRead => &rules::NOT_READ,
+            Self::Stale { .. } => &rules::STALE,
+            Self::NoLeader => &rules::NO_LEADER,
+            Self::NoOffsets => &rules::NO_OFFSETS,
+            Self::NeedsLog => &rules::NEEDS_LOG,
+            Self::NotDecodable { .. } => &rules::NOT_DECODABLE,
+            Self::Hidden(_) => &rules::HIDDEN,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::Stale { since } => json!({ "since_ms": millis(since) }),
+            Self::NotDecodable { bytes } => json!({ "bytes": bytes }),
+            Self::NotRead | Self::NoLeader | Self::NoOffsets | Self::NeedsLog | Self::Hidden(_) => Value::Null,
+        }
+    }
+
+    fn problem_size(&self) -> u128 {
+        if let Self::Stale { since } = self { millis(*since).into() } else { 0 }
+    }
+}
+
+impl fmt::Display for Unread {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self::NotRead => f.write_str("not read yet, or not readable"),
+            Self::Stale { since } => write!(f, "not read for {}", duration(since)),
+            Self::NoLeader => f.write_str("no leader, so it cannot be read"),
+            Self::NoOffsets => f.write_str("such groups commit no offsets"),
+            Self::NeedsLog => f.write_str("needs READ on __consumer_offsets"),
+            Self::NotDecodable { bytes: 0 } => f.write_str("the broker does not report its assignment"),
+            Self::NotDecodable { bytes } => write!(f, "cannot decode its assignment ({})", plural(bytes, "byte")),
+            Self::Hidden(hidden) => hidden.fmt(f),
+        }
+    }
+}
+
+impl fmt::Display for Hidden {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Commits => f.write_str("no commits visible; topics you may not DESCRIBE are hidden"),
+            Self::Topics(count) => write!(f, "no DESCRIBE on {count} of its topics"),
+            Self::Group => f.write_str("missing ACL to read its members or commits"),
+            Self::Shares => f.write_str("backlog unknown for some topics"),
+            Self::More => f.write_str("topics you may not DESCRIBE are hidden; it may have commits there"),
+        }
+    }
+}

@@ -1,0 +1,66 @@
+//! Partitions with nothing to read, or that no consumer is meant to read: EMPTY.
+
+use std::fmt;
+
+use crate::diagnosis::evidence::PartitionLag;
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::verdict::reason::Explains;
+use crate::diagnosis::verdict::rules::{self, Rule, declare};
+use crate::diagnosis::verdict::{Finding, PartitionSigns};
+
+declare! {
+    NOTHING = "nothing", "EMPTY",
+        "no commit, and the log is empty";
+    TOPIC_GONE = "topic_gone", "EMPTY, note",
+        "there is a commit, but the topic no longer exists";
+    PARTITION_GONE = "partition_gone", "EMPTY, note",
+        "there is a commit, but the partition no longer exists";
+    // No member subscribes to the topic, and it has had neither an owner nor a commit for a day (`abandoned-after`).
+    // All subscriptions must be known.
+    ABANDONED = "abandoned", "EMPTY, note",
+        "the group has [stopped reading the topic](#dormant-groups-and-abandoned-topics), but still has offsets there";
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Unused {
+    Nothing,
+    TopicGone,
+    PartitionGone,
+    /// No member subscribes to the partition's topic any more, and the group has not used the topic for a long time.
+    Abandoned,
+}
+
+pub(in crate::diagnosis::verdict) fn find_unused_partition(signs: &PartitionSigns) -> Option<Finding> {
+    let (severity, reason) = match signs.lag {
+        PartitionLag::NoCommit { held: Some(0) } | PartitionLag::NotInitialised { held: Some(0) } => {
+            (Severity::Ok, Unused::Nothing)
+        }
+        PartitionLag::TopicGone => (Severity::Note, Unused::TopicGone),
+        PartitionLag::PartitionGone => (Severity::Note, Unused::PartitionGone),
+        PartitionLag::Abandoned { .. } => (Severity::Note, Unused::Abandoned),
+        _ => return None,
+    };
+    Some(Finding::new(severity, Verdict::Empty, reason))
+}
+
+impl Explains for Unused {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::Nothing => &rules::NOTHING,
+            Self::TopicGone => &rules::TOPIC_GONE,
+            Self::PartitionGone => &rules::PARTITION_GONE,
+            Self::Abandoned => &rules::ABANDONED,
+        }
+    }
+}
+
+impl fmt::Display for Unused {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Nothing => "nothing to read",
+            Self::TopicGone => "topic gone",
+            Self::PartitionGone => "partition gone",
+            Self::Abandoned => "abandoned: no member subscribes to it anymore",
+        })
+    }
+}

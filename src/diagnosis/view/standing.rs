@@ -1,0 +1,288 @@
+//! How long a verdict has held, and how many groups have each verdict.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use crate::diagnosis::evidence::Rate;
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::model::At;
+
+use super::{GroupView, Rates};
+
+/// If a group's verdict changes and changes back within this time, the original verdict keeps its start time. Right
+/// after an outage, for example, lagtop needs the next commit to distinguish a stalled consumer from a stopped one.
+const MAX_IGNORED_VERDICT_INTERRUPTION: Duration = Duration::from_secs(10);
+
+/// The time at which a group's current verdict began. A rebalance or an unknown state only interrupts a verdict: a
+/// group that lags, rebalances and lags again has lagged all the time.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct VerdictSince {
+    /// The newest verdict other than `Rebalancing` and `Unknown`.
+    current: Option<VerdictStart>,
+    /// The verdict `Rebalancing` or `Unknown`, while the group has one of the two.
+    rebalancing_or_unknown: Option<VerdictStart>,
+    /// The verdict before `current`, and the time at which that earlier verdict ended.
+    previous_verdict_and_end: Option<(VerdictStart, At)>,
+    /// Whether the group was not watched after its last known verdict.
+    follows_gap: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct VerdictStart {
+    verdict: Verdict,
+    at: At,
+    /// Whether the group already had the verdict when lagtop first saw the group, so that `at` may be too late.
+    may_have_begun_earlier: bool,
+}
+
+impl VerdictSince {
+    /// Returns the updated verdict start times, given that the poll at time `now` produced `verdict`.
+    #[must_use]
+    pub fn then(self, verdict: Verdict, now: At) -> Self {
+        let begun = |may_have_begun_earlier| Some(VerdictStart { verdict, at: now, may_have_begun_earlier });
+        let same = |since: &VerdictStart| since.verdict == verdict;
+        if matches!(verdict, Verdict::Rebalancing | Verdict::Unknown) {
+            let interruption = self.rebalancing_or_unknown.filter(same).or_else(|| begun(self == Self::default()));
+            return Self { rebalancing_or_unknown: interruption, ..self };
+        }
+        if self.current.as_ref().is_some_and(same) {
+            return Self { rebalancing_or_unknown: None, follows_gap: false, ..self };
+        }
+        let returns = self
+            .previous_verdict_and_end
+            .filter(|(before, ended)| same(before) && now.since(*ended) <= MAX_IGNORED_VERDICT_INTERRUPTION);
+        if let Some((before, _)) = returns {
+            return Self { current: Some(before), ..Self::default() };
+        }
+        // The first known verdict may have held before it was known.
+        let first = self.current.is_none() || self.follows_gap;
+        Self {
+            follows_gap: false,
+            current: begun(first),
+            rebalancing_or_unknown: None,
+            previous_verdict_and_end: self.current.map(|current| (current, now)),
+        }
+    }
+
+    /// Notes that the group is not watched from now on, so its next verdict may begin before lagtop sees it.
+    pub(crate) fn record_observation_gap(&mut self) {
+        self.follows_gap = true;
+    }
+
+    /// Forgets all verdict start times, except that of the current verdict if it began before the time `at`.
+    #[must_use]
+    pub fn held_at(self, at: At) -> Self {
+        Self { current: self.current.filter(|since| since.at < at), ..Self::default() }
+    }
+
+    /// When the newest verdict began, and whether the verdict may have begun before lagtop first saw it.
+    pub fn since(self) -> Option<(At, bool)> {
+        self.rebalancing_or_unknown.or(self.current).map(|since| (since.at, since.may_have_begun_earlier))
+    }
+}
+
+/// A summary of all groups, for one line on the screen.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Tally {
+    /// For each verdict that occurs, worst first: the worst severity and the number of groups with that verdict.
+    pub verdicts: BTreeMap<Verdict, (Severity, usize)>,
+    /// The sum of the known lags, in records; `None` if no lag is known.
+    pub lag: Option<u128>,
+    /// Whether `lag` is only a lower bound, because the lag of some groups or partitions is unknown.
+    pub at_least: bool,
+    /// The write and consume rates of all groups. Both count a record once for each group that reads the record.
+    pub rates: Rates,
+    /// The number of dormant groups, which nobody uses any more. The other fields leave these groups out.
+    pub dormant: usize,
+}
+
+/// One group's contribution (verdict, lag and rates) to the summary of all groups, which is a [`Tally`].
+#[derive(Debug, Clone, Default, PartialEq)]
+#[allow(clippy::struct_excessive_bools)] // they are independent
+pub struct TallyPart {
+    severity_and_verdict: (Severity, Verdict),
+    /// The group's severity and verdict before its data became stale.
+    verdict_before_data_went_stale: (Severity, Verdict),
+    lag: Option<u128>,
+    is_lag_lower_bound: bool,
+    is_dormant: bool,
+    /// The group's write and consume rates; `None` unless both are known, so that their sums cover the same groups.
+    produce_and_consume_rates: Option<(Rate, Rate)>,
+    has_traffic_of_unknown_rate: bool,
+    idle_members: usize,
+    has_rebalance_storm: bool,
+}
+
+/// The number of groups with each severity, and the numbers of idle members and of rebalance storms.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct GroupHealthCounts {
+    pub critical: usize,
+    pub warning: usize,
+    pub unknown: usize,
+    /// The number of groups that are behind, but will catch up in time.
+    pub catching_up: usize,
+    /// The number of other groups whose severity is OK or a note. Dormant groups are not counted.
+    pub ok: usize,
+    pub idle_members: usize,
+    pub groups_in_rebalance_storm: usize,
+}
+
+/// The number of groups with each severity, where a group with stale data counts with its last known severity.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct LastKnownHealthCounts(pub GroupHealthCounts);
+
+impl<'a> FromIterator<&'a TallyPart> for GroupHealthCounts {
+    fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
+        Self::count_by_severity(parts, |part| part.severity_and_verdict)
+    }
+}
+
+impl<'a> FromIterator<&'a TallyPart> for LastKnownHealthCounts {
+    fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
+        Self(GroupHealthCounts::count_by_severity(parts, |part| part.verdict_before_data_went_stale))
+    }
+}
+
+impl GroupHealthCounts {
+    fn count_by_severity<'a>(
+        parts: impl IntoIterator<Item = &'a TallyPart>,
+        rank: fn(&TallyPart) -> (Severity, Verdict),
+    ) -> Self {
+        let mut counts = Self::default();
+        for part in parts.into_iter().filter(|part| !part.is_dormant) {
+            *match rank(part) {
+                (Severity::Critical, _) => &mut counts.critical,
+                (Severity::Warn, _) => &mut counts.warning,
+                (Severity::Unknown, _) | (_, Verdict::Unknown) => &mut counts.unknown,
+                (_, Verdict::CatchingUp) => &mut counts.catching_up,
+                (Severity::Note | Severity::Ok, _) => &mut counts.ok,
+            } += 1;
+            counts.idle_members += part.idle_members;
+            counts.groups_in_rebalance_storm += usize::from(part.has_rebalance_storm);
+        }
+        counts
+    }
+}
+
+impl TallyPart {
+    pub fn of(group: &GroupView) -> Self {
+        let rank = group.judgement.rank();
+        let rank_before_stale = group.severity_assessment().last_fresh_severity_and_verdict.unwrap_or(rank);
+        let dormant = group.is_dormant();
+        let has_rebalance_storm = group.rebalances.frequency.storm.is_some();
+        if dormant || !group.kind.reads_partitions() {
+            return Self {
+                severity_and_verdict: rank,
+                verdict_before_data_went_stale: rank_before_stale,
+                is_dormant: dormant,
+                has_rebalance_storm,
+                ..Self::default()
+            };
+        }
+        let lag = group.totals.has_known().then_some(group.totals.lag);
+        let (at_least, rates) = (group.totals.at_least(), group.rates.written.zip(group.rates.consumed));
+        let lacks_rates = rates.is_none()
+            && (at_least || lag > Some(0) || group.rates.written.is_some_and(|rate| rate.per_second > 0.0));
+        Self {
+            severity_and_verdict: rank,
+            verdict_before_data_went_stale: rank_before_stale,
+            lag,
+            is_lag_lower_bound: at_least,
+            is_dormant: dormant,
+            produce_and_consume_rates: rates,
+            has_traffic_of_unknown_rate: lacks_rates,
+            idle_members: group.idle,
+            has_rebalance_storm,
+        }
+    }
+
+    /// Whether the group's severity is a warning or critical.
+    pub fn in_trouble(&self) -> bool {
+        self.severity_and_verdict.0 <= Severity::Warn
+    }
+}
+
+impl<'a> FromIterator<&'a TallyPart> for Tally {
+    fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
+        let mut tally = Self::default();
+        let mut lacks_parts = false;
+        for TallyPart {
+            severity_and_verdict: (severity, verdict),
+            lag,
+            is_lag_lower_bound,
+            is_dormant,
+            produce_and_consume_rates: rates,
+            has_traffic_of_unknown_rate: lacks_rates,
+            ..
+        } in parts
+        {
+            if *is_dormant {
+                tally.dormant += 1;
+                continue;
+            }
+            let (worst, count) = tally.verdicts.entry(*verdict).or_insert((*severity, 0));
+            *worst = (*severity).min(*worst);
+            *count += 1;
+            if let Some(lag) = lag {
+                *tally.lag.get_or_insert(0) += lag;
+            }
+            tally.at_least |= is_lag_lower_bound;
+            let (written, consumed) = rates.unzip();
+            tally.rates.written = Rate::sum([tally.rates.written, written]);
+            tally.rates.consumed = Rate::sum([tally.rates.consumed, consumed]);
+            lacks_parts |= lacks_rates;
+        }
+        let [written, consumed] =
+            [tally.rates.written, tally.rates.consumed].map(|sum| Some(sum?.as_lower_bound_if(lacks_parts)));
+        tally.rates = Rates { written, consumed };
+        tally
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rebalance_does_not_end_what_was_before_it() {
+        let verdicts = [Verdict::Lagging, Verdict::Rebalancing, Verdict::Lagging, Verdict::Ok, Verdict::Ok];
+        let mut standing = VerdictSince::default();
+        let mut since = Vec::new();
+        for (second, verdict) in (1..).zip(verdicts) {
+            standing = standing.then(verdict, At(1000 * second));
+            since.push(standing.since());
+        }
+        let at = |second: i64, may_have_begun_earlier| Some((At(1000 * second), may_have_begun_earlier));
+        assert_eq!(since, [at(1, true), at(2, false), at(1, true), at(4, false), at(4, false)]);
+        assert_eq!((standing.held_at(At(4000)).since(), standing.held_at(At(5000)).since()), (None, at(4, false)));
+    }
+
+    #[test]
+    fn a_verdict_that_returns_soon_has_held_all_the_time() {
+        let since = |verdicts: &[(i64, Verdict)]| {
+            let then =
+                |standing: VerdictSince, (second, verdict): &(i64, Verdict)| standing.then(*verdict, At(1000 * second));
+            verdicts.iter().fold(VerdictSince::default(), then).since().map(|(at, _)| at.0 / 1000)
+        };
+        let (stalled, stopped) = (Verdict::Stalled, Verdict::Stopped);
+        assert_eq!(since(&[(1, stalled), (60, stopped)]), Some(60));
+        assert_eq!(since(&[(1, stalled), (60, stopped), (64, stalled)]), Some(1));
+        assert_eq!(since(&[(1, stalled), (60, stopped), (71, stalled)]), Some(71), "it was another one for too long");
+        assert_eq!(since(&[(1, stalled), (60, stopped), (64, stalled), (66, stopped)]), Some(66));
+    }
+
+    #[test]
+    fn input_and_output_are_sums_over_the_same_groups() {
+        let rate = |per_second| Rate { per_second, window: Duration::from_secs(10) };
+        let part = |consumed: Option<f64>| {
+            let rates = Rates { written: Some(rate(10.0)), consumed: consumed.map(rate) };
+            TallyPart::of(&GroupView { rates, ..GroupView::default() })
+        };
+        let sums = |parts: &[TallyPart]| {
+            let Rates { written, consumed } = parts.iter().collect::<Tally>().rates;
+            [written, consumed].map(|sum| sum.map(|sum| (sum.per_second, sum.is_lower_bound())))
+        };
+        assert_eq!(sums(&[part(Some(8.0)), part(Some(7.0))]), [Some((20.0, false)), Some((15.0, false))]);
+        assert_eq!(sums(&[part(Some(8.0)), part(None)]), [Some((10.0, true)), Some((8.0, true))]);
+    }
+}

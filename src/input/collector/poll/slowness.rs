@@ -1,0 +1,81 @@
+//! Brokers that answer late: a problem names each, and frames say how much older the facts may be.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::calls::{Call, Calls, SlowCall};
+use super::state::ClusterState;
+use crate::input::collector::causes::Cause;
+use crate::input::kafka::OffsetSpec;
+use crate::model::{BrokerDelay, IntoMap, Missing, Name, OrderBy, Scope};
+
+/// A call that takes this long shows a slow broker at once. A shorter delay must happen twice in a row.
+const CLEARLY_SLOW: Duration = Duration::from_secs(3);
+/// How long a report waits for a call that only adds to the figures.
+pub(super) const OVERDUE: Duration = Duration::from_secs(5);
+/// The longest delay after which facts still count as current.
+const MAX_DELAY: Duration = Duration::from_secs(30);
+
+/// How long the slowest broker takes to return what a lag is made of. Zero if none is slow.
+pub(super) fn delay(calls: &Calls) -> Duration {
+    let of_lag = |slow: &SlowCall<'_>| {
+        matches!(slow.call, Call::Groups(_) | Call::Offsets(_, OffsetSpec::Latest | OffsetSpec::Stable))
+    };
+    calls.slow().filter(of_lag).map(|slow| slow.takes.min(MAX_DELAY)).max().unwrap_or_default()
+}
+
+/// Whether a call was slow once, so that the next answer decides whether its broker is.
+pub(super) fn is_undecided(calls: &Calls, state: &ClusterState) -> bool {
+    let recurs = |call: &Call| matches!(call, Call::Listing | Call::Metadata | Call::Groups(_) | Call::Offsets(..));
+    !state.problems.any(&Missing::TimelyAnswers)
+        && calls.slow().any(|slow| recurs(slow.call) && subject(slow.call, state).is_some())
+}
+
+/// Who answers a call, and the name of its request. `None` if it is many requests in a row.
+fn subject(call: &Call, state: &ClusterState) -> Option<(Scope, &'static str)> {
+    Some(match call {
+        Call::Offsets(leader, _) | Call::LogOffsets(_, leader, _) => (Scope::Broker(*leader), "ListOffsets"),
+        Call::Groups(Some(id)) if state.is_batched => (Scope::Broker(*id), "DescribeGroups or OffsetFetch"),
+        Call::Listing => (Scope::Cluster, "ListGroups"),
+        Call::Metadata => (Scope::Cluster, "Metadata"),
+        Call::Coordinators if state.is_batched => (Scope::Cluster, "FindCoordinator"),
+        _ => return None,
+    })
+}
+
+/// Reports the brokers that are slow, or that throttle lagtop.
+pub(super) fn publish(calls: &Calls, state: &mut ClusterState) {
+    let mut slow: Vec<_> = calls.slow().filter(|slow| slow.is_repeated || slow.takes >= CLEARLY_SLOW).collect();
+    slow.order_by_key(|slow| slow.takes);
+    let causes =
+        slow.iter().filter_map(|slow| subject(slow.call, state).map(|(scope, request)| of_slow(scope, request, slow)));
+    let throttles = calls.throttles().into_iter().map(|(broker, pause)| of_throttle(broker, pause));
+    // The last cause of a broker stays: its throttle, or else its slowest call.
+    let mut causes: BTreeMap<Scope, Cause> = causes.chain(throttles).into_map();
+    if causes.len() > 1 {
+        // One slow broker delays the calls that go to all.
+        causes.remove(&Scope::Cluster);
+    }
+    state.problems.retain(&Missing::TimelyAnswers, |scope| causes.contains_key(scope));
+    for (scope, cause) in causes {
+        state.problems.set(scope, Missing::TimelyAnswers, cause, state.clock.now());
+    }
+}
+
+fn of_slow(scope: Scope, request: &str, slow: &SlowCall<'_>) -> (Scope, Cause) {
+    let who = if scope == Scope::Cluster { "a broker".to_owned() } else { scope.to_string() };
+    let seconds = slow.takes.as_secs_f64().round();
+    let text = if slow.is_waiting && !slow.is_repeated {
+        format!("{who} is slow: no answer to {request} for {seconds}s")
+    } else {
+        format!("{who} is slow: {request} takes {seconds}s")
+    };
+    let remedy = "check its load and its disks, and the network".to_owned();
+    (scope, Cause { text: Name::from(text), remedy: Some(remedy), lasting: false })
+}
+
+fn of_throttle(broker: i32, pause: Duration) -> (Scope, Cause) {
+    let text = BrokerDelay::throttle_cause(broker, pause);
+    let remedy = "raise request_percentage for lagtop's user or client id, or raise --interval".to_owned();
+    (Scope::Broker(broker), Cause { text: Name::from(text), remedy: Some(remedy), lasting: false })
+}

@@ -1,0 +1,306 @@
+//! A document that people read outside of a terminal: one page of HTML that needs nothing else, or Markdown for a
+//! ticket. All text is escaped here.
+
+use std::fmt::Write;
+
+use crate::diagnosis::rank::Severity;
+use crate::model::name::safe;
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Document {
+    pub title: String,
+    pub parts: Vec<Part>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub enum Part {
+    /// A heading of this level. The title is the only one of level 1.
+    Heading(usize, String),
+    /// A heading of level 2 that each [`Cell::Link`] with this number leads to.
+    Section(usize, String),
+    Text(String),
+    List(Vec<Item>),
+    Table(Table),
+    Figure(Figure),
+    /// Parts that are folded until the reader wants them, and what they are.
+    Folded(String, Vec<Part>),
+}
+
+/// An item of a list. What it is about stands out.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Item {
+    pub about: Option<String>,
+    pub text: String,
+}
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Table {
+    pub head: Vec<Title>,
+    pub rows: Vec<Vec<Cell>>,
+}
+
+/// The title of a column. Figures are aligned to the right.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Title {
+    Text(String),
+    Figures(String),
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub enum Cell {
+    Text(String),
+    /// A verdict or a similar word, in the colour of its severity.
+    Word(String, Severity),
+    /// Leads to a [`Part::Section`].
+    Link(String, usize),
+    Figure(Figure),
+}
+
+/// A drawing as SVG whose text is escaped, and the same in words for Markdown.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Figure {
+    pub svg: String,
+    pub words: String,
+}
+
+impl From<String> for Item {
+    fn from(text: String) -> Self {
+        Self { about: None, text }
+    }
+}
+
+impl Item {
+    const RUNBOOK: &str = "Runbook:";
+
+    pub(crate) fn runbook(address: &str) -> Self {
+        Self { about: Some(Self::RUNBOOK.to_owned()), text: address.to_owned() }
+    }
+
+    /// Only a runbook on the web is a link. Another scheme may run a script, and all other texts come from strangers.
+    fn is_link(&self) -> bool {
+        let is_web = |scheme: &str| ["http", "https"].iter().any(|web| scheme.eq_ignore_ascii_case(web));
+        self.about.as_deref() == Some(Self::RUNBOOK)
+            && self.text.split_once("://").is_some_and(|(scheme, _)| is_web(scheme))
+            && !self.text.contains(|c: char| c.is_whitespace() || "<>\"`".contains(c))
+            && safe(&self.text) == self.text
+    }
+}
+
+impl From<String> for Cell {
+    fn from(text: String) -> Self {
+        Self::Text(text)
+    }
+}
+
+impl Title {
+    fn words(&self) -> &str {
+        let (Self::Text(words) | Self::Figures(words)) = self;
+        words
+    }
+}
+
+/// The text without control characters and without any character that means something to HTML or XML.
+pub fn escape_html(text: &str) -> String {
+    let text = safe(text);
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;").replace('\'', "&#39;")
+}
+
+/// The text without control characters, escaped so that Markdown sees no markup, HTML or links in it.
+pub fn escape_markdown(text: &str) -> String {
+    let ends_word = |c: char| c.is_whitespace() || "\\`[]<>|".contains(c);
+    let mut escaped = String::with_capacity(text.len());
+    for piece in safe(text).split_inclusive(ends_word) {
+        let word = piece.trim_end_matches(ends_word);
+        // Renderers make links of addresses and mentions even with backslashes in them, but not in code.
+        let is_link = word.contains("://") || word.contains('@') || word.to_ascii_lowercase().contains("www.");
+        if is_link {
+            let _ = write!(escaped, "`{word}`");
+        }
+        for c in piece[if is_link { word.len() } else { 0 }..].chars() {
+            if "\\`*_[]<>|#&~".contains(c) {
+                escaped.push('\\');
+            }
+            escaped.push(c);
+        }
+    }
+    escaped
+}
+
+/// How many words a reader sees in these parts, in either format and with everything unfolded.
+pub(crate) fn words(parts: &[Part]) -> usize {
+    // Markdown has a sign before each heading, item and cell.
+    let count = |text: &str| text.split_whitespace().count() + 1;
+    let of_figure = |figure: &Figure| {
+        let labels = figure.svg.split("<text").skip(1).filter_map(|label| label.split(['>', '<']).nth(1));
+        labels.map(|label| count(label) - 1).sum::<usize>().max(count(&figure.words))
+    };
+    let of_cell = |cell: &Cell| match cell {
+        Cell::Text(text) | Cell::Word(text, _) | Cell::Link(text, _) => count(text),
+        Cell::Figure(figure) => of_figure(figure),
+    };
+    let of_part = |part: &Part| match part {
+        Part::Heading(_, text) | Part::Section(_, text) | Part::Text(text) => count(text),
+        Part::List(items) => items.iter().map(|item| item.about.as_deref().map_or(0, count) + count(&item.text)).sum(),
+        Part::Table(Table { head, rows }) => {
+            let head = head.iter().map(|title| count(title.words()) + 2);
+            head.chain(rows.iter().flatten().map(of_cell)).sum::<usize>() + rows.len()
+        }
+        Part::Figure(figure) => of_figure(figure),
+        Part::Folded(what, parts) => count(what) + words(parts),
+    };
+    parts.iter().map(of_part).sum()
+}
+
+impl Document {
+    /// A page without scripts. It loads nothing, and follows the reader's choice of light or dark.
+    pub fn html(&self) -> String {
+        let (title, style) = (escape_html(&self.title), include_str!("document.css"));
+        let policy = "default-src 'none'; style-src 'unsafe-inline'";
+        let mut out = format!(
+            "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
+             <meta http-equiv=\"Content-Security-Policy\" content=\"{policy}\">\n\
+             <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
+             <title>{title}</title>\n<style>\n{style}</style>\n</head>\n<body>\n<main>\n<h1>{title}</h1>\n"
+        );
+        self.parts.iter().for_each(|part| html(&mut out, part));
+        out.push_str("</main>\n</body>\n</html>\n");
+        out
+    }
+
+    /// The same for a ticket or a chat.
+    pub fn markdown(&self) -> String {
+        let mut out = format!("# {}\n\n", escape_markdown(&self.title));
+        self.parts.iter().for_each(|part| markdown(&mut out, part));
+        out
+    }
+}
+
+fn html(out: &mut String, part: &Part) {
+    // Writing to a string cannot fail.
+    let _ = match part {
+        Part::Heading(level, text) => writeln!(out, "<h{level}>{}</h{level}>", escape_html(text)),
+        Part::Section(number, text) => writeln!(out, "<h2 id=\"s{number}\">{}</h2>", escape_html(text)),
+        Part::Text(text) => writeln!(out, "<p>{}</p>", escape_html(text)),
+        Part::List(items) => {
+            let about = |item: &Item| item.about.as_deref().map(|about| format!("<b>{}</b> ", escape_html(about)));
+            let item = |item: &Item| {
+                let text = escape_html(&item.text);
+                let text =
+                    if item.is_link() { format!("<a href=\"{text}\" rel=\"noreferrer\">{text}</a>") } else { text };
+                format!("<li>{}{text}</li>\n", about(item).unwrap_or_default())
+            };
+            writeln!(out, "<ul>\n{}</ul>", items.iter().map(item).collect::<String>())
+        }
+        Part::Figure(figure) => writeln!(out, "<figure>\n{}</figure>", figure.svg),
+        Part::Folded(what, parts) => {
+            let _ = writeln!(out, "<details>\n<summary>{}</summary>", escape_html(what));
+            for part in parts {
+                html(out, part);
+            }
+            writeln!(out, "</details>")
+        }
+        Part::Table(table) => {
+            let row = |tag: &str, cells: &mut dyn Iterator<Item = String>| {
+                let class = |place| match table.head.get(place) {
+                    Some(Title::Figures(_)) => " class=\"figures\"",
+                    _ => "",
+                };
+                let cells = cells.enumerate().map(|(place, cell)| format!("<{tag}{}>{cell}</{tag}>", class(place)));
+                format!("<tr>{}</tr>\n", cells.collect::<String>())
+            };
+            let head = row("th", &mut table.head.iter().map(|title| escape_html(title.words())));
+            let rows = table.rows.iter().map(|cells| row("td", &mut cells.iter().map(html_cell)));
+            writeln!(out, "<div class=\"table\"><table>\n{head}{}</table></div>", rows.collect::<String>())
+        }
+    };
+}
+
+fn html_cell(cell: &Cell) -> String {
+    match cell {
+        Cell::Text(text) => escape_html(text),
+        Cell::Word(text, severity) => format!("<b class=\"word {}\">{}</b>", severity.name(), escape_html(text)),
+        Cell::Link(text, to) => format!("<a href=\"#s{to}\">{}</a>", escape_html(text)),
+        Cell::Figure(figure) => figure.svg.clone(),
+    }
+}
+
+fn markdown(out: &mut String, part: &Part) {
+    let _ = match part {
+        Part::Heading(level, text) => writeln!(out, "{} {}\n", "#".repeat(*level), escape_markdown(text)),
+        Part::Section(_, text) => writeln!(out, "## {}\n", escape_markdown(text)),
+        Part::Text(text) => writeln!(out, "{}\n", escape_markdown(text)),
+        Part::List(items) => {
+            let about = |item: &Item| item.about.as_deref().map(|about| format!("**{}** ", escape_markdown(about)));
+            let item = |item: &Item| {
+                let text = if item.is_link() { format!("<{}>", item.text) } else { escape_markdown(&item.text) };
+                format!("- {}{text}\n", about(item).unwrap_or_default())
+            };
+            writeln!(out, "{}", items.iter().map(item).collect::<String>())
+        }
+        Part::Figure(figure) => writeln!(out, "{}\n", escape_markdown(&figure.words)),
+        Part::Folded(what, parts) => {
+            // Markdown has no folding, but its readers know this HTML.
+            let what = escape_html(what).replace('[', "&#91;");
+            let _ = writeln!(out, "<details><summary>{what}</summary>\n");
+            for part in parts {
+                markdown(out, part);
+            }
+            writeln!(out, "</details>\n")
+        }
+        Part::Table(table) => {
+            let row = |cells: Vec<String>| format!("| {} |\n", cells.join(" | "));
+            let line = |title: &Title| match title {
+                Title::Figures(_) => "---:".to_owned(),
+                Title::Text(_) => "---".to_owned(),
+            };
+            let head = row(table.head.iter().map(|title| escape_markdown(title.words())).collect());
+            let line = row(table.head.iter().map(line).collect());
+            let rows = table.rows.iter().map(|cells| row(cells.iter().map(markdown_cell).collect()));
+            writeln!(out, "{head}{line}{}", rows.collect::<String>())
+        }
+    };
+}
+
+fn markdown_cell(cell: &Cell) -> String {
+    match cell {
+        Cell::Text(text) | Cell::Word(text, _) | Cell::Link(text, _) => escape_markdown(text),
+        Cell::Figure(figure) => escape_markdown(&figure.words),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_is_no_link_and_no_character_breaks_xml() {
+        let escaped = escape_markdown("a_b https://x.example/a_b|WWW.x.example <me@x.example>");
+        assert_eq!(escaped, "a\\_b `https://x.example/a_b`\\|`WWW.x.example` \\<`me@x.example`\\>");
+        assert_eq!(escape_html("a\u{ffff}\u{fffe}"), "a\\u{ffff}\\u{fffe}");
+    }
+
+    #[test]
+    fn no_text_is_markup() {
+        let evil = || "<b>[x](javascript:y)</b> | 'a' & `b`\n\x1b[2J".to_owned();
+        let table = Table {
+            head: vec![Title::Text(evil()), Title::Figures("B".to_owned())],
+            rows: vec![vec![evil().into(), Cell::Word(evil(), Severity::Ok)], vec![Cell::Link(evil(), 1)]],
+        };
+        let items = vec![evil().into(), Item { about: Some(evil()), text: evil() }];
+        let parts = vec![
+            Part::Heading(2, evil()),
+            Part::Section(1, evil()),
+            Part::Text(evil()),
+            Part::Folded(evil(), vec![Part::List(items), Part::Table(table)]),
+        ];
+        let document = Document { title: evil(), parts };
+        let page = document.html();
+        assert!(page.contains("&lt;b&gt;[x](javascript:y)") && page.contains("<a href=\"#s1\">"), "{page}");
+        let text = document.markdown();
+        assert!(!text.contains("[x]") && text.contains("| ---: |\n| \\<b\\>"), "{text}");
+        for out in [page, text] {
+            assert!(!out.contains("<b>[") && !out.contains("<b><") && !out.contains('\x1b'), "{out}");
+            assert!(!out.contains("<script") && !out.contains("src=") && !out.contains("://"), "{out}");
+        }
+    }
+}

@@ -1,0 +1,198 @@
+//! `lagtop plan`: one group's current assignment next to another one, with the costs and gains of a switch. Works the
+//! same from a cluster and from a saved input.
+
+pub(crate) mod describe;
+pub mod input;
+mod json;
+mod names;
+mod settings;
+mod text;
+
+use crate::assign::TopicPartition;
+use crate::assign::switch::Setup;
+use crate::diagnosis::cause::lagtop_plan_command;
+use crate::diagnosis::plan::{
+    Answer, Answered, OptionRatingSettings, Options, PlanOption, PlanView, PlannedChange, Question, QuestionError,
+};
+use crate::metadata::edit::{Count, Edit};
+use crate::metadata::what_if::{Foreseen, foresee};
+use crate::model::{Name, name};
+
+pub(crate) use input::MemberDetails;
+pub use input::{InputError, Saved};
+pub(crate) use names::MemberNames;
+
+/// How a plan is printed. `--help` shows the comments on the variants.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, clap::ValueEnum)]
+pub enum PlanFormat {
+    /// For people.
+    #[default]
+    Table,
+    /// For programs, and for --input: schema in docs/reference/snapshot-json.md.
+    Json,
+    /// For a ticket.
+    Markdown,
+    /// Consumer settings that apply the plan, for the Java assignor in examples/planned-assignor.
+    Properties,
+}
+
+/// The answer to a question about a saved group.
+#[derive(Debug)]
+pub struct PlanReport<'a> {
+    saved: &'a Saved,
+    members: MemberDetails,
+    now: Answered,
+    answer: Answer,
+    /// What the group can do, whatever the question.
+    options: Options,
+    setup: Setup,
+    /// What the partitions that the question adds would do by themselves.
+    by_itself: Option<Foreseen>,
+    /// The answers if the group starts at earliest and at latest, in partitions without a commit.
+    by_start: Option<Box<[Self; 2]>>,
+    /// Whether the text has the statistics of both assignments.
+    with_statistics: bool,
+}
+
+/// A partition that changes hands, or that is newly assigned.
+struct Moved<'a> {
+    topic: &'a Name,
+    id: TopicPartition,
+    from: Option<&'a Name>,
+    to: &'a Name,
+}
+
+impl<'a> PlanReport<'a> {
+    /// The report that answers a question.
+    ///
+    /// # Errors
+    /// If the question makes no sense for this group.
+    pub fn of(saved: &'a Saved, question: &Question) -> Result<Self, QuestionError> {
+        Self::with_details(saved, MemberDetails::from_ids(&saved.basis.input.members), question)
+    }
+
+    pub(crate) fn with_details(
+        saved: &'a Saved,
+        members: MemberDetails,
+        question: &Question,
+    ) -> Result<Self, QuestionError> {
+        let basis = &saved.basis;
+        let setup = basis.consumer_setup(
+            basis.infer_library_if_unknown(members.stack.unwrap_or_else(|| basis.library_and_framework())),
+        );
+        let terms =
+            OptionRatingSettings { client_library: setup.client, drain_within: crate::diagnosis::tuning::DRAIN_WITHIN };
+        // The answer and the list must have the same plan, and add their members to the same pools.
+        let held = members.held.clone().unwrap_or_else(|| basis.search_options(terms));
+        let mut answer = basis.answer_reusing_cached_plans(question, Some(&held), setup.client)?;
+        answer.plan.notes.extend(answer.drawbacks.sentences(&|id| members.names.name(id).clone()));
+        let by_itself = saved.metadata.as_ref().and_then(|(observation, reader)| {
+            let count = |(topic, count): &(Name, u32)| Edit::Partitions {
+                topic: topic.clone(),
+                count: Count::To(*count as usize),
+            };
+            let edits: Vec<Edit> = question.partitions.iter().map(count).collect();
+            foresee(observation, [reader.clone()], &edits).ok()?.groups.pop()
+        });
+        let options = members.options.clone().unwrap_or_else(|| {
+            let options = basis.options(&held, terms);
+            match basis.slow_member(&members.capacity_errors) {
+                Some(slow) => options.with_slow_member_options(basis, &slow),
+                None => options,
+            }
+        });
+        let options = options.with_move_limit(basis, question, (&held, terms));
+        let now = basis.now_with_limits(&held.limits);
+        Ok(Self { saved, members, options, setup, now, answer, by_itself, by_start: None, with_statistics: false })
+    }
+
+    /// Adds the answer for each of [`Saved::by_start`].
+    pub(crate) fn with_starts(self, starts: &'a [Saved; 2]) -> Result<Self, QuestionError> {
+        let [earliest, latest] = starts.each_ref().map(|saved| {
+            let members = MemberDetails { held: None, options: None, is_start_unknown: false, ..self.members.clone() };
+            Ok::<_, QuestionError>(
+                Self::with_details(saved, members, &self.plan().question)?.with_statistics(self.with_statistics),
+            )
+        });
+        Ok(Self { by_start: Some(Box::new([earliest?, latest?])), ..self })
+    }
+
+    pub(crate) fn with_statistics(self, with_statistics: bool) -> Self {
+        Self { with_statistics, ..self }
+    }
+
+    fn instruction(&self, change: &PlannedChange) -> Option<String> {
+        change.assignor_switch_instruction(self.setup, |more_members| {
+            let (command, asked) = (lagtop_plan_command(None, &self.saved.group, more_members), &self.plan().question);
+            match asked.max_moves {
+                Some(moves) if usize::try_from(asked.members) == Ok(more_members) => {
+                    Some(format!("{} --max-moves {moves}", command?))
+                }
+                _ => command,
+            }
+        })
+    }
+
+    /// A change, with the short name of the member that it is about.
+    fn label(&self, option: &PlanOption) -> String {
+        let mut option = option.clone();
+        if let PlannedChange::Without(member) | PlannedChange::Replace(member) = &mut option.change {
+            *member = self.members.names.name(member).clone();
+        }
+        option.label()
+    }
+
+    /// A change with its effect and its setting.
+    fn option(&self, option: &PlanOption) -> String {
+        let setting = self.instruction(&option.change).map(|setting| format!("; set {setting}"));
+        format!("{}: {}{}", self.label(option), option.describe_effect(), setting.unwrap_or_default())
+    }
+
+    /// The report as text.
+    ///
+    /// # Errors
+    /// If it cannot be written as JSON.
+    pub fn print(&self, format: PlanFormat) -> serde_json::Result<String> {
+        Ok(match format {
+            PlanFormat::Table => text::print(self, false),
+            PlanFormat::Markdown => text::print(self, true),
+            PlanFormat::Properties => self.properties(),
+            PlanFormat::Json => name::safe_json(&serde_json::to_string_pretty(&json::plan(self))?).into_owned() + "\n",
+        })
+    }
+
+    fn plan(&self) -> &PlanView {
+        &self.answer.plan
+    }
+
+    /// The moves, in the order of topics and partitions.
+    fn moves(&self) -> Vec<Moved<'_>> {
+        let input = &self.saved.basis.input;
+        let mut before: Vec<Vec<Option<&Name>>> =
+            input.topics.iter().map(|topic| vec![None; topic.count() as usize]).collect();
+        let present = input.members.iter().map(|member| (&member.id, &member.owned));
+        for (id, owned) in present.chain(input.departed.iter().map(|gone| (&gone.id, &gone.owned))) {
+            for tp in owned.iter().filter(|tp| input.exists(**tp)) {
+                before[tp.topic as usize][tp.partition as usize] = Some(id);
+            }
+        }
+        let mut moves = Vec::new();
+        for (place, topic) in input.topics.iter().enumerate() {
+            // A question may ask for more partitions than there are.
+            for partition in 0..self.answer.partitions(place) as u32 {
+                let owner = self.answer.owner(place, partition as i32);
+                let Some(to) = owner.and_then(|owner| self.plan().members.get(owner)) else { continue };
+                let from = before[place].get(partition as usize).copied().flatten();
+                if from != Some(&to.id) {
+                    moves.push(Moved {
+                        topic: &topic.name,
+                        id: TopicPartition { topic: place as u32, partition },
+                        from,
+                        to: &to.id,
+                    });
+                }
+            }
+        }
+        moves
+    }
+}

@@ -1,0 +1,313 @@
+//! The table of a group's members: the current assignment on the left and, if it is worth showing, the plan on the right.
+
+use ratatui::style::Style;
+
+use super::Priority::{Essential, Fixed, Name as RowName, Optional};
+use super::cell::{or_dash, when};
+use super::groups::{WITH_WORD, quiet_scale};
+use super::partition_bar::{self, PartitionBar};
+use super::partitions::backlog;
+use super::sorting::SortKey;
+use super::{Cell, Column, Context, Medium, Table};
+use crate::diagnosis::plan::{
+    AssignmentBarChart, AssignmentSide, BarQuantity, MemberChange, MemberLoad, PlanView, PlannedMember,
+};
+use crate::diagnosis::rank::Severity;
+use crate::diagnosis::view::{GroupView, MemberView};
+use crate::model::GroupKind;
+use crate::output::look::theme::Role;
+use crate::output::look::{Look, text};
+use crate::output::wording::plan_effect::{is_bystander, shown_plan};
+use crate::output::wording::verdict::ShownVerdict;
+use crate::output::wording::{member, verdict};
+
+/// The greatest and the least width of a bar.
+const BAR: (usize, usize) = (48, 10);
+/// The numbers of the partitions need this much more than the least width.
+const BAR_RESERVED: usize = 18;
+/// Below this, every load would read 0 %.
+const MIN_SHOWN_LOAD: f64 = 0.005;
+/// The column between the current assignment and the plan.
+pub(crate) const DIVIDER: &str = "divider";
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Members;
+
+#[derive(Clone, Copy)]
+pub struct MemberRow<'a> {
+    pub(crate) group: &'a GroupView,
+    pub(crate) member: &'a MemberView,
+    /// Its index in the group.
+    pub(crate) index: usize,
+    /// The plan on the right.
+    pub(crate) plan: Option<&'a PlanView>,
+    /// Its row on screen.
+    pub(crate) row: usize,
+}
+
+impl<'a> MemberRow<'a> {
+    pub(crate) fn at(group: &'a GroupView, index: usize) -> Option<Self> {
+        Some(Self { group, member: group.members.get(index)?, index, plan: shown_plan(group), row: 0 })
+    }
+
+    /// The members, in the order of their names.
+    pub(crate) fn all(group: &'a GroupView) -> Vec<Self> {
+        let mut all: Vec<Self> = (0..).map_while(|index| Self::at(group, index)).collect();
+        all.sort_by_cached_key(|row| row.member.name());
+        all
+    }
+
+    /// Why the member has no figures.
+    pub(crate) fn remark(self, look: &Look) -> Option<(String, Style)> {
+        match member::idle(self.member) {
+            _ if !self.group.kind.reads_partitions() => None,
+            _ if self.is_new() => Some(("NEW".to_owned(), Style::new())),
+            Some(reason) => Some((format!("IDLE {reason}"), look.theme.highlight())),
+            None => {
+                self.member.partitions.is_none().then(|| (member::unreadable(self.member), look.style(Role::Unknown)))
+            }
+        }
+    }
+
+    /// Whether a what-if question added the member.
+    fn is_new(self) -> bool {
+        self.index >= self.group.members_now()
+    }
+
+    fn held(self) -> Option<usize> {
+        self.member.partitions.as_ref().map(Vec::len)
+    }
+
+    fn lag(self) -> u128 {
+        member::lag_now(self.group, self.member, self.index)
+    }
+
+    /// Its lag without the records in flight.
+    fn backlog(self) -> u128 {
+        let partitions = self.member.partitions.iter().flatten().filter_map(|index| self.group.partitions.get(*index));
+        let in_flight = partitions.filter(|it| backlog(it) == Some(0)).filter_map(|it| it.lag.records());
+        self.lag().saturating_sub(in_flight.map(u128::from).sum())
+    }
+
+    /// A cell of the current assignment.
+    fn now<T: Into<Cell>>(self, cell: impl FnOnce() -> T) -> Cell {
+        when(self.group.kind.reads_partitions(), cell)
+    }
+
+    pub(crate) fn planned(self) -> Option<&'a PlannedMember> {
+        self.plan?.members.get(self.index)
+    }
+
+    /// A cell of the planned assignment.
+    fn then<T: Into<Cell>>(self, cell: impl FnOnce(&PlannedMember) -> T) -> Cell {
+        self.planned().map_or_else(Cell::default, |planned| match planned.presence {
+            MemberChange::Leaves => "-".into(),
+            _ => cell(planned).into(),
+        })
+    }
+
+    /// On a narrow screen, the bars leave their room to the figures of the plan.
+    fn has_bars(self, cx: &Context<'_>) -> bool {
+        cx.width >= WITH_WORD || self.planned().is_none()
+    }
+
+    fn bars(self) -> AssignmentBarChart<'a> {
+        self.group.bar_chart(self.plan.is_some())
+    }
+
+    fn load(self) -> Option<MemberLoad> {
+        self.group.current_member_loads().load_of_member(self.index)
+    }
+
+    fn planned_load(self) -> Option<MemberLoad> {
+        self.planned().and(self.bars().member_loads(AssignmentSide::Planned))?.load_of_member(self.index)
+    }
+
+    fn bar(self, side: AssignmentSide, cx: &Context<'_>) -> Cell {
+        let bars = self.bars();
+        let value = bars.member_load_or_lag(self.index, side);
+        let scale = match bars.bar_quantity() {
+            BarQuantity::Lag => bars.value_at_full_width().max(self.quiet_scale() as f64),
+            BarQuantity::Load => bars.value_at_full_width(),
+        };
+        let bar = PartitionBar {
+            segments: bars.segments(self.index, side),
+            length: value / scale,
+            capacity: (bars.bar_quantity() == BarQuantity::Load).then(|| 1.0 / scale),
+            // Old figures are dim, which a block of colour cannot be.
+            has_brackets: !cx.is_fresh || cx.look.blocks(Role::Text).is_none(),
+            row: self.row,
+            // A member whose partitions receive nothing is as good as idle.
+            remark: (side == AssignmentSide::Current && self.member.is_quiet()).then_some("no writes"),
+        };
+        bar.draw(cx.room, cx.look)
+    }
+
+    /// Records in flight must not fill the bars of a healthy group.
+    fn quiet_scale(self) -> u128 {
+        let of_group = if verdict::is_quiet(self.group) { quiet_scale(self.group) } else { 0 };
+        u128::from(of_group) / self.group.members.len().max(1) as u128
+    }
+}
+
+type C = Column<Members>;
+
+impl Table for Members {
+    type Row<'a> = MemberRow<'a>;
+    const NAME: &'static str = "members";
+    const ORDER: &'static str = "lag";
+    const COLUMNS: &'static [C] = &[
+        C::new("verdict", "VERDICT", Fixed, state)
+            .titled(|_, cx| cx.verdict_title(WITH_WORD))
+            .down('v', |it| SortKey::verdict(it.member.judgement.rank()).then(Some(it.backlog()))),
+        C::new("member", "MEMBER", RowName, |it, cx| cx.name(&it.member.name()))
+            .up('m', |it| SortKey::text(&it.member.name()))
+            .shrinks_to(16),
+        C::new("host", "HOST", Optional(6), |it, cx| {
+            when(!it.is_new() && (cx.is_print || !member::is_named_by_host(it.member)), || {
+                cx.name(&member::host(it.member))
+            })
+        })
+        .up('h', |it| SortKey::text(&member::host(it.member)))
+        .shrinks_to(15),
+        C::new("bar", "", Essential(2), |it, cx| {
+            when(it.has_bars(cx), || it.now(|| it.bar(AssignmentSide::Current, cx)))
+        })
+        .titled(|it, cx| current_title(it, cx).into())
+        .width(BAR.0)
+        .shrinks_to(BAR.1)
+        .reserving(BAR_RESERVED)
+        .only(Medium::Screen),
+        C::new("load", "LOAD", Essential(4), |it, cx| load(it, it.load(), cx))
+            .down(' ', |it| SortKey::figure(it.load().map(|load| load.produce_rate_over_capacity)))
+            .figures(5)
+            .only(Medium::Screen),
+        C::new("partitions", "PARTITIONS", Optional(4), |it, _| it.now(|| or_dash(it.held())))
+            .titled(|_, cx| if cx.is_print { "PART" } else { "PARTITIONS" }.into())
+            .down('p', |it| SortKey::number(it.held()))
+            .figures(3),
+        C::new("lag", "LAG", Essential(0), |it, cx| {
+            // Several members of a share group may read the same partition, so its backlog belongs to none of them.
+            let is_known = it.group.kind != GroupKind::Share && it.member.totals.was_behind().is_none();
+            // It is compared with the plan's, so it has the records that plans assume. Those are no measured bound.
+            if is_known && it.lag() > it.member.totals.lag && it.group.backlog_assumed_without_commit().is_some() {
+                return it.now(|| format!("~{}{}", cx.count(it.lag()), if cx.is_print { "" } else { " " }));
+            }
+            it.now(|| {
+                cx.lag(
+                    &it.member.totals,
+                    (is_known && it.held().is_some() && it.group.shown_lag().is_some()).then(|| it.lag()),
+                )
+            })
+        })
+        .down('l', |it| SortKey::number(Some(it.lag())))
+        .initially(by_relevance)
+        .figures(7),
+        C::new("behind", "BEHIND", Optional(3), |it, cx| {
+            it.now(|| cx.behind(it.member.time_lag, it.group.kind != GroupKind::Share && it.member.totals.has_known()))
+        })
+        .down('b', |it| SortKey::time(it.member.time_lag))
+        .figures(7),
+        // The room for the frames of both halves.
+        C::new(DIVIDER, "", Essential(1), |it, _| when(it.planned().is_some(), || "  ")).only(Medium::Screen),
+        C::new("planned-member", "MEMBER", Optional(2), |it, cx| {
+            when(it.planned().is_some(), || cx.name(&it.member.name()))
+        })
+        .only(Medium::Screen),
+        C::new("planned-bar", "PLANNED PARTITIONS", Essential(3), |it, cx| {
+            it.then(|plan| match plan.partitions {
+                _ if !it.has_bars(cx) => Cell::default(),
+                0 => cx.highlighted("IDLE"),
+                _ => it.bar(AssignmentSide::Planned, cx),
+            })
+        })
+        .titled(|_, cx| fitting_title("PLANNED PARTITIONS".to_owned(), "PLANNED".to_owned(), cx).into())
+        .width(BAR.0)
+        .shrinks_to(BAR.1)
+        .reserving(BAR_RESERVED)
+        .only(Medium::Screen),
+        C::new("planned-load", "LOAD", Essential(5), |it, cx| load(it, it.planned_load(), cx))
+            .down(' ', |it| SortKey::figure(it.planned_load().map(|load| load.produce_rate_over_capacity)))
+            .figures(5)
+            .only(Medium::Screen),
+        C::new("planned-partitions", "PARTITIONS", Optional(5), |it, _| it.then(|plan| plan.partitions.to_string()))
+            .down('t', |it| SortKey::number(it.planned().map(|plan| plan.partitions)))
+            .figures(3)
+            .only(Medium::Screen),
+        C::new("planned-lag", "LAG", Essential(6), |it, cx| it.then(|plan| cx.count(plan.lag)))
+            .down('a', |it| SortKey::number(it.planned().map(|plan| plan.lag)))
+            .figures(6)
+            .only(Medium::Screen),
+        C::new("moves", "MOVES", Optional(3), moves)
+            .down('o', |it| SortKey::number(it.planned().map(|plan| plan.gained + plan.lost)))
+            .only(Medium::Screen),
+        C::new("client", "CLIENT ID", Optional(7), |it, cx| {
+            when(cx.is_print || !it.group.kind.reads_partitions(), || cx.name(&it.member.client_id))
+        })
+        .shrinks_to(16),
+        C::new("id", "MEMBER ID", Optional(8), |it, cx| cx.name(&it.member.id)).only(Medium::Print),
+        C::new("remark", "NOTE", Essential(8), |it, cx| {
+            cx.text(&it.remark(cx.look).map(|it| it.0).unwrap_or_default())
+        })
+        .sentences(0)
+        .only(Medium::Print),
+    ];
+}
+
+/// Beside a plan, the members that it changes come first, and those without a backlog last.
+fn by_relevance(row: MemberRow<'_>) -> SortKey {
+    let rank = match row.planned() {
+        Some(planned) if planned.moves_backlog => 3,
+        Some(planned) if planned.gained + planned.lost > 0 && row.group.would_gain() => 2,
+        Some(_) => u128::from(!is_bystander(row.group, row.index)),
+        None => 0,
+    };
+    SortKey::number(Some((rank << 100) + row.backlog())).then(row.held())
+}
+
+/// Beside a plan, the bars show who is in trouble, and the room is theirs.
+fn state(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
+    let shown = verdict::shown(&row.member.judgement, true);
+    row.now(|| match row.member.idle {
+        _ if row.is_new() || (row.planned().is_some() && !cx.is_print) => Cell::default(),
+        Some(_) => cx.highlighted(cx.state(ShownVerdict { severity: Severity::Note, ..shown }, "IDLE", WITH_WORD)),
+        None => cx.verdict(shown, WITH_WORD),
+    })
+}
+
+/// The title of the current bars names the topic. Several topics have a legend instead.
+fn current_title(row: MemberRow<'_>, cx: &Context<'_>) -> String {
+    let [only] = row.bars().topics_for_legend()[..] else {
+        return fitting_title("CURRENT PARTITIONS".to_owned(), "CURRENT".to_owned(), cx);
+    };
+    let short = cx.look.names([&only.topic], cx.room.min(BAR.0 - 1)).concat();
+    fitting_title(format!("PARTITIONS OF {}", cx.look.full(&only.topic)), short, cx)
+}
+
+/// A title must not widen its bar, since both halves have one scale.
+fn fitting_title(long: String, short: String, cx: &Context<'_>) -> String {
+    if text::width(&long) <= cx.room.min(BAR.0 - 1) { long } else { short }
+}
+
+fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &Context<'_>) -> Cell {
+    if row.bars().highest_load() < MIN_SHOWN_LOAD {
+        return Cell::default();
+    }
+    load.map_or_else(Cell::default, |load| {
+        let overload = partition_bar::role(row.bars().overload_severity());
+        cx.paint(if load.produce_rate_over_capacity > 1.0 { overload } else { Role::Text }, load.to_string())
+    })
+}
+
+/// The number of partitions that the plan takes from a member and gives to it.
+fn moves(row: MemberRow<'_>, _: &Context<'_>) -> Cell {
+    row.planned().map_or_else(Cell::default, |PlannedMember { gained, lost, presence, .. }| {
+        if *presence == MemberChange::Leaves {
+            return "leaves".into();
+        }
+        Cell::words([
+            (*lost > 0).then(|| format!("-{lost}").into()),
+            (*gained > 0).then(|| format!("+{gained}").into()),
+        ])
+    })
+}

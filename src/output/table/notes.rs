@@ -1,0 +1,306 @@
+//! The notes of a group's row: lost records, the cause of its trouble or its excuse, and the three highlights.
+
+use std::sync::Arc;
+
+use ratatui::style::Style;
+
+use super::groups::GroupRow;
+use super::{Cell, Context};
+use crate::diagnosis::assessment::{GrantedExcuse, LatenessExcuse};
+use crate::diagnosis::cause::remedies::capacity::MORE_MEMBERS;
+use crate::diagnosis::cause::remedies::departures::LONG_BATCH;
+use crate::diagnosis::cause::{Figure, SKEWED_LAG, SupportingFactKind};
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::view::GroupView;
+use crate::model::Problem;
+use crate::output::look::text;
+use crate::output::look::theme::Role;
+use crate::output::wording::figures::{count, duration, plural, round_time};
+use crate::output::wording::{hash_changes, metadata, rebalance};
+
+/// Room for two short notes.
+pub(super) const LEAST_WIDTH: usize = 18;
+/// Room for two long notes. A row with more would take the room of other columns from all rows.
+const MOST_WIDTH_FOR_HIGHLIGHTS: usize = 32;
+
+/// The cause that a remedy answers. Those with `?` are inferred from speeds.
+const CAUSES: [(&str, &str); 23] = [
+    ("shared_cause", "shared cause"),
+    ("no_leader", "no leader"),
+    ("retention", "retention"),
+    ("broker_trouble", "broker trouble"),
+    ("slow_poll", "slow polls?"),
+    ("blocked_rebalance", "rebalance blocked"),
+    ("shared_instance_id", "same instance id?"),
+    ("restoring", "restoring?"),
+    ("fetch_quota", "fetch quota?"),
+    ("stuck_record", "stuck offset"),
+    ("left_behind", "stuck offset?"),
+    ("open_transaction", "open transaction"),
+    ("silent_members", "member hangs"),
+    ("no_consumers", "no consumer"),
+    ("waits_on_purpose", "constant delay"),
+    ("await_effect", "settling"),
+    ("slow_deployment", "slow deployment?"),
+    ("shared_limit", "shared limit?"),
+    ("costly_records", "costly records?"),
+    ("slow_member", "slow member?"),
+    ("hot_partition", "hot partition"),
+    ("skewed_lag", "uneven load"),
+    ("more_members", "too few members"),
+];
+
+const UNEVEN_LAG: &str = "uneven lag";
+const MAYBE_LONG_BATCH: &str = "no commits";
+const TOO_FEW_PARTITIONS: &str = "too few partitions";
+const LAG_GROWS: &str = "lag grows";
+const NO_INPUT: &str = "no input";
+const OLD_DATA: &str = "old data";
+const MISSING_ACL: &str = "missing ACL";
+
+/// The words for a rule whose name would be a riddle. Other rules are named as they are, such as `no leader`.
+const REASONS: [(&str, &str); 20] = [
+    ("usual_peak", "usual wait"),
+    ("no_trend", "no trend yet"),
+    ("watched_shortly", "too little data"),
+    ("unresolved", "no recovery seen"),
+    ("silent", "commit overdue"),
+    ("no_members", "no consumer"),
+    ("commits_nothing", "no commits seen"),
+    ("no_commit", "no commit yet"),
+    ("not_initialised", "not read yet"),
+    ("maybe_lost", "1 offset expired"),
+    ("skipped", "skipped a record"),
+    ("idle", "idle members"),
+    ("storm", "many rebalances"),
+    ("nothing_arrives", "some get no input"),
+    ("uneven", "uneven partitions"),
+    ("problems", "partly unreadable"),
+    ("stale", OLD_DATA),
+    ("no_offsets", "commits no offsets"),
+    ("needs_log", MISSING_ACL),
+    ("hidden", MISSING_ACL),
+];
+
+/// A note's third wording leaves something out, which pays only if every highlight then has room.
+const PLAIN_WORDINGS: usize = 2;
+const ALL_WORDINGS: usize = 3;
+
+struct Note {
+    style: Style,
+    /// The longest first.
+    wordings: Vec<String>,
+}
+
+impl Note {
+    fn new(style: Style, words: impl Into<String>) -> Self {
+        Self { style, wordings: vec![words.into()] }
+    }
+}
+
+/// As many whole notes as fit, in their short forms if that saves one.
+pub(super) fn cell(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let notes = notes(row, cx);
+    let showing = |count: usize| {
+        let (shown, hidden) = notes.split_at(count);
+        // A highlight without room leaves its colour in the row, so that the user opens the group.
+        if !hidden.iter().any(|note| note.style == cx.look.theme.highlight()) {
+            return within(shown, cx.room, ALL_WORDINGS);
+        }
+        let ellipsis = cx.look.text("…");
+        // Without the noun, the count would seem to continue the note before it, such as a number of rebalances.
+        let signs =
+            [format!(", {}", plural(hidden.len(), "more note")), format!(", {ellipsis}"), ellipsis.into_owned()];
+        signs.into_iter().find_map(|sign| {
+            Some(within(shown, cx.room.checked_sub(text::width(&sign))?, PLAIN_WORDINGS)?.then(cx.highlighted(sign)))
+        })
+    };
+    let first = || Some(Cell::from(notes.first()?.wordings.last()?.clone()).styled(notes[0].style));
+    (1..=notes.len()).rev().find_map(showing).or_else(first).unwrap_or_default()
+}
+
+/// The width at which the row shows its highlights, and the notes before them.
+pub(super) fn width_for_highlights(row: GroupRow<'_>, cx: &Context<'_>) -> usize {
+    let notes = notes(row, cx);
+    let highlights = (0..notes.len()).filter(|index| notes[*index].style == cx.look.theme.highlight());
+    let widths = highlights.map(|last| joined_width(notes[..=last].iter().filter_map(|note| note.wordings.last())));
+    widths.filter(|width| *width <= MOST_WIDTH_FOR_HIGHLIGHTS).max().unwrap_or(0)
+}
+
+/// The width of these notes with commas between them.
+fn joined_width<'a>(wordings: impl Iterator<Item = &'a String>) -> usize {
+    wordings.map(|words| text::width(words) + ", ".len()).sum::<usize>().saturating_sub(", ".len())
+}
+
+/// All of these notes in at most `room` cells, each in one of its first `wordings`. The last notes are shortened first.
+fn within(notes: &[Note], room: usize, wordings: usize) -> Option<Cell> {
+    let mut chosen: Vec<&String> = notes.iter().map(|note| &note.wordings[0]).collect();
+    let width = |chosen: &[&String]| joined_width(chosen.iter().copied());
+    for brevity in 1..wordings {
+        for (index, note) in notes.iter().enumerate().rev() {
+            if width(&chosen) > room {
+                chosen[index] = note.wordings.get(brevity).unwrap_or(chosen[index]);
+            }
+        }
+    }
+    if width(&chosen) > room {
+        return None;
+    }
+    let cells = notes.iter().zip(chosen).map(|(note, words)| Cell::from(words.clone()).styled(note.style));
+    cells.reduce(|all, next| all.then(", ").then(next))
+}
+
+/// The most important first. A narrow column has room for one or two.
+fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'_>) -> Vec<Note> {
+    let (plain, highlight) = (cx.look.style(Role::Text), cx.look.theme.highlight());
+    let lost = lost(group).filter(|_| !cx.is_print);
+    let lost = lost.map(|lost| Note::new(cx.look.style(Role::Critical), format!("lost {}", count(lost))));
+    let storm = rebalance::storm(group, cx.look).map(|(count, time)| {
+        let mut wordings = vec![format!("{count} rebalances in {time}"), format!("{count} rebalances/{time}")];
+        // Only another highlight is worth more than the period.
+        if group.idle > 0 || has_metadata_news {
+            wordings.push(format!("{count} rebalances"));
+        }
+        Note { style: highlight, wordings }
+    });
+    let idle = (group.idle > 0).then(|| Note::new(highlight, format!("{} idle", group.idle)));
+    let hash = has_metadata_news.then(|| hash_note(group, cx));
+    let cause =
+        (is_in_trouble(group) && !cx.is_print).then(|| cause(group)).flatten().map(|words| Note::new(plain, words));
+    let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(plain, LAG_GROWS));
+    let silence = group.severity_assessment().reported_time_without_new_records().map(|time| Note {
+        style: if is_in_trouble(group) { cx.look.style(Role::Warn) } else { plain },
+        wordings: vec![format!("{NO_INPUT} for {}", round_time(time)), NO_INPUT.to_owned()],
+    });
+    let excuse = if cx.is_print { None } else { excuse_note(group, plain) };
+    // In print, the column WHY has the reason.
+    let reason = if cx.is_print || cause.is_some() { None } else { reason(group).map(|words| Note::new(plain, words)) };
+    // The verdict of a row with old data is UNKNOWN, whatever it was.
+    let old = (!cx.is_fresh).then(|| Note::new(plain, OLD_DATA));
+    let reason = if old.is_some() { None } else { reason };
+    [old, lost, storm, idle, cause, silence, hash, reason, grows, excuse].into_iter().flatten().collect()
+}
+
+/// Why a group is UNKNOWN, or OK but not green, unless another note says that.
+fn reason(group: &GroupView) -> Option<String> {
+    let judgement = &group.judgement;
+    let is_explained =
+        group.severity_assessment().reported_time_without_new_records().is_some() || noted_excuse(group).is_some();
+    let has_other_note = group.idle > 0 || group.rebalance_count_in_storm().is_some() || group.is_falling_behind();
+    let finding = match judgement.verdict {
+        _ if is_explained => None,
+        Verdict::Unknown => judgement.lead(),
+        Verdict::Ok if judgement.severity != Severity::Ok && !has_other_note => {
+            judgement.reasons.iter().find(|finding| finding.severity == judgement.severity).or(judgement.lead())
+        }
+        _ => None,
+    };
+    let rule = finding?.reason.rule();
+    if matches!(rule, "not_read" | "problems") && group.problems.iter().any(Problem::is_access_gap) {
+        return Some(MISSING_ACL.to_owned());
+    }
+    let words = REASONS.iter().find(|(name, _)| *name == rule);
+    Some(words.map_or_else(|| rule.replace('_', " "), |(_, words)| (*words).to_owned()))
+}
+
+/// The excuse that a row names. For a drain, the verdict and the drain time say it all.
+fn noted_excuse(group: &GroupView) -> Option<&GrantedExcuse> {
+    group
+        .excuse_for_oldest_unread_record()
+        .filter(|granted| granted.earliest_expiring_excuse.excuse != LatenessExcuse::Drain)
+}
+
+/// Why late records are accepted. Those that are in no lag get their figures here.
+fn excuse_note(group: &GroupView, style: Style) -> Option<Note> {
+    let GrantedExcuse { earliest_expiring_excuse: claim, unread_records: waiting, .. } = noted_excuse(group)?;
+    let (_, why) = claim.excuse.json_name_and_label();
+    if !matches!(claim.excuse, LatenessExcuse::Abandoned(_) | LatenessExcuse::NoCommit) {
+        return Some(Note::new(style, why));
+    }
+    let records = count(waiting.records);
+    let lasting = waiting.oldest_record_age.at_least().map(|age| format!(" {}", duration(age))).unwrap_or_default();
+    Some(Note { style, wordings: vec![format!("{why}: {records} wait{lasting}"), format!("{why} {records}")] })
+}
+
+/// Whether a filter accepts the words of one of the notes. It has fields of its own for idle members and storms.
+pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> bool {
+    // A cause takes plans to find, so most searches must not ask for it.
+    let mut causes = CAUSES.iter().map(|(_, words)| *words).chain([UNEVEN_LAG, TOO_FEW_PARTITIONS, MAYBE_LONG_BATCH]);
+    (lost(group).is_some() && accepts("lost"))
+        || (group.is_falling_behind() && accepts(LAG_GROWS))
+        || (group.severity_assessment().reported_time_without_new_records().is_some() && accepts(NO_INPUT))
+        || noted_excuse(group)
+            .is_some_and(|granted| accepts(granted.earliest_expiring_excuse.excuse.json_name_and_label().1))
+        || reason(group).is_some_and(|words| accepts(&words))
+        || (group.newest_metadata_change_number().is_some() && accepts(metadata_change(group)))
+        || (is_in_trouble(group) && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
+}
+
+fn is_in_trouble(group: &GroupView) -> bool {
+    group.judgement.severity <= Severity::Warn
+}
+
+/// A single offset does not count, because it may be a transaction marker.
+fn lost(group: &GroupView) -> Option<u64> {
+    Some(group.unread_counts().lost()).filter(|lost| *lost > 1)
+}
+
+fn metadata_change(group: &GroupView) -> &'static str {
+    if hash_changes::is_hashed(group) { "hash changed" } else { "topic changed" }
+}
+
+fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {
+    let what = metadata_change(group);
+    let time = metadata::last_change_time(group).filter(|_| !cx.is_print);
+    let time = time.map(|wall| format!(" {}", cx.look.zone.minute(wall, cx.view.wall(cx.now)))).unwrap_or_default();
+    let mut wordings = vec![format!("{what}{time}"), what.to_owned()];
+    wordings.extend(hash_changes::is_hashed(group).then(|| "new hash".to_owned()));
+    Note { style: cx.look.theme.highlight(), wordings }
+}
+
+fn cause(group: &GroupView) -> Option<&'static str> {
+    let first = group.root_cause_advice()?;
+    if (first.is_from_remedy(&MORE_MEMBERS) || first.is_from_remedy(&SKEWED_LAG))
+        && first.supporting_fact_kind() == SupportingFactKind::Load
+    {
+        // More members may be the only cure that the client has, and still none is missing.
+        if group.is_unevenly_assigned() {
+            let is_overloaded = group
+                .current_member_loads()
+                .most_loaded_member()
+                .is_some_and(|(_, load)| load.produce_rate_over_capacity > 1.0);
+            return Some(if is_overloaded { "uneven load" } else { UNEVEN_LAG });
+        }
+        // No number of members helps. Beside "2 idle", "too few members" would be wrong.
+        if first.is_from_remedy(&MORE_MEMBERS) && first.figure("target").is_none() {
+            return Some(TOO_FEW_PARTITIONS);
+        }
+    }
+    if first.remedy == "silent_members"
+        && matches!(first.figure("alternative"), Some(Figure::Name(name)) if name.raw() == LONG_BATCH.name)
+    {
+        return Some(MAYBE_LONG_BATCH);
+    }
+    CAUSES.iter().find(|(remedy, _)| *remedy == first.remedy).map(|(_, words)| *words)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::released::advice::REMEDIES;
+
+    #[test]
+    fn each_reason_belongs_to_a_rule_and_fits() {
+        let manual = include_str!("../../../docs/reference/health-rules.md");
+        for (rule, words) in REASONS {
+            assert!(manual.contains(&format!("| `{rule}` |")) && words.len() <= LEAST_WIDTH, "{rule}");
+        }
+    }
+
+    #[test]
+    fn each_cause_belongs_to_a_remedy_and_fits() {
+        for (name, words) in CAUSES {
+            assert!(REMEDIES.iter().any(|remedy| remedy.name == name) && words.len() <= LEAST_WIDTH, "{name}");
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! Details of advice: each piece with the settings that it is about, and its source.
+
+use crate::diagnosis::cause::Setting;
+use crate::diagnosis::plan::PlannedChange;
+use crate::diagnosis::view::GroupView;
+use crate::model::{Tense, Wall};
+use crate::output::look::Look;
+use crate::output::tui::pages::Entry;
+use crate::output::wording::{advice, plan, plan_properties};
+
+/// The start of a group's page.
+pub(super) fn first_step(group: &GroupView) -> Vec<Entry> {
+    let entries = advice::commands(group).into_iter().map(|(label, text)| match label {
+        // They read like the file that they go into.
+        advice::PROPERTY => Entry::text(text),
+        _ => Entry::new(label, text),
+    });
+    Entry::section("Next step (y copies it)", entries.collect())
+}
+
+/// How to make a change. For the plan on screen, that is no command: `lagtop plan` would make a new one.
+pub(super) fn instruction(group: &GroupView, change: &PlannedChange) -> Option<String> {
+    match plan_properties::applicable(group) {
+        Some(plan) if change.question_for_assignor_switch().as_ref() == Some(&plan.question) => Some(
+            "the properties that y copies on the Assignment tab, for lagtop's examples/planned-assignor".to_owned(),
+        ),
+        _ => group.instruction_to_apply(change),
+    }
+}
+
+/// What changed around the group's open incident.
+pub(super) fn what_changed(group: &GroupView, now: Option<Wall>, look: &Look) -> Vec<Entry> {
+    let Some(changed) = group.incident_timeline() else { return Vec::new() };
+    let entries = changed.events.iter().map(|observation| {
+        let label = if group.is_explained_by(observation) { "explains it" } else { "seen" };
+        Entry::new(label, advice::observation(observation, Tense::Present, now, look))
+    });
+    Entry::section("What changed", entries.collect())
+}
+
+/// The text of a piece of advice without the sentence or clause `action`.
+fn without_action(text: &str, action: &str) -> Option<String> {
+    let (before, after) = text.split_once(action.trim_end_matches('.'))?;
+    let rest = format!("{before}{}", after.strip_prefix(['.', ':'])?.trim_start());
+    Some(if rest.is_empty() { "see Do".to_owned() } else { rest.trim_end().to_owned() })
+}
+
+/// What would help the group, without the `action` that Do has, and the commands and settings that `next_step` has.
+pub(super) fn of_group(group: &GroupView, action: Option<&str>, next_step: &[Entry], look: &Look) -> Vec<Entry> {
+    let is_new = |words: &str| {
+        !next_step.iter().any(|entry| matches!(entry, Entry::Text(line) | Entry::Pair(_, line) if line == words))
+    };
+    let has_properties = next_step.iter().any(|entry| matches!(entry, Entry::Text(_)));
+    let mut entries = Vec::new();
+    for advice in group.advice() {
+        let text = advice::sentence(advice, look);
+        entries
+            .push(Entry::new(advice.remedy, action.and_then(|action| without_action(&text, action)).unwrap_or(text)));
+        // The properties of the next step set the assignor.
+        let is_in_properties =
+            has_properties && advice.advised_option().and_then(PlannedChange::question_for_assignor_switch).is_some();
+        let is_repeated = |setting: &Setting| {
+            setting.value.as_ref().is_some_and(|value| {
+                is_in_properties || !is_new(&group.client_library().statement(setting.name, value))
+            })
+        };
+        let settings = advice.found.settings.iter().filter(|setting| !is_repeated(setting));
+        entries.extend(settings.map(|setting| Entry::new(format!("  {}", setting.name), value(setting))));
+        let is_shown_plan = advice.advised_option().is_some_and(PlannedChange::needs_custom_java_assignor)
+            && plan_properties::applicable(group).is_some();
+        let command = if is_shown_plan { None } else { advice.command() };
+        for (label, command) in [("  check first", advice.check_command()), ("  command", command)] {
+            entries.extend(command.filter(|command| is_new(command)).map(|command| Entry::new(label, command)));
+        }
+        let configuration = advice.suggested_config_lines().filter(|lines| lines.lines().any(is_new));
+        let lines = configuration.into_iter().flat_map(str::lines).enumerate();
+        entries.extend(lines.map(|(index, line)| Entry::new(if index == 0 { "  config.toml" } else { " " }, line)));
+        entries.push(Entry::new("  source", advice.source));
+    }
+    [Entry::section("What would help the group", entries), options(group, has_properties)].concat()
+}
+
+/// With `has_properties`, the page already has the settings of the marked option.
+fn options(group: &GroupView, has_properties: bool) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    for option in group.plan_options().options_to_display() {
+        let label = if Some(option) == group.plan_options().recommended() { "recommended" } else { "option" };
+        let effort = match option.obstacle {
+            _ if !option.helps() => String::new(),
+            Some(obstacle) => format!("; {obstacle}"),
+            None => format!("; takes {}", plan::effort(option, group.consumer_setup())),
+        };
+        entries.push(Entry::new(label, format!("{}: {}{effort}", option.label(), option.describe_effect())));
+        if !option.is_advisable() {
+            continue;
+        }
+        entries.extend(
+            option.scale_outs_omitted_from_label().iter().map(|pool| Entry::new("  scale", pool.describe_scale_out())),
+        );
+        if !has_properties || Some(option) != group.highlighted_option() {
+            entries.extend(instruction(group, &option.change).map(|setting| Entry::new("  set", setting)));
+        }
+    }
+    Entry::section("Options, the cheapest first", entries)
+}
+
+/// The value that would help, and the current one.
+fn value(setting: &Setting) -> String {
+    let least = if setting.at_least { "at least " } else { "" };
+    let now = match &setting.now {
+        Some(now) => format!("now {now}"),
+        None if setting.is_seen() => "see the text".to_owned(),
+        None => "no API shows its value".to_owned(),
+    };
+    setting.value.as_ref().map_or_else(|| now.clone(), |value| format!("{least}{value}; {now}"))
+}

@@ -1,0 +1,126 @@
+//! The list of groups, and the selected one below it: which one is in trouble, why, and whether another assignment would
+//! help.
+
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+
+use crate::diagnosis::view::{GroupHealthCounts, GroupView, NO_GROUPS, TallyPart};
+use crate::model::GroupState;
+use crate::output::look::theme::Role;
+use crate::output::table::Priority;
+use crate::output::table::groups::{GroupRow, Groups, PLAN_COLUMN, listed};
+use crate::output::table::sorting::Sort;
+use crate::output::tui::canvas::{Canvas, Label, Panel};
+use crate::output::tui::layout;
+use crate::output::tui::screens::{group, start, tally};
+use crate::output::tui::state::columns::Table;
+use crate::output::tui::state::filter::Field;
+use crate::output::tui::state::{Focus, Freshness, State};
+use crate::output::tui::widgets::table::Listed;
+use crate::output::wording::figures::plural;
+use crate::output::wording::selection::{NO_READERS, suggestion};
+
+/// From this width on, names and the trend give way to the main figures.
+const WITH_MAIN_FIGURES: u16 = 120;
+/// The priorities from that width on. The first column is a main figure only if some group has rebalanced.
+static MAIN_FIGURES: [(&str, Priority); 5] = [
+    ("rebalances", Priority::Essential(4)),
+    (PLAN_COLUMN, Priority::Essential(5)),
+    ("members", Priority::Essential(6)),
+    ("drains", Priority::Essential(7)),
+    ("trend", Priority::AfterHighlights),
+];
+
+pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
+    let areas = layout::of_list(state, area);
+    if state.freshness() == Freshness::Connecting && state.groups.is_empty() {
+        return start::draw(canvas, area, state);
+    }
+    tally::draw(canvas, areas.above, state);
+    let (table, muted) = (table(state), canvas.look.style(Role::Muted));
+    let panel = Panel {
+        top_right: Label(tally::totals(state), muted),
+        footer: Label(rest(state, &table).unwrap_or_default(), muted),
+        ..Panel::titled(title(state))
+    };
+    if state.groups.is_empty() {
+        let inner = panel.draw(canvas, areas.table.union(areas.below));
+        return canvas.paragraph(inner, &nothing(state), Style::new());
+    }
+    let inner = table.frame(canvas, areas.table, panel, &state.groups);
+    table.draw(canvas, inner);
+    if let Some(group) = state.selected_group() {
+        group::draw_in(canvas, &layout::below_list(state, areas.below), state, group);
+    }
+}
+
+/// `16 groups`, or `3 of at least 16 groups`.
+fn title(state: &State) -> String {
+    let Some(listing) = state.view.listing else { return "Groups".to_owned() };
+    let (selected, total) = (state.view.groups.len(), listing.total.max(state.view.groups.len()));
+    match (listing.complete, selected == total) {
+        (true, true) => plural(total, "group"),
+        (true, false) => format!("{selected} of {total} groups"),
+        (false, _) => format!("{selected} of at least {total} groups"),
+    }
+}
+
+/// That the groups which do not fit are fine, if that is so.
+fn rest(state: &State, table: &Listed<'_, Groups>) -> Option<String> {
+    let (counts, hidden) = (state.counts, state.groups.len() - table.rows.len());
+    let shown: GroupHealthCounts =
+        table.rows.iter().map(|it| TallyPart::of(it.row.group)).collect::<Vec<_>>().iter().collect();
+    let shows_all_trouble = (shown.critical, shown.warning, shown.unknown, shown.catching_up)
+        == (counts.critical, counts.warning, counts.unknown, counts.catching_up);
+    let verb = if hidden == 1 { "is" } else { "are" };
+    (hidden > 0 && shows_all_trouble && state.is_fresh()).then(|| format!("{hidden} more {verb} ok"))
+}
+
+pub(super) fn table(state: &State) -> Listed<'_, Groups> {
+    let rows = state.groups.visible();
+    table_of(state, rows.filter_map(|(_, index, selected)| Some((listed(state.view.groups.get(index)?), selected))))
+}
+
+/// A table of these groups, each with whether it is selected.
+pub(super) fn table_of<'a>(
+    state: &'a State,
+    groups: impl Iterator<Item = (&'a GroupView, bool)>,
+) -> Listed<'a, Groups> {
+    let has_default_columns =
+        state.columns.of(Table::Groups).is_none() && state.columns.page == 0 && state.group_sort == Sort::default();
+    let row = |(group, is_selected): (&'a GroupView, bool)| {
+        let (is_marked, has_metadata_news) = (state.marked.contains(&group.id), state.has_metadata_news(group));
+        let omits_state = has_default_columns && group.state == GroupState::Stable;
+        (
+            GroupRow { is_marked, omits_state, has_metadata_news, ..GroupRow::of(group) },
+            state.is_fresh_group(group),
+            is_selected,
+        )
+    };
+    let mut table = Listed::new(state, groups.map(row)).of_list(Focus::Groups, state.group_sort, Some(Table::Groups));
+    table.field = Some(Field::Group);
+    if state.size.0 >= WITH_MAIN_FIGURES {
+        let has_rebalances = state.view.groups.iter().any(|group| group.rebalances.frequency.per_hour > 0);
+        table.priorities = &MAIN_FIGURES[usize::from(!has_rebalances)..];
+    }
+    table
+}
+
+/// Why the table is empty.
+fn nothing(state: &State) -> String {
+    if !state.filter().is_empty() {
+        return state.filter().nothing("group");
+    }
+    match state.view.listing {
+        None => "Nothing read yet.".to_owned(),
+        Some(listing) if !listing.complete => {
+            "No group matches the selection yet. The list of groups is incomplete; 3 shows why.".to_owned()
+        }
+        Some(listing) if listing.total > 0 => match suggestion(&state.view) {
+            Some(near) => format!("No group matches --group; {near}"),
+            None if state.selects_topics => NO_READERS.to_owned(),
+            None => "No group matches --group and --exclude-group.".to_owned(),
+        },
+        Some(_) => NO_GROUPS.to_owned(),
+    }
+}

@@ -1,0 +1,58 @@
+//! `:watch` and `:group`: which groups are watched, and going to one by its name.
+
+use crate::model::Name;
+use crate::model::frame::{Order, Settings};
+use crate::output::tui::state::State;
+use crate::output::tui::state::filter::Filter;
+use crate::output::tui::update::go::{leave_to_groups, open};
+use crate::output::tui::update::{Effect, arrange};
+
+/// Replaces the selection, and shows the list of groups.
+pub(super) fn watch(state: &mut State, patterns: Vec<String>, effects: &mut Vec<Effect>) {
+    let Some(selection) = &mut state.reselection else { return };
+    selection.patterns.clone_from(&patterns);
+    state.page = None;
+    leave_to_groups(state);
+    state.say(format!("asking for {}", Name::new(patterns.join(","))));
+    effects.push(Effect::Order(Order::Settings(Settings { groups: patterns, ..Settings::default() })));
+}
+
+/// Opens a group. One that is not watched is added to the selection first.
+pub(super) fn go_to_group(state: &mut State, id: Name, effects: &mut Vec<Effect>) {
+    if state.view.group(&id).is_none()
+        && let Some(selection) = &mut state.reselection
+        && let Some(patterns) = selection.adding(id.raw())
+    {
+        selection.awaited = Some(id);
+        return watch(state, patterns, effects);
+    }
+    select_and_open(state, &id);
+}
+
+/// Opens the group that was added, once the view has it.
+pub(super) fn open_awaited(state: &mut State) {
+    let Some(selection) = &mut state.reselection else { return };
+    if let Some(id) = selection.awaited.take_if(|id| state.view.group(id).is_some()) {
+        select_and_open(state, &id);
+    }
+}
+
+/// A group that appears later must not take the screen from the user.
+pub(super) fn stop_awaiting(state: &mut State) {
+    if let Some(selection) = &mut state.reselection {
+        selection.awaited = None;
+    }
+}
+
+fn select_and_open(state: &mut State, id: &Name) {
+    state.page = None;
+    leave_to_groups(state);
+    // The cursor can only be on a row that the filter lets through.
+    if !state.groups.contains(id) {
+        state.groups.filter = Filter::default();
+        arrange(state, false);
+    }
+    // Opening comes first: it keeps a what-if question only if the cursor was on this group.
+    open(state, id.clone());
+    state.groups.select_key(id);
+}

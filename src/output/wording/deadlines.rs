@@ -1,0 +1,32 @@
+//! Forecasts as times on the clock.
+
+use std::time::Duration;
+
+use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::view::GroupView;
+use crate::model::{Wall, Zone};
+use crate::output::wording::figures::Precision;
+use crate::output::wording::plan::advised_wait;
+
+/// When the backlog should be gone: `at about 03:25`, `between 03:16 and 03:21`, or `at 03:32 or later`. `now` is the time
+/// of the forecast. A group that has missed one such time gets no second one.
+pub(crate) fn drained_at(group: &GroupView, now: Wall, zone: &Zone) -> Option<String> {
+    let time = match group.drains?.group.drain {
+        Drain::In(time) => time,
+        _ => advised_wait(group)?,
+    };
+    if group.severity_assessment().missed_drain_deadline.is_some() {
+        return None;
+    }
+    let (low, high) = group.drain_range.unwrap_or((time, time));
+    let clock = |ahead: Duration| {
+        // Rounded up to a minute, so that the time is never in the past.
+        let then = now.plus(ahead.saturating_add(Duration::from_secs(59)));
+        if zone.date(then) == zone.date(now) { zone.minute(then, Some(now)) } else { zone.time(then, Some(now)) }
+    };
+    Some(match Precision::of((low, high)) {
+        Precision::Range if clock(low) != clock(high) => format!("between {} and {}", clock(low), clock(high)),
+        Precision::About | Precision::Range => format!("at about {}", clock(low + high.saturating_sub(low) / 2)),
+        Precision::LowerBound => format!("at {} or later", clock(low)),
+    })
+}

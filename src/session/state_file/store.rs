@@ -1,0 +1,214 @@
+//! The file on disk: its lock, reading it, setting it aside, and replacing it in one step.
+
+use std::fs::{self, File, TryLockError};
+use std::io::{self, BufWriter, ErrorKind};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
+
+use thiserror::Error;
+
+use super::Warn;
+use super::entries::{Entries, Scope};
+use super::format::{self, FormatError, Section};
+use crate::model::Wall;
+use crate::support::set_aside::{self, beside};
+
+use crate::diagnosis::monitor::SavedState;
+use crate::model::name::safe;
+use crate::support::text_file;
+
+/// Enough for the most groups that a frame may have.
+const MAX_FILE_BYTES: u64 = 256 << 20;
+/// A `check` from cron must report a loss more than once, or its scheduler would never notify anybody.
+const LOSS_IS_NEWS_FOR: Duration = Duration::from_secs(24 * 3600);
+
+/// Why a file has no state that this process can use.
+#[derive(Debug, Error)]
+enum ReadError {
+    /// Its content may be fine, so it stays where it is.
+    #[error("{0}")]
+    Inaccessible(io::Error),
+    /// The path may be mistyped, so it stays where it is, too.
+    #[error("it is no state file; name another one with --state")]
+    NoState,
+    #[error(transparent)]
+    Format(#[from] FormatError),
+}
+
+#[derive(Debug, Error)]
+enum SaveError {
+    #[error("another process holds its lock, so this one only reads it")]
+    Locked,
+    #[error("{0}. lagtop goes on, but a restart would forget what it knows")]
+    Io(#[from] io::Error),
+}
+
+pub(super) struct Store {
+    path: PathBuf,
+    warn: Warn,
+    /// `None` while this process only reads.
+    lock: Option<File>,
+    pub entries: Entries,
+    /// There is a file that could not be read.
+    is_unread: bool,
+    /// The last warning, so that one cause is not repeated each minute.
+    warned: Option<String>,
+}
+
+impl Store {
+    /// Takes the lock if it is free, and reads the file.
+    pub(super) fn open(path: &Path, scope: Scope, warn: Warn) -> Self {
+        let mut store = Self::new(path, scope, warn);
+        if store.take_lock_and_read().is_err() {
+            // The first save says why.
+            store.read_without_lock();
+        }
+        store
+    }
+
+    pub(super) fn read_only(path: &Path, warn: Warn) -> Self {
+        let mut store = Self::new(path, Scope::default(), warn);
+        store.read_without_lock();
+        store
+    }
+
+    fn new(path: &Path, scope: Scope, warn: Warn) -> Self {
+        // A rename would replace a symbolic link, and not the file behind it.
+        let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+        Self { path, warn, lock: None, entries: Entries::new(scope), is_unread: false, warned: None }
+    }
+
+    /// Until when it is a problem that an earlier state is missing.
+    pub(super) fn lost_until(&self) -> Option<Wall> {
+        if self.is_unread {
+            return Some(Wall::from(SystemTime::now()).plus(LOSS_IS_NEWS_FOR));
+        }
+        // One that can be read is somebody's backup: lagtop would not have set it aside.
+        let present = set_aside::names(&self.path).take_while(|path| path.exists());
+        let unusable = present.filter(|path| matches!(read(path), Err(ReadError::Format(_))));
+        // A rename sets the time of the last change of status.
+        let renamed = unusable.filter_map(|path| Some(path.metadata().ok()?.ctime())).max()?;
+        Some(Wall(renamed.saturating_mul(1000)).plus(LOSS_IS_NEWS_FOR))
+    }
+
+    /// Writes this state, unless another process holds the lock. Returns whether it did.
+    pub(super) fn save(&mut self, state: &SavedState) -> bool {
+        let result = self.try_save(state);
+        match &result {
+            Ok(()) => self.warned = None,
+            Err(error) => self.warn_once(&format!("is not written: {error}")),
+        }
+        result.is_ok()
+    }
+
+    fn try_save(&mut self, state: &SavedState) -> Result<(), SaveError> {
+        // A `check` may have held the lock when the exporter started.
+        if self.lock.is_none() {
+            self.take_lock_and_read()?;
+        }
+        self.entries.update(state);
+        let temporary = beside(&self.path, "new");
+        let written =
+            write(&temporary, &self.path, &self.entries.sections).and_then(|()| fs::rename(&temporary, &self.path));
+        if written.is_err() {
+            // Half a file would only keep a full disk full.
+            let _ = fs::remove_file(&temporary);
+        }
+        Ok(written?)
+    }
+
+    /// The lock is on a file of its own, because each save replaces the state file.
+    fn take_lock_and_read(&mut self) -> Result<(), SaveError> {
+        require_regular_file(&self.path)?;
+        // Not even a lock file belongs beside a file of another kind.
+        if !beside(&self.path, "lock").exists()
+            && let Err(error @ ReadError::NoState) = read(&self.path)
+        {
+            return Err(io::Error::other(error).into());
+        }
+        let path = beside(&self.path, "lock");
+        // Another user's lock file can still be opened for reading, which shows whether it is held.
+        let lock = File::options()
+            .create(true)
+            .append(true)
+            .open(&path)
+            .or_else(|error| File::open(&path).map_err(|_| error))?;
+        lock.try_lock().map_err(|error| match error {
+            TryLockError::WouldBlock => SaveError::Locked,
+            TryLockError::Error(error) => SaveError::Io(error),
+        })?;
+        self.entries.sections = match read(&self.path) {
+            Ok(sections) => sections,
+            Err(ReadError::Format(why)) => {
+                let name = set_aside::rename(&self.path)?;
+                self.warn_once(&format!("was set aside as {}: {why}. lagtop starts anew", name.display()));
+                Vec::new()
+            }
+            Err(error) => return Err(io::Error::other(error).into()),
+        };
+        self.lock = Some(lock);
+        Ok(())
+    }
+
+    fn read_without_lock(&mut self) {
+        match read(&self.path) {
+            Ok(sections) => self.entries.sections = sections,
+            Err(error) => {
+                self.is_unread = true;
+                self.warn_once(&format!("is not used: {error}"));
+            }
+        }
+    }
+
+    fn warn_once(&mut self, what: &str) {
+        let text = safe(&format!("the state file {} {what}", self.path.display())).into_owned();
+        if self.warned.as_ref() != Some(&text) {
+            (self.warn)(&text);
+            self.warned = Some(text);
+        }
+    }
+}
+
+/// A folder or a device must be neither read nor replaced.
+fn require_regular_file(path: &Path) -> io::Result<()> {
+    match path.metadata() {
+        Ok(metadata) if !metadata.is_file() => Err(io::Error::other("it is no regular file; name one with --state")),
+        _ => Ok(()),
+    }
+}
+
+/// Empty at a first start.
+fn read(path: &Path) -> Result<Vec<Section>, ReadError> {
+    let file = match require_regular_file(path).and_then(|()| File::open(path)) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
+        file => file.map_err(ReadError::Inaccessible)?,
+    };
+    let bytes = text_file::read_bytes(file, MAX_FILE_BYTES).map_err(|_| ReadError::NoState)?;
+    if !bytes.is_empty() && bytes.iter().all(|byte| *byte == 0) {
+        return Err(FormatError::Zeroed.into());
+    }
+    let text = text_file::read(&bytes[..], MAX_FILE_BYTES).map_err(|_| ReadError::NoState)?;
+    // `touch` and `mktemp` make an empty one.
+    if text.trim().is_empty() {
+        return Ok(Vec::new());
+    }
+    if format::is_state(&text) { Ok(format::decode(&text)?) } else { Err(ReadError::NoState) }
+}
+
+/// The new file gets the mode of the one that it `replaces`. A first one is private, since it names groups and topics.
+fn write(path: &Path, replaces: &Path, sections: &[Section]) -> io::Result<()> {
+    let (first, others) = sections.split_first().ok_or(ErrorKind::InvalidInput)?;
+    // What a killed process has left may be a link, or belong to another user.
+    let _ = fs::remove_file(path);
+    let file = File::options().write(true).create_new(true).mode(0o600).open(path)?;
+    if let Ok(before) = replaces.metadata() {
+        // A run as root must not take the file away from the exporter's user. Others may not change owners.
+        let _ = std::os::unix::fs::fchown(&file, Some(before.uid()), Some(before.gid()));
+        file.set_permissions(before.permissions())?;
+    }
+    let mut out = BufWriter::new(file);
+    format::encode(&mut out, first, others)?;
+    // Without this, a crash of the machine could leave an empty file under the new name.
+    out.into_inner()?.sync_all()
+}

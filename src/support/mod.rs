@@ -1,0 +1,10 @@
+//! Small services of the operating system that several wings need: time, files, and writing without waiting. They know
+//! nothing of Kafka.
+
+pub(crate) mod background_writer;
+pub mod clock;
+#[cfg(test)]
+pub(crate) mod generated_docs;
+pub mod journal;
+pub(crate) mod set_aside;
+pub(crate) mod text_file;
