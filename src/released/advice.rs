@@ -192,7 +192,7 @@ impl Situation<'_> {
             if let Reason::Remark(remark) = finding.reason
                 && let RemarkContent::NoInput(lasting) = remark.content()
             {
-                group.lazy_advice.assessment.severity_reason = SeverityReason::InputStopped(lasting);
+                group.diagnosis_mut().reasoning.severity_reason = SeverityReason::InputStopped(lasting);
             }
         }
         group

@@ -1,18 +1,11 @@
 //! The released paths under `health`. Their items lie in the stages.
 
-pub use crate::diagnosis::evidence::Direction;
-pub use crate::diagnosis::evidence::LogHistory;
-pub use crate::diagnosis::evidence::Outlook;
-pub use crate::diagnosis::evidence::Rate;
-pub use crate::diagnosis::evidence::Reset;
-pub use crate::diagnosis::evidence::Samples;
-pub use crate::diagnosis::evidence::TimeLag;
-pub use crate::diagnosis::evidence::{AgeTrend, Away, Between, Committed, Dormancy, Rewound, Skip, SkipCause};
-pub use crate::diagnosis::evidence::{Drain, MemberForecast, NoDrain};
-pub use crate::diagnosis::evidence::{LagTotals, PartitionFacts, PartitionLag};
-pub use crate::diagnosis::evidence::{Rule, Rules, Thresholds};
-pub use crate::diagnosis::plan::forecast::outlook::AHEAD;
-pub use crate::diagnosis::plan::forecast::{Forecast, Pace};
+pub use crate::diagnosis::evidence::{
+    AgeTrend, Away, Between, Committed, Direction, Dormancy, Drain, LagTotals, LogHistory, MemberForecast, NoDrain,
+    Outlook, PartitionFacts, PartitionLag, Rate, Reset, Rewound, Rule, Rules, Samples, Skip, SkipCause, Thresholds,
+    TimeLag,
+};
+pub use crate::diagnosis::forecast::{AHEAD, Forecast, Pace};
 pub use crate::diagnosis::rank::{Severity, Verdict};
 pub use crate::diagnosis::rebalances::change::Change;
 pub use crate::diagnosis::rebalances::idle::IdleReason;
@@ -23,7 +16,7 @@ pub use crate::released::partition_history::{self, PartitionHistory};
 
 pub mod forecast {
     pub use crate::diagnosis::evidence::{Drain, MemberForecast, NoDrain};
-    pub use crate::diagnosis::plan::forecast::{Forecast, Pace};
+    pub use crate::diagnosis::forecast::{Forecast, Pace};
 }
 
 pub mod freshness {
@@ -52,7 +45,7 @@ pub mod member_name {
 
 pub mod outlook {
     pub use crate::diagnosis::evidence::Outlook;
-    pub use crate::diagnosis::plan::forecast::outlook::AHEAD;
+    pub use crate::diagnosis::forecast::AHEAD;
 }
 
 pub mod rate {

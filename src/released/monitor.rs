@@ -17,25 +17,24 @@ pub(crate) mod metadata_paths {
 
 pub mod plan {
     pub use crate::diagnosis::evidence::Reset;
-    pub use crate::diagnosis::plan::{
-        Answer, Answered, Basis, Facts, LazyPlan, Question, QuestionError, rounded, what_if,
-    };
+    pub use crate::diagnosis::forecast::{Answered, Basis, Facts, rounded};
+    pub use crate::diagnosis::plan::{Answer, LazyPlan, Question, QuestionError, what_if};
 
     pub mod view {
         pub use crate::diagnosis::evidence::DrainView;
-        pub use crate::diagnosis::plan::forecast::pauses::Pauses;
+        pub use crate::diagnosis::plan::pauses::Pauses;
         pub use crate::diagnosis::plan::view::{Fit, MemberChange, PlanView, PlannedMember, Way};
     }
 }
 
 pub mod view {
-    pub use crate::diagnosis::cause::LazyAdvice;
     pub use crate::diagnosis::evidence::DrainView;
     pub use crate::diagnosis::evidence::{CommitSigns, PartitionRates};
-    pub use crate::diagnosis::plan::forecast::pauses::Pauses;
+    pub use crate::diagnosis::plan::pauses::Pauses;
     pub use crate::diagnosis::plan::view::{Fit, MemberChange, PlanView, PlannedMember, Way};
     pub use crate::diagnosis::rebalances::Summary as RebalanceView;
     pub use crate::diagnosis::verdict::Hidden;
+    pub use crate::diagnosis::view::LazyAdvice;
     pub use crate::diagnosis::view::{
         Breakdown, Caption, ClusterView, Consequence, Explanation, FarMember, Feed, GroupMetadata, GroupView,
         HashState, MemberView, MetadataChange, MetadataLine, NO_GROUPS, Noticed, Outcome, PackedRows, PartitionView,

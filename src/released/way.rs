@@ -3,7 +3,8 @@
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
-use crate::diagnosis::plan::{Basis, Options, PlanOption, PlanView, PlannedChange, Question, Way};
+use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::plan::{Options, PlanOption, PlanView, PlannedChange, Question, Way};
 
 impl Basis {
     /// How to get the plan, or come close to it, with a built-in assignor. `None` if none is better than the current

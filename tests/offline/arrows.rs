@@ -39,13 +39,18 @@ const WINGS: &[(&str, &[&str])] = &[
 const LAYERS: &[(&str, &str)] = &[
     ("support", "background_writer clock generated_docs journal set_aside text_file"),
     ("input", "kafka recording → collector → source"),
-    ("diagnosis", "rank tuning → rebalances → evidence → verdict → view → assessment → plan → cause → monitor"),
+    (
+        "diagnosis",
+        "rank tuning → rebalances → evidence → view → forecast → verdict → assessment → plan → cause → pipeline → monitor",
+    ),
     ("session", "playback state_file"),
     ("output", "look → wording → table → alerting report tui"),
 ];
 
-/// Files whose released types hold what later stages find, so that they may name those stages.
-const HOLD_LATER_STAGES: [&str; 2] = ["diagnosis/view/group", "diagnosis/rebalances/event"];
+/// The released types in these places hold what later stages find, and so may name those stages.
+const HOLD_LATER_STAGES: [&str; 2] = ["diagnosis/view/", "diagnosis/rebalances/event"];
+
+const STAGES: [&str; 7] = ["rebalances", "evidence", "forecast", "verdict", "assessment", "plan", "cause"];
 
 /// These have no clock, environment, randomness and I/O: time is an argument.
 const PURE: [&str; 6] = ["model", "assign", "metadata", "diagnosis", "output/wording", "output/table"];
@@ -135,7 +140,8 @@ fn wings_use_what_their_arrows_name() {
 #[test]
 fn a_module_uses_only_earlier_layers_of_its_wing() {
     let mut wrong = Vec::new();
-    for (place, text) in sources().iter().filter(|(place, _)| !HOLD_LATER_STAGES.contains(&place.as_str())) {
+    for (place, text) in &sources() {
+        let holds_later_stages = HOLD_LATER_STAGES.iter().any(|start| place.starts_with(start));
         let mut parts = place.split('/');
         let wing = parts.next().unwrap();
         let own = parts.next().unwrap();
@@ -144,13 +150,29 @@ fn a_module_uses_only_earlier_layers_of_its_wing() {
             let layer = layers.split(" → ").position(|layer| layer.split(' ').any(|name| name == module));
             layer.unwrap_or_else(|| panic!("{place}: {wing}::{module} is in no layer"))
         };
-        for other in used(text, &format!("crate::{wing}::")) {
+        let mut others = used(text, &format!("crate::{wing}::"));
+        // At the top of a module, `super` is the wing.
+        if matches!(parts.next(), None | Some("mod")) {
+            others.extend(used(text, "super::"));
+        }
+        others.retain(|other| !(holds_later_stages && STAGES.contains(&other.as_str())));
+        for other in others {
             if other != own && !other.is_empty() && layer_of(&other) >= layer_of(own) {
                 wrong.push(format!("{place} uses {other}, which does not come before {own}"));
             }
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// Only the pipeline fills a view. The stages read each other's results, and so cannot overwrite them.
+#[test]
+fn no_stage_gets_a_view_to_change() {
+    for (place, text) in sources() {
+        let is_stage = STAGES.iter().any(|stage| place.starts_with(&format!("diagnosis/{stage}/")));
+        let code = without_test_modules(&text);
+        assert!(!is_stage || !(code.contains("&mut GroupView") || code.contains("&mut ObservedGroup")), "{place}");
+    }
 }
 
 #[test]

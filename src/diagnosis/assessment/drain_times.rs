@@ -2,67 +2,97 @@
 
 use std::time::Duration;
 
+use super::judged::{JudgedGroup, JudgedRow};
 use crate::diagnosis::evidence::{
-    Direction, Drain, DrainView, LagTotals, MemberForecast, NoDrain, PartitionLag, Reset, StartPosition, Workload,
+    Direction, Drain, DrainView, LagTotals, MemberForecast, NoDrain, PartitionLag, Reset, StartPosition,
+};
+use crate::diagnosis::forecast::GroupForecast;
+use crate::diagnosis::forecast::uncertainty::{
+    MAX_RELATIVE_ERROR_TO_SHOW_DRAIN, MIN_RELATIVE_DRAIN_ERROR, likely_drain_range,
 };
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::view::{GroupView, MemberView, PartitionView, Rates};
+use crate::diagnosis::verdict::Judgement;
+use crate::diagnosis::view::{GroupView, MemberView, PartitionView};
 
-/// The smallest relative error that lagtop assumes for a drain time, however steady the measured rates were.
-const MIN_RELATIVE_DRAIN_ERROR: f64 = 0.05;
-/// The largest relative error at which a drain time is still shown. The real time is then 0.67 to 2 times the one
-/// shown.
-const MAX_RELATIVE_ERROR_TO_SHOW_DRAIN: f64 = 0.5;
 /// The relative error of a drain time that is assumed if the member's capacity is not being measured, but is taken from
 /// another member or from an earlier measurement.
 const DEFAULT_RELATIVE_DRAIN_ERROR: f64 = 0.4;
 
-/// The fraction by which the produce rate is expected to vary while a backlog drains, even if the rate was steady so
-/// far.
-const EXPECTED_PRODUCE_RATE_VARIATION: f64 = 0.1;
+/// The verdicts, trends and drain times that a group's members are shown with, and what follows from them for the group.
+#[derive(Debug, Default)]
+pub(crate) struct MemberAssessments {
+    /// In the order of the members.
+    pub by_member: Vec<MemberAssessment>,
+    pub direction: Direction,
+    pub drains: Option<DrainView>,
+    pub drain_range: Option<(Duration, Duration)>,
+    /// Why no assignment of the group has a drain time, if that is so.
+    pub no_drain: Option<NoDrain>,
+}
 
-/// Sets the lag trend and the drain time range of a group and its members, and removes drain times that lack evidence.
-/// Returns the reason if no assignment of this group can have a drain time.
-pub(crate) fn set_trends_and_drain_ranges(group: &mut GroupView, verdict: Verdict) -> Option<NoDrain> {
-    let partitions = &group.partitions;
-    group.direction = lag_trend_of_worst_partition(partitions.iter());
-    let start = group.lazy_plan.start_without_commit;
-    let (mut uncertain, mut lacks_start) = (false, false);
-    for member in &mut group.members {
-        let assigned = member.partitions.iter().flatten().filter_map(|index| partitions.get(*index));
-        member.direction = lag_trend_of_worst_partition(assigned.clone());
-        let needs_start = depends_on_start_offset(start, member.drain.drain, assigned.clone());
-        lacks_start |= needs_start;
-        member.drain = member.drain.withheld(reason_for_no_drain_time(
-            member.judgement.verdict,
-            &member.totals,
-            assigned,
-            needs_start,
-        ));
-        let too_wide = matches!(member.drain.drain, Drain::In(_))
-            && relative_drain_error(member) > MAX_RELATIVE_ERROR_TO_SHOW_DRAIN;
-        member.drain = withhold_if_unreliable(member.drain, member.direction, too_wide);
-        member.drain_range = likely_drain_range(member.drain.drain, relative_drain_error(member), member.rates);
-        uncertain |= member.drain.drain == Drain::None(NoDrain::Uncertain);
+#[derive(Debug)]
+pub(crate) struct MemberAssessment {
+    pub judgement: Judgement,
+    pub direction: Direction,
+    /// The member's forecast, unless that lacks evidence.
+    pub drain: MemberForecast,
+    pub drain_range: Option<(Duration, Duration)>,
+    depends_on_start_offset: bool,
+}
+
+impl MemberAssessment {
+    fn of(group: &JudgedGroup<'_>, member: &MemberView, judgement: Judgement) -> Self {
+        let indexes = member.partitions.iter().flatten().copied();
+        let assigned = indexes.clone().map(|index| &group.partitions[index]);
+        let direction = lag_trend_of_worst_partition(indexes.map(|index| group.row(index)));
+        let needs_start = depends_on_start_offset(group.start_position, member.drain.drain, assigned.clone());
+        let drain =
+            member.drain.withheld(reason_for_no_drain_time(judgement.verdict, &member.totals, assigned, needs_start));
+        let error = relative_drain_error(member);
+        let too_wide = matches!(drain.drain, Drain::In(_)) && error > MAX_RELATIVE_ERROR_TO_SHOW_DRAIN;
+        let drain = withhold_if_unreliable(drain, direction, too_wide);
+        let drain_range = likely_drain_range(drain.drain, error, member.rates);
+        Self { judgement, direction, drain, drain_range, depends_on_start_offset: needs_start }
     }
-    if group.members.is_empty() {
-        lacks_start = depends_on_start_offset(start, Drain::Unknown, partitions.iter());
-    }
-    // The forecast would count on the speed that a silent member had before it stopped.
-    let counts_on_silent_member = group.drains.is_some_and(|drains| drains.group.drain != Drain::Never)
-        && group.members.iter().any(|member| member.is_silent(partitions));
-    let why = reason_for_no_drain_time(verdict, &group.totals, partitions.iter(), lacks_start)
-        .or(counts_on_silent_member.then_some(NoDrain::Uncertain));
-    if let Some(drains) = &mut group.drains {
-        let too_wide = uncertain && matches!(drains.group.drain, Drain::In(_));
-        drains.group = withhold_if_unreliable(drains.group.withheld(why), group.direction, too_wide);
-        let draining = group.members.iter().filter(|member| matches!(member.drain.drain, Drain::In(_)));
+}
+
+impl MemberAssessments {
+    /// `judgements` are those of the members, and `verdict` is that of the group.
+    pub(super) fn of(group: &JudgedGroup<'_>, judgements: Vec<Judgement>, verdict: Verdict) -> Self {
+        let GroupForecast { members, drains, standalone_drain_range, .. } = group.forecast;
+        let by_member: Vec<MemberAssessment> = members
+            .iter()
+            .zip(judgements)
+            .map(|(member, judgement)| MemberAssessment::of(group, member, judgement))
+            .collect();
+        let direction = lag_trend_of_worst_partition(group.rows());
+        let lacks_start = if members.is_empty() {
+            depends_on_start_offset(group.start_position, Drain::Unknown, group.partitions.iter())
+        } else {
+            by_member.iter().any(|member| member.depends_on_start_offset)
+        };
+        // The forecast would count on the speed that a silent member had before it stopped.
+        let counts_on_silent_member = drains.is_some_and(|drains| drains.group.drain != Drain::Never)
+            && members.iter().any(|member| member.is_silent(&group.partitions));
+        let no_drain = reason_for_no_drain_time(verdict, &group.totals, group.partitions.iter(), lacks_start)
+            .or(counts_on_silent_member.then_some(NoDrain::Uncertain));
+        let has_uncertain_member = by_member.iter().any(|member| member.drain.drain == Drain::None(NoDrain::Uncertain));
+        let drains = drains.map(|drains| {
+            let too_wide = has_uncertain_member && matches!(drains.group.drain, Drain::In(_));
+            DrainView { group: withhold_if_unreliable(drains.group.withheld(no_drain), direction, too_wide), ..drains }
+        });
+        let draining = by_member.iter().filter(|member| matches!(member.drain.drain, Drain::In(_)));
         // A member without a range may be the last to finish.
         let slowest = draining.map(|member| member.drain_range).reduce(|a, b| Some((a?.0.max(b?.0), a?.1.max(b?.1))));
-        let has_drain_time = matches!(drains.group.drain, Drain::In(_));
-        group.drain_range = if has_drain_time { slowest.unwrap_or(group.drain_range) } else { None };
+        let has_drain_time = drains.is_some_and(|drains| matches!(drains.group.drain, Drain::In(_)));
+        let drain_range = if has_drain_time { slowest.unwrap_or(*standalone_drain_range) } else { None };
+        Self { by_member, direction, drains, drain_range, no_drain }
     }
-    why
+}
+
+/// Whether a group's lag rises, and its members read too little ever to catch up.
+pub(crate) fn is_overloaded(direction: Direction, drains: Option<DrainView>) -> bool {
+    direction == Direction::Rising && drains.is_some_and(|drains| drains.group.drain == Drain::Never)
 }
 
 impl GroupView {
@@ -78,7 +108,7 @@ impl GroupView {
     /// The (partitions, records) without a committed offset that forecasts count as backlog, because the group is taken
     /// to start at the earliest offset. The measured lag does not include these records.
     pub(crate) fn backlog_assumed_without_commit(&self) -> Option<(usize, u128)> {
-        if self.lazy_plan.start_without_commit.auto_offset_reset() == Reset::Earliest {
+        if self.diagnosis().start_position.auto_offset_reset() == Reset::Earliest {
             self.uncommitted_partitions_and_records()
         } else {
             None
@@ -89,7 +119,7 @@ impl GroupView {
     /// `auto.offset.reset` is unknown.
     pub(crate) fn backlog_if_reset_is_earliest(&self) -> Option<(usize, u128)> {
         let is_withheld = self.basis.as_ref()?.pace.none == Some(NoDrain::NotKnown) && !self.totals.at_least();
-        if is_withheld && self.lazy_plan.start_without_commit == StartPosition::Unknown {
+        if is_withheld && self.diagnosis().start_position == StartPosition::Unknown {
             self.uncommitted_partitions_and_records()
         } else {
             None
@@ -97,30 +127,12 @@ impl GroupView {
     }
 }
 
-/// Sets the drain time of a group whose consumers use `assign()` and so are not members.
-pub(crate) fn set_standalone_drain_time(group: &mut GroupView, workload: &Workload) {
-    let running = group.partitions.iter().any(|partition| partition.signs.unheld);
-    if !running {
-        return;
-    }
-    let Some(capacity) = workload.capacity else { return };
-    let Some(error) = workload.drain_rate_relative_error.map(|error| error.max(MIN_RELATIVE_DRAIN_ERROR)) else {
-        return;
-    };
-    let drain = match workload.demand.drain_time_at(capacity) {
-        Drain::In(_) if error > MAX_RELATIVE_ERROR_TO_SHOW_DRAIN => Drain::None(NoDrain::Uncertain),
-        drain => drain,
-    };
-    group.drains = Some(DrainView { group: MemberForecast { drain, assumed: false }, ..DrainView::default() });
-    group.drain_range = likely_drain_range(drain, error, group.rates);
-}
-
 /// The lag trend of the partition with the worst verdict. A consumer that catches up does not make up for another that
 /// falls behind.
-pub(crate) fn lag_trend_of_worst_partition<'a>(partitions: impl Iterator<Item = &'a PartitionView>) -> Direction {
+fn lag_trend_of_worst_partition<'a>(partitions: impl Iterator<Item = JudgedRow<'a>>) -> Direction {
     let ranked = partitions.filter(|partition| partition.lag.records().is_some()).map(|partition| {
-        let (judgement, backlog) = (&partition.judgement, partition.signs.owner_trend);
-        let direction = backlog.unwrap_or(partition.direction);
+        let judgement = partition.judgement;
+        let direction = partition.signs.owner_trend.unwrap_or(partition.direction);
         let severity = if judgement.verdict == Verdict::Ok { Severity::Ok } else { judgement.severity };
         let order = match direction {
             Direction::Rising => 0,
@@ -146,15 +158,6 @@ fn withhold_if_unreliable(forecast: MemberForecast, trend: Direction, too_wide: 
 /// The relative error of a member's drain time: 0.1 means ±10 %.
 fn relative_drain_error(member: &MemberView) -> f64 {
     member.drain_error.unwrap_or(DEFAULT_RELATIVE_DRAIN_ERROR).max(MIN_RELATIVE_DRAIN_ERROR)
-}
-
-/// The shortest and the longest likely drain time around the forecast `drain`, whose relative error is `error`. The
-/// range widens as the consume rate in `rates` nears the produce rate. `None` if the range is too wide to help.
-fn likely_drain_range(drain: Drain, error: f64, rates: Rates) -> Option<(Duration, Duration)> {
-    let Drain::In(time) = drain else { return None };
-    let (input, output) = (rates.written?.per_second, rates.consumed?.per_second);
-    let error = error + EXPECTED_PRODUCE_RATE_VARIATION * input / (output - input).max(f64::EPSILON);
-    (error <= MAX_RELATIVE_ERROR_TO_SHOW_DRAIN).then(|| (time.div_f64(1.0 + error), time.div_f64(1.0 - error)))
 }
 
 /// Whether a consumer's drain time depends on its unknown start offset in partitions that have no commit yet.

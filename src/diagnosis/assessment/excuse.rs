@@ -8,15 +8,16 @@ use std::fmt;
 use std::mem::discriminant;
 use std::time::Duration;
 
+use super::judged::{JudgedGroup, JudgedRow};
 use super::lateness::{Lateness, UnreadRecords};
-use crate::diagnosis::evidence::forecast::drains_within;
+use crate::diagnosis::evidence::drain_time::drains_within;
 use crate::diagnosis::evidence::learned::RaisedLimit;
 use crate::diagnosis::evidence::{
     AgeTrend, Dormancy, Drain, PartitionEvidence, PartitionLag, TimeLagLimit, is_blocked_by_transaction,
 };
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::tuning::LONG_TRANSACTION;
-use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::diagnosis::view::{ObservedGroup, PartitionView};
 use crate::model::At;
 use crate::model::figures::{count, duration};
 
@@ -114,17 +115,17 @@ pub(super) struct ExcuseContext {
 
 /// The possible reasons not to warn about a partition's late records, in the order in which they are tried.
 fn candidate_excuses(
-    group: &GroupView,
-    row: &PartitionView,
+    group: &JudgedGroup<'_>,
+    row: JudgedRow<'_>,
     evidence: &PartitionEvidence,
     terms: ExcuseContext,
 ) -> Vec<ExcuseWithDeadline> {
-    if let Some(excuse) = excuse_if_abandoned_or_dormant(group, row) {
+    if let Some(excuse) = excuse_if_abandoned_or_dormant(group, &row) {
         return vec![ExcuseWithDeadline { excuse, deadline: None }];
     }
     let drains = evidence.recovery.and_then(|share| share.drains_in).is_some_and(|time| time <= terms.drain_within);
     // The member's forecast also knows the limits of single partitions.
-    let is_held_up = row.owner.and_then(|owner| group.members.get(owner)).is_some_and(|member| {
+    let is_held_up = row.owner.and_then(|owner| group.forecast.members.get(owner)).is_some_and(|member| {
         matches!(member.drain.drain, Drain::In(_) | Drain::Never)
             && !drains_within(member.drain.drain, terms.drain_within)
     });
@@ -133,13 +134,13 @@ fn candidate_excuses(
     if row.judgement.verdict == Verdict::CatchingUp {
         return drain.into_iter().collect();
     }
-    let mut candidates = excuses_without_forecast(group, row, evidence, terms.now);
+    let mut candidates = excuses_without_forecast(group, &row, evidence, terms.now);
     candidates.extend(drain);
     candidates
 }
 
 pub(super) fn has_excuse_without_forecast(
-    group: &GroupView,
+    group: &ObservedGroup,
     row: &PartitionView,
     evidence: &PartitionEvidence,
     now: At,
@@ -149,7 +150,7 @@ pub(super) fn has_excuse_without_forecast(
 
 /// The possible excuses that rest only on what lagtop has seen.
 fn excuses_without_forecast(
-    group: &GroupView,
+    group: &ObservedGroup,
     row: &PartitionView,
     evidence: &PartitionEvidence,
     now: At,
@@ -232,9 +233,9 @@ pub(crate) struct Excuses {
 }
 
 impl Excuses {
-    pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], terms: ExcuseContext) -> Self {
+    pub(super) fn of(group: &JudgedGroup<'_>, evidence: &[PartitionEvidence], terms: ExcuseContext) -> Self {
         let (mut granted, mut refused) = (Vec::<GrantedExcuse>::new(), None);
-        for (partition, (row, evidence)) in group.partitions.iter().zip(evidence).enumerate() {
+        for (partition, (row, evidence)) in group.rows().zip(evidence).enumerate() {
             let lateness = Lateness::of(row, evidence, group.thresholds.time_lag, group.thresholds.lag);
             // In the first poll, the records of an abandoned topic may have no known age, and no lag includes them.
             let is_unseen = lateness == Lateness::Unknown && matches!(row.lag, PartitionLag::Abandoned { .. });
@@ -275,7 +276,7 @@ impl Excuses {
 
 /// The reason not to warn about a partition that no consumer is meant to read: its topic is abandoned, or its group is
 /// dormant.
-pub(super) fn excuse_if_abandoned_or_dormant(group: &GroupView, row: &PartitionView) -> Option<LatenessExcuse> {
+pub(super) fn excuse_if_abandoned_or_dormant(group: &ObservedGroup, row: &PartitionView) -> Option<LatenessExcuse> {
     if is_in_abandoned_topic(group, row) {
         return Some(LatenessExcuse::Abandoned(group.thresholds.abandoned_after));
     }
@@ -284,7 +285,7 @@ pub(super) fn excuse_if_abandoned_or_dormant(group: &GroupView, row: &PartitionV
 
 /// Whether a partition's topic is abandoned. Only partitions with a commit are marked as abandoned, so a partition
 /// without one follows the other partitions of its topic.
-fn is_in_abandoned_topic(group: &GroupView, row: &PartitionView) -> bool {
+fn is_in_abandoned_topic(group: &ObservedGroup, row: &PartitionView) -> bool {
     let is_abandoned = |row: &PartitionView| matches!(row.lag, PartitionLag::Abandoned { .. });
     if group.totals.abandoned == 0 || !matches!(row.lag, PartitionLag::NoCommit { .. }) {
         return is_abandoned(row);

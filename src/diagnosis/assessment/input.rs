@@ -6,7 +6,7 @@ use super::{AssessmentContext, AssessmentMemory};
 use crate::diagnosis::evidence::learned::saved::LastProducedRecord;
 use crate::diagnosis::evidence::logs::inflow::{ProducerActivity, ProducerStop};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::view::GroupView;
+use crate::diagnosis::view::ObservedGroup;
 use crate::model::Name;
 
 /// A period in which none of a group's topics received a record. One silent topic does not count, because a retry topic
@@ -20,13 +20,13 @@ pub(crate) struct ProducerSilence {
     pub max_silence: Duration,
 }
 
-fn topics(group: &GroupView) -> impl Iterator<Item = &Name> {
+fn topics(group: &ObservedGroup) -> impl Iterator<Item = &Name> {
     group.partitions.chunk_by(|a, b| a.topic == b.topic).map(|rows| &rows[0].topic)
 }
 
 /// Finds the group's topics that have stopped receiving records, and describes the one that was busiest before.
 pub(super) fn busiest_topic_with_producer_stop(
-    group: &GroupView,
+    group: &ObservedGroup,
     conditions: &AssessmentContext<'_>,
 ) -> Option<ProducerStop> {
     let stops = topics(group)
@@ -37,7 +37,7 @@ pub(super) fn busiest_topic_with_producer_stop(
 /// Updates the time of the last record for a group with a `max-silence` setting, and returns how long no record has
 /// been produced since. The time is saved across restarts of lagtop, unlike the history of the log end offsets.
 pub(super) fn track_producer_silence(
-    group: &GroupView,
+    group: &ObservedGroup,
     memory: &mut AssessmentMemory<'_>,
     conditions: &AssessmentContext<'_>,
 ) -> Option<ProducerSilence> {

@@ -2,6 +2,7 @@
 
 use super::excuse::{excuse_if_abandoned_or_dormant, has_excuse_without_forecast, is_blocked_by_open_transaction};
 use super::floor::BacklogHistory;
+use super::judged::{JudgedGroup, JudgedRow};
 use super::lateness::Lateness;
 use crate::diagnosis::evidence::recovery::{GroupBacklog, RecoveryPoll};
 use crate::diagnosis::evidence::{AgeTrend, PartitionEvidence, PartitionLag, TimeLag};
@@ -9,21 +10,21 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::NEGLIGIBLE_LAG;
 use crate::diagnosis::verdict::incident::Incidents;
 use crate::diagnosis::verdict::{Finding, Reason};
-use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::diagnosis::view::{ObservedGroup, PartitionView};
 use crate::model::At;
 
 /// Whether a partition has unread records that a consumer can read, and that one is surely meant to read.
-fn has_work(group: &GroupView, row: &PartitionView, evidence: &PartitionEvidence) -> bool {
+fn has_work(group: &ObservedGroup, row: JudgedRow<'_>, evidence: &PartitionEvidence) -> bool {
     // The rules only warn about records without a consumer if the group may be retired, or may have dropped their topic.
     let may_be_given_up = |finding: &Finding| {
         matches!(finding.reason, Reason::Readers(_))
             && (finding.severity, finding.verdict) == (Severity::Warn, Verdict::Stopped)
     };
     row.lag.records() > Some(NEGLIGIBLE_LAG.unsigned_abs())
-        && !is_blocked_by_open_transaction(row)
+        && !is_blocked_by_open_transaction(&row)
         && !evidence.awaits_transaction
         && !row.judgement.reasons.iter().any(may_be_given_up)
-        && excuse_if_abandoned_or_dormant(group, row).is_none()
+        && excuse_if_abandoned_or_dormant(group, &row).is_none()
 }
 
 /// The partitions of a group whose records are beyond their limit, without an excuse that rests on facts.
@@ -39,22 +40,21 @@ pub(super) struct LateRecords {
 }
 
 impl LateRecords {
-    /// The rules must have judged the group's partitions.
-    pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], now: At) -> Self {
+    pub(super) fn of(group: &JudgedGroup<'_>, evidence: &[PartitionEvidence], now: At) -> Self {
         let is_unread = |row: &PartitionView| {
             !row.denied
                 && matches!(row.lag, PartitionLag::Unknown | PartitionLag::Stale { .. } | PartitionLag::NoLeader)
         };
         let is_complete = group.progress_read && !group.partitions.iter().any(is_unread);
         let mut late = Self { partitions: Vec::new(), age: TimeLag::None, records: 0, is_complete };
-        for (index, (row, evidence)) in group.partitions.iter().zip(evidence).enumerate() {
+        for (index, (row, evidence)) in group.rows().zip(evidence).enumerate() {
             if !has_work(group, row, evidence) {
                 continue;
             }
             late.age = TimeLag::longest([late.age, evidence.time_lag]);
             late.records = late.records.saturating_add(row.lag.records().unwrap_or(0));
             if Lateness::of(row, evidence, evidence.time_lag_limit.max_time_lag(), group.thresholds.lag).is_late()
-                && !has_excuse_without_forecast(group, row, evidence, now)
+                && !has_excuse_without_forecast(group, &row, evidence, now)
             {
                 late.partitions.push(index);
             }
@@ -69,7 +69,7 @@ impl LateRecords {
     /// What this poll shows about the group's recovery. `incidents` must not have seen the poll yet.
     pub(super) fn recovery_poll(
         &self,
-        group: &GroupView,
+        group: &ObservedGroup,
         evidence: &[PartitionEvidence],
         backlog: GroupBacklog,
         incidents: &Incidents,

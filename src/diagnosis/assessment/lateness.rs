@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
+use super::judged::JudgedRow;
 use crate::diagnosis::evidence::{AgeTrend, Direction, PartitionEvidence, PartitionLag, TimeLag};
 use crate::diagnosis::rank::Verdict;
-use crate::diagnosis::view::PartitionView;
 
 /// The records that a group has not read in some partitions, and the age of the oldest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -67,7 +67,7 @@ impl Lateness {
     /// Classifies a partition as late if its oldest unread record is older than `limit`, or if it has more than
     /// `max_records` unread records (the `--lag` setting).
     pub(super) fn of(
-        row: &PartitionView,
+        row: JudgedRow<'_>,
         evidence: &PartitionEvidence,
         limit: Duration,
         max_records: Option<u64>,
@@ -99,7 +99,7 @@ impl Lateness {
 }
 
 impl BacklogTrend {
-    fn of(row: &PartitionView) -> Self {
+    fn of(row: JudgedRow<'_>) -> Self {
         match (row.judgement.verdict, row.signs.age_trend, row.signs.owner_trend) {
             (Verdict::Stopped | Verdict::Stalled, ..) => Self::Stopped,
             (_, Some(AgeTrend::Growing), _) => Self::Growing,

@@ -1,13 +1,15 @@
 //! What a group's [`Ledger`] means for its view: the counts that screens and reviews give, and the note about records
 //! that it may have skipped. A certain loss is a finding of its partition instead, by the rules in `verdict`.
 
+use super::SeverityReasoning;
+use crate::diagnosis::evidence::LagTotals;
 use crate::diagnosis::evidence::ledger::{Ledger, UnreadCounts, UnreadKind, UnreadRange};
-use crate::diagnosis::verdict::Position;
-use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::diagnosis::verdict::{Judgement, Position};
+use crate::diagnosis::view::{GroupView, ObservedGroup, PartitionView};
 use crate::model::At;
 
 /// Adds a note to the group's judgement if a recent commit may have skipped records.
-pub(super) fn note_possible_skips(group: &mut GroupView, ledger: &Ledger, now: At) {
+pub(super) fn note_possible_skips(judgement: &mut Judgement, group: &ObservedGroup, ledger: &Ledger, now: At) {
     if ledger.is_empty() {
         return;
     }
@@ -20,7 +22,16 @@ pub(super) fn note_possible_skips(group: &mut GroupView, ledger: &Ledger, now: A
     let Some(&(worst, newest, _)) = possible.iter().max_by_key(|(.., records)| *records) else { return };
     let records = possible.iter().map(|(.., records)| u128::from(*records)).sum();
     let reason = Position::maybe_skipped(records, newest.kind.cause(), now.since(newest.at));
-    group.judgement.add_note_about_partitions(reason.into(), Some(worst), possible.len());
+    judgement.add_note_about_partitions(reason.into(), Some(worst), possible.len());
+}
+
+impl SeverityReasoning {
+    /// The ranges in the ledger, and what retention has deleted beyond the commits of a group with these totals.
+    pub(crate) fn unread_counts(&self, totals: &LagTotals) -> UnreadCounts {
+        let mut counts = self.ledger.as_ref().map(|ledger| ledger.counts()).unwrap_or_default();
+        counts.add(UnreadKind::Gone, u64::try_from(totals.lost).unwrap_or(u64::MAX));
+        counts
+    }
 }
 
 impl GroupView {
@@ -32,9 +43,7 @@ impl GroupView {
 
     /// What the group has not read in its current incident, and will not read by itself.
     pub(crate) fn unread_counts(&self) -> UnreadCounts {
-        let mut counts = self.severity_assessment().ledger.as_ref().map(|ledger| ledger.counts()).unwrap_or_default();
-        counts.add(UnreadKind::Gone, u64::try_from(self.totals.lost).unwrap_or(u64::MAX));
-        counts
+        self.severity_assessment().unread_counts(&self.totals)
     }
 
     /// The part of [`Self::unread_counts`] that a reset can bring back.

@@ -2,11 +2,10 @@
 //! the learned limits say. This file has all the exceptions.
 
 use super::excuse::{ExcuseWithDeadline, excuse_if_abandoned_or_dormant, is_blocked_by_open_transaction};
+use super::judged::JudgedGroup;
 use super::lateness::Lateness;
 use crate::diagnosis::evidence::{CatchUpForecast, PartitionEvidence};
-use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::verdict::{Distance, Finding, Judgement, Reason};
-use crate::diagnosis::view::GroupView;
+use crate::diagnosis::rank::Verdict;
 use crate::model::At;
 
 /// Whether a group meets the time-lag limit that the user set for it.
@@ -21,19 +20,25 @@ pub(super) enum UserSetLimitStatus {
 }
 
 impl UserSetLimitStatus {
-    pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], drain: ExcuseWithDeadline, now: At) -> Self {
+    pub(super) fn of(
+        group: &JudgedGroup<'_>,
+        evidence: &[PartitionEvidence],
+        drain: ExcuseWithDeadline,
+        now: At,
+    ) -> Self {
         let is_late = |index: &usize| {
-            let (row, evidence) = (&group.partitions[*index], &evidence[*index]);
+            let row = group.row(*index);
+            let evidence = &evidence[*index];
             // Records that a transaction has just released were not readable before.
-            let is_readable = !is_blocked_by_open_transaction(row) && !evidence.awaits_transaction;
+            let is_readable = !is_blocked_by_open_transaction(&row) && !evidence.awaits_transaction;
             evidence.time_lag_limit.is_group_specific()
                 && Lateness::of(row, evidence, evidence.time_lag_limit.max_time_lag(), group.thresholds.lag).is_late()
                 && is_readable
-                && excuse_if_abandoned_or_dormant(group, row).is_none()
+                && excuse_if_abandoned_or_dormant(group, &row).is_none()
         };
         // A partition that its owner is not reading does not share the owner's forecast.
         let drains = |index: &usize| {
-            let row = &group.partitions[*index];
+            let row = group.row(*index);
             let awaits_first_turn = row.commit.is_none() && row.signs.in_turn;
             (awaits_first_turn || row.judgement.reasons.iter().any(|finding| finding.verdict == Verdict::CatchingUp))
                 && evidence[*index].catch_up_forecast != CatchUpForecast::No
@@ -46,30 +51,5 @@ impl UserSetLimitStatus {
         } else {
             Self::Missed(late)
         }
-    }
-}
-
-/// Makes the partitions with the indexes in `late` critical. Their members and the incident inherit that severity.
-pub(super) fn mark_partitions_critical(group: &mut GroupView, late: &[usize]) {
-    let threshold = group.thresholds.time_lag;
-    for index in late {
-        let Some(row) = group.partitions.get_mut(*index) else { continue };
-        if row.judgement.severity == Severity::Critical {
-            continue;
-        }
-        let Judgement { mut reasons, completeness, .. } = std::mem::take(&mut row.judgement);
-        // The age is enough, so it does not matter that a trend is missing.
-        reasons.retain(|finding| finding.verdict != Verdict::Unknown);
-        let symptom = reasons.iter_mut().find(|finding| {
-            matches!(finding.verdict, Verdict::Stopped | Verdict::Stalled)
-                || matches!(finding.reason, Reason::Distance(_))
-        });
-        if let Some(symptom) = symptom {
-            symptom.severity = Severity::Critical;
-        } else {
-            let behind = Distance::Behind { time: row.time_lag, estimate: None, threshold, growing: false };
-            reasons.push(Finding::new(Severity::Critical, Verdict::Lagging, behind));
-        }
-        row.judgement = Judgement::from_findings(reasons, completeness);
     }
 }

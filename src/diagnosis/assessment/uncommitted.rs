@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::diagnosis::evidence::{PartitionLag, StartPosition};
 use crate::diagnosis::verdict::{Reason, Uncommitted};
-use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::diagnosis::view::{ObservedGroup, PartitionView};
 
 /// Whether a partition of a group that is not dormant has records but no committed offset.
 pub(super) fn has_records_without_commit(row: &PartitionView) -> bool {
@@ -13,9 +13,9 @@ pub(super) fn has_records_without_commit(row: &PartitionView) -> bool {
 
 /// A partition with records whose owner has no commit at all, although the group has read elsewhere in that topic. A
 /// member that hung in a backfill before lagtop started leaves no other trace.
-pub(super) fn partition_of_member_without_commit(group: &GroupView) -> Option<usize> {
+pub(super) fn partition_of_member_without_commit(group: &ObservedGroup) -> Option<usize> {
     let is_in_doubt = |row: &PartitionView| row.owner.is_some() && has_records_without_commit(row);
-    if group.lazy_plan.start_without_commit != StartPosition::Unknown || !group.partitions.iter().any(is_in_doubt) {
+    if group.start_position != StartPosition::Unknown || !group.partitions.iter().any(is_in_doubt) {
         return None;
     }
     let committed = group.partitions.iter().filter(|row| row.commit.is_some());

@@ -12,7 +12,7 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{SKIP_WARNING_DURATION, VANISHED_GROUP_RETENTION};
 use crate::diagnosis::verdict::incident::Incidents;
 use crate::diagnosis::verdict::{Finding, Judgement, Position, Reason, Records, Unresolved};
-use crate::diagnosis::view::GroupView;
+use crate::diagnosis::view::{GroupView, ObservedGroup};
 use crate::model::{At, Name, Presence, Topic, Wall};
 
 /// The backlogs that one group has lost with its commits.
@@ -91,7 +91,12 @@ impl VanishedBacklogs {
 
     /// Makes the group's `findings` critical for the backlogs that still count, and returns those. Like a vanished group,
     /// they count for a day, or until the group is back at work and an alert has had time to fire.
-    pub(super) fn report(&mut self, group: &GroupView, findings: &mut Judgement, now: Wall) -> Box<[VanishedBacklog]> {
+    pub(super) fn report(
+        &mut self,
+        group: &ObservedGroup,
+        findings: &mut Judgement,
+        now: Wall,
+    ) -> Box<[VanishedBacklog]> {
         if self.list.is_empty() {
             return Box::default();
         }

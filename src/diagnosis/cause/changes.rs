@@ -5,13 +5,14 @@ use std::time::Duration;
 
 use super::lag_rise::LagAndRateHistory;
 use super::what_changed::ClusterTroubles;
+use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{CauseKind, Change, MemberReplacementCause, Summary};
 use crate::diagnosis::tuning::{
     COMPLETE, MAX_CHANGE_TO_INCIDENT_DELAY, MAX_DEPLOYMENTS, MAX_GAP_WITHIN_ROLLOUT, MAX_WINDOW_BEFORE_CHANGE,
 };
 use crate::diagnosis::verdict::Incident;
-use crate::diagnosis::view::{GroupView, MemberView};
+use crate::diagnosis::view::MemberView;
 use crate::model::{At, Wall};
 
 const MAX_CHANGES_PER_GROUP: usize = 16;
@@ -143,8 +144,7 @@ impl GroupHistory<'_> {
 /// Returns the scale-outs, deployments and assignor changes around the group's incidents, oldest first.
 pub(crate) fn membership_changes_of_group(
     flow: &LagAndRateHistory,
-    group: &GroupView,
-    members: usize,
+    group: AssessedGroup<'_>,
     cluster: &ClusterTroubles,
     started: Wall,
     now: At,
@@ -156,15 +156,15 @@ pub(crate) fn membership_changes_of_group(
             || member.rates.consumed.is_some_and(|rate| rate.per_second > 0.0)
     };
     let throughput = match group.rates.consumed {
-        Some(rate) if group.members.iter().all(is_measured) => Some(rate.per_second),
+        Some(rate) if group.forecast.members.iter().all(is_measured) => Some(rate.per_second),
         _ => None,
     };
     let history = GroupHistory {
-        incidents: group.incidents(),
+        incidents: group.assessment.incidents.as_ref().map_or(&[], |incidents| incidents),
         rebalances: &group.rebalances,
         cluster_troubles: cluster,
         rate_history: flow,
-        member_count: members,
+        member_count: group.membership.member_count,
         consume_rate: throughput,
         time_lag_threshold: group.thresholds.time_lag,
         monitoring_started_at: started,

@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use super::Case;
 use super::case::speeds::lacks_capacity;
+use super::shared_cause::SharedCause;
 use super::what_changed::IncidentTimeline;
 use crate::diagnosis::evidence::Direction;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{Change, GroupEventKind, Rebalance};
 use crate::diagnosis::tuning::{COMMIT_GRACE, COMPLETE, MAX_GAP_WITHIN_ROLLOUT, PAGES_AFTER, PATIENCE};
-use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::GroupView;
+use crate::diagnosis::verdict::{Judgement, rules};
 
 /// An event that makes a group's offsets and rates unreliable for a while.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,11 +28,11 @@ pub(crate) enum Disturbance {
 impl Disturbance {
     /// Returns what blocks the group now, if that is an open transaction or a fault shared with other groups. The
     /// caller must remember it, because the group's view keeps no trace of it once it ends.
-    pub(crate) fn currently_blocking(group: &GroupView) -> Option<Self> {
-        if group.shared_cause().is_some_and(|cause| cause.rules_out_consumer_fault()) {
+    pub(crate) fn currently_blocking(judgement: &Judgement, shared_cause: Option<&SharedCause>) -> Option<Self> {
+        if shared_cause.is_some_and(SharedCause::rules_out_consumer_fault) {
             return Some(Self::SharedCause);
         }
-        let lead = group.judgement.lead().filter(|lead| lead.severity <= Severity::Note)?;
+        let lead = judgement.lead().filter(|lead| lead.severity <= Severity::Note)?;
         (*lead.reason.rule_definition() == rules::OPEN_TRANSACTION).then_some(Self::Transaction)
     }
 }

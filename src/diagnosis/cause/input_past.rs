@@ -6,10 +6,11 @@
 
 use std::time::Duration;
 
+use super::lag_rise::LagRise;
 use crate::diagnosis::evidence::LogHistory;
 use crate::diagnosis::evidence::logs::LogHistories;
 use crate::diagnosis::tuning::{COMMIT_GRACE, COMPLETE, RELATIVE_RATE_NOISE};
-use crate::diagnosis::view::{GroupView, MemberView, PartitionView};
+use crate::diagnosis::view::{GroupView, MemberView, ObservedGroup, PartitionView};
 use crate::model::figures::rate;
 use crate::model::input_rise::InputRise;
 use crate::model::{At, Name, Wall};
@@ -41,7 +42,13 @@ pub(super) struct MemberPast {
 
 impl InputPast {
     /// `None` for a group without a backlog, or without a known past. `started` is the wall clock at time 0.
-    pub(crate) fn of(group: &GroupView, logs: &LogHistories, started: Wall, now: At) -> Option<Self> {
+    pub(crate) fn of(
+        group: &ObservedGroup,
+        members: &[MemberView],
+        logs: &LogHistories,
+        started: Wall,
+        now: At,
+    ) -> Option<Self> {
         if group.time_lag.at_least() <= Some(COMMIT_GRACE) {
             return None;
         }
@@ -55,13 +62,23 @@ impl InputPast {
             };
             Some((member.id.clone(), past))
         };
-        let members = if group.lived_since.is_some() { &[] } else { &group.members[..] };
+        let members = if group.lived_since.is_some() { &[] } else { members };
         Some(Self {
             rise: all.rise(started).filter(|_| all.has_all_input),
             rates: all.chart_rates(now),
             until: now,
             members: members.iter().filter_map(of_member).collect(),
         })
+    }
+
+    /// The rise of the input, unless a history of the lag that reaches back to `lived_since` explains the backlog.
+    pub(super) fn rise_unless_explained(
+        &self,
+        lag_rise: Option<&LagRise>,
+        lived_since: Option<At>,
+    ) -> Option<InputRise> {
+        let is_explained = lag_rise.is_some_and(|rise| rise.rates_before.is_some());
+        if is_explained && lived_since.is_some() { None } else { self.rise }
     }
 
     pub(super) fn of_member(&self, id: &Name) -> Option<MemberPast> {
@@ -164,12 +181,11 @@ impl InputRise {
 
 impl GroupView {
     pub(crate) fn input_past(&self) -> Option<&InputPast> {
-        self.lazy_advice.input_past.as_deref()
+        self.diagnosis().cause.input_past.as_deref()
     }
 
     /// The rise of the input before lagtop started, unless the history of the lag explains the backlog.
     pub(crate) fn input_rise_before_start(&self) -> Option<InputRise> {
-        let is_explained = self.lag_rise.as_ref().is_some_and(|rise| rise.rates_before.is_some());
-        if is_explained && self.lived_since.is_some() { None } else { self.input_past()?.rise }
+        self.input_past()?.rise_unless_explained(self.lag_rise.as_ref(), self.lived_since)
     }
 }

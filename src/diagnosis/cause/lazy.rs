@@ -1,169 +1,67 @@
 //! Computes a group's advice when a screen or a report first asks for it. Advice is lazy because it is costly: finding
 //! out how many members are enough takes several simulated plans.
 
-use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::input_past::InputPast;
 use super::remedies::checking::AWAIT_EFFECT;
 use super::remedies::observed::BROKER_TROUBLE;
 use super::shared_cause::SharedCause;
-use super::what_changed::{BrokerHistory, IncidentTimeline, TimelineEvent};
-use super::{
-    Advice, AdviceContext, Case, CauseProvenance, Disturbance, LagForecast, Limit, Planner, Retention,
-    lagtop_plan_command,
-};
+use super::what_changed::{IncidentTimeline, TimelineEvent};
+use super::{Advice, Case, CauseProvenance, LagForecast, Planner, lagtop_plan_command};
 use crate::assign::Assignor;
-use crate::diagnosis::assessment::Assessment;
-use crate::diagnosis::evidence::limits::rule_book::Ownership;
-use crate::diagnosis::evidence::logs::LogHistories;
-use crate::diagnosis::evidence::{Direction, Drain, NoDrain, Tracker};
-use crate::diagnosis::plan::basis::consumers::ConsumerFacts;
+use crate::diagnosis::evidence::{Direction, Drain, NoDrain};
 use crate::diagnosis::plan::{
-    AssignmentBarChart, Needed, OptionRatingSettings, Options, Outcome, PlanOption, PlannedChange, Question,
-    is_gain_worth_a_rebalance, view_with_recommended_plan,
+    AssignmentBarChart, MissedForecast, Needed, OptionRatingSettings, Options, Outcome, PlanOption, PlannedChange,
+    Question, is_gain_worth_a_rebalance, view_with_recommended_plan,
 };
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::DepartureCause;
-use crate::diagnosis::view::{GroupView, View};
-use crate::model::{Name, Topic, Wall};
+use crate::diagnosis::view::GroupView;
+use crate::model::Wall;
 
-/// How long lagtop gives no advice after its address starts leading to another cluster. Offsets from the old cluster,
-/// and consumers that have not moved yet, would look like faults.
-const ADVICE_PAUSE_AFTER_CLUSTER_SWITCH: Duration = Duration::from_secs(600);
-
-/// Whether lagtop's address began to lead to another cluster less than [`ADVICE_PAUSE_AFTER_CLUSTER_SWITCH`] ago.
-pub(crate) fn has_just_switched_cluster(view: &View) -> bool {
-    view.switched.as_ref().is_some_and(|switched| view.now.since(switched.at) < ADVICE_PAUSE_AFTER_CLUSTER_SWITCH)
-}
-
-/// The inputs of a group's advice, and the advice itself once it has been computed.
+/// What has been computed from a group's [`CauseInputs`](super::CauseInputs) so far.
 #[derive(Debug, Clone, Default)]
-pub struct LazyAdvice {
-    /// What the advice needs besides the group's view. `None` if the group gets no advice.
-    context: Option<AdviceContext>,
-    /// Set by `--advice=false`. lagtop then hides the advice, but still finds the cause.
-    is_hidden: bool,
-    /// What lagtop knows about the group's consumers, such as their client library. Set even if the group gets no
-    /// advice.
-    pub(crate) consumers: ConsumerFacts,
-    shared_cause: Option<Arc<SharedCause>>,
-    pub(crate) assessment: Assessment,
-    /// By how much the oldest record is probably older than the lower bound of its age. Both grow alike between polls.
-    pub(crate) likely_excess_over_time_lag: Duration,
-    pub(crate) input_past: Option<Arc<InputPast>>,
-    incident_timeline: Option<Arc<IncidentTimeline>>,
-    pub(crate) ownership: Option<Arc<Ownership>>,
-    cached_advice: OnceLock<Vec<Advice>>,
+pub(super) struct AdviceCache {
+    advice: OnceLock<Vec<Advice>>,
     /// The changes that could clear the lag, such as more members, simulated from the rates alone without regard to the
     /// cause.
     simulated_plan_options: OnceLock<Box<Options>>,
-    /// The changes that could clear the lag, such as more members, limited to those that suit the cause of the trouble.
+    /// Those of the changes that suit the cause of the trouble.
     applicable_plan_options: OnceLock<Box<Options>>,
     /// A copy of the group's view with the recommended assignment plan, if that differs from the plan that the view
     /// shows.
     view_with_recommended_plan: OnceLock<Option<Arc<GroupView>>>,
 }
 
-/// Compares what the stages have concluded. The advice itself may not be computed yet: compare [`GroupView::advice`].
-impl PartialEq for LazyAdvice {
-    fn eq(&self, other: &Self) -> bool {
-        self.assessment == other.assessment
-            && self.shared_cause == other.shared_cause
-            && self.incident_timeline == other.incident_timeline
-            && self.ownership == other.ownership
-    }
-}
-
-/// The user's settings that a group's advice depends on.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct AdviceSettings<'a> {
-    pub target_drain_time: Duration,
-    pub shows_advice: bool,
-    pub has_group_time_lag_threshold: bool,
-    pub command_config: Option<&'a Name>,
-}
-
 impl GroupView {
-    /// Stores the inputs that the group's advice will need. A dormant group, or a healthy one without recent
-    /// rebalances, gets no advice.
-    pub(crate) fn enable_advice(
-        &mut self,
-        (tracker, disturbed): (&Tracker, Option<(Wall, Disturbance)>),
-        (topics, logs): (&BTreeMap<Name, Topic>, &LogHistories),
-        (view, brokers): (&View, &BrokerHistory),
-        wishes: AdviceSettings<'_>,
-    ) {
-        if self.is_dormant() || (self.judgement.severity == Severity::Ok && self.rebalances.frequency.per_hour == 0) {
-            return;
-        }
-        let read = self.partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(|same| same.first());
-        let log_start_trends = read.clone().map(|row| (row.topic.clone(), logs.log_start_trend(&row.topic)));
-        let retention = read
-            .filter_map(|partition| Some((partition.topic.clone(), retention_limits(topics.get(&partition.topic)?))));
-        let basis = AdviceContext {
-            now: view.wall(view.now).unwrap_or_default(),
-            monotonic_now: view.now,
-            last_disturbance: disturbed,
-            may_pause_by_design: tracker.may_intentionally_lag_for(self.thresholds.time_lag)
-                && !wishes.has_group_time_lag_threshold,
-            slow_partition_consume_rates: tracker
-                .slow_to_process_partitions()
-                .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
-                .collect(),
-            was_stuck_before_owner_changed: self.judgement.verdict == Verdict::Stalled
-                && tracker.was_stuck_before_owner_change(),
-            bootstrap_address: bootstrap_address(view),
-            command_config: wishes.command_config.cloned(),
-            fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
-            cluster_troubles: Arc::clone(&brokers.troubles),
-            target_drain_time: wishes.target_drain_time,
-            retention_by_topic: retention.collect(),
-            log_start_trends: if self.unread_counts().lost_or_possibly_skipped() > 0 {
-                log_start_trends.collect()
-            } else {
-                Box::default()
-            },
-            starts_at_oldest_by_default: tracker.starts_at_oldest_by_default,
-        };
-        (self.lazy_advice.context, self.lazy_advice.is_hidden) = (Some(basis), !wishes.shows_advice);
+    /// The forecast that the group's last change of assignor or member count failed to meet, if any.
+    pub(crate) fn missed_forecast(&self) -> Option<&MissedForecast> {
+        self.diagnosis().cause.missed_forecast.as_deref()
     }
-}
 
-/// The bootstrap address to put into suggested commands: the address that the user gave, or else that of a broker.
-fn bootstrap_address(view: &View) -> Option<Name> {
-    let cluster = &view.cluster;
-    let is_address = |text: &str| text.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
-    if cluster.name.raw().split(',').all(is_address) {
-        return Some(cluster.name.clone());
+    /// Whether the group's last change added members, and the throughput did not rise as forecast.
+    pub(crate) fn was_last_scale_out_ineffective(&self) -> bool {
+        self.missed_forecast().is_some_and(|broken| broken.was_scale_out_ineffective)
     }
-    cluster.nodes.values().next().map(|broker| Name::new(format!("{}:{}", broker.host.raw(), broker.port)))
-}
 
-impl GroupView {
     /// The fault that this group shares with other groups, or the cluster fault that affects it.
     pub(crate) fn shared_cause(&self) -> Option<&Arc<SharedCause>> {
-        self.lazy_advice.shared_cause.as_ref()
+        self.diagnosis().cause.shared_cause.as_ref()
     }
 
-    /// Sets the group's shared cause, and discards the cached advice, which depends on it.
+    /// Replaces the group's shared cause after a search across all groups. The cached advice depends on it.
     pub(super) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
-        let (cached_advice, simulated_options, options, recommended_view) = Default::default();
-        self.lazy_advice = LazyAdvice {
-            shared_cause,
-            cached_advice,
-            simulated_plan_options: simulated_options,
-            applicable_plan_options: options,
-            view_with_recommended_plan: recommended_view,
-            ..std::mem::take(&mut self.lazy_advice)
-        };
+        let inputs = &mut self.diagnosis_mut().cause;
+        inputs.shared_cause = shared_cause;
+        inputs.cache = AdviceCache::default();
         self.packed.iter_mut().for_each(|packed| packed.drop_cached_unpacked_view());
     }
 
     /// Whether a broker failure may explain why a member left the group at `time`.
     pub(crate) fn may_broker_fault_explain_departure(&self, departure: DepartureCause, time: Wall) -> bool {
-        self.lazy_advice
+        self.diagnosis()
+            .cause
             .context
             .as_ref()
             .is_some_and(|basis| basis.cluster_troubles.may_explain_departure(departure, time))
@@ -171,20 +69,12 @@ impl GroupView {
 
     /// The events that lagtop observed around the group's open incident.
     pub(crate) fn incident_timeline(&self) -> Option<&IncidentTimeline> {
-        self.lazy_advice.incident_timeline.as_deref()
-    }
-
-    pub(crate) fn set_incident_timeline(&mut self, what_changed: Option<IncidentTimeline>) {
-        self.lazy_advice.incident_timeline = what_changed.map(Arc::new);
-    }
-
-    pub(crate) fn set_ownership(&mut self, ownership: Option<Arc<Ownership>>) {
-        self.lazy_advice.ownership = ownership;
+        self.diagnosis().cause.incident_timeline.as_deref()
     }
 
     /// The instruction for applying `change` to this group, if the change needs a client setting.
     pub(crate) fn instruction_to_apply(&self, change: &PlannedChange) -> Option<String> {
-        let bootstrap = self.lazy_advice.context.as_ref().and_then(|basis| basis.bootstrap_address.as_ref());
+        let bootstrap = self.diagnosis().cause.context.as_ref().and_then(|basis| basis.bootstrap_address.as_ref());
         change.assignor_switch_instruction(self.consumer_setup(), |more_members| {
             lagtop_plan_command(bootstrap, &self.id, more_members)
         })
@@ -192,7 +82,7 @@ impl GroupView {
 
     /// Whether another assignment or more members could help, given the cause of the group's trouble.
     fn may_benefit_from_scaling(&self) -> bool {
-        !self.lazy_advice.is_hidden
+        !self.diagnosis().cause.is_advice_hidden
             && !self.has_cause_outside_consumers()
             && !self.advice().iter().any(Advice::rules_out_scaling)
     }
@@ -213,7 +103,7 @@ impl GroupView {
                 .is_some_and(|(_, load)| load.produce_rate_over_capacity > 1.0)
         };
         is_beside_skew
-            && !self.lazy_advice.is_hidden
+            && !self.diagnosis().cause.is_advice_hidden
             && !self.has_cause_outside_consumers()
             && is_overloaded()
             && self.is_unevenly_assigned()
@@ -288,11 +178,11 @@ impl GroupView {
     /// The changes that could clear the group's lag, such as more members, with the advised one marked as recommended.
     /// The list is empty if the cause of the trouble invalidates the forecasts.
     pub(crate) fn plan_options(&self) -> &Options {
-        self.lazy_advice.applicable_plan_options.get_or_init(|| {
+        self.diagnosis().cause.cache.applicable_plan_options.get_or_init(|| {
             let (Some(basis), Some(terms)) = (&self.basis, self.plan_option_constraints()) else {
                 return Box::default();
             };
-            if !self.lazy_advice.is_hidden
+            if !self.diagnosis().cause.is_advice_hidden
                 && !self.has_cause_outside_consumers()
                 && let Some(options) = self.options_of_unblocked_pools(terms)
             {
@@ -324,7 +214,7 @@ impl GroupView {
     fn plan_option_constraints(&self) -> Option<OptionRatingSettings> {
         Some(OptionRatingSettings {
             client_library: self.client_library(),
-            drain_within: self.lazy_advice.context.as_ref()?.target_drain_time,
+            drain_within: self.diagnosis().cause.context.as_ref()?.target_drain_time,
         })
     }
 
@@ -340,7 +230,7 @@ impl GroupView {
     /// How many members would drain the group's lag within `--drain-within`; never fewer than it has. `None` if no
     /// number is known to be enough, as when all members wait for one database.
     pub(crate) fn members_needed(&self) -> Option<usize> {
-        let within = self.lazy_advice.context.as_ref()?.target_drain_time;
+        let within = self.diagnosis().cause.context.as_ref()?.target_drain_time;
         if matches!(self.drains?.group.drain, Drain::In(time) if time <= within) {
             return Some(self.members_now());
         }
@@ -348,7 +238,7 @@ impl GroupView {
     }
 
     pub(super) fn simulated_plan_options(&self) -> &Options {
-        self.lazy_advice.simulated_plan_options.get_or_init(|| {
+        self.diagnosis().cause.cache.simulated_plan_options.get_or_init(|| {
             let (Some(basis), Some(terms)) = (&self.basis, self.plan_option_constraints()) else {
                 return Box::default();
             };
@@ -381,7 +271,7 @@ impl GroupView {
             }
             view_with_recommended_plan(self, &question).map(Arc::new)
         };
-        self.lazy_advice.view_with_recommended_plan.get_or_init(other).as_deref().unwrap_or(self)
+        self.diagnosis().cause.cache.view_with_recommended_plan.get_or_init(other).as_deref().unwrap_or(self)
     }
 
     /// Computes and caches the plans and the advice now, so that drawing a screen does not have to.
@@ -394,12 +284,16 @@ impl GroupView {
 
     /// The advice for this group, with the root cause first. Empty with `--advice=false`.
     pub fn advice(&self) -> &[Advice] {
-        if self.lazy_advice.is_hidden { &[] } else { self.advice_even_if_hidden() }
+        if self.diagnosis().cause.is_advice_hidden { &[] } else { self.advice_even_if_hidden() }
     }
 
     fn advice_even_if_hidden(&self) -> &[Advice] {
         let advise = |context| Case::new(self, context, self.client_library(), self.lag_forecast(), self).advise();
-        self.lazy_advice.cached_advice.get_or_init(|| self.lazy_advice.context.as_ref().map(advise).unwrap_or_default())
+        self.diagnosis()
+            .cause
+            .cache
+            .advice
+            .get_or_init(|| self.diagnosis().cause.context.as_ref().map(advise).unwrap_or_default())
     }
 
     fn lag_forecast(&self) -> LagForecast<'_> {
@@ -433,14 +327,6 @@ impl GroupView {
     }
 }
 
-fn retention_limits(topic: &Topic) -> Retention {
-    Retention {
-        time: Limit::of(topic.retention_ms),
-        size: Limit::of(topic.retention_bytes),
-        segment: Limit::of(topic.segment_bytes),
-    }
-}
-
 impl Planner for GroupView {
     fn nearest(&self) -> Option<(&'static str, &'static str, Assignor, u128)> {
         let (assignor, option) =
@@ -453,7 +339,8 @@ impl Planner for GroupView {
     }
 
     fn needed(&self, within: Duration) -> Option<Needed> {
-        let is_cached = self.lazy_advice.context.as_ref().is_some_and(|context| context.target_drain_time == within);
+        let is_cached =
+            self.diagnosis().cause.context.as_ref().is_some_and(|context| context.target_drain_time == within);
         match self.cached_option_search() {
             Some(held) if is_cached => held.needed,
             _ => self.basis.as_ref()?.needed(within),

@@ -3,6 +3,7 @@
 //!
 //! | entry | what it holds |
 //! | --- | --- |
+//! | `inputs` | the entry point: records in each poll what the advice will need |
 //! | `lag_rise` | when the lag rose, and whether the input rose or the throughput fell |
 //! | `input_past` | what timestamps show about a backlog that began before lagtop started |
 //! | `measuring` | whether the speeds are known well enough for a cause |
@@ -37,6 +38,7 @@ mod disturbance;
 mod effect;
 mod figure;
 pub(crate) mod input_past;
+mod inputs;
 pub(crate) mod lag_rise;
 mod lazy;
 mod measuring;
@@ -61,8 +63,9 @@ use what_changed::TimelineEvent;
 pub(crate) use case::{AdviceContext, Case, LagForecast, lagtop_plan_command};
 pub(crate) use disturbance::Disturbance;
 pub use figure::Figure;
-pub use lazy::LazyAdvice;
-pub(crate) use lazy::{AdviceSettings, has_just_switched_cluster};
+pub(crate) use inputs::{
+    AdviceSettings, CauseContext, CauseInputs, CauseMemory, PreparedCause, has_just_switched_cluster, prepare,
+};
 pub(crate) use order::CauseProvenance;
 pub use planner::Planner;
 pub(crate) use remedies::assignment::SKEWED_LAG;

@@ -13,7 +13,7 @@
 //! | `time_lag` | the lag in time |
 //! | `rate` | records per second, with the window of the measurement |
 //! | `trend` | the direction of a lag, and its sparkline |
-//! | `forecast` | the one function that computes drain times |
+//! | `drain_time` | the one function that computes drain times |
 //! | `recovery` | the phase of a member's recovery, and of a group's |
 //! | `drain` | a drain time, or why there is none |
 //! | `freshness` | when facts become stale, and which gaps between reads are outages |
@@ -28,7 +28,7 @@
 //! is also its capacity.
 
 mod drain;
-pub(crate) mod forecast;
+pub(crate) mod drain_time;
 pub(crate) mod freshness;
 pub(crate) mod lag;
 pub(crate) mod learned;

@@ -14,7 +14,7 @@
 use std::time::Duration;
 
 use super::Drain;
-use super::forecast::Demand;
+use super::drain_time::Demand;
 use crate::diagnosis::tuning::RECOVERS_AFTER;
 use crate::model::At;
 

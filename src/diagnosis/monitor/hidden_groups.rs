@@ -5,26 +5,14 @@
 use std::collections::BTreeMap;
 
 use super::Monitor;
-use super::facts::GroupFacts;
-use super::group::adapters::commits_confirmed_at;
 use crate::diagnosis::evidence::freshness::freshness_limit_after;
+use crate::diagnosis::pipeline::adapters::commits_confirmed_at;
+use crate::diagnosis::pipeline::facts::GroupFacts;
 use crate::diagnosis::tuning::VANISHED_GROUP_RETENTION;
-use crate::model::{At, Missing, Name, Problem, Scope, Snapshot};
+use crate::model::{At, Name, Problem, Snapshot};
 
 /// The hidden groups, each with the time at which it left the list.
 pub(super) type HiddenGroups = BTreeMap<Name, At>;
-
-/// What the view says about a hidden group.
-pub(super) fn problem(group: &Name, since: At) -> Problem {
-    Problem {
-        scope: Scope::Group(group.clone()),
-        missing: Missing::Members,
-        cause: "the brokers no longer list the group; an ACL may hide it".into(),
-        remedy: Some("needs DESCRIBE on the group".to_owned()),
-        lasting: true,
-        since,
-    }
-}
 
 impl Monitor {
     /// Takes the groups that are only hidden out of the gone groups of a partial snapshot. A group that has been hidden

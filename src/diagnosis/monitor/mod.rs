@@ -1,22 +1,18 @@
-//! The last stage, which answers: what is the [`View`] after this frame? The monitor keeps the newest data of the
-//! cluster and a memory of each group, and calls the other stages in their order. The monitor is pure: all times come
-//! from the frames, so a replay gives the same view.
+//! Answers: what is the [`View`] after this frame? The monitor keeps the newest data of the cluster and a memory of each
+//! group, and passes the groups with news to the [pipeline](super::pipeline).
 //!
 //! | entry | subject |
 //! | --- | --- |
-//! | `facts` | the newest data of each group, and how a partial snapshot changes the data |
-//! | `memory` | what the monitor remembers about a group between snapshots |
+//! | `delta` | how a partial snapshot changes the stored data |
 //! | `refresh` | the pass over the changed groups after a snapshot |
-//! | `group` | builds the view of one group, up to its verdict |
-//! | `rest` | cheap updates for groups without members, whose commits do not move |
-//! | `events` | events that lagtop derives itself, such as a new verdict |
 //! | `metadata` | metadata changes, and the group hashes of KIP-1101 |
 //! | `past` | replays the history from before the start, or from an outage |
+//! | `timestamps` | checks the history that the timestamps of records give |
 //! | `resume` | saves state for the next process, and continues from saved state |
 //! | `selection` | groups that leave the selection and return |
 //! | `succession` | groups that expire, or that a group with a newer generated id replaces |
 //! | `hidden_groups` | groups that leave the list because an ACL hides them |
-//! | `preferences`, `recorded_limits` | the user's settings, and their form in a recording |
+//! | `recorded_limits` | the form of the user's settings in a recording |
 //! | `parallel` | spreads work on many groups over threads |
 //!
 //! # Example
@@ -27,21 +23,17 @@
 //! stopped with old records waiting and without commits for 30 s, the group is at rest: the monitor only adds the 40
 //! records, and rebuilds the group every 30 s, which is one poll in 15.
 
-mod events;
-mod facts;
-mod group;
+mod delta;
 mod hidden_groups;
-mod memory;
 pub mod metadata;
 mod parallel;
 mod past;
-mod preferences;
 pub(crate) mod recorded_limits;
 mod refresh;
-mod rest;
 mod resume;
 mod selection;
 mod succession;
+mod timestamps;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -54,17 +46,18 @@ use crate::diagnosis::cause::shared_cause::symptoms;
 use crate::diagnosis::evidence::freshness::freshness_limit_after;
 use crate::diagnosis::evidence::limits::rule_book::RuleBook;
 use crate::diagnosis::evidence::logs;
+use crate::diagnosis::pipeline::adapters::PollTimes;
+use crate::diagnosis::pipeline::context::GroupBuildContext;
+use crate::diagnosis::pipeline::facts::GroupsById;
+use crate::diagnosis::pipeline::memory::GroupMemory;
+use crate::diagnosis::pipeline::{Pipeline, adapters, events};
 use crate::diagnosis::rebalances::{History, Reach, ReadAt};
 use crate::diagnosis::view::{Caption, ClusterView, Feed, Switched, View};
 use crate::model::frame::{Extent, Frame, Gap, Level, Note, Stamped};
 use crate::model::{At, Name, NoPast, Past, Snapshot, What};
-use facts::{GroupsById, timestamps};
-use group::adapters::{self, PollTimes};
-use group::context::GroupBuildContext;
-use memory::GroupMemory;
 use refresh::{RebuiltGroupCallback, RefreshPass};
 
-pub use preferences::{KEEP, Preferences};
+pub use super::pipeline::preferences::{KEEP, Preferences};
 pub(crate) use resume::SavedState;
 
 /// Turns the collector's stream of frames (snapshots and events) into the [`View`] that screens and reports show.
@@ -127,7 +120,7 @@ impl Monitor {
     }
 
     /// Sets the sorted ids of the groups that are on screen. These groups are always rebuilt in full, even if they are
-    /// inactive (see [`rest`]).
+    /// inactive (see `pipeline::rest`).
     pub(crate) fn set_groups_on_screen(&mut self, groups: &[Name]) {
         groups.clone_into(&mut self.groups_on_screen);
     }
@@ -160,10 +153,7 @@ impl Monitor {
 
     /// The produce and consume rates of a group over time, oldest first.
     pub(crate) fn produce_and_consume_rate_history(&self, group: &Name) -> Vec<(At, ProduceConsumeRates)> {
-        self.group_memories
-            .get(group)
-            .map(|memory| memory.produce_and_consume_history.mean_rates_over_time())
-            .unwrap_or_default()
+        self.group_memories.get(group).map(|memory| memory.cause.lag_history.mean_rates_over_time()).unwrap_or_default()
     }
 
     /// Applies one frame, and updates the view.
@@ -362,6 +352,7 @@ impl Monitor {
         let context = GroupBuildContext {
             cluster_state,
             partition_offset_histories: logs,
+            topics_without_history,
             now: at,
             stream_started_at: started,
             max_data_age,
@@ -369,24 +360,26 @@ impl Monitor {
             rules,
             backfill_step_commits: None,
         };
-        let refresh = RefreshPass {
+        let pipeline = Pipeline {
             context,
-            groups: &self.groups,
             view,
-            metadata_watch,
-            topics_without_history,
+            group_metadata: &|id| metadata_watch.of(id).cloned().unwrap_or_default(),
             poll_times: self.poll_times,
             coordinator_log_coverage: self.coordinator_log_coverage,
             metadata_for_packed_groups: self.metadata_for_packed_groups.as_ref(),
-            groups_on_screen: &self.groups_on_screen,
             topic_cache: BTreeMap::new(),
+            shared_causes: &mut self.shared_causes,
+            history,
+            events: Vec::new(),
+        };
+        let refresh = RefreshPass {
+            pipeline,
+            groups: &self.groups,
+            groups_on_screen: &self.groups_on_screen,
             snapshot_completes_poll: ends_poll,
             expired_groups: &mut self.expired_groups,
             unlisted_groups: &mut self.unlisted_groups,
             selection: &self.selection,
-            shared_causes: &mut self.shared_causes,
-            rebalance_and_event_history: history,
-            events: Vec::new(),
         };
         view.groups = refresh.run(previous, group_memories, (touched, &new_metadata), on_group);
         // A one-off read has no interval, and may end with any snapshot.

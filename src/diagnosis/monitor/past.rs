@@ -8,20 +8,19 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Monitor;
-use super::events::EventReporter;
-use super::facts::GroupFacts;
-use super::group::context::{CommitsSinceLastBackfillStep, GroupBuildContext};
-use super::group::pairing::CommitAndEndOffsetPairing;
-use super::group::partitions::PolledPartitions;
-use super::group::{self, DetailLevel, adapters};
-use super::memory::GroupMemory;
 use super::parallel::{self, MANY_GROUPS_THRESHOLD};
 use crate::diagnosis::evidence::Between;
 use crate::diagnosis::evidence::freshness::freshness_limit_after;
+use crate::diagnosis::pipeline;
+use crate::diagnosis::pipeline::adapters;
+use crate::diagnosis::pipeline::context::{CommitsSinceLastBackfillStep, GroupBuildContext};
+use crate::diagnosis::pipeline::events::EventReporter;
+use crate::diagnosis::pipeline::facts::GroupFacts;
+use crate::diagnosis::pipeline::memory::GroupMemory;
 use crate::diagnosis::rebalances::{GroupEvent, Rebalance};
 use crate::diagnosis::tuning::COMPLETE;
 use crate::diagnosis::verdict::incident::Incidents;
-use crate::diagnosis::view::{PartitionView, RebalanceView};
+use crate::diagnosis::view::RebalanceView;
 use crate::model::past::spacing;
 use crate::model::{
     At, Column, Commit, Commits, Description, Group, GroupPast, GroupState, Member, Name, NoPast, Past, PastCommit,
@@ -33,19 +32,6 @@ const MIN_BACKFILL_SPAN: Duration = Duration::from_secs(30);
 /// The longest interval between commits that counts as regular committing. When past commits are replayed, a group that
 /// commits less often gets one replay step for each commit.
 const MAX_REGULAR_COMMIT_PAUSE: Duration = Duration::from_secs(60);
-
-/// The topics of `partitions` whose offset history could not be reconstructed, each with the reason. `all` lists every
-/// such topic in the cluster.
-pub(super) fn topics_without_history(
-    all: &BTreeMap<Name, NoPast>,
-    partitions: &[PartitionView],
-) -> Vec<(Name, NoPast)> {
-    if all.is_empty() {
-        return Vec::new();
-    }
-    let topics = partitions.chunk_by(|a, b| a.topic == b.topic);
-    topics.filter_map(|same| all.get_key_value(&same[0].topic)).map(|(topic, why)| (topic.clone(), *why)).collect()
-}
 
 impl Monitor {
     /// Applies the saved state and the historical data that have arrived by `now`. Returns the groups whose history
@@ -62,7 +48,7 @@ impl Monitor {
         for id in &touched {
             let memory = self.group_memories.entry(id.clone()).or_default();
             // After an outage, the group's own history shows how its backlog began.
-            memory.has_new_log_history = memory.input_past.is_some()
+            memory.cause.has_new_log_history = memory.cause.input_past.is_some()
                 || memory.first_live_poll_at.is_none_or(|first| now.since(first) < COMPLETE);
             memory.inactive_group_offsets = None;
         }
@@ -120,6 +106,7 @@ impl Monitor {
         let context = GroupBuildContext {
             cluster_state,
             partition_offset_histories: logs,
+            topics_without_history: &self.topics_without_history,
             now,
             stream_started_at: view.started,
             max_data_age,
@@ -238,10 +225,7 @@ impl Backfill<'_> {
                 ..self.context
             };
             let summary = RebalanceView { list: Arc::new(rebalances.to_vec()), ..RebalanceView::default() };
-            let rows = PolledPartitions::of((self.id, &group), &mut CommitAndEndOffsetPairing::default(), &context);
-            let view =
-                group::build_group_view((self.id, &group), rows, summary, memory, (&context, DetailLevel::Summary))
-                    .view;
+            let view = pipeline::diagnose_past_moment(self.id, &group, summary, memory, &context);
             if seen.is_none()
                 && let Some(started) = self.context.stream_started_at
             {

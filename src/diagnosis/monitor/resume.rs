@@ -12,9 +12,9 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::Monitor;
-use super::memory::GroupMemory;
 use crate::diagnosis::evidence::TimeLag;
 use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedPartition};
+use crate::diagnosis::pipeline::memory::GroupMemory;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::{COMPLETE, LEARNED_WAIT_RETENTION, PAGES_AFTER, VANISHED_GROUP_RETENTION};
 use crate::diagnosis::verdict::incident::Incidents;

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Monitor;
-use super::memory::GroupMemory;
+use crate::diagnosis::pipeline::memory::GroupMemory;
 use crate::diagnosis::rebalances::{GroupEvent, GroupEventKind, Reach};
 use crate::model::frame::Extent;
 use crate::model::{At, Missing, Name, OrderBy, Problem, Scope, Snapshot, Wall};

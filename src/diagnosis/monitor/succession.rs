@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Monitor;
-use super::facts::GroupFacts;
 use crate::diagnosis::evidence::GroupUsage;
+use crate::diagnosis::pipeline::facts::GroupFacts;
 use crate::model::group_id::around_uuid;
 use crate::model::{At, GroupState, Name};
 

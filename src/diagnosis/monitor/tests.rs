@@ -1,3 +1,7 @@
+mod at_rest;
+mod caches;
+mod fast_paths;
+
 use std::time::Duration;
 
 use super::*;

@@ -2,20 +2,19 @@
 
 use std::collections::HashMap;
 
-use super::basis::partition_limits::{PartitionSpeedLimit, speed_limit_of};
-use super::forecast::Forecast;
-use super::forecast::load::DrainRange;
-use super::forecast::pauses::Pauses;
-use super::forecast::solver::{Solution, Solver};
+use super::drain_range::DrainRange;
+use super::pauses::Pauses;
+use super::solver::{Solution, Solver};
 use super::{
-    Basis, Drawbacks, Fit, MemberChange, MemberLoad, MemberLoads, OptionSearchResult, PartialRecovery, PlanView,
-    PlannedMember, Question, QuestionError, SubscriptionScaleOut, notes,
+    Drawbacks, Fit, MemberChange, OptionSearchResult, PartialRecovery, PlanView, PlannedMember, Question,
+    QuestionError, SubscriptionScaleOut, notes,
 };
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::{Moves, Owner};
-use crate::assign::{Assignment, Assignor, GroupInput};
-use crate::diagnosis::evidence::{Drain, DrainView, MemberForecast};
+use crate::assign::{Assignor, GroupInput};
+use crate::diagnosis::evidence::{Drain, DrainView};
+use crate::diagnosis::forecast::{Basis, Forecast, MemberLoad, MemberLoads};
 use crate::model::Name;
 use crate::model::figures::plural;
 
@@ -53,38 +52,7 @@ impl Answer {
     }
 }
 
-/// The lag metrics and drain times of a group under its current assignment.
-#[derive(Debug, Clone, Default, PartialEq)]
-pub struct Answered {
-    pub metrics: Metrics,
-    pub drains: DrainView,
-    /// The drain time forecast for each member, in the order of the group's members.
-    pub members: Vec<MemberForecast>,
-}
-
 impl Basis {
-    /// The current assignment. It is empty during a rebalance, and if the group has no topics.
-    pub fn current(&self) -> Assignment {
-        Assignment::current(&self.input)
-    }
-
-    /// Computes the lag metrics and drain times of the current assignment.
-    pub fn now(&self) -> Answered {
-        self.now_with_limits(&[])
-    }
-
-    /// The same with the speed limits of single partitions. This is the forecast of the option to leave the group as it is.
-    pub(crate) fn now_with_limits(&self, limits: &[PartitionSpeedLimit]) -> Answered {
-        let current = self.current();
-        let forecast = self.pace.forecast_with_limits(&self.input, &current, 0, &|tp| speed_limit_of(tp, limits));
-        let ahead = self.pace.outlook(&self.input, &current, 0);
-        Answered {
-            metrics: Metrics::of(&self.input, &current),
-            drains: DrainView::from_forecast(&forecast, None, ahead),
-            members: forecast.members,
-        }
-    }
-
     /// Runs the question's assignor on the group with the question's changes, and forecasts the result.
     ///
     /// # Errors

@@ -4,8 +4,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use super::{MemberLoads, basis};
 use crate::diagnosis::evidence::{PartitionLag, Reset};
+use crate::diagnosis::forecast::{MemberLoads, lag_for_planning};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{GroupView, PartitionView};
 use crate::model::{Name, OrderBy};
@@ -207,12 +207,10 @@ fn own_trouble(group: &GroupView, partition: &PartitionView) -> Option<Severity>
 /// The lag that plans count for a partition, in records. Without a commit, it depends on `auto.offset.reset`.
 fn assumed_lag(group: &GroupView, partition: &PartitionView) -> u64 {
     match partition.lag {
-        PartitionLag::NoCommit { held }
-            if group.lazy_plan.start_without_commit.auto_offset_reset() == Reset::Earliest =>
-        {
+        PartitionLag::NoCommit { held } if group.diagnosis().start_position.auto_offset_reset() == Reset::Earliest => {
             held.unwrap_or(0)
         }
-        lag => basis::lag_for_planning(&lag),
+        lag => lag_for_planning(&lag),
     }
 }
 

@@ -3,25 +3,68 @@
 
 use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use super::bars::{self, TopicLetter};
-use super::forecast::load::DrainRange;
+use super::drain_range::DrainRange;
 use super::options::review::SearchResultWithForecasts;
 use super::{
-    Answer, Basis, Drawbacks, MemberLoads, OptionSearchResult, Options, PartialRecovery, PlanView, Question,
+    Answer, Drawbacks, OptionRatingSettings, OptionSearchResult, Options, PartialRecovery, PlanView, Question,
     StablePlanInputs, Way,
 };
 use crate::assign::Assignor;
-use crate::diagnosis::evidence::{Drain, NoDrain, StartPosition};
+use crate::diagnosis::assessment::AssessedGroup;
+use crate::diagnosis::evidence::{Drain, NoDrain};
+use crate::diagnosis::forecast::{Basis, MemberLoads};
 use crate::diagnosis::view::{GroupView, MemberView, PartitionView};
-use crate::model::Name;
+use crate::model::{At, Name};
+
+/// The user's settings that a group's plans depend on.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct PlanSettings {
+    pub assignor: Assignor,
+    pub drain_within: Duration,
+}
+
+/// All that a group's plans need, so that they can be computed later.
+#[derive(Debug, Default)]
+pub(crate) struct PreparedPlan {
+    pub basis: Option<Arc<Basis>>,
+    pub lazy_plan: LazyPlan,
+}
+
+/// Prepares a group's plans without running an assignor. `held` has the figures that earlier polls have kept for them.
+pub(crate) fn prepare(
+    group: AssessedGroup<'_>,
+    basis: Option<Basis>,
+    held: &mut Option<StablePlanInputs>,
+    settings: PlanSettings,
+    now: At,
+) -> PreparedPlan {
+    let forecast = group.forecast;
+    let basis = basis.map(|basis| group.assessment.basis_for_plans(basis));
+    let latest = basis.as_ref().filter(|basis| basis.can_plan_by_rates() && !basis.assigns_tasks());
+    let inputs = if let Some(basis) = latest.filter(|_| forecast.metrics.is_some()) {
+        let rating = OptionRatingSettings {
+            client_library: forecast.client_library(&group),
+            drain_within: settings.drain_within,
+        };
+        let limits = forecast.consumers.partition_speed_limits.clone().unwrap_or_default();
+        *held = Some(StablePlanInputs::keep_or_renew(held.take(), basis, &limits, rating, now));
+        held.clone()
+    } else {
+        held.take_if(|held| held.has_expired(now));
+        None
+    };
+    let has_assignment = basis.is_some() || forecast.metrics.is_some();
+    let question = if has_assignment { Question::of(settings.assignor) } else { Question::default() };
+    PreparedPlan { basis, lazy_plan: LazyPlan::from_stable_inputs(question, inputs) }
+}
 
 /// A group's plan, computed on first use and then cached.
 #[derive(Debug, Clone, Default)]
 pub struct LazyPlan {
     pub(crate) question: Question,
-    /// The offset at which the group is assumed to start in partitions without a commit.
-    pub(crate) start_without_commit: StartPosition,
     origin: PlanOrigin,
     /// The rates and backlogs that plans are made from. They are kept across polls so that the plan stays stable.
     plan_inputs: Option<StablePlanInputs>,
@@ -91,25 +134,19 @@ impl LazyPlan {
     /// Returns a copy that holds the already computed plan in `answer`. `partitions` are the group's partitions, and
     /// `origin` says who asked for the plan.
     pub(super) fn with_answer(&self, answer: Answer, partitions: &[PartitionView], origin: PlanOrigin) -> Self {
-        let (question, computed) =
-            (answer.plan.question.clone(), Some(PlanWithPartitionOwners::new(answer, partitions)).into());
-        let (start, figures, review) =
-            (self.start_without_commit, self.plan_inputs.clone(), self.options_with_forecasts.clone());
         Self {
-            question,
-            start_without_commit: start,
+            question: answer.plan.question.clone(),
             origin,
-            plan_inputs: figures,
-            options_with_forecasts: review,
-            cached_plan: computed,
+            plan_inputs: self.plan_inputs.clone(),
+            options_with_forecasts: self.options_with_forecasts.clone(),
+            cached_plan: Some(PlanWithPartitionOwners::new(answer, partitions)).into(),
             ..Self::default()
         }
     }
 
-    /// Sets the rates and backlogs that plans are made from, and discards all results computed from the previous ones.
-    pub(super) fn set_plan_inputs(&mut self, figures: StablePlanInputs) {
-        self.clear_cached_results();
-        self.plan_inputs = Some(figures);
+    /// Creates a plan that will be made from `inputs`, which are older than the group's own rates but steadier.
+    pub(super) fn from_stable_inputs(question: Question, inputs: Option<StablePlanInputs>) -> Self {
+        Self { question, plan_inputs: inputs, ..Self::default() }
     }
 
     /// Discards the cached plan. Call this after the group's members, lags or rates have changed.

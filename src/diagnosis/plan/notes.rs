@@ -1,9 +1,9 @@
 //! Notes about plans, and why one is approximate.
 
-use super::Basis;
 use crate::assign::client_model::ClientModel;
 use crate::assign::metrics::Metrics;
 use crate::assign::{Assignor, GroupInput, Protocol};
+use crate::diagnosis::forecast::Basis;
 
 impl Basis {
     /// Why the group's client library may assign differently than lagtop predicts, as a sentence for the user.

@@ -1,7 +1,7 @@
 //! A plan as screens and reports see it.
 
 use super::Question;
-use super::forecast::pauses::Pauses;
+use super::pauses::Pauses;
 use crate::assign::Assignor;
 use crate::assign::lag_balanced::FrontierPoint;
 use crate::assign::metrics::Metrics;

@@ -11,7 +11,7 @@ use std::time::Duration;
 use super::Rebalance;
 use crate::model::Wall;
 
-pub(crate) const FIVE_MINUTES: Duration = Duration::from_secs(300);
+const FIVE_MINUTES: Duration = Duration::from_secs(300);
 pub(super) const HOUR: Duration = Duration::from_secs(3600);
 /// The number of one-minute slots in [`Frequency::strip`].
 pub const SLOTS: usize = 60;
@@ -76,6 +76,12 @@ pub struct Frequency {
 }
 
 impl Frequency {
+    /// The number of recent rebalances to display during a storm; `None` without one. If the window of `storm` is five
+    /// minutes, that includes follow-up rebalances and those of deployments, which do not count towards its threshold.
+    pub(crate) fn count_in_storm(&self, storm: Storm) -> Option<usize> {
+        self.storm.map(|count| if storm.window == FIVE_MINUTES { count.max(self.per_5min) } else { count })
+    }
+
     /// Computes how often a group has rebalanced up to the time `now`. `list` has the finished rebalances in any order,
     /// `ongoing` is when the current rebalance began, `since` is when the history begins, and `storm` is the threshold
     /// of a rebalance storm.

@@ -51,7 +51,6 @@ pub use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};
 pub(crate) use duration::typical_rebalance_duration;
 pub(crate) use event::SharedCauseEvent;
 pub use event::{GroupEvent, GroupEventKind};
-pub(crate) use frequency::FIVE_MINUTES;
 pub use frequency::{Frequency, SLOTS, Storm};
 pub use history::History;
 pub(crate) use history::finished::MAX_REBALANCES;

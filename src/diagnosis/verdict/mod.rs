@@ -3,6 +3,7 @@
 //!
 //! | entry | subject |
 //! | --- | --- |
+//! | `findings` | the entry point: applies the rules to each partition of a group |
 //! | `signs`, `circumstances` | the input of the rules: the facts about a partition, and about its group |
 //! | `rules/` | one file for each family of rules: the check, the sentence, the figures and the documentation |
 //! | `reason` | one type for the reasons of all families |
@@ -21,6 +22,7 @@
 //! incident reopens.
 
 mod circumstances;
+mod findings;
 mod group;
 pub(crate) mod incident;
 mod partition;
@@ -31,6 +33,7 @@ mod signs;
 mod tests;
 
 pub(crate) use circumstances::{JudgementContext, Membership, RebalanceDuration};
+pub(crate) use findings::{PartitionFindings, judge_partitions};
 pub use group::{GroupSigns, Grouped, judge_group, judge_member};
 pub(crate) use incident::{Incident, VerdictSpan};
 pub use partition::judge;
@@ -122,6 +125,11 @@ impl Judgement {
     /// Adds a remark to the reasons. A remark raises the severity from OK to a note, but does not change the verdict.
     pub fn note(&mut self, remark: Remark) {
         self.add_note(remark.into());
+    }
+
+    /// Whether the group that this is about is no longer used, so that its lag does not matter.
+    pub(crate) fn is_dormant(&self) -> bool {
+        self.lead().is_some_and(|lead| matches!(lead.reason, Reason::Readers(Readers::Dormant { .. })))
     }
 
     pub(crate) fn add_note(&mut self, reason: Reason) {

@@ -1,22 +1,22 @@
-//! The view of one group. [`GroupView`] is released and holds what the later stages find, so this file may name their
-//! types.
+//! The view of one group. [`GroupView`] is released and holds what all stages find. `pipeline/fill.rs` fills it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{GroupMetadata, MemberView, PackedRows, PartitionView, Rates, RebalanceView, VerdictSince};
+use super::{
+    GroupMetadata, LazyAdvice, MemberView, PackedRows, PartitionView, Rates, RebalanceView, VerdictSince,
+    short_name_among,
+};
 use crate::assign::metrics::Metrics;
-use crate::diagnosis::assessment::Assessment;
-use crate::diagnosis::cause::LazyAdvice;
+use crate::diagnosis::assessment::is_overloaded;
 use crate::diagnosis::cause::lag_rise::LagRise;
-use crate::diagnosis::evidence::limits::rule_book::Ownership;
-use crate::diagnosis::evidence::{Direction, Drain, DrainView, LagTotals, Thresholds, TimeLag};
-use crate::diagnosis::plan::{Basis, LazyPlan};
+use crate::diagnosis::evidence::{Direction, DrainView, LagTotals, Thresholds, TimeLag};
+use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::plan::LazyPlan;
 use crate::diagnosis::rank::Verdict;
-use crate::diagnosis::rebalances::member_name::NameParts;
-use crate::diagnosis::rebalances::{Change, FIVE_MINUTES, MemberIdentity, Storm};
-use crate::diagnosis::verdict::{Hidden, Incident, Judgement, Readers, Reason};
+use crate::diagnosis::rebalances::{Change, MemberIdentity, Storm};
+use crate::diagnosis::verdict::{Hidden, Incident, Judgement};
 use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, Name, NoPast, Probes, Problem};
 
 /// Everything that screens and reports show about one group.
@@ -122,32 +122,6 @@ pub struct GroupView {
 }
 
 impl GroupView {
-    /// The reasoning behind the group's severity. It is stored in `lazy_advice`, because a new field in `GroupView`
-    /// would break the public API.
-    pub(crate) fn severity_assessment(&self) -> &Assessment {
-        &self.lazy_advice.assessment
-    }
-
-    /// The likely age of the oldest unread record, if the time lag is a lower bound that is more than a tenth below it.
-    pub(crate) fn likely_time_lag(&self) -> Option<Duration> {
-        let TimeLag::MoreThan(bound) = self.time_lag else { return None };
-        let excess = self.lazy_advice.likely_excess_over_time_lag;
-        (excess > bound / 10).then_some(bound + excess)
-    }
-
-    pub(crate) fn set_likely_time_lag(&mut self, likely: Option<Duration>) {
-        self.lazy_advice.likely_excess_over_time_lag =
-            likely.unwrap_or_default().saturating_sub(self.time_lag.at_least().unwrap_or_default());
-    }
-
-    pub(crate) fn ownership(&self) -> Option<&Ownership> {
-        self.lazy_advice.ownership.as_deref()
-    }
-
-    pub(crate) fn owning_team(&self) -> Option<&Name> {
-        self.ownership()?.owner.as_ref()
-    }
-
     /// The lag in records that lists show and sort by. If the current lag is unknown, this is the last known lag.
     pub fn shown_lag(&self) -> Option<u128> {
         self.totals.behind().or_else(|| self.totals.was_behind())
@@ -160,7 +134,7 @@ impl GroupView {
     }
 
     pub(crate) fn is_overloaded(&self) -> bool {
-        self.direction == Direction::Rising && self.drains.is_some_and(|drains| drains.group.drain == Drain::Never)
+        is_overloaded(self.direction, self.drains)
     }
 
     /// The samples of [`Self::trend`], with `None` for each sample at which lagtop could not read the lag.
@@ -180,27 +154,17 @@ impl GroupView {
 
     /// Whether nobody uses the group any more, so that its lag does not matter.
     pub fn is_dormant(&self) -> bool {
-        self.judgement.lead().is_some_and(|lead| matches!(lead.reason, Reason::Readers(Readers::Dormant { .. })))
+        self.judgement.is_dormant()
     }
 
     /// The short name of a current or former member.
     pub(crate) fn short_member_name(&self, who: &MemberIdentity) -> Name {
-        NameParts::from_identity(who).unique_name_among(self.members.iter().map(MemberView::name_parts))
+        short_name_among(&self.members, who)
     }
 
-    /// The number of recent rebalances to display while the group rebalances too often (a storm); `None` otherwise. If
-    /// the storm window is five minutes, the number also includes follow-up rebalances and those of deployments, which
-    /// do not count towards the storm threshold.
+    /// The number of recent rebalances to display while the group rebalances too often (a storm); `None` otherwise.
     pub(crate) fn rebalance_count_in_storm(&self) -> Option<usize> {
-        let frequency = &self.rebalances.frequency;
-        frequency
-            .storm
-            .map(|count| if self.storm.window == FIVE_MINUTES { count.max(frequency.per_5min) } else { count })
-    }
-
-    /// Whether the group is a scheduled job, whose members come and go by design.
-    pub(crate) fn runs_on_schedule(&self) -> bool {
-        !self.partitions.is_empty() && self.partitions.iter().all(|partition| partition.signs.run_period.is_some())
+        self.rebalances.frequency.count_in_storm(self.storm)
     }
 
     /// The number of members that the group really has, without members that a what-if simulation added.

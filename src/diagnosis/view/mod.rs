@@ -1,9 +1,11 @@
-//! The stage that answers: what does a screen get to see? Every number on a screen or in a report comes from a
-//! [`View`]. This module defines the view's types and their sums. [`crate::diagnosis::monitor`] fills the types in.
+//! The types of what the stages find. Every number on a screen or in a report comes from a [`View`]. This is no stage:
+//! the [pipeline](crate::diagnosis::pipeline) fills these types in.
 //!
 //! | entry | subject |
 //! | --- | --- |
-//! | `group` | [`GroupView`]: one group, with what the later stages find about the group |
+//! | `group` | [`GroupView`]: one group, with what all stages find about it |
+//! | `diagnosis` | the private part of those results |
+//! | `observed` | a group before any forecast or verdict, which the stages read |
 //! | `rows` | [`MemberView`] and [`PartitionView`]: the rows of a group |
 //! | `sums` | the time lag and the rates of several partitions together |
 //! | `lag_curve` | the total lag of a group over time |
@@ -21,9 +23,11 @@
 //! group has no input rate, because 20 records a second would be too low.
 
 mod breakdown;
+mod diagnosis;
 mod group;
 pub(crate) mod lag_curve;
 pub(crate) mod metadata;
+mod observed;
 pub(crate) mod packed;
 mod replicas;
 mod rows;
@@ -41,12 +45,16 @@ use crate::model::{At, Broker, Evidence, FetchQuota, Listing, LogProgress, Name,
 pub(crate) use crate::diagnosis::rebalances::Summary as RebalanceView;
 pub use breakdown::{Breakdown, Slice};
 pub(crate) use breakdown::{BreakdownKey, host_without_leading_slash};
+pub(crate) use diagnosis::Diagnosis;
+pub use diagnosis::LazyAdvice;
 pub use group::GroupView;
 pub use metadata::{
     Consequence, Explanation, FarMember, GroupMetadata, HashState, MetadataChange, MetadataLine, Noticed, Outcome,
     TopicMetadata,
 };
+pub(crate) use observed::{ObservedGroup, runs_on_schedule};
 pub use packed::PackedRows;
+pub(crate) use rows::short_name_among;
 pub use rows::{MemberView, PartitionView, Rates};
 pub(crate) use standing::{GroupHealthCounts, LastKnownHealthCounts};
 pub use standing::{Tally, TallyPart, VerdictSince};

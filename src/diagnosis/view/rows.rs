@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use crate::diagnosis::evidence::{
     CommitSigns, Direction, LagTotals, MemberForecast, PartitionLag, PartitionRates, Rate, TimeLag,
 };
-use crate::diagnosis::rebalances::IdleReason;
 use crate::diagnosis::rebalances::member_name::{NameForm, NameParts};
+use crate::diagnosis::rebalances::{IdleReason, MemberIdentity};
 use crate::diagnosis::verdict::{Judgement, Reason, Remark, Unresolved};
 use crate::model::{At, MemberLog, Name, SharePartition, TopicSet, Unnamed};
 
@@ -199,4 +199,9 @@ impl PartitionView {
         }
         Some(self.end? - self.commit?)
     }
+}
+
+/// The short name of a current or former member, which differs from those of all other `members`.
+pub(crate) fn short_name_among(members: &[MemberView], who: &MemberIdentity) -> Name {
+    NameParts::from_identity(who).unique_name_among(members.iter().map(MemberView::name_parts))
 }

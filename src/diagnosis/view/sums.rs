@@ -1,7 +1,7 @@
 //! The time lag and the rates of several partitions together.
 
 use super::{PartitionView, Rates};
-use crate::diagnosis::evidence::{PartitionLag, Rate, TimeLag};
+use crate::diagnosis::evidence::{LagTotals, PartitionLag, Rate, TimeLag};
 
 /// The age of the oldest unread record in these partitions, including partitions without a committed offset.
 pub(crate) fn longest_time_lag<'a>(partitions: impl Iterator<Item = &'a PartitionView>) -> TimeLag {
@@ -30,4 +30,14 @@ pub(super) fn may_have_traffic(partition: &PartitionView) -> bool {
         partition.time_lag == TimeLag::None && partition.rates.written.is_none_or(|rate| rate.per_second <= 0.0);
     matches!(partition.lag, PartitionLag::Unknown | PartitionLag::Stale { .. })
         || (partition.lag.records().is_some() && !is_quiet)
+}
+
+/// The total lag of these partitions.
+pub(crate) fn lag_totals<'a>(partitions: impl IntoIterator<Item = &'a PartitionView>) -> LagTotals {
+    let mut totals = LagTotals::default();
+    for partition in partitions {
+        totals.add(&partition.lag);
+        totals.doubt(partition.doubtful);
+    }
+    totals
 }

@@ -69,7 +69,7 @@ fn the_limits_of_check_count_records_without_a_commit() {
         UnreadRecords { records: 90, oldest_record_age: TimeLag::MoreThan(std::time::Duration::from_secs(700)) };
     let reading = Reading::from(view(|group| {
         group.partitions.iter_mut().for_each(|partition| partition.time_lag = TimeLag::None);
-        group.lazy_advice.assessment.records_without_commit = Some(waiting);
+        group.diagnosis_mut().reasoning.records_without_commit = Some(waiting);
     }));
     let status = |(measure, critical)| {
         let limits = vec![Limit { measure, warning: None, critical: Some(critical) }];

@@ -9,9 +9,8 @@ use super::partition_bar::{self, PartitionBar};
 use super::partitions::backlog;
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table};
-use crate::diagnosis::plan::{
-    AssignmentBarChart, AssignmentSide, BarQuantity, MemberChange, MemberLoad, PlanView, PlannedMember,
-};
+use crate::diagnosis::forecast::MemberLoad;
+use crate::diagnosis::plan::{AssignmentBarChart, AssignmentSide, BarQuantity, MemberChange, PlanView, PlannedMember};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::view::{GroupView, MemberView};
 use crate::model::GroupKind;

@@ -24,7 +24,7 @@ pub(super) fn without_history(view: View) -> View {
         (group.trend, group.trend_span, group.lag_rise, group.direction, group.time_lag) = Default::default();
         (group.rates, group.drains, group.drain_range, group.basis, group.lazy_plan, group.changes) =
             Default::default();
-        group.set_ownership(ownership);
+        group.diagnosis_mut().ownership = ownership;
         group.members = group.members.into_iter().map(member).collect();
         group.partitions = group.partitions.into_iter().map(partition).collect();
         Arc::new(group)

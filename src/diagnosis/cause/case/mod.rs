@@ -425,7 +425,7 @@ impl<'a> Case<'a> {
 
     /// The `auto.offset.reset` that the user gave for this group.
     pub(super) fn given_offset_reset(&self) -> Option<Reset> {
-        if let StartPosition::Given(reset) = self.lazy_plan.start_without_commit { Some(reset) } else { None }
+        if let StartPosition::Given(reset) = self.diagnosis().start_position { Some(reset) } else { None }
     }
 
     /// Whether the group goes on at the log start without a valid commit: by the user's word, or else by default.
@@ -438,7 +438,7 @@ impl<'a> Case<'a> {
     pub(super) fn may_ignore_its_commits(&self) -> bool {
         self.members.is_empty()
             && (self.simple || self.partitions.iter().any(|row| row.signs.alone))
-            && self.lazy_advice.consumers.configured_library.is_none()
+            && self.diagnosis().consumers.configured_library.is_none()
     }
 
     /// A `kafka-consumer-groups.sh` command for this group.

@@ -1,13 +1,15 @@
-//! Feeds a group's [`LagAndRateHistory`] from its view, and explains the rise of the group's lag.
+//! Feeds a group's [`LagAndRateHistory`] from its partitions, and explains the rise of the group's lag.
 
 use std::time::Duration;
 
 use super::{LagAndRateHistory, LagRise, Onset, RiseCause};
+use crate::diagnosis::assessment::{AssessedGroup, Assessment};
+use crate::diagnosis::cause::input_past::InputPast;
 use crate::diagnosis::cause::what_changed::Outage;
 use crate::diagnosis::evidence::{Drain, PartitionLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::MAX_CHANGE_TO_INCIDENT_DELAY;
-use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::diagnosis::view::{PartitionView, short_name_among};
 use crate::model::Wall;
 use crate::model::input_rise::InputRise;
 
@@ -44,33 +46,36 @@ pub(crate) fn record_lag_sample(
 /// explanation.
 pub(crate) fn explain_group_lag_rise(
     history: &mut LagAndRateHistory,
-    group: &GroupView,
+    group: AssessedGroup<'_>,
+    input_past: Option<&InputPast>,
     outages: &[Outage],
     started: Wall,
 ) -> Option<LagRise> {
     for outage in outages {
         history.drop_samples_between(started.when(outage.began), started.when(outage.producers_caught_up_at()));
     }
-    let has_backlog = match group.judgement.verdict {
+    let Assessment { judgement, members, .. } = group.assessment;
+    let has_backlog = match judgement.verdict {
         Verdict::Lagging | Verdict::CatchingUp | Verdict::Stalled | Verdict::Stopped => true,
-        Verdict::Unknown => group.judgement.severity <= Severity::Warn,
-        Verdict::Rebalancing if group.judgement.severity == Severity::Critical => true,
+        Verdict::Unknown => judgement.severity <= Severity::Warn,
+        Verdict::Rebalancing if judgement.severity == Severity::Critical => true,
         Verdict::Empty => false,
-        _ => group.drains.is_some_and(|drains| !matches!(drains.group.drain, Drain::Done | Drain::Unknown)),
+        _ => members.drains.is_some_and(|drains| !matches!(drains.group.drain, Drain::Done | Drain::Unknown)),
     };
     if !has_backlog {
         return None;
     }
-    let rise = history.explain_lag_rise(started, &group.rebalances, outages, &|who| group.short_member_name(who))?;
-    Some(if rise.began < started { with_onset_from_timestamps(rise, group) } else { rise })
+    let rise = history
+        .explain_lag_rise(started, &group.rebalances, outages, &|who| short_name_among(&group.forecast.members, who))?;
+    Some(if rise.began < started { with_onset_from_timestamps(rise, input_past) } else { rise })
 }
 
 /// Corrects a rise from before lagtop started. The replay of that time had only a few samples of the input, so a change
 /// of the input seems to have come at one of them.
-fn with_onset_from_timestamps(rise: LagRise, group: &GroupView) -> LagRise {
+fn with_onset_from_timestamps(rise: LagRise, input_past: Option<&InputPast>) -> LagRise {
     let ended = rise.began.plus(rise.lasted);
     let is_near = |found: &InputRise| (rise.began.minus(MAX_CHANGE_TO_INCIDENT_DELAY)..ended).contains(&found.at);
-    match (rise.cause, group.input_past().and_then(|past| past.rise).filter(is_near)) {
+    match (rise.cause, input_past.and_then(|past| past.rise).filter(is_near)) {
         (RiseCause::InputUp, Some(found)) => {
             LagRise { began: found.at, onset: Onset::Searched(found), lasted: ended.since(found.at), ..rise }
         }

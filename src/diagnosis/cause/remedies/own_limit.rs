@@ -1,5 +1,5 @@
 //! The remedy for a partition that lags because of [a throughput limit of its
-//! own](crate::diagnosis::plan::basis::partition_limits), and not because its member is at capacity.
+//! own](crate::diagnosis::forecast::partition_limits), and not because its member is at capacity.
 
 use super::assignment::SKEWED_LAG;
 use super::capacity::MORE_MEMBERS;
@@ -7,9 +7,9 @@ use super::partitions::TARGET_UTILIZATION_AFTER_REKEYING;
 use super::slowness::SHARED_BOTTLENECK;
 use crate::diagnosis::cause::case::speeds::{drains_too_late, is_overloaded};
 use crate::diagnosis::cause::{Case, Found};
-use crate::diagnosis::evidence::forecast::Demand;
+use crate::diagnosis::evidence::drain_time::Demand;
+use crate::diagnosis::forecast::partition_limits::PartitionSpeedLimit;
 use crate::diagnosis::plan::PlannedChange;
-use crate::diagnosis::plan::basis::partition_limits::PartitionSpeedLimit;
 use crate::model::figures::{plural, rate};
 
 pub(in crate::diagnosis::cause) fn partition_at_its_throughput_limit(case: &Case<'_>) -> Option<Found> {

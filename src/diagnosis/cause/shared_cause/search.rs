@@ -10,7 +10,9 @@ use std::time::Duration;
 use super::{
     BrokerOrHost, CommitProgress, CommonFactor, Fault, HealthyPeers, ReplicaFault, SharedCause, Symptoms, symptoms,
 };
+use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::cause::has_just_switched_cluster;
+use crate::diagnosis::cause::lag_rise::LagRise;
 use crate::diagnosis::cause::what_changed::{BrokerHistory, BrokerState, Outage};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{GroupEvent, GroupEventKind};
@@ -48,10 +50,17 @@ struct TrackedCause {
 }
 
 impl SharedCauseTracker {
-    /// Records the symptoms of a group that has just got its verdict, and gives the group its cause from the last
+    /// Records the symptoms of a group that has just got its verdict, and returns its cause from the last
     /// search. A troubled group keeps its old symptoms while its verdict is unknown.
-    pub(crate) fn record_group_symptoms(&mut self, group: &mut GroupView, now: At, started: Option<Wall>) {
-        match symptoms::symptoms_of_group(group, now, started) {
+    pub(crate) fn record_group_symptoms(
+        &mut self,
+        group: AssessedGroup<'_>,
+        lag_rise: Option<&LagRise>,
+        now: At,
+        started: Option<Wall>,
+    ) -> Option<Arc<SharedCause>> {
+        let judgement = &group.assessment.judgement;
+        match symptoms::symptoms_of_group(group, lag_rise, now, started) {
             Some(mut symptoms) => {
                 let has_stopped = |candidate: &Symptoms| candidate.commit_progress == CommitProgress::StandStill;
                 let before = self
@@ -61,13 +70,13 @@ impl SharedCauseTracker {
                 symptoms.has_members |= before.is_some_and(|before| before.has_members);
                 self.symptoms_by_group.insert(group.id.clone(), symptoms);
             }
-            None if group.judgement.verdict == Verdict::Unknown && group.judgement.severity <= Severity::Warn => {}
+            None if judgement.verdict == Verdict::Unknown && judgement.severity <= Severity::Warn => {}
             None => {
                 self.symptoms_by_group.remove(&group.id);
-                return;
+                return None;
             }
         }
-        group.set_shared_cause(self.cause_by_group.get(&group.id).cloned());
+        self.cause_by_group.get(&group.id).cloned()
     }
 
     /// Forgets the shared causes of groups that lagtop no longer watches, without reporting those causes as over.

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::{AffectedPartition, CommitProgress, Symptoms};
-use crate::diagnosis::assessment::SeverityReason;
-use crate::diagnosis::cause::lag_rise::RiseCause;
+use crate::diagnosis::assessment::{AssessedGroup, Assessment, JudgedRow, SeverityReason};
+use crate::diagnosis::cause::lag_rise::{LagRise, RiseCause};
 use crate::diagnosis::evidence::{PartitionLag, Rate, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::MIN_OVERTAKING_LEAD;
@@ -14,25 +14,30 @@ use crate::model::{At, Name, Wall};
 
 /// Returns the group's symptoms, or `None` if the group is healthy. `started` is the wall-clock time at which
 /// monitoring began.
-pub(crate) fn symptoms_of_group(group: &GroupView, now: At, started: Option<Wall>) -> Option<Symptoms> {
-    if group.severity_assessment().severity_reason == SeverityReason::Starved {
+pub(crate) fn symptoms_of_group(
+    group: AssessedGroup<'_>,
+    lag_rise: Option<&LagRise>,
+    now: At,
+    started: Option<Wall>,
+) -> Option<Symptoms> {
+    let Assessment { judgement, reasoning, .. } = group.assessment;
+    if reasoning.severity_reason == SeverityReason::Starved {
         return Some(Symptoms { reads_topic_under_min_isr: true, ..Symptoms::default() });
     }
     let may_wait = group.time_lag.at_least() >= Some(MIN_OVERTAKING_LEAD) || group.totals.no_leader > 0;
-    if !may_wait || group.is_dormant() || group.judgement.verdict == Verdict::CatchingUp {
+    if !may_wait || judgement.is_dormant() || judgement.verdict == Verdict::CatchingUp {
         return None;
     }
-    let (affected, others): (Vec<_>, Vec<_>) =
-        group.partitions.iter().partition(|partition| is_partition_in_trouble(partition));
+    let (affected, others): (Vec<_>, Vec<_>) = group.rows().partition(|row| is_partition_in_trouble(*row));
     affected.first()?;
-    let is_in_trouble = group.judgement.severity <= Severity::Warn;
+    let is_in_trouble = judgement.severity <= Severity::Warn;
     let has_provably_stopped =
-        is_in_trouble && matches!(group.judgement.verdict, Verdict::Stopped | Verdict::Stalled | Verdict::Rebalancing);
-    let opened = group.incident().map(|incident| incident.began);
+        is_in_trouble && matches!(judgement.verdict, Verdict::Stopped | Verdict::Stalled | Verdict::Rebalancing);
+    let opened = group.assessment.open_incident().map(|incident| incident.began);
     // A group that was late before it stood still may only be in a long batch.
     let stopped = affected.iter().filter_map(|partition| commit_stalled_since(partition, now)).min();
     let stopped = stopped.filter(|at| has_provably_stopped || opened.is_none_or(|opened| opened >= *at));
-    let rise = if stopped.is_none() && !has_provably_stopped { group.lag_rise.as_ref() } else { None };
+    let rise = if stopped.is_none() && !has_provably_stopped { lag_rise } else { None };
     let commits = match group.last_commit_age >= MIN_OVERTAKING_LEAD {
         true if has_provably_stopped || stopped.is_some() => CommitProgress::StandStill,
         _ if group.partitions.iter().any(|partition| partition.signs.has_moved) => CommitProgress::Move,
@@ -53,7 +58,7 @@ pub(crate) fn symptoms_of_group(group: &GroupView, now: At, started: Option<Wall
             .or_else(|| Some(started?.when(rise.filter(|rise| rise.rates_before.is_some())?.began))),
         commit_progress: commits,
         // A consumer that assigns itself is no member, and depends on the brokers like one.
-        has_members: !group.members.is_empty() || group.simple,
+        has_members: !group.forecast.members.is_empty() || group.simple,
         has_produce_rate_risen: rise.is_some_and(|rise| matches!(rise.cause, RiseCause::InputUp | RiseCause::Burst)),
         coordinator: group.coordinator,
         affected_partitions: partitions.collect(),
@@ -86,7 +91,7 @@ fn is_commit_stalled(partition: &PartitionView) -> bool {
     partition.signs.stalled_for >= MIN_OVERTAKING_LEAD && !partition.rates.in_flight && !partition.signs.in_turn
 }
 
-fn is_partition_in_trouble(partition: &PartitionView) -> bool {
+fn is_partition_in_trouble(partition: JudgedRow<'_>) -> bool {
     // All readers stop at an open transaction, and neither that record nor its broker is at fault.
     if partition.judgement.lead().is_some_and(|lead| *lead.reason.rule_definition() == rules::OPEN_TRANSACTION) {
         return false;
@@ -95,7 +100,7 @@ fn is_partition_in_trouble(partition: &PartitionView) -> bool {
     let is_late = severity <= Severity::Warn
         && verdict != Verdict::Rewound
         && partition.time_lag.at_least() >= Some(MIN_OVERTAKING_LEAD);
-    let waits = is_late || (is_commit_stalled(partition) && partition.signs.run_period.is_none());
+    let waits = is_late || (is_commit_stalled(&partition) && partition.signs.run_period.is_none());
     matches!(partition.lag, PartitionLag::NoLeader) || (waits && partition.leader.is_some())
 }
 
@@ -111,8 +116,8 @@ fn commit_stalled_since(partition: &PartitionView, now: At) -> Option<At> {
 
 /// Returns the hosts of the members with an affected partition, and the hosts of the other active members. For an empty
 /// group, the members that left last count as affected.
-fn affected_and_healthy_hosts(group: &GroupView, affected: &[&PartitionView]) -> (Vec<Name>, Vec<Name>) {
-    if group.members.is_empty() {
+fn affected_and_healthy_hosts(group: AssessedGroup<'_>, affected: &[JudgedRow<'_>]) -> (Vec<Name>, Vec<Name>) {
+    if group.forecast.members.is_empty() {
         let last = group.rebalances.list.iter().find(|rebalance| rebalance.gone.count > 0);
         return (
             last.iter()
@@ -124,7 +129,7 @@ fn affected_and_healthy_hosts(group: &GroupView, affected: &[&PartitionView]) ->
     }
     let owners: BTreeSet<usize> = affected.iter().filter_map(|partition| partition.owner).collect();
     let of = |is_affected: bool| {
-        let members = group.members.iter().enumerate().filter(|(_, member)| !member.is_idle());
+        let members = group.forecast.members.iter().enumerate().filter(|(_, member)| !member.is_idle());
         members
             .filter(|(index, _)| owners.contains(index) == is_affected)
             .filter_map(|(_, member)| host_without_leading_slash(&member.host))

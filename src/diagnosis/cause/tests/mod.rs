@@ -91,7 +91,7 @@ struct Backlog {
 impl Context {
     fn apply(&self, group: &mut GroupView, context: &mut AdviceContext) {
         (group.id, group.changes, group.lag_rise) = (self.group.clone(), self.changes.clone(), self.lag_rise.clone());
-        group.lazy_advice.consumers.configured_library = self.named;
+        group.diagnosis_mut().consumers.configured_library = self.named;
         (context.bootstrap_address, context.fetch_quotas) = (Some("b:9092".into()), Arc::clone(&self.fetch_quotas));
         let [rebalance_timeout_ms, session_timeout_ms] =
             [self.rebalance_timeout, self.session_timeout].map(|time| Some(millis(time?) as i32));
@@ -320,7 +320,7 @@ fn a_measured_skew_keeps_its_options_while_its_coordinator_is_away() {
     let trouble =
         BrokerTrouble { broker: 1, state: BrokerState::Lost, began, last_seen: now, observed_duration: seconds(10) };
     let what = TimelineEventKind::Broker { trouble, role: Some(BrokerRole::Coordinator) };
-    group.set_incident_timeline(Some(IncidentTimeline {
+    group.diagnosis_mut().cause.incident_timeline = Some(Arc::new(IncidentTimeline {
         events: vec![TimelineEvent { at: began, kind: what, could_explain_trouble: true }],
     }));
     assert_eq!(group.advice()[0].remedy, "broker_trouble");

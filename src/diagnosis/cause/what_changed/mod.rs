@@ -22,7 +22,7 @@ use crate::model::input_rise::InputRise;
 use crate::model::{Name, Tense, Wall};
 use brokers::MAX_GAP_WITHIN_BROKER_EPISODE;
 pub(crate) use brokers::{BrokerHistory, BrokerState, BrokerTrouble, ClusterTroubles, CoordinatorHistory};
-pub(crate) use of_group::incident_timeline_of_group;
+pub(crate) use of_group::{TimelineInput, incident_timeline_of_group};
 pub(crate) use outage::Outage;
 
 /// How many events the timeline lists before it drops those that cannot explain the trouble. Nobody reads a longer

@@ -12,7 +12,7 @@ use super::course::{BacklogExtremes, backlog_noise_in_records};
 use super::track::PartitionReading;
 use super::{AgeTrend, GroupPoll, PartitionEvidence, PollContext, Workload, waits};
 use crate::diagnosis::evidence::Direction;
-use crate::diagnosis::evidence::forecast::drains_within;
+use crate::diagnosis::evidence::drain_time::drains_within;
 use crate::diagnosis::evidence::recovery::{DrainForecast, GroupBacklog, MemberPhase, RecoveryCourse};
 use crate::diagnosis::tuning::{
     DEFAULT_COMMIT_INTERVAL, DEFAULT_MAX_POLL_RECORDS, NOISE_STANDARD_DEVIATIONS, RECENT_RATE_WINDOW, RECOVERS_AFTER,

@@ -6,7 +6,7 @@ use super::input::recent_produce_rate;
 use super::track::PartitionReading;
 use super::{GroupPoll, PartitionEvidence, PollContext};
 use crate::diagnosis::evidence::Drain;
-use crate::diagnosis::evidence::forecast::{Demand, drains_within};
+use crate::diagnosis::evidence::drain_time::{Demand, drains_within};
 use crate::diagnosis::evidence::progress::SpeedMeasurement;
 use crate::diagnosis::evidence::recovery::MemberPhase;
 

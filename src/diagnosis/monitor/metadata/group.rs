@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::topics::KnownTopics;
-use crate::diagnosis::monitor::facts::GroupFacts;
+use crate::diagnosis::pipeline::facts::GroupFacts;
 use crate::diagnosis::view::{
     Consequence, Explanation, FarMember, GroupMetadata, HashState, MetadataChange, Noticed, Outcome, TopicMetadata,
 };

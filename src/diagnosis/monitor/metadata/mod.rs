@@ -17,7 +17,7 @@ pub(crate) mod what_if;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::facts::{GroupFacts, GroupsById};
+use crate::diagnosis::pipeline::facts::{GroupFacts, GroupsById};
 use crate::diagnosis::view::{GroupMetadata, MetadataChange, MetadataLine, Noticed, TopicMetadata};
 use crate::metadata::changes::{Change, Effect, Observation};
 use crate::model::{At, Event, IntoMap, Name, Snapshot, Wall, What};

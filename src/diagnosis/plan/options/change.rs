@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
 use crate::assign::{Assignor, Protocol};
-use crate::diagnosis::plan::{Basis, Question};
+use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::plan::Question;
 use crate::model::Name;
 use crate::model::figures::plural;
 

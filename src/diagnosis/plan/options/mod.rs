@@ -13,14 +13,14 @@ mod unblocked;
 
 use std::time::Duration;
 
-use super::forecast::drawbacks;
-use super::forecast::solver::{Solution, Solver};
-use super::{Basis, OptionRatingSettings, OptionSearchResult, Question, SubscriptionScaleOut};
+use super::solver::{Solution, Solver};
+use super::{OptionRatingSettings, OptionSearchResult, Question, SubscriptionScaleOut, drawbacks};
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
 use crate::assign::{Assignor, Protocol};
-use crate::diagnosis::evidence::forecast::drains_within;
+use crate::diagnosis::evidence::drain_time::drains_within;
 use crate::diagnosis::evidence::{Drain, MemberForecast};
+use crate::diagnosis::forecast::Basis;
 use crate::model::OrderBy;
 use crate::model::figures::count;
 use change::{AssignorAndScaleOut, ChangeObstacle, PlannedChange};

@@ -2,7 +2,8 @@
 
 use super::change::AssignorAndScaleOut;
 use super::{OptionRater, Options, PlanOption};
-use crate::diagnosis::plan::{Basis, OptionRatingSettings, OptionSearchResult, Question};
+use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::plan::{OptionRatingSettings, OptionSearchResult, Question};
 
 impl Options {
     /// Makes the row of the plan that `question` asks for keep to the same limit on moves.

@@ -8,10 +8,10 @@ use super::pools::{SubscriptionMembers, SubscriptionScaleOut, consume_rate_to_dr
 use crate::assign::by_rate::USABLE;
 use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::diagnosis::evidence::Drain;
-use crate::diagnosis::evidence::forecast::{drains_within, longest_drain};
-use crate::diagnosis::plan::Basis;
-use crate::diagnosis::plan::forecast::join_order::assignments_by_join_order;
-use crate::diagnosis::plan::forecast::solver::{Solution, Solver};
+use crate::diagnosis::evidence::drain_time::{drains_within, longest_drain};
+use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::plan::solver::join_order::assignments_by_join_order;
+use crate::diagnosis::plan::solver::{Solution, Solver};
 use crate::diagnosis::view::GroupView;
 use crate::model::{GroupKind, Name};
 

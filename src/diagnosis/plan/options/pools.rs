@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::assign::{Assignor, GroupInput, TopicPartition, what_if};
 use crate::diagnosis::evidence::Drain;
-use crate::diagnosis::evidence::forecast::drains_within;
-use crate::diagnosis::plan::Basis;
-use crate::diagnosis::plan::forecast::solver::Solver;
+use crate::diagnosis::evidence::drain_time::drains_within;
+use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::plan::solver::Solver;
 use crate::diagnosis::tuning::HOT_PARTITION_INPUT_FACTOR;
 use crate::model::Name;
 use crate::model::figures::{and_more, plural};

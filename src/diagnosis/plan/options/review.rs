@@ -11,10 +11,11 @@ use super::needed::{GroupSizing, Needed, added_members};
 use super::{OptionRater, Outcome};
 use crate::assign::client::Client;
 use crate::assign::{Assignment, Assignor, TopicPartition};
-use crate::diagnosis::evidence::forecast::drains_within;
-use crate::diagnosis::plan::basis::partition_limits::PartitionSpeedLimit;
-use crate::diagnosis::plan::forecast::solver::{Solution, Solver};
-use crate::diagnosis::plan::{Basis, Options, PlanOption, Question, SubscriptionScaleOut};
+use crate::diagnosis::evidence::drain_time::drains_within;
+use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::forecast::partition_limits::PartitionSpeedLimit;
+use crate::diagnosis::plan::solver::{Solution, Solver};
+use crate::diagnosis::plan::{Options, PlanOption, Question, SubscriptionScaleOut};
 use crate::model::OrderBy;
 
 /// A switch of the assignor together with a scale-out is offered only if it needs at least this many members fewer than

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::assign::MemberInput;
-use crate::diagnosis::plan::{Basis, rounded};
+use crate::diagnosis::forecast::{Basis, rounded};
 use crate::diagnosis::tuning::SLOW_MEMBER_SPEED_RATIO;
 use crate::diagnosis::view::{GroupView, MemberView};
 use crate::model::{Name, OrderBy};

@@ -6,8 +6,9 @@ use std::collections::BTreeSet;
 use super::Options;
 use super::cure::{LagGrowthCause, PartialRecovery, PartitionsStayingBehind, RemainingLagForecast};
 use crate::diagnosis::evidence::Drain;
-use crate::diagnosis::evidence::forecast::drains_within;
-use crate::diagnosis::plan::{Basis, OptionRatingSettings};
+use crate::diagnosis::evidence::drain_time::drains_within;
+use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::plan::OptionRatingSettings;
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::view::{GroupView, PartitionView};
 

@@ -24,7 +24,7 @@ pub(super) fn group(members: usize, partitions: &[(f64, u64)]) -> Basis {
 
 #[test]
 fn a_member_with_fewer_busy_handlers_is_not_slow() {
-    use crate::diagnosis::plan::basis::partition_limits::PartitionSpeedLimit;
+    use crate::diagnosis::forecast::partition_limits::PartitionSpeedLimit;
 
     let basis = group(2, &[(7.0, 500), (0.0, 0), (7.0, 500), (7.0, 500)]);
     let limits = |own| {

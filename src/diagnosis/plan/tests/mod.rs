@@ -8,8 +8,9 @@ use std::time::Duration;
 use super::view::Fit;
 use super::view::MemberChange::{Leaves, New, Stays};
 use super::*;
-use crate::assign::{MemberInput, TopicInput, TopicPartition};
+use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::forecast::Pace;
 
 fn tp(topic: u32, partition: u32) -> TopicPartition {
     TopicPartition { topic, partition }

@@ -2,6 +2,7 @@ use super::by_rates::group;
 use super::*;
 use crate::diagnosis::view::GroupView;
 use crate::model::At;
+use std::sync::Arc;
 
 /// Three busy partitions on the first of four members, and nine quiet ones.
 fn skewed(busy: [f64; 3], quiet: f64) -> Basis {
@@ -35,13 +36,12 @@ fn held(polls: impl Iterator<Item = Basis>) -> Vec<OptionSearchResult> {
     let mut figures = None;
     let after = |(poll, basis): (i64, Basis)| {
         let metrics = Some(basis.now().metrics);
-        let mut group = GroupView { metrics, basis: Some(basis.into()), ..GroupView::default() };
-        figures = StablePlanInputs::keep_or_renew_after_poll(
-            figures.take(),
-            &mut group,
-            At(15_000 * poll),
-            terms(Client::Java).drain_within,
-        );
+        let basis = Arc::new(basis);
+        let at = At(15_000 * poll);
+        figures =
+            Some(StablePlanInputs::keep_or_renew(figures.take(), &basis, &Arc::default(), terms(Client::Java), at));
+        let lazy_plan = LazyPlan::from_stable_inputs(Question::default(), figures.clone());
+        let group = GroupView { metrics, basis: Some(basis), lazy_plan, ..GroupView::default() };
         group.cached_option_search().unwrap().clone()
     };
     (0..).zip(polls).map(after).collect()
@@ -106,21 +106,14 @@ fn the_rows_of_a_large_group_are_forecast_only_when_its_figures_are_renewed() {
         let (basis, mut figures) = (group(members, &vec![(30.0, 3000); 4 * members]), None);
         let lists: Vec<_> = (0..10)
             .map(|poll| {
-                let mut group = GroupView {
-                    metrics: Some(basis.now().metrics),
-                    basis: Some(basis.clone().into()),
-                    ..GroupView::default()
-                };
-                figures = StablePlanInputs::keep_or_renew_after_poll(
-                    figures.take(),
-                    &mut group,
-                    At(2000 * poll),
-                    terms(Client::Java).drain_within,
-                );
+                let newest = Arc::new(basis.clone());
+                let at = At(2000 * poll);
+                let terms = terms(Client::Java);
+                figures = Some(StablePlanInputs::keep_or_renew(figures.take(), &newest, &Arc::default(), terms, at));
                 figures.as_ref().unwrap().options_with_forecasts(&basis)
             })
             .collect();
-        lists.windows(2).filter(|pair| std::sync::Arc::ptr_eq(&pair[0], &pair[1])).count()
+        lists.windows(2).filter(|pair| Arc::ptr_eq(&pair[0], &pair[1])).count()
     };
     assert_eq!([2, 50].map(shared_lists), [0, 8]);
 }

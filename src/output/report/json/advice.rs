@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 use crate::diagnosis::cause::lag_rise::LagRise;
 use crate::diagnosis::cause::what_changed::TimelineEvent;
 use crate::diagnosis::cause::{Advice, Figure, Setting};
-use crate::diagnosis::plan::rounded;
+use crate::diagnosis::forecast::rounded;
 use crate::diagnosis::rebalances::Change;
 use crate::model::calendar::rfc3339;
 use crate::model::{Name, millis};

@@ -4,10 +4,9 @@ use serde::Serialize;
 
 use crate::assign::metrics::Metrics;
 use crate::assign::switch::Setup;
-use crate::diagnosis::evidence::DrainView;
-use crate::diagnosis::evidence::Outlook;
-use crate::diagnosis::evidence::{Drain, MemberForecast, Rate};
-use crate::diagnosis::plan::{AHEAD, Fit, MemberChange, PlanView, Way};
+use crate::diagnosis::evidence::{Drain, DrainView, MemberForecast, Outlook, Rate};
+use crate::diagnosis::forecast::AHEAD;
+use crate::diagnosis::plan::{Fit, MemberChange, PlanView, Way};
 use crate::diagnosis::view::Rates;
 use crate::model::{Name, millis};
 

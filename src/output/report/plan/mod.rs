@@ -11,8 +11,9 @@ mod text;
 use crate::assign::TopicPartition;
 use crate::assign::switch::Setup;
 use crate::diagnosis::cause::lagtop_plan_command;
+use crate::diagnosis::forecast::Answered;
 use crate::diagnosis::plan::{
-    Answer, Answered, OptionRatingSettings, Options, PlanOption, PlanView, PlannedChange, Question, QuestionError,
+    Answer, OptionRatingSettings, Options, PlanOption, PlanView, PlannedChange, Question, QuestionError,
 };
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{Foreseen, foresee};

@@ -2,7 +2,8 @@
 
 use crate::assign::metrics::Metrics;
 use crate::diagnosis::evidence::DrainView;
-use crate::diagnosis::plan::{AHEAD, Fit, PlanView, PlannedChange};
+use crate::diagnosis::forecast::AHEAD;
+use crate::diagnosis::plan::{Fit, PlanView, PlannedChange};
 use crate::diagnosis::view::GroupView;
 use crate::output::look::Look;
 use crate::output::tui::pages::{Entry, detail_advice};

@@ -71,8 +71,8 @@ fn no_size_key_or_click_breaks_the_overview() {
 fn owners_can_be_filtered_and_added_up() {
     let mut view = incident::view();
     for group in view.groups.iter_mut().filter(|group| ["billing", "audit"].contains(&group.id.raw())) {
-        Arc::make_mut(group)
-            .set_ownership(Some(Arc::new(Ownership { owner: Some(Name::new("pay team")), runbook: None })));
+        Arc::make_mut(group).diagnosis_mut().ownership =
+            Some(Arc::new(Ownership { owner: Some(Name::new("pay team")), runbook: None }));
     }
     let mut bench = Bench::with(view, (120, 40));
     assert!(bench.text().contains("owner pay team, +1 no commit"), "{}", bench.text());

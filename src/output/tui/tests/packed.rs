@@ -11,7 +11,7 @@ use crate::input::source::demo::{Frames, Options, Scenario};
 use crate::model::frame::Frame;
 use crate::output::table::groups::Groups;
 
-/// No group rests: the tests of `monitor::rest` cover that.
+/// No group rests: the tests of `monitor::tests::at_rest` cover that.
 fn fold(monitors: &mut [Monitor; 2], frame: &Frame) {
     for monitor in monitors {
         monitor.set_groups_on_screen(&monitor.view().groups.iter().map(|group| group.id.clone()).collect::<Vec<_>>());

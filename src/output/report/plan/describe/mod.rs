@@ -11,7 +11,7 @@ use thiserror::Error;
 use super::input::{MOST_MEMBERS, MOST_PARTITIONS, Saved};
 use crate::assign::stack::Stack;
 use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
-use crate::diagnosis::plan::Basis;
+use crate::diagnosis::forecast::Basis;
 use crate::model::Name;
 use crate::model::figures::{and_more, plural};
 use table::{Item, MEMBER, Row};

@@ -1,0 +1,205 @@
+//! The table of docs/reference/health-rules.md#severity as code: the first row that fits decides a group's severity.
+
+use std::time::Duration;
+
+use super::excuse::Excuses;
+use super::input::ProducerSilence;
+use super::{AssessmentContext, uncommitted};
+use crate::diagnosis::evidence::PartitionEvidence;
+use crate::diagnosis::evidence::logs::inflow::ProducerStop;
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::verdict::incident::Incidents;
+use crate::diagnosis::verdict::{Distance, Finding, Judgement, Reason, Remark, Unresolved};
+use crate::diagnosis::view::ObservedGroup;
+use crate::model::At;
+
+/// The reason that decided a group's severity.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum SeverityReason {
+    /// The most severe finding of the rules about the group or its partitions.
+    #[default]
+    Finding,
+    /// The group exceeds the limit that the user set for it, and will not be on time within `--drain-within`.
+    OwnLimit,
+    /// The group is late and gets worse, although no rule and no phase makes it critical.
+    GetsWorse,
+    /// The group cannot be judged now, so it keeps the severity of an incident that has been open for this long.
+    OpenIncident(Duration),
+    /// The group's topics have (or may have) received no record for longer than its `max-silence`.
+    Silence(ProducerSilence),
+    /// The group is late, and there are too few samples to show whether its backlog drains.
+    NoTrend,
+    /// The group is catching up, but is not known to finish within this time.
+    SlowDrain(Duration),
+    /// The group is catching up, but the partition with this index has drained too little for a forecast to excuse it.
+    UnprovenDrain(usize),
+    /// The partition with this index is late and has no excuse, although no rule raised a warning.
+    Unexcused(usize),
+    /// The group is back within its lag limit, but not yet clearly or long enough to close its incident. The value is
+    /// the age of the incident.
+    Unrecovered(Duration),
+    /// The group has no members, and a partition has records but no commit. The records may or may not be meant for the
+    /// group.
+    Uncommitted,
+    /// The owner of the partition with this index has never committed. It may hang, or have begun at the end of the log.
+    MemberWithoutCommit(usize),
+    /// A topic has fewer in-sync replicas than `min.insync.replicas`, so its consumers get no new records.
+    Starved,
+    /// A busy topic has received nothing for this long.
+    InputStopped(Duration),
+    /// No record is late yet, but the group receives more than it reads.
+    FallingBehind,
+}
+
+/// The facts from which [`Self::decide_severity`] derives a group's severity.
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
+pub(super) struct SeverityInputs<'a> {
+    /// The findings of the rules, with the severity and verdict of the most severe finding.
+    pub findings: &'a Judgement,
+    pub evidence: &'a [PartitionEvidence],
+    pub excuses: &'a Excuses,
+    pub exceeds_user_set_limit: bool,
+    pub is_critical_only_by_floor: bool,
+    pub producer_silence: Option<ProducerSilence>,
+    pub producer_stop: Option<&'a ProducerStop>,
+    pub has_topic_under_min_isr: bool,
+    /// The last severity of the topics that lagtop can no longer see, and when their trouble began.
+    pub hidden_trouble: Option<(Severity, At)>,
+    pub is_overloaded: bool,
+    pub incidents: &'a Incidents,
+}
+
+impl SeverityInputs<'_> {
+    /// Returns the group's severity, its verdict and the reason for them. The most severe reasons are checked first.
+    pub(super) fn decide_severity(
+        &self,
+        group: &ObservedGroup,
+        conditions: &AssessmentContext<'_>,
+    ) -> (Severity, Verdict, SeverityReason) {
+        let (found, verdict) = self.findings.rank();
+        if self.exceeds_user_set_limit {
+            return (Severity::Critical, verdict, SeverityReason::OwnLimit);
+        }
+        if self.is_critical_only_by_floor {
+            return (Severity::Critical, verdict, SeverityReason::GetsWorse);
+        }
+        if found == Severity::Critical {
+            return (found, verdict, SeverityReason::Finding);
+        }
+        if let Some(silence) = self.producer_silence.filter(|silence| silence.duration > silence.max_silence) {
+            return (Severity::Critical, Verdict::Empty, SeverityReason::Silence(silence));
+        }
+        if let Some((severity, began)) = self.hidden_trouble.filter(|(severity, _)| *severity < found) {
+            return (severity, Verdict::Unknown, SeverityReason::OpenIncident(conditions.now.since(began)));
+        }
+        // A restart of the coordinator or of lagtop must not close an incident.
+        let is_unread = self.findings.lacks_current_offsets() && !group.totals.has_known();
+        if verdict == Verdict::Unknown
+            && let Some(open) = self.incidents.open_incident()
+            && let Some(severity) = self.incidents.worst_unrecovered_severity(is_unread)
+            && severity < found
+        {
+            return (severity, verdict, SeverityReason::OpenIncident(conditions.now.since(open.began)));
+        }
+        // A late group counts as lagging until its trend shows that the backlog drains.
+        if verdict == Verdict::Unknown && self.findings.is_late_without_known_lag_trend() {
+            return (Severity::Warn, Verdict::Lagging, SeverityReason::NoTrend);
+        }
+        if found == Severity::Warn {
+            return (found, verdict, SeverityReason::Finding);
+        }
+        if let Some(partition) = self.excuses.worst_unexcused_partition {
+            return match verdict {
+                Verdict::CatchingUp
+                    if self.evidence[partition].recovery.and_then(|share| share.drains_in).is_some() =>
+                {
+                    (Severity::Warn, verdict, SeverityReason::SlowDrain(conditions.drain_within))
+                }
+                Verdict::CatchingUp => (Severity::Warn, verdict, SeverityReason::UnprovenDrain(partition)),
+                _ => (Severity::Warn, verdict.min(Verdict::Lagging), SeverityReason::Unexcused(partition)),
+            };
+        }
+        // Kafka does not advance the high watermark of such a topic, so consumers get nothing and seem caught up.
+        if self.has_topic_under_min_isr {
+            return (Severity::Warn, Verdict::Unknown, SeverityReason::Starved);
+        }
+        if verdict == Verdict::Empty && group.partitions.iter().any(uncommitted::has_records_without_commit) {
+            return (Severity::Unknown, Verdict::Unknown, SeverityReason::Uncommitted);
+        }
+        if verdict != Verdict::Ok {
+            return (found, verdict, SeverityReason::Finding);
+        }
+        if let Some(open) = self.incidents.incident_awaiting_recovery() {
+            return (Severity::Warn, Verdict::Lagging, SeverityReason::Unrecovered(conditions.now.since(open.began)));
+        }
+        if let Some(partition) = uncommitted::partition_of_member_without_commit(group) {
+            return (Severity::Unknown, Verdict::Unknown, SeverityReason::MemberWithoutCommit(partition));
+        }
+        // A healthy group's unread records are recent. Without any, `max-silence` may have passed before lagtop
+        // started.
+        if let Some(silence) = self.producer_silence.filter(|silence| silence.is_lower_bound && group.totals.lag == 0) {
+            return (Severity::Unknown, Verdict::Unknown, SeverityReason::Silence(silence));
+        }
+        // lagtop cannot know whether the producers are meant to pause.
+        if let Some(stop) = self.producer_stop {
+            return (Severity::Note, verdict, SeverityReason::InputStopped(stop.duration));
+        }
+        // Nothing is late yet, but it will be. That must not look like a group that keeps up.
+        if self.is_overloaded {
+            return (Severity::Note, verdict, SeverityReason::FallingBehind);
+        }
+        (found, verdict, SeverityReason::Finding)
+    }
+}
+
+impl SeverityReason {
+    /// Builds the group's final [`Judgement`] with the given severity and verdict. The rules' `findings` are adjusted
+    /// so that they state this reason for the severity.
+    pub(super) fn to_judgement(
+        self,
+        severity: Severity,
+        verdict: Verdict,
+        findings: Judgement,
+        group: &ObservedGroup,
+    ) -> Judgement {
+        let gravest = findings.rank();
+        let Judgement { mut reasons, completeness, .. } = findings;
+        let mut lead_with = |reason: Reason| {
+            reasons.retain(|finding| finding.reason != reason);
+            reasons.insert(0, Finding::new(severity, verdict, reason));
+        };
+        match self {
+            Self::Finding | Self::OwnLimit | Self::GetsWorse => {}
+            Self::OpenIncident(lasting) | Self::Unrecovered(lasting) => {
+                lead_with(Unresolved { verdict, severity, lasting, time: group.time_lag }.into());
+            }
+            Self::Silence(silence) => lead_with(Remark::no_input(silence.duration).into()),
+            Self::Unexcused(index) => {
+                let (time, threshold) = (group.partitions[index].time_lag, group.thresholds.time_lag);
+                lead_with(Distance::Behind { time, estimate: None, threshold, growing: false }.into());
+                reasons[0].partition = Some(index);
+            }
+            Self::Uncommitted => {
+                reasons.retain(|finding| !matches!(finding.reason, Reason::Readers(_)));
+                reasons.sort_by_key(|finding| finding.verdict != verdict);
+                reasons.iter_mut().take(1).for_each(|lead| lead.severity = severity);
+            }
+            Self::MemberWithoutCommit(index) => {
+                lead_with(uncommitted::missing_commit(&group.partitions[index]));
+                reasons[0].partition = Some(index);
+                reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
+            }
+            Self::Starved => lead_with(Remark::Problems { count: group.problems.len() }.into()),
+            Self::InputStopped(lasting) => reasons.push(Finding::new(severity, verdict, Remark::no_input(lasting))),
+            // These have no rule of their own, so the gravest findings stand for them.
+            Self::NoTrend | Self::SlowDrain(_) | Self::UnprovenDrain(_) | Self::FallingBehind => {
+                for finding in &mut reasons {
+                    if (finding.severity, finding.verdict) == gravest && !matches!(finding.reason, Reason::Remark(_)) {
+                        (finding.severity, finding.verdict) = (severity, verdict);
+                    }
+                }
+            }
+        }
+        Judgement { verdict, severity, completeness, reasons }
+    }
+}

@@ -1,0 +1,280 @@
+//! Takes one group through the stages after a poll. [`Pipeline::diagnose`] is the whole story:
+//!
+//! ```text
+//! rebalances → evidence → forecast → verdict → assessment → plan → cause
+//! ```
+//!
+//! Each stage reads the earlier results and returns its own. It changes only what it remembers: in the group's
+//! [`GroupMemory`], or for rebalances and shared causes in the memory of the whole cluster. `verdict` judges single
+//! partitions, and `assessment` decides the verdict and the severity of the group.
+//!
+//! The dashboard and the exporter *pack* the views that are off screen into a compact form without member rows. That
+//! allows two shortcuts. A group *at rest* has no members and no new commits, and only gets new lags. A group that
+//! *keeps up* has no backlog, and needs no forecast for each member.
+//!
+//! | entry | subject |
+//! | --- | --- |
+//! | [`facts`], [`context`], [`preferences`] | the input: a group's newest data, and what all groups share |
+//! | [`memory`] | what the stages remember about a group between polls |
+//! | [`partitions`], [`pairing`], [`adapters`], [`hidden`], [`observe`] | from those facts to the evidence |
+//! | [`fill`], [`events`] | the output: the group's view, and the events that it gives rise to |
+//! | [`rest`], [`unpacking`] | the shortcut for a group at rest, and the way back from a packed view |
+
+pub(super) mod adapters;
+pub(super) mod context;
+pub(super) mod events;
+pub(super) mod facts;
+mod fill;
+mod hidden;
+pub(super) mod memory;
+mod observe;
+mod pairing;
+mod partitions;
+pub(super) mod preferences;
+mod rest;
+mod unpacking;
+
+use std::sync::Arc;
+
+use super::assessment::{self, AssessedGroup};
+use super::cause::shared_cause::search::SharedCauseTracker;
+use super::cause::{self, AdviceSettings, CauseContext, PreparedCause};
+use super::evidence::{GroupEvidence, PartitionPoll};
+use super::forecast::{self, ForecastInput, GroupForecast};
+use super::plan::{self, PlanSettings, PreparedPlan};
+use super::rank::Verdict;
+use super::rebalances::{GroupEvent, History, Reach};
+use super::verdict;
+use super::view::packed::{MAX_PACKED_PARTITIONS, UnpackInputs};
+use super::view::{GroupMetadata, GroupView, ObservedGroup, RebalanceView, View};
+use crate::model::{Name, Snapshot};
+use adapters::PollTimes;
+use context::GroupBuildContext;
+use facts::GroupFacts;
+use fill::StageResults;
+use memory::GroupMemory;
+use pairing::CommitAndEndOffsetPairing;
+use partitions::PolledPartitions;
+use rest::{InactiveGroupOffsets, PolledTopicCache};
+
+/// What all groups share in one pass after a snapshot.
+pub(super) struct Pipeline<'a> {
+    pub context: GroupBuildContext<'a>,
+    /// The new view, without its groups.
+    pub view: &'a View,
+    /// The topics that go into a group's hash (KIP-1101), and their recent changes.
+    pub group_metadata: &'a dyn Fn(&Name) -> Arc<GroupMetadata>,
+    pub poll_times: PollTimes,
+    pub coordinator_log_coverage: Reach,
+    /// The brokers and topics that all packed groups share; `None` if the monitor packs no groups.
+    pub metadata_for_packed_groups: Option<&'a Arc<Snapshot>>,
+    pub topic_cache: PolledTopicCache,
+    pub shared_causes: &'a mut SharedCauseTracker,
+    pub history: &'a mut History,
+    /// The events, such as new verdicts, that the groups have given rise to so far.
+    pub events: Vec<GroupEvent>,
+}
+
+impl Pipeline<'_> {
+    /// Returns the new view of a group. `previous` is its last one.
+    pub(super) fn diagnose(
+        &mut self,
+        id: &Name,
+        facts: &GroupFacts,
+        mut previous: Option<Arc<GroupView>>,
+        memory: &mut GroupMemory,
+    ) -> Arc<GroupView> {
+        if let Some(at_rest) = previous.take_if(|view| self.update_if_at_rest(id, facts, view, memory)) {
+            return at_rest;
+        }
+        let context = self.context;
+        let GroupBuildContext { now, stream_started_at: started, .. } = context;
+        let polled = PolledPartitions::of((id, facts), &mut memory.commit_and_end_offset_pairing, &context);
+
+        let rebalances = self.track_rebalances(id, facts, Some(&polled.partition_polls), previous.as_deref(), memory);
+        // The new view can then reuse the memory of the old one.
+        drop(previous);
+        let (observed, evidence) = observe::gather_evidence(id, facts, polled, rebalances, memory, &context);
+        let input = forecast_input(&observed, &evidence, facts, &context);
+        let shortcut = self.forecast_if_keeping_up(input, memory);
+        let keeps_up = shortcut.is_some();
+        let mut forecast =
+            shortcut.unwrap_or_else(|| forecast::forecast(input, &mut memory.consumer_observations, now));
+        let findings = verdict::judge_partitions(&observed, evidence.job_time, started, now);
+        let conditions = context.assessment_context();
+        let mut assessment =
+            assessment::assess(&observed, &evidence, &forecast, &findings, &mut memory.for_assessment(), &conditions);
+        // The shortcut leaves out the members, which only a healthy group can do without.
+        if keeps_up && assessment.judgement.verdict != Verdict::Ok {
+            forecast = forecast::repeat_forecast(input, forecast.consumers);
+            assessment = assessment.with_members(&observed, &forecast, &findings);
+        }
+        let basis = forecast.basis.take();
+        let group =
+            AssessedGroup { observed: &observed, forecast: &forecast, findings: &findings, assessment: &assessment };
+        let plan = plan::prepare(group, basis, &mut memory.stable_plan_inputs, self.plan_settings(), now);
+        let cause = self.prepare_cause(group, &plan, memory);
+
+        self.publish(StageResults { observed, forecast, findings, assessment, plan, cause }, evidence, facts, memory)
+    }
+
+    /// The shortcut for a group [at rest](rest): updates its view without a new verdict. Returns false for any other.
+    fn update_if_at_rest(
+        &mut self,
+        id: &Name,
+        facts: &GroupFacts,
+        view: &mut Arc<GroupView>,
+        memory: &mut GroupMemory,
+    ) -> bool {
+        let is_at_rest = rest::try_update_inactive_group(view, facts, memory, &mut self.topic_cache, &self.context);
+        if is_at_rest {
+            let rebalances = self.track_rebalances(id, facts, None, Some(view), memory);
+            Arc::make_mut(view).rebalances = rebalances;
+        }
+        is_at_rest
+    }
+
+    /// `partitions` is `None` for a group at rest.
+    fn track_rebalances(
+        &mut self,
+        id: &Name,
+        facts: &GroupFacts,
+        partitions: Option<&[PartitionPoll<'_>]>,
+        previous: Option<&GroupView>,
+        memory: &mut GroupMemory,
+    ) -> RebalanceView {
+        if partitions.is_some() {
+            self.history.set_session_timeout(id, facts.session_timeout_ms);
+        }
+        let poll =
+            adapters::poll_for_rebalance_history((id, facts), partitions, memory, self.poll_times, &self.context);
+        if let Some(poll) = poll {
+            self.history.apply_poll_with_assignments(&poll, &facts.members_and_assignments);
+        }
+        match previous {
+            Some(previous) => self.rebalance_summary(id, facts, &previous.rebalances),
+            None => self.rebalance_summary(id, facts, &RebalanceView::default()),
+        }
+    }
+
+    /// The group's rebalances so far. The unchanged lists of the `previous` summary are reused.
+    pub(super) fn rebalance_summary(&self, id: &Name, facts: &GroupFacts, previous: &RebalanceView) -> RebalanceView {
+        adapters::rebalance_summary(self.history, (id, facts), previous, self.coordinator_log_coverage, &self.context)
+    }
+
+    /// The shortcut for a healthy group whose view will be packed, and so needs no members yet.
+    fn forecast_if_keeping_up(&self, input: ForecastInput<'_>, memory: &mut GroupMemory) -> Option<GroupForecast> {
+        let forecast = self.metadata_if_packed(input.group).and_then(|_| forecast::forecast_if_keeping_up(input))?;
+        let consumers = memory.consumer_observations.observe(input.group, &[], None, self.context.now);
+        Some(GroupForecast { consumers, ..forecast })
+    }
+
+    fn plan_settings(&self) -> PlanSettings {
+        let preferences = self.context.preferences;
+        PlanSettings { assignor: preferences.assignor, drain_within: preferences.drain_within }
+    }
+
+    fn prepare_cause(
+        &mut self,
+        group: AssessedGroup<'_>,
+        plan: &PreparedPlan,
+        memory: &mut GroupMemory,
+    ) -> PreparedCause {
+        let GroupBuildContext { preferences, rules, .. } = self.context;
+        let context = CauseContext {
+            view: self.view,
+            metadata: self.context.cluster_state,
+            logs: self.context.partition_offset_histories,
+            tracker: &memory.evidence_tracker,
+            plan_inputs: memory.stable_plan_inputs.as_ref(),
+            settings: AdviceSettings {
+                target_drain_time: preferences.drain_within,
+                shows_advice: preferences.advice,
+                command_config: rules.command_config(),
+                has_group_time_lag_threshold: rules.settings_for_group(&group.id).has_group_specific_time_lag_limit,
+                history_retention: preferences.keep,
+            },
+            now: self.context.now,
+        };
+        cause::prepare(group, plan, &mut memory.cause, self.shared_causes, context)
+    }
+
+    /// Fills the view, notes its events, and packs it if the monitor does that.
+    fn publish(
+        &mut self,
+        results: StageResults,
+        evidence: GroupEvidence,
+        facts: &GroupFacts,
+        memory: &mut GroupMemory,
+    ) -> Arc<GroupView> {
+        let context = &self.context;
+        let layout = facts.layout(context.cluster_state);
+        let packing = self.metadata_if_packed(&results.observed).cloned();
+        let judgement_context = results.findings.context;
+        let displayed = fill::displayed_facts(&results.observed, evidence.likely_time_lag, facts, memory, context);
+        let metadata = (self.group_metadata)(&results.observed.id);
+        let mut view = results.into_view(GroupView { metadata, ..displayed });
+        if let Some(pace) = adapters::rates_and_lag_if_stable(&view, context.now) {
+            self.history.pace(&view.id, pace);
+        }
+        if let Some(started) = context.stream_started_at {
+            let subscribed = layout.subscribed_topics.as_ref();
+            self.events.extend(memory.event_reporter.new_events(&view, subscribed, context.now, started));
+        }
+        memory.inactive_group_offsets = None;
+        if let Some(metadata) = packing {
+            memory.inactive_group_offsets = InactiveGroupOffsets::capture_if_inactive(&view, layout, context);
+            view.pack(UnpackInputs {
+                group_description: Arc::clone(&facts.members_and_assignments),
+                layout: Arc::clone(layout),
+                metadata,
+                workloads: evidence.workloads,
+                judgement_context,
+            });
+        }
+        Arc::new(view)
+    }
+
+    fn metadata_if_packed(&self, group: &ObservedGroup) -> Option<&Arc<Snapshot>> {
+        self.metadata_for_packed_groups.filter(|_| (1..=MAX_PACKED_PARTITIONS).contains(&group.partitions.len()))
+    }
+}
+
+/// Takes a moment before lagtop started through the same stages, up to its assessment. It needs no plan and no cause.
+pub(super) fn diagnose_past_moment(
+    id: &Name,
+    facts: &GroupFacts,
+    rebalances: RebalanceView,
+    memory: &mut GroupMemory,
+    context: &GroupBuildContext<'_>,
+) -> GroupView {
+    let polled = PolledPartitions::of((id, facts), &mut CommitAndEndOffsetPairing::default(), context);
+    let (observed, evidence) = observe::gather_evidence(id, facts, polled, rebalances, memory, context);
+    let input = forecast_input(&observed, &evidence, facts, context);
+    let forecast = forecast::forecast_if_keeping_up(input).unwrap_or_else(|| forecast::forecast_of_past(input));
+    let findings = verdict::judge_partitions(&observed, evidence.job_time, context.stream_started_at, context.now);
+    let conditions = context.assessment_context();
+    let assessment =
+        assessment::assess(&observed, &evidence, &forecast, &findings, &mut memory.for_assessment(), &conditions);
+    memory.cause.record_lag(&observed, &memory.evidence_tracker, context.preferences.keep);
+    let displayed = fill::displayed_facts(&observed, evidence.likely_time_lag, facts, memory, context);
+    let plan = PreparedPlan::default();
+    let cause = PreparedCause::default();
+    StageResults { observed, forecast, findings, assessment, plan, cause }.into_view(displayed)
+}
+
+fn forecast_input<'a>(
+    group: &'a ObservedGroup,
+    evidence: &'a GroupEvidence,
+    facts: &'a GroupFacts,
+    context: &GroupBuildContext<'a>,
+) -> ForecastInput<'a> {
+    ForecastInput {
+        group,
+        description: &facts.members_and_assignments,
+        layout: facts.layout(context.cluster_state),
+        workloads: &evidence.workloads,
+        standalone_workload: Some(&evidence.standalone_workload),
+        metadata: context.cluster_state,
+    }
+}

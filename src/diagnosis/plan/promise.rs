@@ -1,0 +1,324 @@
+//! Checks forecasts against reality. When a group gets another assignor or more members, this file compares the result
+//! with lagtop's forecast for that change: which partitions it would separate, and when they would catch up.
+
+use std::collections::HashMap;
+use std::fmt;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::solver::Solver;
+use super::{Question, StablePlanInputs};
+use crate::assign::{Assignor, TopicPartition};
+use crate::diagnosis::assessment::AssessedGroup;
+use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::rebalances::Change;
+use crate::diagnosis::tuning::{COMPLETE, MAX_GAP_WITHIN_ROLLOUT, RATE_RISE_FACTOR};
+use crate::diagnosis::view::{ObservedGroup, PartitionView};
+use crate::model::figures::rate;
+use crate::model::{Name, OrderBy, Wall};
+
+/// A forecast counts as missed if clearing the lag takes more than this multiple of the forecast time. At a load of
+/// 90 %, a capacity that is only 5 % lower already doubles the time.
+const DRAIN_TIME_FACTOR_TO_COUNT_AS_MISS: u32 = 2;
+
+/// Remembers the state of a group with a backlog, so that a later change can be compared with its forecast.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct ForecastTracker {
+    /// The group in the latest poll of its current assignment.
+    group_in_latest_poll: Option<GroupBeforeChange>,
+    /// The group in the last poll before its most recent rollout (a series of rebalances, as in a deployment).
+    group_before_rollout: Option<GroupBeforeChange>,
+    /// When the most recent rollout (a series of rebalances) ended, and the forecast of its effect, if there was one.
+    rollout_end_and_forecast: Option<(Wall, Option<ChangeForecast>)>,
+    missed_forecast: Option<Arc<MissedForecast>>,
+}
+
+/// What one poll has found about a group.
+#[derive(Clone, Copy)]
+pub(crate) struct GroupAfterPoll<'a> {
+    pub group: AssessedGroup<'a>,
+    pub basis: Option<&'a Arc<Basis>>,
+    /// The rates and backlogs that plans are made from.
+    pub plan_inputs: Option<&'a StablePlanInputs>,
+    /// The scale-outs, deployments and assignor changes around the group's incidents, oldest first.
+    pub changes: &'a [Change],
+}
+
+/// A snapshot of a group's members, lags and rates, from which the effect of a later change can be forecast.
+#[derive(Debug, Clone)]
+struct GroupBeforeChange {
+    basis: Arc<Basis>,
+    plan_inputs: StablePlanInputs,
+    /// When the group's last rebalance before this poll ended.
+    last_rebalance_ended_at: Option<Wall>,
+}
+
+/// What lagtop forecast for one change of the assignor or of the member count.
+#[derive(Debug, Clone)]
+struct ChangeForecast {
+    assignor: Assignor,
+    /// The late partitions that were forecast to catch up, the busiest first.
+    recovering_partitions: Vec<RecoveringPartition>,
+    /// The forecast time until all the recovering partitions have caught up.
+    drain_time: Duration,
+    /// The total produce rate at the time of the forecast, in records per second.
+    total_produce_rate: f64,
+}
+
+/// A late partition that was forecast to catch up after a change.
+#[derive(Debug, Clone)]
+struct RecoveringPartition {
+    topic: Name,
+    partition: i32,
+    /// The index of the member that owned the partition before the change.
+    old_owner: usize,
+    /// The index of the member that owns the partition in the forecast.
+    new_owner: usize,
+}
+
+/// A forecast that did not come true after the group changed its assignor or its member count.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct MissedForecast {
+    /// The drain time that was forecast.
+    forecast_drain_time: Duration,
+    reason: MissReason,
+    /// Added members did not raise the throughput, although the partitions were spread as forecast.
+    pub was_scale_out_ineffective: bool,
+}
+
+/// Why a change missed its forecast. Rates are records per second.
+#[derive(Debug, Clone, PartialEq)]
+enum MissReason {
+    /// The assignor gave one member two partitions that it was forecast to separate.
+    KeptTogether(Assignor, [(Name, i32); 2]),
+    InputRose {
+        before: f64,
+        now: f64,
+    },
+    NoFaster {
+        throughput: f64,
+    },
+    TooLittleFaster {
+        before: f64,
+        now: f64,
+    },
+}
+
+impl ForecastTracker {
+    /// Records one poll. Returns the forecast for the group's last scale-out or assignor switch if it did not come
+    /// true.
+    pub(crate) fn observe(&mut self, poll: GroupAfterPoll<'_>, now: Wall) -> Option<Arc<MissedForecast>> {
+        let group = &poll.group;
+        let now = now.plus(group.rebalances.clock_ahead.unwrap_or_default());
+        let assigned_at = group.rebalances.list.first().map(|rebalance| rebalance.ended);
+        if let Some(before) = self.group_in_latest_poll.take_if(|latest| latest.last_rebalance_ended_at != assigned_at)
+        {
+            (self.group_before_rollout, self.rollout_end_and_forecast, self.missed_forecast) =
+                (Some(before), None, None);
+        }
+        // Between two restarts of a rollout, the group is in a transient state that is no basis for a forecast.
+        let is_calm = group.rebalances.ongoing.is_none()
+            && assigned_at.is_none_or(|ended| now.since(ended) > MAX_GAP_WITHIN_ROLLOUT);
+        if let Some((basis, figures)) = poll.basis.zip(poll.plan_inputs)
+            && is_calm
+            && basis.can_plan_by_rates()
+        {
+            self.group_in_latest_poll = Some(GroupBeforeChange {
+                basis: Arc::clone(basis),
+                plan_inputs: figures.clone(),
+                last_rebalance_ended_at: assigned_at,
+            });
+        }
+        self.update_missed_forecast(poll, now);
+        self.missed_forecast.clone()
+    }
+
+    /// Compares the current drain times with the forecast for the group's last change, and records whether it was
+    /// missed.
+    fn update_missed_forecast(&mut self, poll: GroupAfterPoll<'_>, now: Wall) {
+        let group = &poll.group;
+        let (Some(before), Some(basis), [earlier @ .., change]) =
+            (&self.group_before_rollout, poll.basis, poll.changes)
+        else {
+            return;
+        };
+        // The figures must be from after every other change, and from before this one.
+        let is_its_start = before.last_rebalance_ended_at < Some(change.ended)
+            && earlier.last().is_none_or(|previous| Some(previous.ended) <= before.last_rebalance_ended_at);
+        if !is_its_start || change.after.is_none() {
+            self.missed_forecast = None;
+            return;
+        }
+        self.rollout_end_and_forecast.take_if(|(ended, _)| *ended != change.ended);
+        let (_, Some(promise)) =
+            self.rollout_end_and_forecast.get_or_insert_with(|| (change.ended, before.forecast_for_change(basis)))
+        else {
+            return;
+        };
+        let deadline = promise.drain_time.saturating_mul(DRAIN_TIME_FACTOR_TO_COUNT_AS_MISS).saturating_add(COMPLETE);
+        let time_left = deadline.saturating_sub(now.since(change.ended));
+        let (mut late, mut is_open) = (Vec::new(), false);
+        for cured in &promise.recovering_partitions {
+            let Some(owner) =
+                cured.find_in_group(group).filter(|row| row.signs.owner_trend.is_some()).and_then(|row| row.owner)
+            else {
+                continue;
+            };
+            match group.assessment.members.by_member.get(owner).map(|member| member.drain.drain).unwrap_or_default() {
+                Drain::Never => late.push((cured, owner)),
+                Drain::In(time) if time > time_left => late.push((cured, owner)),
+                Drain::In(_) | Drain::Done => {}
+                Drain::Unknown | Drain::None(_) => is_open = true,
+            }
+        }
+        // A chance burst shortens the window of a rate. So only a whole minute can change the reason for a miss.
+        let is_brief = |(cured, _): &(&RecoveringPartition, usize)| {
+            cured.find_in_group(group).and_then(|row| row.rates.written).is_none_or(|rate| rate.window < COMPLETE)
+        };
+        if self.missed_forecast.is_some() && late.iter().any(is_brief) {
+            return;
+        }
+        // A poll without a drain time neither confirms nor refutes the forecast.
+        if !late.is_empty() || !is_open {
+            self.missed_forecast = promise.miss_reason(&late, change, basis).map(|miss| {
+                // The total cannot show what one more member did in a group that lacked only a few per cent.
+                let was_to_show =
+                    change.before.is_some_and(|before| promise.total_produce_rate > RATE_RISE_FACTOR * before);
+                let has_scaled_in_vain =
+                    change.members.1 > change.members.0 && was_to_show && matches!(miss, MissReason::NoFaster { .. });
+                Arc::new(MissedForecast {
+                    forecast_drain_time: promise.drain_time,
+                    reason: miss,
+                    was_scale_out_ineffective: has_scaled_in_vain,
+                })
+            });
+        }
+    }
+}
+
+impl GroupBeforeChange {
+    /// Forecasts the scale-out or assignor switch that turned this snapshot into the group `after`. `None` if the
+    /// change is not one of lagtop's options, or was not expected to let any partition catch up.
+    fn forecast_for_change(&self, after: &Basis) -> Option<ChangeForecast> {
+        let (basis, assignor) = (&*self.basis, after.current_assignor()?);
+        let added = after.input.members.len().checked_sub(basis.input.members.len())?;
+        if added == 0 && basis.current_assignor() == Some(assignor) {
+            return None;
+        }
+        let review = self.plan_inputs.options_with_forecasts(basis);
+        let solver =
+            Solver::new(basis, Some(&review.search_result)).with_rating_settings(self.plan_inputs.rating_settings);
+        let forecast = solver.solve(&Question { members: added.try_into().ok()?, ..Question::of(assignor) }).ok()?;
+        let old_owners = basis.input.members.iter().enumerate();
+        let old_owners: HashMap<TopicPartition, usize> =
+            old_owners.flat_map(|(index, member)| member.owned.iter().map(move |tp| (*tp, index))).collect();
+        let (mut cured, mut time) = (Vec::new(), Duration::ZERO);
+        for (new_owner, drain) in solver.member_drains_except_hot_partitions(&forecast).enumerate() {
+            let Drain::In(own_time) = drain else { continue };
+            time = time.max(own_time);
+            for tp in forecast.assignment.members[new_owner].iter().filter(|tp| basis.pace.backlog(**tp) > 0) {
+                let Some(&old_owner) = old_owners.get(tp) else { continue };
+                let (topic, partition) =
+                    (basis.input.topics[tp.topic as usize].name.clone(), tp.partition.try_into().ok()?);
+                cured.push((
+                    basis.pace.written(*tp).unwrap_or(0.0),
+                    RecoveringPartition { topic, partition, old_owner, new_owner },
+                ));
+            }
+        }
+        cured.order_by(|(a, _), (b, _)| b.total_cmp(a));
+        let cured: Vec<RecoveringPartition> = cured.into_iter().map(|(_, cured)| cured).collect();
+        (!cured.is_empty()).then(|| ChangeForecast {
+            assignor,
+            recovering_partitions: cured,
+            drain_time: time,
+            total_produce_rate: total_produce_rate(basis),
+        })
+    }
+}
+
+impl ChangeForecast {
+    /// Explains why partitions do not catch up as forecast. `late` lists them with their owners' indexes, `change` is
+    /// the change that was made, and `after` is the group since then. `None` if `late` is empty.
+    fn miss_reason(
+        &self,
+        late: &[(&RecoveringPartition, usize)],
+        change: &Change,
+        after: &Basis,
+    ) -> Option<MissReason> {
+        let (busiest, owner) = *late.first()?;
+        let was_to_leave =
+            |other: &RecoveringPartition| other.old_owner == busiest.old_owner && other.new_owner != busiest.new_owner;
+        if let Some((other, _)) = late.iter().find(|(other, other_owner)| *other_owner == owner && was_to_leave(other))
+        {
+            let mut pair = [busiest, other].map(|cured| (cured.topic.clone(), cured.partition));
+            pair.sort();
+            return Some(MissReason::KeptTogether(self.assignor, pair));
+        }
+        let (input, now) = (total_produce_rate(after), change.after?);
+        Some(if input > RATE_RISE_FACTOR * self.total_produce_rate {
+            MissReason::InputRose { before: self.total_produce_rate, now: input }
+        } else if now > RATE_RISE_FACTOR * change.before? {
+            MissReason::TooLittleFaster { before: change.before?, now }
+        } else {
+            MissReason::NoFaster { throughput: now }
+        })
+    }
+}
+
+impl RecoveringPartition {
+    fn find_in_group<'a>(&self, group: &'a ObservedGroup) -> Option<&'a PartitionView> {
+        let index =
+            group.partitions.binary_search_by(|row| (&row.topic, row.partition).cmp(&(&self.topic, self.partition)));
+        group.partitions.get(index.ok()?)
+    }
+}
+
+fn total_produce_rate(basis: &Basis) -> f64 {
+    basis.pace.written.iter().flatten().flatten().sum()
+}
+
+/// Formats as `was to clear the lag in 2m, but roundrobin kept orders-1 and orders-2 together`.
+impl fmt::Display for MissedForecast {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "was to clear the lag in {}, but ", Drain::In(self.forecast_drain_time))?;
+        match &self.reason {
+            MissReason::KeptTogether(assignor, [(topic, partition), (other_topic, other_partition)]) => {
+                write!(f, "{assignor} kept {topic}-{partition} and {other_topic}-{other_partition} together")
+            }
+            MissReason::InputRose { before, now } => {
+                write!(f, "the input rose from {} to {}", rate(*before), rate(*now))
+            }
+            MissReason::NoFaster { throughput } => write!(f, "the group still reads only {}", rate(*throughput)),
+            MissReason::TooLittleFaster { before, now } => {
+                write!(f, "the throughput rose only from {} to {}", rate(*before), rate(*now))
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_miss_is_blamed_on_the_input_before_the_throughput() {
+        let cured = RecoveringPartition { topic: "orders".into(), partition: 0, old_owner: 0, new_owner: 1 };
+        let promise = ChangeForecast {
+            assignor: Assignor::Range,
+            recovering_partitions: Vec::new(),
+            drain_time: COMPLETE,
+            total_produce_rate: 100.0,
+        };
+        let miss = |input: f64, output: f64| {
+            let mut after = Basis::default();
+            after.pace.written = vec![vec![Some(input)]];
+            let change = Change { before: Some(80.0), after: Some(output), ..Change::default() };
+            promise.miss_reason(&[(&cured, 1)], &change, &after)
+        };
+        assert_eq!(miss(200.0, 120.0), Some(MissReason::InputRose { before: 100.0, now: 200.0 }));
+        assert_eq!(miss(102.0, 100.0), Some(MissReason::TooLittleFaster { before: 80.0, now: 100.0 }));
+        assert_eq!(miss(102.0, 81.0), Some(MissReason::NoFaster { throughput: 81.0 }));
+    }
+}
