@@ -88,6 +88,6 @@ fn set_rates_and_capacities(workloads: &[Workload], partitions: &[PartitionView]
         member.capacity = if may_wait { None } else { workload.capacity.map(rounded) };
         member.capacity_at_least = if member.capacity.is_none() { workload.throughput.map(rounded) } else { None };
         (member.kept_up_with, member.drain_error) =
-            (workload.max_sustained_rate.map(rounded), workload.drain_rate_relative_error);
+            (workload.kept_up_with.map(rounded), workload.drain_rate_relative_error);
     }
 }

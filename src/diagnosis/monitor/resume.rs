@@ -307,7 +307,7 @@ impl Monitor {
         partitions.extend(others);
         partitions.truncate(MAX_SAVED_PARTITIONS_PER_GROUP.max(topics.len()));
         let saved = SavedGroup::new(&tracker.learned, tracker.open_wait(), started.at(seen));
-        let mut saved = saved.with_member_sustained_rates(tracker.max_sustained_rate_by_member());
+        let mut saved = saved.with_rates_kept_up_with(tracker.kept_up_with_by_member());
         saved.last_input = memory.last_produce_activity;
         // One is enough to keep the alert open, and a group's line in the file has a limit.
         saved.vanished_backlogs.extend(memory.vanished_backlogs.largest().cloned());

@@ -49,14 +49,14 @@ pub(in crate::diagnosis::cause) struct OwnerRates {
     /// The records per second that the member reads while it has a backlog.
     pub consume_rate_under_backlog: Option<f64>,
     /// The highest produce rate that the member has kept up with, in records per second.
-    pub max_produce_rate_kept_up_with: Option<f64>,
+    pub kept_up_with: Option<f64>,
     reads_single_topic: bool,
 }
 
 impl OwnerRates {
     pub(in crate::diagnosis::cause) fn has_slowed(&self) -> bool {
         self.consume_rate_under_backlog
-            .zip(self.max_produce_rate_kept_up_with)
+            .zip(self.kept_up_with)
             .is_some_and(|(now, before)| now < SLOW_MEMBER_SPEED_RATIO * before)
     }
 
@@ -96,7 +96,7 @@ fn measure_partition_owner_rates(case: &Case<'_>) -> Vec<OwnerRates> {
             produce_rate: partitions.iter().filter_map(|partition| partition.produce_rate()).sum(),
             consume_rate: output.unwrap_or(0.0),
             consume_rate_under_backlog: speed.filter(|speed| *speed > 0.0),
-            max_produce_rate_kept_up_with: case.members[member].kept_up_with,
+            kept_up_with: case.members[member].kept_up_with,
             reads_single_topic: partitions.iter().all(|partition| partition.topic == partitions[0].topic),
         }
     });
@@ -106,17 +106,16 @@ fn measure_partition_owner_rates(case: &Case<'_>) -> Vec<OwnerRates> {
 /// Whether the traffic has shifted to a few members that are as fast as ever. The others then have less to read, so the
 /// group's throughput falls although no member has slowed.
 fn has_traffic_shifted_to_few_members(case: &Case<'_>, owners: &[OwnerRates]) -> bool {
-    let is_as_fast_as_ever =
-        |owner: &OwnerRates| match (owner.consume_rate_under_backlog, owner.max_produce_rate_kept_up_with) {
-            (None, _) => false,
-            (Some(speed), Some(before)) => {
-                RATE_RISE_FACTOR * speed >= before && owner.produce_rate > RATE_RISE_FACTOR * before
-            }
-            // Nothing shows that this member was ever faster, and its busy partitions explain why it is behind.
-            (Some(_), None) => {
-                case.basis.as_ref().is_some_and(|basis| basis.has_skewed_partition_load(case.context.target_drain_time))
-            }
-        };
+    let is_as_fast_as_ever = |owner: &OwnerRates| match (owner.consume_rate_under_backlog, owner.kept_up_with) {
+        (None, _) => false,
+        (Some(speed), Some(before)) => {
+            RATE_RISE_FACTOR * speed >= before && owner.produce_rate > RATE_RISE_FACTOR * before
+        }
+        // Nothing shows that this member was ever faster, and its busy partitions explain why it is behind.
+        (Some(_), None) => {
+            case.basis.as_ref().is_some_and(|basis| basis.has_skewed_partition_load(case.context.target_drain_time))
+        }
+    };
     let behind = || owners.iter().filter(|owner| owner.is_behind);
     (1..owners.len()).contains(&behind().count()) && behind().all(is_as_fast_as_ever)
 }
@@ -206,7 +205,7 @@ impl MemberSpeeds {
     /// traffic and consume rate have not both risen.
     pub(in crate::diagnosis::cause) fn rate_drop_of_lagging_members(&self) -> Option<RateChange> {
         let shift = |owner: &OwnerRates| {
-            Some(RateChange { before: owner.max_produce_rate_kept_up_with?, now: owner.consume_rate_under_backlog? })
+            Some(RateChange { before: owner.kept_up_with?, now: owner.consume_rate_under_backlog? })
         };
         let mut compared = self.lagging_owners().filter_map(shift);
         // In a new group, few members have a past to compare with, and those few are the ones whose first rates were
@@ -229,7 +228,7 @@ impl MemberSpeeds {
         };
         let compared = self
             .lagging_owners()
-            .filter(|owner| owner.consume_rate_under_backlog.and(owner.max_produce_rate_kept_up_with).is_some())
+            .filter(|owner| owner.consume_rate_under_backlog.and(owner.kept_up_with).is_some())
             .count();
         let slowed: Vec<&OwnerRates> = self.lagging_owners().filter(|owner| owner.has_slowed()).collect();
         // Members that got more input also seem slower than ever, if they had never been busy before.
@@ -247,19 +246,13 @@ impl MemberSpeeds {
             _ => self.sole_lagging_owner(),
         };
         let of_suspect = suspect.and_then(|suspect| {
-            let past = if suspect.has_slowed() {
-                suspect.max_produce_rate_kept_up_with.map(SlownessEvidence::Past)
-            } else {
-                None
-            };
+            let past = if suspect.has_slowed() { suspect.kept_up_with.map(SlownessEvidence::Past) } else { None };
             let reference = past.or(self.consume_rate_drop.map(SlownessEvidence::Output))?;
             Some(of_member(suspect.member_index, suspect.consume_rate_under_backlog?, reference))
         });
         let sum = |of: fn(&OwnerRates) -> Option<f64>| slowed.iter().filter_map(|owner| of(owner)).sum();
-        let of_slowed = RateChange {
-            before: sum(|owner| owner.max_produce_rate_kept_up_with),
-            now: sum(|owner| owner.consume_rate_under_backlog),
-        };
+        let of_slowed =
+            RateChange { before: sum(|owner| owner.kept_up_with), now: sum(|owner| owner.consume_rate_under_backlog) };
         let fall = self.consume_rate_drop.unwrap_or(of_slowed);
         // Members that keep up read only what arrives, so a fall within the noise may be theirs.
         let is_shared = RATE_RISE_FACTOR * fall.now < fall.before

@@ -229,13 +229,13 @@ impl SavedGroup {
     }
 
     /// Adds the highest produce rate that each member has kept up with, in records per second.
-    pub(crate) fn with_member_sustained_rates<'a>(self, members: impl Iterator<Item = (&'a Name, f64)>) -> Self {
+    pub(crate) fn with_rates_kept_up_with<'a>(self, members: impl Iterator<Item = (&'a Name, f64)>) -> Self {
         // JSON has no infinity.
         let speeds = members.map(|(id, rate)| (id.into(), rate as f32)).filter(|(_, rate)| rate.is_finite());
         Self { kept_up_with: speeds.take(MAX_SAVED_MEMBER_SPEEDS).collect(), ..self }
     }
 
-    pub(crate) fn max_sustained_rate_of(&self, member: &Name) -> Option<f64> {
+    pub(crate) fn kept_up_with_of(&self, member: &Name) -> Option<f64> {
         let member = MemberHash::from(member);
         self.kept_up_with.iter().find(|(id, _)| *id == member).map(|(_, rate)| f64::from(*rate))
     }

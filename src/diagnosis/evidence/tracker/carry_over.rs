@@ -62,7 +62,7 @@ impl Tracker {
             self.members,
             self.unassigned_partitions_consumer,
             self.commit_interval,
-            self.sustained_rate_before_slowdown,
+            self.kept_up_with_before_slowdown,
             self.peak_throughput,
         ) = Default::default();
         self.longest_job = None;
@@ -74,7 +74,7 @@ impl Tracker {
     pub(crate) fn adopt_learned_behavior(&mut self, saved: &SavedGroup) {
         self.learned.adopt_pauses_and_waits_from(saved.clone().into());
         for (id, consumer) in &mut self.members {
-            consumer.max_sustained_rate = saved.max_sustained_rate_of(id).or(consumer.max_sustained_rate);
+            consumer.kept_up_with = saved.kept_up_with_of(id).or(consumer.kept_up_with);
         }
     }
 
@@ -102,7 +102,7 @@ impl Tracker {
     }
 
     /// The highest produce rate that each member has kept up with, in records per second.
-    pub(crate) fn max_sustained_rate_by_member(&self) -> impl Iterator<Item = (&Name, f64)> {
-        self.members.iter().filter_map(|(id, consumer)| Some((id, consumer.max_sustained_rate?)))
+    pub(crate) fn kept_up_with_by_member(&self) -> impl Iterator<Item = (&Name, f64)> {
+        self.members.iter().filter_map(|(id, consumer)| Some((id, consumer.kept_up_with?)))
     }
 }

@@ -45,7 +45,7 @@ pub(super) struct ConsumerTracker {
     /// The consumer's highest throughput so far, in records per second.
     peak_throughput: f64,
     /// The highest produce rate, in records per second, at which the consumer's lag stayed flat.
-    pub max_sustained_rate: Option<f64>,
+    pub kept_up_with: Option<f64>,
     first_seen_at: Option<At>,
     /// Whether this member was seen to begin at the oldest record, where it had no valid commit.
     starts_at_oldest: bool,
@@ -103,7 +103,7 @@ impl ConsumerTracker {
             client: stack.client,
             runtime: stack.runtime,
             progress: ConsumerProgress::with_commit_interval(cycle),
-            max_sustained_rate: kept_up_with,
+            kept_up_with,
             peak_throughput,
             ..Self::default()
         }
@@ -122,7 +122,7 @@ impl ConsumerTracker {
             capacity,
             throughput,
             progress: MemberProgress { speed: self.progress.speed_measurement(now), ..MemberProgress::default() },
-            max_sustained_rate: self.max_sustained_rate,
+            kept_up_with: self.kept_up_with,
             drain_rate_relative_error: drain_error,
             ..Workload::default()
         }
@@ -140,13 +140,13 @@ impl ConsumerTracker {
         let throughput = if member.is_some() { self.progress.throughput() } else { None };
         self.peak_throughput = self.peak_throughput.max(throughput.unwrap_or(0.0));
         if let Some(rate) = throughput.and(self.progress.sustained_produce_rate()) {
-            self.max_sustained_rate = Some(rate.max(self.max_sustained_rate.unwrap_or(0.0)));
+            self.kept_up_with = Some(rate.max(self.kept_up_with.unwrap_or(0.0)));
         }
         let speed = ReadingSpeed {
             throughput,
             peak_throughput: self.peak_throughput,
             capacity: member.and(self.progress.capacity(group.now)),
-            max_sustained_rate: self.max_sustained_rate,
+            kept_up_with: self.kept_up_with,
             next_commit_late_after: self.progress.next_commit_late_after(),
         };
         let first_seen_at = *self.first_seen_at.get_or_insert(seen);

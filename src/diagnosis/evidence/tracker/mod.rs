@@ -94,7 +94,7 @@ pub(crate) struct Tracker {
     commit_interval: Option<Duration>,
     /// The produce rate, in records per second, that the group's only member kept up with before it slowed down. A
     /// member that replaces it is compared with this rate.
-    sustained_rate_before_slowdown: Option<f64>,
+    kept_up_with_before_slowdown: Option<f64>,
     /// The highest throughput of any member so far, in records per second. A new member may be as fast.
     peak_throughput: f64,
     longest_job: Option<LongestJob>,
@@ -188,8 +188,8 @@ impl Tracker {
             owned.sort_by_key(|reading| reading.committed_offset.is_none());
             let member = owner(&owned[0]).and_then(|index| poll.description.members.get(index));
             let rate_before_slowdown =
-                if poll.description.members.len() == 1 { self.sustained_rate_before_slowdown } else { None };
-            let saved = || self.learned.state_before_restart.as_ref()?.max_sustained_rate_of(&member?.id);
+                if poll.description.members.len() == 1 { self.kept_up_with_before_slowdown } else { None };
+            let saved = || self.learned.state_before_restart.as_ref()?.kept_up_with_of(&member?.id);
             let new = || {
                 let stack = Stack::of_group(member.map(|member| &member.client_id), poll.description.assignor.as_ref());
                 ConsumerTracker::new(
@@ -368,9 +368,8 @@ impl Tracker {
             self.members.retain(|(id, _)| present.contains(id));
         }
         self.members.shrink_to_fit();
-        if let [Some(Workload { capacity: Some(capacity), max_sustained_rate: kept_up_with, .. })] = workloads[..] {
-            self.sustained_rate_before_slowdown =
-                kept_up_with.filter(|before| capacity < THROUGHPUT_DROP_RATIO * before);
+        if let [Some(Workload { capacity: Some(capacity), kept_up_with, .. })] = workloads[..] {
+            self.kept_up_with_before_slowdown = kept_up_with.filter(|before| capacity < THROUGHPUT_DROP_RATIO * before);
         }
         workloads.into_iter().map(Option::unwrap_or_default).collect()
     }

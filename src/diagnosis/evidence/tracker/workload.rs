@@ -23,7 +23,7 @@ pub(crate) struct Workload {
     pub progress: MemberProgress,
     pub throughput: Option<f64>,
     /// The highest input that it has kept up with.
-    pub max_sustained_rate: Option<f64>,
+    pub kept_up_with: Option<f64>,
     /// The relative error of the rate at which it drains its backlog; `None` unless it works on a backlog now.
     pub drain_rate_relative_error: Option<f64>,
 }

@@ -26,7 +26,7 @@ pub(in crate::diagnosis::evidence::tracker) struct ReadingSpeed {
     /// Its throughput on a backlog.
     pub capacity: Option<f64>,
     /// The highest input that it has kept up with.
-    pub max_sustained_rate: Option<f64>,
+    pub kept_up_with: Option<f64>,
     pub next_commit_late_after: Option<Duration>,
 }
 
@@ -34,7 +34,7 @@ impl ReadingSpeed {
     /// The most that the consumer can read per second, if it can get `factor` times faster than it was measured. One that
     /// has slowed down may return to a speed that nobody has measured.
     fn upper_bound(self, factor: f64) -> f64 {
-        match self.capacity.filter(|capacity| Some(*capacity) >= self.max_sustained_rate) {
+        match self.capacity.filter(|capacity| Some(*capacity) >= self.kept_up_with) {
             Some(capacity) => factor * capacity.max(self.peak_throughput),
             None => MAX_PLAUSIBLE_READ_RATE.max(MIN_LEAP_SPEED_FACTOR * self.peak_throughput),
         }
@@ -350,7 +350,7 @@ impl PartitionReading<'_> {
             return None;
         }
         // A sudden recovery looks the same, unless lagtop saw that the backlog began without a slowdown.
-        let speed = ReadingSpeed { capacity: speed.max_sustained_rate.and(speed.capacity), ..speed };
+        let speed = ReadingSpeed { capacity: speed.kept_up_with.and(speed.capacity), ..speed };
         let kind = if self.is_beyond_reading(records, elapsed, speed, MIN_LEAP_SPEED_FACTOR) {
             UnreadKind::Skipped(SkipReason::Leap)
         } else {
