@@ -1,7 +1,6 @@
 //! The verdicts on a group's partitions as the assessment sees them. It raises a few of those that the rules have found,
 //! and keeps these apart, because no stage changes the result of another.
 
-use std::collections::BTreeMap;
 use std::ops::Deref;
 
 use crate::diagnosis::forecast::GroupForecast;
@@ -9,17 +8,18 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::{Distance, Finding, Judgement, PartitionFindings, Reason, Unresolved};
 use crate::diagnosis::view::{ObservedGroup, PartitionView};
 
-/// The verdicts that differ from what the rules have found, by the index of their partition.
+/// The verdicts that differ from what the rules have found.
 #[derive(Debug, Default)]
 pub(crate) struct RaisedVerdicts {
-    pub judgements: BTreeMap<usize, Judgement>,
-    /// The earlier problems from which partitions have not recovered yet.
+    /// In the order of the partitions. Empty until one is raised, as for nearly all groups.
+    pub judgements: Vec<Option<Judgement>>,
+    /// The earlier problems from which partitions have not recovered yet, each with the index of its partition.
     pub unresolved: Vec<(usize, Unresolved)>,
 }
 
 impl RaisedVerdicts {
     pub(super) fn judgement<'a>(&'a self, findings: &'a PartitionFindings, partition: usize) -> &'a Judgement {
-        self.judgements.get(&partition).unwrap_or(&findings.by_partition[partition])
+        self.judgements.get(partition).and_then(Option::as_ref).unwrap_or(&findings.by_partition[partition])
     }
 }
 
@@ -96,6 +96,7 @@ impl JudgedGroup<'_> {
     }
 
     fn judgement_to_raise(&mut self, index: usize) -> &mut Judgement {
-        self.raised.judgements.entry(index).or_insert_with(|| self.findings.by_partition[index].clone())
+        self.raised.judgements.resize(self.observed.partitions.len(), None);
+        self.raised.judgements[index].get_or_insert_with(|| self.findings.by_partition[index].clone())
     }
 }

@@ -64,11 +64,9 @@ impl StageResults {
     pub(super) fn into_view(self, mut displayed: GroupView) -> GroupView {
         let Self { observed, forecast, findings, assessment, plan, cause } = self;
         let mut partitions = observed.partitions;
-        for (row, judgement) in partitions.iter_mut().zip(findings.by_partition) {
-            row.judgement = judgement;
-        }
-        for (index, judgement) in assessment.raised_verdicts.judgements {
-            partitions[index].judgement = judgement;
+        let mut raised = assessment.raised_verdicts.judgements.into_iter();
+        for (row, by_rules) in partitions.iter_mut().zip(findings.by_partition) {
+            row.judgement = raised.next().flatten().unwrap_or(by_rules);
         }
         for (index, unresolved) in assessment.raised_verdicts.unresolved {
             partitions[index].unresolved = Some(unresolved);
