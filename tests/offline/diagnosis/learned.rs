@@ -5,6 +5,7 @@ use lagtop::health::{Severity, TimeLag, Verdict};
 use lagtop::monitor::view::GroupView;
 
 use super::invariants::seeds;
+use super::observed::says;
 use super::production::is_critical;
 use super::replay::{END, is_calm, path, throughout};
 use super::simulator::{CommitStyle, Observer, Simulation};
@@ -278,17 +279,19 @@ fn a_job_that_never_finishes_its_backlog_has_one_incident() {
     }
 }
 
-/// Each run gains too briefly for a forecast, so no recovery fails. Only what the runs leave unread gives the loop away.
+/// Each run gains too briefly for a forecast, so no recovery fails, and no record outlasts the 225 s that a job with this
+/// period may take. Only what the runs leave unread gives the loop away.
 #[test]
 fn a_restart_loop_is_not_learned_as_a_schedule() {
-    for (headroom, is_job) in [(1.5, false), (6.0, true)] {
+    for (headroom, is_job) in [(2.6, false), (6.0, true)] {
         let mut simulation = group(1, headroom);
         simulation.poll_seconds = 5;
         simulation.watch(MINUTE);
-        for round in 0..8 {
+        for round in 0..6 {
             simulation.running = false;
-            let last_poll = simulation.watch(100).pop().expect("a poll");
-            assert!(round < 3 || is_critical(&last_poll) != is_job, "round {round}: {}", describe(&last_poll));
+            let group = simulation.watch(100).pop().expect("a poll");
+            assert!(simulation.age() < 225 && !says("recovery failed")(&group), "round {round}: {}", describe(&group));
+            assert!(round < 4 || is_critical(&group) != is_job, "round {round}: {}", describe(&group));
             simulation.start();
             simulation.watch(50);
         }
