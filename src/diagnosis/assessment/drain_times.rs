@@ -197,6 +197,7 @@ fn reason_for_no_drain_time<'a>(
         Verdict::Stalled => Some(NoDrain::Stalled),
         _ if rewound => Some(NoDrain::Rewound),
         _ if totals.at_least() || lacks_start => Some(NoDrain::NotKnown),
-        _ => totals.at_most().then_some(NoDrain::UpperBound),
+        // A slow broker casts doubt on a few records of every lag. That matters only beyond the error of any drain time.
+        _ => (totals.doubtful as f64 > MIN_RELATIVE_DRAIN_ERROR * totals.lag as f64).then_some(NoDrain::UpperBound),
     }
 }

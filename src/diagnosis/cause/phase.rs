@@ -13,10 +13,11 @@ use super::{Case, Disturbance};
 use crate::diagnosis::evidence::{Direction, Drain};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::Change;
-use crate::diagnosis::tuning::PATIENCE;
+use crate::diagnosis::tuning::{COMPLETE, PATIENCE, RATE_RISE_FACTOR};
 use crate::diagnosis::verdict::Distance::{Behind, BehindBy};
 use crate::diagnosis::verdict::{Reason, rules};
 use crate::diagnosis::view::MemberView;
+use crate::model::At;
 
 /// What has changed, so that lagtop waits for a new measurement.
 #[derive(Debug, Clone, Copy)]
@@ -60,7 +61,7 @@ fn is_draining(case: &Case<'_>) -> bool {
         || (behind.peek().is_some() && behind.all(|owner| case.member_progress(owner.member_index).recovers_in_time))
         || case.lag_rise.as_ref().is_some_and(|rise| rise.cause == RiseCause::Rewind);
     let is_in_time = match (case.forecast.drain_time, case.judgement.lead().map(|lead| lead.reason)) {
-        (Drain::In(time), _) => time <= case.context.target_drain_time,
+        (Drain::In(time), _) => time <= case.context.target_drain_time || is_drain_time_premature(case),
         // What is seen to grow does not drain, whatever the rates promise.
         (Drain::Never, _)
         | (_, Some(Reason::Distance(Behind { growing: true, .. } | BehindBy { growing: true, .. }))) => false,
@@ -77,6 +78,18 @@ fn is_draining(case: &Case<'_>) -> bool {
         && !may_hang()
         && case.member_speeds.is_group_behind
         && case.finding_and_worst_partition(&rules::STEADILY_BEHIND).is_none()
+}
+
+/// Whether a recovery is too fresh for its drain time to justify a costly step. That time rests on the difference of two
+/// rates, so it is far rougher than either. It is also outdated if a member already reads more than its capacity.
+fn is_drain_time_premature(case: &Case<'_>) -> bool {
+    let has_sped_up = |member: &MemberView| {
+        let speeds = member.capacity.zip(member.rates.consumed);
+        speeds.is_some_and(|(capacity, throughput)| throughput.per_second > RATE_RISE_FACTOR * capacity)
+    };
+    // The history before the start counts as watched, but the speeds are measured anew.
+    let has_just_started = !case.is_watched_long_enough || case.context.monotonic_now.since(At(0)) < COMPLETE;
+    case.judgement.verdict == Verdict::CatchingUp && (has_just_started || case.members.iter().any(has_sped_up))
 }
 
 /// The last change of the incident, unless its effect is clear. lagtop waits for that for at most [`PATIENCE`].

@@ -15,7 +15,7 @@ use crate::diagnosis::view::GroupView;
 use crate::model::Problem;
 use crate::output::look::text;
 use crate::output::look::theme::Role;
-use crate::output::wording::figures::{count, duration, plural, round_time};
+use crate::output::wording::figures::{count, plural, round_time};
 use crate::output::wording::{hash_changes, metadata, rebalance};
 
 /// Room for two short notes.
@@ -218,7 +218,8 @@ fn excuse_note(group: &GroupView, style: Style) -> Option<Note> {
         return Some(Note::new(style, why));
     }
     let records = count(waiting.records);
-    let lasting = waiting.oldest_record_age.at_least().map(|age| format!(" {}", duration(age))).unwrap_or_default();
+    let age = waiting.oldest_record_age;
+    let lasting = age.at_least().map(|_| format!(" {age}")).unwrap_or_default();
     Some(Note { style, wordings: vec![format!("{why}: {records} wait{lasting}"), format!("{why} {records}")] })
 }
 

@@ -67,7 +67,8 @@ fn a_window_in_which_the_lag_falls_is_no_stop() {
     scene.ends = vec![7_954_626];
     let group = scene.for_seconds(26, |scene, second| scene.commits = vec![Some(7_952_519 + second * 215 / 24)]);
     assert_eq!(group.totals.lag, 1892);
-    assert!(matches!(verdict(&group).0, Verdict::Ok | Verdict::CatchingUp), "{:?}", group.judgement);
+    // Nothing shows yet how old those records are.
+    assert_eq!(group.judgement.rank(), (Severity::Unknown, Verdict::Unknown));
 }
 
 #[test]

@@ -20,8 +20,8 @@ use crate::model::figures::{duration, plural};
 const SHARED_BOTTLENECK_HINT: &str = "If the throughput does not rise, look for a slow database or a quota.";
 
 /// lagtop simulates each number of members with the group's own assignor. A new member gets the median capacity of its
-/// pool, and the numbers count only the pools that are behind. Without capacities, it advises at most twice the
-/// members, which shows whether the group scales. lagtop does not advise more members if the last scale-out is not
+/// pool, and the numbers count only the pools that are behind. Without a forecast, it advises at most twice the members,
+/// unless the group may only be skewed. lagtop does not advise more members if the last scale-out is not
 /// measured yet, or did not help, or if another assignor would use idle members. If members left when the lag began,
 /// lagtop advises bringing them back, unless the group has kept up with equally few members before.
 pub(crate) const MORE_MEMBERS: Remedy = Remedy {
@@ -60,7 +60,7 @@ pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found
     let has_forecast = lacks_capacity(case) || (is_in_trouble && scope.scale_out_option.is_some());
     let found = match has_forecast.then(|| case.planner.needed(case.context.target_drain_time)).flatten() {
         Some(needed) => scale_out_advice_from_forecast(case, &scope, needed),
-        None if is_in_trouble => scale_out_advice_without_forecast(case, &scope),
+        None if is_in_trouble && !may_be_only_skewed(case) => scale_out_advice_without_forecast(case, &scope),
         None => return None,
     };
     // Partitions cannot be removed again, and rates that include a burst overstate the input.
@@ -87,6 +87,18 @@ pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found
             .with_setting(Setting::without_value(setting)),
         None => found,
     })
+}
+
+/// Whether members that keep up could take over from those that are behind, and might have room enough. Only a forecast
+/// then tells an overload from a skew, whose cure is cheaper.
+fn may_be_only_skewed(case: &Case<'_>) -> bool {
+    let owners = &case.member_speeds.owner_rates;
+    let can_move_partitions =
+        case.basis.as_ref().is_some_and(|basis| !basis.assigns_tasks() && !basis.input.has_several_pools());
+    let input: f64 = owners.iter().map(|owner| owner.produce_rate).sum();
+    let fastest = owners.iter().filter_map(|owner| owner.consume_rate_under_backlog).reduce(f64::max);
+    let exceeds_all_members = fastest.is_some_and(|speed| input > speed * case.members.len() as f64);
+    can_move_partitions && owners.iter().any(|owner| !owner.is_behind) && !exceeds_all_members
 }
 
 /// The assignment that would cure an overloaded group, if the group cannot use it.

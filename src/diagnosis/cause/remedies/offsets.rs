@@ -232,7 +232,7 @@ pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>) -> Opt
     let stop = if is_long_silent {
         format!("has not moved for {}", duration(partition.signs.silent))
     } else {
-        format!("stands still at a record that is {} old", duration(partition.oldest_unread_record_age()))
+        format!("stands still at a record that has waited {}", partition.time_lag.lasting()?)
     };
     let why = format!("{name} {stop}, while its owner keeps up elsewhere");
     let action = format!(

@@ -9,7 +9,7 @@ use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::{HOT_LAG_SHARE, HOT_PARTITION_INPUT_FACTOR};
 use crate::diagnosis::verdict::rules;
 use crate::diagnosis::view::PartitionView;
-use crate::model::figures::{duration, rate};
+use crate::model::figures::rate;
 
 /// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer may hang. That is
 /// not certain, because clusters that serve Flink raise the limit to an hour.
@@ -138,7 +138,8 @@ pub(in crate::diagnosis::cause) fn open_transaction(case: &Case<'_>) -> Option<F
         .map_or_else(|| format!("{text}{caution}."), |command| format!("{text}{caution}: {command}"));
     let (check_command, command) =
         if may_hang { (first_command, tool(&["abort"], &["--start-offset", &start])) } else { (None, first_command) };
-    let why = Some(format!("A transaction has been open at offset {offset} of {name} for {}", duration(open_for)));
+    let why =
+        Some(format!("A transaction has been open at offset {offset} of {name} {}", partition.open_for.lasting()?));
     let found = Found {
         is_secondary: finding.severity > Severity::Warn,
         cause_summary: why,

@@ -156,7 +156,9 @@ pub(in crate::diagnosis::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Fou
         _ if case.has_failed_recovery() => {
             ("Look for restarts or seeks that cut its drain short; it gains again for now".to_owned(), None)
         }
-        drain @ Drain::In(time) => (format!("Wait: the backlog drains in {drain}"), Some(time)),
+        drain @ Drain::In(time) if time <= case.context.target_drain_time => {
+            (format!("Wait: the backlog drains in {drain}"), Some(time))
+        }
         _ => ("Wait for the next commits before you change anything".to_owned(), None),
     };
     let found = explain_backlog_origin(case, &action).unwrap_or_else(|| Found::new(format!("{action}.")));

@@ -22,7 +22,7 @@ declare! {
     IN_FLIGHT = "in_flight", "OK",
         "the unread records are only waiting for the group's next regular commit";
     WITHIN = "within", "OK",
-        "the records are within `--time-lag` and `--lag`";
+        "the records are within `--time-lag` and `--lag`, by their age or by the estimate from lag ÷ input";
     USUAL_PEAK = "usual_peak", "OK, note",
         "records are older than `--time-lag`, but within [a learned limit](#the-limit), and the backlog does not grow";
     // The group is a warning until the recovery is confirmed and has reached the partitions with each member's oldest
@@ -157,10 +157,10 @@ pub(in crate::diagnosis::verdict) fn judge_partition_lag(signs: &PartitionSigns)
             }
         };
     }
-    // The lag is not old as far as it is known. That says little until its commit has moved, and nothing while the
-    // consumer loses ground: the estimate assumes that it has kept pace with the input.
+    // A lower bound on the age shows nothing, so OK needs the age itself or an estimate. That estimate assumes that the
+    // consumer has kept pace with the input. It says little until the commit has moved, and nothing while the lag rises.
     let has_seen_progress = signs.commit.watched >= SHORTEST && signs.commit.moves && !rising;
-    if has_seen_progress || matches!(time, TimeLag::Known { .. }) {
+    if matches!(time, TimeLag::Known { .. }) || (estimate.is_some() && has_seen_progress) {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::Within { time, estimate, threshold: longest });
     }
     watched_too_briefly_finding(signs.commit.watched)

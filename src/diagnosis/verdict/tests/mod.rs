@@ -74,7 +74,8 @@ fn behind_is_a_matter_of_time() {
     let more = PartitionSigns { time_lag: TimeLag::MoreThan(secs(20)), ..signs() };
     assert_eq!(of(&more), (Verdict::Lagging, Severity::Warn, "behind"));
     assert_eq!(of(&PartitionSigns { written: Some(rate(17.0)), ..more }), (Verdict::Ok, Severity::Ok, "within"));
-    assert_eq!(of(&PartitionSigns { written: None, ..more }), (Verdict::Ok, Severity::Ok, "within"));
+    let without_estimate = PartitionSigns { written: None, ..more };
+    assert_eq!(of(&without_estimate), (Verdict::Unknown, Severity::Unknown, "watched_shortly"));
     // The user's own thresholds, on both sides.
     let thresholds = |lag, seconds| Thresholds { lag, time_lag: secs(seconds), ..Thresholds::default() };
     let with = |lag, seconds| PartitionSigns { thresholds: thresholds(lag, seconds), ..signs() };
@@ -135,7 +136,7 @@ fn one_look_tells_nothing_of_a_lag() {
     // A few polls do not, either. A commit that moves may still be far behind.
     let shortly = |watched| {
         let commit = CommitSigns { watched: secs(watched), moves: true, ..once.commit };
-        PartitionSigns { commit, ..once }
+        PartitionSigns { commit, written: Some(rate(100.0)), ..once }
     };
     assert_eq!((of(&shortly(9)).0, of(&shortly(10)).0), (Verdict::Unknown, Verdict::Ok));
     // A threshold in records needs no time.

@@ -1,0 +1,42 @@
+//! A lagtop that knows less may say less, but never something else. These recordings are of one run on Kafka 4.4, and
+//! begin minutes into its faults. In three, a proxy has delayed each answer. The groups are called FAULT-CLIENT, after
+//! how they were set up.
+
+use lagtop::health::{TimeLag, Verdict};
+
+use super::late_start::is_first_step;
+use super::replay::{advises, at, is, moments, throughout};
+
+#[test]
+fn a_lower_bound_on_the_age_makes_no_group_ok() {
+    for group in ["skew-java", "slowpod-rd", "surge-rd"] {
+        throughout(&format!("answers-in-1s/{group}"), "01:46:53", "01:48:13", |group| !is(group, Verdict::Ok));
+    }
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn a_skewed_group_is_not_told_to_scale_out_through_a_slow_broker() {
+    for group in ["skew-rd", "skew-spring"] {
+        let name = format!("answers-in-250ms-describe/{group}");
+        throughout(&name, "01:46:53", "01:48:13", |group| !advises(group, "more_members"));
+        at(&name, "01:47:53", |group| is_first_step(group, "skewed_lag"));
+    }
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn a_recovery_that_lagtop_has_just_found_gets_no_costly_step() {
+    throughout("answers-in-250ms/backfill-rd", "01:46:53", "01:48:13", |group| !advises(group, "more_members"));
+    throughout("opened-in-recovery/slowdb-kip848", "01:51:13", "01:52:33", |group| !advises(group, "more_members"));
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn advice_calls_a_lower_bound_on_an_age_a_bound() {
+    let polls = moments("answers-in-250ms-describe/poison-rd", "01:46:53", "01:48:13");
+    let with_bounds = polls.iter().filter(|(_, group)| matches!(group.time_lag, TimeLag::MoreThan(_)));
+    let texts = with_bounds.flat_map(|(_, group)| group.advice()).map(|advice| advice.text());
+    let ages: Vec<_> = texts.filter(|text| text.contains("stands still at a record")).collect();
+    assert!(!ages.is_empty() && ages.iter().all(|text| text.contains("waited for more than")), "{ages:?}");
+}
