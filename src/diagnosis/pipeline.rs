@@ -31,7 +31,7 @@ mod observe;
 mod pairing;
 mod partitions;
 pub(super) mod preferences;
-mod rest;
+pub(super) mod rest;
 mod unpacking;
 
 use std::sync::Arc;

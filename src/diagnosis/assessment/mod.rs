@@ -1,6 +1,6 @@
 //! How bad is it? [`assess`] decides a group's severity once per poll, by the table in
-//! docs/reference/health-rules.md. No other module sets that severity: the rules in [`crate::diagnosis::verdict`] rate single
-//! findings, and screens, alerts and advice read the result.
+//! docs/reference/health-rules.md. No other module sets that severity: the rules in [`crate::diagnosis::verdict`] rate
+//! single findings, and screens, alerts and advice read the result.
 //!
 //! | entry | what it decides |
 //! | --- | --- |

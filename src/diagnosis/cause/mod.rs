@@ -100,7 +100,8 @@ enum RequiredData {
     Facts,
     /// The speeds of the late members. See [`measuring`].
     Speeds,
-    /// Lags or rates, which are unreliable until lagtop has watched every partition for [`crate::diagnosis::tuning::COMPLETE`].
+    /// Lags or rates, which are unreliable until lagtop has watched every partition for
+    /// [`crate::diagnosis::tuning::COMPLETE`].
     Rates,
 }
 

@@ -1,5 +1,5 @@
-//! Whether the advice is a step or a wait. That follows from the [phases](crate::diagnosis::evidence::recovery) of the members and
-//! of the group, and from the group's recent changes.
+//! Whether the advice is a step or a wait. That follows from the [phases](crate::diagnosis::evidence::recovery) of the
+//! members and of the group, and from the group's recent changes.
 //!
 //! For example, three members join a late group at 03:10:00. The group is checking until their commits show what it reads
 //! now. It is then recovering if the backlog will be gone in time, and otherwise in trouble again, with a new step.

@@ -1,5 +1,5 @@
-//! Converts a group's data into the input of the first two stages, [`crate::diagnosis::rebalances`] and [`crate::diagnosis::evidence`], which
-//! know nothing of frames.
+//! Converts a group's data into the input of the first two stages, [`crate::diagnosis::rebalances`] and
+//! [`crate::diagnosis::evidence`], which know nothing of frames.
 
 use std::time::Duration;
 

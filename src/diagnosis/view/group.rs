@@ -72,8 +72,8 @@ pub struct GroupView {
     pub metrics: Option<Metrics>,
     /// The proposed assignment, computed on first use. See [`Self::plan`].
     pub lazy_plan: LazyPlan,
-    /// The input from which assignments are planned. [`crate::diagnosis::plan::what_if()`] uses the input to simulate other
-    /// changes.
+    /// The input from which assignments are planned. [`crate::diagnosis::plan::what_if()`] uses the input to simulate
+    /// other changes.
     pub basis: Option<Arc<Basis>>,
     /// The write and consume rates, summed over the group's partitions.
     pub rates: Rates,

@@ -10,7 +10,8 @@
 //!    each snapshot and is written at once, so a process that is killed loses nothing, and a file that was cut has every
 //!    frame up to the cut.
 //!
-//! The frames inside are those of [`frame`](crate::model::frame). `lagtop collect` writes them plainly, and [`Stream`] reads both.
+//! The frames inside are those of [`frame`](crate::model::frame). `lagtop collect` writes them plainly, and [`Stream`]
+//! reads both.
 
 mod columns;
 mod encoder;

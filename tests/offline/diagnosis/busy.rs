@@ -2,6 +2,7 @@
 //! begin minutes into its faults. In three, a proxy has delayed each answer. The groups are called FAULT-CLIENT, after
 //! how they were set up.
 
+use lagtop::health::advice::Advice;
 use lagtop::health::{TimeLag, Verdict};
 
 use super::late_start::is_first_step;
@@ -36,7 +37,7 @@ fn a_recovery_that_lagtop_has_just_found_gets_no_costly_step() {
 fn advice_calls_a_lower_bound_on_an_age_a_bound() {
     let polls = moments("answers-in-250ms-describe/poison-rd", "01:46:53", "01:48:13");
     let with_bounds = polls.iter().filter(|(_, group)| matches!(group.time_lag, TimeLag::MoreThan(_)));
-    let texts = with_bounds.flat_map(|(_, group)| group.advice()).map(|advice| advice.text());
+    let texts = with_bounds.flat_map(|(_, group)| group.advice()).map(Advice::text);
     let ages: Vec<_> = texts.filter(|text| text.contains("stands still at a record")).collect();
     assert!(!ages.is_empty() && ages.iter().all(|text| text.contains("waited for more than")), "{ages:?}");
 }

@@ -1,5 +1,5 @@
-//! Topics, their hashes (KIP-1101), metadata changes, and their consequences for groups. [`crate::diagnosis::monitor::metadata`]
-//! computes these values.
+//! Topics, their hashes (KIP-1101), metadata changes, and their consequences for groups.
+//! [`crate::diagnosis::monitor::metadata`] computes these values.
 
 pub(crate) mod news;
 

@@ -1,7 +1,8 @@
 //! Packed groups. A packed [`GroupView`] has its totals and its verdict, but stores its partitions in one compact
 //! array, and builds its members and its plan input only on demand.
 //!
-//! Only a monitor made with [`crate::diagnosis::monitor::Monitor::with_packed_groups`] packs groups. The fields `members`,
+//! Only a monitor made with [`crate::diagnosis::monitor::Monitor::with_packed_groups`] packs groups. The fields
+//! `members`,
 //! `partitions` and `basis` are then empty, and [`GroupView::unpacked`] and [`super::View::group`] return the complete
 //! view.
 //!
