@@ -13,7 +13,11 @@ fn after_the_advised_reset_a_latest_consumer_reads_all_that_is_left() {
     (0..2).for_each(|partition| _ = kafka.produce(id, partition, 100));
     kafka.commit_standalone(id, &[(id, 0, 10), (id, 1, 90)]);
     kafka.delete_records(&[(id, 0, 30)]);
+    // A group that has only committed may be a job that restores a checkpoint, and would ignore a reset.
     let report = snapshot(&kafka.bootstrap(), &["-g", id]);
+    let advice = &group(&report, id)["advice"][0];
+    assert!(advice["remedy"] == "retention" && advice["command"].is_null(), "{advice}");
+    let report = snapshot(&kafka.bootstrap(), &["-g", id, "--assume-client", "java"]);
     kafka.as_printed(group(&report, id)["advice"][0]["command"].as_str().unwrap());
     let spec = GroupSpec::classic(id, "range").topics(&[id]).config("auto.offset.reset", "latest").commit_after_poll();
     let members = kafka.start_group(&spec, 1);
