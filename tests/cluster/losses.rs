@@ -16,7 +16,7 @@ fn after_the_advised_reset_a_latest_consumer_reads_all_that_is_left() {
     // A group that has only committed may be a job that restores a checkpoint, and would ignore a reset.
     let report = snapshot(&kafka.bootstrap(), &["-g", id]);
     let advice = &group(&report, id)["advice"][0];
-    assert!(advice["remedy"] == "retention" && advice["command"].is_null(), "{advice}");
+    assert!(advice["text"].to_string().contains("--assume-client") && advice["command"].is_null(), "{advice}");
     let report = snapshot(&kafka.bootstrap(), &["-g", id, "--assume-client", "java"]);
     kafka.as_printed(group(&report, id)["advice"][0]["command"].as_str().unwrap());
     let spec = GroupSpec::classic(id, "range").topics(&[id]).config("auto.offset.reset", "latest").commit_after_poll();

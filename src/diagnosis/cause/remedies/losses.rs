@@ -1,7 +1,7 @@
 //! Remedies for records that a group will not read by itself any more. They count separately what is gone, and what an
 //! offset reset can still bring back.
 
-use super::reset::with_reset;
+use super::reset::{WHY_NO_RESET, with_reset};
 use super::retention::may_delete_more;
 use crate::diagnosis::cause::{AddressedRules, Case, Found, MANAGING_GROUPS_DOC_TITLE, Remedy, RequiredData, Setting};
 use crate::diagnosis::evidence::ledger::{SkipReason, UnreadCounts, UnreadKind};
@@ -79,10 +79,7 @@ pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Fo
     if offers_reset {
         found = with_reset(case, found.with_appended_sentence(when_to_reset(skips.leading_kind)));
     } else if readable > 0 {
-        found = found.with_appended_sentence(
-            "It commits without joining the group, as Flink does, and a job that restores a checkpoint ignores a \
-             reset. If it is a plain consumer, pass --assume-client to get one.",
-        );
+        found = found.with_appended_sentence(WHY_NO_RESET);
     }
     let reason = skips.leading_kind.skip_reason();
     let may_have_started_over = !matches!(reason, Some(SkipReason::OffsetReset | SkipReason::Leap));

@@ -11,6 +11,10 @@ use crate::model::figures::count;
 /// The file from which Apache's tool takes a different offset for each partition.
 const OFFSETS_FILE: &str = "lagtop-reset.csv";
 
+/// What stands in place of the reset for a group that may ignore its commits.
+pub(super) const WHY_NO_RESET: &str = "It commits without joining the group, as Flink does, and a job that restores a \
+    checkpoint ignores a reset. If it is a plain consumer, pass --assume-client to get one.";
+
 /// Where one partition's commit goes.
 struct Target<'a> {
     partition: &'a PartitionView,

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::offsets::retained_record_count;
-use super::reset::with_reset;
+use super::reset::{WHY_NO_RESET, with_reset};
 use crate::diagnosis::cause::setting::timeout_with_margin;
 use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting};
 use crate::diagnosis::evidence::logs::LogStartTrend;
@@ -71,8 +71,8 @@ pub(in crate::diagnosis::cause) fn retention(case: &Case<'_>) -> Option<Found> {
     let readable: u128 = expired.iter().filter_map(|row| retained_record_count(row)).sum();
     // A consumer that is reading makes its jump with its next fetch, before anyone can prevent it.
     let can_be_prevented = case.has_stopped() || expired.iter().all(|row| row.owner.is_none() && !row.signs.unheld);
-    let needs_reset = case.kind.is_consumer() && !case.resumes_at_oldest() && !case.may_ignore_its_commits();
-    if readable == 0 || !needs_reset || !can_be_prevented {
+    let may_skip = case.kind.is_consumer() && !case.resumes_at_oldest();
+    if readable == 0 || !may_skip || !can_be_prevented {
         return if case.is_watched_long_enough { raise } else { None };
     }
     let (first, setting) = (expired.first()?, case.consumer_client_library.dialect().offset_reset);
@@ -82,17 +82,19 @@ pub(in crate::diagnosis::cause) fn retention(case: &Case<'_>) -> Option<Found> {
     };
     let condition = if case.given_offset_reset().is_some() { "" } else { "if it starts at the end, " };
     let why = format!("{gone}, and {condition}it also skips the {} that are still in the log", count(readable));
-    let reset = if case.members.is_empty() {
+    let step = if case.may_ignore_its_commits() {
+        "check where it would go on before it starts"
+    } else if case.members.is_empty() {
         "reset the offsets to earliest before the consumers start"
     } else {
         "stop the group, and reset its offsets to earliest before a restart"
     };
     let found = if let Some(raise) = raise {
         // Otherwise the log start soon passes the new commits, too.
-        let action = format!("{}, then {reset}", step_to_keep_records(&retention_settings_to_raise(case, first)));
+        let action = format!("{}, then {step}", step_to_keep_records(&retention_settings_to_raise(case, first)));
         Found { figures: raise.figures, settings: raise.settings, ..Found::new(format!("{action}.")) }
     } else {
-        Found::new(format!("{}.", capital(reset)))
+        Found::new(format!("{}.", capital(step)))
             .with_figure("topic", &first.topic)
             .with_figure("partition", first.partition)
     };
@@ -101,7 +103,12 @@ pub(in crate::diagnosis::cause) fn retention(case: &Case<'_>) -> Option<Found> {
         .with_figure("gone", case.totals.lost)
         .with_figure("readable", readable)
         .with_setting(Setting::without_value(setting));
-    Some(Found { cause_summary: Some(why), ..with_reset(case, found) })
+    let found = if case.may_ignore_its_commits() {
+        found.with_appended_sentence(WHY_NO_RESET)
+    } else {
+        with_reset(case, found)
+    };
+    Some(Found { cause_summary: Some(why), ..found })
 }
 
 /// Whether retention still threatens the records that a partition has left after a loss.
