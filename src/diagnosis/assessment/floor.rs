@@ -11,8 +11,8 @@ use crate::model::At;
 const FLOOR_LOOKBACK: Duration = Duration::from_secs(300);
 /// Ages and lags saw up and down between commits, so each earlier time stands for the peak this close to it.
 const PEAK_RADIUS: Duration = Duration::from_secs(60);
-/// An age is clearly higher by this much. A group that reads nine tenths of its input ages by more between the peaks.
-const CLEAR_AGE_GAIN: Duration = Duration::from_secs(20);
+/// An age is clearly higher by this much for each lookback. A group that reads 19 of 20 records ages by more.
+const CLEAR_AGE_GAIN: Duration = Duration::from_secs(10);
 /// How long the floor outlasts its last finding. Where a recovery leaves it behind, each commit would otherwise end the
 /// page, and the next poll bring it back.
 const FLOOR_HOLD_TIME: Duration = Duration::from_secs(30);
@@ -37,8 +37,10 @@ impl Backlog {
 /// Whether a late backlog is over five minutes old, and clearly older and no smaller than each of the `earlier` ones.
 /// The age may be off by `age_error`, because it is interpolated between two samples of the log end.
 fn gets_worse(now: Backlog, age_error: Duration, earlier: [Backlog; 2]) -> bool {
-    let margin = CLEAR_AGE_GAIN.max(age_error);
-    now.age > FLOOR_LOOKBACK && earlier.iter().all(|then| now.age > then.age + margin && now.records >= then.records)
+    let is_worse_than = |(then, lookbacks): (&Backlog, u32)| {
+        now.age > then.age + (lookbacks * CLEAR_AGE_GAIN).max(age_error) && now.records >= then.records
+    };
+    now.age > FLOOR_LOOKBACK && earlier.iter().zip(1..).all(is_worse_than)
 }
 
 /// A group's backlog in the last minutes.
@@ -170,8 +172,8 @@ mod tests {
     }
 
     #[test]
-    fn a_group_that_reads_nine_tenths_of_its_input_is_critical_after_ten_minutes() {
-        assert_eq!(critical_minutes(|second| 1200 + second / 10), (10..60).collect::<Vec<_>>());
+    fn a_group_that_reads_19_of_20_records_is_critical_after_ten_minutes() {
+        assert_eq!(critical_minutes(|second| 1200 + second / 20), (10..60).collect::<Vec<_>>());
     }
 
     #[test]

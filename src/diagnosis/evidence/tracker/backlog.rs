@@ -389,7 +389,8 @@ pub(super) fn backlog_trends(
     let trend = trouble.backlog.observe_owner_trend(owner);
     if let Some(ages) = &mut trouble.time_lag_plateau {
         // Where a recovery turns into a slow loss, the age stays level for some minutes. That must not end the matter.
-        ages.has_backlog_grown |= poll.phase.failure().is_some() || (poll.has_paged && poll.phase.promise().is_some());
+        let has_begun_to_recover = poll.phase.promise().is_some() || owner.tracker.phase.recovery().is_some();
+        ages.has_backlog_grown |= poll.phase.failure().is_some() || (poll.has_paged && has_begun_to_recover);
         if poll.is_worsening && ages.steady_time_lag_above_limit(age, pause, limit).is_some() {
             *ages = TimeLagPlateau::starting_at(age, poll.now);
             ages.has_backlog_grown = true;
