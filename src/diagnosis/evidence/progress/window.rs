@@ -136,9 +136,12 @@ impl RateWindow {
         let backlog_from = samples.iter().rposition(|sample| !sample.has_backlog).unwrap_or(0);
         let pauses: Vec<usize> =
             (backlog_from + 1..samples.len()).filter(|index| samples[*index].follows_commit_pause).collect();
-        let stop_and_go = range_spanning_recurring_events(samples, &pauses, MIN_RECURRING_PAUSES);
+        // A pause is marked at the commit that ends it. So the next one is due after a run, not after a whole period.
+        let runs = pauses.windows(2).map(|pair| SampleRange::new(samples, pair[0], pair[1] - 1));
+        let stop_and_go = range_spanning_recurring_events(samples, &pauses, runs, MIN_RECURRING_PAUSES);
         let burst_starts = produce_burst_start_indices(samples, backlog_from);
-        let bursts = range_spanning_recurring_events(samples, &burst_starts, MIN_RECURRING_BURSTS);
+        let periods = burst_starts.windows(2).map(|pair| SampleRange::new(samples, pair[0], pair[1]));
+        let bursts = range_spanning_recurring_events(samples, &burst_starts, periods, MIN_RECURRING_BURSTS);
         let output_span =
             stop_and_go.or_else(|| range_of_steady_rates(samples, bursts.is_none(), max_records_committed_ahead))?;
         let input_span = bursts.unwrap_or(output_span);
@@ -288,10 +291,15 @@ fn produce_burst_start_indices(samples: &[CommitSample], from: usize) -> Vec<usi
 }
 
 /// The range of samples from the first to the last of some recurring bursts or pauses, whose sample indices are in
-/// `events`. `None` if their number is below the minimum `least`, or the next one is overdue.
-fn range_spanning_recurring_events(samples: &[CommitSample], events: &[usize], least: usize) -> Option<SampleRange> {
+/// `events`. `None` if there are fewer than `least`, or the next one is overdue by the earlier `gaps` between them.
+fn range_spanning_recurring_events(
+    samples: &[CommitSample],
+    events: &[usize],
+    gaps: impl Iterator<Item = SampleRange>,
+    least: usize,
+) -> Option<SampleRange> {
     let span = SampleRange::new(samples, *events.first()?, *events.last()?);
-    let period = events.windows(2).map(|pair| SampleRange::new(samples, pair[0], pair[1]).length).max()?;
+    let longest_gap = gaps.map(|gap| gap.length).max()?;
     let since = SampleRange::new(samples, span.last, samples.len() - 1).length;
-    (events.len() >= least && since <= period + period / 4 + 2 * SHORTEST).then_some(span)
+    (events.len() >= least && since <= longest_gap + longest_gap / 4 + 2 * SHORTEST).then_some(span)
 }
