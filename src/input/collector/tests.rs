@@ -1,6 +1,7 @@
 //! The collector against a scripted cluster, on a paused clock. Its frames go to a monitor, as they do in the exporter.
 
 mod cluster;
+mod distant;
 mod failures;
 mod past;
 mod slow;

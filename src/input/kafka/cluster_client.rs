@@ -14,6 +14,10 @@ use super::librdkafka::log_offsets::{OffsetSpec, Timed, TimedRecord};
 use super::librdkafka::topics::TopicAnswer;
 use crate::model::{Broker, FlatGroup, GroupKind, Name};
 
+/// A broker whose answers usually take longer than this is busy or distant. It is then worth more connections and more
+/// requests to save round trips. A broker in the same data centre needs a few milliseconds.
+pub(crate) const SLOW_ANSWER: Duration = Duration::from_millis(80);
+
 /// A call with one result.
 pub(crate) type Single<'a, T> = BoxFuture<'a, Result<T, CallError>>;
 
@@ -78,6 +82,11 @@ pub(crate) trait ClusterClient: Send + Sync {
 
     /// The brokers that have throttled this client lately (KIP-219), each with its longest pause.
     fn throttles(&self) -> BTreeMap<i32, Duration> {
+        BTreeMap::new()
+    }
+
+    /// How long each broker usually takes to answer a poll's request, with the network. librdkafka does not tell.
+    fn answer_times(&self) -> BTreeMap<i32, Duration> {
         BTreeMap::new()
     }
 }

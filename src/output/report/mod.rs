@@ -160,7 +160,8 @@ pub(crate) async fn observe_within(
     enough: impl Fn(&View) -> bool,
     interrupted: impl Future<Output = ()>,
 ) -> Outcome {
-    let mut deadline = Instant::now() + first_poll + timeout;
+    let last_deadline = Instant::now() + first_poll + timeout;
+    let mut deadline = last_deadline;
     let mut over = None;
     let mut refused = None;
     let mut progress = Completeness::Waiting;
@@ -186,6 +187,10 @@ pub(crate) async fn observe_within(
                 // Old views of groups only matter if some go. Otherwise they would double the memory.
                 if matches!(&frame, Frame::Partial(delta) if delta.body.gone_groups.is_empty()) {
                     before.groups.clear();
+                }
+                // A slow broker is still sending the ages of the records, so it is worth waiting on.
+                if matches!(frame, Frame::Past(_)) && over.is_none() {
+                    deadline = last_deadline;
                 }
                 monitor.fold(frame);
             }

@@ -12,7 +12,8 @@ use super::group_table::{GroupOffsets, GroupResponse};
 use super::schedule;
 use crate::input::collector::log_state::start::Plan;
 use crate::input::kafka::{
-    CallError, ClusterClient, ClusterMetadata, GroupList, Limits, Log, OffsetSpec, Probed, ResourceConfigs, TopicAnswer,
+    CallError, ClusterClient, ClusterMetadata, GroupList, Limits, Log, OffsetSpec, Probed, ResourceConfigs,
+    SLOW_ANSWER, TopicAnswer,
 };
 use crate::model::{At, Name, NoPast, Wall};
 
@@ -305,6 +306,16 @@ impl Calls {
 
     fn round_trip(&self) -> Duration {
         self.limits().round_trip.min(MAX_ROUND_TRIP)
+    }
+
+    /// How long even the quickest broker takes to answer. A single slow broker is left to [`Self::deadline`].
+    pub(super) fn answer_time(&self) -> Duration {
+        self.client.answer_times().into_values().min().unwrap_or_default()
+    }
+
+    /// Whether each answer that a poll waits for delays the lags noticeably.
+    pub(super) fn are_answers_slow(&self) -> bool {
+        self.answer_time() > SLOW_ANSWER
     }
 
     /// The time on the network for something that may have to connect and log in first.

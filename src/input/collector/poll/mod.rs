@@ -2,6 +2,10 @@
 //! that is slow delays only the facts that no other broker has. A poll waits for it briefly, and not at all once it is
 //! known to be slow. Its answer is published when it arrives. Until then lagtop does not repeat the call.
 //!
+//! If all brokers are busy or distant, each answer that a poll waits for counts. The first lags then take five in a
+//! row: the list of groups, their commits, their topics, the last stable offsets, and the log ends. Later polls take
+//! two, and whatever else is due goes alongside.
+//!
 //! This file sets the order of the steps. `schedule` says how often lagtop makes each call, `calls` which calls are in
 //! flight, and `state` with `group_table` what is known. Each of the other files is one area, which makes its calls
 //! and takes their answers. An area uses those four, but no other area.
@@ -129,7 +133,10 @@ impl Poller {
         let refresh_metadata = std::mem::take(&mut self.state.group_hash_changed) || forced;
         self.metadata.ask(refresh_metadata, &mut self.calls, &self.state);
         Listing::ask(forced, &mut self.calls, &self.state);
-        self.wait(|call| matches!(call, Call::Listing | Call::Metadata)).await;
+        // The known groups need not wait for news of others.
+        if forced || !self.has_listed() || !self.calls.are_answers_slow() {
+            self.wait(|call| matches!(call, Call::Listing | Call::Metadata)).await;
+        }
         if topic_names::ask_for_exporter(&mut self.calls, &self.state) {
             self.wait(|call| matches!(call, Call::TopicNames)).await;
         }
@@ -145,9 +152,13 @@ impl Poller {
             self.log.reread_history(&mut self.calls, &mut self.state);
         }
         self.past.ask(self.interval + delay, &self.configs.topics, &mut self.calls, &mut self.state);
-        // A report ends with the past, so another poll would take longer.
-        let patience = if self.interval.is_zero() { MAX_WAIT } else { past::MAX_WAIT };
-        self.wait_for(|call| matches!(call, Call::Past(_)), patience).await;
+        if self.interval.is_zero() {
+            // A report ends with the past, so another poll would take longer.
+            self.wait_for(|call| matches!(call, Call::Past(_)), MAX_WAIT).await;
+        } else if !self.calls.are_answers_slow() {
+            // A quick broker has the ages at once, which saves the first screen from a moment of UNKNOWN.
+            self.wait_for(|call| matches!(call, Call::Past(_)), past::MAX_WAIT).await;
+        }
         self.past.tell_commits(&mut self.state);
 
         slowness::publish(&self.calls, &mut self.state);
@@ -180,7 +191,9 @@ impl Poller {
     async fn poll_groups(&mut self, forced: bool) {
         if self.interval.is_zero() {
             self.log.ask(&mut self.calls, &mut self.state);
-            if !self.log.is_settled(&self.state) {
+            // From a slow broker, the history can arrive while the first poll reads the lags and the ages.
+            let reads_lags_first = self.polls == 0 && self.calls.are_answers_slow();
+            if !reads_lags_first && !self.log.is_settled(&self.state) {
                 // A report would otherwise poll again and again until the history is read. A dashboard never waits here.
                 self.wait_for(|call| matches!(call, Call::LogStart(_)), MAX_WAIT).await;
                 self.wait_while(|poller| log::is_reading_history(&poller.state), MAX_WAIT).await;
@@ -207,10 +220,21 @@ impl Poller {
     /// Finds out whether the readers have seen everything that the groups answered.
     async fn check_log(&mut self) {
         log::ask_watermarks(&mut self.calls, &mut self.state);
+        if !self.is_log_worth_waiting_for() {
+            return;
+        }
         self.wait(|call| matches!(call, Call::LogOffsets(..))).await;
         self.wait_while(|poller| log::is_about_to_catch_up(&poller.state), MAX_WAIT).await;
         log::ask_last_stable_offsets(&mut self.calls, &self.state);
         self.wait(|call| matches!(call, Call::LogOffsets(.., OffsetSpec::Stable))).await;
+    }
+
+    /// The check of the log takes three answers in a row, between the commits and the log ends. Where that would be
+    /// noticed, a running lagtop waits only to get the history once, and otherwise takes the commits from the responses.
+    fn is_log_worth_waiting_for(&self) -> bool {
+        let has_history_to_report =
+            !log::is_reading_history(&self.state) && self.state.log.with_past().next().is_some();
+        self.interval.is_zero() || 3 * self.calls.answer_time() <= MAX_WAIT || has_history_to_report
     }
 
     /// Reads and publishes the topics and offsets of the groups that were just published.
@@ -222,7 +246,11 @@ impl Poller {
         self.wait(|call| matches!(call, Call::Offsets(_, OffsetSpec::Stable))).await;
         self.offsets.ask(occasion, &mut self.calls, &mut self.state);
         self.configs.ask(&mut self.calls, &self.state);
-        self.wait(|call| matches!(call, Call::Offsets(..) | Call::Configs | Call::Quotas | Call::TopicNames)).await;
+        self.wait(|call| matches!(call, Call::Offsets(..) | Call::Configs | Call::TopicNames)).await;
+        // Quotas are asked for only when the configurations have answered.
+        if !self.calls.are_answers_slow() {
+            self.wait(|call| matches!(call, Call::Quotas)).await;
+        }
         let Configs { topics, defaults, fetch_quotas, .. } = &self.configs;
         self.metadata.publish(topics, (*defaults, fetch_quotas.clone()), &mut self.state);
         replicas::publish(topics, &mut self.state);
@@ -341,7 +369,7 @@ impl Poller {
             && state.groups.iter().all(|(_, group)| group.is_seen)
             && (self.log.is_settled(state) || self.is_log_slow())
             && offsets::ends_are_known(state)
-            && self.past.is_settled()
+            && self.past.is_settled(calls)
             && !calls.unanswered().any(is_awaited)
             && !(self.interval.is_zero() && slowness::is_undecided(calls, state))
     }
@@ -350,7 +378,7 @@ impl Poller {
     fn awaits_history(&self) -> bool {
         log::is_reading_history(&self.state)
             || self.calls.unanswered().any(|(call, _)| matches!(call, Call::LogStart(_)))
-            || !self.past.is_settled()
+            || !self.past.is_settled(&self.calls)
     }
 
     /// Whether the history that the first look was waiting for has arrived. The next poll is due at once then.

@@ -104,6 +104,8 @@ pub(super) struct Scripted {
     pub deletion: Option<(At, At)>,
     pub script: Mutex<Script>,
     pub throttles: Mutex<BTreeMap<i32, Duration>>,
+    /// What the client has measured of all brokers. The script must add that delay itself.
+    pub answer_time: Duration,
     /// The partitions of each search by time.
     pub searches: Mutex<Vec<Vec<(Name, i32)>>>,
     errors: ClientErrors,
@@ -119,9 +121,16 @@ impl Scripted {
             deletion: None,
             script: Mutex::new(Box::new(script)),
             throttles: Mutex::default(),
+            answer_time: Duration::ZERO,
             searches: Mutex::default(),
             errors: ClientErrors::default(),
         }
+    }
+
+    /// A cluster whose every answer takes `answer_time`.
+    pub(super) fn distant(readers: Vec<Reader>, answer_time: Duration) -> Self {
+        let fate = Fate { before: answer_time / 2, after: answer_time / 2, error: None };
+        Self { answer_time, ..Self::new(readers, move |_, _, _| fate.clone()) }
     }
 
     async fn ask<T>(&self, api: Api, broker: i32, read: impl FnOnce(At) -> T) -> Result<T, CallError> {
@@ -369,5 +378,9 @@ impl ClusterClient for Scripted {
 
     fn throttles(&self) -> BTreeMap<i32, Duration> {
         self.throttles.lock().unwrap().clone()
+    }
+
+    fn answer_times(&self) -> BTreeMap<i32, Duration> {
+        BROKERS.map(|id| (id, self.answer_time)).into()
     }
 }

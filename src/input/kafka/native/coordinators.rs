@@ -8,8 +8,9 @@ use futures::future::join_all;
 use kafka_protocol::messages::{FindCoordinatorResponse, ListGroupsResponse};
 
 use super::batch::{GROUPS_PER_REQUEST, Results, align, fail_all, in_chunks};
+use super::lanes::Lane;
 use super::pipeline::Connection;
-use super::pool::{Lane, Pool};
+use super::pool::Pool;
 use super::twins::Twins;
 use crate::input::kafka::classic_member::classic_kind;
 use crate::input::kafka::connecting::address::Address;
@@ -115,7 +116,7 @@ impl Coordinators {
             for (&broker, indices) in &by_broker {
                 let (ask, groups) = (&ask, names(indices));
                 calls.push(async move {
-                    match pool.connection(broker, Lane::Groups).await {
+                    match pool.connection(broker, Lane::Lag).await {
                         Ok(connection) => ask(connection, broker, groups).await,
                         Err(error) => fail_all(groups.len(), &error),
                     }
@@ -141,7 +142,7 @@ impl Coordinators {
 }
 
 async fn list_at(pool: &Pool, broker: i32) -> Result<ListGroupsResponse, CallError> {
-    Ok(pool.connection(broker, Lane::Cluster).await?.send(Request::ListGroups).await?.decode()?)
+    Ok(pool.connection(broker, Lane::Lag).await?.send(Request::ListGroups).await?.decode()?)
 }
 
 /// Before ListGroups version 5 there is no group type, and a KIP-848 group looks like a classic one.

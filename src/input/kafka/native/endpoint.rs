@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::Shared;
-use tokio::sync::oneshot;
+use tokio::sync::{oneshot, watch};
 use tokio::time::Instant;
 
 use super::metadata::{self, Directory};
@@ -69,8 +69,19 @@ pub(super) struct Endpoint {
 }
 
 impl Endpoint {
+    /// The main connection to an address.
     pub(super) fn new(address: Address, context: Arc<Context>) -> Self {
-        let link = Link { address, context, latency: Mutex::default(), status: Mutex::default() };
+        Self::with_role(address, context, Role::Main(watch::Sender::new(Stage::Dialing)))
+    }
+
+    /// Another connection to the same address.
+    pub(super) fn companion(&self) -> Self {
+        let Link { address, context, role, .. } = &*self.link;
+        Self::with_role(address.clone(), Arc::clone(context), Role::Companion(role.stage_of_main()))
+    }
+
+    fn with_role(address: Address, context: Arc<Context>, role: Role) -> Self {
+        let link = Link { address, context, role, latency: Mutex::default(), status: Mutex::default() };
         Self { link: Arc::new(link), newest: Mutex::default() }
     }
 
@@ -78,9 +89,25 @@ impl Endpoint {
         &self.link.latency
     }
 
-    pub(super) fn is_connected(&self) -> bool {
+    /// The connection, if it is open now.
+    pub(super) fn open_connection(&self) -> Option<Connection> {
         let outcome = lock(&self.newest).clone().and_then(FutureExt::now_or_never);
-        matches!(outcome, Some(Ok(Ok(connection))) if connection.is_open())
+        outcome?.ok()?.ok().filter(Connection::is_open)
+    }
+
+    /// Returns once the broker has answered the first request of the newest main connection.
+    pub(super) async fn greeted(&self) {
+        let _ = self.link.role.stage_of_main().wait_for(|stage| *stage >= Stage::Greeted).await;
+    }
+
+    /// Opens the connection in the background, unless it is open or backs off.
+    pub(super) fn begin_to_open(&self) {
+        let _ = self.opening();
+    }
+
+    /// Closes the connection once its calls have ended.
+    pub(super) fn close(&self) {
+        *lock(&self.newest) = None;
     }
 
     /// The open connection, or a new one. During a backoff it fails at once, with the last error.
@@ -100,6 +127,7 @@ impl Endpoint {
         if let Some((_, error)) = lock(&self.link.status).backoff.as_ref().filter(|(end, _)| Instant::now() < *end) {
             return Err(error.clone());
         }
+        self.link.role.announce(Stage::Dialing);
         // A task of its own, so that a slow login goes on when its first caller gives up.
         let (opened, opening) = oneshot::channel();
         tokio::spawn(Arc::clone(&self.link).serve(newest.is_some(), opened));
@@ -107,10 +135,52 @@ impl Endpoint {
     }
 }
 
+/// How far the newest main connection to an address has got.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Stage {
+    Dialing,
+    Greeted,
+    LoggedIn,
+}
+
+/// Only the main connection examines and reports failures. The others wait for its login before they send their own, so
+/// that a wrong password is tried once and not eight times, which could lock the account.
+enum Role {
+    Main(watch::Sender<Stage>),
+    Companion(watch::Receiver<Stage>),
+}
+
+impl Role {
+    fn is_main(&self) -> bool {
+        matches!(self, Self::Main(_))
+    }
+
+    fn stage_of_main(&self) -> watch::Receiver<Stage> {
+        match self {
+            Self::Main(stage) => stage.subscribe(),
+            Self::Companion(stage) => stage.clone(),
+        }
+    }
+
+    fn announce(&self, stage: Stage) {
+        if let Self::Main(sender) = self {
+            sender.send_replace(stage);
+        }
+    }
+
+    /// Returns whether the credentials may be sent, after waiting for at most `timeout`.
+    async fn await_turn_to_log_in(&self, timeout: Duration) -> bool {
+        let mut stage = self.stage_of_main();
+        let logged_in = async { stage.wait_for(|stage| *stage == Stage::LoggedIn).await.is_ok() };
+        self.is_main() || tokio::time::timeout(timeout, logged_in).await.unwrap_or(false)
+    }
+}
+
 /// The part of an endpoint that its connection task uses.
 struct Link {
     address: Address,
     context: Arc<Context>,
+    role: Role,
     latency: Mutex<Latency>,
     status: Mutex<Status>,
 }
@@ -136,7 +206,9 @@ impl Link {
         let (versions, opened_at) = (Arc::new(versions), Instant::now());
         let (mut pipeline, connection) = Pipeline::new(transport, Arc::clone(&versions));
         lock(&self.status).was_reached = true;
-        self.context.errors.resolved(&self.address);
+        if self.role.is_main() {
+            self.context.errors.resolved(&self.address);
+        }
         let _ = opened.send(Ok(connection));
         let failure = loop {
             match pipeline.run(&self.latency, self.context.request_timeout, login_due).await {
@@ -173,7 +245,8 @@ impl Link {
     fn attempt(&self) -> Attempt<'_> {
         let Context { dialer, setup_timeout, directory, .. } = &*self.context;
         let timeout = setup_timeout.unwrap_or_else(|| lock(&self.latency).timeout());
-        Attempt { dialer, address: &self.address, timeout, diagnose: lock(directory).brokers.is_empty() }
+        let diagnose = self.role.is_main() && lock(directory).brokers.is_empty();
+        Attempt { dialer, address: &self.address, timeout, diagnose }
     }
 
     async fn open(&self, is_reconnect: bool) -> Result<(Opened, Option<Instant>), Failure> {
@@ -190,6 +263,7 @@ impl Link {
         };
         // Through a tunnel, only a request shows the distance: the TCP handshake ends at the tunnel.
         lock(&self.latency).record_round_trip(last_step);
+        self.role.announce(Stage::Greeted);
         let login_due = self.prepare(&attempt, &mut opened, is_reconnect).await;
         let login_due = login_due.inspect_err(|_| self.context.dialer.demote(opened.peer))?;
         Ok((opened, login_due))
@@ -203,6 +277,7 @@ impl Link {
         is_reconnect: bool,
     ) -> Result<Option<Instant>, Failure> {
         let login_due = self.log_in(transport, versions).await?;
+        self.role.announce(Stage::LoggedIn);
         transport.max_response_bytes = self.context.max_response_bytes;
         // After a reconnect another cluster may answer, which must be known before any of its data is.
         if (attempt.diagnose || is_reconnect)
@@ -232,7 +307,13 @@ impl Link {
     async fn log_in(&self, transport: &mut Transport, versions: &Versions) -> Result<Option<Instant>, Failure> {
         let Some(credentials) = &self.context.credentials else { return Ok(None) };
         let identity = credentials.current().await?;
-        let lifetime = self.timed(self.attempt().login(transport, versions).authenticate(&identity)).await?;
+        let attempt = self.attempt();
+        let mut login = attempt.login(transport, versions);
+        self.timed(login.choose_mechanism(&identity)).await?;
+        if !self.role.await_turn_to_log_in(attempt.timeout).await {
+            return Err(self.explain(&WireError::Timeout));
+        }
+        let lifetime = self.timed(login.authenticate(&identity)).await?;
         // Later than a token's refresh at 80 %, so that the next login has a new token.
         Ok(lifetime.and_then(|lifetime| Instant::now().checked_add(lifetime.mul_f64(0.85).max(MIN_SESSION))))
     }
@@ -280,7 +361,9 @@ impl Link {
         // While other brokers answer, this text is all that the user sees.
         let text = if advertised.is_some() { format!("{cause}; {remedy}") } else { cause.clone() };
         let error = CallError::local(failure.code, text);
-        self.context.errors.report(&self.address, failure, advertised);
+        if self.role.is_main() {
+            self.context.errors.report(&self.address, failure, advertised);
+        }
         let mut status = lock(&self.status);
         let pause = self.context.backoff.pause(if failure.obstacle.lasting { u32::MAX } else { status.failures });
         status.failures = status.failures.saturating_add(1);

@@ -3,7 +3,8 @@
 use kafka_protocol::messages::ListOffsetsResponse;
 
 use super::batch::{Results, align, fail_all, in_chunks};
-use super::pool::{Lane, Pool};
+use super::lanes::Lane;
+use super::pool::Pool;
 use crate::input::kafka::Log;
 use crate::input::kafka::error::CallError;
 use crate::input::kafka::librdkafka::log_offsets::{OffsetSpec, Timed, TimedRecord};
@@ -23,17 +24,12 @@ const EARLIEST_LOCAL: i64 = -4;
 pub(super) async fn list(pool: &Pool, leader: i32, partitions: &[(Name, i32)], spec: OffsetSpec) -> Results<i64> {
     let timestamp = if spec == OffsetSpec::Earliest { EARLIEST } else { LATEST };
     let is_of_log = |(topic, _): &(Name, i32)| Log::BOTH.iter().any(|log| log.topic() == topic.raw());
-    let lane = match spec {
-        _ if partitions.iter().all(is_of_log) => Lane::Poll,
-        OffsetSpec::Earliest => Lane::Poll,
-        OffsetSpec::Stable => Lane::Stables,
-        OffsetSpec::Latest => Lane::Ends,
-    };
+    let lane = if partitions.iter().all(is_of_log) { Lane::Background } else { Lane::Lag };
     offsets(pool, leader, lane, partitions, timestamp, spec == OffsetSpec::Stable).await
 }
 
 pub(super) async fn local_starts(pool: &Pool, leader: i32, partitions: &[(Name, i32)]) -> Results<i64> {
-    offsets(pool, leader, Lane::Poll, partitions, EARLIEST_LOCAL, false).await
+    offsets(pool, leader, Lane::Background, partitions, EARLIEST_LOCAL, false).await
 }
 
 pub(super) async fn find(pool: &Pool, leader: i32, wanted: &[((Name, i32), Timed)]) -> Results<Option<TimedRecord>> {

@@ -1,7 +1,7 @@
 //! lagtop's own client. It batches requests by coordinator and leader, and pipelines them.
 //!
-//! From the socket up: `pipeline` shares one connection, `endpoint` keeps it open, `pool` picks the broker, and
-//! `coordinators` routes groups. The other files each hold one kind of request.
+//! From the socket up: `pipeline` shares one connection, `endpoint` keeps it open, `lanes` has those to one broker,
+//! `pool` picks the broker, and `coordinators` routes groups. The other files each hold one kind of request.
 
 mod batch;
 mod configs;
@@ -10,6 +10,7 @@ mod describe;
 mod description;
 mod endpoint;
 mod group_offsets;
+mod lanes;
 mod log_offsets;
 mod metadata;
 mod pipeline;
@@ -33,6 +34,7 @@ use super::{
 use crate::model::{FlatGroup, GroupKind, Name};
 use coordinators::Coordinators;
 use describe::Descriptions;
+use lanes::Lanes;
 use pool::Pool;
 use twins::Twins;
 
@@ -126,6 +128,10 @@ impl ClusterClient for NativeClient {
     }
 
     fn throttles(&self) -> BTreeMap<i32, Duration> {
-        self.pool.throttles()
+        self.pool.by_broker(Lanes::throttle)
+    }
+
+    fn answer_times(&self) -> BTreeMap<i32, Duration> {
+        self.pool.by_broker(Lanes::answer_time)
     }
 }

@@ -1,6 +1,7 @@
 //! Pipelining: many callers share one connection, and none waits for another's response before it sends.
 
 use std::collections::VecDeque;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -20,24 +21,59 @@ const MAX_THROTTLE: Duration = Duration::from_secs(60);
 struct Call {
     request: Encoded,
     reply: oneshot::Sender<Result<Response, CallError>>,
+    _place: PlaceInQueue,
 }
 
-/// The callers' end of a connection. The connection closes with its last clone.
+/// The callers' end of one socket.
+#[derive(Clone)]
+struct Queue {
+    calls: mpsc::UnboundedSender<Call>,
+    length: Arc<AtomicUsize>,
+}
+
+/// Counts a call until the broker has answered it, even if its caller has given up.
+struct PlaceInQueue(Arc<AtomicUsize>);
+
+impl PlaceInQueue {
+    fn take(queue: &Queue) -> Self {
+        queue.length.fetch_add(1, Relaxed);
+        Self(Arc::clone(&queue.length))
+    }
+}
+
+impl Drop for PlaceInQueue {
+    fn drop(&mut self) {
+        self.0.fetch_sub(1, Relaxed);
+    }
+}
+
+/// The callers' end of a connection, and of any extra ones to the same broker. Each closes with its last clone.
 #[derive(Clone)]
 pub(super) struct Connection {
-    calls: mpsc::UnboundedSender<Call>,
+    own: Queue,
+    extras: Vec<Queue>,
     pub versions: Arc<Versions>,
 }
 
 impl Connection {
     pub(super) fn is_open(&self) -> bool {
-        !self.calls.is_closed()
+        !self.own.calls.is_closed()
+    }
+
+    /// Lets requests also take these connections. A load balancer may have led one to a broker with other versions.
+    pub(super) fn with_extras(mut self, extras: impl Iterator<Item = Self>) -> Self {
+        self.extras.extend(extras.filter(|extra| extra.versions == self.versions).map(|extra| extra.own));
+        self
     }
 
     pub(super) async fn send(&self, request: Request<'_>) -> Result<Response, CallError> {
+        // Of equal queues an extra one wins, which leaves this one to the requests that have no choice.
+        let open = self.extras.iter().filter(|queue| !queue.calls.is_closed()).chain([&self.own]);
+        let queue = open.min_by_key(|queue| queue.length.load(Relaxed)).unwrap_or(&self.own);
         let (reply, response) = oneshot::channel();
+        let call = Call { request: self.versions.encode(request)?, reply, _place: PlaceInQueue::take(queue) };
         // If the connection has closed, `reply` is dropped here.
-        let _ = self.calls.send(Call { request: self.versions.encode(request)?, reply });
+        let _ = queue.calls.send(call);
         response.await.map_err(|_| CallError::local(code::TRANSPORT, "the connection to the broker has closed"))?
     }
 }
@@ -68,7 +104,8 @@ impl Pipeline {
         let (sender, calls) = mpsc::unbounded_channel();
         let pipeline =
             Self { transport, calls, waiting: None, in_flight: VecDeque::new(), throttled_until: Instant::now() };
-        (pipeline, Connection { calls: sender, versions })
+        let own = Queue { calls: sender, length: Arc::default() };
+        (pipeline, Connection { own, extras: Vec::new(), versions })
     }
 
     /// Sends requests and delivers responses. The timeout limits the broker's silence, not a request's whole time, so
@@ -239,6 +276,26 @@ mod tests {
         });
         for _ in 0..14 {
             assert_eq!(errors(&connection, 1).await, [None]);
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn requests_take_the_shortest_queue() {
+        let to_busy_broker = || {
+            let (connection, mut broker) = connect();
+            tokio::spawn(async move {
+                loop {
+                    let bytes = response(&mut broker, 0).await;
+                    sleep(Duration::from_secs(1)).await;
+                    broker.write_all(&bytes).await.unwrap();
+                }
+            });
+            connection
+        };
+        let connection = to_busy_broker().with_extras([to_busy_broker(), to_busy_broker()].into_iter());
+        for (calls, seconds) in [(3, 1), (1, 1), (6, 2)] {
+            let started = Instant::now();
+            assert_eq!((errors(&connection, calls).await, started.elapsed().as_secs()), (vec![None; calls], seconds));
         }
     }
 

@@ -8,7 +8,8 @@ use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use tokio::time::{Instant, timeout};
 
-use super::endpoint::{Context, Endpoint};
+use super::endpoint::Context;
+use super::lanes::{Lane, Lanes};
 use super::metadata;
 use super::pipeline::Connection;
 use super::timing::BASE_TIMEOUT;
@@ -25,35 +26,21 @@ const HEDGE_DELAY: Duration = Duration::from_millis(750);
 /// changing would keep the outdated view of a broker that is cut off from its controller.
 const PREFERENCE_LIFETIME: Duration = Duration::from_secs(30);
 
-/// A broker works through a connection's requests one by one, so slow ones get their own connection.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Lane {
-    Poll,
-    /// What a lag is made of: metadata and the list of groups, members and commits, last stable offsets, and log end
-    /// offsets. These lanes share the connection of the polls until the broker is slow.
-    Cluster,
-    Groups,
-    Stables,
-    Ends,
-    /// Lookups by timestamp, which may read from disk or object storage.
-    Search,
-}
-
 pub(super) struct Pool {
     pub context: Arc<Context>,
     /// By address, so that a bootstrap connection also serves the broker that advertises its address.
-    endpoints: Mutex<BTreeMap<(Address, Lane), Arc<Endpoint>>>,
+    lanes: Mutex<BTreeMap<Address, Arc<Lanes>>>,
     preferred: Mutex<Option<(Address, Instant)>>,
 }
 
 impl Pool {
     pub(super) fn new(context: Context) -> Self {
-        Self { context: Arc::new(context), endpoints: Mutex::default(), preferred: Mutex::default() }
+        Self { context: Arc::new(context), lanes: Mutex::default(), preferred: Mutex::default() }
     }
 
-    fn endpoint(&self, address: &Address, lane: Lane) -> Arc<Endpoint> {
-        let create = || Arc::new(Endpoint::new(address.clone(), Arc::clone(&self.context)));
-        Arc::clone(lock(&self.endpoints).entry((address.clone(), lane)).or_insert_with(create))
+    fn lanes_to(&self, address: &Address) -> Arc<Lanes> {
+        let create = || Arc::new(Lanes::new(address.clone(), Arc::clone(&self.context)));
+        Arc::clone(lock(&self.lanes).entry(address.clone()).or_insert_with(create))
     }
 
     /// The ids of the brokers that are up. There is at least one.
@@ -72,42 +59,14 @@ impl Pool {
     pub(super) async fn connection(&self, broker: i32, lane: Lane) -> Result<Connection, CallError> {
         let address = lock(&self.context.directory).brokers.get(&broker).cloned();
         let address = address.ok_or_else(|| CallError::local(code::TRANSPORT, format!("broker {broker} is down")))?;
-        self.connection_to(&address, lane).await
+        self.lanes_to(&address).connection(lane).await
     }
 
-    async fn connection_to(&self, address: &Address, lane: Lane) -> Result<Connection, CallError> {
-        // Only one lane tries to reach a broker that is down.
-        let connection = self.endpoint(address, Lane::Poll).connection().await?;
-        match lane {
-            Lane::Search => self.endpoint(address, lane).connection().await,
-            // A broker that takes no more connections is still read.
-            _ if lane != Lane::Poll && self.is_slow(address) => {
-                Ok(self.endpoint(address, lane).connection().await.unwrap_or(connection))
-            }
-            _ => Ok(connection),
-        }
-    }
-
-    /// Whether any lane of the polls to this address is slow. If none is, the extra ones are closed.
-    fn is_slow(&self, address: &Address) -> bool {
-        let mut endpoints = lock(&self.endpoints);
-        let mut lanes = endpoints.iter().filter(|((of, lane), _)| of == address && *lane != Lane::Search);
-        let is_slow = lanes.any(|(_, endpoint)| lock(endpoint.latency()).is_slow());
-        if !is_slow {
-            endpoints.retain(|(of, lane), _| of != address || matches!(lane, Lane::Poll | Lane::Search));
-        }
-        is_slow
-    }
-
-    /// The brokers that have throttled a connection lately, each with its longest pause.
-    pub(super) fn throttles(&self) -> BTreeMap<i32, Duration> {
+    /// A measurement of each broker that has one.
+    pub(super) fn by_broker(&self, measure: fn(&Lanes) -> Option<Duration>) -> BTreeMap<i32, Duration> {
         let brokers = lock(&self.context.directory).brokers.clone();
-        let endpoints = lock(&self.endpoints);
-        let longest = |address: &Address| {
-            let lanes = endpoints.iter().filter(|((of, _), _)| of == address);
-            lanes.filter_map(|(_, endpoint)| lock(endpoint.latency()).throttle()).max()
-        };
-        brokers.iter().filter_map(|(id, address)| Some((*id, longest(address)?))).into_map()
+        let lanes = lock(&self.lanes);
+        brokers.iter().filter_map(|(id, address)| Some((*id, measure(lanes.get(address)?)?))).into_map()
     }
 
     /// Runs `ask` on one broker after another until it succeeds. It does not wait long for a silent one.
@@ -120,7 +79,7 @@ impl Pool {
         loop {
             if let Some(address) = untried.next() {
                 running.push(async move {
-                    let connection = self.connection_to(&address, Lane::Cluster).await?;
+                    let connection = self.lanes_to(&address).connection(Lane::Lag).await?;
                     Ok((ask(connection).await?, address))
                 });
             }
@@ -152,7 +111,7 @@ impl Pool {
                 None => 1,
                 Some(_) => 2,
             };
-            (!self.endpoint(address, Lane::Poll).is_connected(), !brokers.contains(address), rank)
+            (self.lanes_to(address).main().open_connection().is_none(), !brokers.contains(address), rank)
         });
         candidates
     }
@@ -168,18 +127,16 @@ impl Pool {
         let metadata = self.ask_any(ask).await?;
         let mut directory = lock(&self.context.directory);
         directory.update(&metadata);
-        lock(&self.endpoints).retain(|(address, _), _| {
+        lock(&self.lanes).retain(|address, _| {
             directory.brokers.values().chain(&self.context.bootstrap).any(|current| current == address)
         });
         Ok(metadata)
     }
 
     pub(super) fn limits(&self) -> Limits {
-        let endpoints = lock(&self.endpoints);
-        let polled = endpoints.iter().filter(|((_, lane), _)| *lane == Lane::Poll);
         let (round_trip, timeout) =
-            polled.fold((Duration::ZERO, BASE_TIMEOUT), |(round_trip, timeout), (_, endpoint)| {
-                let latency = lock(endpoint.latency());
+            lock(&self.lanes).values().fold((Duration::ZERO, BASE_TIMEOUT), |(round_trip, timeout), lanes| {
+                let latency = lock(lanes.main().latency());
                 (round_trip.max(latency.round_trip()), timeout.max(latency.answer_timeout()))
             });
         Limits {

@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
+use crate::input::kafka::SLOW_ANSWER;
+
 /// What a broker gets for its own work, beside the time on the network.
 pub(in crate::input::kafka) const BASE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The same on a connection that works. Closing it fails all its requests, and does not make a busy broker faster.
@@ -12,7 +14,7 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(12);
 const MAX_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a slow response keeps the timeout raised.
 const SLOWNESS_MEMORY: Duration = Duration::from_secs(60);
-/// A broker is slow if it stays silent for longer than this.
+/// A broker is slow if it stays silent for longer than this even once.
 const SLOW: Duration = Duration::from_secs(1);
 /// Shorter throttles delay nothing that a user would notice.
 const MIN_THROTTLE: Duration = Duration::from_millis(100);
@@ -23,6 +25,10 @@ const THROTTLE_MEMORY: Duration = Duration::from_secs(10);
 #[derive(Debug, Default)]
 pub(super) struct Latency {
     round_trip: Option<Duration>,
+    /// The mean of the recent response times, with the broker's work.
+    answer_time: Option<Duration>,
+    /// When that mean was last above [`SLOW_ANSWER`].
+    was_slow_at: Option<Instant>,
     /// The longest recent wait, and when it ended.
     slowest: Option<(Duration, Instant)>,
     /// Since when the broker owes an answer, not counting a throttle.
@@ -36,11 +42,19 @@ impl Latency {
         self.round_trip.unwrap_or_default()
     }
 
+    pub(super) fn answer_time(&self) -> Option<Duration> {
+        self.answer_time
+    }
+
     /// Takes the response time of a request that had none ahead of it. That includes the broker's work, so the
-    /// estimate falls at once and rises slowly, and not at all with a slow answer.
+    /// round trip falls at once and rises slowly, and not at all with a slow answer.
     pub(super) fn record_round_trip(&mut self, sample: Duration) {
         let next = |known| sample.min(if sample > SLOW { known } else { (known * 7 + sample) / 8 });
         self.round_trip = Some(self.round_trip.map_or(sample, next));
+        self.answer_time = Some(self.answer_time.map_or(sample, |known| (known * 3 + sample) / 4));
+        if self.answer_time > Some(SLOW_ANSWER) {
+            self.was_slow_at = Some(Instant::now());
+        }
     }
 
     /// Takes a time for which the broker was silent, whether it then answered or timed out.
@@ -55,9 +69,12 @@ impl Latency {
         self.slowest.filter(|(_, at)| at.elapsed() < SLOWNESS_MEMORY).map_or(Duration::ZERO, |(wait, _)| wait)
     }
 
-    /// Whether the broker has kept a request waiting lately, or does so now.
+    /// Whether the broker has kept requests waiting lately, or does so now. The memory saves a broker near the threshold
+    /// from a new login every few seconds.
     pub(super) fn is_slow(&self) -> bool {
-        self.slowest() > SLOW || self.silent_since.is_some_and(|since| since.elapsed() > SLOW)
+        self.was_slow_at.is_some_and(|at| at.elapsed() < SLOWNESS_MEMORY)
+            || self.slowest() > SLOW
+            || self.silent_since.is_some_and(|since| since.elapsed() > SLOW)
     }
 
     pub(super) fn record_throttle(&mut self, pause: Duration) {
@@ -114,6 +131,17 @@ mod tests {
         }
         tokio::time::advance(SLOWNESS_MEMORY).await;
         assert_eq!(latency.timeout(), Duration::from_secs(5));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_broker_is_slow_until_it_has_been_quick_for_a_minute() {
+        let mut latency = Latency::default();
+        for (millis, is_slow) in [(5, false), (250, false), (250, true), (5, true), (5, true)] {
+            latency.record_round_trip(Duration::from_millis(millis));
+            assert_eq!(latency.is_slow(), is_slow, "{latency:?}");
+        }
+        tokio::time::advance(SLOWNESS_MEMORY).await;
+        assert!(!latency.is_slow());
     }
 
     #[test]

@@ -9,7 +9,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::backlog::{self, Backlog};
-use super::{Configs, Log, OffsetSpec, Searches, begin_search, rounds, some_of};
+use super::{BATCH, Configs, Log, OffsetSpec, Searches, begin_search, rounds, some_of};
 use crate::input::collector::poll::calls::{Answer, Call, Calls};
 use crate::input::collector::poll::schedule;
 use crate::input::collector::poll::state::ClusterState;
@@ -57,7 +57,9 @@ impl Dating {
         }
         self.last_turn = Some(Instant::now());
         let mut by_leader: BTreeMap<i32, Searches> = BTreeMap::new();
-        for (log, backlogs) in self.due_logs(state) {
+        // A slow broker needs several periods for a turn, and takes no longer if its requests are full.
+        let most_logs = if calls.are_answers_slow() { BATCH } else { LOGS_AT_A_TIME };
+        for (log, backlogs) in self.due_logs(most_logs, state) {
             let commits = some_of(backlogs.iter().map(|backlog| backlog.from).collect());
             if let Some(late) = self.logs.get_mut(&log)
                 && let Some(leader) = state.leader(&log.0, log.1)
@@ -75,7 +77,7 @@ impl Dating {
     }
 
     /// The logs to search now, each with the backlogs that need it.
-    fn due_logs(&mut self, state: &ClusterState) -> BTreeMap<Log, Vec<Backlog>> {
+    fn due_logs(&mut self, most_logs: usize, state: &ClusterState) -> BTreeMap<Log, Vec<Backlog>> {
         self.logs.retain(|(topic, _), _| state.partitions.contains_key(topic));
         let has_late_log =
             |topic: &Name| self.logs.range((topic.clone(), 0)..=(topic.clone(), i32::MAX)).next().is_some();
@@ -101,23 +103,23 @@ impl Dating {
         due.sort_by_key(|(rank, _)| *rank);
         let mut chosen: BTreeMap<Log, Vec<Backlog>> = BTreeMap::new();
         for (_, backlog) in due {
-            if chosen.len() < LOGS_AT_A_TIME || chosen.contains_key(&backlog.log) {
+            if chosen.len() < most_logs || chosen.contains_key(&backlog.log) {
                 chosen.entry(backlog.log.clone()).or_default().push(backlog);
             }
         }
-        self.add_siblings(&mut chosen, state);
+        self.add_siblings(&mut chosen, most_logs, state);
         chosen
     }
 
     /// Fills the turn with the other logs of the chosen topics, once each. A topic's input is the sum of them all.
-    fn add_siblings(&mut self, chosen: &mut BTreeMap<Log, Vec<Backlog>>, state: &ClusterState) {
+    fn add_siblings(&mut self, chosen: &mut BTreeMap<Log, Vec<Backlog>>, most_logs: usize, state: &ClusterState) {
         let topics: BTreeMap<Name, Wall> =
             chosen.keys().filter_map(|log| Some((log.0.clone(), self.logs.get(log)?.watched_since))).into_map();
         for (topic, watched_since) in topics {
             let ends = state.offsets(&topic, OffsetSpec::Latest).into_iter().flat_map(|ends| &ends.values);
             for (partition, _) in (0..).zip(ends) {
                 let log = (topic.clone(), partition);
-                if chosen.len() < LOGS_AT_A_TIME && !self.logs.contains_key(&log) {
+                if chosen.len() < most_logs && !self.logs.contains_key(&log) {
                     // No commit lies before offset 0, so it is never due again.
                     let sibling = LateLog { watched_since, watched_from: 0, first_commits: [].into(), dated_for: None };
                     self.logs.insert(log.clone(), sibling);

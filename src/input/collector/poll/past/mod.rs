@@ -35,8 +35,11 @@ use triage::{Outcome, Triage};
 
 /// The most partitions that one leader searches at a time. A search occupies one of its threads.
 const BATCH: usize = 250;
-/// How long a report waits for the queue. The groups that are worst off come first.
+/// How long a report waits for the queue, beside the time for [`QUEUE_TIMEOUT_ANSWERS`] answers in a row. The groups
+/// that are worst off come first.
 const QUEUE_TIMEOUT: Duration = Duration::from_secs(5);
+/// Enough for about ten batches, so that a slow broker gets as far as a quick one.
+const QUEUE_TIMEOUT_ANSWERS: u32 = 40;
 /// The most commits in one partition whose records are searched for. Many groups may read the same topic.
 const COMMITS: usize = 8;
 /// How often a leader that does not answer is asked.
@@ -380,8 +383,8 @@ impl PastFacts {
     }
 
     /// Whether a report should stop waiting: lagtop has asked for everything that it wants, or that takes too long.
-    pub(super) fn is_settled(&self) -> bool {
-        self.queued_at.is_none_or(|at| at.elapsed() >= QUEUE_TIMEOUT)
+    pub(super) fn is_settled(&self, calls: &Calls) -> bool {
+        self.queued_at.is_none_or(|at| at.elapsed() >= QUEUE_TIMEOUT + QUEUE_TIMEOUT_ANSWERS * calls.answer_time())
     }
 
     pub(super) fn has_found(&self) -> bool {

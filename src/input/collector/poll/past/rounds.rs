@@ -1,30 +1,27 @@
 //! The requests of one batch: all its logs are searched together, round by round.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use futures::future::join_all;
-use tokio::time::Instant;
 
-use super::search::{ROUNDS, Search};
+use super::search::{Narrowing, ROUNDS, Search};
 use super::{Log, Searches};
 use crate::input::collector::poll::calls::PastEnds;
-use crate::input::kafka::{CallError, ClusterClient, Timed};
+use crate::input::kafka::{CallError, ClusterClient, SLOW_ANSWER, Timed};
 use crate::model::IntoMap;
-
-/// How long the age of commits is narrowed down.
-const SEARCH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Searches the logs of one leader, all at the same time.
 pub(super) async fn search(client: &dyn ClusterClient, leader: i32, mut logs: Searches) -> Result<PastEnds, CallError> {
-    let began = Instant::now();
     let first = logs.iter().map(|(log, search)| (log.clone(), search.first())).into_map();
     ask(client, leader, &mut logs, first).await?;
     let mut is_down = false;
     for _ in 0..ROUNDS {
-        let next: BTreeMap<Log, Vec<Timed>> = logs.iter().map(|(log, search)| (log.clone(), search.next())).into_map();
+        let is_slow = client.answer_times().get(&leader).is_some_and(|time| *time > SLOW_ANSWER);
+        let narrowing = if is_slow { Narrowing::FewRounds } else { Narrowing::FewLookups };
+        let next: BTreeMap<Log, Vec<Timed>> =
+            logs.iter().map(|(log, search)| (log.clone(), search.next(narrowing))).into_map();
         // If the leader goes down meanwhile, the ages of the commits stay less exact.
-        let is_over = (is_down || began.elapsed() > SEARCH_TIMEOUT) && logs.values().all(Search::is_answered);
+        let is_over = is_down && logs.values().all(Search::is_answered);
         if is_over || next.values().all(Vec::is_empty) {
             break;
         }

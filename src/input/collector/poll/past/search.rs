@@ -12,8 +12,7 @@ const fn minutes(count: u64) -> Duration {
     Duration::from_secs(60 * count)
 }
 
-/// How many times in a row the age of a commit is narrowed down, at most. Guessing the time would take fewer, but the samples
-/// that halving leaves also date the earlier and the later commits.
+/// How many times in a row the age of a commit is narrowed down, at most.
 pub(super) const ROUNDS: usize = 8;
 /// How long ago each log's end is asked for.
 const AGES: [Duration; 5] = [minutes(1), minutes(2), minutes(5), minutes(15), minutes(60)];
@@ -21,10 +20,11 @@ const AGES: [Duration; 5] = [minutes(1), minutes(2), minutes(5), minutes(15), mi
 const RECENT_AGES: [Duration; 3] = [Duration::from_secs(4), Duration::from_secs(8), Duration::from_secs(12)];
 /// The first record of a log is the first since this time. Negative timestamps ask a broker for other things.
 const BEGINNING: Wall = Wall(0);
-/// The age of a record is known well enough if the error is no longer than this, or than [`SHARE`] of the age.
-const CLOSE: Duration = Duration::from_secs(2);
-const SHARE: u32 = 20;
-/// Halving an interval of times takes this as the age at which steps in seconds become steps in percent.
+/// The age of a record is known well enough if the error is no longer than this, or than the age divided by
+/// [`AGE_TOLERANCE_DIVISOR`].
+const AGE_TOLERANCE: Duration = Duration::from_secs(2);
+const AGE_TOLERANCE_DIVISOR: u32 = 20;
+/// Splitting an interval of times takes this as the age at which steps in seconds become steps in percent.
 const EVEN: f64 = 40.0;
 
 /// A thorough search splits no gap that is this short.
@@ -41,6 +41,16 @@ const LATE: Duration = Duration::from_secs(60);
 /// Timestamps are out of order if so many records follow the one with the newest timestamp, and at least a tenth of
 /// those that the last hour brought. Producers that write at the same time cause far smaller steps back.
 const DISORDER: i64 = 10_000;
+
+/// How the interval is narrowed in which the record at a commit was written.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Narrowing {
+    /// Halves it. The samples that this leaves also date the earlier and the later commits.
+    FewLookups,
+    /// Asks just before and after the time that an even input suggests, which usually ends the search. It also splits
+    /// the interval in three, in case the input was not even.
+    FewRounds,
+}
 
 /// What is known of one log's past.
 #[derive(Debug, Clone)]
@@ -118,7 +128,7 @@ impl Search {
 
     /// What to ask for next, to find out when the records at the commits were written. Nothing is left if that is known
     /// well enough.
-    pub(super) fn next(&self) -> Vec<Timed> {
+    pub(super) fn next(&self, narrowing: Narrowing) -> Vec<Timed> {
         if !self.is_answered() {
             return self.unanswered().chain((!self.knows_newest).then_some(Timed::Newest)).collect();
         }
@@ -128,7 +138,7 @@ impl Search {
         if self.flaw().is_some() || self.just_before.is_some() {
             return Vec::new();
         }
-        let mut times: Vec<Wall> = self.commits.iter().filter_map(|commit| self.halve(*commit)).collect();
+        let mut times: Vec<Wall> = self.commits.iter().flat_map(|commit| self.narrow(*commit, narrowing)).collect();
         if let Some(until) = self.dates_until {
             let ends = self.ends();
             times.extend(self.around_input_rise(&ends).into_iter().chain(self.ahead_of_commits(&ends, until)));
@@ -166,28 +176,41 @@ impl Search {
         with_present.windows(2).filter_map(of_gap).take(MAX_GAPS_PER_ROUND).collect()
     }
 
-    /// A time between the last at which the log had not passed `commit` and the first at which it had.
-    fn halve(&self, commit: i64) -> Option<Wall> {
-        let (mut low, mut high) = (None, self.now);
+    /// Times between the last at which the log had not passed `commit` and the first at which it had.
+    fn narrow(&self, commit: i64, narrowing: Narrowing) -> Vec<Wall> {
+        let (mut before, mut after) = (None, (self.now, self.end));
         for (asked, record) in &self.found {
             match record {
-                Some(record) if record.offset == commit => return None,
-                Some(record) if record.offset < commit => low = low.max(Some(record.time)),
-                _ => high = high.min(*asked),
+                Some(record) if record.offset == commit => return Vec::new(),
+                Some(record) if record.offset < commit => before = before.max(Some((record.time, record.offset))),
+                _ => after = after.min((*asked, record.map_or(self.end, |record| record.offset))),
             }
         }
         // The record is over an hour old, as that of a nightly job. The first record of the log shows how far to go back.
-        let Some(low) = low else { return (!self.found.contains_key(&BEGINNING)).then_some(BEGINNING) };
-        if low >= high {
-            return None;
-        }
+        let Some((low, low_offset)) = before else {
+            return if self.found.contains_key(&BEGINNING) { Vec::new() } else { vec![BEGINNING] };
+        };
+        let (high, high_offset) = after;
         let (younger, older) = (self.now.since(high), self.now.since(low));
-        if older <= younger + CLOSE.max(younger / SHARE) {
-            return None;
+        if older <= younger + age_tolerance(younger) {
+            return Vec::new();
         }
-        let [younger, older] = [younger, older].map(|age| age.as_secs_f64() + EVEN);
-        let age = Duration::from_secs_f64(((younger * older).sqrt() - EVEN).max(0.0));
-        Some(self.now.minus(age)).filter(|time| *time > low && *time < high)
+        let split = |share: f64| {
+            let [younger, older] = [younger, older].map(|age| age.as_secs_f64() + EVEN);
+            Duration::from_secs_f64((younger * (older / younger).powf(share) - EVEN).max(0.0))
+        };
+        let ages = match narrowing {
+            Narrowing::FewLookups => vec![split(0.5)],
+            Narrowing::FewRounds => {
+                let records = high_offset.saturating_sub(low_offset).max(1);
+                let share_unread = (high_offset.saturating_sub(commit) as f64 / records as f64).clamp(0.0, 1.0);
+                let likely = younger + older.saturating_sub(younger).mul_f64(share_unread);
+                // A little less than half, since the tolerance is that of the younger one.
+                let margin = age_tolerance(likely).mul_f64(0.48);
+                vec![likely.saturating_sub(margin), likely + margin, split(1.0 / 3.0), split(2.0 / 3.0)]
+            }
+        };
+        ages.into_iter().map(|age| self.now.minus(age)).filter(|time| *time > low && *time < high).collect()
     }
 
     /// The record with the newest timestamp, if so many follow it that timestamps may be out of order. Old brokers
@@ -248,6 +271,10 @@ impl Search {
     }
 }
 
+fn age_tolerance(age: Duration) -> Duration {
+    AGE_TOLERANCE.max(age / AGE_TOLERANCE_DIVISOR)
+}
+
 fn middle_if_longer(from: Wall, to: Wall, longest: Duration) -> Option<Wall> {
     (to.since(from) > longest).then(|| from.plus(to.since(from) / 2))
 }
@@ -259,6 +286,7 @@ fn after(record: TimedRecord) -> Wall {
 
 #[cfg(test)]
 mod tests {
+    use super::Narrowing::{FewLookups, FewRounds};
     use super::*;
     use proptest::prelude::*;
 
@@ -288,11 +316,15 @@ mod tests {
             self.run(Search::new(NOW, (0, self.0.len() as i64), commits.to_vec(), true))
         }
 
-        fn run(&self, mut search: Search) -> (Search, usize) {
+        fn run(&self, search: Search) -> (Search, usize) {
+            self.run_by(FewLookups, search)
+        }
+
+        fn run_by(&self, narrowing: Narrowing, mut search: Search) -> (Search, usize) {
             search.first().into_iter().for_each(|timed| search.take(timed, self.find(timed)));
             let mut rounds = 0;
             while rounds < ROUNDS {
-                let next = search.next();
+                let next = search.next(narrowing);
                 if next.is_empty() {
                     break;
                 }
@@ -349,6 +381,18 @@ mod tests {
     }
 
     #[test]
+    fn under_even_input_one_more_round_dates_a_commit() {
+        let log = Log((0..72_000).rev().map(|record| 100 * record).collect());
+        for seconds in [7, 90, 253, 700, 3000] {
+            let (commit, truth) = (71_999 - 10 * seconds, 1000 * seconds);
+            let (search, rounds) = log.run_by(FewRounds, Search::new(NOW, (0, 72_000), vec![commit], true));
+            let (younger, older) = passed(&search, commit);
+            assert_eq!(rounds, 1, "{seconds} s");
+            assert!((younger..=older).contains(&truth) && older - younger <= 2000.max(truth / 20), "{seconds} s");
+        }
+    }
+
+    #[test]
     fn a_record_of_last_week_is_dated() {
         // A record each minute, for 30 days.
         let log = Log((0..43_200).rev().map(|minute| 60_000 * minute).collect());
@@ -368,7 +412,7 @@ mod tests {
         for commit in [80, 95] {
             let mut search = Search::new(NOW, (0, 100), vec![10, commit], true).only_just_before(NOW);
             search.first().into_iter().for_each(|timed| search.take(timed, log.find(timed)));
-            assert_eq!((search.is_answered(), search.next()), (true, vec![]), "{commit}");
+            assert_eq!((search.is_answered(), search.next(FewLookups)), (true, vec![]), "{commit}");
         }
     }
 
@@ -396,9 +440,9 @@ mod tests {
         let mut search = Search::new(NOW, (0, 3_600), vec![3_000], true);
         let hour = Timed::Since(NOW.minus(minutes(60)));
         search.first().into_iter().filter(|timed| *timed != hour).for_each(|timed| search.take(timed, log.find(timed)));
-        assert_eq!((search.is_answered(), search.next()), (false, vec![hour]));
+        assert_eq!((search.is_answered(), search.next(FewLookups)), (false, vec![hour]));
         search.take(hour, log.find(hour));
-        assert!(search.is_answered() && !search.next().contains(&hour));
+        assert!(search.is_answered() && !search.next(FewLookups).contains(&hour));
     }
 
     #[test]
@@ -410,9 +454,9 @@ mod tests {
             let record = if timed == Timed::Newest { Some(log.record(0)) } else { log.find(timed) };
             search.take(timed, record);
         }
-        let [asked] = search.next()[..] else { panic!("{search:?}") };
+        let [asked] = search.next(FewLookups)[..] else { panic!("{search:?}") };
         search.take(asked, log.find(asked));
-        assert!(search.flaw().is_none() && !search.next().contains(&asked), "{search:?}");
+        assert!(search.flaw().is_none() && !search.next(FewLookups).contains(&asked), "{search:?}");
     }
 
     #[test]
@@ -452,12 +496,14 @@ mod tests {
         fn the_age_of_a_commit_is_found(
             gaps in proptest::collection::vec(prop_oneof![5 => 0i64..2_000, 1 => 0i64..900_000], 1..400),
             place in 0.0f64..1.0,
+            narrowing in proptest::sample::select(&[FewLookups, FewRounds][..]),
         ) {
             let mut age = 0;
             let mut ages: Vec<i64> = gaps.iter().map(|gap| { age += gap; age }).collect();
             ages.reverse();
             let commit = (place * ages.len() as f64) as i64;
-            let (search, _) = Log(ages.clone()).search(&[commit]);
+            let search = Search::new(NOW, (0, ages.len() as i64), vec![commit], true);
+            let (search, _) = Log(ages.clone()).run_by(narrowing, search);
             let truth = ages[commit as usize];
             let (younger, older) = passed(&search, commit);
             prop_assert!(younger <= truth && truth <= older, "{} in {}..{}", truth, younger, older);

@@ -145,12 +145,16 @@ impl Login<'_> {
         Err(Failure::lasting(AUTHENTICATION, format!("{} {cause}", self.address), remedy))
     }
 
-    /// Logs in. Returns the lifetime of the session if the broker limits it (KIP-368).
+    /// The first step of a login, which sends no credentials.
+    pub(in crate::input::kafka) async fn choose_mechanism(&mut self, identity: &Identity) -> Result<(), Failure> {
+        self.handshake(Some(&identity.mechanism)).await.map(drop)
+    }
+
+    /// The second step. Returns the lifetime of the session if the broker limits it (KIP-368).
     pub(in crate::input::kafka) async fn authenticate(
         &mut self,
         identity: &Identity,
     ) -> Result<Option<Duration>, Failure> {
-        self.handshake(Some(&identity.mechanism)).await?;
         let uses_token = identity.mechanism == "OAUTHBEARER";
         let remedy = identity.remedy;
         let mut session = identity.session().ok_or_else(|| self.refused("the mechanism is not built in", remedy))?;

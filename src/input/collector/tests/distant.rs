@@ -1,0 +1,41 @@
+//! How many answers in a row the collector waits for if all brokers are slow. Here each answer takes a second.
+
+use super::*;
+use crate::diagnosis::evidence::TimeLag;
+use crate::diagnosis::rank::Verdict;
+
+async fn watch_late_group(log_base: Option<i64>) -> Seen {
+    let reader = Reader { has_member: true, ..Reader::new("late", 1, "t", Pace::Behind(253)) };
+    let mut cluster = Scripted::distant(vec![reader], seconds(1));
+    cluster.log_base = log_base;
+    watch_for(cluster, 90).await
+}
+
+/// The number of answers after which the group first fits `holds`.
+fn answers_until(seen: &Seen, holds: impl Fn(&crate::diagnosis::view::GroupView) -> bool) -> Option<i64> {
+    let first = seen.views.iter().find(|view| view.group(&"late".into()).is_some_and(|group| holds(group)));
+    first.map(|view| view.now.0 / 1000)
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_lags_do_not_wait_for_the_ages_or_the_log() {
+    for log_base in [None, Some(10_000_000)] {
+        let seen = watch_late_group(log_base).await;
+        // This client asks for the coordinators, which the native one knows from the list.
+        assert_eq!(answers_until(&seen, |group| group.shown_lag().is_some()), Some(6), "{log_base:?}");
+        let is_dated =
+            |age| matches!(age, TimeLag::Known { time, error } if time.abs_diff(seconds(253)) + error < seconds(25));
+        let dated = answers_until(&seen, |group| is_dated(group.time_lag));
+        assert!(dated.is_some_and(|answers| answers <= 12), "{dated:?}, {log_base:?}");
+        assert_eq!(answers_until(&seen, |group| group.judgement.verdict == Verdict::Ok), None);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_later_poll_takes_two_answers_and_the_history_still_arrives() {
+    let seen = watch_late_group(Some(10_000_000)).await;
+    let mut took: Vec<u64> = (40..90).map(|second| seen.at(second).progress.took_ms / 1000).collect();
+    took.sort_unstable();
+    assert_eq!((took[took.len() / 2], took[took.len() - 1]), (2, 3), "a third for the last stable offsets");
+    assert!(seen.others.iter().any(|frame| matches!(frame, Frame::Past(past) if !past.body.groups.is_empty())));
+}
