@@ -108,6 +108,8 @@ pub(crate) struct GroupBacklog {
     pub throughput: f64,
     /// The records per second that those members are forecast to receive.
     pub input: f64,
+    /// Whether a member with a backlog has no verdict on its pace yet, as after a rebalance.
+    pub has_unmeasured_member: bool,
 }
 
 /// What one poll shows about a group's recovery.
@@ -221,7 +223,13 @@ fn is_broken(promise: DrainForecast, poll: &RecoveryPoll) -> bool {
     let is_recent = poll.now.since(promise.made_at) < RECOVERS_AFTER;
     let grace = if is_recent { promise.throughput * RECOVERS_AFTER.as_secs_f64() } else { 0.0 };
     let allowed = promise.allowed_backlog(poll.now) + grace + poll.backlog.imprecision;
-    poll.has_partition_left_behind || poll.backlog.records as f64 > allowed.max(0.0)
+    let records = poll.backlog.records as f64;
+    // The imprecision can hide a slow loss for minutes. It is no excuse once every member's own rates have refuted its
+    // forecast.
+    let is_withdrawn = poll.backlog.throughput == 0.0 && !poll.backlog.has_unmeasured_member;
+    poll.has_partition_left_behind
+        || records > allowed.max(0.0)
+        || (is_withdrawn && !is_recent && records > promise.backlog)
 }
 
 #[cfg(test)]
@@ -235,7 +243,7 @@ mod tests {
         polls.map(|(second, records)| {
             phase = phase.next(&RecoveryPoll {
                 now: At(1000 * second),
-                backlog: GroupBacklog { records, imprecision: 0.0, throughput: 120.0, input: 100.0 },
+                backlog: GroupBacklog { records, throughput: 120.0, input: 100.0, ..GroupBacklog::default() },
                 is_late: true,
                 is_steady: false,
                 is_confirmed: true,
@@ -251,6 +259,32 @@ mod tests {
     fn a_missed_forecast_brings_the_page_back_until_the_ground_is_regained() {
         let polls = [(0, 6000), (100, 4000), (159, 4500), (160, 4500), (170, 4400), (190, 4000), (192, 3999)];
         assert_eq!(ground_to_regain(true, polls), [None, None, None, Some(4000), Some(4000), Some(4000), None]);
+    }
+
+    #[test]
+    fn imprecise_commits_do_not_uphold_a_forecast_that_all_members_have_withdrawn() {
+        let promise = DrainForecast { made_at: At(0), backlog: 6000.0, throughput: 120.0, input: 100.0 };
+        let is_broken_with = |throughput, has_unmeasured_member| {
+            let poll = RecoveryPoll {
+                now: At(70_000),
+                backlog: GroupBacklog {
+                    records: 6100,
+                    imprecision: 1500.0,
+                    throughput,
+                    input: 0.0,
+                    has_unmeasured_member,
+                },
+                is_late: true,
+                is_steady: false,
+                is_confirmed: false,
+                has_partition_left_behind: false,
+                has_paged: true,
+                has_own_limit: false,
+            };
+            is_broken(promise, &poll)
+        };
+        assert!(is_broken_with(0.0, false));
+        assert!(!is_broken_with(0.0, true) && !is_broken_with(40.0, false));
     }
 
     #[test]
@@ -270,7 +304,7 @@ mod tests {
         let failure_after = |is_late| {
             let poll = RecoveryPoll {
                 now: At(0),
-                backlog: GroupBacklog { records: 3000, imprecision: 0.0, throughput: 120.0, input: 100.0 },
+                backlog: GroupBacklog { records: 3000, throughput: 120.0, input: 100.0, ..GroupBacklog::default() },
                 is_late,
                 is_steady: false,
                 is_confirmed: true,

@@ -192,6 +192,9 @@ impl PhaseInput<'_> {
             group.throughput += course.forecast.throughput;
             group.input += course.forecast.input;
         }
+        let has_trend = matches!(self.owner.trend.direction, Some(Direction::Flat | Direction::Rising));
+        group.has_unmeasured_member |=
+            !has_trend || matches!(phase, MemberPhase::Checking | MemberPhase::SpedUp { .. });
         // A backlog that drains over several waves of input rises with each of them.
         let cycles = behind().filter_map(|reading| reading.log.input_cycle(self.context.poll.now));
         let input_of_one_cycle: f64 = cycles.map(|cycle| cycle.mean_rate * cycle.period.as_secs_f64()).sum();
