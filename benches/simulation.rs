@@ -1,5 +1,5 @@
 //! Scores verdicts and advice on seeded workloads: `cargo bench --bench simulation -- FIRST COUNT`.
-//! A further argument runs only one part: `verdicts`, `advice`, `skew` or `recovery`.
+//! A further argument runs only one part: `verdicts`, `advice`, `skew`, `recovery` or `witness`.
 //! The seeds that miss a goal follow each table. docs/reference/accuracy.md has the method and the results.
 #![allow(clippy::print_stdout, clippy::expect_used, dead_code, unused_imports)]
 
@@ -14,6 +14,7 @@ use diagnosis::simulator::follow::Followed;
 use diagnosis::simulator::incident::IncidentScore;
 use diagnosis::simulator::score::{Score, Watch};
 use diagnosis::simulator::skew::{Effect, FirstStep};
+use diagnosis::simulator::witness::Comparison;
 use diagnosis::simulator::workload::Fault;
 
 /// A condition with its name.
@@ -179,11 +180,28 @@ fn recovery(first: u64, count: u64) {
     }
 }
 
+fn witness(first: u64, count: u64) {
+    heading("A lagtop with handicaps, beside a witness", first, count);
+    let all = for_seeds(first, count, Comparison::of);
+    let sum = |of: fn(&Comparison) -> usize| all.iter().map(of).sum::<usize>();
+    row("runs with a false OK", sum(|run| usize::from(!run.false_oks.is_empty())), all.len());
+    row(
+        "costly steps that the witness never gave",
+        sum(|run| run.unwitnessed_steps.len()),
+        sum(|run| run.costly_steps.len()),
+    );
+    println!();
+    for run in all.iter().filter(|run| !run.false_oks.is_empty() || !run.unwitnessed_steps.is_empty()) {
+        println!("- {run}");
+    }
+}
+
 fn main() {
     let numbers: Vec<u64> = std::env::args().filter_map(|argument| argument.parse().ok()).collect();
     let (first, count) = if let [first, count] = numbers[..] { (first, count) } else { (0, 200) };
-    let parts: Vec<String> =
-        std::env::args().filter(|it| ["verdicts", "advice", "skew", "recovery"].contains(&it.as_str())).collect();
+    let parts: Vec<String> = std::env::args()
+        .filter(|it| ["verdicts", "advice", "skew", "recovery", "witness"].contains(&it.as_str()))
+        .collect();
     let is_wanted = |name: &str| parts.is_empty() || parts.iter().any(|part| part == name);
     if is_wanted("verdicts") {
         let [with, without] = [true, false].map(|has_history| Watch::FirstLook { has_history });
@@ -196,6 +214,9 @@ fn main() {
     }
     if is_wanted("recovery") {
         recovery(first, count);
+    }
+    if is_wanted("witness") {
+        witness(first, count);
     }
     if is_wanted("skew") {
         skew(first, count);

@@ -7,9 +7,9 @@
 use std::time::Duration;
 
 use super::lag_rise::LagRise;
-use crate::diagnosis::evidence::LogHistory;
 use crate::diagnosis::evidence::logs::LogHistories;
-use crate::diagnosis::tuning::{COMMIT_GRACE, COMPLETE, RELATIVE_RATE_NOISE};
+use crate::diagnosis::evidence::{LogHistory, TimeLag};
+use crate::diagnosis::tuning::{COMMIT_GRACE, COMPLETE, RATE_RISE_FACTOR, RELATIVE_RATE_NOISE};
 use crate::diagnosis::view::{GroupView, MemberView, ObservedGroup, PartitionView};
 use crate::model::figures::rate;
 use crate::model::input_rise::InputRise;
@@ -38,6 +38,8 @@ pub(super) struct MemberPast {
     /// They must have been read at this many records per second, or faster, for some time.
     pub proven_throughput: f64,
     pub has_input_risen: bool,
+    /// Whether their input is known to have been about as high before their oldest unread record arrived.
+    pub had_same_input_before_backlog: bool,
 }
 
 impl InputPast {
@@ -55,10 +57,14 @@ impl InputPast {
         let all = SummedLogs::of(group.partitions.iter(), logs, now)?;
         let of_member = |member: &MemberView| {
             let rows = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
-            let own = SummedLogs::of(rows, logs, now)?;
+            let own = SummedLogs::of(rows.clone(), logs, now)?;
+            let has_input_risen = own.rise(started).is_some();
+            let backlog_age = TimeLag::longest(rows.map(|row| row.time_lag)).known();
             let past = MemberPast {
                 proven_throughput: own.least_throughput_to_reach_commits(now),
-                has_input_risen: own.rise(started).is_some(),
+                has_input_risen,
+                had_same_input_before_backlog: !has_input_risen
+                    && backlog_age.is_some_and(|age| own.had_same_input_before(now.minus(age))),
             };
             Some((member.id.clone(), past))
         };
@@ -105,7 +111,7 @@ impl<'a> SummedLogs<'a> {
             Some((row, log, log.known_since()?))
         };
         let sampled: Vec<_> = rows.clone().filter_map(with_log).collect();
-        let late = sampled.iter().filter(|(row, ..)| row.oldest_unread_record_age() > COMMIT_GRACE);
+        let late = sampled.iter().filter(|(row, ..)| row.least_record_age() > COMMIT_GRACE);
         let known_since = late.clone().map(|(.., since)| *since).max()?;
         // Searches reach back differently far, and a shorter past of more logs is worth more.
         let known_since = sampled
@@ -138,6 +144,17 @@ impl<'a> SummedLogs<'a> {
 
     fn rise(&self, started: Wall) -> Option<InputRise> {
         InputRise::find(&self.ends.iter().map(|(at, end)| (started.at(*at), *end)).collect::<Vec<_>>())
+    }
+
+    /// Whether the logs grew as fast in the known time before `at`, which must be a minute or more, as they did since.
+    fn had_same_input_before(&self, at: At) -> bool {
+        let rate = |ends: &[(At, i64)]| {
+            let ((from, first), (until, last)) = (*ends.first()?, *ends.last()?);
+            (until.since(from) >= COMPLETE).then(|| last.saturating_sub(first) as f64 / until.since(from).as_secs_f64())
+        };
+        let later = self.ends.partition_point(|(time, _)| *time <= at);
+        let rates = rate(&self.ends[..later]).zip(rate(&self.ends[later.saturating_sub(1)..]));
+        rates.is_some_and(|(before, since)| since <= RATE_RISE_FACTOR * before)
     }
 
     fn least_throughput_to_reach_commits(&self, now: At) -> f64 {

@@ -29,8 +29,7 @@ impl fmt::Display for AwaitedCommit {
 impl GroupView {
     /// The members with a backlog that is half way to the limit or beyond, by index.
     pub(super) fn late_members(&self) -> impl Iterator<Item = usize> + Clone {
-        let is_late =
-            |row: &PartitionView| row.has_backlog() && row.oldest_unread_record_age() > self.thresholds.time_lag / 2;
+        let is_late = |row: &PartitionView| row.has_backlog() && row.least_record_age() > self.thresholds.time_lag / 2;
         (0..self.members.len()).filter(move |member| self.partitions_of(*member).any(is_late))
     }
 
@@ -45,6 +44,15 @@ impl GroupView {
 
     /// Whether the speeds of most late members are conclusive. In a large group, one of them always takes longer.
     pub(super) fn are_late_members_measured(&self) -> bool {
+        // A member whose records have no age yet may be as late as any, and must not pass for one that keeps up.
+        let may_be_late = |row: &PartitionView| {
+            row.has_backlog()
+                && row.known_record_age().is_none()
+                && row.least_record_age() <= self.thresholds.time_lag / 2
+        };
+        if self.partitions.iter().any(may_be_late) {
+            return false;
+        }
         let late = self.late_members();
         2 * late.clone().filter(|member| self.has_conclusive_speed(*member)).count() > late.count()
     }

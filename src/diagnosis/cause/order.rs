@@ -90,6 +90,7 @@ const SLOWNESS_CAUSES: &[RemedyWithDetector] = &[
     (&partitions::HOT_PARTITION, own_limit::partition_at_its_throughput_limit),
     (&partitions::HOT_PARTITION, partitions::hot_partition),
     (&unexplained::WHERE_TO_LOOK, unexplained::advise_on_unknown_reset_policy),
+    (&unexplained::WHERE_TO_LOOK, late_start::behind_under_level_input),
     // An overload, with the cheapest cure first.
     (&assignment::SKEWED_LAG, assignment::skewed_lag),
     (&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members_in_overload),

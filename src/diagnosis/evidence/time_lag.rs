@@ -33,9 +33,14 @@ impl TimeLag {
         }
     }
 
+    /// The time lag itself; `None` for a lower bound, too.
+    pub(crate) fn known(self) -> Option<Duration> {
+        if matches!(self, Self::MoreThan(_)) { None } else { self.at_least() }
+    }
+
     /// Whether the time lag is known to be no longer than `limit`. This is false for a lower bound.
     pub(crate) fn is_at_most(self, limit: Duration) -> bool {
-        matches!(self, Self::None | Self::Known { .. }) && self.at_least() <= Some(limit)
+        self.known().is_some_and(|time| time <= limit)
     }
 
     /// Estimates the time lag as the lag in records divided by the produce rate `written`; `None` if the time lag is

@@ -5,8 +5,10 @@
 use lagtop::health::advice::Advice;
 use lagtop::health::{TimeLag, Verdict};
 
+use super::invariants::seeds;
 use super::late_start::is_first_step;
 use super::replay::{advises, at, is, moments, throughout};
+use super::simulator::witness::Comparison;
 
 #[test]
 fn a_lower_bound_on_the_age_makes_no_group_ok() {
@@ -40,4 +42,25 @@ fn advice_calls_a_lower_bound_on_an_age_a_bound() {
     let texts = with_bounds.flat_map(|(_, group)| group.advice()).map(Advice::text);
     let ages: Vec<_> = texts.filter(|text| text.contains("stands still at a record")).collect();
     assert!(!ages.is_empty() && ages.iter().all(|text| text.contains("waited for more than")), "{ages:?}");
+}
+
+#[test]
+fn a_backlog_from_before_the_start_is_no_new_fall_and_no_reason_to_scale_out() {
+    // The database has limited the group since 01:40:50, and lagtop starts at 01:46:00. A batch takes over two minutes.
+    throughout("opened-slow-database/index-load", "01:46:00", "01:49:40", |group| {
+        group.lag_rise.is_none() && !is_first_step(group, "more_members")
+    });
+    at("opened-slow-database/index-load", "01:47:40", super::observed::says("Check the database"));
+}
+
+#[test]
+#[ignore = "long: simulates hours of polls"]
+fn a_lagtop_with_handicaps_says_less_than_its_witness_but_nothing_else() {
+    let all: Vec<Comparison> = seeds(120).map(Comparison::of).collect();
+    let differing = all.iter().filter(|run| !run.false_oks.is_empty() || !run.unwitnessed_steps.is_empty());
+    let differing = differing.map(ToString::to_string).collect::<Vec<_>>().join("\n");
+    assert!(all.iter().all(|run| run.false_oks.is_empty()), "{differing}");
+    let steps: usize = all.iter().map(|run| run.costly_steps.len()).sum();
+    let unwitnessed: usize = all.iter().map(|run| run.unwitnessed_steps.len()).sum();
+    assert!(steps > 1000 && 100 * unwitnessed < steps, "{unwitnessed} of {steps}:\n{differing}");
 }

@@ -9,6 +9,7 @@
 //! | `score` | verdicts held against the truth |
 //! | `follow` | advice held against the truth, by following it |
 //! | `incident` | whole incidents, from the page through a fix to the recovery |
+//! | `witness` | a lagtop with handicaps, held against one that sees everything |
 //! | `skewed_group` | groups with uneven lag, their clients and their assignors |
 //! | `skew` | the first step for those, held against the truth |
 
@@ -20,6 +21,7 @@ mod pinned;
 pub(crate) mod score;
 pub(crate) mod skew;
 mod skewed_group;
+pub(crate) mod witness;
 pub(crate) mod workload;
 
 use fastrand::Rng;

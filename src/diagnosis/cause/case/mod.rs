@@ -238,9 +238,7 @@ impl<'a> Case<'a> {
     /// Whether the partition has a backlog that is older than half of the `--time-lag` threshold. A steady delay that
     /// the consumer may intend does not count.
     pub(super) fn has_unusual_backlog(&self, row: &PartitionView) -> bool {
-        row.has_backlog()
-            && !self.may_delay_on_purpose(row)
-            && row.oldest_unread_record_age() > self.thresholds.time_lag / 2
+        row.has_backlog() && !self.may_delay_on_purpose(row) && row.least_record_age() > self.thresholds.time_lag / 2
     }
 
     /// The newest event in the incident's timeline that could explain the group's trouble, among those that the
@@ -394,7 +392,7 @@ impl<'a> Case<'a> {
         if !self.context.may_pause_by_design || self.kept_up_before_lag_rose() {
             return found;
         }
-        let age = self.partitions.iter().map(PartitionView::oldest_unread_record_age).max();
+        let age = self.partitions.iter().map(PartitionView::least_record_age).max();
         age.filter(|age| *age > self.thresholds.time_lag).into_iter().fold(found, |found, age| {
             self.with_time_lag_threshold(
                 found.with_appended_sentence(&format!("If it is a {what}, set its time-lag in [[thresholds.group]].")),
@@ -467,8 +465,14 @@ impl PartitionView {
         self.signs.owner_trend.is_some()
     }
 
-    /// A lower bound on the age of the partition's oldest unread record. Zero if the age is unknown.
-    pub(super) fn oldest_unread_record_age(&self) -> Duration {
+    /// The age of the partition's oldest unread record, unless only a bound is known. Every partition that lagtop could
+    /// not date has the same bound, so only this shows that ages are alike, or that one is young.
+    pub(super) fn known_record_age(&self) -> Option<Duration> {
+        self.time_lag.known()
+    }
+
+    /// A lower bound on that age, which can only show that the record is old. Zero if the age is unknown.
+    pub(super) fn least_record_age(&self) -> Duration {
         self.time_lag.at_least().unwrap_or_default()
     }
 

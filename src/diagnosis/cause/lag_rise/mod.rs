@@ -231,6 +231,15 @@ impl LagAndRateHistory {
         Some((read(until)? - read(from)?) / span.as_secs_f64()).filter(|rate| *rate >= 0.0)
     }
 
+    /// Whether the history begins with more unread records than arrive within `limit`, and too shortly before `at` for
+    /// usual rates. A few large batches in that time would pass for a throughput that the group has never had.
+    fn begins_with_backlog_shortly_before(&self, at: At, limit: Duration) -> bool {
+        self.samples.first().zip(self.samples.last()).is_some_and(|(first, last)| {
+            at.since(first.at) < BASELINE_RATE_WINDOW
+                && first.lag > first.rates_until(*last).produce_rate * limit.as_secs_f64()
+        })
+    }
+
     /// Drops the sample that its neighbours predict best (Visvalingam's algorithm).
     fn drop_least_informative_sample(&mut self) {
         let area = |three: &[LagSample]| {

@@ -67,7 +67,17 @@ pub(crate) fn explain_group_lag_rise(
     }
     let rise = history
         .explain_lag_rise(started, &group.rebalances, outages, &|who| short_name_among(&group.forecast.members, who))?;
-    Some(if rise.began < started { with_onset_from_timestamps(rise, input_past) } else { rise })
+    if rise.began < started {
+        return Some(with_onset_from_timestamps(rise, input_past));
+    }
+    // The backlog is older than this rise. Log ends are exact from the first poll on, and a rewind is seen.
+    let is_of_older_backlog =
+        history.begins_with_backlog_shortly_before(started.when(rise.began), group.thresholds.time_lag);
+    match rise.cause {
+        RiseCause::OutputDown | RiseCause::Deficit if is_of_older_backlog => None,
+        RiseCause::Both if is_of_older_backlog => Some(LagRise { cause: RiseCause::InputUp, ..rise }),
+        _ => Some(rise),
+    }
 }
 
 /// Corrects a rise from before lagtop started. The replay of that time had only a few samples of the input, so a change

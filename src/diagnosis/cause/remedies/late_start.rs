@@ -6,7 +6,7 @@ use super::capacity::MORE_MEMBERS;
 use super::departures::LONG_BATCH;
 use super::slowness::{SHARED_BOTTLENECK, SLOW_MEMBER};
 use super::stopped::SILENT_MEMBERS;
-use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange};
+use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange, is_overloaded};
 use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::{AGE_MARGIN, RATE_RISE_FACTOR, SHORTEST};
@@ -14,7 +14,7 @@ use crate::diagnosis::view::PartitionView;
 use crate::model::figures::{and_more, duration, rate};
 
 /// The first record after a stop may arrive much later in a partition with fewer unread records than this.
-const MIN_LAG_TO_DATE_A_STOP: u64 = 30;
+pub(super) const MIN_LAG_TO_DATE_A_STOP: u64 = 30;
 /// Under a level input, a proven earlier throughput needs little margin: it is a lower bound, and no rise competes.
 const MIN_FALL_UNDER_LEVEL_INPUT: f64 = 1.05;
 
@@ -25,7 +25,14 @@ pub(in crate::diagnosis::cause) const SILENT_SINCE_START: Remedy =
 /// Whether a commit has stood still since lagtop's first poll, at a record from before it.
 pub(super) fn stands_still_since_start(row: &PartitionView) -> bool {
     let signs = &row.signs;
-    !signs.has_moved && signs.silent + SHORTEST >= signs.watched && row.oldest_unread_record_age() > signs.watched
+    !signs.has_moved && signs.silent + SHORTEST >= signs.watched && row.least_record_age() > signs.watched
+}
+
+/// The age of the oldest unread records of these partitions, if they all arrived at one moment.
+pub(super) fn common_record_age<'a>(rows: impl Iterator<Item = &'a PartitionView>) -> Option<Duration> {
+    let ages: Vec<Duration> = rows.map(PartitionView::known_record_age).collect::<Option<_>>()?;
+    let (youngest, oldest) = (*ages.iter().min()?, *ages.iter().max()?);
+    (oldest <= youngest + AGE_MARGIN.max(oldest / 10)).then_some(youngest)
 }
 
 /// How long ago a member's partitions stopped, if they all did at one moment and none has moved since.
@@ -36,11 +43,8 @@ fn time_since_common_stop(case: &Case<'_>, member: usize) -> Option<Duration> {
         return None;
     }
     let busy = rows.filter(|row| row.lag.records() >= Some(MIN_LAG_TO_DATE_A_STOP));
-    let ages = busy.clone().map(PartitionView::oldest_unread_record_age);
-    let (youngest, oldest) = ages.clone().min().zip(ages.max())?;
-    let is_one_moment = oldest <= youngest + AGE_MARGIN.max(oldest / 10);
-    (is_one_moment && youngest > case.thresholds.time_lag && busy.clone().all(stands_still_since_start))
-        .then_some(youngest)
+    let youngest = common_record_age(busy.clone())?;
+    (youngest > case.thresholds.time_lag && busy.clone().all(stands_still_since_start)).then_some(youngest)
 }
 
 /// A sink and a long batch look the same as a hung member, so the step is a check and no restart.
@@ -133,5 +137,28 @@ pub(in crate::diagnosis::cause) fn member_reads_less(case: &Case<'_>) -> Option<
         Found::from_cause_and_action(why, action)
             .with_names_to_shorten([&label])
             .with_cause_and_alternative(&SLOW_MEMBER, &SHARED_BOTTLENECK),
+    )
+}
+
+/// All members are behind, although their input has been level since before that began. So they once kept up, unless they
+/// have always been too few. That much is no reason to multiply them, before the database is checked.
+pub(in crate::diagnosis::cause) fn behind_under_level_input(case: &Case<'_>) -> Option<Found> {
+    let owners = &case.member_speeds.owner_rates;
+    let is_level = |owner: &OwnerRates| {
+        let past = case.input_past().and_then(|past| past.of_member(&case.members[owner.member_index].id));
+        owner.is_behind && past.is_some_and(|past| past.had_same_input_before_backlog)
+    };
+    let is_unexplained =
+        case.incident()?.or_earlier && case.changes.is_empty() && case.produce_rate_rise_event().is_none();
+    if !is_unexplained || !is_overloaded(case) || !owners.iter().all(is_level) {
+        return None;
+    }
+    let why = "Its input was as high before these records arrived, so it may have become slower".to_owned();
+    let action = "Check the database or API behind the group, and whether members are missing";
+    let found = case.with_quota_hint(Found::from_cause_and_action(why, action));
+    Some(
+        found
+            .with_appended_sentence("If those are fine, add members.")
+            .with_cause_and_alternative(&SHARED_BOTTLENECK, &MORE_MEMBERS),
     )
 }

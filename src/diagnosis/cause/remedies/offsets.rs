@@ -181,9 +181,8 @@ pub(crate) const PARTITION_LEFT_BEHIND: Remedy = Remedy {
 
 /// Reports a committed offset that several new owners in a row have not moved, even if the commit is not overdue yet.
 pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -> Option<Found> {
-    let late =
-        case.partitions.iter().filter(|partition| partition.oldest_unread_record_age() > case.thresholds.time_lag);
-    let row = late.max_by_key(|partition| (partition.signs.new_owners, partition.oldest_unread_record_age()))?;
+    let late = case.partitions.iter().filter(|partition| partition.least_record_age() > case.thresholds.time_lag);
+    let row = late.max_by_key(|partition| (partition.signs.new_owners, partition.least_record_age()))?;
     // Owners that were evicted in mid-batch, or restarted in turn, had no chance to commit.
     let had_no_chance =
         case.rebalances.restart.is_some() || case.member_absences.iter().any(|absence| absence.is_slow_poll_eviction);
@@ -204,7 +203,7 @@ pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -
 
 pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>) -> Option<Found> {
     let is_trouble = case.is_behind() && case.judgement.severity <= Severity::Warn;
-    let partition = case.partitions.iter().max_by_key(|partition| partition.oldest_unread_record_age())?;
+    let partition = case.partitions.iter().max_by_key(|partition| partition.least_record_age())?;
     let (owner, offset, time_lag) = (partition.owner?, partition.commit?, case.thresholds.time_lag);
     let others =
         || case.partitions.iter().filter(|other| other.owner == Some(owner) && !std::ptr::eq(*other, partition));
@@ -216,13 +215,9 @@ pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>) -> Opt
     let has_time = !is_hot
         && others().all(|other| !case.has_unusual_backlog(other))
         && others().any(|other| is_read(other) && other.signs.silent < partition.signs.silent);
-    let lead = partition.oldest_unread_record_age().saturating_sub(
-        others()
-            .filter(|partition| partition.has_backlog())
-            .map(PartitionView::oldest_unread_record_age)
-            .max()
-            .unwrap_or_default(),
-    );
+    let ages_elsewhere = others().filter(|other| other.has_backlog()).map(PartitionView::known_record_age);
+    let oldest_elsewhere = ages_elsewhere.collect::<Option<Vec<Duration>>>()?.into_iter().max().unwrap_or_default();
+    let lead = partition.least_record_age().saturating_sub(oldest_elsewhere);
     let is_long_silent = partition.signs.silent > time_lag;
     let is_suspect = partition.has_backlog() && has_time && lead > time_lag && (is_long_silent || was_passed_twice);
     if !is_suspect || !is_trouble {

@@ -40,9 +40,10 @@ pub(in crate::diagnosis::cause) fn wait_for_state_restore(case: &Case<'_>) -> Op
     {
         return None;
     }
-    let late = case.partitions.iter().filter(|partition| {
-        partition.owner.is_some() && partition.oldest_unread_record_age() > case.thresholds.time_lag
-    });
+    let late = case
+        .partitions
+        .iter()
+        .filter(|partition| partition.owner.is_some() && partition.least_record_age() > case.thresholds.time_lag);
     let waiting: Vec<_> =
         late.filter(|partition| (1..MIN_CRASH_LOOP_OWNERS).contains(&partition.signs.new_owners.into())).collect();
     let why = if let Some(first) = waiting.first() {

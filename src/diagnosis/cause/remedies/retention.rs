@@ -114,7 +114,7 @@ pub(in crate::diagnosis::cause) fn retention(case: &Case<'_>) -> Option<Found> {
 /// Whether retention still threatens the records that a partition has left after a loss.
 pub(super) fn may_delete_more(case: &Case<'_>, partition: &PartitionView) -> bool {
     let Retention { time, size, .. } = retention_of(case, partition);
-    if time.value().is_some_and(|kept| Duration::from_millis(kept) < partition.oldest_unread_record_age() + NEAR_LOSS) {
+    if time.value().is_some_and(|kept| Duration::from_millis(kept) < partition.least_record_age() + NEAR_LOSS) {
         return true;
     }
     let trend = case.context.log_start_trends.iter().find(|(topic, _)| *topic == partition.topic);

@@ -182,7 +182,7 @@ pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
 /// Blames a topic's records if the slow members are exactly the owners of that topic, which is unlikely to be chance.
 pub(in crate::diagnosis::cause) fn topic_with_slow_records(case: &Case<'_>) -> Option<Found> {
     let late = case.owners_of_matching_partitions(|partition| {
-        partition.has_backlog() && partition.oldest_unread_record_age() > case.thresholds.time_lag
+        partition.has_backlog() && partition.least_record_age() > case.thresholds.time_lag
     });
     let others =
         case.member_speeds.owner_rates.iter().filter(|owner| late.len() > 1 && !late.contains(&owner.member_index));
@@ -216,7 +216,7 @@ pub(in crate::diagnosis::cause) fn partition_with_slow_records(case: &Case<'_>) 
         |before: f32| case.member_speeds.owner_rates.len() > 1 && SLOW_MEMBER_SPEED_RATIO * f64::from(before) <= speed;
     let moved = owned()
         .filter(|partition| partition.rates.slowest_before.is_some_and(was_as_slow))
-        .max_by_key(|partition| partition.oldest_unread_record_age());
+        .max_by_key(|partition| partition.least_record_age());
     let (row, speed) = measured.min_by(|a, b| a.1.total_cmp(&b.1)).or(moved.map(|row| (row, speed)))?;
     let why = format!("Records of {} probably cost more than others: they are read at {}", row.name(), rate(speed));
     let found = Found::from_cause_and_action(why, "Find what makes those records slow, or spread their keys")

@@ -283,7 +283,7 @@ fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Found> {
             .with_appended_sentence("By default, they then read those from the oldest record.");
         return Some(found.with_figure("held", records).with_setting(Setting::with_exact_value(watch, &true)));
     }
-    let needs_rejoin = new.iter().any(|partition| partition.oldest_unread_record_age() > DEFAULT_METADATA_MAX_AGE);
+    let needs_rejoin = new.iter().any(|partition| partition.least_record_age() > DEFAULT_METADATA_MAX_AGE);
     let may_skip = !case.resumes_at_oldest();
     let precaution = format!("{reset} to the oldest record, or {} records may be skipped", count(records));
     let action = match (needs_rejoin, may_skip) {
@@ -313,7 +313,7 @@ fn time_without_commit_before_leaving(case: &Case<'_>) -> Option<Duration> {
         .partitions
         .iter()
         .filter(|partition| partition.has_backlog())
-        .map(|partition| partition.signs.silent.min(partition.oldest_unread_record_age()))
+        .map(|partition| partition.signs.silent.min(partition.least_record_age()))
         .min()?;
     silent.checked_sub(case.now.since(left.began)).filter(|before| *before > 2 * case.thresholds.time_lag)
 }

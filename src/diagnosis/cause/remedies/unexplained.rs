@@ -118,9 +118,9 @@ pub(in crate::diagnosis::cause) fn sole_lagging_member_not_committing(case: &Cas
             .filter(|partition| partition.owner == Some(member) && partition.produce_rate() > Some(0.0))
     };
     let lasting = owned().map(|partition| partition.signs.silent).min()?;
-    let is_silent = owned()
-        .all(|partition| lasting >= partition.oldest_unread_record_age().mul_f64(STOPPED_MEMBER_SILENCE_SHARE))
-        || owned().all(|partition| partition.consume_rate() == Some(0.0));
+    let is_silent = owned().all(|partition| {
+        partition.known_record_age().is_some_and(|age| lasting >= age.mul_f64(STOPPED_MEMBER_SILENCE_SHARE))
+    }) || owned().all(|partition| partition.consume_rate() == Some(0.0));
     if !is_silent
         || owned().any(|partition| !partition.has_backlog())
         || !case.is_watched_long_enough

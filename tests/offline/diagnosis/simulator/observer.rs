@@ -91,7 +91,7 @@ impl Simulation {
     }
 
     /// What the collector finds out about the time before its first poll.
-    fn past(&self, reads_log: bool) -> Past {
+    pub(super) fn past(&self, reads_log: bool) -> Past {
         let history = self.now_ms - 3_600_000..self.now_ms;
         let ends = |log: &Log| {
             let mut times = [3600, 900, 300, 120, 60].map(|age| self.now_ms - 1000 * age).to_vec();
