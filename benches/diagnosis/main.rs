@@ -49,7 +49,7 @@ struct Arguments {
     /// Instead, start lagtop minutes into the faults, and score its first minute and the recovery.
     #[arg(long, conflicts_with = "only")]
     paged: bool,
-    /// The seed of the Zipf groups, and of the speeds with `--paged`.
+    /// The seed of the Zipf groups, and of the groups' shapes with `--paged`.
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// `cargo bench` passes this option.

@@ -3,6 +3,7 @@
 //! prints the CPU time per 5 s, the memory, and the requests by API key. docs/reference/benchmarks.md has the results.
 #![allow(clippy::print_stdout, clippy::print_stderr, clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
+mod first_lags;
 mod first_look;
 mod fleet;
 mod kafka_exporter;
@@ -59,7 +60,7 @@ struct Arguments {
     #[arg(long)]
     apache: bool,
     /// Workloads: N, storm-N, zipf-N, dormant-N, large or overloaded with faked members, a or b with real consumers,
-    /// keys, past, quiet, training.
+    /// first-lags, keys, past, quiet, training.
     #[arg(long, default_value = "100", value_delimiter = ',')]
     workload: Vec<String>,
     /// How long the programs watch, in seconds.
@@ -90,6 +91,7 @@ fn main() {
             "b" => measure(B, &arguments),
             "compat-series" => kafka_exporter::compare_series(&arguments),
             "compat-cost" => kafka_exporter::compare_cost(&arguments),
+            "first-lags" => first_lags::measure(&arguments),
             "keys" => simulated::measure(&arguments),
             "past" => measure_past(arguments.rounds),
             "quiet" => quiet::measure(&cluster().1, Duration::from_secs(arguments.window)),

@@ -41,6 +41,8 @@ struct Seen {
     round_trip: Duration,
     /// How long the broker seems to work on each request with this API key.
     slow: BTreeMap<i16, Duration>,
+    /// The same for all other requests.
+    answer_time: Duration,
     drops_packets: bool,
     hides_offsets_topic: bool,
     rewrites: BTreeMap<i16, Rewrite>,
@@ -120,6 +122,11 @@ impl Proxy {
     /// Holds each request with this API key back, as a busy broker does. Those behind it on its connection wait, too.
     pub(crate) fn slow_down(&self, key: i16, delay: Duration) {
         lock(&self.seen).slow.insert(key, delay);
+    }
+
+    /// The same for all requests.
+    pub(crate) fn slow_down_all(&self, delay: Duration) {
+        lock(&self.seen).answer_time = delay;
     }
 
     /// Drops everything without closing a connection, as a firewall does. A connection that lost a packet stays silent.
@@ -262,7 +269,8 @@ fn serve(client: &TcpStream, broker: &TcpStream, connection: usize, seen: &Mutex
                 let bytes = if is_tls { Some(bytes) } else { change(&mut seen, connection, bytes) };
                 if let Some(bytes) = bytes.filter(|_| !is_lost) {
                     let key = (!is_tls && std::ptr::eq(from, client)).then(|| i16::from_be_bytes([bytes[4], bytes[5]]));
-                    let work = key.and_then(|key| seen.slow.get(&key).copied()).unwrap_or_default();
+                    let work =
+                        key.map(|key| seen.slow.get(&key).copied().unwrap_or(seen.answer_time)).unwrap_or_default();
                     let _ = sender.send((Instant::now() + seen.round_trip / 2, work, bytes));
                 }
             }

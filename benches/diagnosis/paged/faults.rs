@@ -1,19 +1,20 @@
-//! Each fault with each of three clients. A group has three members and twelve partitions, and its input uses 55 % of its
-//! capacity until the onset.
+//! Each fault with each of three clients. The seed draws each group's shape: 3 to 5 members, one or two topics, 2 to 4
+//! partitions of each for a member, and an input that uses 45 to 60 % of the capacity until the onset.
 
 use super::END_S;
 use crate::worker::Library::{Java, Librdkafka};
 use crate::workloads::{Truth, Workload, group};
 
-const PARTITIONS: usize = 12;
 /// The time for a record at which a member hangs.
 const FOREVER_MS: i64 = END_S * 1000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fix {
     None,
+    /// The group gets this multiple of the members that it began with.
     Members(usize),
-    TooFewMembers(usize),
+    /// A single member comes back, which is too few.
+    OneMember,
     /// The faulty member is restarted.
     Restart,
 }
@@ -30,29 +31,35 @@ type Kind = (&'static str, &'static [&'static str], Fix, fn(&mut Workload));
 
 const KINDS: [Kind; 10] = [
     ("calm", &[], Fix::None, |_| ()),
-    ("surge", &["more_members"], Fix::Members(6), |workload| {
+    ("surge", &["more_members"], Fix::Members(2), |workload| {
         workload.later_input.iter_mut().for_each(|rate| *rate *= 2.7);
     }),
     ("skew", &["skewed_lag"], Fix::None, |workload| {
-        workload.later_input[..3].iter_mut().for_each(|rate| *rate *= 3.8);
+        let of_first_member = workload.later_input.len() / workload.members;
+        workload.later_input[..of_first_member].iter_mut().for_each(|rate| *rate *= 2.7);
     }),
     ("slowpod", &["slow_member"], Fix::Restart, |workload| workload.slow_member_ms = Some(4 * workload.worker.cost_ms)),
     ("slowdb", &["shared_limit"], Fix::None, |workload| workload.worker.later_cost_ms *= 3),
-    ("dead", &["no_consumers"], Fix::Members(3), |workload| workload.truth = Truth::Stopped),
-    ("halfback", &["no_consumers"], Fix::TooFewMembers(1), |workload| workload.truth = Truth::Stopped),
+    ("dead", &["no_consumers"], Fix::Members(1), |workload| workload.truth = Truth::Stopped),
+    ("halfback", &["no_consumers"], Fix::OneMember, |workload| workload.truth = Truth::Stopped),
     ("poison", &["stuck_record", "left_behind"], Fix::None, |workload| workload.truth = Truth::Needs("stuck_record")),
     ("hung", &["silent_members"], Fix::Restart, |workload| workload.slow_member_ms = Some(FOREVER_MS)),
     ("dbdown", &["silent_members"], Fix::None, |workload| workload.worker.later_cost_ms = FOREVER_MS),
 ];
 
-/// The seed draws each group's speed, between 25 and 50 records a second for a member.
+/// A member reads between 12 and 50 records a second.
 pub(super) fn all(seed: u64) -> Vec<Fault> {
     let (mut rng, mut faults) = (fastrand::Rng::with_seed(seed), Vec::new());
     for (kind, causes, fix, change) in KINDS {
         for (client, library) in [("java", Java), ("kip848", Java), ("rd", Librdkafka)] {
-            let cost_ms = rng.i64(20..=40);
-            let input = 0.55 * 3.0 * 1000.0 / cost_ms as f64 / PARTITIONS as f64;
-            let healthy = group(format!("{kind}-{client}").leak(), library, 3, &[input; PARTITIONS]);
+            let (cost_ms, members, load) = (rng.i64(20..=80), rng.usize(3..=5), 0.45 + 0.15 * rng.f64());
+            let partitions = members * rng.usize(2..=4);
+            let name: &str = format!("{kind}-{client}").leak();
+            let mut topics = vec![name.to_owned()];
+            topics.extend((rng.u8(..3) == 0).then(|| format!("{name}.b")));
+            let input = load * (1000 * members) as f64 / cost_ms as f64 / (partitions * topics.len()) as f64;
+            let mut healthy = group(name, library, members, &vec![input; partitions]);
+            (healthy.worker.topics, healthy.record_bytes) = (topics, [500, 1500][rng.usize(..2)]);
             let mut workload = match client {
                 // A worker that commits its batches would move its commit back at the poison record.
                 "java" if kind == "poison" => healthy,

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::time::Duration;
 
 use lagtop::health::advice::Figure;
-use lagtop::health::{Severity, Verdict};
+use lagtop::health::{Severity, TimeLag, Verdict};
 use lagtop::model::Wall;
 use lagtop::monitor::view::{GroupView, View};
 use lagtop::report::{Outcome, json};
@@ -37,13 +38,28 @@ impl Views {
 
 pub(super) fn print(recording: &Path, faults: &[Fault], started_ms: i64) {
     let mut views = Views { by_second: BTreeMap::new(), started_ms };
+    let (mut first_lags, mut first_ages) = (None, None);
     replay::play(recording, |view| {
         let second = views.seconds_at(view.wall(view.now).expect("a clock")) as i64;
+        let holds_for_all = |holds: fn(&GroupView) -> bool| {
+            (view.groups.len() == faults.len() && view.groups.iter().all(|group| holds(group))).then_some(view.now.0)
+        };
+        first_lags = first_lags.or_else(|| holds_for_all(|group| group.totals.has_known()));
+        first_ages = first_ages.or_else(|| holds_for_all(is_age_within_a_tenth));
         views.by_second.insert((second / STEP_S + 1) * STEP_S, view);
     });
+    println!("milliseconds until all groups have lags: {first_lags:?}, and ages within a tenth: {first_ages:?}");
     print_first_look(&views, faults);
     print_recoveries(&views, faults);
     println!();
+}
+
+/// For an age of less than a minute, the error of a minute's is enough.
+fn is_age_within_a_tenth(group: &GroupView) -> bool {
+    match group.time_lag {
+        TimeLag::Known { time, error } => 10 * error <= time.max(Duration::from_secs(60)),
+        time_lag => time_lag == TimeLag::None,
+    }
 }
 
 fn print_first_look(views: &Views, faults: &[Fault]) {
@@ -56,6 +72,9 @@ fn print_first_look(views: &Views, faults: &[Fault]) {
     print_count("no wrong costly step", faults.iter(), |fault| {
         let mut steps = views.of(fault, OPENED_S, FIXED_S).map(|(_, group)| step_and_cause(group)[0]);
         steps.all(|step| !COSTLY_REMEDIES.contains(&step) || fault.causes.contains(&step))
+    });
+    print_count("no false OK", faults.iter().filter(|fault| !fault.causes.is_empty()), |fault| {
+        views.of(fault, OPENED_S, FIXED_S).all(|(_, group)| group.judgement.verdict != Verdict::Ok)
     });
     let errors = faults.iter().flat_map(|fault| {
         views.of(fault, OPENED_S + 30, FIXED_S + 180).filter_map(|(second, group)| {
@@ -90,7 +109,7 @@ fn print_recoveries(views: &Views, faults: &[Fault]) {
         let draining = || views.of(fault, first(fault, &is_draining), END_S).map(|(_, group)| group);
         draining().all(is_draining) && draining().is_sorted_by_key(|group| group.judgement.severity.min(Severity::Note))
     });
-    let uncured = faults.iter().filter(|fault| matches!(fault.fix, Fix::None | Fix::TooFewMembers(_)));
+    let uncured = faults.iter().filter(|fault| matches!(fault.fix, Fix::None | Fix::OneMember));
     print_count("no false recovery", uncured.filter(|fault| !fault.causes.is_empty()), |fault| {
         !views.of(fault, OPENED_S, END_S).any(|(_, group)| is_draining(group))
     });
@@ -108,7 +127,7 @@ fn step_and_cause(group: &GroupView) -> [&str; 2] {
 
 /// When the producer wrote the oldest record that the group has not committed.
 fn oldest_write_time_s(workload: &Workload, group: &GroupView) -> Option<f64> {
-    let rates = workload.input.iter().zip(&workload.later_input);
+    let rates = workload.input.iter().zip(&workload.later_input).cycle();
     let times = group.partitions.iter().zip(rates).filter_map(|(row, (before, after))| {
         let (commit, at_onset) = (row.commit? as f64, before * ONSET_S as f64);
         Some((commit.min(at_onset) / before + (commit - at_onset).max(0.0) / after).floor())
