@@ -122,7 +122,7 @@ impl Client {
     fn member_order(self, group: &GroupInput) -> Vec<u32> {
         let sorts_by_instance_id = match self {
             Self::Java | Self::Unknown | Self::FranzGo => true,
-            Self::KafkaPython { .. } => self.dialect().instance_id.is_some(),
+            Self::KafkaPython { version } => version >= (2, 3),
             // It compares instance ids only if both members have one.
             Self::Librdkafka => group.members.iter().all(|member| member.instance_id.is_some()),
             Self::Aiokafka | Self::Sarama | Self::KafkaGo | Self::KafkaJs => false,

@@ -2,14 +2,13 @@
 //! all the others, so a restarted member must still list the current one.
 
 use super::client::Client;
-use super::stack::Runtime;
+use super::program::Program;
 use super::{Assignor, Protocol};
 
 /// A group as it runs now.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Setup {
-    pub client: Client,
-    pub runtime: Runtime,
+    pub program: &'static Program,
     /// `None` if lagtop does not know it.
     pub assignor: Option<Assignor>,
     pub has_static_members: bool,
@@ -17,32 +16,30 @@ pub(crate) struct Setup {
 }
 
 impl Setup {
-    /// What comes before the name of each consumer setting.
-    pub(crate) fn prefix(self) -> &'static str {
-        self.runtime.prefix()
-    }
-
     /// The value that selects an assignor once the last member was restarted; `None` if the client lacks it.
     pub(crate) fn value(self, to: Assignor) -> Option<String> {
-        let (_, new) = self.client.setting(to)?;
+        let (_, new) = self.program.setting(to)?;
         let is_listed = |from: &Assignor| {
             *from != to && !self.needs_stop(to) && [*from, to].iter().all(|it| it.protocols() == [Protocol::Classic])
         };
-        let old = self.assignor.filter(is_listed).and_then(|from| self.client.setting(from));
-        Some(old.map_or_else(|| new.to_owned(), |(_, old)| self.client.join_assignors(new, old)))
+        let old = self.assignor.filter(is_listed).and_then(|from| self.program.setting(from));
+        Some(old.map_or_else(|| new.to_owned(), |(_, old)| self.program.join_assignors(new, old)))
     }
 
     /// The setting as a line of the client's code or properties.
     fn statement(self, to: Assignor) -> Option<String> {
-        let (name, _) = self.client.setting(to)?;
-        Some(format!("{}{}", self.prefix(), self.client.statement(name, &self.value(to)?)))
+        let (name, _) = self.program.setting(to)?;
+        Some(self.program.statement(name, &self.value(to)?))
     }
 
     /// Whether no rolling restart leads to that assignor.
     fn needs_stop(self, to: Assignor) -> bool {
+        if !self.program.can_list_assignors() {
+            return true;
+        }
         let is_cooperative = |it| it == Assignor::CooperativeSticky;
         let Some(from) = self.assignor.filter(|from| is_cooperative(*from) != is_cooperative(to)) else { return false };
-        match self.client {
+        match self.program.library {
             // They refuse to start with a list that has both a cooperative and an eager assignor.
             Client::Librdkafka | Client::KafkaPython { .. } => true,
             // A member that is still cooperative keeps partitions that an eager assignor has given to another one.
@@ -56,7 +53,7 @@ impl Setup {
         match to {
             _ if !to.is_built_in() => "a Java class, and a rolling restart",
             // The coordinator uses the assignor that most members ask for. By default, only franz-go asks for one.
-            Assignor::ServerRange if self.client != Client::FranzGo => "a setting, and one restart",
+            Assignor::ServerRange if self.program.library != Client::FranzGo => "a setting, and one restart",
             _ if self.needs_stop(to) => "a setting, and a stop of all members",
             _ => "a setting, and a rolling restart",
         }
@@ -65,8 +62,8 @@ impl Setup {
     /// The setting for people to copy; `None` if the client lacks the assignor.
     pub(crate) fn instruction(self, to: Assignor) -> Option<String> {
         let setting = self.statement(to)?.trim_end_matches(',').to_owned();
-        Some(match (Self { client: Client::Librdkafka, ..self }).value(to) {
-            _ if self.client.knows_value(to) => setting,
+        Some(match (Self { program: Program::LIBRDKAFKA, ..self }).value(to) {
+            _ if self.program.knows_value(to) => setting,
             Some(other) => format!("{setting} (Java) or {other} (librdkafka)"),
             None => format!("{setting} (Java only)"),
         })
@@ -75,31 +72,32 @@ impl Setup {
     /// The same as lines to paste, with the way back.
     pub(crate) fn settings(self, to: Assignor) -> Vec<String> {
         let Some(statement) = self.statement(to) else { return Vec::new() };
-        let sign = self.client.comment_sign();
-        let mut lines: Vec<String> = self.cautions(to).map(|caution| format!("{sign} {caution}")).collect();
-        if !self.client.knows_value(to) {
+        let comment = |text: &str| self.program.syntax.comment(text);
+        let mut lines: Vec<String> = self.cautions(to).map(comment).collect();
+        if !self.program.knows_value(to) {
             lines.extend(
-                Self { client: Client::Librdkafka, ..self }
+                Self { program: Program::LIBRDKAFKA, ..self }
                     .value(to)
                     .map(|other| format!("# For librdkafka, the value is {other}")),
             );
         }
         lines.push(statement);
         let back = self.assignor.and_then(|from| Self { assignor: Some(to), ..self }.value(from));
-        lines.extend(back.map(|back| format!("{sign} To go back: {back}")));
+        lines.extend(back.map(|back| comment(&format!("To go back: {back}"))));
         lines
     }
 
     /// What the switch needs or breaks, in sentences.
     pub(crate) fn cautions(self, to: Assignor) -> impl Iterator<Item = &'static str> {
         let breaks_joins = self.assignor.is_some_and(Assignor::is_range) && !to.is_range() && self.topics > 1;
-        let may_need_stop = self.client == Client::Unknown
-            && Client::Librdkafka.setting(to).is_some()
-            && Self { client: Client::Librdkafka, ..self }.needs_stop(to);
+        let may_need_stop = self.program.library == Client::Unknown
+            && Program::LIBRDKAFKA.setting(to).is_some()
+            && Self { program: Program::LIBRDKAFKA, ..self }.needs_stop(to);
         // The class that follows a plan is cooperative, too.
         let becomes_eager = self.assignor == Some(Assignor::CooperativeSticky)
             && !matches!(to, Assignor::CooperativeSticky | Assignor::LagBalanced);
-        let stop = match self.client {
+        let stop = match self.program.library {
+            _ if !self.program.can_list_assignors() => "Stop all members first: the setting takes only one assignor.",
             Client::FranzGo => "Stop all members first: in a rolling restart, partitions can have two owners.",
             Client::KafkaPython { .. } => "Stop all members first: kafka-python cannot list both assignors.",
             _ => "Stop all members first: librdkafka cannot list both assignors.",
@@ -134,42 +132,45 @@ impl Setup {
 mod tests {
     use super::*;
 
+    fn running(program: &str, assignor: Assignor) -> Setup {
+        Setup { program: program.parse().unwrap_or_default(), assignor: Some(assignor), topics: 1, ..Setup::default() }
+    }
+
     #[test]
     fn a_restarted_member_still_lists_the_current_assignor() {
         let java = "org.apache.kafka.clients.consumer";
         let cases = [
-            (Client::Java, Assignor::RoundRobin, format!("{java}.RoundRobinAssignor,{java}.RangeAssignor")),
-            (Client::Java, Assignor::Range, format!("{java}.RangeAssignor")),
-            (Client::Java, Assignor::Uniform, "uniform".to_owned()),
-            (Client::Librdkafka, Assignor::RoundRobin, "roundrobin,range".to_owned()),
-            (Client::Librdkafka, Assignor::CooperativeSticky, "cooperative-sticky".to_owned()),
-            (Client::Aiokafka, Assignor::RoundRobin, "[RoundRobinPartitionAssignor,RangePartitionAssignor]".to_owned()),
+            ("java", Assignor::RoundRobin, format!("{java}.RoundRobinAssignor,{java}.RangeAssignor")),
+            ("java", Assignor::Range, format!("{java}.RangeAssignor")),
+            ("java", Assignor::Uniform, "uniform".to_owned()),
+            ("librdkafka", Assignor::RoundRobin, "roundrobin,range".to_owned()),
+            ("librdkafka", Assignor::CooperativeSticky, "cooperative-sticky".to_owned()),
+            ("aiokafka", Assignor::RoundRobin, "[RoundRobinPartitionAssignor,RangePartitionAssignor]".to_owned()),
         ];
         for (client, to, value) in cases {
-            let setup = Setup { client, assignor: Some(Assignor::Range), topics: 1, ..Setup::default() };
+            let setup = running(client, Assignor::Range);
             assert_eq!(setup.value(to), Some(value));
             assert_eq!(setup.cautions(to).count(), usize::from(to == Assignor::CooperativeSticky));
         }
-        let from = |client, assignor| Setup { client, assignor: Some(assignor), topics: 1, ..Setup::default() };
-        let (python, go) = (Client::KafkaPython { version: (3, 0) }, Client::FranzGo);
+        let (python, go) = ("kafka-python", "franz-go");
         for (setup, to) in [
-            (from(python, Assignor::Range), Assignor::CooperativeSticky),
-            (from(go, Assignor::CooperativeSticky), Assignor::RoundRobin),
+            (running(python, Assignor::Range), Assignor::CooperativeSticky),
+            (running(go, Assignor::CooperativeSticky), Assignor::RoundRobin),
         ] {
             assert!(!setup.value(to).unwrap().contains(',') && setup.cautions(to).any(|it| it.starts_with("Stop all")));
         }
-        for client in [Client::Java, go] {
-            let mut cautions = from(client, Assignor::Range).cautions(Assignor::CooperativeSticky);
+        for client in ["java", go] {
+            let mut cautions = running(client, Assignor::Range).cautions(Assignor::CooperativeSticky);
             assert!(cautions.next().is_some_and(|it| it.contains("second rolling restart")));
         }
-        let connect = Setup { runtime: Runtime::Connect, topics: 2, ..from(Client::Java, Assignor::Range) };
+        let connect = Setup { topics: 2, ..running("connect", Assignor::Range) };
         assert!(connect.instruction(Assignor::RoundRobin).unwrap().starts_with("consumer.override.partition."));
         assert!(connect.cautions(Assignor::RoundRobin).any(|it| it.contains("joins topics")));
     }
 
     #[test]
     fn settings_have_the_way_back_and_the_price_of_leaving_a_cooperative_assignor() {
-        let setup = |from| Setup { client: Client::Librdkafka, assignor: Some(from), ..Setup::default() };
+        let setup = |from| running("librdkafka", from);
         assert_eq!(
             setup(Assignor::Range).settings(Assignor::RoundRobin),
             ["partition.assignment.strategy=roundrobin,range", "# To go back: range,roundrobin"]
@@ -179,43 +180,37 @@ mod tests {
 
     #[test]
     fn a_setting_is_written_in_the_language_of_its_client() {
-        let setup = |client, from| Setup { client, assignor: Some(from), ..Setup::default() };
         let cases = [
             (
-                Client::Sarama,
+                "sarama",
                 "config.Consumer.Group.Rebalance.GroupStrategies = \
                  []sarama.BalanceStrategy{sarama.NewBalanceStrategyRoundRobin(),sarama.NewBalanceStrategyRange()}",
             ),
-            (Client::FranzGo, "kgo.Balancers(kgo.RoundRobinBalancer(),kgo.RangeBalancer()),"),
+            ("franz-go", "kgo.Balancers(kgo.RoundRobinBalancer(),kgo.RangeBalancer()),"),
             (
-                Client::KafkaGo,
+                "kafka-go",
                 "GroupBalancers: []kafka.GroupBalancer{kafka.RoundRobinGroupBalancer{},kafka.RangeGroupBalancer{}},",
             ),
         ];
         for (client, statement) in cases {
-            let lines = setup(client, Assignor::Range).settings(Assignor::RoundRobin);
+            let lines = running(client, Assignor::Range).settings(Assignor::RoundRobin);
             assert_eq!(lines[0], statement);
             assert!(lines[1].starts_with("// To go back"), "{lines:?}");
         }
-        let on_broker = setup(Client::FranzGo, Assignor::Uniform);
+        let on_broker = running("franz-go", Assignor::Uniform);
         assert_eq!(on_broker.instruction(Assignor::ServerRange).unwrap(), "kgo.Balancers(kgo.RangeBalancer())");
         assert_eq!(on_broker.effort(Assignor::ServerRange), "a setting, and a rolling restart");
-        let spring = Setup { runtime: Runtime::Spring, ..setup(Client::Java, Assignor::Uniform) };
+        let spring = running("spring", Assignor::Uniform);
         assert_eq!(
             spring.instruction(Assignor::ServerRange).unwrap(),
             "spring.kafka.consumer.properties.group.remote.assignor=range"
         );
-        let session = |client: Client| client.statement(client.dialect().session_timeout, "45000");
-        assert_eq!(session(Client::Sarama), "config.Consumer.Group.Session.Timeout = 45000 * time.Millisecond");
-        assert_eq!(session(Client::KafkaJs), "sessionTimeout: 45000,");
-        assert_eq!(Client::Aiokafka.statement("enable_auto_commit", "true"), "enable_auto_commit=True");
-        assert_eq!(Client::Sarama.statement("retention.ms", "60000"), "retention.ms=60000");
     }
 
     #[test]
     fn a_caution_is_given_only_where_it_holds() {
-        for client in [Client::Java, Client::Unknown] {
-            let cooperative = Setup { client, assignor: Some(Assignor::CooperativeSticky), ..Setup::default() };
+        for client in ["java", "unknown"] {
+            let cooperative = running(client, Assignor::CooperativeSticky);
             assert_eq!(cooperative.cautions(Assignor::LagBalanced).count(), 0);
         }
         for has_static_members in [false, true] {

@@ -7,7 +7,7 @@ use clap::{Args as ClapArgs, Parser, Subcommand};
 
 use super::config::Provenance;
 use super::parse::{bytes, wait};
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::diagnosis::evidence::limits::rule_book::GroupRule;
 use crate::output::tui::{ColourWish, Profile};
 use common::CLUSTER;
@@ -72,10 +72,10 @@ pub struct Args {
     /// Keep open incidents and learned limits in this file across restarts. Only one process at a time writes the file.
     #[arg(long, global = true, value_name = "FILE", help_heading = "Configuration")]
     pub(super) state: Option<PathBuf>,
-    /// What the groups' consumers run, if a custom client id hides it: java, spring, connect, librdkafka, sarama, franz-go,
-    /// kafka-go, kafkajs, kafka-python or aiokafka. Forecasts and settings then fit that client.
+    /// What the groups' consumers run, if their client ids do not show it, such as spring, flink, quix or sarama.
+    /// Forecasts and settings then fit that program. A wrong name prints all names.
     #[arg(long, global = true, value_name = "CLIENT", help_heading = "Configuration")]
-    pub(super) assume_client: Option<Stack>,
+    pub(super) assume_client: Option<&'static Program>,
     /// The value of `replay --open`.
     #[arg(skip)]
     pub(super) open: Option<String>,

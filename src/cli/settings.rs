@@ -52,7 +52,7 @@ pub(super) struct Settings {
 
 impl Settings {
     pub(super) fn of(args: &mut Args) -> Result<Self, UsageError> {
-        let (provenance, state, stack) = (args.provenance.clone(), args.state.clone(), args.assume_client);
+        let (provenance, state, program) = (args.provenance.clone(), args.state.clone(), args.assume_client);
         let (owners, mut other_rules) = (std::mem::take(&mut args.owners), std::mem::take(&mut args.other_rules));
         let is_demo = matches!(args.command, Some(Command::Demo(_)));
         let checks_lag = matches!(&args.command, Some(Command::Check(check)) if check.limits.limits_lag());
@@ -82,8 +82,8 @@ impl Settings {
         let owners = selected_owners(&owners, &other_rules)?;
         rules.extend(std::mem::take(&mut preferences.thresholds.rules).iter().map(GroupRule::from).chain(other_rules));
         // The last rule wins, as a flag does over the file.
-        if stack.is_some() {
-            rules.push(GroupRule { client_framework: stack, ..GroupRule::without_settings(glob("*")?) });
+        if program.is_some() {
+            rules.push(GroupRule { program, ..GroupRule::without_settings(glob("*")?) });
         }
         let mut rules = RuleBook::new(preferences.thresholds.default, rules, owners);
         rules.has_default_auto_offset_reset = provenance.has_reset;
@@ -184,7 +184,7 @@ fn hide_owners(selected: &[String], rules: &mut Vec<GroupRule>) -> Result<(), Us
     }
     rules.retain_mut(|rule| {
         rule.ownership = Ownership::default();
-        rule.max_time_without_new_records.is_some() || rule.client_framework.is_some()
+        rule.max_time_without_new_records.is_some() || rule.program.is_some()
     });
     Ok(())
 }

@@ -136,7 +136,7 @@ pub fn advise(situation: &Situation<'_>) -> Vec<Advice> {
     let options = Options::from_rated_options(situation.rows(), situation.drain_within);
     let prospects = LagForecast { drain_time: situation.drain, plan_options: &options, slow_member: None };
     let group = situation.to_view();
-    Case::new(&group, &situation.surroundings(), group.client_library(), prospects, situation.planner).advise()
+    Case::new(&group, &situation.surroundings(), group.program(), prospects, situation.planner).advise()
 }
 
 impl Situation<'_> {

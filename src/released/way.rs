@@ -1,8 +1,8 @@
 //! `Basis::way`, and the field `way` in a plan's JSON. The list of options has replaced both.
 
 use crate::assign::Assignor;
-use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
+use crate::assign::program::Program;
 use crate::diagnosis::forecast::Basis;
 use crate::diagnosis::plan::{Options, PlanOption, PlanView, PlannedChange, Question, Way};
 
@@ -14,20 +14,21 @@ impl Basis {
     /// member, the same partition counts, and no more moves. Otherwise it is the one that comes closest. This runs
     /// every built-in assignor, which takes too long to do for every group in every poll.
     pub fn way(&self, plan: &PlanView) -> Option<Way> {
-        self.way_for(plan, self.client_library())
+        self.way_for(plan, self.program())
     }
 
-    fn way_for(&self, plan: &PlanView, client: Client) -> Option<Way> {
+    fn way_for(&self, plan: &PlanView, program: &'static Program) -> Option<Way> {
         let question = &plan.question;
         let candidates = Assignor::ALL.into_iter().filter(|assignor| assignor.is_built_in());
         let usable = candidates.filter(|assignor| self.protocol.is_some_and(|p| assignor.protocols().contains(&p)));
-        let way = |assignor: Assignor| self.way_with(assignor, plan, client);
+        let way = |assignor: Assignor| self.way_with(assignor, plan, program);
         let fits = self.protocol.is_some_and(|protocol| question.assignor.protocols().contains(&protocol));
         if let Some(own) = fits.then(|| way(question.assignor)).flatten() {
             return Some(own);
         }
         let key = |way: &Way| (!way.same, way.largest_lag, way.moves, way.assignor.depends_on_hash_order());
-        let nearest = usable.filter(|assignor| !client.is_approximate(*assignor)).filter_map(way).min_by_key(key)?;
+        let nearest =
+            usable.filter(|assignor| !program.library.is_approximate(*assignor)).filter_map(way).min_by_key(key)?;
         let current = self.current();
         let now = Metrics::of(&self.input, &current).largest_lag;
         // The lag of unassigned partitions is in no member's total. Such an assignment cannot be compared with the
@@ -37,26 +38,26 @@ impl Basis {
     }
 
     /// The same, but if the list of options has a built-in assignor that helps, it is that one.
-    pub(crate) fn listed_way(&self, plan: &PlanView, options: &Options, client: Client) -> Option<Way> {
+    pub(crate) fn listed_way(&self, plan: &PlanView, options: &Options, program: &'static Program) -> Option<Way> {
         let built_in = |row: &PlanOption| match row.change {
             PlannedChange::Assignor(assignor, 0) if assignor.is_built_in() => Some(assignor),
             _ => None,
         };
         match options.helpful_options_best_first().find_map(built_in) {
             Some(listed) if plan.question.is_plain() && !plan.assignor.is_built_in() => {
-                self.way_with(listed, plan, client)
+                self.way_with(listed, plan, program)
             }
-            _ => self.way_for(plan, client),
+            _ => self.way_for(plan, program),
         }
     }
 
-    fn way_with(&self, assignor: Assignor, plan: &PlanView, client: Client) -> Option<Way> {
+    fn way_with(&self, assignor: Assignor, plan: &PlanView, program: &'static Program) -> Option<Way> {
         if !assignor.is_built_in() {
             return None;
         }
-        let (property, value) = client.setting(assignor)?;
+        let (property, value) = program.setting(assignor)?;
         let question = Question { assignor, max_moves: None, ..plan.question.clone() };
-        let built_in = self.answer_reusing_cached_plans(&question, None, client).ok()?.plan;
+        let built_in = self.answer_reusing_cached_plans(&question, None, program).ok()?.plan;
         let exact = assignor == plan.question.assignor;
         let (largest_lag, moves) = (built_in.metrics.largest_lag, built_in.moves);
         let is_as_good =

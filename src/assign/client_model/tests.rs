@@ -5,7 +5,7 @@ use std::path::Path;
 use serde::Deserialize;
 
 use super::*;
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::assign::{MemberInput, TopicInput};
 
 type Owned = BTreeMap<String, BTreeMap<String, Vec<u32>>>;
@@ -58,7 +58,7 @@ fn each_library_assigns_as_in_its_vectors() {
         assert!(!lines.is_empty(), "{library}");
         for line in lines.lines() {
             let vector: Vector = serde_json::from_str(line).unwrap();
-            let (client, group) = (vector.client.parse::<Stack>().unwrap().client, vector.group());
+            let (client, group) = (vector.client.parse::<&'static Program>().unwrap().library, vector.group());
             let assignor = vector.assignor.parse().unwrap();
             if vector.expected.is_none() {
                 assert!(client.may_fail(assignor, &group), "{line}");

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::translation::{Consumer, Translation};
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::diagnosis::evidence::Reset;
 use crate::diagnosis::evidence::limits::rule_book::PropertiesFileGroup;
 use crate::model::Name;
@@ -12,7 +12,7 @@ use crate::model::frame::order::Isolation;
 pub(super) const KEYS: [&str; 3] = ["group.id", "auto.offset.reset", "isolation.level"];
 
 /// Takes the settings out of a file that names a group. None is needed to connect, so a bad one is only a warning.
-pub(super) fn extract(file: &mut Translation<'_>, stack: Option<Stack>) -> Option<Consumer> {
+pub(super) fn extract(file: &mut Translation<'_>, program: Option<&'static Program>) -> Option<Consumer> {
     let [id, reset, isolation] = KEYS;
     let mut lines = Vec::new();
     let id = setting(file, id, &mut lines, |id| Some(Name::new(id)))?;
@@ -30,7 +30,7 @@ pub(super) fn extract(file: &mut Translation<'_>, stack: Option<Stack>) -> Optio
             auto_offset_reset: reset,
             auto_offset_reset_duration: reset_by_duration,
             reads_committed,
-            client_framework: stack,
+            program,
         },
         lines,
     })

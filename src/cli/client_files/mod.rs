@@ -33,7 +33,7 @@ use translation::{Client, Translation};
 use super::error::UsageError;
 use super::input::locate_property;
 use super::property::{ClientFile, PropertyValue, is_one_of};
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::input::kafka::is_known_property;
 use crate::model::name::safe;
 use crate::support::text_file::read_bytes;
@@ -89,7 +89,7 @@ pub(super) fn read(
     let mut translation = Translation::new(entries, &name, folder, variables);
     translation.origins = origins;
     translation.client.warnings = warnings.iter().map(|warning| safe(warning).into_owned()).collect();
-    translation.client.consumer = consumer::extract(&mut translation, is_spring.then_some(Stack::SPRING));
+    translation.client.consumer = consumer::extract(&mut translation, is_spring.then_some(Program::SPRING));
     match dialect {
         Dialect::Java => {
             // A store does not open with an encrypted password, and the encryption is what the user must hear of.

@@ -33,9 +33,9 @@ fn translated(bytes: impl AsRef<[u8]>) -> String {
 
 #[test]
 fn only_springs_file_reveals_what_its_group_runs() {
-    let stack = |text: &str| client(text, Overrides::default()).unwrap().consumer.unwrap().group.client_framework;
-    assert_eq!(stack("spring.kafka.bootstrap-servers=b:1\nspring.kafka.consumer.group-id=g"), Some(Stack::SPRING));
-    assert_eq!(stack("bootstrap.servers=b:1\ngroup.id=g"), None);
+    let program = |text: &str| client(text, Overrides::default()).unwrap().consumer.unwrap().group.program;
+    assert_eq!(program("spring.kafka.bootstrap-servers=b:1\nspring.kafka.consumer.group-id=g"), Some(Program::SPRING));
+    assert_eq!(program("bootstrap.servers=b:1\ngroup.id=g"), None);
 }
 
 #[test]

@@ -92,8 +92,8 @@ fn read(
         if !selection.group(saved.group.raw()) {
             say(&format!("--input {name} has only group {}; --group is ignored", saved.group));
         }
-        if let Some(named) = settings.rules.settings_for_group(&saved.group).client_framework
-            && members.stack.replace(named).unwrap_or_else(|| saved.basis.library_and_framework()) != named
+        if let Some(named) = settings.rules.settings_for_group(&saved.group).program
+            && members.program.replace(named).unwrap_or_else(|| saved.basis.program()) != named
         {
             // It was chosen for another client.
             members.held = None;
@@ -119,10 +119,10 @@ fn read(
         .settings_for_group(&id)
         .auto_offset_reset
         .or(settings.provenance.has_reset.then_some(settings.preferences.reset));
-    let stack = settings.rules.settings_for_group(&id).client_framework.or_else(|| group.stack());
+    let program = settings.rules.settings_for_group(&id).program.or_else(|| group.program());
     let new_members = if group.has_owners() { 0 } else { std::mem::take(more_members) };
     let saved = group.into_saved(id, usize::try_from(new_members).unwrap_or(0)).map_err(|cause| error(&cause))?;
-    let members = MemberDetails { stack, ..MemberDetails::from_ids(&saved.basis.input.members) };
+    let members = MemberDetails { program, ..MemberDetails::from_ids(&saved.basis.input.members) };
     let basis = match reset {
         Some(reset) => saved.basis.with_reset(reset),
         None => describe::with_unknown_reset(saved.basis.with_reset(settings.preferences.reset)),
@@ -195,10 +195,10 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
     };
     let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).into_map());
     let options = (!group.advice().is_empty()).then(|| group.plan_options().clone());
-    let (held, stack) = (group.cached_option_search().cloned(), Some(group.library_and_framework()));
+    let (held, program) = (group.cached_option_search().cloned(), Some(group.program()));
     let (capacity_errors, is_start_unknown) =
         (group.capacity_error_margins(), group.backlog_if_reset_is_earliest().is_some());
-    Ok((saved, MemberDetails { names, capacity_errors, held, options, stack, is_start_unknown }))
+    Ok((saved, MemberDetails { names, capacity_errors, held, options, program, is_start_unknown }))
 }
 
 fn why_not(group: &GroupView) -> String {

@@ -8,7 +8,7 @@ use globset::Glob;
 use serde::de::{self, Deserialize, Deserializer, SeqAccess, Visitor};
 
 use super::keys::parse_choice;
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::cli::parse;
 use crate::diagnosis::evidence::limits::rule_book::{GroupRule, Ownership};
 use crate::diagnosis::evidence::{Reset, Rule, Rules};
@@ -73,7 +73,7 @@ struct OfGroups {
     #[serde(default, deserialize_with = "choice")]
     assume_reset: Option<Reset>,
     #[serde(default, deserialize_with = "client")]
-    assume_client: Option<Stack>,
+    assume_client: Option<&'static Program>,
     #[serde(default, deserialize_with = "longer_than")]
     max_silence: Option<Duration>,
     #[serde(default, deserialize_with = "words")]
@@ -119,7 +119,7 @@ impl Thresholds {
             abandoned_after: of.abandoned_after,
             max_time_without_new_records: of.max_silence,
             auto_offset_reset: of.assume_reset,
-            client_framework: of.assume_client,
+            program: of.assume_client,
             ownership: Ownership { owner: of.owner, runbook: of.runbook },
             ..GroupRule::without_settings(of.groups)
         };
@@ -130,7 +130,7 @@ impl Thresholds {
     pub(in crate::cli) fn other_rules(&self) -> Vec<GroupRule> {
         let rule = |of: &OfGroups| GroupRule {
             max_time_without_new_records: of.max_silence,
-            client_framework: of.assume_client,
+            program: of.assume_client,
             ownership: Ownership { owner: of.owner.clone(), runbook: of.runbook.clone() },
             ..GroupRule::without_settings(of.groups.clone())
         };
@@ -200,8 +200,10 @@ fn choice<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Reset>, D::Error>
     text(from, "a text in quotes", parse_choice)
 }
 
-fn client<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Stack>, D::Error> {
-    text(from, "a client such as \"sarama\"", |name| name.parse::<Stack>().map_err(|error| error.to_string()))
+fn client<'de, D: Deserializer<'de>>(from: D) -> Result<Option<&'static Program>, D::Error> {
+    text(from, "a client such as \"sarama\"", |name| {
+        name.parse::<&'static Program>().map_err(|error| error.to_string())
+    })
 }
 
 /// Key bindings, such as `filter = "f"`, `detail = ["i", "F3"]` or `pause = []`.

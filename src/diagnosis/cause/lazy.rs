@@ -213,7 +213,7 @@ impl GroupView {
 
     fn plan_option_constraints(&self) -> Option<OptionRatingSettings> {
         Some(OptionRatingSettings {
-            client_library: self.client_library(),
+            program: self.program(),
             drain_within: self.diagnosis().cause.context.as_ref()?.target_drain_time,
         })
     }
@@ -288,7 +288,7 @@ impl GroupView {
     }
 
     fn advice_even_if_hidden(&self) -> &[Advice] {
-        let advise = |context| Case::new(self, context, self.client_library(), self.lag_forecast(), self).advise();
+        let advise = |context| Case::new(self, context, self.program(), self.lag_forecast(), self).advise();
         self.diagnosis()
             .cause
             .cache
@@ -334,7 +334,7 @@ impl Planner for GroupView {
                 PlannedChange::Assignor(assignor, 0) if assignor.is_built_in() => Some((assignor, option)),
                 _ => None,
             })?;
-        let (property, value) = self.client_library().setting(assignor)?;
+        let (property, value) = self.program().setting(assignor)?;
         Some((property, value, assignor, option.largest_member_lag))
     }
 

@@ -242,7 +242,7 @@ impl Case<'_> {
         ready.filter_map(move |(remedy, find)| {
             let mut found = shared::adjust_for_shared_cause(self, remedy, find(self)?)?;
             found.is_secondary |= reason.is_some_and(|reason| !remedy.addressed_rules.contains(reason));
-            Some(Advice { remedy: remedy.name, source: remedy.source, found: self.framework.rename_settings(found) })
+            Some(Advice { remedy: remedy.name, source: remedy.source, found })
         })
     }
 }

@@ -2,14 +2,13 @@
 
 use std::time::Duration;
 
-use crate::assign::client::Client;
-use crate::assign::stack::{CONNECT_PREFIX, SPRING_PREFIX};
+use crate::assign::program::Program;
 use crate::model::millis;
 
 /// A client, broker or topic setting that the advice recommends changing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Setting {
-    /// The setting's name in the group's client library if lagtop knows the library, or else in Kafka's Java client.
+    /// The setting's name in the group's program if lagtop knows the program, or else in Kafka's Java client.
     pub name: &'static str,
     /// The recommended value. `None` if lagtop cannot compute one, and only names the setting.
     pub value: Option<String>,
@@ -45,9 +44,8 @@ impl Setting {
     /// Whether the brokers can reveal the setting's current value. Only the client knows some, such as
     /// `max.poll.records`.
     pub fn is_seen(&self) -> bool {
-        let name = self.name.trim_start_matches(CONNECT_PREFIX).trim_start_matches(SPRING_PREFIX);
-        let mut dialects = Client::DIALECTS.into_iter().map(Client::dialect);
-        !dialects.any(|names| [names.poll_records, names.auto_commit, Some(names.offset_reset)].contains(&Some(name)))
+        let mut names = Program::all().map(|program| &program.settings);
+        !names.any(|names| [names.batch_size, names.auto_commit, Some(names.offset_reset)].contains(&Some(self.name)))
     }
 }
 

@@ -8,7 +8,7 @@ use super::partition_limits::{PartitionSpeedLimit, SpeedHistory, may_have_backlo
 use super::{Basis, GroupForecast};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::assign::switch::Setup;
 use crate::diagnosis::evidence::MemberProgress;
 use crate::diagnosis::evidence::progress::SpeedMeasurement;
@@ -22,8 +22,8 @@ const LIBRARY_DETECTION_INTERVAL: Duration = Duration::from_secs(15);
 /// What lagtop knows about a group's consumers in one poll: their client library, their speed limits and their progress.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ConsumerFacts {
-    /// The client library that the user named.
-    pub configured_library: Option<Stack>,
+    /// The program that the user named.
+    pub configured_program: Option<&'static Program>,
     /// The client library, as inferred from the way the group's partitions are assigned.
     pub inferred_library: Option<Client>,
     /// The partitions whose consume rate is capped whichever member owns them, each with its cap.
@@ -35,6 +35,7 @@ pub(crate) struct ConsumerFacts {
 /// The names by which a group's clients may be recognized.
 #[derive(Clone, Copy)]
 struct ClientNames<'a> {
+    group: &'a Name,
     members: &'a [MemberView],
     /// These name the last members of a group that is empty.
     rebalances: &'a RebalanceView,
@@ -43,7 +44,7 @@ struct ClientNames<'a> {
 
 impl<'a> ClientNames<'a> {
     fn of(group: &'a ObservedGroup, members: &'a [MemberView]) -> Self {
-        Self { members, rebalances: &group.rebalances, assignor: group.assignor.as_ref() }
+        Self { group: &group.id, members, rebalances: &group.rebalances, assignor: group.assignor.as_ref() }
     }
 }
 
@@ -53,27 +54,33 @@ impl ConsumerFacts {
         self.partition_speed_limits.as_deref().unwrap_or_default()
     }
 
-    fn library_and_framework(&self, names: ClientNames<'_>) -> Stack {
-        match (self.library_from_config_or_client_ids(names), self.inferred_library) {
-            (Stack { client: Client::Unknown, .. }, Some(inferred_client)) => Stack::plain(inferred_client),
-            (stated, _) => stated,
+    fn program(&self, names: ClientNames<'_>) -> &'static Program {
+        let stated = self.program_from_config_or_names(names);
+        match self.inferred_library {
+            Some(library) if !stated.is_known() => Program::of_library(library),
+            _ => stated,
         }
     }
 
-    fn library_from_config_or_client_ids(&self, names: ClientNames<'_>) -> Stack {
-        if let Some(named) = self.configured_library {
+    fn program_from_config_or_names(&self, names: ClientNames<'_>) -> &'static Program {
+        if let Some(named) = self.configured_program {
             return named;
         }
         let departures = if names.members.is_empty() { &names.rebalances.list[..] } else { &[] };
         let last = departures.iter().find(|rebalance| rebalance.gone.count > 0);
         let former = last.into_iter().flat_map(|last| &last.gone.list).map(|gone| &gone.who.client_id);
-        Stack::of_group(names.members.iter().map(|member| &member.client_id).chain(former), names.assignor)
+        let by_ids =
+            Program::of_group(names.members.iter().map(|member| &member.client_id).chain(former), names.assignor);
+        if by_ids.is_known() || names.members.iter().any(|member| !member.client_id.is_empty()) {
+            return by_ids;
+        }
+        Program::of_group_id(names.group).unwrap_or(by_ids)
     }
 }
 
 impl GroupForecast {
-    pub(crate) fn client_library(&self, group: &ObservedGroup) -> Client {
-        self.consumers.library_and_framework(ClientNames::of(group, &self.members)).client
+    pub(crate) fn program(&self, group: &ObservedGroup) -> &'static Program {
+        self.consumers.program(ClientNames::of(group, &self.members))
     }
 }
 
@@ -94,6 +101,10 @@ struct BacklogHistory {
 }
 
 impl ConsumerObservations {
+    pub(crate) fn inferred_library(&self) -> Option<Client> {
+        self.inferred_library
+    }
+
     /// Learns the client library and the limits of partitions from a poll. Forecasts need both, so this comes before them.
     pub(crate) fn observe(
         &mut self,
@@ -103,7 +114,7 @@ impl ConsumerObservations {
         now: At,
     ) -> ConsumerFacts {
         let mut facts = ConsumerFacts {
-            configured_library: group.configured_library,
+            configured_program: group.configured_program,
             inferred_library: self.inferred_library,
             ..ConsumerFacts::default()
         };
@@ -115,14 +126,14 @@ impl ConsumerObservations {
         let backlog = self.backlog_history.get_or_insert_default();
         if backlog.library_detection_tried_at.is_none_or(|at| now.since(at) >= LIBRARY_DETECTION_INTERVAL) {
             backlog.library_detection_tried_at = Some(now);
-            if facts.library_from_config_or_client_ids(names).client == Client::Unknown {
+            if !facts.program_from_config_or_names(names).is_known() {
                 let model = basis.client_library_to_simulate(self.inferred_library.unwrap_or_default());
                 self.inferred_library = if model.fits { model.revealed_client() } else { None };
                 facts.inferred_library = self.inferred_library;
             }
         }
-        let client = facts.library_and_framework(names).client;
-        ConsumerFacts { partition_speed_limits: Some(backlog.partition_speeds.observe(group, client)), ..facts }
+        let program = facts.program(names);
+        ConsumerFacts { partition_speed_limits: Some(backlog.partition_speeds.observe(group, program)), ..facts }
     }
 }
 
@@ -132,12 +143,13 @@ impl GroupView {
         self.basis.as_ref()?.current_assignor()
     }
 
-    /// The client library and framework of the group's members, or of its last members while the group is empty.
-    pub(crate) fn library_and_framework(&self) -> Stack {
+    /// The program of the group's members, or of its last members while the group is empty.
+    pub(crate) fn program(&self) -> &'static Program {
         // A what-if question may have added members.
         let members = self.members.get(..self.members_now()).unwrap_or(&self.members);
-        let names = ClientNames { members, rebalances: &self.rebalances, assignor: self.assignor.as_ref() };
-        self.diagnosis().consumers.library_and_framework(names)
+        let names =
+            ClientNames { group: &self.id, members, rebalances: &self.rebalances, assignor: self.assignor.as_ref() };
+        self.diagnosis().consumers.program(names)
     }
 
     /// The partitions that no member can read faster than a certain rate, sorted.
@@ -153,14 +165,10 @@ impl GroupView {
         self.diagnosis().consumers.member_progress.get(member).copied().unwrap_or_default()
     }
 
-    pub(crate) fn client_library(&self) -> Client {
-        self.library_and_framework().client
-    }
-
     /// The group's client library, assignor and kind of membership, which decide the instructions for switching
     /// assignors.
     pub(crate) fn consumer_setup(&self) -> Setup {
-        let stack @ Stack { client, runtime } = self.library_and_framework();
-        self.basis.as_ref().map_or(Setup { client, runtime, ..Setup::default() }, |basis| basis.consumer_setup(stack))
+        let program = self.program();
+        self.basis.as_ref().map_or(Setup { program, ..Setup::default() }, |basis| basis.consumer_setup(program))
     }
 }

@@ -16,7 +16,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::assign::TopicPartition;
-use crate::assign::client::Client;
+use crate::assign::program::Program;
 use crate::diagnosis::evidence::PartitionLag;
 use crate::diagnosis::tuning::RELATIVE_RATE_NOISE;
 use crate::diagnosis::view::{ObservedGroup, PartitionView};
@@ -87,7 +87,7 @@ struct MemberWorkload {
 
 impl SpeedHistory {
     /// Records the speeds of one poll, and returns the known limits, sorted by partition.
-    pub(crate) fn observe(&mut self, group: &ObservedGroup, client: Client) -> Arc<[PartitionSpeedLimit]> {
+    pub(crate) fn observe(&mut self, group: &ObservedGroup, program: &Program) -> Arc<[PartitionSpeedLimit]> {
         let topics: Vec<&[PartitionView]> = group.partitions.chunk_by(|a, b| a.topic == b.topic).collect();
         let shapes = topics.iter().map(|rows| (&rows[0].topic, rows.len()));
         if shapes.clone().ne(self.partition_speeds_by_topic.iter().map(|(topic, tracks)| (topic, tracks.len()))) {
@@ -127,7 +127,7 @@ impl SpeedHistory {
         }
         self.partition_speed_limits(
             &topics,
-            client.reads_partitions_in_parallel() && !self.do_partitions_share_capacity,
+            program.reads_partitions_in_parallel() && !self.do_partitions_share_capacity,
         )
     }
 

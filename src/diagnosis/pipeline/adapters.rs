@@ -231,7 +231,8 @@ pub(crate) fn update_tracker(
         history_retention: preferences.keep,
         allowed_drain_time: preferences.drain_within,
         configured_reset: context.configured_reset(id),
-        configured_client: settings.client_framework,
+        configured_program: settings.program,
+        inferred_library: memory.consumer_observations.inferred_library(),
         hidden_topics: &memory.hidden_topics,
     };
     memory.evidence_tracker.observe(&poll, partitions)

@@ -84,7 +84,7 @@ pub(super) fn gather_evidence(
         rates: sums::total_rates(&partitions),
         last_commit_age: evidence.last_commit_age,
         start_position,
-        configured_library: settings.client_framework,
+        configured_program: settings.program,
         lived_since: memory.backfilled_since,
         no_past: topics_without_history(context.topics_without_history, &partitions),
         thresholds: settings.thresholds,

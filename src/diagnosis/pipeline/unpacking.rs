@@ -81,7 +81,7 @@ impl GroupView {
             rates: self.rates,
             last_commit_age: self.last_commit_age,
             start_position: self.diagnosis().start_position,
-            configured_library: self.diagnosis().consumers.configured_library,
+            configured_program: self.diagnosis().consumers.configured_program,
             lived_since: self.lived_since,
             no_past: take(&mut self.no_past),
             thresholds: self.thresholds,

@@ -9,9 +9,9 @@ use super::{
     Drawbacks, Fit, MemberChange, OptionSearchResult, PartialRecovery, PlanView, PlannedMember, Question,
     QuestionError, SubscriptionScaleOut, notes,
 };
-use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::{Moves, Owner};
+use crate::assign::program::Program;
 use crate::assign::{Assignor, GroupInput};
 use crate::diagnosis::evidence::{Drain, DrainView};
 use crate::diagnosis::forecast::{Basis, Forecast, MemberLoad, MemberLoads};
@@ -58,18 +58,18 @@ impl Basis {
     /// # Errors
     /// If the question makes no sense for this group.
     pub fn answer(&self, question: &Question) -> Result<Answer, QuestionError> {
-        self.answer_reusing_cached_plans(question, None, self.client_library())
+        self.answer_reusing_cached_plans(question, None, self.program())
     }
 
-    /// Computes the plan for a what-if question, as the client library `client` would assign it. If the cached search
+    /// Computes the plan for a what-if question, as `program` would assign it. If the cached search
     /// result `held` already has an assignment for the question, no assignor is run.
     pub(crate) fn answer_reusing_cached_plans(
         &self,
         question: &Question,
         held: Option<&OptionSearchResult>,
-        client: Client,
+        program: &'static Program,
     ) -> Result<Answer, QuestionError> {
-        let solver = Solver::new(self, held).with_client_library(client);
+        let solver = Solver::new(self, held).with_program(program);
         let result = solver.solve(question)?;
         let (rate_plan_notes, cost_assumption) =
             (solver.notes_on_rate_based_plan(&result), solver.topic_cost_assumption_sentence(&result));
@@ -140,7 +140,7 @@ impl Basis {
             if_used: self.unknown_assignor().is_some(),
             notes,
             pauses,
-            fit: self.assignor_support_in_library(question.assignor, client),
+            fit: self.assignor_support_in_library(question.assignor, program),
             hash_order: question.assignor.depends_on_hash_order(),
             moves: moves.count(),
             forced: moves.forced.len(),
@@ -166,15 +166,15 @@ impl Basis {
 
     /// Whether the group can select `assignor` by configuration, needs a custom class for it, or cannot use it at all.
     pub fn fit(&self, assignor: Assignor) -> Fit {
-        self.assignor_support_in_library(assignor, self.client_library())
+        self.assignor_support_in_library(assignor, self.program())
     }
 
-    fn assignor_support_in_library(&self, assignor: Assignor, client: Client) -> Fit {
+    fn assignor_support_in_library(&self, assignor: Assignor, program: &'static Program) -> Fit {
         match self.protocol {
             Some(protocol) if !assignor.protocols().contains(&protocol) => Fit::NotThisProtocol,
             None => Fit::NotThisProtocol,
             Some(_) if assignor == Assignor::Simple => Fit::BuiltIn,
-            Some(_) if assignor.is_built_in() && client.setting(assignor).is_some() => Fit::BuiltIn,
+            Some(_) if assignor.is_built_in() && program.setting(assignor).is_some() => Fit::BuiltIn,
             Some(_) => Fit::OwnClass,
         }
     }

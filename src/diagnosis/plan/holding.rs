@@ -86,7 +86,7 @@ impl StablePlanInputs {
         rating_settings: OptionRatingSettings,
         now: At,
     ) -> Self {
-        let OptionRatingSettings { client_library: client, drain_within: within } = rating_settings;
+        let OptionRatingSettings { program, drain_within: within } = rating_settings;
         let figures_at = |basis: Arc<Basis>, at: At| {
             Arc::new(PlanInputs {
                 basis,
@@ -98,7 +98,7 @@ impl StablePlanInputs {
         let figures = |basis| figures_at(basis, now);
         let newest = || figures(Arc::clone(basis));
         let fits = |held: &Self| {
-            held.rating_settings.client_library == client && held.baseline_inputs.basis.has_same_assignment_as(basis)
+            held.rating_settings.program == program && held.baseline_inputs.basis.has_same_assignment_as(basis)
         };
         // A partition limit that appears or ends makes every forecast wrong, so the figures are renewed at once.
         let is_limited_alike = |held: &Self| held.recent_inputs.partition_speed_limits.is_empty() == limits.is_empty();
@@ -194,7 +194,7 @@ impl StablePlanInputs {
         let SearchResultWithForecasts { search_result: held, options } = borne_out.unwrap_or_else(own_review);
         SearchResultWithForecasts {
             search_result: held,
-            options: options.with_approximate_flags(newest, self.rating_settings.client_library),
+            options: options.with_approximate_flags(newest, self.rating_settings.program),
         }
     }
 

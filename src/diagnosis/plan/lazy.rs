@@ -45,10 +45,7 @@ pub(crate) fn prepare(
     let basis = basis.map(|basis| group.assessment.basis_for_plans(basis));
     let latest = basis.as_ref().filter(|basis| basis.can_plan_by_rates() && !basis.assigns_tasks());
     let inputs = if let Some(basis) = latest.filter(|_| forecast.metrics.is_some()) {
-        let rating = OptionRatingSettings {
-            client_library: forecast.client_library(&group),
-            drain_within: settings.drain_within,
-        };
+        let rating = OptionRatingSettings { program: forecast.program(&group), drain_within: settings.drain_within };
         let limits = forecast.consumers.partition_speed_limits.clone().unwrap_or_default();
         *held = Some(StablePlanInputs::keep_or_renew(held.take(), basis, &limits, rating, now));
         held.clone()
@@ -180,7 +177,7 @@ impl LazyPlan {
             .answer_reusing_cached_plans(
                 &whole.question_without_stalled_members(&self.question),
                 self.option_search(basis),
-                whole.client_library(),
+                whole.program(),
             )
             .ok()?;
         Some(PlanWithPartitionOwners::new(answer, &group.partitions))

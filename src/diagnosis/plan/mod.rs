@@ -41,8 +41,7 @@ mod solver;
 pub(crate) mod view;
 pub(crate) mod what_if;
 
-use crate::assign::client::Client;
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::assign::what_if::WhatIfError;
 use crate::assign::{AssignError, Assignor, TopicPartition};
 use crate::diagnosis::evidence::{NoDrain, Reset};
@@ -110,13 +109,12 @@ impl Basis {
         basis
     }
 
-    /// Fills in an unknown client library in `stack` with the library that the current assignment points to. A known
-    /// library is left as it is.
-    pub(crate) fn infer_library_if_unknown(&self, stack: Stack) -> Stack {
-        if stack.client != Client::Unknown {
-            return stack;
+    /// The program if it is known, or else the library that the current assignment points to.
+    pub(crate) fn infer_library_if_unknown(&self, program: &'static Program) -> &'static Program {
+        if program.is_known() {
+            return program;
         }
-        self.client_library_to_simulate(stack.client).revealed_client().map_or(stack, Stack::plain)
+        self.client_library_to_simulate(program.library).revealed_client().map_or(program, Program::of_library)
     }
 
     /// Whether a consumer has stopped, has stalled or is silent, which no other assignment would fix. A silent member

@@ -2,6 +2,7 @@
 
 use crate::assign::client_model::ClientModel;
 use crate::assign::metrics::Metrics;
+use crate::assign::program::Program;
 use crate::assign::{Assignor, GroupInput, Protocol};
 use crate::diagnosis::forecast::Basis;
 
@@ -17,7 +18,7 @@ impl Basis {
         if model.client.is_approximate(assignor) {
             return Some(format!(
                 "{} does not assign like Java's {assignor}, which lagtop computes",
-                model.client.name()
+                Program::of_library(model.client).title
             ));
         }
         let own = self.current_assignor()?;

@@ -24,7 +24,7 @@ fn view_with_plan(group: &GroupView, question: &Question, origin: PlanOrigin) ->
     let mut answer = basis.answer_reusing_cached_plans(
         &group.question_without_stalled_members(question),
         group.cached_option_search(),
-        group.client_library(),
+        group.program(),
     )?;
     answer.plan.question = question.clone();
     // The advice is about the group as it is, without the question.

@@ -2,7 +2,7 @@
 //! the end of the member id. The host replaces a default client id.
 
 use super::MemberIdentity;
-use crate::assign::client::Client;
+use crate::assign::program::Program;
 use crate::model::Name;
 
 /// The fewest characters of the member id that are appended to a member's name to make it unique.
@@ -37,7 +37,7 @@ impl<'a> NameParts<'a> {
         let base = thread.unwrap_or(base);
         let host = host.raw().trim_start_matches('/');
         Self {
-            base_name: if Client::is_default_id(base) && !host.is_empty() { host } else { base },
+            base_name: if Program::is_default_id(base) && !host.is_empty() { host } else { base },
             host,
             member_id: id.raw(),
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{DepartedMember, DepartureCause, MAX_REBALANCES, Move, Rebalance, Summary};
-use crate::assign::client::Client;
+use crate::assign::program::Program;
 use crate::diagnosis::tuning::{MIN_ABSENCE, MIN_CRASH_LOOP_OWNERS, MIN_CRASH_LOOP_STALL, MIN_POLL_INTERVAL};
 use crate::model::{Name, Wall};
 
@@ -67,7 +67,7 @@ pub(crate) fn count_owners_in_crash_loop(
         let (cause, poll_interval) =
             owner.map(|owner| (owner.why.verdict, owner.why.rebalance_timeout)).unwrap_or_default();
         let poll_interval =
-            poll_interval.or_else(|| Client::of_group([&owner?.who.client_id], assignor).batch_timeout());
+            poll_interval.or_else(|| Program::of_group([&owner?.who.client_id], assignor).library.batch_timeout());
         let assigned = rebalances[index + 1..].iter().find(|earlier| {
             earlier.emptied || find_partition_move(earlier, stalled.topic, stalled.partition).is_some()
         });

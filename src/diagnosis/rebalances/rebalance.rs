@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::member_name::{MIN_ID_SUFFIX_CHARS, NameForm, NameParts};
 use super::{Cause, Cost, DepartureEvidence};
-use crate::assign::client::Client;
+use crate::assign::program::Program;
 use crate::model::{EventMember, Evidence, Member, MemberEpoch, Name, Wall};
 
 /// A rebalance that has ended.
@@ -174,7 +174,7 @@ impl fmt::Display for MemberIdentity {
         if self.client_id.is_empty() && self.host.is_empty() {
             return write!(f, "{}", self.id);
         }
-        if Client::is_default_id(self.client_id.raw()) && self.instance_id.is_none() {
+        if Program::is_default_id(self.client_id.raw()) && self.instance_id.is_none() {
             return write!(
                 f,
                 "{}",

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use super::{PartitionView, Rates, RebalanceView};
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::diagnosis::evidence::{LagTotals, StartPosition, Thresholds, TimeLag};
 use crate::diagnosis::rebalances::Storm;
 use crate::diagnosis::verdict::{Hidden, Membership, RebalanceDuration};
@@ -38,7 +38,7 @@ pub(crate) struct ObservedGroup {
     pub start_position: StartPosition,
     /// The client library that the user named: with `--assume-client`, in a group's rule, or in the application's
     /// configuration file.
-    pub configured_library: Option<Stack>,
+    pub configured_program: Option<&'static Program>,
     pub lived_since: Option<At>,
     pub no_past: Vec<(Name, NoPast)>,
     pub thresholds: Thresholds,

@@ -163,7 +163,10 @@ impl Reading {
                 .any(|it| it.topic_summaries().iter().any(|topic| pattern.is_match(topic.name.raw())))
         };
         let pattern = patterns.iter().find(|pattern| !is_read(pattern))?;
-        Some(format!("no selected group reads a visible topic that matches {pattern}"))
+        Some(format!(
+            "no selected group reads a visible topic that matches {pattern} (Spark, MirrorMaker's mirroring and Flink \
+             without checkpoints have no group)"
+        ))
     }
 
     pub(super) fn group<'a>(&self, view: &'a GroupView) -> GroupReading<'a> {

@@ -143,8 +143,8 @@ pub(crate) fn commands(group: &GroupView) -> Vec<(&'static str, String)> {
     let given = commands.into_iter().chain(lines).filter_map(|(label, text)| Some((label, text?.to_owned())));
     let mut all: Vec<_> = given.collect();
     if all.is_empty() {
-        let client = group.client_library();
-        let statement = |setting: &Setting| Some(client.statement(setting.name, setting.value.as_ref()?));
+        let program = group.program();
+        let statement = |setting: &Setting| Some(program.statement(setting.name, setting.value.as_ref()?));
         let settings = first.found.settings.iter().filter_map(statement);
         all.extend(settings.map(|setting| ("set", setting)));
     }

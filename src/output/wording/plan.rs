@@ -153,7 +153,7 @@ pub(crate) fn legend(bars: AssignmentBarChart<'_>, room: usize, look: &Look) -> 
 
 /// Why the group cannot have this plan, or may get another one than lagtop predicts.
 pub(crate) fn caveat(group: &GroupView, plan: &PlanView) -> Option<&'static str> {
-    match group.client_library().setting(plan.assignor) {
+    match group.program().setting(plan.assignor) {
         _ if plan.fit == Fit::NotThisProtocol => Some("this group cannot use it"),
         None if !plan.assignor.is_built_in() => Some("Java clients only"),
         None => Some("its client lacks it"),

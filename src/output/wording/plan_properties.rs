@@ -4,7 +4,8 @@ use std::collections::HashMap;
 use std::fmt::Write;
 use std::time::Duration;
 
-use crate::assign::client::{Client, PLANNED_CLASS, without_uuid};
+use crate::assign::client::{PLANNED_CLASS, without_uuid};
+use crate::assign::program::Program;
 use crate::assign::switch::Setup;
 use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::diagnosis::forecast::Basis;
@@ -80,7 +81,7 @@ pub(crate) fn properties(planned: &Planned<'_>) -> String {
         comments.push("The members differ in speed, and their ids do not tell them apart after a restart.".to_owned());
         comments.push("Set lagtop.member on each one to its name below.".to_owned());
     }
-    let prefix = setup.prefix();
+    let prefix = setup.program.property_prefix;
     comments.extend(setup.cautions(Assignor::LagBalanced).map(str::to_owned));
     comments.extend(planned.drawbacks.iter().map(|drawback| format!("{}.", capital(drawback))));
     // The old assignor stays in the list, so one rolling restart leads back to it.
@@ -106,12 +107,17 @@ pub(crate) fn properties(planned: &Planned<'_>) -> String {
 
 /// A comment in a properties file. No name in it can begin another line.
 pub(crate) fn comment(text: &str) -> String {
-    format!("# {}", escaped(&safe(text)))
+    comment_for(Program::JAVA, text)
+}
+
+/// The same in the language of a program's settings, which may be source code.
+pub(crate) fn comment_for(program: &Program, text: &str) -> String {
+    program.syntax.comment(&escaped(&safe(text)))
 }
 
 /// The new class, and the current assignor, which restarted members need until the last one has that class.
 fn strategy(setup: Setup) -> String {
-    let setup = Setup { client: Client::Java, ..setup };
+    let setup = Setup { program: Program::JAVA, ..setup };
     setup.value(Assignor::LagBalanced).filter(|_| setup.assignor.is_some()).unwrap_or_else(|| {
         let java = "org.apache.kafka.clients.consumer";
         format!("{PLANNED_CLASS},{java}.RangeAssignor,{java}.CooperativeStickyAssignor")

@@ -8,7 +8,8 @@ pub(crate) fn suggestion(view: &View) -> Option<String> {
 }
 
 /// What to say if `--topic` leaves no group.
-pub(crate) const NO_READERS: &str = "No selected group reads a topic that matches --topic.";
+pub(crate) const NO_READERS: &str = "No selected group reads a topic that matches --topic. \
+    Spark, MirrorMaker's mirroring and Flink without checkpoints read without a group.";
 
 /// Whether a group has partitions of the selected topics, or may have some that lagtop could not read.
 pub(crate) fn may_read_selected_topics(group: &GroupView) -> bool {

@@ -58,7 +58,10 @@ fn a_flag_or_a_rule_names_the_client() {
     assert!(!spring.contains("become eager"), "{spring}");
 
     let misspelt = plan_of_input(&input, &["--assume-client", "serama"]);
-    assert!(misspelt.code == Some(2) && misspelt.err.contains("choose one of java, spring"), "{misspelt:?}");
+    assert!(
+        misspelt.code == Some(2) && misspelt.err.contains("choose one of java, librdkafka, sarama"),
+        "{misspelt:?}"
+    );
 }
 
 #[test]

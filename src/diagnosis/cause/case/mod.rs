@@ -1,7 +1,7 @@
 //! The input of a remedy: a group's view and its surroundings, with the questions that remedies ask of them.
 
 pub(super) mod absences;
-pub(super) mod frameworks;
+pub(super) mod expected_delay;
 pub(super) mod speeds;
 
 use std::cell::OnceCell;
@@ -15,6 +15,7 @@ use super::setting::timeout_with_margin;
 use super::what_changed::{ClusterTroubles, TimelineEvent, TimelineEventKind};
 use super::{Disturbance, Found, Planner, Retention, Setting};
 use crate::assign::client::Client;
+use crate::assign::program::Program;
 use crate::assign::{Assignor, Protocol};
 use crate::diagnosis::evidence::logs::LogStartTrend;
 use crate::diagnosis::evidence::{Drain, Reset, StartPosition};
@@ -28,7 +29,6 @@ use crate::diagnosis::view::{self, GroupView, MemberView, PartitionView};
 use crate::model::figures::count;
 use crate::model::{At, FetchQuota, GroupKind, MemberLog, Name, Wall};
 use absences::Absence;
-use frameworks::Framework;
 use speeds::MemberSpeeds;
 
 /// The inputs of a group's advice that are not part of the group's view.
@@ -79,10 +79,9 @@ pub(crate) struct Case<'a> {
     group: &'a GroupView,
     pub(super) context: &'a AdviceContext,
     pub(super) now: Wall,
-    pub(super) consumer_client_library: Client,
+    pub(super) program: &'static Program,
     pub(super) forecast: LagForecast<'a>,
     pub(super) planner: &'a dyn Planner,
-    pub(super) framework: &'static Framework,
     /// The members that left and came back in the last hour, oldest first.
     pub(super) member_absences: Vec<Absence<'a>>,
     pub(super) member_speeds: MemberSpeeds,
@@ -107,13 +106,12 @@ impl<'a> Case<'a> {
     pub(crate) fn new(
         group: &'a GroupView,
         context: &'a AdviceContext,
-        client: Client,
+        program: &'static Program,
         forecast: LagForecast<'a>,
         planner: &'a dyn Planner,
     ) -> Self {
         let (now, speeds) = (context.now, MemberSpeeds::default());
-        let (framework, absences) =
-            (frameworks::detect_framework(group), absences::member_absences_in_last_hour(group, client, now));
+        let absences = absences::member_absences_in_last_hour(group, program.library, now);
         let is_watched_long_enough = group
             .partitions
             .iter()
@@ -122,10 +120,9 @@ impl<'a> Case<'a> {
             group,
             context,
             now,
-            consumer_client_library: client,
+            program,
             forecast,
             planner,
-            framework,
             member_absences: absences,
             member_speeds: speeds,
             is_watched_long_enough,
@@ -355,7 +352,7 @@ impl<'a> Case<'a> {
     /// Adds a warning that killing a member can skip records, because Java's KIP-848 client may auto-commit a batch
     /// that it has not processed yet.
     pub(super) fn with_restart_data_loss_warning(&self, found: Found) -> Found {
-        if self.kind != GroupKind::Consumer || !matches!(self.consumer_client_library, Client::Java | Client::Unknown) {
+        if self.kind != GroupKind::Consumer || !matches!(self.program.library, Client::Java | Client::Unknown) {
             return found;
         }
         found.with_appended_sentence(
@@ -406,10 +403,10 @@ impl<'a> Case<'a> {
         self.kafka_tool_command("kafka-configs.sh", &["--describe", "--entity-type", "clients"])
     }
 
-    /// A phrase that tells the user where to check on the consumers: the framework's status page if it has one, or else
+    /// A phrase that tells the user where to check on the consumers: the program's status page if it has one, or else
     /// the fallback phrase `usual`.
     pub(super) fn where_to_check_status_or(&self, usual: &str) -> String {
-        self.framework.where_to_check_status(&self.id).unwrap_or_else(|| usual.to_owned())
+        self.program.where_to_check_status(&self.id).unwrap_or_else(|| usual.to_owned())
     }
 
     /// A command line for a Kafka tool such as `kafka-configs.sh`, quoted for a POSIX shell. `None` if no broker
@@ -436,7 +433,7 @@ impl<'a> Case<'a> {
     pub(super) fn may_ignore_its_commits(&self) -> bool {
         self.members.is_empty()
             && (self.simple || self.partitions.iter().any(|row| row.signs.alone))
-            && self.diagnosis().consumers.configured_library.is_none()
+            && self.diagnosis().consumers.configured_program.is_none_or(|program| program.keeps_own_position)
     }
 
     /// A `kafka-consumer-groups.sh` command for this group.

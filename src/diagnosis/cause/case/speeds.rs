@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::assign::reading::CommitBatch;
+use crate::assign::program::reading::CommitBatch;
 use crate::diagnosis::cause::Case;
 use crate::diagnosis::cause::lag_rise::RiseCause;
 use crate::diagnosis::evidence::{Direction, Drain};
@@ -139,7 +139,7 @@ impl Case<'_> {
     /// How long a member needs at its measured speed for one default poll of its waiting records, if its client finishes
     /// a poll before it commits or rejoins.
     pub(in crate::diagnosis::cause) fn batch_time(&self, member: usize) -> Option<Duration> {
-        let CommitBatch::Poll = self.consumer_client_library.reading_model().batch? else { return None };
+        let CommitBatch::Poll = self.program.reading.batch? else { return None };
         let member = self.members.get(member)?;
         let records = (member.totals.lag as f64).min(DEFAULT_MAX_POLL_RECORDS);
         Duration::try_from_secs_f64(records / member.capacity?).ok().map(|time| time.min(PATIENCE))

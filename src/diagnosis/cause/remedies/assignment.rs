@@ -23,17 +23,17 @@ use crate::model::{GroupKind, Name};
 /// Adds to the advice the client setting that selects the new assignor (`to`), and any cautions about the switch. For
 /// an unknown client library, only the setting's name is given, because each library spells the value differently.
 fn with_assignor_setting(case: &Case<'_>, found: Found, to: Assignor) -> Found {
-    let client = case.consumer_client_library;
+    let program = case.program;
     let found = found.with_figure("assignor", &Name::new(to.kafka_name()));
     let topics = case.partitions.chunk_by(|a, b| a.topic == b.topic).count();
-    let setup = Setup { client, assignor: case.assignor(), topics, ..case.consumer_setup() };
-    let Some(((name, _), value)) = client.setting(to).zip(setup.value(to)) else { return found };
+    let setup = Setup { program, assignor: case.assignor(), topics, ..case.consumer_setup() };
+    let Some(((name, _), value)) = program.setting(to).zip(setup.value(to)) else { return found };
     let setting =
-        if client.knows_value(to) { Setting::with_exact_value(name, &value) } else { Setting::without_value(name) };
+        if program.knows_value(to) { Setting::with_exact_value(name, &value) } else { Setting::without_value(name) };
     let found = setup
         .cautions(to)
         .fold(found.with_setting(setting.with_current_value(case.assignor.as_ref())), Found::with_appended_sentence);
-    let found = match (client, to) {
+    let found = match (program.library, to) {
         (Client::Java, Assignor::LagBalanced) => found,
         (_, Assignor::LagBalanced) => {
             match case
@@ -121,8 +121,8 @@ pub(in crate::diagnosis::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> 
         .with_supporting_fact_kind(SupportingFactKind::Load)
         .with_triggering_event(case.produce_rate_rise_event());
     let mut found = found.with_figure("moves", row.moved_partition_count).with_figure("more_members", adds);
-    if let Some(client) = row.failing_library {
-        let name = client.name();
+    if let Some(library) = row.failing_library {
+        let name = library.title;
         found = found.with_appended_sentence(&format!(
             "With {name}, the busy partitions would stay together: name your library with --assume-client."
         ));
@@ -156,7 +156,7 @@ pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
 pub(in crate::diagnosis::cause) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
     let eager = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky];
     case.assignor().filter(|own| case.kind == GroupKind::Classic && eager.contains(own))?;
-    case.consumer_client_library.setting(Assignor::CooperativeSticky)?;
+    case.program.setting(Assignor::CooperativeSticky)?;
     // Rebalances up to the last slow poll or crash loop had another cure.
     let cured = case
         .member_absences
@@ -228,7 +228,7 @@ pub(in crate::diagnosis::cause) fn advise_on_idle_members(case: &Case<'_>) -> Op
 }
 
 fn advise_assignor_for_idle_members(case: &Case<'_>) -> Option<Found> {
-    let (own, client) = (case.assignor()?, case.consumer_client_library);
+    let (own, client) = (case.assignor()?, case.program.library);
     // Range has left nobody out of partitions that it has not dealt yet.
     if case.partitions.iter().any(|partition| partition.owner.is_none() && partition.subscribed == Some(true)) {
         return None;
@@ -243,7 +243,7 @@ fn advise_assignor_for_idle_members(case: &Case<'_>) -> Option<Found> {
         Assignor::Range if listed.is_some() => listed,
         Assignor::Range
             if !matches!(client, Client::Unknown | Client::Sarama)
-                && client.setting(Assignor::CooperativeSticky).is_some() =>
+                && case.program.setting(Assignor::CooperativeSticky).is_some() =>
         {
             Some(Assignor::CooperativeSticky)
         }
@@ -251,6 +251,9 @@ fn advise_assignor_for_idle_members(case: &Case<'_>) -> Option<Found> {
         Assignor::ServerRange => Some(Assignor::Uniform),
         _ => return None,
     };
+    if better.is_some_and(|better| case.program.setting(better).is_none()) {
+        return None;
+    }
     let members = plural(idle, "member");
     let found = if let Some(better) = better {
         let text = format!("Switch to the {better} assignor, to use the {members} that range leaves out.");

@@ -2,6 +2,7 @@
 
 use super::partitions::HOT_PARTITION;
 use super::slowness::SHARED_BOTTLENECK;
+use crate::assign::program::{Program, Scaling};
 use crate::diagnosis::cause::case::speeds::{
     OwnerRates, handled_load_with_as_few_members, is_overloaded, lacks_capacity,
 };
@@ -34,7 +35,8 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
            Scale to the advised number of members. Figures: `members`, `most`, `drain_within_ms`, `to_fall` and \
            `in_time` (the members that shrink the lag, and that clear it in time), `first_step` (the number at which \
            the throughput must have risen), `target` (the number that Do names), `topic` (of the pool), `cured` and \
-           `late` (partitions, if it cures a part). Settings: `tasks.max`, `num.stream.threads`.",
+           `late` (partitions, if it cures a part). Settings: those that add members to the [program](programs.md), \
+           such as `tasks.max`.",
 };
 
 pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found> {
@@ -81,12 +83,29 @@ pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found
         .with_figure("members", scope.member_count)
         .with_supporting_fact_kind(SupportingFactKind::Load)
         .with_triggering_event(case.produce_rate_rise_event());
-    Some(match case.framework.member_count_setting {
-        Some(setting) => found
-            .with_appended_sentence(&format!("Members are added with {setting}."))
-            .with_setting(Setting::without_value(setting)),
-        None => found,
-    })
+    Some(with_way_to_add_members(case, found))
+}
+
+/// Says how the group's program gets more members.
+fn with_way_to_add_members(case: &Case<'_>, found: Found) -> Found {
+    match case.program.scaling {
+        // Spring's client ids are those of the Java client.
+        Scaling::Processes if case.program == Program::JAVA => {
+            found.with_appended_sentence("With Spring, the listener's concurrency adds members too.")
+        }
+        Scaling::Processes => found,
+        Scaling::Setting(name) => found
+            .with_appended_sentence(&format!("Members are added with {name}."))
+            .with_setting(Setting::without_value(name)),
+        // Without the second setting, the step would make things worse, so Do itself must name it.
+        Scaling::SettingWith(name, (switch, value)) => {
+            let next_step = format!("{}, with {name} and {switch}={value}", found.next_step.trim_end_matches('.'));
+            let needs = format!("Members are added with {name}, and only work side by side with {switch}={value}.");
+            Found { next_step, ..found.with_appended_sentence(&needs) }
+                .with_setting(Setting::without_value(name))
+                .with_setting(Setting::with_exact_value(switch, &value))
+        }
+    }
 }
 
 /// Whether members that keep up could take over from those that are behind, and might have room enough. Only a forecast

@@ -10,7 +10,7 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{DepartedMember, DepartureCause};
 use crate::diagnosis::verdict::rules;
 use crate::diagnosis::view::PartitionView;
-use crate::model::figures::{and_more, duration, times};
+use crate::model::figures::{and_more, capital, duration, times};
 use crate::model::{GroupKind, Name, millis};
 
 /// The longest time that a member may be away for lagtop to advise a session timeout that outlasts it. A longer timeout
@@ -65,7 +65,7 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
 };
 
 pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
-    let client = case.consumer_client_library;
+    let client = case.program.library;
     // aiokafka's rebalance timeout is not its poll interval.
     let limit_of = |absence: &Absence<'_>| {
         if client == Client::Aiokafka { None } else { absence.departed_member.why.rebalance_timeout }
@@ -96,12 +96,9 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     }
     // A KIP-848 member may need two polls to give up a partition, and the same timeout limits that.
     let value = timeout_with_margin(if case.kind == GroupKind::Consumer { 2 * busy } else { busy });
-    let dialect = client.dialect();
-    let (name, who) = (
-        dialect.poll_interval,
-        format!("{}{}", case.short_member_name(&gone.who), and_more(count_distinct_clients(&removed) - 1)),
-    );
-    let less = dialect.poll_records.map_or_else(|| "do less work per poll".to_owned(), |name| format!("lower {name}"));
+    let (name, batch_size) = (case.program.settings.poll_interval, case.program.settings.batch_size);
+    let who = format!("{}{}", case.short_member_name(&gone.who), and_more(count_distinct_clients(&removed) - 1));
+    let less = batch_size.map_or_else(|| "do less work per poll".to_owned(), |name| format!("lower {name}"));
     // Batches do not grow too large for all members at the same moment, unless a burst fills them all.
     let has_input_risen = case.produce_rate_rise_event().is_some();
     let is_outage = !has_input_risen
@@ -123,28 +120,32 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
             let why = format!("{who} probably took up to {took} between polls; limit {now}");
             (format!("{who} probably took up to {took} between two polls"), why)
         };
-        Found::new(format!("Raise {name} to {to} (now {now}), or {less}: {evidence}."))
-            .with_cause_and_action_summary(why, format!("Raise {name} to {to}, or {less}"))
-            .with_figure("longest_ms", busy)
-            .with_figure("limit_ms", limit)
-            .with_setting(Setting::with_minimum_duration(name, value).with_current_value(Some(millis(limit))))
+        let found = match name {
+            Some(name) => Found::new(format!("Raise {name} to {to} (now {now}), or {less}: {evidence}."))
+                .with_cause_and_action_summary(why, format!("Raise {name} to {to}, or {less}"))
+                .with_setting(Setting::with_minimum_duration(name, value).with_current_value(Some(millis(limit)))),
+            None => Found::new(format!("{}: {evidence}.", capital(&less)))
+                .with_cause_and_action_summary(why, capital(&less)),
+        };
+        found.with_figure("longest_ms", busy).with_figure("limit_ms", limit)
     } else {
         // Members that go together have left once.
         let times = times(removed.chunk_by(|a, b| a.left_at == b.left_at).count());
-        Found::new(format!(
-            "Check the log of {who} for a poll timeout, then raise {name} or {less}: members left and came back \
-             {times}. \
-             Restarts can look the same."
+        let step = name.map_or_else(|| less.clone(), |name| format!("raise {name} or {less}"));
+        let mut found = Found::new(format!(
+            "Check the log of {who} for a poll timeout, then {step}: members left and came back {times}. Restarts can \
+             look the same."
         ))
         .with_cause_and_action_summary(
             format!("{who} left and came back {times}: slow polls or restarts"),
-            format!("If the log shows a poll timeout, raise {name} or {less}"),
-        )
-        .with_setting(Setting::without_value(name))
+            format!("If the log shows a poll timeout, {step}"),
+        );
+        found.settings.extend(name.map(Setting::without_value));
+        found
     };
     let mut found = found.with_names_to_shorten(client_id_and_host(gone)).with_figure("removed", removed.len());
     if !is_outage {
-        found.settings.extend(dialect.poll_records.map(Setting::without_value));
+        found.settings.extend(batch_size.map(Setting::without_value));
     }
     // One eviction may be an accident. But after a burst, the next owner gets the same full batch.
     let is_series = removed.len() > 1
@@ -228,7 +229,7 @@ fn absences_fixable_by_longer_session<'a>(
     let absences = case
         .member_absences
         .iter()
-        .filter(|absence| absence.departure_cause(case.consumer_client_library) == reason && !explained(absence));
+        .filter(|absence| absence.departure_cause(case.program.library) == reason && !explained(absence));
     let silent = absences.map(|absence| {
         let unnoticed =
             if reason == DepartureCause::Crashed { absence.departed_member.why.session_timeout } else { None };
@@ -267,11 +268,10 @@ pub(in crate::diagnosis::cause) fn session_timeout(case: &Case<'_>) -> Option<Fo
     let (&Absence { departed_member: gone, .. }, absence) =
         expired.iter().copied().max_by_key(|(_, absence)| *absence)?;
     let (session, (name, _)) = (gone.why.session_timeout?, session_timeout_and_cap_names(case)?);
-    let (value, client) = (timeout_with_margin(absence), case.consumer_client_library);
+    let (value, client) = (timeout_with_margin(absence), case.program.library);
     // Share and streams groups have no static members.
     let dynamic = gone.who.instance_id.is_none() && case.kind.is_consumer();
-    let instance_id =
-        if dynamic && !case.framework.failure_looks_like_shutdown { client.dialect().instance_id } else { None };
+    let instance_id = if dynamic { case.program.settings.instance_id } else { None };
     let caveat = match instance_id {
         Some(instance_id) => Some(format!("A restarted member also needs a {instance_id} of its own.")),
         None if client == Client::KafkaJs => Some("kafkajs sends no heartbeat while a handler runs.".to_owned()),
@@ -353,9 +353,7 @@ pub(in crate::diagnosis::cause) fn advise_graceful_shutdown(case: &Case<'_>) -> 
 /// default. Members of classic groups choose their own timeout; other members get it from the group's configuration.
 fn session_timeout_and_cap_names(case: &Case<'_>) -> Option<(&'static str, Option<&'static str>)> {
     match case.kind {
-        GroupKind::Classic | GroupKind::Other(_) => {
-            Some((case.consumer_client_library.dialect().session_timeout, None))
-        }
+        GroupKind::Classic | GroupKind::Other(_) => Some((case.program.settings.session_timeout?, None)),
         GroupKind::Consumer => Some(("consumer.session.timeout.ms", Some("group.consumer.max.session.timeout.ms"))),
         GroupKind::Share => Some(("share.session.timeout.ms", Some("group.share.max.session.timeout.ms"))),
         GroupKind::Streams => Some(("streams.session.timeout.ms", Some("group.streams.max.session.timeout.ms"))),
@@ -370,7 +368,7 @@ fn with_longer_session_timeout(case: &Case<'_>, found: Found, gone: &DepartedMem
     let found = found.with_setting(
         Setting::with_minimum_duration(name, value).with_current_value(gone.why.session_timeout.map(millis)),
     );
-    let client = case.consumer_client_library;
+    let client = case.program.library;
     let may_be_librdkafka = matches!(client, Client::Librdkafka | Client::Unknown);
     Some(match (cap, gone.why.rebalance_timeout) {
         (Some(cap), _) if value > DEFAULT_MAX_SESSION_TIMEOUT => found
@@ -380,7 +378,7 @@ fn with_longer_session_timeout(case: &Case<'_>, found: Found, gone: &DepartedMem
             ))
             .with_setting(Setting::with_minimum_duration(cap, value)),
         (None, Some(interval)) if may_be_librdkafka && value > interval => {
-            let name = client.dialect().poll_interval;
+            let name = case.program.settings.poll_interval?;
             found
                 .with_appended_sentence(&format!("librdkafka needs {name} to be at least as long."))
                 .with_setting(Setting::with_minimum_duration(name, value).with_current_value(Some(millis(interval))))
@@ -407,17 +405,13 @@ pub(in crate::diagnosis::cause) fn advise_static_membership(case: &Case<'_>) -> 
     if !case.kind.is_consumer() {
         return None;
     }
-    let instance_id = case.consumer_client_library.dialect().instance_id?;
+    let instance_id = case.program.settings.instance_id?;
     let is_static = case.members.iter().any(|member| member.instance_id.is_some());
     // One stop of the whole group is no habit, and an instance id would only hide a crash loop.
     let (first, last) = case.member_absences.first().zip(case.member_absences.last())?;
     let emptied = case.rebalances.list.iter().any(|rebalance| rebalance.emptied && rebalance.ended >= first.left_at);
     let stopped_once = emptied && last.left_at <= first.left_at.plus(first.time_until_rejoin);
-    if is_static
-        || case.framework.failure_looks_like_shutdown
-        || stopped_once
-        || case.member_absences.iter().any(Absence::is_crash_loop)
-    {
+    if is_static || stopped_once || case.member_absences.iter().any(Absence::is_crash_loop) {
         return None;
     }
     // A static member that is scaled away keeps its partitions until its session ends, and nobody reads them.

@@ -84,7 +84,7 @@ pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Fo
     let reason = skips.leading_kind.skip_reason();
     let may_have_started_over = !matches!(reason, Some(SkipReason::OffsetReset | SkipReason::Leap));
     if may_have_started_over {
-        found = found.with_setting(Setting::without_value(case.consumer_client_library.dialect().offset_reset));
+        found = found.with_setting(Setting::without_value(case.program.settings.offset_reset));
     }
     if skips.all.gone > 0 {
         if case.resumes_at_oldest() && case.given_offset_reset().is_none() {
@@ -115,7 +115,7 @@ pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Fo
 }
 
 fn step_after_skip(case: &Case<'_>, skips: &Skips) -> String {
-    let offset_reset = case.consumer_client_library.dialect().offset_reset;
+    let offset_reset = case.program.settings.offset_reset;
     let log = case.where_to_check_status_or("its log");
     let is_readable = skips.readable.lost_or_possibly_skipped() > 0;
     match skips.leading_kind {

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::assign::client::Client;
 use crate::diagnosis::cause::{
     AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind,
 };
@@ -35,7 +34,7 @@ pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
 };
 
 pub(in crate::diagnosis::cause) fn surplus_members(case: &Case<'_>) -> Option<Found> {
-    if case.framework.has_standby_tasks && case.kind != GroupKind::Streams {
+    if case.program.has_standby_tasks && case.kind != GroupKind::Streams {
         return None;
     }
     let has_pools = case.members.windows(2).any(|pair| pair[0].subscription != pair[1].subscription);
@@ -57,8 +56,9 @@ pub(in crate::diagnosis::cause) fn surplus_members(case: &Case<'_>) -> Option<Fo
     let surplus = members.checked_sub(most).filter(|surplus| *surplus > 0)?;
     let are = if surplus == 1 { "is" } else { "are" };
     let fewer = case
-        .framework
-        .member_count_setting
+        .program
+        .scaling
+        .setting()
         .map_or_else(|| format!("stop {}", plural(surplus, "member")), |setting| format!("lower {setting}"));
     let text = format!(
         "{}, or add {}: {surplus} of {members} members{pool} {are} surplus.",
@@ -147,10 +147,12 @@ pub(in crate::diagnosis::cause) fn blame_rebalances_on_topic_changes(case: &Case
 impl Case<'_> {
     /// Explains where a new group id starts to read and how to copy the offsets, for advice that creates a new group.
     pub(super) fn new_group_offsets_warning(&self) -> String {
-        let start = match self.consumer_client_library {
-            Client::Unknown => "most clients start at the end and skip the backlog, and some read all records again",
-            client if client.starts_at_oldest() => "it starts at the oldest record, and processes everything again",
-            _ => "it starts at the end, and skips the backlog",
+        let start = if !self.program.is_known() {
+            "most clients start at the end and skip the backlog, and some read all records again"
+        } else if self.program.starts_at_oldest {
+            "it starts at the oldest record, and processes everything again"
+        } else {
+            "it starts at the end, and skips the backlog"
         };
         format!(
             "A new group id has no commits, so by default {start}. Stop the members, export the offsets with \

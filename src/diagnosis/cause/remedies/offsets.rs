@@ -151,14 +151,14 @@ fn cause_other_than_bad_record(case: &Case<'_>, stopped: &PartitionView) -> Opti
         return Some((why, format!("Check that the process that reads {name} is running")));
     }
     if stopped.owner.is_some_and(|owner| case.member_progress(owner).commits_rarely_at_log_end)
-        && !case.framework.buffers_before_commit
+        && !case.program.buffers_before_commit
     {
         let why = format!("{name} stands still, but its owner commits rarely, and then up to the end of the log");
         return Some((why, "Check whether it commits only some records, or is stuck at one".to_owned()));
     }
     let input = stopped.produce_rate()?;
     let is_quiet = case.partitions.iter().any(|other| other.produce_rate() > Some(2.0 * input));
-    (case.framework.buffers_before_commit && is_quiet).then(|| {
+    (case.program.buffers_before_commit && is_quiet).then(|| {
         let why = format!("{name} gets few records, so the sink may still be buffering them");
         (why, "Check the connector's flush size, and let it rotate by time or raise the group's time-lag".to_owned())
     })
@@ -275,7 +275,7 @@ pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Optio
     let found = Found { cause_summary: Some(why), ..Found::new(text) }.with_names_to_shorten([&partition.topic]);
     let found = found.with_figure("partitions", finding.count).with_figure("held", retained);
     let found = found.with_command(reset_offsets_command(case, partition, &["--to-earliest"]));
-    Some(found.with_setting(Setting::without_value(case.consumer_client_library.dialect().offset_reset)))
+    Some(found.with_setting(Setting::without_value(case.program.settings.offset_reset)))
 }
 
 /// The number of records in the partition's log: the log end offset minus the log start offset.
@@ -320,7 +320,7 @@ pub(in crate::diagnosis::cause) fn commits_nothing(case: &Case<'_>) -> Option<Fo
     if case.members.is_empty() || is_new_group(case) || written <= 0.0 {
         return None;
     }
-    let auto_commit = case.consumer_client_library.dialect().auto_commit;
+    let auto_commit = case.program.settings.auto_commit;
     let check = auto_commit.unwrap_or("how the application commits");
     let mut found = Found::new(format!("Check {check}: no member commits, so the group's progress is unknown."));
     found.settings.extend(auto_commit.map(|name| Setting::with_exact_value(name, &true)));
@@ -354,7 +354,7 @@ pub(in crate::diagnosis::cause) fn partitions_without_commit(case: &Case<'_>) ->
         return None;
     }
     let records: u128 = waiting.iter().filter_map(|partition| retained_record_count(partition)).sum();
-    let reset = case.consumer_client_library.dialect().offset_reset;
+    let reset = case.program.settings.offset_reset;
     let text = format!(
         "Check {reset}: {}{} has no commit, so latest skips {} records, and earliest reads them.",
         first.name(),

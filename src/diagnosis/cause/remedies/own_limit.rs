@@ -31,7 +31,7 @@ pub(in crate::diagnosis::cause) fn partition_at_its_throughput_limit(case: &Case
     let limit = held.limits.iter().filter(stays_late).max_by_key(|limit| backlog(limit))?;
     let (topic, number) = (&basis.input.topics.get(limit.partition.topic as usize)?.name, limit.partition.partition);
     let (input, speed) = (input(limit), limit.per_second);
-    let evidence = if case.consumer_client_library.reads_partitions_in_parallel() {
+    let evidence = if case.program.reads_partitions_in_parallel() {
         "sarama runs one handler for each partition"
     } else {
         "it got no faster when it lost its neighbours"

@@ -33,7 +33,7 @@ pub(crate) const RESTORING_STATE_STORES: Remedy = Remedy {
 
 pub(in crate::diagnosis::cause) fn wait_for_state_restore(case: &Case<'_>) -> Option<Found> {
     let is_behind = case.is_behind() || case.has_stopped();
-    if !(case.framework.has_standby_tasks || case.kind == GroupKind::Streams)
+    if !(case.program.has_standby_tasks || case.kind == GroupKind::Streams)
         || !is_behind
         || case.context.was_stuck_before_owner_changed
         || case.judgement.severity > Severity::Warn
@@ -105,7 +105,8 @@ pub(in crate::diagnosis::cause) fn shared_instance_id(case: &Case<'_>) -> Option
     if !goes_on || stopped_before || case.finding_and_worst_partition(&rules::NO_MEMBERS).is_some() {
         return None;
     }
-    let setting = case.consumer_client_library.dialect().instance_id?;
+    // The group has static members, even if the program offers no way to give each its own id.
+    let setting = case.program.settings.instance_id.unwrap_or("group.instance.id");
     let why = format!("Probably a shared instance id: {id} was replaced {} times in {}", times.len(), duration(first));
     let found = Found::from_cause_and_action(
         why,

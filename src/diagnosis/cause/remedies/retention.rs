@@ -75,7 +75,7 @@ pub(in crate::diagnosis::cause) fn retention(case: &Case<'_>) -> Option<Found> {
     if readable == 0 || !may_skip || !can_be_prevented {
         return if case.is_watched_long_enough { raise } else { None };
     }
-    let (first, setting) = (expired.first()?, case.consumer_client_library.dialect().offset_reset);
+    let (first, setting) = (expired.first()?, case.program.settings.offset_reset);
     let gone = match case.totals.lost {
         1 => "1 offset is gone".to_owned(),
         lost => format!("{} records are gone", count(lost)),

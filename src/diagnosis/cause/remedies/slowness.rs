@@ -137,7 +137,7 @@ pub(in crate::diagnosis::cause) fn advise_on_ineffective_scale_out(case: &Case<'
     let found = shared_bottleneck_advice(case, &evidence, Some(output))
         .with_figure("members_before", from)
         .with_figure("members", to);
-    if case.consumer_client_library.reads_partitions_in_parallel() {
+    if case.program.reads_partitions_in_parallel() {
         let other =
             "If those are fine, speed up the handlers: sarama runs one for each partition, whatever the members.";
         return Some(found.with_appended_sentence(other).with_alternative_cause(&HOT_PARTITION));

@@ -220,7 +220,7 @@ pub(in crate::diagnosis::cause) fn no_consumers(case: &Case<'_>) -> Option<Found
         .with_appended_sentence(&format!("If it is not, check the assignor and who may read {topic}."))
     } else if *rule == rules::NOT_SUBSCRIBED {
         unsubscribed_topic_advice(case, partition)
-    } else if case.framework.failure_looks_like_shutdown {
+    } else if case.program.failure_looks_like_shutdown {
         Found::new(format!(
             "Check {}: a failed task leaves the group like a stopped one.",
             case.where_to_check_status_or("its log")
@@ -274,10 +274,10 @@ fn describe_how_to_force_rebalance(case: &Case<'_>, restart: &'static str) -> &'
 fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Found> {
     let is_new = |partition: &&PartitionView| partition.has_finding(&rules::NO_OWNER) && partition.commit.is_none();
     let new: Vec<&PartitionView> = case.partitions.iter().filter(is_new).collect();
-    let (first, reset) = (new.first()?, case.consumer_client_library.dialect().offset_reset);
+    let (first, reset) = (new.first()?, case.program.settings.offset_reset);
     let records: u128 = new.iter().filter_map(|partition| retained_record_count(partition)).sum();
     let why = format!("{}{} has no owner and no commit: it is probably new", first.name(), and_more(new.len() - 1));
-    if let Some(watch) = case.consumer_client_library.dialect().watch_partitions {
+    if let Some(watch) = case.program.settings.watch_partitions {
         let action = format!("Set {watch} to true, and restart the members: they see no new partitions without it");
         let found = Found::from_cause_and_action(why, action)
             .with_appended_sentence("By default, they then read those from the oldest record.");

@@ -53,7 +53,7 @@ pub(in crate::diagnosis::cause) fn where_to_look(case: &Case<'_>) -> Option<Foun
     let found =
         Found { full_text: format!("Cause unknown.{} {action}.", seen.unwrap_or_default()), ..Found::new(action) };
     let found = if judgement.verdict == Verdict::Rewound { found } else { case.with_quota_hint(found) };
-    let status = case.framework.where_to_check_status(&case.id);
+    let status = case.program.where_to_check_status(&case.id);
     Some(status.into_iter().fold(found, |found, status| found.with_appended_sentence(&format!("Begin with {status}."))))
 }
 
@@ -193,7 +193,7 @@ pub(super) fn ask_for_auto_offset_reset_value(case: &Case<'_>) -> Option<Found> 
         count(records),
         plural(partitions, "partition")
     );
-    let setting = case.consumer_client_library.dialect().offset_reset;
+    let setting = case.program.settings.offset_reset;
     Some(Found::from_cause_and_action(
         why,
         format!("Look up its {setting}, and pass that as --assume-reset to get a forecast"),

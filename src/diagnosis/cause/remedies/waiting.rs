@@ -5,8 +5,8 @@ use std::time::Duration;
 use super::capacity::MORE_MEMBERS;
 use super::stopped::SILENT_MEMBERS;
 use super::unexplained::ask_for_auto_offset_reset_value;
-use crate::assign::reading::CommitBatch;
-use crate::diagnosis::cause::case::frameworks::ExpectedDelay;
+use crate::assign::program::reading::CommitBatch;
+use crate::diagnosis::cause::case::expected_delay::ExpectedDelay;
 use crate::diagnosis::cause::lag_rise::RiseCause;
 use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
 use crate::diagnosis::evidence::Drain;
@@ -19,7 +19,7 @@ use crate::diagnosis::view::PartitionView;
 use crate::model::GroupKind;
 use crate::model::figures::{capital, duration, plural, rate};
 
-/// The age of the unread records is steady in a whole topic, or the group's framework waits by design. A steady age
+/// The age of the unread records is steady in a whole topic, or the group reads a retry topic. A steady age
 /// does not count if the group was fine until its lag rose, or if it reads less than it receives. A group that reads
 /// exactly as much as it receives looks the same. If you add members and the age stays the same, the delay is probably
 /// intended.
@@ -45,9 +45,9 @@ pub(in crate::diagnosis::cause) fn waits_on_purpose(case: &Case<'_>) -> Option<F
     let is_growing = case.judgement.severity == Severity::Critical;
     let scaled = case.last_scale_out().filter(|change| change.after.is_some());
     let level = if is_growing || scaled.is_some_and(Change::has_raised_consume_rate) { None } else { level };
-    let (why, is_proven) = match (case.framework.expected_delay, scaled.map(|change| change.members)) {
+    let (why, is_proven) = match (case.expected_delay(), scaled.map(|change| change.members)) {
         _ if !WAITS_ON_PURPOSE.addressed_rules.contains(case.rule_behind_verdict()?) => return None,
-        (Some(ExpectedDelay::ByDesign(why)), _) => (why.to_owned(), true),
+        (Some(ExpectedDelay::RetryTopic), _) => ("A retry topic waits on purpose".to_owned(), true),
         (Some(ExpectedDelay::CommitsTrail), _) if !is_growing => {
             return Some(advice_for_commits_without_members(case, level));
         }
@@ -110,7 +110,7 @@ pub(in crate::diagnosis::cause) fn wait_for_handover(case: &Case<'_>) -> Option<
 
 /// Explains the silence of members that took a burst in one batch. They may also hang, so the advice has a deadline.
 pub(in crate::diagnosis::cause) fn wait_for_fetched_batch(case: &Case<'_>) -> Option<Found> {
-    let batch = case.consumer_client_library.reading_model().batch?;
+    let batch = case.program.reading.batch?;
     if batch == CommitBatch::Poll || case.rule_behind_verdict()? != &rules::NO_TREND {
         return None;
     }

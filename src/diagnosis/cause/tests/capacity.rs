@@ -71,7 +71,10 @@ fn a_scale_out_is_tried_awaited_and_judged() {
     scene.context.identities = vec![MemberIdentity { client_id: "pay".into(), ..MemberIdentity::default() }];
     assert!(scene.says("shared_limit").unwrap().contains("or pay's fetch quota of 2kB/s."));
     scene.context.changes[0].before = Some(500.0);
-    assert_eq!(scene.says("more_members").unwrap(), "Scale from 2 to 8 members, to clear the lag within 30m.");
+    assert_eq!(
+        scene.says("more_members").unwrap(),
+        "Scale from 2 to 8 members, to clear the lag within 30m.".to_owned() + OR_CONCURRENCY
+    );
 }
 
 #[test]

@@ -5,14 +5,13 @@ use crate::diagnosis::verdict::{Position, Readers, Records};
 #[test]
 fn connect_has_its_own_settings_and_status() {
     let mut scene = Scene::new();
-    scene.context.group = "connect-orders".into();
+    (scene.context.group, scene.context.program) = ("connect-orders".into(), "connect".parse().unwrap());
     let nobody = Readers::NoMembers { lag: Records::default(), growing: true };
     scene.finds(Verdict::Stopped, Severity::Critical, nobody, 0);
     assert!(scene.says("no_consumers").unwrap().contains("(GET /connectors/orders/status): a failed task"));
 
     let mut scene = Scene::new();
-    scene.context.identities =
-        vec![MemberIdentity { client_id: "connector-consumer-orders-0".into(), ..Default::default() }];
+    scene.context.program = "connect".parse().unwrap();
     scene.in_trouble();
     scene.partitions[0].lag = PartitionLag::Known(9000);
     (scene.drain, scene.needed) = (Drain::Never, Some(Needed { to_fall: Some(3), in_time: Some(3), most: 12 }));
@@ -23,12 +22,12 @@ fn connect_has_its_own_settings_and_status() {
 
 #[test]
 fn the_setting_of_a_kip_848_group_has_the_prefix_of_its_framework() {
-    for (stack, name) in [
+    for (program, name) in [
         ("connect", "consumer.override.group.remote.assignor"),
         ("spring", "spring.kafka.consumer.properties.group.remote.assignor"),
     ] {
         let mut scene = Scene::new();
-        (scene.kind, scene.context.named) = (GroupKind::Consumer, stack.parse().ok());
+        (scene.kind, scene.context.program) = (GroupKind::Consumer, program.parse().unwrap());
         scene.members[1].idle = Some(crate::diagnosis::rebalances::IdleReason::LeftOut);
         assert_eq!(scene.value(name).as_deref(), Some("uniform"));
     }

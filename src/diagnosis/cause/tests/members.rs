@@ -36,7 +36,10 @@ fn a_lag_that_grows_needs_more_members() {
     assert_eq!(scene.says("more_members"), None, "it is gone in time");
     scene.drain = Drain::In(seconds(7200));
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(4), most: 6 });
-    assert_eq!(scene.says("more_members").unwrap(), "Scale from 2 to 4 members, to clear the lag within 30m.");
+    assert_eq!(
+        scene.says("more_members").unwrap(),
+        "Scale from 2 to 4 members, to clear the lag within 30m.".to_owned() + OR_CONCURRENCY
+    );
     scene.rows = vec![PlanOption { added_members: 2, ..row(plan::PlannedChange::Members(4), seconds(2880)) }];
     assert!(scene.says("more_members").unwrap().ends_with("to clear the lag in 48m."), "as the option says");
     scene.partitions[0].lag = PartitionLag::Known(6);

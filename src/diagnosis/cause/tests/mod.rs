@@ -18,6 +18,7 @@ use super::setting::timeout_with_margin;
 use super::*;
 use crate::assign::Assignor;
 use crate::assign::client::Client;
+use crate::assign::program::Program;
 use crate::diagnosis::evidence::{Direction, Drain, LagTotals, PartitionLag, TimeLag};
 use crate::diagnosis::plan::{self, Needed, Options, Outcome, PlanOption, SlowMember};
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -60,12 +61,13 @@ struct Scene {
     context: Context,
 }
 
+const OR_CONCURRENCY: &str = " With Spring, the listener's concurrency adds members too.";
+
 /// What a scene sets in the view, beyond a [`Situation`]. Lists are in the order of the members or the partitions.
 #[derive(Default)]
 struct Context {
     group: Name,
-    client: Client,
-    named: Option<crate::assign::stack::Stack>,
+    program: &'static Program,
     identities: Vec<MemberIdentity>,
     subscriptions: Vec<Option<TopicSet>>,
     kept_up_with: Vec<Option<f64>>,
@@ -91,7 +93,8 @@ struct Backlog {
 impl Context {
     fn apply(&self, group: &mut GroupView, context: &mut AdviceContext) {
         (group.id, group.changes, group.lag_rise) = (self.group.clone(), self.changes.clone(), self.lag_rise.clone());
-        group.diagnosis_mut().consumers.configured_library = self.named;
+        group.diagnosis_mut().consumers.configured_program =
+            Some(self.program).filter(|program| program.is_known() && **program != *Program::JAVA);
         (context.bootstrap_address, context.fetch_quotas) = (Some("b:9092".into()), Arc::clone(&self.fetch_quotas));
         let [rebalance_timeout_ms, session_timeout_ms] =
             [self.rebalance_timeout, self.session_timeout].map(|time| Some(millis(time?) as i32));
@@ -155,7 +158,7 @@ impl Scene {
             needed: None,
             rows: Vec::new(),
             slow_member: None,
-            context: Context { group: "my group".into(), client: Client::Java, ..Context::default() },
+            context: Context { group: "my group".into(), program: Program::JAVA, ..Context::default() },
         }
     }
 
@@ -210,7 +213,7 @@ impl Scene {
         let options =
             Options::from_rated_options([situation.rows(), self.rows.clone()].concat(), situation.drain_within);
         let forecast = LagForecast { drain_time: self.drain, plan_options: &options, slow_member: self.slow_member };
-        let all = Case::new(&group, &context, self.context.client, forecast, self).advise();
+        let all = Case::new(&group, &context, self.context.program, forecast, self).advise();
         for (_, action) in all.iter().map(|advice| advice.cause_and_action_summary(ToString::to_string)) {
             assert!(!action.contains(". ") && action.len() <= 2 * 74, "not one sentence of two lines: {action}");
         }
@@ -227,7 +230,7 @@ impl Scene {
     fn says(&self, remedy: &str) -> Option<String> {
         let given = self.advice().into_iter().find(|advice| advice.remedy == remedy)?;
         let row = REMEDIES.iter().find(|known| known.name == remedy)?.docs;
-        let settings = if self.context.client == Client::Java { &given.found.settings[..] } else { &[] };
+        let settings = if self.context.program == Program::JAVA { &given.found.settings[..] } else { &[] };
         let named = settings.iter().map(|setting| setting.name);
         for name in given.found.figures.iter().map(|(name, _)| *name).filter(|name| *name != "alternative").chain(named)
         {

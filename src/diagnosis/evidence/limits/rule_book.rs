@@ -7,7 +7,7 @@ use std::time::Duration;
 use foldhash::HashMap;
 use globset::Glob;
 
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::diagnosis::evidence::{Reset, Rule, Rules, Thresholds, TimeLagLimit};
 use crate::model::Name;
 use crate::model::pattern::{LazyGlob, Pattern};
@@ -47,14 +47,14 @@ pub(crate) struct GroupRule {
     pub abandoned_after: Option<Duration>,
     pub max_time_without_new_records: Option<Duration>,
     pub auto_offset_reset: Option<Reset>,
-    pub client_framework: Option<Stack>,
+    pub program: Option<&'static Program>,
     pub ownership: Ownership,
 }
 
 impl GroupRule {
     /// A rule that selects groups but sets nothing for them, as `--group` does.
     pub(crate) fn without_settings(groups: Glob) -> Self {
-        let (lag, time_lag, abandoned_after, max_silence, reset, stack, ownership) = Default::default();
+        let (lag, time_lag, abandoned_after, max_silence, reset, program, ownership) = Default::default();
         Self {
             group_id_glob: Arc::new(groups.into()),
             max_lag_records: lag,
@@ -62,7 +62,7 @@ impl GroupRule {
             abandoned_after,
             max_time_without_new_records: max_silence,
             auto_offset_reset: reset,
-            client_framework: stack,
+            program,
             ownership,
         }
     }
@@ -70,9 +70,8 @@ impl GroupRule {
     /// Whether the rule marks its groups as important to the user: its glob is narrower than `*`, and it either sets a
     /// limit or only selects the groups.
     fn marks_groups_as_important(&self) -> bool {
-        let sets_something_else = self.auto_offset_reset.is_some()
-            || self.client_framework.is_some()
-            || self.ownership != Ownership::default();
+        let sets_something_else =
+            self.auto_offset_reset.is_some() || self.program.is_some() || self.ownership != Ownership::default();
         self.group_id_glob.text() != "*" && (self.has_limit() || !sets_something_else)
     }
 
@@ -105,7 +104,7 @@ pub(crate) struct GroupSettings {
     /// The duration of `auto.offset.reset=by_duration`, if the consumer's properties file sets it.
     pub auto_offset_reset_duration: Option<Duration>,
     /// The client library or framework that the group's consumers run. This overrides what their client ids suggest.
-    pub client_framework: Option<Stack>,
+    pub program: Option<&'static Program>,
     /// Whether the user has selected the group by a pattern other than `*`.
     pub is_explicitly_selected: bool,
     /// Whether the user has given the group's exact id, or a limit for it. Time alone then abandons none of its topics.
@@ -134,7 +133,7 @@ pub(crate) struct PropertiesFileGroup {
     pub auto_offset_reset_duration: Option<Duration>,
     pub reads_committed: Option<bool>,
     /// The consumer's client library or framework, if the format of its properties file reveals that.
-    pub client_framework: Option<Stack>,
+    pub program: Option<&'static Program>,
 }
 
 /// All the user's rules for groups, with a cache of the settings that result for each group.
@@ -220,7 +219,7 @@ impl RuleBook {
         GroupSettings {
             auto_offset_reset: settings.auto_offset_reset.or(own.and_then(|own| own.auto_offset_reset)),
             auto_offset_reset_duration: own.and_then(|own| own.auto_offset_reset_duration),
-            client_framework: settings.client_framework.or(own.and_then(|own| own.client_framework)),
+            program: settings.program.or(own.and_then(|own| own.program)),
             is_abandoned_after_configured: settings.is_abandoned_after_configured
                 || self.is_abandoned_after_set_globally,
             ..settings
@@ -262,7 +261,7 @@ impl RuleBook {
             max_time_without_new_records: last().find_map(|rule| rule.max_time_without_new_records),
             auto_offset_reset: last().find_map(|rule| rule.auto_offset_reset),
             auto_offset_reset_duration: None,
-            client_framework: last().find_map(|rule| rule.client_framework),
+            program: last().find_map(|rule| rule.program),
             is_explicitly_selected: last().any(|rule| rule.marks_groups_as_important()),
             is_named_or_limited: last().any(|rule| {
                 rule.marks_groups_as_important()
@@ -338,7 +337,7 @@ mod tests {
                 },
                 true,
             ),
-            (GroupRule { client_framework: Some(Stack::SPRING), ..rule("a*") }, false),
+            (GroupRule { program: Some(Program::SPRING), ..rule("a*") }, false),
             (GroupRule { max_lag_records: Some(5), ..rule("*") }, false),
             (rule("a*"), true),
         ] {

@@ -17,7 +17,7 @@ mod window;
 use std::time::Duration;
 
 use super::{Direction, Rate};
-use crate::assign::reading::CommitBatch;
+use crate::assign::program::reading::CommitBatch;
 use crate::diagnosis::tuning::{
     BATCH_GROWTH_FACTOR, CAPACITY_LIFETIME, COMMIT_GRACE, COMMIT_INTERVAL_SAMPLES, DEFAULT_MAX_POLL_RECORDS,
     MAX_ASSUMED_COMMIT_INTERVAL, MAX_UNBATCHED_COMMIT_INTERVAL, MIN_RARE_COMMIT_INTERVAL, PATIENCE, RECENT_RATE_WINDOW,

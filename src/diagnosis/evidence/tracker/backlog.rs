@@ -252,7 +252,7 @@ fn update_fetch_starvation(
 /// still wait for the next fetch, which its neighbours hold up. But then it has read all that it had, so its unread
 /// records are newer than its stop, or than those that the neighbours read.
 fn has_blocked_handler(reading: &PartitionReading<'_>, owner: &ConsumerState<'_>, stalled_for: Duration) -> bool {
-    if !owner.tracker.client.reads_partitions_in_parallel() || stalled_for < MIN_OVERTAKING_LEAD {
+    if !owner.tracker.program.reads_partitions_in_parallel() || stalled_for < MIN_OVERTAKING_LEAD {
         return false;
     }
     let Some(NewestConsumedWriteTime::Known(read_elsewhere)) = owner.newest_consumed_write_time else { return false };

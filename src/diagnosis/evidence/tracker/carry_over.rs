@@ -3,7 +3,6 @@
 use super::consumer::ConsumerTracker;
 use super::track::PartitionTrack;
 use super::{Tracker, get_or_insert_by_name, search_by_name};
-use crate::assign::stack::Stack;
 use crate::diagnosis::evidence::learned::Wait;
 use crate::diagnosis::evidence::learned::saved::SavedGroup;
 use crate::model::{At, Name};
@@ -48,8 +47,7 @@ impl Tracker {
             }
         }
         for (id, consumer) in &earlier.members {
-            let stack = Stack { client: consumer.client, runtime: consumer.runtime };
-            get_or_insert_by_name(&mut self.members, id, 0, || ConsumerTracker::new(stack, None, None, 0.0))
+            get_or_insert_by_name(&mut self.members, id, 0, || ConsumerTracker::new(consumer.program, None, None, 0.0))
                 .progress
                 .inherit_capacity(&consumer.progress);
         }

@@ -7,8 +7,7 @@ use super::lag_trend::LagTrend;
 use super::silence::Silence;
 use super::track::{PartitionReading, ReadingSpeed};
 use super::{MemberProgress, PartitionRates, PollContext, Workload};
-use crate::assign::client::Client;
-use crate::assign::stack::{Runtime, Stack};
+use crate::assign::program::Program;
 use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::evidence::progress::{CommitTime, ConsumerProgress, Offsets, ProcessingTimeRegression};
 use crate::diagnosis::evidence::recovery::MemberPhase;
@@ -30,8 +29,7 @@ pub(super) enum ConsumerKind {
 #[derive(Debug, Clone, Default)]
 pub(super) struct ConsumerTracker {
     pub progress: ConsumerProgress,
-    pub client: Client,
-    pub runtime: Runtime,
+    pub program: &'static Program,
     pub phase: MemberPhase,
     /// The partitions whose offsets are sampled in `progress`.
     sampled_partitions: Vec<SampledPartition>,
@@ -98,10 +96,14 @@ pub(super) struct ConsumerState<'a> {
 }
 
 impl ConsumerTracker {
-    pub(super) fn new(stack: Stack, cycle: Option<Duration>, kept_up_with: Option<f64>, peak_throughput: f64) -> Self {
+    pub(super) fn new(
+        program: &'static Program,
+        cycle: Option<Duration>,
+        kept_up_with: Option<f64>,
+        peak_throughput: f64,
+    ) -> Self {
         Self {
-            client: stack.client,
-            runtime: stack.runtime,
+            program,
             progress: ConsumerProgress::with_commit_interval(cycle),
             kept_up_with,
             peak_throughput,
@@ -176,7 +178,7 @@ impl ConsumerTracker {
             self.lost_partitions_at = Some(group.now);
         }
         self.progress.commits_in_background =
-            self.client.reading_model().may_commit_ahead && member.is_some() && *group.kind == GroupKind::Consumer;
+            self.program.reading.may_commit_ahead && member.is_some() && *group.kind == GroupKind::Consumer;
         // A sum over some partitions is not the consumer's rate.
         let is_unread =
             |reading: &PartitionReading<'_>| matches!(reading.lag, PartitionLag::Unknown | PartitionLag::Stale { .. });

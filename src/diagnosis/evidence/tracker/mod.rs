@@ -60,7 +60,7 @@ use super::learned::{LearnedBehavior, Wait, WaitKind};
 use super::ledger::Ledger;
 use super::recovery::{GroupBacklog, GroupPhase};
 use super::{PartitionLag, Reset};
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::diagnosis::tuning::{
     MAX_RECONNECT_TIME, PAGES_AFTER, SHORTEST, SKIP_WARNING_DURATION, THROUGHPUT_DROP_RATIO,
 };
@@ -191,9 +191,10 @@ impl Tracker {
                 if poll.description.members.len() == 1 { self.kept_up_with_before_slowdown } else { None };
             let saved = || self.learned.state_before_restart.as_ref()?.kept_up_with_of(&member?.id);
             let new = || {
-                let stack = Stack::of_group(member.map(|member| &member.client_id), poll.description.assignor.as_ref());
+                let by_id =
+                    Program::of_group(member.map(|member| &member.client_id), poll.description.assignor.as_ref());
                 ConsumerTracker::new(
-                    poll.configured_client.unwrap_or(stack),
+                    poll.configured_program.unwrap_or(by_id),
                     self.commit_interval,
                     rate_before_slowdown.or_else(saved),
                     self.peak_throughput,
@@ -203,6 +204,9 @@ impl Tracker {
                 Some((member, index)) => get_or_insert_by_name(&mut self.members, &member.id, index, new),
                 None => self.unassigned_partitions_consumer.get_or_insert_with(|| Box::new(new())),
             };
+            if let (false, Some(library)) = (consumer.program.is_known(), poll.inferred_library) {
+                consumer.program = Program::of_library(library);
+            }
             let state = consumer.observe(owned, member, &mut self.ledger, &context);
             for reading in owned.iter_mut() {
                 confirmed_pause = confirmed_pause.max(reading.learn_from_commit(&state, &context));
@@ -267,7 +271,7 @@ impl Tracker {
         let last_commit_age = unmoved.max(recorded).unwrap_or_default();
         let likely_time_lag = readings.iter().filter_map(|reading| reading.interpolated_time_lag(poll.now)).max();
         self.topics = topics;
-        if !poll.description.members.is_empty() || poll.configured_client.is_some() {
+        if !poll.description.members.is_empty() || poll.configured_program.is_some() {
             self.observe_default_start(poll);
         }
         if has_backlog {

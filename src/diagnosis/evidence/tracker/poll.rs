@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, TimeLagLimit, Workload};
-use crate::assign::stack::Stack;
+use crate::assign::client::Client;
+use crate::assign::program::Program;
 use crate::diagnosis::evidence::recovery::{GroupBacklog, GroupPhase, RecoveryShare};
 use crate::diagnosis::evidence::{Direction, LogHistory, PartitionFacts, PartitionLag, Reset, Thresholds, TimeLag};
 use crate::diagnosis::rebalances::Rebalance;
@@ -59,8 +60,10 @@ pub(crate) struct GroupPoll<'a> {
     pub allowed_drain_time: Duration,
     /// The group's `auto.offset.reset`, if the user gave it.
     pub configured_reset: Option<Reset>,
-    /// The group's client library, if the user named it.
-    pub configured_client: Option<Stack>,
+    /// The group's program, if the user named it.
+    pub configured_program: Option<&'static Program>,
+    /// The client library that earlier polls have inferred from the assignment.
+    pub inferred_library: Option<Client>,
     /// The topics whose commits lagtop has seen, and cannot see now.
     pub hidden_topics: &'a [HiddenTopic],
 }

@@ -7,7 +7,6 @@ use std::time::Duration;
 use super::PollContext;
 use super::consumer::{ConsumerKind, ConsumerState, ConsumerTracker};
 use super::track::PartitionReading;
-use crate::assign::stack::Runtime;
 use crate::diagnosis::tuning::{
     BATCH_GROWTH_FACTOR, COMMIT_GRACE, COMMIT_PAUSES_UNTIL_OVERDUE, FIRST_COMMIT_OVERDUE_AFTER, LEARNED_WAIT_RETENTION,
     MAX_ASSUMED_COMMIT_INTERVAL, MIN_COMMIT_OVERDUE_TIME, MISSED_TIMER_COMMITS_UNTIL_OVERDUE,
@@ -39,7 +38,7 @@ impl Silence {
         let lasted = readings.iter().map(|reading| reading.track.commit_unchanged_for(seen)).min().unwrap_or_default();
         let is_member = matches!(kind, ConsumerKind::Member | ConsumerKind::StaticMember);
         let next_commit_late_after = progress.next_commit_late_after().map(|usual| {
-            let Some(batch) = consumer.client.reading_model().batch.filter(|_| is_member && lasted > usual) else {
+            let Some(batch) = consumer.program.reading.batch.filter(|_| is_member && lasted > usual) else {
                 return usual;
             };
             // It took the batch before its next commit was due.
@@ -142,7 +141,7 @@ pub(super) fn overdue_after(
     let usual_pause = own_pause.unwrap_or_default().max(context.usual_commit_pause);
     let any = |holds: &dyn Fn(&PartitionReading<'_>) -> bool| readings.iter().any(holds);
     let by_rhythm = match (own_pause, late_after) {
-        (Some(_), _) if owner.tracker.runtime == Runtime::Connect => {
+        (Some(_), _) if owner.tracker.program.reading.commits_by_timer => {
             (usual_pause * MISSED_TIMER_COMMITS_UNTIL_OVERDUE + COMMIT_GRACE).clamp(MIN_COMMIT_OVERDUE_TIME, PATIENCE)
         }
         (Some(_), _) => (usual_pause * COMMIT_PAUSES_UNTIL_OVERDUE).clamp(MIN_COMMIT_OVERDUE_TIME, PATIENCE),

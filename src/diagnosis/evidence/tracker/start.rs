@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use super::track::PartitionReading;
 use super::{GroupPoll, PartitionPoll, PollContext, Tracker};
-use crate::assign::stack::Stack;
 use crate::diagnosis::evidence::progress::ConsumerProgress;
 use crate::diagnosis::evidence::{PartitionLag, Reset};
 use crate::model::{At, GroupKind};
@@ -92,14 +91,9 @@ impl Tracker {
     /// Notes where the group's program starts by default. That must be remembered, because it matters most while the
     /// group has no members that would show the program.
     pub(super) fn observe_default_start(&mut self, poll: &GroupPoll<'_>) {
-        let of_member =
-            self.members.first().map(|(_, member)| Stack { client: member.client, runtime: member.runtime });
-        let Some(stack) = poll.configured_client.or(of_member) else { return };
-        let is_streams = *poll.kind == GroupKind::Streams
-            || poll.description.assignor.as_ref().is_some_and(|assignor| assignor.raw() == "stream");
-        let first_member = poll.description.members.first();
-        let is_clickhouse = first_member.is_some_and(|member| member.client_id.raw().starts_with("ClickHouse-"));
-        self.starts_at_oldest_by_default = is_streams || is_clickhouse || stack.starts_at_oldest();
+        let of_member = self.members.first().map(|(_, member)| member.program);
+        let Some(program) = poll.configured_program.or(of_member) else { return };
+        self.starts_at_oldest_by_default = *poll.kind == GroupKind::Streams || program.starts_at_oldest;
     }
 }
 

@@ -9,7 +9,7 @@ pub use build::{Facts, rounded};
 use super::Pace;
 use crate::assign::client::Client;
 use crate::assign::client_model::ClientModel;
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::assign::switch::Setup;
 use crate::assign::{Assignor, GroupInput, MemberInput, Protocol, TopicPartition};
 use crate::diagnosis::evidence::Reset;
@@ -60,13 +60,9 @@ impl Basis {
         Assignor::of_group(self.protocol?, self.assignor.as_ref()?.raw())
     }
 
-    /// The client library and framework of the group's consumers, as far as the member ids reveal them.
-    pub(crate) fn library_and_framework(&self) -> Stack {
-        Stack::of_group(self.input.members.iter().map(|member| &member.id), self.assignor.as_ref())
-    }
-
-    pub(crate) fn client_library(&self) -> Client {
-        self.library_and_framework().client
+    /// The program of the group's consumers, as far as the member ids reveal it.
+    pub(crate) fn program(&self) -> &'static Program {
+        Program::of_group(self.input.members.iter().map(|member| &member.id), self.assignor.as_ref())
     }
 
     /// Chooses the client library whose assignor implementations lagtop simulates for this group. `assumed` is the
@@ -82,15 +78,9 @@ impl Basis {
 
     /// The group's client library, assignor and kind of membership, which decide the instructions for switching
     /// assignors.
-    pub(crate) fn consumer_setup(&self, Stack { client, runtime }: Stack) -> Setup {
+    pub(crate) fn consumer_setup(&self, program: &'static Program) -> Setup {
         let has_static_members = self.input.members.iter().any(|member| member.instance_id.is_some());
-        Setup {
-            client,
-            runtime,
-            assignor: self.current_assignor(),
-            has_static_members,
-            topics: self.input.topics.len(),
-        }
+        Setup { program, assignor: self.current_assignor(), has_static_members, topics: self.input.topics.len() }
     }
 
     pub(crate) fn has_backlog(&self) -> bool {

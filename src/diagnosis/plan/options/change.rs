@@ -5,6 +5,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::assign::client::Client;
+use crate::assign::program::Program;
 use crate::assign::switch::Setup;
 use crate::assign::{Assignor, Protocol};
 use crate::diagnosis::forecast::Basis;
@@ -45,10 +46,10 @@ pub(in crate::diagnosis::plan) struct AssignorAndScaleOut {
 pub(crate) enum ChangeObstacle {
     /// The change needs a client-side assignor, but the group's protocol assigns on the broker.
     BrokerAssigns,
-    /// The group's client library does not have the assignor.
-    NotInClient(Client),
+    /// The group's program does not have the assignor.
+    NotInClient(&'static Program),
     /// The client's assignor raises an error if subscriptions differ.
-    FailsInClient(Client),
+    FailsInClient(&'static Program),
     /// The group uses a custom assignor, on which the application probably depends.
     CustomAssignor,
     /// A slow member causes the lag, and would still own partitions under any assignor and with any number of members.
@@ -116,20 +117,20 @@ impl Basis {
         }
     }
 
-    /// The reason why a group that uses the library `client` cannot switch to `assignor`. `None` if it can switch.
+    /// The reason why a group that runs `program` cannot switch to `assignor`. `None` if it can switch.
     pub(in crate::diagnosis::plan) fn obstacle_to_assignor_switch(
         &self,
         assignor: Assignor,
-        client: Client,
+        program: &'static Program,
     ) -> Option<ChangeObstacle> {
         if !assignor.is_built_in() && self.protocol != Some(Protocol::Classic) {
             Some(ChangeObstacle::BrokerAssigns)
         } else if self.unknown_assignor().is_some() {
             Some(ChangeObstacle::CustomAssignor)
-        } else if client.setting(assignor).is_none() {
-            Some(ChangeObstacle::NotInClient(client))
+        } else if program.setting(assignor).is_none() {
+            Some(ChangeObstacle::NotInClient(program))
         } else {
-            client.may_fail(assignor, &self.input).then_some(ChangeObstacle::FailsInClient(client))
+            program.library.may_fail(assignor, &self.input).then_some(ChangeObstacle::FailsInClient(program))
         }
     }
 }
@@ -173,7 +174,7 @@ impl PlannedChange {
         let setting = setup.instruction(assignor)?;
         let setting = match assignor {
             Assignor::LagBalanced => {
-                let only = if setup.client == Client::Java { "" } else { " (Java only)" };
+                let only = if setup.program.library == Client::Java { "" } else { " (Java only)" };
                 format!("what `{}` prints, for lagtop's examples/planned-assignor{only}", plan_command(more_members)?)
             }
             Assignor::LagBased => format!("{setting}, from lagtop's examples/lag-based-assignor"),
@@ -201,8 +202,8 @@ impl fmt::Display for ChangeObstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::BrokerAssigns => f.write_str("not possible: the broker assigns"),
-            Self::NotInClient(client) => write!(f, "not possible with {}", client.name()),
-            Self::FailsInClient(client) => write!(f, "fails in {} if subscriptions differ", client.name()),
+            Self::NotInClient(program) => write!(f, "not possible with {}", program.title),
+            Self::FailsInClient(program) => write!(f, "fails in {} if subscriptions differ", program.title),
             Self::CustomAssignor => f.write_str("the group may need its own assignor"),
             Self::SlowMember => f.write_str("the slow member would keep a share"),
             Self::ScaleOutDidNotHelp => f.write_str("more members did not help"),

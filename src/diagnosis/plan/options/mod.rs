@@ -17,6 +17,7 @@ use super::solver::{Solution, Solver};
 use super::{OptionRatingSettings, OptionSearchResult, Question, SubscriptionScaleOut, drawbacks};
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
+use crate::assign::program::Program;
 use crate::assign::{Assignor, Protocol};
 use crate::diagnosis::evidence::drain_time::drains_within;
 use crate::diagnosis::evidence::{Drain, MemberForecast};
@@ -66,7 +67,7 @@ pub(crate) struct PlanOption {
     /// The group's client library may assign differently than lagtop predicts.
     pub is_forecast_approximate: bool,
     /// A library that the group may use, and under whose assignor this option would never drain.
-    pub failing_library: Option<Client>,
+    pub failing_library: Option<&'static Program>,
     /// The outcome is based on measured rates, not only on lags. Lags alone cannot distinguish skewed traffic from a
     /// slow member.
     pub is_based_on_rates: bool,
@@ -224,12 +225,12 @@ impl Options {
 
     /// Marks the options for which the group's client library may assign differently. This runs the group's assignor,
     /// so it is done only for a list that is displayed.
-    pub(super) fn with_approximate_flags(mut self, basis: &Basis, client: Client) -> Self {
-        let model = basis.client_library_to_simulate(client);
+    pub(super) fn with_approximate_flags(mut self, basis: &Basis, program: &Program) -> Self {
+        let model = basis.client_library_to_simulate(program.library);
         for row in &mut self.all_rows {
             if let Some(choice) = basis.to_assignor_and_scale_out(&row.change) {
                 row.is_forecast_approximate = basis.why_plan_is_approximate(choice.assignor, model).is_some();
-                if client == Client::Unknown && matches!(row.drain.drain, Drain::In(_)) {
+                if !program.is_known() && matches!(row.drain.drain, Drain::In(_)) {
                     row.failing_library = basis.library_that_defeats(choice);
                 }
             }
@@ -243,17 +244,17 @@ impl Basis {
     /// member counts come from the cached search result `held`. `terms` has the client library and the target drain
     /// time.
     pub(crate) fn options(&self, held: &OptionSearchResult, terms: OptionRatingSettings) -> Options {
-        self.forecast_options(held, terms).with_approximate_flags(self, terms.client_library)
+        self.forecast_options(held, terms).with_approximate_flags(self, terms.program)
     }
 
     /// A library that fits the current assignment, and whose round robin would leave a member overloaded after `choice`.
-    fn library_that_defeats(&self, choice: AssignorAndScaleOut) -> Option<Client> {
+    fn library_that_defeats(&self, choice: AssignorAndScaleOut) -> Option<&'static Program> {
         if choice.assignor != Assignor::RoundRobin || self.protocol != Some(Protocol::Classic) {
             return None;
         }
-        [Client::Sarama, Client::KafkaGo].into_iter().find(|client| {
-            let solver = Solver::new(self, None).with_client_library(*client);
-            self.client_library_to_simulate(*client).client == *client
+        [Client::Sarama, Client::KafkaGo].map(Program::of_library).into_iter().find(|program| {
+            let solver = Solver::new(self, None).with_program(program);
+            self.client_library_to_simulate(program.library).client == program.library
                 && solver
                     .solve(&choice.to_what_if_question())
                     .is_ok_and(|solved| solved.group_drain_time() == Drain::Never)
@@ -333,7 +334,7 @@ impl<'a> OptionRater<'a> {
             obstacle: row
                 .change
                 .question_for_assignor_switch()
-                .and_then(|switch| basis.obstacle_to_assignor_switch(switch.assignor, self.terms.client_library)),
+                .and_then(|switch| basis.obstacle_to_assignor_switch(switch.assignor, self.terms.program)),
             added_members: choice.more_members,
             scale_outs_by_subscription: solved.scale_outs_by_subscription,
             ..row
@@ -450,7 +451,7 @@ impl PlanOption {
         let headroom = if self.outcome == Outcome::NoHeadroom { ", without headroom" } else { "" };
         let doubt = self
             .failing_library
-            .map(|client| format!(", not with {} (--assume-client)", client.name()))
+            .map(|library| format!(", not with {} (--assume-client)", library.title))
             .unwrap_or_default();
         format!("{effect}{headroom}{doubt}{}", if self.is_forecast_approximate { ", approximate" } else { "" })
     }

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::change::{AssignorAndScaleOut, PlannedChange};
 use super::needed::{GroupSizing, Needed, added_members};
 use super::{OptionRater, Outcome};
-use crate::assign::client::Client;
+use crate::assign::program::Program;
 use crate::assign::{Assignment, Assignor, TopicPartition};
 use crate::diagnosis::evidence::drain_time::drains_within;
 use crate::diagnosis::forecast::Basis;
@@ -60,7 +60,7 @@ pub(crate) struct OptionSearchResult {
 /// The settings under which a group's options are rated: its client library and `--drain-within`.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct OptionRatingSettings {
-    pub client_library: Client,
+    pub program: &'static Program,
     /// The time in which the lag should be gone.
     pub drain_within: Duration,
 }
@@ -257,7 +257,7 @@ fn assignor_needing_fewer_members(
     };
     let mut best = None;
     for assignor in basis.other_assignors() {
-        if assignor == own_assignor || basis.obstacle_to_assignor_switch(assignor, terms.client_library).is_some() {
+        if assignor == own_assignor || basis.obstacle_to_assignor_switch(assignor, terms.program).is_some() {
             continue;
         }
         let Some(growth) = solver.fewest_new_members_with_assignor(assignor, most_added) else { continue };

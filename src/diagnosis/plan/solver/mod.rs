@@ -15,6 +15,7 @@ use crate::assign::client_model::ClientModel;
 use crate::assign::lag_balanced::{self, FrontierPoint};
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::Moves;
+use crate::assign::program::Program;
 use crate::assign::{Assignment, Assignor, GroupInput, Protocol, TopicPartition, what_if};
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::evidence::drain_time::longest_drain;
@@ -43,8 +44,8 @@ pub(in crate::diagnosis::plan) struct Solver<'a> {
     pub can_plan_by_rates: bool,
     /// The partitions whose consume rate is capped whichever member owns them, sorted by partition.
     pub partition_speed_limits: &'a [PartitionSpeedLimit],
-    /// The group's client library. If `None`, it is inferred from the member ids.
-    pub client_library: Option<Client>,
+    /// The group's program. If `None`, it is inferred from the member ids.
+    pub program: Option<&'static Program>,
     simulated_client_library: OnceCell<ClientModel>,
     cached_hot_partitions: OnceCell<Vec<HotPartition>>,
     partitions_with_growing_lag_now: OnceCell<Vec<TopicPartition>>,
@@ -140,7 +141,7 @@ impl<'a> Solver<'a> {
         let within = held.and_then(|held| held.within).unwrap_or(DRAIN_WITHIN);
         let held = if is_by_rate { held } else { None };
         let limits = held.map_or(&[][..], |held| &held.limits);
-        let (client, model, hot, currently_growing_partitions) = Default::default();
+        let (program, model, hot, currently_growing_partitions) = Default::default();
         Self {
             basis,
             cost_weighted_rates: pace,
@@ -149,7 +150,7 @@ impl<'a> Solver<'a> {
             cached_search: held,
             can_plan_by_rates: is_by_rate,
             partition_speed_limits: limits,
-            client_library: client,
+            program,
             simulated_client_library: model,
             cached_hot_partitions: hot,
             partitions_with_growing_lag_now: currently_growing_partitions,
@@ -161,18 +162,18 @@ impl<'a> Solver<'a> {
         Self { drain_within: within, ..self }
     }
 
-    pub(in crate::diagnosis::plan) fn with_client_library(self, client: Client) -> Self {
-        Self { client_library: Some(client), ..self }
+    pub(in crate::diagnosis::plan) fn with_program(self, program: &'static Program) -> Self {
+        Self { program: Some(program), ..self }
     }
 
     pub(in crate::diagnosis::plan) fn with_rating_settings(self, terms: OptionRatingSettings) -> Self {
-        self.with_drain_time_target(terms.drain_within).with_client_library(terms.client_library)
+        self.with_drain_time_target(terms.drain_within).with_program(terms.program)
     }
 
     /// The client library whose implementation of range and round robin the forecasts imitate.
     pub(in crate::diagnosis::plan) fn simulated_client_library(&self) -> ClientModel {
         *self.simulated_client_library.get_or_init(|| {
-            self.basis.client_library_to_simulate(self.client_library.unwrap_or_else(|| self.basis.client_library()))
+            self.basis.client_library_to_simulate(self.program.unwrap_or_else(|| self.basis.program()).library)
         })
     }
 

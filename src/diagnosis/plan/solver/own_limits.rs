@@ -2,7 +2,7 @@
 
 use super::{Solution, Solver};
 use crate::assign::TopicPartition;
-use crate::assign::client::Client;
+use crate::assign::program::Program;
 use crate::diagnosis::forecast::Basis;
 use crate::diagnosis::forecast::partition_limits::{PartitionSpeedLimit, speed_limit_of};
 use crate::diagnosis::tuning::{RELATIVE_RATE_NOISE, SLOW_MEMBER_SPEED_RATIO};
@@ -62,7 +62,7 @@ impl Solver<'_> {
             return false;
         }
         // sarama's quiet partitions wait for the fetches of a busy neighbour, and catch up at once when that is cured.
-        if self.client_library.is_some_and(Client::reads_partitions_in_parallel) {
+        if self.program.is_some_and(Program::reads_partitions_in_parallel) {
             return true;
         }
         let readable = |partition: &TopicPartition| {

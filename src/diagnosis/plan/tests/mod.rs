@@ -8,6 +8,7 @@ use std::time::Duration;
 use super::view::Fit;
 use super::view::MemberChange::{Leaves, New, Stays};
 use super::*;
+use crate::assign::client::Client;
 use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::forecast::Pace;
@@ -49,8 +50,8 @@ fn without_rates(protocol: Protocol) -> Basis {
     basis
 }
 
-fn terms(client: Client) -> OptionRatingSettings {
-    OptionRatingSettings { client_library: client, drain_within: Duration::from_secs(1800) }
+fn terms(program: &'static Program) -> OptionRatingSettings {
+    OptionRatingSettings { program, drain_within: Duration::from_secs(1800) }
 }
 
 fn asked(assignor: Assignor) -> Question {
@@ -254,8 +255,8 @@ fn a_plan_says_what_pauses_on_the_way() {
     assert_eq!(pauses(Protocol::Classic, "range", Assignor::Range), None, "nothing moves");
 }
 
-fn changes(basis: &Basis, client: Client) -> Vec<PlannedChange> {
-    let mut options = basis.options(&basis.search_options(terms(client)), terms(client));
+fn changes(basis: &Basis, program: &'static Program) -> Vec<PlannedChange> {
+    let mut options = basis.options(&basis.search_options(terms(program)), terms(program));
     if let Some(slow) = basis.slow_member(&CapacityErrorMargins::new()) {
         options = options.with_slow_member_options(basis, &slow);
     }
@@ -267,18 +268,23 @@ fn options_are_what_the_client_and_the_protocol_have() {
     let [planned, round_robin] =
         [Assignor::LagBalanced, Assignor::RoundRobin].map(|assignor| PlannedChange::Assignor(assignor, 0));
     let classic = basis(Protocol::Classic);
-    assert_eq!(changes(&classic, Client::Java), [round_robin.clone(), planned]);
+    assert_eq!(changes(&classic, Program::JAVA), [round_robin.clone(), planned]);
     // With four members, kafka-go's range gives the first one a single partition, and Java's gives it two.
-    assert_eq!(changes(&classic, Client::KafkaGo), [round_robin.clone(), PlannedChange::Members(4)]);
-    assert_eq!(changes(&classic, Client::Librdkafka), [round_robin]);
-    assert_eq!(changes(&basis(Protocol::Consumer), Client::Java), []);
+    assert_eq!(
+        changes(&classic, Program::of_library(Client::KafkaGo)),
+        [round_robin.clone(), PlannedChange::Members(4)]
+    );
+    assert_eq!(changes(&classic, Program::LIBRDKAFKA), [round_robin]);
+    assert_eq!(changes(&basis(Protocol::Consumer), Program::JAVA), []);
 }
 
 #[test]
 fn round_robin_is_not_offered_where_it_would_fail_in_kafka_python() {
     let mut basis = basis(Protocol::Classic);
     basis.input.members[2].topics.clear();
-    let obstacle = |version| basis.obstacle_to_assignor_switch(Assignor::RoundRobin, Client::KafkaPython { version });
+    let obstacle = |version| {
+        basis.obstacle_to_assignor_switch(Assignor::RoundRobin, Program::of_library(Client::KafkaPython { version }))
+    };
     assert_eq!(obstacle((2, 2)), None);
     assert_eq!(obstacle((2, 3)).unwrap().to_string(), "fails in kafka-python if subscriptions differ");
 }
@@ -297,7 +303,7 @@ fn a_slow_member_is_stopped_only_if_the_others_have_room() {
     let mut basis = basis(Protocol::Classic);
     let mut with = |capacities: [f64; 3]| {
         basis.pace.capacity = ["m0", "m1", "m2"].map(Name::new).into_iter().zip(capacities).collect();
-        changes(&basis, Client::Java)
+        changes(&basis, Program::JAVA)
     };
     let (replace, stop) = (PlannedChange::Replace("m0".into()), PlannedChange::Without("m0".into()));
     assert!(!with([10.0, 12.0, 12.0]).contains(&replace));
@@ -327,8 +333,8 @@ fn a_what_if_is_approximate_if_the_current_assignment_is_not_reproduced() {
 fn no_assignor_is_offered_that_would_overload_a_member_without_a_backlog() {
     let mut basis = basis(Protocol::Classic);
     basis.pace.backlog = vec![vec![600, 300, 0, 0, 0, 0]];
-    assert!(changes(&basis, Client::Librdkafka).contains(&PlannedChange::Assignor(Assignor::RoundRobin, 0)));
+    assert!(changes(&basis, Program::LIBRDKAFKA).contains(&PlannedChange::Assignor(Assignor::RoundRobin, 0)));
     // Roundrobin puts these two together.
     (basis.pace.written[0][2], basis.pace.written[0][5]) = (Some(8.0), Some(8.0));
-    assert!(!changes(&basis, Client::Librdkafka).contains(&PlannedChange::Assignor(Assignor::RoundRobin, 0)));
+    assert!(!changes(&basis, Program::LIBRDKAFKA).contains(&PlannedChange::Assignor(Assignor::RoundRobin, 0)));
 }

@@ -4,12 +4,12 @@ use super::by_rates::group;
 use super::*;
 use crate::diagnosis::evidence::MemberForecast;
 
-fn options(basis: &Basis, client: Client) -> Options {
-    basis.options(&basis.search_options(terms(client)), terms(client))
+fn options(basis: &Basis, program: &'static Program) -> Options {
+    basis.options(&basis.search_options(terms(program)), terms(program))
 }
 
-fn recommendation(basis: &Basis, client: Client) -> String {
-    options(basis, client)
+fn recommendation(basis: &Basis, program: &'static Program) -> String {
+    options(basis, program)
         .recommended()
         .map_or_else(String::new, |row| format!("{}: {}", row.label(), row.describe_effect()))
 }
@@ -41,18 +41,18 @@ fn with_hot_partition(input: f64) -> Basis {
 fn a_row_says_what_it_cures_and_what_remains() {
     let basis = with_hot_partition(112.0);
     let rest = "3 of 4 late partitions catch up in ~20s; t-0 still grows by 12/s";
-    assert_eq!(recommendation(&basis, Client::Java), format!("lag-balanced assignor: {rest}"));
-    assert_eq!(recommendation(&basis, Client::Librdkafka), format!("8 members: {rest}"));
+    assert_eq!(recommendation(&basis, Program::JAVA), format!("lag-balanced assignor: {rest}"));
+    assert_eq!(recommendation(&basis, Program::LIBRDKAFKA), format!("8 members: {rest}"));
     assert_eq!(
         basis.needed(Duration::from_secs(1800)).map(|needed| (needed.to_fall, needed.in_time)),
         Some((None, None))
     );
-    assert!(recommendation(&with_hot_partition(98.0), Client::Java).ends_with("; t-0 takes 1h15m"));
+    assert!(recommendation(&with_hot_partition(98.0), Program::JAVA).ends_with("; t-0 takes 1h15m"));
 }
 
 #[test]
 fn an_assignor_that_makes_other_partitions_late_does_not_help() {
-    let options = options(&with_hot_partition(112.0), Client::Java);
+    let options = options(&with_hot_partition(112.0), Program::JAVA);
     let round_robin = options.option_for_change(&PlannedChange::Assignor(Assignor::RoundRobin, 0)).unwrap();
     assert_eq!(round_robin.describe_effect(), "3 of 4 late partitions catch up in ~30s; t-0 and 1 more grow by 22/s");
     assert_eq!(round_robin.outcome, Outcome::NoGain);
@@ -61,20 +61,20 @@ fn an_assignor_that_makes_other_partitions_late_does_not_help() {
 #[test]
 fn nothing_is_recommended_once_the_hot_partition_is_alone_and_the_rest_is_in_time() {
     let basis = group(3, &[(112.0, 9000), (0.0, 0), (30.0, 600), (30.0, 600), (1.0, 0), (1.0, 0)]);
-    assert_eq!(recommendation(&basis, Client::Java), "");
+    assert_eq!(recommendation(&basis, Program::JAVA), "");
 }
 
 #[test]
 fn each_pool_is_sized_by_its_own_input_and_capacity() {
     let basis = pools(&[(group(2, &[(50.0, 1000); 60]), 1400.0), (group(2, &[(5.0, 1000); 12]), 10.0)]);
-    assert!(recommendation(&basis, Client::Librdkafka).starts_with("3 members for t0, 12 for t1: drains in"));
+    assert!(recommendation(&basis, Program::LIBRDKAFKA).starts_with("3 members for t0, 12 for t1: drains in"));
     // The same question gets the same pools, also from a saved review.
-    let saved = serde_json::to_value(basis.search_options(terms(Client::Java))).unwrap();
+    let saved = serde_json::to_value(basis.search_options(terms(Program::JAVA))).unwrap();
     let held: OptionSearchResult = serde_json::from_value(saved).unwrap();
     let question = Question { members: 11, ..asked(Assignor::Range) };
     assert!(held.is_valid_for(&basis) && !held.is_valid_for(&group(4, &[(1.0, 1); 12])));
     assert!(matches!(
-        basis.answer_reusing_cached_plans(&question, Some(&held), Client::Java).unwrap().plan.drains.group.drain,
+        basis.answer_reusing_cached_plans(&question, Some(&held), Program::JAVA).unwrap().plan.drains.group.drain,
         Drain::In(_)
     ));
 }
@@ -83,10 +83,10 @@ fn each_pool_is_sized_by_its_own_input_and_capacity() {
 fn a_hopeless_pool_keeps_no_other_from_its_cure() {
     let hot = (group(1, &[(120.0, 9000)]), 100.0);
     let basis = pools(&[(group(2, &[(28.0, 1000); 12]), 100.0), hot]);
-    assert!(recommendation(&basis, Client::Java).starts_with("4 members for t0: 12 of 13 late partitions catch up"));
+    assert!(recommendation(&basis, Program::JAVA).starts_with("4 members for t0: 12 of 13 late partitions catch up"));
     let skewed = (group(2, &[(70.0, 600), (60.0, 600), (5.0, 0), (5.0, 0)]), 100.0);
     let basis = pools(&[(group(2, &[(80.0, 1000); 4]), 100.0), skewed]);
-    let options = options(&basis, Client::Java);
+    let options = options(&basis, Program::JAVA);
     let plan = options.option_for_change(&PlannedChange::Assignor(Assignor::LagBalanced, 0)).unwrap();
     assert_eq!(plan.outcome, Outcome::HelpsSomePartitions);
     assert_eq!(plan.describe_effect(), "2 of 6 late partitions catch up in 24s; t0-3 and 3 more still grow by 120/s");
@@ -120,7 +120,7 @@ fn a_number_of_members_for_a_sticky_assignor_does_not_rest_on_the_order_in_which
 fn the_label_for_many_pools_counts_them() {
     let label = |inputs: &[f64]| {
         let each: Vec<_> = inputs.iter().map(|input| (group(2, &[(*input, 100); 12]), 100.0)).collect();
-        options(&pools(&each), Client::Librdkafka).recommended().unwrap().label()
+        options(&pools(&each), Program::LIBRDKAFKA).recommended().unwrap().label()
     };
     assert_eq!(label(&[60.0; 5]), "12 members in each of 5 pools");
     assert_eq!(label(&[60.0, 40.0, 30.0]), "22 members in 3 pools");
@@ -145,6 +145,6 @@ fn a_cheaper_row_that_is_late_may_take_twice_as_long_as_the_best() {
 
 #[test]
 fn screens_leave_out_an_assignor_that_moves_nothing() {
-    let options = options(&group(2, &[(120.0, 3000); 2]), Client::Java);
+    let options = options(&group(2, &[(120.0, 3000); 2]), Program::JAVA);
     assert_eq!((options.all_rows().len(), options.options_to_display().count()), (3, 1));
 }

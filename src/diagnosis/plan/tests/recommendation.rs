@@ -12,23 +12,23 @@ fn skewed(busy: [f64; 3], quiet: f64) -> Basis {
 
 #[test]
 fn the_cheapest_change_that_is_enough_comes_first() {
-    let first = |basis: &Basis, client| changes(basis, client).remove(0);
+    let first = |basis: &Basis, program| changes(basis, program).remove(0);
     let planned = PlannedChange::Assignor(Assignor::LagBalanced, 0);
-    assert_eq!(first(&skewed([50.0; 3], 5.0), Client::Java), PlannedChange::Assignor(Assignor::RoundRobin, 0));
+    assert_eq!(first(&skewed([50.0; 3], 5.0), Program::JAVA), PlannedChange::Assignor(Assignor::RoundRobin, 0));
     // Round robin would leave the first member 98 of 100.
     let zipf = skewed([68.0, 38.0, 27.0], 15.0);
-    assert_eq!(first(&zipf, Client::Java), planned);
-    assert_eq!(first(&zipf, Client::Librdkafka), PlannedChange::Assignor(Assignor::RoundRobin, 2));
+    assert_eq!(first(&zipf, Program::JAVA), planned);
+    assert_eq!(first(&zipf, Program::LIBRDKAFKA), PlannedChange::Assignor(Assignor::RoundRobin, 2));
     // kafka-go's range gives the busiest partition a member of its own from seven members on.
-    assert_eq!(first(&zipf, Client::KafkaGo), PlannedChange::Members(7));
-    assert_eq!(first(&group(2, &[(35.0, 3000); 6]), Client::Java), PlannedChange::Members(3));
+    assert_eq!(first(&zipf, Program::of_library(Client::KafkaGo)), PlannedChange::Members(7));
+    assert_eq!(first(&group(2, &[(35.0, 3000); 6]), Program::JAVA), PlannedChange::Members(3));
 }
 
 #[test]
 fn a_group_that_follows_a_plan_needs_a_new_one_for_more_members() {
     let basis = Basis { assignor: Some("lag-balanced".into()), ..group(2, &[(35.0, 3000); 6]) };
-    assert!(matches!(changes(&basis, Client::Java)[..], [PlannedChange::Assignor(_, 1), ..]));
-    assert!(!changes(&basis, Client::Java).contains(&PlannedChange::Members(3)));
+    assert!(matches!(changes(&basis, Program::JAVA)[..], [PlannedChange::Assignor(_, 1), ..]));
+    assert!(!changes(&basis, Program::JAVA).contains(&PlannedChange::Members(3)));
 }
 
 /// The plan and the recommendation after each of these polls, which are 15 s apart.
@@ -39,7 +39,7 @@ fn held(polls: impl Iterator<Item = Basis>) -> Vec<OptionSearchResult> {
         let basis = Arc::new(basis);
         let at = At(15_000 * poll);
         figures =
-            Some(StablePlanInputs::keep_or_renew(figures.take(), &basis, &Arc::default(), terms(Client::Java), at));
+            Some(StablePlanInputs::keep_or_renew(figures.take(), &basis, &Arc::default(), terms(Program::JAVA), at));
         let lazy_plan = LazyPlan::from_stable_inputs(Question::default(), figures.clone());
         let group = GroupView { metrics, basis: Some(basis), lazy_plan, ..GroupView::default() };
         group.cached_option_search().unwrap().clone()
@@ -67,7 +67,7 @@ fn noise_changes_the_plan_and_the_recommendation_once_in_five_minutes_at_most() 
     for basis in &mut polls {
         basis.pace.written.iter_mut().flatten().flatten().for_each(|rate| *rate *= noise.next().unwrap());
     }
-    let fresh = changes_of(&polls.iter().map(|basis| basis.search_options(terms(Client::Java))).collect::<Vec<_>>());
+    let fresh = changes_of(&polls.iter().map(|basis| basis.search_options(terms(Program::JAVA))).collect::<Vec<_>>());
     let held = changes_of(&held(polls.into_iter()));
     assert!(
         fresh.iter().all(|changes| *changes > 15) && held.iter().all(|changes| *changes <= 2),
@@ -78,7 +78,7 @@ fn noise_changes_the_plan_and_the_recommendation_once_in_five_minutes_at_most() 
 #[test]
 fn a_plan_is_replaced_when_a_partition_gets_busy() {
     let basis = skewed([60.0, 38.0, 27.0], 5.0);
-    let plan = basis.search_options(terms(Client::Java)).lag_balanced_assignment(&Question::default()).unwrap();
+    let plan = basis.search_options(terms(Program::JAVA)).lag_balanced_assignment(&Question::default()).unwrap();
     let beside = plan.members.iter().find(|held| held.contains(&tp(0, 1))).unwrap().last().unwrap().partition;
     assert!(beside > 2);
     let new_plans = [10.0, 40.0].map(|input| {
@@ -108,7 +108,7 @@ fn the_rows_of_a_large_group_are_forecast_only_when_its_figures_are_renewed() {
             .map(|poll| {
                 let newest = Arc::new(basis.clone());
                 let at = At(2000 * poll);
-                let terms = terms(Client::Java);
+                let terms = terms(Program::JAVA);
                 figures = Some(StablePlanInputs::keep_or_renew(figures.take(), &newest, &Arc::default(), terms, at));
                 figures.as_ref().unwrap().options_with_forecasts(&basis)
             })
@@ -121,7 +121,7 @@ fn the_rows_of_a_large_group_are_forecast_only_when_its_figures_are_renewed() {
 #[test]
 fn the_list_has_the_rows_that_do_not_help_and_those_that_the_client_lacks() {
     let rows = |basis: &Basis| {
-        let terms = terms(Client::Librdkafka);
+        let terms = terms(Program::LIBRDKAFKA);
         let options = basis.options(&basis.search_options(terms), terms);
         let describe =
             |row: &PlanOption| format!("{}: {}, {}", row.label(), row.outcome.json_name(), row.obstacle.is_none());

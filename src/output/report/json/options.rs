@@ -88,16 +88,16 @@ impl OptionRow {
         };
         let usable = option.obstacle.is_none();
         let to_set = if usable { assignor } else { None };
-        let setting = to_set.and_then(|assignor| setup.client.setting(assignor));
+        let setting = to_set.and_then(|assignor| setup.program.setting(assignor));
         let pools = option.scale_outs_by_subscription.iter();
         Self {
             change: option.change.json_name(),
             assignor: assignor.map(Assignor::name),
             members: (option.added_members > 0).then_some(members_now + option.added_members),
             member,
-            property: setting.map(|(name, _)| format!("{}{name}", setup.prefix())),
+            property: setting.map(|(name, _)| name.to_owned()),
             value: to_set
-                .filter(|assignor| setup.client.knows_value(*assignor))
+                .filter(|assignor| setup.program.knows_value(*assignor))
                 .and_then(|assignor| setup.value(assignor)),
             drains: plans::drain(option.drain),
             partial: option.recovery_forecast.partial_recovery.as_ref().map(PartialRow::of),

@@ -230,6 +230,6 @@ pub fn way(way: &Way) -> WayRow {
 pub(crate) fn way_from(way: &Way, setup: Setup) -> WayRow {
     let Way { property, value, assignor, exact, same, largest_lag, moves } = *way;
     let listed = setup.assignor.and_then(|_| setup.value(assignor));
-    let (property, value) = (format!("{}{property}", setup.prefix()), listed.unwrap_or_else(|| value.to_owned()));
+    let (property, value) = (property.to_owned(), listed.unwrap_or_else(|| value.to_owned()));
     WayRow { property, value, assignor: assignor.name(), exact, same, largest_lag, moves }
 }

@@ -11,7 +11,7 @@ use thiserror::Error;
 use uuid::Uuid;
 
 use super::names::MemberNames;
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::assign::{FormerMember, GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::diagnosis::evidence::{NoDrain, Reset};
 use crate::diagnosis::forecast::{Basis, Pace};
@@ -183,7 +183,7 @@ pub(crate) struct MemberDetails {
     /// What answers the diagnosis of a group that was observed in trouble. A file has only speeds to go by.
     pub options: Option<Options>,
     /// What the members run, if more than their ids shows it. Those of KIP-848 and static members have no client id.
-    pub stack: Option<Stack>,
+    pub program: Option<&'static Program>,
     /// The group has no forecast only because it may or may not read the records of partitions without a commit.
     pub is_start_unknown: bool,
 }
@@ -195,7 +195,7 @@ impl MemberDetails {
             capacity_errors: CapacityErrorMargins::new(),
             held: None,
             options: None,
-            stack: None,
+            program: None,
             is_start_unknown: false,
         }
     }
@@ -208,8 +208,8 @@ impl Input {
             row.capacity_error = details.capacity_errors.get(&row.member).copied();
         }
         self.start_unknown = details.is_start_unknown;
-        let by_ids = Stack::of_group(self.members.iter().map(|row| &row.member), self.assignor.as_ref());
-        self.client = details.stack.filter(|stack| *stack != by_ids).and_then(Stack::name).map(str::to_owned);
+        let by_ids = Program::of_group(self.members.iter().map(|row| &row.member), self.assignor.as_ref());
+        self.client = details.program.filter(|program| *program != by_ids).and_then(Program::name).map(str::to_owned);
         let choice = details.held.as_ref().and_then(|held| serde_json::to_value(held).ok());
         self.held = choice.map(|choice| HeldRow { figures: self.digest(), choice });
         self
@@ -299,11 +299,11 @@ impl Saved {
         let held = held.and_then(|held| OptionSearchResult::deserialize(&held.choice).ok());
         let is_start_unknown = input.start_unknown;
         // A later release may know more clients.
-        let stack = input.client.as_ref().and_then(|name| name.parse().ok());
+        let program = input.client.as_ref().and_then(|name| name.parse().ok());
         let saved = Self::from_input(input)?;
         let held = held.filter(|held| held.is_valid_for(&saved.basis));
         let names = names.map_or_else(|| MemberNames::from_ids(&saved.basis.input.members), MemberNames);
-        Ok((saved, MemberDetails { names, capacity_errors, held, options: None, stack, is_start_unknown }))
+        Ok((saved, MemberDetails { names, capacity_errors, held, options: None, program, is_start_unknown }))
     }
 
     /// The group if it starts at earliest and at latest, for one whose start is unknown.

@@ -131,7 +131,7 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             .map(|Moved { topic, id, from, to }| Move { topic, partition: id.partition, from, to })
             .collect(),
         way: basis
-            .listed_way(report.plan(), &report.options, report.setup.client)
+            .listed_way(report.plan(), &report.options, report.setup.program)
             .map(|way| plans::way_from(&way, report.setup)),
         options: report.options.helpful_options_best_first().map(row).collect(),
         all_options: report.options.all_rows().iter().map(row).collect(),

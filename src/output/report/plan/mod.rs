@@ -78,14 +78,13 @@ impl<'a> PlanReport<'a> {
         question: &Question,
     ) -> Result<Self, QuestionError> {
         let basis = &saved.basis;
-        let setup = basis.consumer_setup(
-            basis.infer_library_if_unknown(members.stack.unwrap_or_else(|| basis.library_and_framework())),
-        );
+        let setup =
+            basis.consumer_setup(basis.infer_library_if_unknown(members.program.unwrap_or_else(|| basis.program())));
         let terms =
-            OptionRatingSettings { client_library: setup.client, drain_within: crate::diagnosis::tuning::DRAIN_WITHIN };
+            OptionRatingSettings { program: setup.program, drain_within: crate::diagnosis::tuning::DRAIN_WITHIN };
         // The answer and the list must have the same plan, and add their members to the same pools.
         let held = members.held.clone().unwrap_or_else(|| basis.search_options(terms));
-        let mut answer = basis.answer_reusing_cached_plans(question, Some(&held), setup.client)?;
+        let mut answer = basis.answer_reusing_cached_plans(question, Some(&held), setup.program)?;
         answer.plan.notes.extend(answer.drawbacks.sentences(&|id| members.names.name(id).clone()));
         let by_itself = saved.metadata.as_ref().and_then(|(observation, reader)| {
             let count = |(topic, count): &(Name, u32)| Edit::Partitions {

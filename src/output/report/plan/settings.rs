@@ -5,7 +5,7 @@ use super::PlanReport;
 use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::diagnosis::plan::PlannedChange;
 use crate::model::Name;
-use crate::output::wording::plan_properties::{Planned, comment, properties};
+use crate::output::wording::plan_properties::{Planned, comment, comment_for, properties};
 
 const DOWNGRADE: [&str; 3] = [
     "Java consumers can follow the lag-balanced plan only on the classic protocol. lagtop does not recommend that downgrade.",
@@ -15,7 +15,7 @@ const DOWNGRADE: [&str; 3] = [
 
 impl PlanReport<'_> {
     fn may_be_java(&self) -> bool {
-        self.setup.client.setting(Assignor::LagBalanced).is_some()
+        self.setup.program.setting(Assignor::LagBalanced).is_some()
     }
 
     /// Why the group cannot use the Java assignor that follows a plan, and the best that it can do instead.
@@ -23,7 +23,7 @@ impl PlanReport<'_> {
         let why = match self.saved.basis.protocol {
             Some(Protocol::Classic) if self.may_be_java() => return None,
             Some(Protocol::Classic) => {
-                format!("only Java consumers can follow a plan, and this group uses {}", self.setup.client.name())
+                format!("only Java consumers can follow a plan, and this group uses {}", self.setup.program.title)
             }
             _ => "only classic groups can follow a plan; the broker assigns this one".to_owned(),
         };
@@ -37,8 +37,8 @@ impl PlanReport<'_> {
     pub(crate) fn why_no_properties(&self) -> Option<String> {
         // Client ids only suggest a library. Where the member ids leave Java possible, the plan is printed with a warning.
         let basis = &self.saved.basis;
-        let may_follow_plan = basis.protocol == Some(Protocol::Classic)
-            && basis.client_library().setting(Assignor::LagBalanced).is_some();
+        let may_follow_plan =
+            basis.protocol == Some(Protocol::Classic) && basis.program().setting(Assignor::LagBalanced).is_some();
         if may_follow_plan || self.has_other_settings() { None } else { self.obstacle() }
     }
 
@@ -77,8 +77,7 @@ impl PlanReport<'_> {
         if !self.has_other_settings() {
             return format!("{}\n{}", comment(&format!("Warning: {obstacle}.")), self.planned_properties());
         }
-        // The settings of some clients are source code.
-        let remark = |text: &str| comment(text).replacen('#', self.setup.client.comment_sign(), 1);
+        let remark = |text: &str| comment_for(self.setup.program, text);
         let mut lines = Vec::new();
         if let Some(best) = self.options.recommended() {
             lines.push(remark(&format!(
@@ -96,7 +95,8 @@ impl PlanReport<'_> {
         if self.can_downgrade() {
             lines.push(String::new());
             lines.extend(DOWNGRADE.map(comment));
-            let downgrade = format!("{}{}group.protocol=classic", self.planned_properties(), self.setup.prefix());
+            let downgrade =
+                format!("{}{}group.protocol=classic", self.planned_properties(), self.setup.program.property_prefix);
             // A client refuses to start with settings of both protocols, so only one of the two ways can be active.
             let sign = |line: &str| if built_in.is_some() && !line.starts_with('#') { "#" } else { "" };
             lines.extend(downgrade.lines().map(|line| format!("{}{line}", sign(line))));

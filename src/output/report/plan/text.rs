@@ -167,7 +167,7 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
     let own = basis.current_assignor().filter(|own| *own != plan.assignor && plan.question.members != 0);
     let unswitched = own.and_then(|assignor| {
         let question = Question { assignor, max_moves: None, ..plan.question.clone() };
-        basis.answer_reusing_cached_plans(&question, report.members.held.as_ref(), report.setup.client).ok()
+        basis.answer_reusing_cached_plans(&question, report.members.held.as_ref(), report.setup.program).ok()
     });
     if let Some((alone, members)) =
         unswitched.map(|answer| answer.plan).zip(crate::output::wording::plan::members(&plan.question))
@@ -302,7 +302,7 @@ fn frontier(page: &mut Page, report: &PlanReport<'_>) {
 
 /// The settings that give the plan, or why there are none.
 fn how(report: &PlanReport<'_>) -> String {
-    let (client, plan) = (report.setup.client, report.plan());
+    let (program, plan) = (report.setup.program, report.plan());
     let is_planned = plan.assignor == Assignor::LagBalanced;
     if let Some(obstacle) = report.obstacle().filter(|_| is_planned) {
         return obstacle;
@@ -310,11 +310,11 @@ fn how(report: &PlanReport<'_>) -> String {
     match report.instruction(&PlannedChange::Assignor(plan.assignor, 0)) {
         _ if plan.fit == Fit::NotThisProtocol => plan.fit.words().to_owned(),
         Some(_) if is_planned => {
-            let only = if client == Client::Java { "" } else { " (Java only)" };
+            let only = if program.library == Client::Java { "" } else { " (Java only)" };
             format!("add --format properties, and use the settings with lagtop's examples/planned-assignor{only}")
         }
         Some(setting) => setting,
-        None => format!("{} has no {} assignor", client.name(), plan.assignor),
+        None => format!("{} has no {} assignor", program.title, plan.assignor),
     }
 }
 

@@ -60,9 +60,10 @@ pub(super) fn of_group(group: &GroupView, action: Option<&str>, next_step: &[Ent
         let is_in_properties =
             has_properties && advice.advised_option().and_then(PlannedChange::question_for_assignor_switch).is_some();
         let is_repeated = |setting: &Setting| {
-            setting.value.as_ref().is_some_and(|value| {
-                is_in_properties || !is_new(&group.client_library().statement(setting.name, value))
-            })
+            setting
+                .value
+                .as_ref()
+                .is_some_and(|value| is_in_properties || !is_new(&group.program().statement(setting.name, value)))
         };
         let settings = advice.found.settings.iter().filter(|setting| !is_repeated(setting));
         entries.extend(settings.map(|setting| Entry::new(format!("  {}", setting.name), value(setting))));

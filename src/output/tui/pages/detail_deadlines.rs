@@ -19,7 +19,7 @@ pub(super) fn of_group(state: &State, group: &GroupView) -> Vec<Entry> {
     }
     let (zone, now) = (&state.look.zone, state.wall().unwrap_or(observed));
     let drained = drained_at(group, observed, zone).map(|time| Entry::new("catches up", time));
-    let client = group.client_library();
+    let client = group.program().library;
     let evictions = group.members.iter().filter_map(|member| Eviction::of(member, client, observed));
     let next = evictions.filter(|eviction| eviction.at > now).min_by_key(|eviction| eviction.at);
     let evicted = next.map(|Eviction { member, at, poll_interval }| {

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use thiserror::Error;
 
 use super::input::{MOST_MEMBERS, MOST_PARTITIONS, Saved};
-use crate::assign::stack::Stack;
+use crate::assign::program::Program;
 use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::diagnosis::forecast::Basis;
 use crate::model::Name;
@@ -186,8 +186,8 @@ impl DescribedGroup {
     }
 
     /// What the column CLIENT-ID reveals, if anything.
-    pub(crate) fn stack(&self) -> Option<Stack> {
-        Some(Stack::of_group(&self.client_ids, self.assignor.as_ref())).filter(|stack| *stack != Stack::default())
+    pub(crate) fn program(&self) -> Option<&'static Program> {
+        Some(Program::of_group(&self.client_ids, self.assignor.as_ref())).filter(|program| *program != Program::UNKNOWN)
     }
 
     pub(crate) fn has_owners(&self) -> bool {

@@ -1,0 +1,33 @@
+//! The groups whose commits are late although nothing is wrong.
+
+use crate::diagnosis::cause::Case;
+use crate::diagnosis::verdict::rules;
+
+#[derive(Debug, Clone, Copy)]
+pub(in crate::diagnosis::cause) enum ExpectedDelay {
+    /// The consumer delays the records of a retry topic on purpose.
+    RetryTopic,
+    /// The consumer stores its real position elsewhere, and only copies it to Kafka from time to time. That is a target
+    /// group of MirrorMaker 2, or a job of Flink.
+    CommitsTrail,
+}
+
+impl Case<'_> {
+    pub(in crate::diagnosis::cause) fn expected_delay(&self) -> Option<ExpectedDelay> {
+        let reasons = &self.judgement.reasons;
+        let worst = reasons.iter().find_map(|finding| self.partitions.get(finding.partition?));
+        if self.program.runs_user_code && worst.is_some_and(|partition| is_retry_topic(partition.topic.raw())) {
+            return Some(ExpectedDelay::RetryTopic);
+        }
+        let is_standalone = reasons.iter().any(|finding| *finding.reason.rule_definition() == rules::STANDALONE);
+        // Commits that trail the work do not explain a partition that has never had one.
+        (is_standalone && worst.is_none_or(|partition| partition.commit.is_some()))
+            .then_some(ExpectedDelay::CommitsTrail)
+    }
+}
+
+/// Spring names them `orders-retry` or `orders-retry-2000`, and other applications have followed it.
+fn is_retry_topic(topic: &str) -> bool {
+    let numbered = topic.rsplit_once('-').filter(|(_, number)| number.parse::<u64>().is_ok());
+    numbered.map_or(topic, |(name, _)| name).ends_with("-retry")
+}
