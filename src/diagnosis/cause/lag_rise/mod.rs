@@ -240,6 +240,10 @@ impl LagAndRateHistory {
         })
     }
 
+    fn has_lag_doubled(&self) -> bool {
+        self.samples.first().zip(self.samples.last()).is_some_and(|(first, last)| last.lag > 2.0 * first.lag)
+    }
+
     /// Drops the sample that its neighbours predict best (Visvalingam's algorithm).
     fn drop_least_informative_sample(&mut self) {
         let area = |three: &[LagSample]| {

@@ -74,7 +74,9 @@ pub(crate) fn explain_group_lag_rise(
     let is_of_older_backlog =
         history.begins_with_backlog_shortly_before(started.when(rise.began), group.thresholds.time_lag);
     match rise.cause {
-        RiseCause::OutputDown | RiseCause::Deficit if is_of_older_backlog => None,
+        RiseCause::OutputDown if is_of_older_backlog => None,
+        // A deficit claims no earlier throughput, so it is worth telling once it has made most of the lag.
+        RiseCause::Deficit if is_of_older_backlog && !history.has_lag_doubled() => None,
         RiseCause::Both if is_of_older_backlog => Some(LagRise { cause: RiseCause::InputUp, ..rise }),
         _ => Some(rise),
     }

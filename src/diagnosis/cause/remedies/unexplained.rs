@@ -119,7 +119,8 @@ pub(in crate::diagnosis::cause) fn sole_lagging_member_not_committing(case: &Cas
     };
     let lasting = owned().map(|partition| partition.signs.silent).min()?;
     let is_silent = owned().all(|partition| {
-        partition.known_record_age().is_some_and(|age| lasting >= age.mul_f64(STOPPED_MEMBER_SILENCE_SHARE))
+        let silent_after = partition.known_record_age().map(|age| age.mul_f64(STOPPED_MEMBER_SILENCE_SHARE));
+        lasting >= silent_after.unwrap_or(case.thresholds.time_lag)
     }) || owned().all(|partition| partition.consume_rate() == Some(0.0));
     if !is_silent
         || owned().any(|partition| !partition.has_backlog())
