@@ -18,7 +18,7 @@ use crate::diagnosis::plan::{
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::DepartureCause;
 use crate::diagnosis::view::GroupView;
-use crate::model::Wall;
+use crate::model::{Name, Wall};
 
 /// What has been computed from a group's [`CauseInputs`](super::CauseInputs) so far.
 #[derive(Debug, Clone, Default)]
@@ -245,8 +245,25 @@ impl GroupView {
             let options =
                 self.options_with_forecasts().unwrap_or_else(|| basis.options(&basis.search_options(terms), terms));
             let options = options.with_current_forecast(self.drains.unwrap_or_default().group);
+            let may_ignore_setting =
+                terms.program.may_hide_fixed_assignor() && self.assignor_that_outlasted_deployment().is_some();
+            let options = if may_ignore_setting { options.without_assignor_switches() } else { options };
             Box::new(if self.was_last_scale_out_ineffective() { options.without_scale_outs() } else { options })
         })
+    }
+
+    /// The group's assignor, if all members were replaced during the incident, and that changed nothing. A user who follows
+    /// the advice to switch sees this if the application sets the assignor itself.
+    pub(super) fn assignor_that_outlasted_deployment(&self) -> Option<&Name> {
+        let changes = self.changes.iter().rev();
+        let mut since_switch = changes.take_while(|change| change.is_in_open_incident && change.assignor.is_none());
+        let was_in_vain = since_switch.any(|change| {
+            change.replaces_all_members()
+                && change.members.0 == change.members.1
+                && change.after.is_some()
+                && !change.has_raised_consume_rate()
+        });
+        if was_in_vain { self.assignor.as_ref() } else { None }
     }
 
     /// The change of members or assignor that the advice recommends as the next step. It may be missing from the

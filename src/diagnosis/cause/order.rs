@@ -5,7 +5,7 @@
 use super::disturbance::{did_bottleneck_join_before_rebalance, may_be_rolling_out, pending_disturbance};
 use super::remedies::{
     assignment, capacity, checking, departures, late_start, losses, members, observed, offsets, own_limit, partitions,
-    producers, restarted, retention, shared, slowness, stopped, unexplained, waiting,
+    producers, restarted, retention, shared, slowness, stop_timing, stopped, unexplained, waiting,
 };
 use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind};
 use crate::diagnosis::plan::PlannedChange;
@@ -47,6 +47,8 @@ const OBSERVED_CAUSES: &[RemedyWithDetector] = &[
     (&restarted::RESTORING_STATE_STORES, restarted::wait_for_state_restore),
     (&departures::LONG_BATCH, departures::wait_for_long_batch),
     (&waiting::PARTITION_HANDOVER, waiting::wait_for_handover),
+    (&checking::AWAIT_EFFECT, stop_timing::wait_for_turn_after_fix),
+    (&stop_timing::REPEATING_MEMBERS, stop_timing::all_stopped_at_once),
     (&offsets::STUCK_RECORD, offsets::stuck_record_despite_disturbance),
     (&stopped::SILENT_MEMBERS, stopped::no_commits_during_rebalance_storm),
     (&offsets::COMMIT_PAST_LOG_END, offsets::commit_past_log_end),
@@ -169,6 +171,14 @@ impl Case<'_> {
         if let Some((first, broken)) = given.first_mut().zip(self.missed_forecast()) {
             first.found =
                 std::mem::take(&mut first.found).with_appended_sentence(&format!("The last change {broken}."));
+        }
+        if let Some((first, assignor)) = given.first_mut().zip(self.assignor_that_outlasted_deployment())
+            && first.is_from_remedy(&assignment::SKEWED_LAG)
+        {
+            first.found = std::mem::take(&mut first.found).with_appended_sentence(&format!(
+                "All members were replaced, and the assignor is still {assignor}. If you had set another, the \
+                 application overrides it."
+            ));
         }
         if let Some(first) = given.first_mut()
             && self.has_failed_recovery()

@@ -241,6 +241,9 @@ const MAX_CONSUMER_CLOSE_DURATION: Duration = Duration::from_secs(2);
 /// The Java client commits only every 5 s (`auto.commit.interval.ms`), and the departure is recorded only after the
 /// other members have joined again.
 const DEPARTURE_DETECTION_MARGIN: Duration = Duration::from_secs(15);
+/// The most by which an eviction comes later than the poll interval after the last commit. A member that was silent for
+/// longer went on polling, and left for another reason.
+const MAX_EVICTION_DELAY: Duration = Duration::from_secs(60);
 /// The rebalance timeout of a member whose record has none. This is Java's default of `max.poll.interval.ms`.
 const DEFAULT_REBALANCE_TIMEOUT: Duration = Duration::from_secs(300);
 
@@ -352,8 +355,17 @@ impl DepartureEvidence {
 
     /// The shortest and the longest time from a member's last commit to its eviction for a slow poll. A member makes
     /// that commit in its last poll or, with librdkafka, a little later.
-    fn slow_poll_eviction_delay_range(&self) -> Option<(Duration, Duration)> {
-        self.rebalance_timeout.map(|timeout| (timeout / 10 * 9, timeout + DEPARTURE_DETECTION_MARGIN.max(timeout / 2)))
+    pub(crate) fn slow_poll_eviction_delay_range(&self) -> Option<(Duration, Duration)> {
+        let delay = |timeout: Duration| (timeout / 2).clamp(DEPARTURE_DETECTION_MARGIN, MAX_EVICTION_DELAY);
+        self.rebalance_timeout.map(|timeout| (timeout / 10 * 9, timeout + delay(timeout)))
+    }
+
+    /// Whether the member's last commit suggests an eviction for a slow poll, although it still polled `polled_before`
+    /// its departure, which is too late for one.
+    pub(super) fn only_seems_evicted(&self, polled_before: Duration) -> bool {
+        let range = self.quiet.zip(self.slow_poll_eviction_delay_range());
+        range
+            .is_some_and(|(quiet, (earliest, latest))| polled_before < earliest && (earliest..=latest).contains(&quiet))
     }
 
     fn update_cause(&mut self) {

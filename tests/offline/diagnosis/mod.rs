@@ -18,6 +18,7 @@ mod members;
 mod observed;
 mod parts;
 mod production;
+mod programs;
 mod promises;
 mod recovery;
 mod relapses;
@@ -26,6 +27,7 @@ mod replay;
 mod severity;
 mod simulator;
 mod skew;
+mod stops;
 mod turnover;
 mod workloads;
 

@@ -171,11 +171,10 @@ impl Absence<'_> {
             DepartureCause::CannotTell => {
                 let time_in_group = self.time_in_group?;
                 let never_committed = why.quiet.is_none_or(|quiet| quiet >= time_in_group);
-                match why.rebalance_timeout {
+                match why.slow_poll_eviction_delay_range() {
                     // Its first batch already took too long.
-                    Some(limit) => {
-                        let expected = limit.mul_f64(0.9)..=limit.mul_f64(1.5) + MIN_SESSION_TIMEOUT;
-                        (never_committed && expected.contains(&time_in_group)).then_some(2)
+                    Some((earliest, latest)) => {
+                        (never_committed && (earliest..=latest).contains(&time_in_group)).then_some(2)
                     }
                     None => (never_committed && stands_still && time_in_group >= MIN_SESSION_TIMEOUT).then_some(3),
                 }

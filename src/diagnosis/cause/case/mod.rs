@@ -436,6 +436,11 @@ impl<'a> Case<'a> {
             && self.diagnosis().consumers.configured_program.is_none_or(|program| program.keeps_own_position)
     }
 
+    /// Whether its consumers assign themselves their partitions, so that lagtop cannot count them.
+    pub(super) fn commits_without_members(&self) -> bool {
+        self.members.is_empty() && self.partitions.iter().any(|row| row.signs.alone)
+    }
+
     /// A `kafka-consumer-groups.sh` command for this group.
     pub(super) fn consumer_groups_command(&self, arguments: &[&str]) -> Option<String> {
         if !self.kind.is_consumer() {

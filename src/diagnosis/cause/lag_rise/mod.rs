@@ -215,8 +215,8 @@ impl LagAndRateHistory {
         ends.windows(2).flat_map(|span| [span[0].at, span[1].at].map(|at| (at, span[0].rates_until(span[1])))).collect()
     }
 
-    /// The mean records per second that the group read between `from` and `until`. `None` if the history covers less
-    /// than a minute of that time.
+    /// The mean records per second that the group read in the whole commit intervals between `from` and `until`. `None` if
+    /// the history covers less than a minute of that time, or has no whole interval.
     pub(crate) fn mean_consume_rate(&self, from: At, until: At) -> Option<f64> {
         let read = |at: At| {
             let later = self.samples.partition_point(|sample| sample.at <= at);
@@ -227,8 +227,22 @@ impl LagAndRateHistory {
             )
         };
         let (from, until) = (from.max(self.samples.first()?.at), until.min(self.samples.last()?.at));
-        let span = Some(until.since(from)).filter(|span| *span >= crate::diagnosis::tuning::COMPLETE)?;
-        Some((read(until)? - read(from)?) / span.as_secs_f64()).filter(|rate| *rate >= 0.0)
+        if until.since(from) < crate::diagnosis::tuning::COMPLETE {
+            return None;
+        }
+        let (from, until) = self.whole_commit_intervals(from, until)?;
+        Some((read(until)? - read(from)?) / until.since(from).as_secs_f64()).filter(|rate| *rate >= 0.0)
+    }
+
+    /// Narrows a time to run from commit to commit. The wait for the first commit may be the end of an earlier fault, and
+    /// the work since the last one is not committed yet. A silence of more than two intervals at the end is a stop, and
+    /// stays.
+    fn whole_commit_intervals(&self, from: At, until: At) -> Option<(At, At)> {
+        let advances = self.samples.windows(2).filter(|pair| pair[0].rates_until(pair[1]).consume_rate > 0.0);
+        let commits: Vec<At> = advances.map(|pair| pair[1].at).filter(|at| from < *at && *at <= until).collect();
+        let Some((first, last)) = commits.first().zip(commits.last()) else { return Some((from, until)) };
+        let longest_interval = commits.windows(2).map(|pair| pair[1].since(pair[0])).max()?;
+        Some((*first, if until.since(*last) > 2 * longest_interval { until } else { *last }))
     }
 
     /// Whether the history begins with more unread records than arrive within `limit`, and too shortly before `at` for

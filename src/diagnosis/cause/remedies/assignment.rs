@@ -1,5 +1,7 @@
 //! Remedies that switch the assignor: for skewed lag, for frequent rebalances, and for several small topics.
 
+use std::sync::Arc;
+
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
@@ -13,8 +15,8 @@ use crate::diagnosis::cause::{
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::plan::{PlannedChange, SubscriptionScaleOut};
 use crate::diagnosis::rank::Severity;
-use crate::diagnosis::rebalances::IdleReason;
-use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
+use crate::diagnosis::rebalances::{IdleReason, Rebalance};
+use crate::diagnosis::tuning::{FREQUENT_REBALANCES_PER_HOUR, MAX_GAP_WITHIN_ROLLOUT};
 use crate::diagnosis::verdict::rules;
 use crate::diagnosis::view::MemberView;
 use crate::model::figures::{count, plural};
@@ -139,7 +141,8 @@ pub(in crate::diagnosis::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> 
     Some(found.with_known_figures([("nearest_largest_lag", case.planner.nearest().map(|(.., lag)| lag))]))
 }
 
-/// There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling restart adds the
+/// There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. Those of one scale-out count
+/// as one. One rolling restart adds the
 /// cooperative assignor to the list, and a second removes the old one. Java clients since 3.0 list both by default and
 /// need only the second. librdkafka and kafka-python cannot list both, so all their members must stop first.
 pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
@@ -163,10 +166,17 @@ pub(in crate::diagnosis::cause) fn eager_protocol(case: &Case<'_>) -> Option<Fou
         .iter()
         .rfind(|absence| absence.is_slow_poll_eviction || absence.is_crash_loop())
         .map(|last| last.left_at.plus(last.time_until_rejoin));
-    let began = case.rebalances.list.iter().map(|rebalance| rebalance.began);
-    let explained = began
-        .filter(|began| case.now.since(*began) < HOUR && (Some(*began) <= cured || case.may_be_fix_attempt_at(*began)))
-        .count();
+    // One scale-out is one event, however many rebalances its members cause as they start.
+    let only_adds = |rebalance: &Rebalance| rebalance.joined.count > 0 && rebalance.gone.count == 0;
+    let list = &case.rebalances.list;
+    let is_explained = |(index, rebalance): &(usize, &Arc<Rebalance>)| {
+        let continues_scale_out = list.get(index + 1).is_some_and(|before| {
+            only_adds(before) && only_adds(rebalance) && rebalance.began.since(before.ended) <= MAX_GAP_WITHIN_ROLLOUT
+        });
+        continues_scale_out || Some(rebalance.began) <= cured || case.may_be_fix_attempt_at(rebalance.began)
+    };
+    let recent = list.iter().enumerate().filter(|(_, rebalance)| case.now.since(rebalance.began) < HOUR);
+    let explained = recent.filter(is_explained).count();
     let (rebalances, members) = (case.rebalances.frequency.per_hour, case.members.len());
     if rebalances < FREQUENT_REBALANCES_PER_HOUR + explained || members < 2 {
         return None;

@@ -24,7 +24,8 @@ const SHARED_BOTTLENECK_HINT: &str = "If the throughput does not rise, look for 
 /// pool, and the numbers count only the pools that are behind. Without a forecast, it advises at most twice the members,
 /// unless the group may only be skewed. lagtop does not advise more members if the last scale-out is not
 /// measured yet, or did not help, or if another assignor would use idle members. If members left when the lag began,
-/// lagtop advises bringing them back, unless the group has kept up with equally few members before.
+/// lagtop advises bringing them back, unless the group has kept up with equally few members before. A job that commits
+/// without members is told to raise its parallelism.
 pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     name: "more_members",
     source: CONSUMER_GROUPS_DOC_TITLE,
@@ -58,6 +59,9 @@ pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found
         return None;
     }
     let is_in_trouble = case.judgement.severity <= Severity::Warn;
+    if case.commits_without_members() {
+        return is_in_trouble.then(|| advise_more_parallelism(case));
+    }
     let scope = ScalingScope::for_case(case);
     let has_forecast = lacks_capacity(case) || (is_in_trouble && scope.scale_out_option.is_some());
     let found = match has_forecast.then(|| case.planner.needed(case.context.target_drain_time)).flatten() {
@@ -84,6 +88,20 @@ pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found
         .with_supporting_fact_kind(SupportingFactKind::Load)
         .with_triggering_event(case.produce_rate_rise_event());
     Some(with_way_to_add_members(case, found))
+}
+
+/// Nothing shows how many readers such a job has, so neither a number of members nor more partitions can be advised.
+fn advise_more_parallelism(case: &Case<'_>) -> Found {
+    let most = case.partitions.len();
+    let why = "More records arrive than are read, by a job that commits without members, as Flink does".to_owned();
+    Found::from_cause_and_action(
+        why,
+        format!("Raise the job's parallelism, up to one reader for each partition ({most})"),
+    )
+    .with_appended_sentence("If it has that many, speed up the job.")
+    .with_alternative_cause(&SHARED_BOTTLENECK)
+    .with_figure("most", most)
+    .with_triggering_event(case.produce_rate_rise_event())
 }
 
 /// Says how the group's program gets more members.

@@ -13,7 +13,8 @@ use crate::model::figures::{duration, plural};
 const WAIT_FOR_COMMITS: &str = "Wait for the members' next commits before you change anything";
 
 /// A group also gets this remedy if it is still in a rebalance storm, but the timeout that its members had missed was
-/// raised, and none has left since.
+/// raised, and none has left since. So does a stalled group for 5 min after a deployment, while the owners of its stuck
+/// partitions drain their other ones.
 pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     name: "await_effect",
     source: CONSUMER_GROUPS_DOC_TITLE,

@@ -18,6 +18,7 @@ pub(crate) mod restarted;
 pub(crate) mod retention;
 pub(crate) mod shared;
 pub(crate) mod slowness;
+pub(crate) mod stop_timing;
 pub(crate) mod stopped;
 pub(crate) mod unexplained;
 pub(crate) mod waiting;

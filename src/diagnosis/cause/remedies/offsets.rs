@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::departures::RESTARTS;
 use super::late_start::stands_still_since_start;
 use super::slowness::COSTLY_RECORDS;
+use super::stop_timing::commits_ended_with_deployment;
 use super::stopped::SILENT_MEMBERS;
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
 use crate::diagnosis::cause::{
@@ -184,8 +185,9 @@ pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -
     let late = case.partitions.iter().filter(|partition| partition.least_record_age() > case.thresholds.time_lag);
     let row = late.max_by_key(|partition| (partition.signs.new_owners, partition.least_record_age()))?;
     // Owners that were evicted in mid-batch, or restarted in turn, had no chance to commit.
-    let had_no_chance =
-        case.rebalances.restart.is_some() || case.member_absences.iter().any(|absence| absence.is_slow_poll_eviction);
+    let had_no_chance = case.rebalances.restart.is_some()
+        || commits_ended_with_deployment(case, row).is_some()
+        || case.member_absences.iter().any(|absence| absence.is_slow_poll_eviction);
     if usize::from(row.signs.new_owners) < MIN_CRASH_LOOP_OWNERS
         || had_no_chance
         || case.judgement.severity > Severity::Warn

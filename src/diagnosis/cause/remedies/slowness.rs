@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use super::capacity::MORE_MEMBERS;
 use super::partitions::HOT_PARTITION;
+use crate::assign::program::Scaling;
 use crate::diagnosis::cause::case::speeds::{RateChange, Slowdown, SlownessEvidence, lacks_capacity};
-use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
+use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting};
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::plan;
 use crate::diagnosis::rebalances::Change;
@@ -13,7 +14,7 @@ use crate::diagnosis::tuning::{
     MIN_MEASURABLE_MEMBER_GROWTH, MIN_SCALING_EFFICIENCY, RATE_RISE_FACTOR, SLOW_MEMBER_SPEED_RATIO,
     THROUGHPUT_DROP_RATIO,
 };
-use crate::model::figures::{and_more, duration, rate};
+use crate::model::figures::{and_more, capital, duration, rate};
 
 fn describe_rate_drop(RateChange { before, now }: RateChange) -> String {
     format!("fell from {} to {}", rate(before), rate(now))
@@ -40,6 +41,15 @@ pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
            the throughput fell. Figures: `ago_ms`, `output_before`, `output`.",
 };
 
+/// The step that undoes a change of all members.
+pub(super) fn roll_back_step(change: &Change) -> &'static str {
+    if change.is_deployment() {
+        "Roll back the deployment"
+    } else {
+        "Check whether that was a deployment, and roll it back"
+    }
+}
+
 pub(in crate::diagnosis::cause) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     let speeds = &case.member_speeds;
     if !speeds.is_group_behind {
@@ -65,15 +75,10 @@ pub(in crate::diagnosis::cause) fn slow_deployment(case: &Case<'_>) -> Option<Fo
     }
     let (output, ago) = (output.or(speeds.consume_rate_drop), case.now.since(last.ended));
     let event = last.full_replacement_label();
-    let roll_back = if last.is_deployment() {
-        "Roll back the deployment"
-    } else {
-        "Check whether that was a deployment, and roll it back"
-    };
     let found = match output {
         Some(output) => Found::from_cause_and_action(
             format!("Throughput {} with {event} {} ago", describe_rate_drop(output), duration(ago)),
-            roll_back,
+            roll_back_step(last),
         )
         .with_appended_sentence(&format!(
             "If the old version is as slow, check the database or API behind it, or {}.",
@@ -137,6 +142,12 @@ pub(in crate::diagnosis::cause) fn advise_on_ineffective_scale_out(case: &Case<'
     let found = shared_bottleneck_advice(case, &evidence, Some(output))
         .with_figure("members_before", from)
         .with_figure("members", to);
+    if let Scaling::SettingWith(_, (switch, value)) = case.program.scaling {
+        let action = format!("Set {switch}={value}, without which the members take turns");
+        let found = Found { figures: found.figures, ..Found::from_cause_and_action(capital(&evidence), action) };
+        let found = found.with_appended_sentence("If that is set, check what the members write to.");
+        return Some(found.with_setting(Setting::with_exact_value(switch, &value)));
+    }
     if case.program.reads_partitions_in_parallel() {
         let other =
             "If those are fine, speed up the handlers: sarama runs one for each partition, whatever the members.";
@@ -163,7 +174,10 @@ pub(in crate::diagnosis::cause) fn all_members_slowed(case: &Case<'_>) -> Option
             case.member_speeds.consume_rate_drop,
         ),
     };
-    Some(found.with_appended_sentence("If those are fine, add members.").with_alternative_cause(&MORE_MEMBERS))
+    let otherwise = if case.commits_without_members() { "raise the job's parallelism" } else { "add members" };
+    Some(
+        found.with_appended_sentence(&format!("If those are fine, {otherwise}.")).with_alternative_cause(&MORE_MEMBERS),
+    )
 }
 
 /// A member is slow because of one partition. Either its commits show that this partition's records take twice as long

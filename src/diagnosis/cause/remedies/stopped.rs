@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::departures::LONG_BATCH;
 use super::offsets::{STUCK_RECORD, retained_record_count, unread_records_in_topic};
 use super::slowness::{COSTLY_RECORDS, SHARED_BOTTLENECK};
+use super::stop_timing::{commits_ended_with_deployment, stopped_again_under_new_owners};
 use crate::diagnosis::cause::{
     AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind,
 };
@@ -77,7 +78,9 @@ pub(in crate::diagnosis::cause) fn fetch_quota(case: &Case<'_>) -> Option<Found>
 }
 
 /// A single silent member either hangs or is stuck at a record. Several silent members probably wait for the same
-/// dependency. If they keep rejoining, they probably fail at a record. A restart is advised once, and not in the first
+/// dependency. If the commits ended with a deployment, the step is to roll it back. If the members keep rejoining, or
+/// their partitions stopped at different times and again under new owners, they probably fail at a record. Members that
+/// repeat their commits get this remedy if all their partitions stopped at one moment. A restart is advised once, and not in the first
 /// minute of a new owner. After a late start, it is enough that all partitions of the late members stop at one moment;
 /// the step is then only a check.
 pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
@@ -127,14 +130,21 @@ pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Fou
     );
     let (label, who) =
         (case.member_name(Some(member)), format!("{}{}", case.member_name_with_host(member), and_more(silent - 1)));
+    let is_whole_group = silent == case.owners_of_matching_partitions(|_| true).len();
     let batch = case.batch_time(member).filter(|batch| *batch > worst.signs.silent);
     let mut found = if let Some(batch) = batch {
         let where_to_check = case.where_to_check_status_or(&format!("the log or a thread dump of {who}"));
         Found::new(format!("Check {where_to_check}: it hangs, or is in a batch that can take {}.", duration(batch)))
             .with_names_to_shorten([&label])
             .with_alternative_cause(&LONG_BATCH)
+    } else if is_whole_group && let Some(found) = commits_ended_with_deployment(case, worst) {
+        found
+    } else if silent > 1
+        && let Some(found) = stopped_again_under_new_owners(case, worst)
+    {
+        found
     } else if silent > 1 {
-        let all = if silent == case.owners_of_matching_partitions(|_| true).len() { "all " } else { "" };
+        let all = if is_whole_group { "all " } else { "" };
         let text = format!("Check what {all}{silent} members wait for: a database, an API, or the brokers.");
         let where_to_check = case.where_to_check_status_or(&format!("the logs of {who}"));
         Found::new(text)
@@ -171,7 +181,6 @@ pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Fou
     let found = found
         .with_figure("members", silent)
         .with_known_figures([("member", id), ("host", case.member_host(member).as_ref())]);
-    let is_whole_group = silent == case.owners_of_matching_partitions(|_| true).len();
     let found = if is_whole_group { case.with_intended_pause_hint(found, "sink") } else { found };
     Some(case.with_quota_hint(found))
 }

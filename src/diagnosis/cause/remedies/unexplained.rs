@@ -148,6 +148,11 @@ pub(in crate::diagnosis::cause) fn rare_commits_at_log_end(case: &Case<'_>) -> O
         late.all(|member| case.member_progress(member).commits_rarely_at_log_end) && case.kind == GroupKind::Classic;
     let is_in_trouble = case.judgement.verdict == Verdict::Lagging && case.judgement.severity <= Severity::Warn;
     (is_rare && is_in_trouble).then(|| {
+        if case.program.reading.commits_by_timer {
+            let action = format!("Check {}: a task may be blocked", case.where_to_check_status_or("its log"));
+            return Found::from_cause_and_action("It has missed one of its regular commits".to_owned(), action)
+                .with_alternative_cause(&SILENT_MEMBERS);
+        }
         let why = "Its commits have become rare, but each one reaches the end of its log".to_owned();
         Found::from_cause_and_action(
             why,

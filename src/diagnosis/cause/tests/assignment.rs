@@ -32,7 +32,7 @@ fn a_skewed_lag_needs_another_assignment() {
     let command = "lagtop plan -b b:9092 -g 'my group' --members +1 --format properties";
     assert_eq!(scene.advice()[0].command(), Some(command));
     scene.context.program = Program::of_library(Client::Unknown);
-    scene.rows.push(row(plan::PlannedChange::Members(12), seconds(60)));
+    scene.rows.push(PlanOption { added_members: 10, ..row(plan::PlannedChange::Members(12), seconds(60)) });
     assert!(scene.says("skewed_lag").unwrap().ends_with("Clients other than Java: 12 members (drains in 1m)."));
     scene.judgement.severity = Severity::Note;
     assert_eq!(scene.says("skewed_lag"), None, "moving partitions of a group that is fine helps nobody");

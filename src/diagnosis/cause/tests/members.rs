@@ -41,7 +41,7 @@ fn a_lag_that_grows_needs_more_members() {
         "Scale from 2 to 4 members, to clear the lag within 30m.".to_owned() + OR_CONCURRENCY
     );
     scene.rows = vec![PlanOption { added_members: 2, ..row(plan::PlannedChange::Members(4), seconds(2880)) }];
-    assert!(scene.says("more_members").unwrap().ends_with("to clear the lag in 48m."), "as the option says");
+    assert!(scene.says("more_members").unwrap().contains("to clear the lag in 48m."), "as the option says");
     scene.partitions[0].lag = PartitionLag::Known(6);
     assert_eq!(scene.says("more_members"), None, "a retry topic that is read with a delay");
 }

@@ -121,6 +121,8 @@ pub(crate) struct WaitHistory {
     /// The longest time between two commits that is still on time for the group.
     max_on_time_commit_interval: Duration,
     on_time_run_streak: Option<OnTimeRunStreak>,
+    /// When the oldest wait that is still open began, in any partition.
+    late_since: Option<Wall>,
     /// Whether the group's latest runs were triggered by arriving records instead of a clock. This is cleared when the
     /// group next catches up after being late without members.
     pub(super) starts_when_records_arrive: bool,
@@ -168,6 +170,7 @@ impl WaitHistory {
     /// commits.
     pub(crate) fn observe(&mut self, open: Option<Wait>, is_running: bool, on_time: Duration, now: Wall) {
         self.max_on_time_commit_interval = on_time;
+        self.late_since = open.map(|wait| wait.began);
         let absence = open.and_then(|wait| wait.duration_if_counted_as(WaitKind::Absence));
         // Each commit cycle of a sink is a wait, but no stop.
         let pause = open.and_then(|wait| wait.duration_if_counted_as(WaitKind::Pause)).filter(|pause| *pause > on_time);
@@ -226,9 +229,11 @@ impl WaitHistory {
         for kind in WaitKind::ALL {
             let Some(peak) = wait.duration_if_counted_as(kind).map(|length| length.min(watched)) else { continue };
             if peak > limit && self.may_be_intentional_wait(kind, peak) {
+                // The members drain one backlog by turns. Until the last has caught up, that is one incident.
+                let open_elsewhere = if kind == WaitKind::Backlog { self.late_since } else { None };
                 self.add_past_wait(
                     PastWait { kind, peak_time_lag: peak, began: wait.began.minus(limit), ended: now },
-                    wait.began,
+                    open_elsewhere.map_or(wait.began, |since| since.min(wait.began)),
                 );
             }
         }

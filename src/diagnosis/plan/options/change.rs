@@ -56,6 +56,8 @@ pub(crate) enum ChangeObstacle {
     SlowMember,
     /// The last scale-out did not raise the throughput, although the forecast said that it would.
     ScaleOutDidNotHelp,
+    /// A deployment has left the assignor as it was, and the program may be one that ignores the setting.
+    AssignorDidNotChange,
 }
 
 impl AssignorAndScaleOut {
@@ -207,6 +209,7 @@ impl fmt::Display for ChangeObstacle {
             Self::CustomAssignor => f.write_str("the group may need its own assignor"),
             Self::SlowMember => f.write_str("the slow member would keep a share"),
             Self::ScaleOutDidNotHelp => f.write_str("more members did not help"),
+            Self::AssignorDidNotChange => f.write_str("a deployment did not change the assignor"),
         }
     }
 }

@@ -105,12 +105,28 @@ fn rank_helpful_options<'a>(rows: impl Iterator<Item = &'a PlanOption>, within: 
     let mut rows: Vec<&PlanOption> = rows.filter(|row| row.helps()).collect();
     let times: Vec<(Outcome, Duration)> =
         rows.iter().filter_map(|row| Some((row.outcome, row.catch_up_time()?))).collect();
+    let all = rows.clone();
     rows.order_by_key(|row| {
         let quickest = times.iter().filter(|(outcome, _)| *outcome == row.outcome).map(|(_, time)| *time).min();
         let acceptable = quickest.unwrap_or_default().saturating_mul(MAX_SLOWDOWN_OF_CHEAPER_OPTION).max(within);
-        (row.outcome, row.catch_up_time().filter(|time| *time > acceptable))
+        let is_beaten = all.iter().any(|other| is_simpler_and_sooner(other, row));
+        (row.outcome, is_beaten, row.catch_up_time().filter(|time| *time > acceptable))
     });
     rows
+}
+
+/// Whether `combined` switches the assignor and adds members, and `single` cures sooner with only one of the two. Members
+/// alone do not count if that takes far more of them: range may need one for each of 200 partitions to part two busy ones.
+fn is_simpler_and_sooner(single: &PlanOption, combined: &PlanOption) -> bool {
+    let is_simpler = match (&single.change, &combined.change) {
+        (PlannedChange::Assignor(_, 0), PlannedChange::Assignor(_, 1..)) => true,
+        (PlannedChange::Members(total), PlannedChange::Assignor(_, added @ 1..)) => {
+            single.added_members <= (2 * added).max(total / 2)
+        }
+        _ => false,
+    };
+    let times = single.catch_up_time().zip(combined.catch_up_time());
+    is_simpler && single.outcome <= combined.outcome && times.is_some_and(|(single, combined)| single < combined)
 }
 
 impl Options {
@@ -184,6 +200,14 @@ impl Options {
     pub(crate) fn without_scale_outs(mut self) -> Self {
         for row in self.all_rows.iter_mut().filter(|row| row.added_members > 0) {
             row.obstacle.get_or_insert(ChangeObstacle::ScaleOutDidNotHelp);
+        }
+        self
+    }
+
+    /// Rules out every option that switches the assignor.
+    pub(crate) fn without_assignor_switches(mut self) -> Self {
+        for row in self.all_rows.iter_mut().filter(|row| matches!(row.change, PlannedChange::Assignor(..))) {
+            row.obstacle.get_or_insert(ChangeObstacle::AssignorDidNotChange);
         }
         self
     }

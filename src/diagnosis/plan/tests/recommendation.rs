@@ -1,5 +1,6 @@
 use super::by_rates::group;
 use super::*;
+use crate::diagnosis::evidence::MemberForecast;
 use crate::diagnosis::view::GroupView;
 use crate::model::At;
 use std::sync::Arc;
@@ -137,4 +138,27 @@ fn the_list_has_the_rows_that_do_not_help_and_those_that_the_client_lacks() {
         "leave it: no_gain, true; roundrobin assignor: no_gain, true; lag-balanced assignor: helps, false; \
          4 members: helps, true"
     );
+}
+
+#[test]
+fn two_kinds_of_change_lose_to_one_that_cures_sooner() {
+    let row = |change, added_members, minutes: u64| PlanOption {
+        change,
+        added_members,
+        outcome: Outcome::InTime,
+        drain: MemberForecast { drain: Drain::In(Duration::from_mins(minutes)), ..MemberForecast::default() },
+        ..PlanOption::default()
+    };
+    let combined = PlannedChange::Assignor(Assignor::LagBalanced, 4);
+    let best = |members: usize, minutes| {
+        let rows = [
+            PlanOption::default(),
+            row(combined.clone(), 4, 24),
+            row(PlannedChange::Members(members), members - 6, minutes),
+        ];
+        Options::from_rated_options(rows.into(), Duration::from_mins(30)).recommended().unwrap().change.clone()
+    };
+    assert_eq!(best(12, 6), PlannedChange::Members(12));
+    assert_eq!(best(12, 28), combined);
+    assert_eq!(best(48, 6), combined, "eight times the members are no simpler");
 }

@@ -13,6 +13,7 @@ use crate::diagnosis::rebalances::cause::DepartureTime;
 use crate::diagnosis::rebalances::moves::{self, GroupAssignment, MemberAssignment, UnassignedPartitions};
 use crate::diagnosis::rebalances::{
     Certainty, DepartedMember, DepartureEvidence, GroupEvent, GroupEventKind, HistoryGap, MemberIdentity, Moves, Pace,
+    Rebalance,
 };
 use crate::model::{At, Departure, Event, GroupDefaults, GroupKind, MemberEpoch, Name, PartitionTable, Wall, What};
 
@@ -348,16 +349,24 @@ impl GroupHistory {
             (&self.broker_defaults, self.kind.as_ref()),
         );
         let left = left.wall;
-        let until = left.plus(why.max_time_to_rejoin());
+        // A member of a classic group polls to rejoin for each generation. If that rules out a slow poll, a namesake that joins
+        // later must not count as its return from one.
+        let has_rejoined = |last: &&Arc<Rebalance>| last.to == self.generation && !last.joined.list.contains(&who);
+        let last_generation = self.finished_rebalances.list.back().filter(has_rejoined);
+        let has_polled = self.kind == Some(GroupKind::Classic)
+            && known.is_some()
+            && last_generation.is_some_and(|last| why.only_seems_evicted(left.since(last.began)));
         self.recent_departures.retain(|expected| expected.rejoin_deadline >= left);
-        if self.recent_departures.len() == MAX_REMEMBERED_DEPARTURES {
-            self.recent_departures.pop_front();
+        if !has_polled {
+            if self.recent_departures.len() == MAX_REMEMBERED_DEPARTURES {
+                self.recent_departures.pop_front();
+            }
+            self.recent_departures.push_back(RememberedDeparture {
+                who: Arc::clone(&who),
+                left_at: left,
+                rejoin_deadline: left.plus(why.max_time_to_rejoin()),
+            });
         }
-        self.recent_departures.push_back(RememberedDeparture {
-            who: Arc::clone(&who),
-            left_at: left,
-            rejoin_deadline: until,
-        });
         self.pending_rebalance.add_departed(DepartedMember { who, why }, event.wall);
     }
 

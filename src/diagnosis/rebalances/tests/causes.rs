@@ -104,8 +104,8 @@ fn a_slow_poll_comes_back() {
     for (quiet, expected) in [
         (269_999, DepartureCause::CannotTell),
         (270_000, DepartureCause::SlowPoll),
-        (450_000, DepartureCause::SlowPoll),
-        (450_001, DepartureCause::CannotTell),
+        (360_000, DepartureCause::SlowPoll),
+        (360_001, DepartureCause::CannotTell),
     ] {
         assert_eq!(word_back(departure(Some(quiet), Some(true)), &[0], Some(1000)), expected, "{quiet}");
     }

@@ -1,0 +1,109 @@
+//! What the timing of a stop says about its cause: whether it came with a deployment, in all partitions at once, or again
+//! under new owners.
+
+use super::late_start::{MIN_LAG_TO_DATE_A_STOP, common_record_age};
+use super::offsets::STUCK_RECORD;
+use super::slowness::{SHARED_BOTTLENECK, SLOW_DEPLOYMENT, roll_back_step};
+use super::stopped::SILENT_MEMBERS;
+use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy};
+use crate::diagnosis::rank::Verdict;
+use crate::diagnosis::rebalances::Change;
+use crate::diagnosis::tuning::{COMMIT_GRACE, PATIENCE};
+use crate::diagnosis::verdict::rules;
+use crate::diagnosis::view::PartitionView;
+use crate::model::figures::{duration, plural};
+
+/// [`SILENT_MEMBERS`] for members that go on polling, and commit the same offsets again.
+pub(in crate::diagnosis::cause) const REPEATING_MEMBERS: Remedy =
+    Remedy { addressed_rules: AddressedRules::Only(&[&rules::REPEATS]), ..SILENT_MEMBERS };
+
+/// The partitions whose oldest unread record tells when their consumer stopped.
+fn datable_partitions<'a>(case: &'a Case<'_>) -> impl Iterator<Item = &'a PartitionView> + Clone {
+    case.partitions.iter().filter(|row| row.owner.is_some() && row.lag.records() >= Some(MIN_LAG_TO_DATE_A_STOP))
+}
+
+/// One record can stop one member. It cannot stop all partitions of several members within seconds.
+pub(in crate::diagnosis::cause) fn all_stopped_at_once(case: &Case<'_>) -> Option<Found> {
+    case.finding_and_worst_partition(&rules::REPEATS)?;
+    let members = case.owners_of_matching_partitions(|row| row.has_finding(&rules::REPEATS)).len();
+    let is_read = |row: &PartitionView| row.signs.moves && row.has_backlog();
+    if members < 2 || members < case.owners_of_matching_partitions(PartitionView::has_backlog).len() {
+        return None;
+    }
+    let ago = common_record_age(datable_partitions(case))?;
+    if case.partitions.iter().any(is_read) || datable_partitions(case).count() < members {
+        return None;
+    }
+    let why =
+        format!("The partitions of {members} members stopped together {} ago, and they still poll", duration(ago));
+    let found = Found::from_cause_and_action(why, "Check what they share: a database, an API, or a new record format")
+        .with_appended_sentence(&format!("Look at {}.", case.where_to_check_status_or("their logs")));
+    Some(case.with_quota_hint(found).with_alternative_cause(&SHARED_BOTTLENECK).with_figure("members", members))
+}
+
+/// The old members committed until they were replaced, and the new ones never have.
+pub(super) fn commits_ended_with_deployment(case: &Case<'_>, worst: &PartitionView) -> Option<Found> {
+    let last = case.changes.last().filter(|last| last.replaces_all_members() && !last.is_in_open_incident)?;
+    let (began_ago, ended_ago) = (case.now.since(last.began), case.now.since(last.ended));
+    let worked_until_then = worst.known_record_age()? <= began_ago + case.thresholds.time_lag;
+    let has_committed_since =
+        |row: &PartitionView| row.has_backlog() && row.least_record_age() + COMMIT_GRACE < ended_ago;
+    if !worked_until_then || datable_partitions(case).any(has_committed_since) {
+        return None;
+    }
+    let why = format!("Commits ended with {} {} ago", last.full_replacement_label(), duration(ended_ago));
+    let found = Found::from_cause_and_action(why, roll_back_step(last)).with_appended_sentence(
+        "If the old version commits nothing either, check a database or an API that it waits for.",
+    );
+    Some(found.with_cause_and_alternative(&SLOW_DEPLOYMENT, &SHARED_BOTTLENECK))
+}
+
+/// The partitions stopped one after the other, and new owners stopped there again. A dependency would have stopped them
+/// together, and a restart would have freed members that hang.
+pub(super) fn stopped_again_under_new_owners(case: &Case<'_>, worst: &PartitionView) -> Option<Found> {
+    let are_ages_known = datable_partitions(case).all(|row| row.known_record_age().is_some());
+    if !case.changes_during_incident().any(Change::replaces_all_members)
+        || !are_ages_known
+        || datable_partitions(case).count() < 2
+        || common_record_age(datable_partitions(case)).is_some()
+    {
+        return None;
+    }
+    let action = format!(
+        "Search {} for a record that fails, from offset {} of {} on",
+        case.where_to_check_status_or("their logs"),
+        worst.commit?,
+        worst.name()
+    );
+    let found =
+        Found::from_cause_and_action("All members were replaced, and the new ones stopped too".to_owned(), action);
+    Some(found.with_names_to_shorten([&worst.topic]).with_cause_and_alternative(&STUCK_RECORD, &SHARED_BOTTLENECK))
+}
+
+/// After a deployment, each member works through its backlogs in turn. A partition that was stuck before then looks
+/// stuck until its turn comes.
+pub(in crate::diagnosis::cause) fn wait_for_turn_after_fix(case: &Case<'_>) -> Option<Found> {
+    let fix = case.changes_during_incident().next().filter(|last| last.replaces_all_members())?;
+    let ago = case.now.since(fix.ended);
+    let waiting = case.owners_of_matching_partitions(|row| row.has_finding(&rules::STUCK));
+    let draining = case.owners_of_matching_partitions(|row| {
+        row.signs.moves && row.signs.stalled_for < ago && row.least_record_age() > case.thresholds.time_lag
+    });
+    if case.judgement.verdict != Verdict::Stalled
+        || ago > PATIENCE
+        || waiting.is_empty()
+        || !waiting.is_subset(&draining)
+    {
+        return None;
+    }
+    let why = format!(
+        "Since {} {} ago, it reads old records again in {}",
+        fix.full_replacement_label(),
+        duration(ago),
+        plural(case.partitions.iter().filter(|row| row.signs.moves).count(), "partition")
+    );
+    Some(
+        Found::from_cause_and_action(why, "Wait until the other partitions have had their turn")
+            .with_figure("ago_ms", ago),
+    )
+}
