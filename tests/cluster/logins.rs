@@ -99,6 +99,24 @@ fn all_connections_share_one_token_with_its_extensions() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
+fn a_slow_broker_gets_up_to_eight_connections_but_no_more_wrong_passwords() {
+    let snapshot = |delay: u64, password: &str| {
+        let proxy = Proxy::tunnel(secured().bootstrap_of("SASL"));
+        proxy.slow_down_all(Duration::from_millis(delay));
+        let mut command = lagtop(&["snapshot", "--coordinator-log=off", "-b", &proxy.address(), &proxy.broker_map()]);
+        let login = [SASL, "-Xsasl.mechanism=PLAIN", "-Xsasl.username=ann", &format!("-Xsasl.password={password}")];
+        let ran = run(command.args(login).args(LONG));
+        assert_eq!(ran.err.contains("authentication failed"), password != "right", "{ran:?}");
+        proxy.logins().len()
+    };
+    // One more connection asks the bootstrap address for the brokers.
+    assert!((4..=9).contains(&snapshot(250, "right")));
+    // Directories lock an account after a few failed logins.
+    assert_eq!(snapshot(250, "wrong"), 1);
+}
+
+#[test]
 fn a_session_is_renewed_on_the_same_connection() {
     let proxy = Proxy::tunnel(secured().bootstrap_of("BRIEF"));
     let mut command = lagtop(&["collect", "-i", "500ms", "--coordinator-log=off", SASL, "-b", &proxy.address()]);
