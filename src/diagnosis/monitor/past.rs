@@ -342,6 +342,19 @@ impl Backfill<'_> {
             for (topic, partition, _) in self.commit_histories() {
                 others.entry(topic.clone()).or_default().push(partition);
             }
+        } else if !description.members.is_empty() {
+            // A broker refuses the commits of outsiders while a group has members. So a partition that has no owner now
+            // had one until its last commit, and those commits do not show a standalone consumer.
+            let assigned: BTreeSet<(&Name, i32)> = (description.members.iter())
+                .flat_map(|member| member.assignment.iter().flatten())
+                .flat_map(|(topic, partitions)| partitions.iter().map(move |partition| (topic, *partition)))
+                .collect();
+            for (topic, partition, commit_history) in self.commit_histories() {
+                let commits_later = commit_history.last().is_some_and(|last| now <= last.at);
+                if commits_later && !assigned.contains(&(topic, partition)) {
+                    others.entry(topic.clone()).or_default().push(partition);
+                }
+            }
         }
         for member in &mut description.members {
             member.target = None;

@@ -82,6 +82,9 @@ pub(crate) struct Simulation {
     pub standalone: bool,
     /// Whether the consumers run, and how often they have restarted.
     pub running: bool,
+    /// When the members last ran.
+    #[serde(default)]
+    last_ran_ms: i64,
     pub restarts: u32,
     /// Records carry timestamps from days ago.
     pub event_time: bool,
@@ -120,6 +123,7 @@ impl Simulation {
             shared_limit: f64::MAX,
             standalone: false,
             running: true,
+            last_ran_ms: 0,
             restarts: 0,
             event_time: false,
             reads_log: rng.bool(),
@@ -194,6 +198,9 @@ impl Simulation {
                 self.write(every_ms as f64 / 1000.0);
             }
             self.logs.iter_mut().for_each(|log| log.ends.push(log.end));
+            if self.running {
+                self.last_ran_ms = self.now_ms;
+            }
             if self.running && self.now_ms >= self.rebalancing_until_ms {
                 self.work();
             }

@@ -113,7 +113,8 @@ impl Simulation {
             }
             trail
         };
-        let group = GroupPast { commits: self.by_partition(commits), ..GroupPast::default() };
+        let empty = (!self.running && !self.standalone).then_some(At(self.last_ran_ms + TICK_MS));
+        let group = GroupPast { commits: self.by_partition(commits), empty, ..GroupPast::default() };
         let groups = reads_log.then(|| ("g".into(), group)).into_iter().collect();
         Past { ends: self.by_partition(ends), groups, coordinators: EPOCH, ..Past::default() }
     }

@@ -89,10 +89,10 @@ impl Comparison {
                 continue;
             }
             second.finish_poll(simulation, commits, handicaps);
-            let (group, seen) = (&second.monitor.view().groups[0], &witness.monitor.view().groups[0]);
+            let (group, witnessed) = (&second.monitor.view().groups[0], &witness.monitor.view().groups[0]);
             costly_steps.extend(costly_step(group));
-            let is_clearly_late = seen.judgement.severity == Severity::Critical
-                && simulation.age() > 2 * seen.thresholds.time_lag.as_secs() as i64;
+            let is_clearly_late = witnessed.judgement.severity == Severity::Critical
+                && simulation.age() > 2 * witnessed.thresholds.time_lag.as_secs() as i64;
             if is_clearly_late && group.judgement.verdict == Verdict::Ok {
                 false_oks.push(now);
             }
