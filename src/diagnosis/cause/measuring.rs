@@ -27,10 +27,14 @@ impl fmt::Display for AwaitedCommit {
 }
 
 impl GroupView {
-    /// The members with a backlog that is half way to the limit or beyond, by index.
+    /// The late members, by index.
     pub(super) fn late_members(&self) -> impl Iterator<Item = usize> + Clone {
-        let is_late = |row: &PartitionView| row.has_backlog() && row.least_record_age() > self.thresholds.time_lag / 2;
-        (0..self.members.len()).filter(move |member| self.partitions_of(*member).any(is_late))
+        (0..self.members.len()).filter(|member| self.is_late_member(*member))
+    }
+
+    /// Whether the member has a backlog that is half way to the limit or beyond.
+    fn is_late_member(&self, member: usize) -> bool {
+        self.partitions_of(member).any(|row| row.has_backlog() && row.least_record_age() > self.thresholds.time_lag / 2)
     }
 
     pub(super) fn partitions_of(&self, member: usize) -> impl Iterator<Item = &PartitionView> + Clone {
@@ -45,15 +49,12 @@ impl GroupView {
     /// Whether the speeds of most late members are conclusive. In a large group, one of them always takes longer.
     pub(super) fn are_late_members_measured(&self) -> bool {
         // A member whose records have no age yet may be as late as any, and must not pass for one that keeps up.
-        let may_be_late = |row: &PartitionView| {
-            row.has_backlog()
-                && row.known_record_age().is_none()
-                && row.least_record_age() <= self.thresholds.time_lag / 2
-        };
-        if self.partitions.iter().any(may_be_late) {
+        let late = self.late_members();
+        let is_undated = |row: &PartitionView| row.has_backlog() && row.known_record_age().is_none();
+        let may_be_late = |member: usize| !self.is_late_member(member) && self.partitions_of(member).any(is_undated);
+        if (0..self.members.len()).any(may_be_late) {
             return false;
         }
-        let late = self.late_members();
         2 * late.clone().filter(|member| self.has_conclusive_speed(*member)).count() > late.count()
     }
 

@@ -48,7 +48,6 @@ const OBSERVED_CAUSES: &[RemedyWithDetector] = &[
     (&departures::LONG_BATCH, departures::wait_for_long_batch),
     (&waiting::PARTITION_HANDOVER, waiting::wait_for_handover),
     (&checking::AWAIT_EFFECT, stop_timing::wait_for_turn_after_fix),
-    (&stop_timing::REPEATING_MEMBERS, stop_timing::all_stopped_at_once),
     (&offsets::STUCK_RECORD, offsets::stuck_record_despite_disturbance),
     (&stopped::SILENT_MEMBERS, stopped::no_commits_during_rebalance_storm),
     (&offsets::COMMIT_PAST_LOG_END, offsets::commit_past_log_end),
@@ -62,6 +61,7 @@ const OBSERVED_CAUSES: &[RemedyWithDetector] = &[
 /// Causes that lagtop infers from offsets and rates. They are tried if no observed cause applies.
 const INFERRED_CAUSES: &[RemedyWithDetector] = &[
     (&stopped::FETCH_QUOTA, stopped::fetch_quota),
+    (&stop_timing::REPEATING_MEMBERS, stop_timing::all_stopped_at_once),
     (&offsets::STUCK_RECORD, offsets::stuck_record),
     (&stopped::SILENT_MEMBERS, stopped::silent_members),
     (&offsets::PARTITION_LEFT_BEHIND, offsets::partition_left_behind),

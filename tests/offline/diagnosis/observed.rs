@@ -119,7 +119,7 @@ fn half_of_the_groups_stopping_at_once_is_one_cause_and_each_keeps_its_finding_w
     let snapshot = snapshot("database-outage", Some("20:02:34"));
     assert_eq!(texts(&snapshot["shared_causes"], "cause"), ["standstill"]);
     let advice = &group(&snapshot, "search")["advice"];
-    assert_eq!(texts(advice, "remedy"), ["shared_cause", "stuck_record"]);
+    assert_eq!(texts(advice, "remedy"), ["shared_cause", "silent_members"]);
     assert!(texts(advice, "text")[0].contains("probably") && texts(advice, "command").is_empty(), "{advice}");
 }
 

@@ -15,6 +15,7 @@ use crate::diagnosis::cause::{
 };
 use crate::diagnosis::evidence::PartitionLag;
 use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::MIN_CRASH_LOOP_OWNERS;
 use crate::diagnosis::verdict::rules;
 use crate::diagnosis::view::PartitionView;
@@ -186,7 +187,8 @@ pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -
     let row = late.max_by_key(|partition| (partition.signs.new_owners, partition.least_record_age()))?;
     // Owners that were evicted in mid-batch, or restarted in turn, had no chance to commit.
     let had_no_chance = case.rebalances.restart.is_some()
-        || commits_ended_with_deployment(case, row).is_some()
+        || (case.changes.last().is_some_and(Change::is_deployment)
+            && commits_ended_with_deployment(case, row).is_some())
         || case.member_absences.iter().any(|absence| absence.is_slow_poll_eviction);
     if usize::from(row.signs.new_owners) < MIN_CRASH_LOOP_OWNERS
         || had_no_chance
