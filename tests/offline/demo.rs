@@ -50,7 +50,7 @@ const ENDS: [End; 11] = [
         scene: "idle",
         group: "checkout",
         screen: "group:checkout",
-        shows: &["2 of 8 members are surplus", "cart-7 IDLE 8 members, only 6 partitions"],
+        shows: &["2 of 8 members are surplus", "IDLE cart-7 10.0.3.23 8 members, only 6 partitions"],
         holds: |group| group["idle_members"] == 2 && group["advice"][0]["remedy"] == "surplus_members",
     },
     End {

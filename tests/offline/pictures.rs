@@ -84,9 +84,9 @@ fn the_pictures_are_up_to_date_and_have_the_right_why_and_do() {
 }
 
 #[test]
-fn the_first_picture_shows_idle_members_a_storm_and_a_hash_change() {
+fn the_first_picture_shows_the_three_highlights() {
     let shown = words(include_str!("../../assets/groups-dark.svg"));
-    for word in ["idle", "storm", "hash", "Why", "balanced", "MOVES"] {
+    for word in ["idle", "rebalances", "hash", "Why", "balanced", "MOVES"] {
         assert!(shown.contains(&word), "{word}: {shown:?}");
     }
 }

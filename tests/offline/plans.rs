@@ -216,10 +216,10 @@ fn the_plan_in_the_readme_is_the_best_option_and_cures_the_group() {
     let option = |field: &str, value: Value| options.iter().find(|option| option[field] == value).unwrap();
     let drain_ms = |option: &Value| option["drains"]["ms"].as_f64().unwrap();
     let balanced = option("assignor", json!("lag-balanced"));
-    assert!(balanced["recommended"] == true && balanced["moves"] == 4, "{options:#?}");
+    assert!(balanced["recommended"] == true && balanced["moves"] == 3, "{options:#?}");
     assert_eq!(option("assignor", json!("roundrobin"))["drains"]["drain"], "never");
     let slowdown = drain_ms(option("members", json!(6))) / drain_ms(balanced);
-    assert!((1.8..2.2).contains(&slowdown), "{options:#?}");
+    assert!((2.7..3.3).contains(&slowdown), "{options:#?}");
 
     let end = run(&mut lagtop(&["snapshot", recording, "--format", "json"])).json();
     let invoicing = group(&end, "invoicing");
@@ -232,7 +232,7 @@ fn no_further_moves_are_called_for_while_the_advice_is_to_wait_for_the_last_ones
     let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/zipf.lagtop");
     let list = |at: &str| run(&mut lagtop(&["snapshot", recording, "--at", at, "-g", "invoicing"])).out;
     let (before, after) = (list("20:54:50Z"), list("20:56:20Z"));
-    assert!(before.contains("4 moves"), "{before}");
+    assert!(before.contains("3 moves"), "{before}");
     assert!(after.contains("no gain") && !after.contains("moves"), "{after}");
 }
 

@@ -165,7 +165,7 @@ fn the_page_goes_to_the_file_that_is_named() {
 fn the_review_of_the_showcase_has_the_cure_and_the_whole_time_of_catching_up() {
     let showcase = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/showcase.lagtop");
     let review = run(&mut command(&["report", showcase, "--format", "markdown"])).out;
-    for expected in ["Uneven load: billing-1", "CATCHING UP for 2m", "deployment, assignor roundrobin"] {
+    for expected in ["Uneven load: billing-1", "CATCHING UP for 2m", "assignor roundrobin, deployment"] {
         assert!(review.contains(expected), "{expected}: {review}");
     }
 }

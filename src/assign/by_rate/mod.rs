@@ -59,8 +59,8 @@ pub(crate) fn plan(group: &GroupInput, rates: &Rates<'_>, max_moves: Option<u32>
     let soon_enough = times.filter(|time| *time <= rates.drain_within).fold(0.0, f64::max);
     let mut owners = vec![NOBODY; problem.homes.len()];
     for (part, best) in parts.iter().zip(&bests) {
-        let chosen = lasting_or_simplest(best, soon_enough, rates.drain_within);
         let capacities = part.capacities(&problem, rates.forecast_capacities.unwrap_or(rates.capacities));
+        let chosen = lasting_or_simplest(best, &capacities, soon_enough, rates.drain_within);
         let chosen = chosen.without_needless_moves(best, capacities);
         for (partition, owner) in part.partitions.iter().zip(chosen) {
             owners[*partition as usize] = part.members[owner as usize];
@@ -104,16 +104,17 @@ impl Choice {
 }
 
 /// `soon_enough` and `drain_within` are seconds.
-fn lasting_or_simplest(best: &Best<'_>, soon_enough: f64, drain_within: f64) -> Choice {
+fn lasting_or_simplest(best: &Best<'_>, forecast_capacities: &[f64], soon_enough: f64, drain_within: f64) -> Choice {
     let (quick, simplest) = (best.packing.instance(), best.simplest(soon_enough));
     let deadline = drain_within.min(LASTING_SLOWDOWN * best.drain_time().max(soon_enough));
     let is_unconstrained = quick.max_moves == usize::MAX && quick.pins.is_empty();
     // Hot keys come and go, and an assignment stays. A member with many quiet partitions would be the next to fall behind.
+    // That is itself a precaution, so it is judged by the likely capacities, and not by the cautious ones.
     let even_inputs = even_inputs(quick);
     if best.outcome == Outcome::Drains
         && is_unconstrained
         && best.drain_time() <= deadline
-        && !simplest.keeps_up_with(&even_inputs)
+        && !simplest.keeps_up_at(&even_inputs, forecast_capacities)
         && let Some(lasting) = (Instance { even_inputs, ..quick.clone() }).best_lasting(deadline)
     {
         return Choice { owners: lasting.simplest(soon_enough).owners, time_limit: lasting.time_limit(soon_enough) };

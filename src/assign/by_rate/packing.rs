@@ -251,8 +251,13 @@ impl<'a> Packing<'a> {
 
     /// Whether no member is overloaded if the partitions receive these inputs.
     pub(super) fn keeps_up_with(&self, inputs: &[f64]) -> bool {
+        self.keeps_up_at(inputs, &self.of.capacities)
+    }
+
+    /// The same with other capacities.
+    pub(super) fn keeps_up_at(&self, inputs: &[f64], capacities: &[f64]) -> bool {
         let input = |held: &Vec<u32>| held.iter().map(|partition| inputs[*partition as usize]).sum::<f64>();
-        self.held.iter().zip(&self.of.capacities).all(|(held, capacity)| input(held) < *capacity)
+        self.held.iter().zip(capacities).all(|(held, capacity)| input(held) < *capacity)
     }
 
     /// Whether a member could also read a partition under even traffic, if it gives up `given` for it.

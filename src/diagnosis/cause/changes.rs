@@ -9,7 +9,8 @@ use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{CauseKind, Change, MemberReplacementCause, Summary};
 use crate::diagnosis::tuning::{
-    COMPLETE, MAX_CHANGE_TO_INCIDENT_DELAY, MAX_DEPLOYMENTS, MAX_GAP_WITHIN_ROLLOUT, MAX_WINDOW_BEFORE_CHANGE,
+    COMMIT_GRACE, COMPLETE, MAX_CHANGE_TO_INCIDENT_DELAY, MAX_DEPLOYMENTS, MAX_GAP_WITHIN_ROLLOUT,
+    MAX_WINDOW_BEFORE_CHANGE,
 };
 use crate::diagnosis::verdict::Incident;
 use crate::diagnosis::view::MemberView;
@@ -71,8 +72,12 @@ impl GroupHistory<'_> {
                 .max(earlier)
                 .map_or(began.minus(MAX_WINDOW_BEFORE_CHANGE), |from| from.max(began.minus(MAX_WINDOW_BEFORE_CHANGE)));
             change.before = self.rate_history.mean_consume_rate(from, *began);
-            let until = [spans.get(index + 1).map(|next| next.0), incident.and_then(|incident| incident.ended)];
-            change.after = match until.into_iter().flatten().min() {
+            let recovered = incident.and_then(|incident| incident.ended);
+            change.after = match [spans.get(index + 1).map(|next| next.0), recovered].into_iter().flatten().min() {
+                // A fix that works may end the incident within a minute, and must not stay unmeasured for that.
+                Some(until) if Some(until) == recovered => {
+                    self.rate_history.mean_consume_rate_over(COMMIT_GRACE, *ended, until)
+                }
                 Some(until) => self.rate_history.mean_consume_rate(*ended, until),
                 None if self.now.since(*ended) >= COMPLETE => self.consume_rate,
                 None => None,

@@ -168,8 +168,9 @@ impl GroupView {
     /// else the advised one.
     pub(crate) fn highlighted_option(&self) -> Option<&PlanOption> {
         if self.is_plan_requested() {
-            let is_asked =
-                |option: &&PlanOption| self.what_if_question_for(option).as_ref() == Some(&self.lazy_plan.question);
+            // A limit on the moves makes no other option.
+            let asked = Question { max_moves: None, ..self.lazy_plan.question.clone() };
+            let is_asked = |option: &&PlanOption| self.what_if_question_for(option).as_ref() == Some(&asked);
             return self.plan_options().all_rows().iter().find(is_asked);
         }
         self.plan_options().option_for_change(self.advised_change()?)

@@ -41,7 +41,6 @@ use crate::diagnosis::view::{MemberView, ObservedGroup};
 use crate::model::{At, FlatGroup, GroupKind, Snapshot};
 use uncertainty::{MAX_RELATIVE_ERROR_TO_SHOW_DRAIN, MIN_RELATIVE_DRAIN_ERROR, likely_drain_range};
 
-pub(crate) use basis::lag_for_planning;
 pub use basis::{Basis, Facts, rounded};
 pub(crate) use consumers::{ConsumerFacts, ConsumerObservations};
 pub use current::Answered;

@@ -1,14 +1,11 @@
-//! An assignment as a picture: each member is a bar, and its partitions are the segments. The screen and the report
+//! An assignment as a picture: each member is a meter, and its partitions are a list beside it. The screen and the report
 //! both draw these.
 
-use std::cmp::Reverse;
-use std::collections::BTreeSet;
-
-use crate::diagnosis::evidence::{PartitionLag, Reset};
-use crate::diagnosis::forecast::{MemberLoads, lag_for_planning};
+use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::forecast::MemberLoads;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{GroupView, PartitionView};
-use crate::model::{Name, OrderBy};
+use crate::model::Name;
 
 /// The load at which a bar is cut off (3.0 is 300 %), so that a load of 100 % still fills a third of the width.
 const MAX_DRAWN_LOAD_RATIO: f64 = 3.0;
@@ -27,18 +24,30 @@ pub(crate) enum AssignmentSide {
     Planned,
 }
 
-/// The part of a member's bar that stands for one partition.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct PartitionSegment<'a> {
-    /// The letter that abbreviates the partition's topic. Empty if the group has one topic.
-    pub topic_letter: &'a str,
-    pub partition: i32,
-    /// The partition's fraction of the bar's length, from 0 to 1.
-    pub fraction_of_bar: f64,
-    /// The plan gives the partition to another member.
-    pub is_moved_by_plan: bool,
-    /// Decides its colour. A note is neutral: the partition is not in trouble, and not known to be read in time either.
-    pub severity: Severity,
+/// Whether a member keeps up, which is the colour of its meter.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum MemberOutlook {
+    KeepsUp,
+    FallsBehind,
+    Unknown,
+}
+
+/// A partition in the list beside a meter.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct ListedPartition<'a> {
+    /// The short name of its topic; `None` if the group has only one.
+    pub topic: Option<&'a Name>,
+    pub number: i32,
+    pub is_late: bool,
+}
+
+/// Which of a member's partitions a list has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Holding {
+    Owns,
+    /// Those that it owns now and under the plan.
+    Keeps,
+    Gets,
 }
 
 /// A chart with one bar per group member, whose length is the member's load or lag. The bars of the current and the
@@ -53,12 +62,11 @@ pub(crate) struct AssignmentBarChart<'a> {
     pub is_plan_ruled_out: bool,
 }
 
-/// The letter that abbreviates a topic in partition labels, such as the `p` of payments in `p3`.
+/// A topic, and the part of its name that sets it apart from the group's other topics.
 #[derive(Debug, Clone)]
-pub(crate) struct TopicLetter {
-    pub topic: Name,
-    pub letter: String,
-    backlog_records: u128,
+pub(super) struct TopicWord {
+    topic: Name,
+    word: Name,
 }
 
 impl BarQuantity {
@@ -67,13 +75,6 @@ impl BarQuantity {
             Self::Load => "Load",
             Self::Lag => "Lag",
         }
-    }
-}
-
-impl PartitionSegment<'_> {
-    /// The text on the segment, such as `3`, or `p3*` for partition 3 of payments if the plan moves it.
-    pub(crate) fn label(&self) -> String {
-        format!("{}{}{}", self.topic_letter, self.partition, if self.is_moved_by_plan { "*" } else { "" })
     }
 }
 
@@ -128,119 +129,98 @@ impl<'a> AssignmentBarChart<'a> {
         value.unwrap_or(0.0)
     }
 
-    /// One segment for each of a member's partitions, sorted by topic and partition number.
-    pub(crate) fn segments(self, member: usize, side: AssignmentSide) -> Vec<PartitionSegment<'a>> {
-        let group = self.group;
-        let indexes = match side {
-            AssignmentSide::Current => {
+    /// A member's partitions, sorted by topic and number. Under the plan, only one with a stuck record stays late.
+    pub(crate) fn partitions(self, member: usize, holding: Holding) -> Vec<ListedPartition<'a>> {
+        let (group, words) = (self.group, self.group.topic_words());
+        let indexes = match holding {
+            Holding::Owns => {
                 group.members.get(member).and_then(|member| member.partitions.as_deref()).unwrap_or_default()
             }
-            AssignmentSide::Planned => group.planned_partitions(member),
+            Holding::Keeps | Holding::Gets => group.planned_partitions(member),
         };
-        let measure = self.bar_quantity();
-        let weight = |partition: &PartitionView| match measure {
-            BarQuantity::Load => partition.rates.written.map_or(0.0, |rate| rate.per_second.max(0.0)),
-            BarQuantity::Lag => assumed_lag(group, partition) as f64,
+        let is_listed = |row: &&PartitionView| match holding {
+            Holding::Owns => true,
+            Holding::Keeps => row.owner == Some(member),
+            Holding::Gets => row.owner != Some(member),
         };
-        let partitions = indexes.iter().filter_map(|index| Some((*index, group.partitions.get(*index)?)));
-        let total: f64 = partitions.clone().map(|(_, partition)| weight(partition)).sum();
-        let letters = group.topic_letters();
-        let by_load = match measure {
-            BarQuantity::Load if self.member_load_or_lag(member, side) > 1.0 => self.overload_severity(),
-            BarQuantity::Load => Severity::Ok,
-            BarQuantity::Lag => Severity::Note,
+        let listed = |row: &PartitionView| {
+            let topic = words.binary_search_by(|known| known.topic.cmp(&row.topic)).ok().filter(|_| words.len() > 1);
+            let stays_late = holding == Holding::Owns || self.is_plan_ruled_out || is_stuck(row);
+            ListedPartition {
+                topic: topic.map(|index| &words[index].word),
+                number: row.partition,
+                is_late: stays_late && row.judgement.severity <= Severity::Warn,
+            }
         };
-        // Where a plan changes how fast partitions are read, the forecast replaces their trouble. A stuck record stays.
-        let moves_backlog =
-            || group.plan().and_then(|plan| plan.members.get(member)).is_some_and(|it| it.moves_backlog);
-        let is_forecast = side == AssignmentSide::Planned
-            && !self.is_plan_ruled_out
-            && (measure == BarQuantity::Load || moves_backlog());
-        let segment = |(index, partition): (usize, &PartitionView)| PartitionSegment {
-            topic_letter: letters
-                .binary_search_by(|letter| letter.topic.cmp(&partition.topic))
-                .map_or("", |topic| &letters[topic].letter),
-            partition: partition.partition,
-            fraction_of_bar: if total > 0.0 { weight(partition) / total } else { 0.0 },
-            is_moved_by_plan: self.shows_plan && group.planned_owner(index) != partition.owner,
-            severity: if is_forecast && partition.judgement.verdict != Verdict::Stalled {
-                by_load
-            } else {
-                // An overload is the trouble of each partition that has a backlog, even before that is late.
-                let has_backlog = !partition.rates.in_flight && partition.lag.records() > Some(0);
-                let is_falling_behind = has_backlog && by_load <= Severity::Warn;
-                if is_falling_behind {
-                    by_load
-                } else {
-                    own_trouble(group, partition).unwrap_or(by_load.max(Severity::Note))
-                }
-            },
-        };
-        partitions.map(segment).collect()
+        indexes.iter().filter_map(|index| group.partitions.get(*index)).filter(is_listed).map(listed).collect()
     }
 
-    /// The severity of a member that cannot keep up. That is at least worth a look.
-    pub(crate) fn overload_severity(self) -> Severity {
-        self.group.judgement.severity.min(Severity::Warn)
+    /// The group's topic, if it has only one. The lists then have bare numbers.
+    pub(crate) fn only_topic(self) -> Option<&'a Name> {
+        if let [only] = self.group.topic_words() { Some(&only.topic) } else { None }
     }
 
-    /// The topics with their letters, largest backlog first, because a narrow legend has room for only some topics.
-    pub(crate) fn topics_for_legend(self) -> Vec<&'a TopicLetter> {
-        let mut topics: Vec<&TopicLetter> = self.group.topic_letters().iter().collect();
-        topics.order_by_key(|topic| Reverse(topic.backlog_records));
-        topics
-    }
-}
-
-fn own_trouble(group: &GroupView, partition: &PartitionView) -> Option<Severity> {
-    match partition.judgement.rank() {
-        (severity @ (Severity::Critical | Severity::Warn), _) => Some(severity),
-        // A slow drain is a warning only for the whole group.
-        (_, Verdict::CatchingUp) if group.judgement.rank() == (Severity::Warn, Verdict::CatchingUp) => {
-            Some(Severity::Warn)
+    /// A member is not said to keep up without evidence: its load, a forecast, or a verdict that is fine.
+    pub(crate) fn outlook(self, member: usize, side: AssignmentSide) -> MemberOutlook {
+        let group = self.group;
+        let load = self.member_loads(side).and_then(|loads| loads.load_of_member(member));
+        if load.is_some_and(|load| load.produce_rate_over_capacity > 1.0) {
+            return MemberOutlook::FallsBehind;
         }
-        (_, Verdict::CatchingUp | Verdict::Unknown) => Some(Severity::Note),
-        _ => None,
-    }
-}
-
-/// The lag that plans count for a partition, in records. Without a commit, it depends on `auto.offset.reset`.
-fn assumed_lag(group: &GroupView, partition: &PartitionView) -> u64 {
-    match partition.lag {
-        PartitionLag::NoCommit { held } if group.diagnosis().start_position.auto_offset_reset() == Reset::Earliest => {
-            held.unwrap_or(0)
+        let planned = group.plan().and_then(|plan| plan.members.get(member)).filter(|planned| {
+            side == AssignmentSide::Planned && planned.gained + planned.lost > 0 && !self.is_plan_ruled_out
+        });
+        let Some(now) = group.members.get(member) else { return MemberOutlook::Unknown };
+        let owned = if planned.is_some() {
+            group.planned_partitions(member)
+        } else {
+            now.partitions.as_deref().unwrap_or_default()
+        };
+        let has_stopped = now.judgement.verdict == Verdict::Stopped && now.judgement.severity <= Severity::Warn;
+        match (planned.map_or(now.drain, |planned| planned.drain).drain, now.judgement.severity) {
+            _ if has_stopped || owned.iter().filter_map(|index| group.partitions.get(*index)).any(is_stuck) => {
+                MemberOutlook::FallsBehind
+            }
+            (Drain::In(_) | Drain::Done, _) => MemberOutlook::KeepsUp,
+            (Drain::Never, _) => MemberOutlook::FallsBehind,
+            _ if planned.is_some_and(|planned| planned.moves_backlog) => MemberOutlook::Unknown,
+            (_, Severity::Critical | Severity::Warn) => MemberOutlook::FallsBehind,
+            (_, Severity::Unknown) => MemberOutlook::Unknown,
+            (_, Severity::Note | Severity::Ok) => MemberOutlook::KeepsUp,
         }
-        lag => lag_for_planning(&lag),
     }
 }
 
-/// Gives each topic a letter: its initial if all initials differ, and otherwise a, b, c and so on.
-pub(super) fn topic_letters(partitions: &[PartitionView]) -> Box<[TopicLetter]> {
-    let topics: Vec<&[PartitionView]> = partitions.chunk_by(|a, b| a.topic == b.topic).collect();
-    let initial = |rows: &[PartitionView]| rows[0].topic.raw().chars().next().filter(char::is_ascii_alphabetic);
-    let initials: BTreeSet<char> = topics.iter().filter_map(|rows| initial(rows)).collect();
-    let letter = |(index, rows): (usize, &&[PartitionView])| TopicLetter {
-        topic: rows[0].topic.clone(),
-        letter: match initial(rows) {
-            _ if topics.len() == 1 => String::new(),
-            Some(initial) if initials.len() == topics.len() => initial.to_string(),
-            _ => letters_for_index(index),
-        },
-        backlog_records: rows
-            .iter()
-            .filter(|row| !row.rates.in_flight)
-            .filter_map(|row| row.lag.records())
-            .map(u128::from)
-            .sum(),
-    };
-    topics.iter().enumerate().map(letter).collect()
+fn is_stuck(partition: &PartitionView) -> bool {
+    partition.judgement.verdict == Verdict::Stalled && partition.judgement.severity <= Severity::Warn
 }
 
-/// Converts an index to letters like a spreadsheet column: 0 is a, 25 is z, and 26 is aa.
-fn letters_for_index(index: usize) -> String {
-    let mut letters = if index < 26 { String::new() } else { letters_for_index(index / 26 - 1) };
-    letters.push(char::from(b'a' + (index % 26) as u8));
-    letters
+/// `partitions` must be sorted by topic.
+pub(super) fn topic_words(partitions: &[PartitionView]) -> Box<[TopicWord]> {
+    let topics: Vec<&Name> = partitions.chunk_by(|a, b| a.topic == b.topic).map(|rows| &rows[0].topic).collect();
+    topics
+        .iter()
+        .zip(short_topic_names(&topics))
+        .map(|(topic, word)| TopicWord { topic: (*topic).clone(), word })
+        .collect()
+}
+
+/// The names without the dotted parts with which all of them begin and end: `refunds` for `prod.pay.refunds.v1`. Each
+/// keeps at least one part, so they stay distinct.
+pub(crate) fn short_topic_names(topics: &[&Name]) -> Vec<Name> {
+    let mut parts: Vec<Vec<&str>> = topics.iter().map(|topic| topic.raw().split('.').collect()).collect();
+    let can_spare = |parts: &[Vec<&str>]| !parts.is_empty() && parts.iter().all(|name| name.len() > 1);
+    while can_spare(&parts) && parts.iter().all(|name| name.last() == parts[0].last()) {
+        for name in &mut parts {
+            name.pop();
+        }
+    }
+    while can_spare(&parts) && parts.iter().all(|name| name[0] == parts[0][0]) {
+        for name in &mut parts {
+            name.remove(0);
+        }
+    }
+    parts.into_iter().map(|name| Name::new(name.join("."))).collect()
 }
 
 #[cfg(test)]
@@ -248,15 +228,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_topic_has_a_letter_of_its_own() {
-        let letters = |topics: &[&str]| -> Vec<String> {
-            let row = |topic: &&str| PartitionView { topic: Name::new(*topic), ..PartitionView::default() };
-            topic_letters(&topics.iter().map(row).collect::<Vec<_>>()).into_iter().map(|topic| topic.letter).collect()
+    fn a_topic_is_named_by_what_sets_it_apart() {
+        let short = |topics: &[&str]| -> Vec<String> {
+            let topics: Vec<Name> = topics.iter().map(|topic| Name::new(*topic)).collect();
+            short_topic_names(&topics.iter().collect::<Vec<_>>()).iter().map(ToString::to_string).collect()
         };
-        assert_eq!(letters(&["orders", "orders"]), [""]);
-        assert_eq!(letters(&["orders", "refunds"]), ["o", "r"]);
-        assert_eq!(letters(&["prod.orders", "prod.refunds"]), ["a", "b"]);
-        assert_eq!(letters(&["\x1b", "7"]), ["a", "b"]);
-        assert_eq!([25, 26, 27, 702].map(letters_for_index), ["z", "aa", "ab", "aaa"]);
+        assert_eq!(short(&["orders", "refunds"]), ["orders", "refunds"]);
+        assert_eq!(short(&["prod.pay.orders.v1", "prod.pay.refunds.v1"]), ["orders", "refunds"]);
+        assert_eq!(short(&["prod.orders", "prod.orders.retry"]), ["orders", "orders.retry"]);
+        assert_eq!(short(&[]), [""; 0]);
     }
 }

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::bars::{self, TopicLetter};
+use super::bars::{self, TopicWord};
 use super::drain_range::DrainRange;
 use super::options::review::SearchResultWithForecasts;
 use super::{
@@ -71,7 +71,7 @@ pub struct LazyPlan {
     closest_built_in_assignor: OnceLock<Option<Box<Way>>>,
     /// The load of each member under the current assignment.
     current_member_loads: OnceLock<Box<MemberLoads>>,
-    topic_letters: OnceLock<Box<[TopicLetter]>>,
+    topic_words: OnceLock<Box<[TopicWord]>>,
 }
 
 /// What chose the plan in a view: the configuration, a what-if question, or the advice.
@@ -153,7 +153,7 @@ impl LazyPlan {
             self.cached_plan,
             self.closest_built_in_assignor,
             self.current_member_loads,
-            self.topic_letters,
+            self.topic_words,
         ) = Default::default();
     }
 
@@ -324,13 +324,13 @@ impl GroupView {
     /// Computes and caches all data for the assignment bar chart in advance, so that drawing the chart is fast.
     pub(crate) fn precompute_bar_chart(&self) {
         self.current_member_loads();
-        self.topic_letters();
+        self.topic_words();
         self.planned_partitions(0);
     }
 
-    /// The letter that abbreviates each topic, sorted by topic name.
-    pub(super) fn topic_letters(&self) -> &[TopicLetter] {
-        self.lazy_plan.topic_letters.get_or_init(|| bars::topic_letters(&self.partitions))
+    /// The short name of each topic, sorted by topic name.
+    pub(super) fn topic_words(&self) -> &[TopicWord] {
+        self.lazy_plan.topic_words.get_or_init(|| bars::topic_words(&self.partitions))
     }
 
     /// The shortest and the longest likely drain time under the plan.

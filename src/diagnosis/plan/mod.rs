@@ -49,7 +49,9 @@ use crate::diagnosis::forecast::Basis;
 use crate::model::Name;
 
 pub use answer::Answer;
-pub(crate) use bars::{AssignmentBarChart, AssignmentSide, BarQuantity, PartitionSegment};
+pub(crate) use bars::{
+    AssignmentBarChart, AssignmentSide, BarQuantity, Holding, ListedPartition, MemberOutlook, short_topic_names,
+};
 pub(crate) use drawbacks::Drawbacks;
 pub(crate) use holding::StablePlanInputs;
 pub use lazy::LazyPlan;

@@ -63,7 +63,8 @@ impl Change {
         };
         let count = (before != after).then(|| format!("{before} {to} {}", plural(after, "member")));
         let assignor = self.assignor.as_ref().map(|name| format!("assignor {name}"));
-        [replaced, count, assignor].into_iter().flatten().collect::<Vec<_>>().join(", ")
+        // A narrow panel cuts off the end, and a new assignor matters most.
+        [assignor, replaced, count].into_iter().flatten().collect::<Vec<_>>().join(", ")
     }
 
     /// The throughput before and after the change, such as `60/s to 90/s`; `None` unless both are known.

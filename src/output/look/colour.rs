@@ -43,15 +43,6 @@ pub(crate) fn fitted(colour: Color, depth: Depth) -> Option<Color> {
     }
 }
 
-/// The components of a colour, or `None` for the terminal's default.
-pub(super) fn rgb(colour: Color) -> Option<[u8; 3]> {
-    match colour {
-        Color::Rgb(red, green, blue) => Some([red, green, blue]),
-        Color::Indexed(index) => Some(indexed(index)),
-        basic => ANSI.iter().find(|(known, _)| *known == basic).map(|(_, rgb)| *rgb),
-    }
-}
-
 /// Whether the perceived brightness is in the upper half, with the weights of ITU-R BT.601.
 pub(super) fn is_light(colour: [u8; 3]) -> bool {
     let [red, green, blue] = colour.map(u32::from);
@@ -59,11 +50,13 @@ pub(super) fn is_light(colour: [u8; 3]) -> bool {
 }
 
 /// The contrast ratio of WCAG 2, from 1 to 21.
+#[cfg(test)]
 pub(super) fn contrast(one: [u8; 3], other: [u8; 3]) -> f64 {
     let (one, other) = (luminance(one), luminance(other));
     (one.max(other) + 0.05) / (one.min(other) + 0.05)
 }
 
+#[cfg(test)]
 fn luminance([red, green, blue]: [u8; 3]) -> f64 {
     let linear = |component: u8| {
         let share = f64::from(component) / 255.0;

@@ -2,8 +2,8 @@
 
 pub(crate) mod bar;
 pub(crate) mod colour;
+pub(crate) mod meter;
 pub(crate) mod names;
-pub(crate) mod shades;
 pub(crate) mod text;
 pub(crate) mod theme;
 
@@ -13,7 +13,6 @@ use ratatui::style::Style;
 
 use crate::model::name::safe;
 use crate::model::{Name, Zone};
-use crate::output::look::shades::Blocks;
 use crate::output::look::theme::{Role, Theme};
 
 /// Which characters the terminal can show.
@@ -125,11 +124,6 @@ impl Look {
     pub(crate) fn has_colours(&self) -> bool {
         let colours = |role| (self.style(role).fg, self.style(role).bg);
         colours(Role::Critical) != colours(Role::Warn)
-    }
-
-    /// The shades of a bar in the colour of a role, or `None` if its partitions have brackets.
-    pub(crate) fn blocks(&self, role: Role) -> Option<Blocks> {
-        if self.charset == Charset::Ascii { None } else { self.theme.blocks(role) }
     }
 
     /// An untrusted name in at most `max` cells: escaped, and shortened in the middle.

@@ -8,7 +8,6 @@ use ratatui::style::{Color, Modifier, Style};
 
 use crate::model::nearest::did_you_mean;
 use crate::output::look::colour::{self, Depth, is_light};
-use crate::output::look::shades::{self, Blocks};
 
 /// What a thing on the screen means. The theme decides how it looks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -81,10 +80,6 @@ pub struct Theme {
     depth: Depth,
     /// Made for a light background.
     light: bool,
-    /// It is `ansi16` or based on it, so blocks have only the basic colours too.
-    has_basic_colours: bool,
-    /// Partitions have brackets, although there are colours.
-    has_brackets: bool,
     styles: [Style; ROLES.len()],
 }
 
@@ -179,46 +174,18 @@ impl Theme {
         self.styles[ROLES.len() - 1]
     }
 
-    /// The shades of a bar in the colour of a role. `None` if partitions need brackets, because the colours would not show
-    /// which of them are in trouble.
-    pub(crate) fn blocks(&self, role: Role) -> Option<Blocks> {
-        let depth = if self.has_basic_colours { Depth::Ansi16 } else { self.depth };
-        let shades = |style| shades::of(style, depth, self.light);
-        // The background of plain text is that of the whole screen.
-        let of_role = |role| shades(if role == Role::Text { Style::new() } else { self.style(role) });
-        if self.has_brackets || of_role(Role::Critical) == of_role(Role::Text) {
-            return None;
-        }
-        Some(Blocks { shades: of_role(role), edge: if depth == Depth::Ansi16 { '▏' } else { ' ' } })
-    }
-
-    /// The same theme for a screen that becomes plain text, where blocks of colour would vanish.
-    #[must_use]
-    pub(crate) fn with_brackets(&self) -> Self {
-        Self { has_brackets: true, ..self.clone() }
-    }
-
     /// Text in the nearest colour that the terminal can show.
     pub(crate) fn coloured(&self, colour: Color) -> Style {
         Style { fg: colour::fitted(colour, self.depth), ..Style::new() }
     }
 
     fn plain() -> Self {
-        Self {
-            name: "mono".to_owned(),
-            depth: Depth::True,
-            light: false,
-            has_basic_colours: false,
-            has_brackets: false,
-            styles: [Style::new(); ROLES.len()],
-        }
+        Self { name: "mono".to_owned(), depth: Depth::True, light: false, styles: [Style::new(); ROLES.len()] }
     }
 
     fn embedded(name: &str) -> Option<Self> {
         let theme = EMBEDDED.iter().find(|theme| theme.name == name)?;
-        Self { name: name.to_owned(), has_basic_colours: name == "ansi16", ..Self::plain() }
-            .overridden(theme.source)
-            .ok()
+        Self { name: name.to_owned(), ..Self::plain() }.overridden(theme.source).ok()
     }
 
     /// Parses a theme file. Its roles override those of its base theme.

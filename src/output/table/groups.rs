@@ -9,7 +9,7 @@ use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table, notes};
 use crate::diagnosis::evidence::{Drain, LagTotals, TimeLag};
 use crate::diagnosis::plan::Question;
-use crate::diagnosis::rank::Verdict;
+use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
 use crate::diagnosis::view::GroupView;
 use crate::model::{GroupState, Name, Probe};
@@ -172,13 +172,21 @@ impl Table for Groups {
     ];
 }
 
-/// The worst severity, then the verdict, then the lag.
+/// The worst severity, then the verdict, then the lag. A highlight lifts a group above those that are plainly OK.
 fn by_verdict(group: &GroupView) -> SortKey {
     if group.is_dormant() {
         return SortKey::number(Some(i32::MIN)).then(group.shown_lag());
     }
-    // Healthy groups keep the order of their names, whatever is in flight.
-    SortKey::verdict(group.judgement.rank()).then(if is_quiet(group) { Some(0) } else { group.shown_lag() })
+    let (severity, verdict) = group.judgement.rank();
+    let is_highlighted =
+        group.idle > 0 || group.rebalance_count_in_storm().is_some() || group.newest_metadata_change_number().is_some();
+    let severity = if is_highlighted && severity == Severity::Ok { Severity::Note } else { severity };
+    // Otherwise healthy groups keep the order of their names, whatever is in flight.
+    SortKey::verdict((severity, verdict)).then(if is_quiet(group) {
+        Some(u128::from(is_highlighted))
+    } else {
+        group.shown_lag()
+    })
 }
 
 fn name(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {

@@ -1,29 +1,35 @@
 //! The table of a group's members: the current assignment on the left and, if it is worth showing, the plan on the right.
 
 use ratatui::style::Style;
+use ratatui::text::Span;
 
 use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
 use super::groups::{WITH_WORD, quiet_scale};
-use super::partition_bar::{self, PartitionBar};
 use super::partitions::backlog;
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table};
 use crate::diagnosis::forecast::MemberLoad;
-use crate::diagnosis::plan::{AssignmentBarChart, AssignmentSide, BarQuantity, MemberChange, PlanView, PlannedMember};
+use crate::diagnosis::plan::{
+    AssignmentBarChart, AssignmentSide, BarQuantity, Holding, MemberChange, MemberOutlook, PlanView, PlannedMember,
+};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::view::{GroupView, MemberView};
 use crate::model::GroupKind;
+use crate::output::look::Look;
+use crate::output::look::meter::Meter;
 use crate::output::look::theme::Role;
-use crate::output::look::{Look, text};
 use crate::output::wording::plan_effect::{is_bystander, shown_plan};
 use crate::output::wording::verdict::ShownVerdict;
-use crate::output::wording::{member, verdict};
+use crate::output::wording::{member, partition_list, verdict};
 
-/// The greatest and the least width of a bar.
-const BAR: (usize, usize) = (48, 10);
-/// The numbers of the partitions need this much more than the least width.
-const BAR_RESERVED: usize = 18;
+/// The greatest and the least width of a meter.
+const BAR: (usize, usize) = (32, 8);
+/// What a meter gets beyond its least width, before any optional column is shown.
+const BAR_RESERVED: usize = 12;
+/// A list of partitions takes at most this part of the screen's width, and no more than [`MAX_LIST_WIDTH`].
+const LIST_WIDTH_DIVISOR: usize = 6;
+const MAX_LIST_WIDTH: usize = 30;
 /// Below this, every load would read 0 %.
 const MIN_SHOWN_LOAD: f64 = 0.005;
 /// The column between the current assignment and the plan.
@@ -40,13 +46,13 @@ pub struct MemberRow<'a> {
     pub(crate) index: usize,
     /// The plan on the right.
     pub(crate) plan: Option<&'a PlanView>,
-    /// Its row on screen.
-    pub(crate) row: usize,
+    /// How many unchanged members the row stands for, of which this is the busiest. It is 0 in a member's own row.
+    pub(crate) folded: usize,
 }
 
 impl<'a> MemberRow<'a> {
     pub(crate) fn at(group: &'a GroupView, index: usize) -> Option<Self> {
-        Some(Self { group, member: group.members.get(index)?, index, plan: shown_plan(group), row: 0 })
+        Some(Self { group, member: group.members.get(index)?, index, plan: shown_plan(group), folded: 0 })
     }
 
     /// The members, in the order of their names.
@@ -59,7 +65,7 @@ impl<'a> MemberRow<'a> {
     /// Why the member has no figures.
     pub(crate) fn remark(self, look: &Look) -> Option<(String, Style)> {
         match member::idle(self.member) {
-            _ if !self.group.kind.reads_partitions() => None,
+            _ if !self.group.kind.reads_partitions() || self.folded > 0 => None,
             _ if self.is_new() => Some(("NEW".to_owned(), Style::new())),
             Some(reason) => Some((format!("IDLE {reason}"), look.theme.highlight())),
             None => {
@@ -90,7 +96,7 @@ impl<'a> MemberRow<'a> {
 
     /// A cell of the current assignment.
     fn now<T: Into<Cell>>(self, cell: impl FnOnce() -> T) -> Cell {
-        when(self.group.kind.reads_partitions(), cell)
+        when(self.group.kind.reads_partitions() && self.folded == 0, cell)
     }
 
     pub(crate) fn planned(self) -> Option<&'a PlannedMember> {
@@ -100,6 +106,7 @@ impl<'a> MemberRow<'a> {
     /// A cell of the planned assignment.
     fn then<T: Into<Cell>>(self, cell: impl FnOnce(&PlannedMember) -> T) -> Cell {
         self.planned().map_or_else(Cell::default, |planned| match planned.presence {
+            _ if self.folded > 0 => Cell::default(),
             MemberChange::Leaves => "-".into(),
             _ => cell(planned).into(),
         })
@@ -122,24 +129,84 @@ impl<'a> MemberRow<'a> {
         self.planned().and(self.bars().member_loads(AssignmentSide::Planned))?.load_of_member(self.index)
     }
 
-    fn bar(self, side: AssignmentSide, cx: &Context<'_>) -> Cell {
+    /// Whether the plan leaves the member as it is, and nothing else calls for a row of its own.
+    pub(crate) fn is_foldable(self) -> bool {
+        let is_unchanged =
+            |planned: &PlannedMember| planned.gained + planned.lost == 0 && planned.presence == MemberChange::Stays;
+        self.planned().is_some_and(is_unchanged)
+            && is_bystander(self.group, self.index)
+            && self.member.idle.is_none()
+            && self.member.partitions.is_some()
+            && matches!(self.member.judgement.severity, Severity::Note | Severity::Ok)
+    }
+
+    /// Whether the column GETS names all that the member gets, on a screen of this width.
+    pub(crate) fn names_its_gains(self, screen_width: usize, look: &Look) -> bool {
+        let gains = self.bars().partitions(self.index, Holding::Gets);
+        partition_list::all_named(&gains, list_width(screen_width), look).is_some()
+    }
+
+    /// What its current meter shows.
+    pub(crate) fn load_or_lag(self) -> f64 {
+        self.bars().member_load_or_lag(self.index, AssignmentSide::Current)
+    }
+
+    fn meter(self, side: AssignmentSide) -> Meter {
         let bars = self.bars();
-        let value = bars.member_load_or_lag(self.index, side);
         let scale = match bars.bar_quantity() {
             BarQuantity::Lag => bars.value_at_full_width().max(self.quiet_scale() as f64),
             BarQuantity::Load => bars.value_at_full_width(),
         };
-        let bar = PartitionBar {
-            segments: bars.segments(self.index, side),
-            length: value / scale,
+        Meter {
+            length: bars.member_load_or_lag(self.index, side) / scale,
             capacity: (bars.bar_quantity() == BarQuantity::Load).then(|| 1.0 / scale),
-            // Old figures are dim, which a block of colour cannot be.
-            has_brackets: !cx.is_fresh || cx.look.blocks(Role::Text).is_none(),
-            row: self.row,
-            // A member whose partitions receive nothing is as good as idle.
-            remark: (side == AssignmentSide::Current && self.member.is_quiet()).then_some("no writes"),
+        }
+    }
+
+    fn bar(self, side: AssignmentSide, cx: &Context<'_>) -> Cell {
+        let style = cx.look.style(match self.bars().outlook(self.index, side) {
+            MemberOutlook::KeepsUp => Role::Ok,
+            MemberOutlook::FallsBehind => Role::Critical,
+            MemberOutlook::Unknown => Role::Unknown,
+        });
+        Cell { spans: self.meter(side).draw(cx.room, style, cx.look), name: None }
+    }
+
+    /// The title of a meter labels the end of its track.
+    fn bar_title(self, cx: &Context<'_>) -> String {
+        let mark = self.meter(AssignmentSide::Current).mark(cx.room.min(BAR.0));
+        mark.map_or_else(String::new, |mark| format!("{:>1$}", "100%", mark + 1))
+    }
+
+    fn partitions(self, holding: Holding, cx: &Context<'_>) -> Cell {
+        let partitions = self.bars().partitions(self.index, holding);
+        // Without a plan, one list has the room of both halves.
+        let most = list_width(if self.plan.is_some() { cx.width } else { 2 * cx.width });
+        let list = partition_list::fitting(&partitions, cx.room.min(most), cx.look);
+        let usual = if holding == Holding::Gets { Style::new().bold() } else { Style::new() };
+        let span = |words: partition_list::Words| {
+            Span::styled(words.text, if words.is_late { cx.look.style(Role::Critical) } else { usual })
         };
-        bar.draw(cx.room, cx.look)
+        Cell { spans: list.into_iter().map(span).collect(), name: None }
+    }
+
+    /// It ends with a space, or its numbers and those of GETS would read as one list.
+    fn keeps(self, cx: &Context<'_>) -> Cell {
+        self.partitions(Holding::Keeps, &cx.with_room(cx.room.saturating_sub(1))).then(" ")
+    }
+
+    fn owns(self, cx: &Context<'_>) -> Cell {
+        const NO_WRITES: &str = " (no writes)";
+        if self.folded > 0 {
+            return cx.muted("unchanged");
+        }
+        let list = self.now(|| self.partitions(Holding::Owns, cx));
+        // A member whose partitions receive nothing is as good as idle.
+        if self.member.is_quiet() && list.width() + NO_WRITES.len() <= cx.room {
+            list.then(cx.muted(NO_WRITES))
+        } else {
+            list
+        }
     }
 
     /// Records in flight must not fill the bars of a healthy group.
@@ -147,6 +214,10 @@ impl<'a> MemberRow<'a> {
         let of_group = if verdict::is_quiet(self.group) { quiet_scale(self.group) } else { 0 };
         u128::from(of_group) / self.group.members.len().max(1) as u128
     }
+}
+
+fn list_width(screen_width: usize) -> usize {
+    (screen_width / LIST_WIDTH_DIVISOR).clamp(partition_list::LEAST_WIDTH, MAX_LIST_WIDTH)
 }
 
 type C = Column<Members>;
@@ -159,20 +230,18 @@ impl Table for Members {
         C::new("verdict", "VERDICT", Fixed, state)
             .titled(|_, cx| cx.verdict_title(WITH_WORD))
             .down('v', |it| SortKey::verdict(it.member.judgement.rank()).then(Some(it.backlog()))),
-        C::new("member", "MEMBER", RowName, |it, cx| cx.name(&it.member.name()))
-            .up('m', |it| SortKey::text(&it.member.name()))
-            .shrinks_to(16),
+        C::new("member", "MEMBER", RowName, name).up('m', |it| SortKey::text(&it.member.name())).shrinks_to(16),
         C::new("host", "HOST", Optional(6), |it, cx| {
-            when(!it.is_new() && (cx.is_print || !member::is_named_by_host(it.member)), || {
+            when(!it.is_new() && it.folded == 0 && (cx.is_print || !member::is_named_by_host(it.member)), || {
                 cx.name(&member::host(it.member))
             })
         })
         .up('h', |it| SortKey::text(&member::host(it.member)))
         .shrinks_to(15),
         C::new("bar", "", Essential(2), |it, cx| {
-            when(it.has_bars(cx), || it.now(|| it.bar(AssignmentSide::Current, cx)))
+            when(it.has_bars(cx) && it.group.kind.reads_partitions(), || it.bar(AssignmentSide::Current, cx))
         })
-        .titled(|it, cx| current_title(it, cx).into())
+        .titled(|it, cx| it.bar_title(cx).into())
         .width(BAR.0)
         .shrinks_to(BAR.1)
         .reserving(BAR_RESERVED)
@@ -181,7 +250,7 @@ impl Table for Members {
             .down(' ', |it| SortKey::figure(it.load().map(|load| load.produce_rate_over_capacity)))
             .figures(5)
             .only(Medium::Screen),
-        C::new("partitions", "PARTITIONS", Optional(4), |it, _| it.now(|| or_dash(it.held())))
+        C::new("partitions", "PARTITIONS", Optional(9), |it, _| it.now(|| or_dash(it.held())))
             .titled(|_, cx| if cx.is_print { "PART" } else { "PARTITIONS" }.into())
             .down('p', |it| SortKey::number(it.held()))
             .figures(3),
@@ -207,20 +276,22 @@ impl Table for Members {
         })
         .down('b', |it| SortKey::time(it.member.time_lag))
         .figures(7),
+        C::new("owns", "OWNS", Essential(8), |it, cx| when(it.has_bars(cx), || it.owns(cx)))
+            .shrinks_to(partition_list::LEAST_WIDTH)
+            .only(Medium::Screen),
         // The room for the frames of both halves.
         C::new(DIVIDER, "", Essential(1), |it, _| when(it.planned().is_some(), || "  ")).only(Medium::Screen),
-        C::new("planned-member", "MEMBER", Optional(2), |it, cx| {
-            when(it.planned().is_some(), || cx.name(&it.member.name()))
-        })
-        .only(Medium::Screen),
-        C::new("planned-bar", "PLANNED PARTITIONS", Essential(3), |it, cx| {
-            it.then(|plan| match plan.partitions {
-                _ if !it.has_bars(cx) => Cell::default(),
-                0 => cx.highlighted("IDLE"),
+        C::new("planned-member", "MEMBER", Optional(2), |it, cx| when(it.planned().is_some(), || name(it, cx)))
+            .only(Medium::Screen),
+        C::new("planned-bar", "", Essential(3), |it, cx| match it.planned() {
+            Some(plan) if it.has_bars(cx) => match plan.presence {
+                MemberChange::Leaves => "leaves".into(),
+                _ if plan.partitions == 0 => cx.highlighted("IDLE"),
                 _ => it.bar(AssignmentSide::Planned, cx),
-            })
+            },
+            _ => Cell::default(),
         })
-        .titled(|_, cx| fitting_title("PLANNED PARTITIONS".to_owned(), "PLANNED".to_owned(), cx).into())
+        .titled(|it, cx| it.bar_title(cx).into())
         .width(BAR.0)
         .shrinks_to(BAR.1)
         .reserving(BAR_RESERVED)
@@ -232,14 +303,20 @@ impl Table for Members {
         C::new("planned-partitions", "PARTITIONS", Optional(5), |it, _| it.then(|plan| plan.partitions.to_string()))
             .down('t', |it| SortKey::number(it.planned().map(|plan| plan.partitions)))
             .figures(3)
-            .only(Medium::Screen),
+            .only(Medium::OnRequest),
         C::new("planned-lag", "LAG", Essential(6), |it, cx| it.then(|plan| cx.count(plan.lag)))
             .down('a', |it| SortKey::number(it.planned().map(|plan| plan.lag)))
             .figures(6)
             .only(Medium::Screen),
+        C::new("keeps", "KEEPS ", Essential(9), |it, cx| when(it.has_bars(cx), || it.then(|_| it.keeps(cx))))
+            .shrinks_to(partition_list::LEAST_WIDTH + 1)
+            .only(Medium::Screen),
+        // It never shrinks, because the layout relies on it to name the moves.
+        C::new("gets", "GETS", Essential(7), |it, cx| it.then(|_| it.partitions(Holding::Gets, cx)))
+            .only(Medium::Screen),
         C::new("moves", "MOVES", Optional(3), moves)
             .down('o', |it| SortKey::number(it.planned().map(|plan| plan.gained + plan.lost)))
-            .only(Medium::Screen),
+            .only(Medium::OnRequest),
         C::new("client", "CLIENT ID", Optional(7), |it, cx| {
             when(cx.is_print || !it.group.kind.reads_partitions(), || cx.name(&it.member.client_id))
         })
@@ -257,8 +334,8 @@ impl Table for Members {
 fn by_relevance(row: MemberRow<'_>) -> SortKey {
     let rank = match row.planned() {
         Some(planned) if planned.moves_backlog => 3,
-        Some(planned) if planned.gained + planned.lost > 0 && row.group.would_gain() => 2,
-        Some(_) => u128::from(!is_bystander(row.group, row.index)),
+        Some(planned) if planned.gained + planned.lost > 0 => 2,
+        Some(_) => u128::from(!row.is_foldable()),
         None => 0,
     };
     SortKey::number(Some((rank << 100) + row.backlog())).then(row.held())
@@ -274,18 +351,8 @@ fn state(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
     })
 }
 
-/// The title of the current bars names the topic. Several topics have a legend instead.
-fn current_title(row: MemberRow<'_>, cx: &Context<'_>) -> String {
-    let [only] = row.bars().topics_for_legend()[..] else {
-        return fitting_title("CURRENT PARTITIONS".to_owned(), "CURRENT".to_owned(), cx);
-    };
-    let short = cx.look.names([&only.topic], cx.room.min(BAR.0 - 1)).concat();
-    fitting_title(format!("PARTITIONS OF {}", cx.look.full(&only.topic)), short, cx)
-}
-
-/// A title must not widen its bar, since both halves have one scale.
-fn fitting_title(long: String, short: String, cx: &Context<'_>) -> String {
-    if text::width(&long) <= cx.room.min(BAR.0 - 1) { long } else { short }
+fn name(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
+    if row.folded > 0 { format!("{} others", row.folded).into() } else { cx.name(&row.member.name()) }
 }
 
 fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &Context<'_>) -> Cell {
@@ -293,8 +360,7 @@ fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &Context<'_>) -> Cell 
         return Cell::default();
     }
     load.map_or_else(Cell::default, |load| {
-        let overload = partition_bar::role(row.bars().overload_severity());
-        cx.paint(if load.produce_rate_over_capacity > 1.0 { overload } else { Role::Text }, load.to_string())
+        cx.paint(if load.produce_rate_over_capacity > 1.0 { Role::Critical } else { Role::Text }, load.to_string())
     })
 }
 

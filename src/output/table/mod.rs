@@ -7,7 +7,6 @@ pub(crate) mod fit;
 pub(crate) mod groups;
 pub(crate) mod members;
 pub(crate) mod notes;
-mod partition_bar;
 pub(crate) mod partitions;
 pub(crate) mod printed;
 pub(crate) mod problems;

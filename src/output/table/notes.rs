@@ -16,7 +16,7 @@ use crate::model::Problem;
 use crate::output::look::text;
 use crate::output::look::theme::Role;
 use crate::output::wording::figures::{count, plural, round_time};
-use crate::output::wording::{hash_changes, metadata, rebalance};
+use crate::output::wording::{metadata, rebalance};
 
 /// Room for two short notes.
 pub(super) const LEAST_WIDTH: usize = 18;
@@ -233,7 +233,7 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
         || noted_excuse(group)
             .is_some_and(|granted| accepts(granted.earliest_expiring_excuse.excuse.json_name_and_label().1))
         || reason(group).is_some_and(|words| accepts(&words))
-        || (group.newest_metadata_change_number().is_some() && accepts(metadata_change(group)))
+        || (group.newest_metadata_change_number().is_some() && accepts(metadata::HASH_CHANGED))
         || (is_in_trouble(group) && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
 }
 
@@ -246,17 +246,11 @@ fn lost(group: &GroupView) -> Option<u64> {
     Some(group.unread_counts().lost()).filter(|lost| *lost > 1)
 }
 
-fn metadata_change(group: &GroupView) -> &'static str {
-    if hash_changes::is_hashed(group) { "hash changed" } else { "topic changed" }
-}
-
 fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {
-    let what = metadata_change(group);
+    let what = metadata::HASH_CHANGED;
     let time = metadata::last_change_time(group).filter(|_| !cx.is_print);
     let time = time.map(|wall| format!(" {}", cx.look.zone.minute(wall, cx.view.wall(cx.now)))).unwrap_or_default();
-    let mut wordings = vec![format!("{what}{time}"), what.to_owned()];
-    wordings.extend(hash_changes::is_hashed(group).then(|| "new hash".to_owned()));
-    Note { style: cx.look.theme.highlight(), wordings }
+    Note { style: cx.look.theme.highlight(), wordings: vec![format!("{what}{time}"), what.to_owned()] }
 }
 
 fn cause(group: &GroupView) -> Option<&'static str> {

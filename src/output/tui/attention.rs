@@ -71,7 +71,7 @@ pub(super) struct Bell {
 
 impl Bell {
     /// Takes the next view, and returns whether a group has become critical in it.
-    pub(super) fn observe(&mut self, view: &View, selects_topics: bool) -> bool {
+    pub(super) fn observe(&mut self, view: &View, state: &State) -> bool {
         self.critical.retain(|id, last_seen| {
             // A group that has left the selection comes back with the incident that it had.
             let Some(group) = view.group(id) else { return view.now.since(*last_seen) <= VANISHED_GROUP_RETENTION };
@@ -81,7 +81,8 @@ impl Bell {
         });
         let known = self.critical.len();
         let critical = view.groups.iter().filter(|group| {
-            let is_listed = !selects_topics || may_read_selected_topics(group);
+            let is_listed =
+                (!state.selects_topics || may_read_selected_topics(group)) && !state.hidden.contains(&group.id);
             group.judgement.severity == Severity::Critical && is_listed && !group.is_dormant()
         });
         self.critical.extend(critical.map(|group| (group.id.clone(), view.now)));

@@ -379,7 +379,7 @@ impl Dashboard {
         }
         // The bell follows the source and not the screen, so it also rings while that is paused or in the past.
         if let Some(bell) = &mut self.links[index].bell
-            && bell.observe(&view, self.clusters.states[index].selects_topics)
+            && bell.observe(&view, &self.clusters.states[index])
         {
             self.output.send(BELL)?;
         }
@@ -441,23 +441,17 @@ impl Dashboard {
         Ok(format!("sent {what} to the terminal; if it does not paste, {save} saves it"))
     }
 
-    /// The screen as it is saved. Text has no colours, so its partitions need brackets.
-    fn screen_for(&mut self, format: SavedAs) -> Buffer {
-        let selected = self.clusters.selected();
-        let state = &mut self.clusters.states[selected];
-        let ((width, height), theme) = (state.size, state.look.theme.clone());
-        if format != SavedAs::Picture {
-            state.look.theme = theme.with_brackets();
-        }
+    /// The screen as it is saved.
+    fn screen(&self) -> Buffer {
+        let (width, height) = self.clusters.state().size;
         let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width, height });
         draw(&self.clusters, &mut buffer);
-        self.clusters.states[selected].look.theme = theme;
         buffer
     }
 
     /// Writes the screen to a new file in the current directory, or copies it. Returns a message that says so.
     fn save(&mut self, format: SavedAs) -> io::Result<String> {
-        let buffer = self.screen_for(format);
+        let buffer = self.screen();
         let state = self.clusters.state();
         let (kind, content) = match format {
             SavedAs::Text => ("txt", picture::plain(&buffer)),

@@ -13,6 +13,8 @@ pub(crate) struct RecentChange {
     pub explains: bool,
 }
 
+/// More marks would hide the chart.
+pub(crate) const MAX_LISTED: usize = 9;
 /// The greatest width of the causes of a rebalance.
 const CAUSE_WIDTH: usize = 70;
 

@@ -299,6 +299,18 @@ fn what(group: &GroupView, fresh: bool, look: &Look) -> String {
     what
 }
 
+/// The finding that explains the verdict. That a partition has not recovered yet only explains the severity of a group that
+/// is catching up.
+fn lead(group: &GroupView) -> Option<&Finding> {
+    let lead = group.judgement.lead()?;
+    let is_unresolved = |finding: &Finding| matches!(finding.reason, Reason::Unresolved(_));
+    if group.judgement.verdict != Verdict::CatchingUp || !is_unresolved(lead) {
+        return Some(lead);
+    }
+    let mut findings = group.judgement.reasons.iter();
+    findings.find(|finding| finding.verdict == Verdict::CatchingUp && !is_unresolved(finding)).or(Some(lead))
+}
+
 /// The reason for a group's verdict.
 pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
     if let Some(topic) = group
@@ -313,7 +325,7 @@ pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
     let reason = reason.or_else(|| group.excuse_to_show_in_summary().map(ToString::to_string));
     let reason = reason.or_else(|| overall_lag(group, verdict::bound(&group.totals, look)));
     let loss = group.describe_additional_data_loss().map(|loss| format!("{loss}; ")).unwrap_or_default();
-    reason.or_else(|| group.judgement.lead().map(|lead| main_reason(group, lead, look))).map(|reason| loss + &reason)
+    reason.or_else(|| lead(group).map(|lead| main_reason(group, lead, look))).map(|reason| loss + &reason)
 }
 
 /// The lag of a whole group that is OK. Its first finding is about one partition, which may hold little of that lag.

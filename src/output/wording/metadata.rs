@@ -14,6 +14,9 @@ fn last_outcome(group: &GroupView) -> Option<&Outcome> {
     group.metadata.changes.iter().find(|outcome| outcome.consequence != Consequence::None)
 }
 
+/// The one name of the highlight. A classic group has no hash, and gets it for the changes that would give it a new one.
+pub(crate) const HASH_CHANGED: &str = "hash changed";
+
 /// When the last change that matters to the group was made.
 pub(crate) fn last_change_time(group: &GroupView) -> Option<Wall> {
     let unwatched = group.rebalances_caused_by_metadata().next().map(|(rebalance, _)| rebalance.began);

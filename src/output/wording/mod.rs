@@ -13,6 +13,7 @@ pub(crate) mod group_summary;
 pub(crate) mod hash_changes;
 pub(crate) mod member;
 pub(crate) mod metadata;
+pub(crate) mod partition_list;
 pub(crate) mod past_cause;
 pub(crate) mod plan;
 pub(crate) mod plan_effect;

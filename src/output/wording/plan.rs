@@ -5,14 +5,11 @@ use std::time::Duration;
 use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::diagnosis::evidence::{Drain, MemberForecast, NoDrain};
-use crate::diagnosis::plan::{
-    AssignmentBarChart, BarQuantity, Fit, PartialRecovery, PlanOption, PlanView, PlannedChange, Question,
-};
+use crate::diagnosis::plan::{BarQuantity, Fit, PartialRecovery, PlanOption, PlanView, PlannedChange, Question};
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::view::GroupView;
-use crate::model::OrderBy;
-use crate::output::look::{Look, text};
-use crate::output::wording::figures::{and_more, likely_time, plural, round_time};
+use crate::output::look::Look;
+use crate::output::wording::figures::{likely_time, plural, round_time};
 use crate::output::wording::plan_effect::is_blocked;
 use crate::output::wording::verdict;
 
@@ -125,30 +122,21 @@ pub(crate) fn title_then(group: &GroupView, plan: &PlanView, measure: BarQuantit
     }
 }
 
-/// What the letters in the bars stand for, in at most `room` cells: `o = orders, r = refunds`. `None` with one topic.
-pub(crate) fn legend(bars: AssignmentBarChart<'_>, room: usize, look: &Look) -> Option<String> {
-    const TITLE: &str = "Topics: ";
-    const MAX_NAMED_TOPICS: usize = 12;
-    /// It is better to name fewer topics than to cut their names below this.
-    const MIN_NAME_WIDTH: usize = 18;
-    let topics = bars.topics_for_legend();
-    if topics.len() < 2 {
-        return None;
-    }
-    let naming = |count: usize| {
-        let mut listed = topics[..count].to_vec();
-        listed.order_by_key(|topic| (topic.letter.len(), &topic.letter));
-        let more = and_more(topics.len() - count);
-        let line = |width: usize| {
-            let names = look.names(listed.iter().map(|topic| &topic.topic), width);
-            let entries = listed.iter().zip(names).map(|(topic, name)| format!("{} = {name}", topic.letter));
-            format!("{TITLE}{}{more}", entries.collect::<Vec<_>>().join(", "))
-        };
-        let share = room.saturating_sub(TITLE.len() + more.len()) / count;
-        let share = share.saturating_sub("aa = ,".len());
-        [line(room), line(if count == 1 { share } else { share.max(MIN_NAME_WIDTH) })]
+/// Why Do advises `marked` and not the lag-balanced plan, with the longer wording first.
+pub(crate) fn recommended_instead(group: &GroupView, marked: &PlanOption) -> [String; 2] {
+    let plan = group.plan_options().option_for_change(&PlannedChange::Assignor(Assignor::LagBalanced, 0));
+    let (name, reason) = match (&marked.change, plan) {
+        (PlannedChange::Leave, _) => ("waiting".to_owned(), "the lag drains without a change"),
+        (change, _) if change.targets_slow_member() => (marked.label(), "a slow member is the cause"),
+        (_, Some(plan)) if plan.obstacle.is_some() => (marked.label(), "the group cannot use the plan"),
+        (PlannedChange::Assignor(assignor, 0), _) if assignor.is_built_in() => {
+            (assignor.to_string(), "it needs only a setting")
+        }
+        (_, Some(plan)) if plan.outcome <= marked.outcome => (marked.label(), "it needs no Java class"),
+        _ => (marked.label(), "the plan is not enough"),
     };
-    Some(text::first_fitting((1..=topics.len().min(MAX_NAMED_TOPICS)).rev().flat_map(naming), room))
+    let time = if let Drain::In(time) = marked.drain.drain { format!(", {}", round_time(time)) } else { String::new() };
+    [format!("Recommended instead: {name}{time}, because {reason}."), format!("Recommended: {name}; {reason}.")]
 }
 
 /// Why the group cannot have this plan, or may get another one than lagtop predicts.
@@ -209,10 +197,11 @@ pub(crate) fn drawbacks(group: &GroupView) -> Vec<String> {
     }
 }
 
-/// Why no plan is drawn for a group that is behind.
-pub(crate) fn why_not(group: &GroupView) -> Option<String> {
+/// Why no plan is drawn. A group that is not behind has that question only on its Assignment tab.
+pub(crate) fn why_not(group: &GroupView, is_on_tab: bool) -> Option<String> {
     if !matches!(group.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp) {
-        return None;
+        return (is_on_tab && group.shown_lag().is_some() && group.plan().is_some())
+            .then(|| "no move would help".to_owned());
     }
     let plan = group.plan()?;
     if group.is_plan_ruled_out() {

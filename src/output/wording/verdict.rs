@@ -41,14 +41,14 @@ impl ShownVerdict {
         }
     }
 
-    /// A note needs no action, so it has no colour. It is not green either: the group may be behind.
+    /// OK is always green. Any other verdict with a note needs no action, so it has no colour.
     pub(crate) fn role(self) -> Role {
         match self.severity {
             Severity::Critical => Role::Critical,
             Severity::Warn => Role::Warn,
-            Severity::Note => Role::Text,
+            Severity::Note if self.verdict != Verdict::Ok => Role::Text,
             Severity::Unknown => Role::Unknown,
-            Severity::Ok => Role::Ok,
+            Severity::Note | Severity::Ok => Role::Ok,
         }
     }
 

@@ -113,8 +113,8 @@ fn a_review_tells_its_causes_in_the_past_tense() {
     for part in [
         "1 more was critical for less than 2m.",
         "| It read only 6/s while 14/s arrived: lag +1.21k in 2m31s |",
-        "got 40% more than it could read. Others had room | 0 | deployment, assignor roundrobin |",
-        "**Remedy:** Switch to the roundrobin assignor (advised at 08:03:15)",
+        "got 40% more than it could read. Others had room | 0 | assignor roundrobin, deployment |",
+        "**Remedy:** Switch to the roundrobin assignor (advised at 08:02:43)",
     ] {
         assert!(review.contains(part), "{part}: {review}");
     }

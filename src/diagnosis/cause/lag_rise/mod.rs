@@ -218,6 +218,11 @@ impl LagAndRateHistory {
     /// The mean records per second that the group read in the whole commit intervals between `from` and `until`. `None` if
     /// the history covers less than a minute of that time, or has no whole interval.
     pub(crate) fn mean_consume_rate(&self, from: At, until: At) -> Option<f64> {
+        self.mean_consume_rate_over(crate::diagnosis::tuning::COMPLETE, from, until)
+    }
+
+    /// The same if the history covers at least the time `least`.
+    pub(crate) fn mean_consume_rate_over(&self, least: Duration, from: At, until: At) -> Option<f64> {
         let read = |at: At| {
             let later = self.samples.partition_point(|sample| sample.at <= at);
             let sample = *self.samples.get(later.checked_sub(1)?)?;
@@ -227,7 +232,7 @@ impl LagAndRateHistory {
             )
         };
         let (from, until) = (from.max(self.samples.first()?.at), until.min(self.samples.last()?.at));
-        if until.since(from) < crate::diagnosis::tuning::COMPLETE {
+        if until.since(from) < least {
             return None;
         }
         let (from, until) = self.whole_commit_intervals(from, until)?;

@@ -230,7 +230,7 @@ fn topic_for_assignor(
 
 /// The lag that plans count for a partition, in records: the last known lag if it is stale, and 0 if it is unknown.
 /// [`Basis::with_reset`] later sets the lag of partitions without a commit.
-pub(crate) fn lag_for_planning(lag: &PartitionLag) -> u64 {
+fn lag_for_planning(lag: &PartitionLag) -> u64 {
     match lag {
         PartitionLag::Stale { last, .. } => *last,
         lag => lag.readable().unwrap_or(0),

@@ -3,7 +3,6 @@
 
 mod build;
 
-pub(crate) use build::lag_for_planning;
 pub use build::{Facts, rounded};
 
 use super::Pace;

@@ -2,23 +2,24 @@
 
 use std::fmt::Write;
 
-use crate::diagnosis::plan::{AssignmentBarChart, AssignmentSide, BarQuantity};
-use crate::diagnosis::rank::Severity;
+use crate::diagnosis::plan::{AssignmentBarChart, AssignmentSide, BarQuantity, Holding, MemberOutlook};
 use crate::diagnosis::view::GroupView;
 use crate::model::OrderBy;
 use crate::model::figures::count;
 use crate::output::look::Look;
 use crate::output::report::document::{Figure, escape_html};
-use crate::output::wording::plan;
 use crate::output::wording::plan_effect::shown_plan;
+use crate::output::wording::{partition_list, plan};
 
 const MAX_MEMBERS: usize = 8;
-const NAME_CHARACTERS: usize = 24;
-const LEGEND_CHARACTERS: usize = 90;
+const NAME_CHARACTERS: usize = 20;
+const LIST_CHARACTERS: usize = 19;
 /// Sizes in pixels.
-const NAME_WIDTH: f64 = 180.0;
-const BAR_WIDTH: f64 = 330.0;
-const HALF_WIDTH: f64 = 410.0;
+const NAME_WIDTH: f64 = 150.0;
+const BAR_WIDTH: f64 = 150.0;
+/// A meter and its figure.
+const METER_WIDTH: f64 = 210.0;
+const LIST_WIDTH: f64 = 143.0;
 const ROW_HEIGHT: usize = 24;
 const CHARACTER_WIDTH: f64 = 7.0;
 
@@ -38,11 +39,11 @@ pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figur
 
     let [outcome, _] = plan::outcome_then(group, plan);
     let words = format!("With {} at {time}: {outcome}.", plan::question(&plan.question));
-    let (width, height) = (NAME_WIDTH + 2.0 * HALF_WIDTH, ROW_HEIGHT * (members.len() + 3));
+    let (width, height) = (NAME_WIDTH + 2.0 * METER_WIDTH + 3.0 * LIST_WIDTH, ROW_HEIGHT * (members.len() + 3));
     let mut svg =
         format!("<svg viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{}\">\n", escape_html(&words));
     let names: Vec<_> = members.iter().map(|member| group.members[*member].name()).collect();
-    for (row, name) in (1..).zip(look.names(&names, NAME_CHARACTERS)) {
+    for (row, name) in (2..).zip(look.names(&names, NAME_CHARACTERS)) {
         label(&mut svg, (0.0, row), "", &name);
     }
     let halves = [
@@ -51,52 +52,59 @@ pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figur
             NAME_WIDTH,
             format!("{} at {time}", bars.bar_quantity().title()),
             plan::outcome_now(group).unwrap_or_default(),
+            &[(Holding::Owns, "OWNS")][..],
         ),
-        (AssignmentSide::Planned, NAME_WIDTH + HALF_WIDTH, plan::title_then(group, plan, bars.bar_quantity()), outcome),
+        (
+            AssignmentSide::Planned,
+            NAME_WIDTH + METER_WIDTH + LIST_WIDTH,
+            plan::title_then(group, plan, bars.bar_quantity()),
+            outcome,
+            &[(Holding::Keeps, "KEEPS"), (Holding::Gets, "GETS")],
+        ),
     ];
-    for (side, left, title, outcome) in halves {
+    for (side, left, title, outcome, lists) in halves {
         label(&mut svg, (left, 0), "mark", &title);
-        for (row, member) in (1..).zip(&members) {
-            bar(&mut svg, (left, row), bars, *member, side);
+        if bars.bar_quantity() == BarQuantity::Load {
+            label(&mut svg, (left + BAR_WIDTH / bars.value_at_full_width() - 2.0 * CHARACTER_WIDTH, 1), "", "100%");
         }
-        label(&mut svg, (left, members.len() + 1), "mark", &outcome);
+        for (row, member) in (2..).zip(&members) {
+            meter(&mut svg, (left, row), bars, *member, side);
+        }
+        for (column, (holding, title)) in (0..).zip(lists) {
+            let x = left + METER_WIDTH + f64::from(column) * LIST_WIDTH;
+            label(&mut svg, (x, 1), "", title);
+            for (row, member) in (2..).zip(&members) {
+                let list = partition_list::plain(&bars.partitions(*member, *holding), LIST_CHARACTERS, look);
+                label(&mut svg, (x, row), if *holding == Holding::Gets { "mark" } else { "" }, &list);
+            }
+        }
+        label(&mut svg, (left, members.len() + 2), "mark", &outcome);
     }
     if members.len() < group.members.len() {
-        label(&mut svg, (0.0, members.len() + 1), "", &format!("{} more", group.members.len() - members.len()));
+        label(&mut svg, (0.0, members.len() + 2), "", &format!("{} more", group.members.len() - members.len()));
     }
-    let topics = plan::legend(bars, LEGEND_CHARACTERS, look).unwrap_or_else(|| {
-        let topic = look.names(bars.topics_for_legend().iter().map(|only| &only.topic), LEGEND_CHARACTERS);
-        format!("Partitions of {}", topic.concat())
-    });
-    let legend = format!("{topics}; those with * move");
-    label(&mut svg, (NAME_WIDTH, members.len() + 2), "", &legend);
+    label(&mut svg, (0.0, 1), "", &look.names(bars.only_topic(), NAME_CHARACTERS).concat());
     Some(Figure { svg: svg + "</svg>\n", words })
 }
 
-fn bar(svg: &mut String, (left, row): (f64, usize), bars: AssignmentBarChart<'_>, member: usize, side: AssignmentSide) {
+fn meter(
+    svg: &mut String,
+    (left, row): (f64, usize),
+    bars: AssignmentBarChart<'_>,
+    member: usize,
+    side: AssignmentSide,
+) {
     let value = bars.member_load_or_lag(member, side);
-    let length = BAR_WIDTH * (value / bars.value_at_full_width()).min(1.0);
     let figure = match bars.member_loads(side).and_then(|loads| loads.load_of_member(member)) {
         Some(load) if bars.bar_quantity() == BarQuantity::Load => load.to_string(),
         _ => count(value as u128),
     };
-    let segments = bars.segments(member, side);
-    let worst = segments.iter().map(|segment| segment.severity).min().unwrap_or(Severity::Note);
-    // The whole bar lies below the segments, so thousands of partitions that are thinner than a pixel need no element.
-    rectangle(svg, (left, row), length, class(worst));
-    let mut x = left;
-    for segment in segments {
-        let (width, name) = (segment.fraction_of_bar * length, segment.label());
-        if width >= 2.0 {
-            rectangle(svg, (x, row), width, &format!("{} segment", class(segment.severity)));
-        }
-        if width >= CHARACTER_WIDTH * (name.len() + 1) as f64 {
-            label(svg, (x + CHARACTER_WIDTH / 2.0, row), "verdict", &name);
-        } else if segment.is_moved_by_plan && width >= CHARACTER_WIDTH {
-            label(svg, (x, row), "verdict", "*");
-        }
-        x += width;
-    }
+    let class = match bars.outlook(member, side) {
+        MemberOutlook::KeepsUp => "ok",
+        MemberOutlook::FallsBehind => "critical",
+        MemberOutlook::Unknown => "unknown",
+    };
+    rectangle(svg, (left, row), BAR_WIDTH * (value / bars.value_at_full_width()).min(1.0), class);
     if bars.bar_quantity() == BarQuantity::Load {
         let (x, top) = (left + BAR_WIDTH / bars.value_at_full_width(), ROW_HEIGHT * row);
         let _ = writeln!(svg, "<path class=\"event\" d=\"M{x:.1} {top}v{ROW_HEIGHT}\"/>");
@@ -104,19 +112,10 @@ fn bar(svg: &mut String, (left, row): (f64, usize), bars: AssignmentBarChart<'_>
     label(svg, (left + BAR_WIDTH + CHARACTER_WIDTH, row), "", &figure);
 }
 
-fn class(severity: Severity) -> &'static str {
-    match severity {
-        Severity::Critical => "critical",
-        Severity::Warn => "warn",
-        Severity::Unknown | Severity::Note => "unknown",
-        Severity::Ok => "ok",
-    }
-}
-
 fn rectangle(svg: &mut String, (x, row): (f64, usize), width: f64, class: &str) {
-    let y = ROW_HEIGHT * row + 3;
+    let y = ROW_HEIGHT * row + 6;
     // Writing to a string cannot fail.
-    let _ = writeln!(svg, "<rect class=\"{class}\" x=\"{x:.1}\" y=\"{y}\" width=\"{width:.1}\" height=\"18\"/>");
+    let _ = writeln!(svg, "<rect class=\"{class}\" x=\"{x:.1}\" y=\"{y}\" width=\"{width:.1}\" height=\"12\"/>");
 }
 
 fn label(svg: &mut String, (x, row): (f64, usize), class: &str, words: &str) {

@@ -95,7 +95,7 @@ pub(super) fn lag(
     draw_marks(&mut out, marks, range);
     let _ = writeln!(out, "<g transform=\"translate(0 {})\">{}</g>", HEIGHT + 2.0, bars(spans, range));
     axis(&mut out, HEIGHT + BAND + 17.0, range);
-    let legend = "lag in records · R rebalance · M topic change · below: the verdict";
+    let legend = "lag in records · R rebalance · M hash changed · below: the verdict";
     let _ = writeln!(out, "<text x=\"0\" y=\"{}\">{legend}</text>\n</g></svg>", HEIGHT + BAND + 36.0);
     out
 }

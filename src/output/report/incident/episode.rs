@@ -106,6 +106,11 @@ impl Episode {
         self.trouble.typical()
     }
 
+    /// When the step of that moment was first advised.
+    pub(super) fn first_advised_at(&self) -> Option<At> {
+        self.trouble.first_advised_at()
+    }
+
     /// Whether one shared cause explains both.
     pub(super) fn shares_cause_with(&self, other: &Self) -> bool {
         let cause = |episode: &Self| episode.typical().and_then(|moment| moment.group.shared_cause().cloned());

@@ -9,6 +9,7 @@ use super::episode::{End, Episode};
 use super::story::{Moment, Story};
 use super::summary::labelled;
 use super::{Incident, assignment, rebalances};
+use crate::diagnosis::cause::what_changed::{TimelineEvent, TimelineEventKind};
 use crate::diagnosis::evidence::limits::rule_book::Ownership;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::GroupEventKind;
@@ -35,11 +36,13 @@ pub(super) fn parts(incident: &Incident, story: &Story) -> Vec<Part> {
 }
 
 impl Incident {
-    /// What the dashboard advised at a moment. Its figures and its "ago" count from then, so it has that time.
-    fn remedy(&self, moment: &Moment) -> String {
+    /// What the dashboard advised at a moment. It has the time at which the same words first appeared.
+    fn remedy(&self, episode: &Episode, moment: &Moment) -> String {
         let summary = group_summary::summary(&moment.group, true, Some(self.wall(moment.at)), &self.look);
         match summary.action {
-            Some(action) if summary.is_actionable => format!("{action} (advised at {})", self.time(moment.at)),
+            Some(action) if summary.is_actionable => {
+                format!("{action} (advised at {})", self.time(episode.first_advised_at().unwrap_or(moment.at)))
+            }
             _ => "No advice".to_owned(),
         }
     }
@@ -50,11 +53,11 @@ impl Incident {
         let causes =
             causes.strip_prefix(group_summary::NO_CAUSE).map(|rest| format!("Unknown{rest}")).unwrap_or(causes);
         let mut items = vec![labelled("Cause", &causes), labelled("Impact", &self.impact(story, episode))];
-        items.extend(episode.typical().map(|moment| labelled("Remedy", &self.remedy(moment))));
-        let changes = episode.changes.iter();
+        items.extend(episode.typical().map(|moment| labelled("Remedy", &self.remedy(episode, moment))));
+        let changes = episode.changes.iter().map(|change| with_later_effect(change, story));
         let now = Some(self.wall(self.last.now));
         items.extend(
-            changes.map(|change| labelled("Changed", &advice::observation(change, Tense::Past, now, &self.look))),
+            changes.map(|change| labelled("Changed", &advice::observation(&change, Tense::Past, now, &self.look))),
         );
         let others = story.episodes.count();
         let others = others.all() - 1;
@@ -122,6 +125,16 @@ impl Incident {
         }
         troubles
     }
+}
+
+/// A fix can end an incident before its effect is measured. Later views have that effect.
+fn with_later_effect(event: &TimelineEvent, story: &Story) -> TimelineEvent {
+    let mut event = event.clone();
+    if let TimelineEventKind::Members { change, .. } = &mut event.kind {
+        let later = story.last.group.changes.iter().find(|later| later.began == change.began);
+        change.after = change.after.or(later.and_then(|later| later.after));
+    }
+    event
 }
 
 fn lag(incident: &Incident, story: &Story) -> Part {

@@ -107,7 +107,7 @@ fn kind(group: &GroupView, rebalance: &Rebalance) -> Option<&'static str> {
         },
         CauseKind::StaticAway(_) | CauseKind::StaticBack(_) | CauseKind::StaticExpired(_) => "around static members",
         CauseKind::Subscription { .. } => "after changed subscriptions",
-        CauseKind::Metadata { .. } | CauseKind::Partitions { .. } => "after topic changes",
+        CauseKind::Metadata { .. } | CauseKind::Partitions { .. } => "after hash changes",
         CauseKind::Assignor { .. } => "after a change of the assignor",
         CauseKind::SecondRound => "second rounds",
         CauseKind::Untold => "without a known cause",

@@ -8,7 +8,7 @@ use crate::diagnosis::cause::remedies::checking::AWAIT_EFFECT;
 use crate::diagnosis::cause::remedies::waiting::PARTITION_HANDOVER;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::view::GroupView;
-use crate::model::OrderBy;
+use crate::model::{At, OrderBy};
 
 /// Each sample keeps a view of the group, and its advice takes several plans to compute.
 const MAX_SAMPLES: usize = 16;
@@ -24,6 +24,7 @@ pub(super) struct Trouble {
     halvings: u32,
     /// The report asks for it in each of a group's rows and sentences.
     typical: OnceLock<Option<Moment>>,
+    first_advised_at: OnceLock<Option<At>>,
 }
 
 impl Trouble {
@@ -34,6 +35,7 @@ impl Trouble {
             return;
         }
         self.typical.take();
+        self.first_advised_at.take();
         if severity < so_far {
             *self = Self::default();
         }
@@ -52,7 +54,23 @@ impl Trouble {
 
     /// Lets go of all moments but the typical one.
     pub(super) fn settle(&mut self) {
-        *self = Self { worst: self.typical().cloned(), ..Self::default() };
+        *self = Self {
+            worst: self.typical().cloned(),
+            first_advised_at: self.first_advised_at().into(),
+            ..Self::default()
+        };
+    }
+
+    /// The first sampled time at which lagtop gave the step of the typical moment.
+    pub(super) fn first_advised_at(&self) -> Option<At> {
+        *self.first_advised_at.get_or_init(|| {
+            let step =
+                |moment: &Moment| Some(moment.group.advice().first()?.cause_and_action_summary(ToString::to_string).1);
+            let typical = self.typical()?;
+            let mut earlier = self.samples.iter().take_while(|moment| moment.at < typical.at);
+            let typical_step = step(typical);
+            Some(earlier.find(|moment| step(moment) == typical_step).unwrap_or(typical).at)
+        })
     }
 
     /// The worst moment among those with the most frequent first advice and number of members.

@@ -2,27 +2,34 @@
 //! escaped.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use super::{Moved, PlanReport, Saved};
-use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
+use crate::assign::{Assignor, TopicPartition};
 use crate::diagnosis::evidence::{DrainView, Outlook};
 use crate::diagnosis::forecast::AHEAD;
-use crate::diagnosis::plan::{Fit, MemberChange, PlanOption, PlannedChange, PlannedMember, Question};
+use crate::diagnosis::plan::{
+    Fit, ListedPartition, MemberChange, PlanOption, PlannedChange, PlannedMember, Question, short_topic_names,
+};
 use crate::metadata::what_if::Foreseen;
 use crate::model::figures::{count, duration, plural};
 use crate::model::name::safe;
 use crate::model::{Name, OrderBy};
+use crate::output::look::{Charset, Look};
 use crate::output::report::document::escape_markdown;
 use crate::output::report::grid::Column::{self, Figures, Text};
 use crate::output::report::grid::Grid;
 use crate::output::wording::figures::likely_time;
+use crate::output::wording::partition_list;
 use crate::output::wording::plan::effort;
 
 /// The most moves that are listed.
 const LISTED: usize = 50;
+/// A longer list of a member's partitions becomes a count. The list of moves names them all.
+const LIST_WIDTH: usize = 20;
 
 /// The text so far, and its format.
 struct Page {
@@ -82,9 +89,11 @@ pub(super) fn print(report: &PlanReport<'_>, markdown: bool) -> String {
     head(&mut page, report);
     members(&mut page, report);
     moves(&mut page, report);
-    page.title("How to get there");
-    let way = page.text(&how(report));
-    page.item(&way);
+    if report.plan().members.iter().any(|member| member.gained > 0) {
+        page.title("How to get there");
+        let way = page.text(&how(report));
+        page.item(&way);
+    }
     options(&mut page, report);
     if report.with_statistics {
         page.line("");
@@ -164,14 +173,18 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
         format!("Drains now: {now}. With {}: {then}, {moves}.", plan.assignor)
     };
     page.line(&sentence);
-    let own = basis.current_assignor().filter(|own| *own != plan.assignor && plan.question.members != 0);
+    // The dashboard's keys for more and fewer members keep the assignor, so their forecast is here too.
+    let change = match &plan.question.without[..] {
+        [] => crate::output::wording::plan::members(&plan.question),
+        gone if plan.question.members == 0 => Some(plural(gone.len(), "fewer member")),
+        _ => Some("these members".to_owned()),
+    };
+    let own = basis.current_assignor().filter(|own| *own != plan.assignor && change.is_some());
     let unswitched = own.and_then(|assignor| {
         let question = Question { assignor, max_moves: None, ..plan.question.clone() };
         basis.answer_reusing_cached_plans(&question, report.members.held.as_ref(), report.setup.program).ok()
     });
-    if let Some((alone, members)) =
-        unswitched.map(|answer| answer.plan).zip(crate::output::wording::plan::members(&plan.question))
-    {
+    if let Some((alone, members)) = unswitched.map(|answer| answer.plan).zip(change) {
         page.line(&format!("With {members} alone, still under {}: {}.", alone.assignor, alone.drains.group));
     }
     page.line("");
@@ -186,23 +199,48 @@ fn drains(page: &Page, drains: &DrainView, members: &[&Name]) -> String {
     }
 }
 
+/// What each member of the plan owns, keeps and gets, in words.
+fn partition_lists(page: &Page, report: &PlanReport<'_>) -> Vec<[String; 3]> {
+    let (input, plan) = (&report.saved.basis.input, report.plan());
+    let words = short_topic_names(&input.topics.iter().map(|topic| &topic.name).collect::<Vec<_>>());
+    let listed = |tp: &TopicPartition| ListedPartition {
+        topic: words.get(tp.topic as usize).filter(|_| words.len() > 1),
+        number: tp.partition as i32,
+        is_late: false,
+    };
+    let mut gains: BTreeMap<&Name, Vec<TopicPartition>> = BTreeMap::new();
+    for moved in report.moves() {
+        gains.entry(moved.to).or_default().push(moved.id);
+    }
+    let look = Look { charset: Charset::Unicode, ..Look::plain() };
+    let lists = |(place, planned): (usize, &PlannedMember)| {
+        let mut owns: Vec<TopicPartition> =
+            input.members.get(place).iter().flat_map(|member| &member.owned).copied().collect();
+        owns.sort_unstable();
+        let stays = |tp: &TopicPartition| report.answer.owner(tp.topic as usize, tp.partition as i32) == Some(place);
+        let keeps = owns.iter().copied().filter(stays).collect();
+        [owns, keeps, gains.get(&planned.id).cloned().unwrap_or_default()].map(|partitions| {
+            page.text(&partition_list::plain(&partitions.iter().map(listed).collect::<Vec<_>>(), LIST_WIDTH, &look))
+        })
+    };
+    plan.members.iter().enumerate().map(lists).collect()
+}
+
 fn members(page: &mut Page, report: &PlanReport<'_>) {
-    let now = &report.now;
+    let (now, lists) = (&report.now, partition_lists(page, report));
     let row = |(place, planned): (usize, &PlannedMember)| {
+        let [owns, keeps, gets] = lists[place].clone();
         let mut row = vec![page.name(report.members.names.name(&planned.id))];
         match now.metrics.loads.get(place).zip(now.members.get(place)) {
-            Some((load, drain)) => row.extend([load.partitions.to_string(), load.lag.to_string(), drain.to_string()]),
-            None => row.extend([String::new(), String::new(), "new".into()]),
+            Some((load, drain)) => row.extend([load.lag.to_string(), drain.to_string(), owns]),
+            None => row.extend([String::new(), "new".into(), String::new()]),
         }
         row.push(if page.markdown { "→".into() } else { "->".into() });
         if planned.presence == MemberChange::Leaves {
-            row.extend([String::new(), String::new(), "leaves".into()]);
+            row.extend([String::new(), "leaves".into()]);
         } else {
-            row.extend([planned.partitions.to_string(), planned.lag.to_string(), planned.drain.to_string()]);
+            row.extend([planned.lag.to_string(), planned.drain.to_string(), keeps, gets]);
         }
-        let gained = if planned.gained > 0 { format!("+{} ", planned.gained) } else { String::new() };
-        let lost = if planned.lost > 0 { format!("-{}", planned.lost) } else { String::new() };
-        row.push(format!("{gained}{lost}").trim_end().to_owned());
         row
     };
     let is_bystander = |(place, planned): &(usize, &PlannedMember)| {
@@ -214,8 +252,11 @@ fn members(page: &mut Page, report: &PlanReport<'_>) {
     let folds = others > 0 && !report.with_statistics;
     let mut rows: Vec<Vec<String>> = members.into_iter().filter(|it| !(folds && is_bystander(it))).map(row).collect();
     rows.extend(folds.then(|| vec![format!("{others} more, no backlog")]));
-    let load = [Figures("PARTITIONS"), Figures("LAG"), Figures("DRAINS")];
-    page.table(&[&[Text("MEMBER")][..], &load, &[Text("")], &load, &[Text("MOVES")]].concat(), rows);
+    let lag = [Figures("LAG"), Figures("DRAINS")];
+    page.table(
+        &[&[Text("MEMBER")][..], &lag, &[Text("OWNS"), Text("")], &lag, &[Text("KEEPS"), Text("GETS")]].concat(),
+        rows,
+    );
 }
 
 fn figures(page: &mut Page, report: &PlanReport<'_>) {

@@ -81,16 +81,6 @@ impl Panel {
         Self { title: Label(title.into(), BOLD), ..Self::default() }
     }
 
-    /// Puts a label into a free corner on the right, or gives it back if none has room.
-    pub(crate) fn add(&mut self, label: Label, room: usize) -> Option<Label> {
-        let edges = [(&self.title, &mut self.top_right), (&self.footer, &mut self.bottom_right)];
-        match edges.into_iter().find(|(left, right)| right.0.is_empty() && both_fit(&left.0, &label.0, room)) {
-            Some((_, corner)) => *corner = label,
-            None => return Some(label),
-        }
-        None
-    }
-
     /// Draws the frame, and returns the room in it.
     pub(crate) fn draw(self, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
         let (look, frames) = (canvas.look, canvas.frames);

@@ -5,7 +5,7 @@ use ratatui::layout::{Layout, Rect};
 
 use super::{indented, rows};
 use crate::diagnosis::view::GroupView;
-use crate::output::table::groups::WITH_WORD;
+use crate::output::table::members::MemberRow;
 use crate::output::tui::canvas::Frames;
 use crate::output::tui::pages::summary::{may_be_cut, needed_rows};
 use crate::output::tui::state::{State, Tab};
@@ -33,8 +33,8 @@ pub(in crate::output::tui) struct GroupAreas {
     pub tabs: Rect,
     /// Both assignments.
     pub members: Rect,
-    /// The topics that the letters in their bars stand for.
-    pub legend: Rect,
+    /// The line that says what Do advises instead of the right half.
+    pub recommendation: Rect,
     pub options: Rect,
     pub moves: Rect,
     pub changes: Rect,
@@ -95,16 +95,39 @@ pub(super) fn summary_height(state: &State, group: &GroupView, panel: Rect) -> u
     if may_be_cut(state) { 0 } else { rows(needed_rows(state, group, panel)) + Frames::at(state.size).rows() }
 }
 
-/// With several topics, the bars have letters, and those have a legend.
-pub(super) fn legend_height(state: &State, group: &GroupView) -> u16 {
-    let has_bars = usize::from(state.size.0) >= WITH_WORD || state.drawn_plan(group).is_none();
-    let topics = [group.partitions.first(), group.partitions.last()].map(|partition| Some(&partition?.topic));
-    u16::from(has_bars && !group.members.is_empty() && topics[0] != topics[1])
+fn recommendation_height(state: &State, group: &GroupView) -> u16 {
+    u16::from(state.recommended_instead(group).is_some())
 }
 
-/// The least height of the two assignments, with their legend.
+/// The rows of the members. Those that do not change share one.
+fn member_rows(state: &State, group: &GroupView) -> u16 {
+    rows(group.members.len() - state.folded_members(group).saturating_sub(1))
+}
+
+/// The least height of the two assignments, with the line below them.
 pub(super) fn members_height(state: &State, group: &GroupView) -> u16 {
-    rows(group.members.len()).min(MIN_MEMBER_ROWS) + 1 + Frames::at(state.size).rows() + legend_height(state, group)
+    member_rows(state, group).min(MIN_MEMBER_ROWS + u16::from(state.folded_members(group) > 0))
+        + 1
+        + Frames::at(state.size).rows()
+        + recommendation_height(state, group)
+}
+
+/// The same with all their rows.
+pub(super) fn whole_members_height(state: &State, group: &GroupView) -> u16 {
+    match member_rows(state, group) {
+        0 => 0,
+        rows => rows + 1 + Frames::at(state.size).rows() + recommendation_height(state, group),
+    }
+}
+
+/// Whether the column GETS names every move, if the two assignments have this height.
+fn columns_name_moves(state: &State, group: &GroupView, height: u16) -> bool {
+    let visible = height.saturating_sub(1 + Frames::at(state.size).rows() + recommendation_height(state, group));
+    let is_named = |(index, row): (usize, MemberRow<'_>)| {
+        row.planned().is_none_or(|planned| planned.gained == 0)
+            || (index < usize::from(visible) && row.names_its_gains(state.size.0.into(), &state.look))
+    };
+    state.member_rows(group).enumerate().all(is_named)
 }
 
 /// The least height of Options, and that with all rows and their titles. Both are 0 without options.
@@ -158,30 +181,32 @@ fn assignment(state: &State, group: &GroupView, mut areas: GroupAreas, area: Rec
     if area.height < smallest {
         return areas;
     }
-    let members = group.members.len();
-    let legend = legend_height(state, group);
-    let wanted = if members == 0 { 0 } else { rows(members) + 1 + frames.rows() + legend };
-    let moves = shown_plan(group).map_or(0, |plan| plan.moves);
-    let (has_moves, move_rows) = (moves > 0, rows(moves) + frames.rows());
+    let (wanted, line) = (whole_members_height(state, group), recommendation_height(state, group));
     let [_, whole] = options_heights(state, group);
     let spare = area.height.saturating_sub(members_height(state, group));
     let for_options = if spare > frames.rows() { whole.min(spare) } else { 0 };
     // A hundred members must not push out the moves, which are a part of the answer.
     let room = area.height - for_options;
+    let moves = shown_plan(group).map_or(0, |plan| plan.moves);
+    let (has_moves, move_rows) = (moves > 0 && !columns_name_moves(state, group, room), rows(moves) + frames.rows());
     let for_moves = if has_moves && room >= 4 * smallest { move_rows.clamp(smallest, room / 3) } else { 0 };
     let height = wanted.min(room - for_moves);
     let mut rest;
     [areas.members, rest] = split(area, if height > 0 && room - height < smallest { room } else { height });
     if areas.members.height > smallest {
-        let [members, legend] = split(areas.members, areas.members.height - legend);
-        (areas.members, areas.legend) = (members, indented(legend));
+        let [members, below] = split(areas.members, areas.members.height - line);
+        (areas.members, areas.recommendation) = (members, indented(below));
     }
     [areas.options, rest] = split(rest, for_options);
 
     let has_partitions = !group.partitions.is_empty();
-    let has_changes = state.wall().is_some_and(|now| !changes::recent(group, 1, now, &state.look).is_empty());
+    let changes = state.wall().map_or(0, |now| changes::recent(group, changes::MAX_LISTED, now, &state.look).len());
+    let (has_changes, changes_height) = (changes > 0, rows(changes) + frames.rows());
     let has_room_below = rest.height >= smallest + EVIDENCE_ROWS + frames.rows() && frames == Frames::Whole;
-    if !areas.chart.is_empty() {
+    if !areas.chart.is_empty() && has_changes && rest.height >= changes_height + EVIDENCE_ROWS + 1 + frames.rows() {
+        // Beside a tall table, a few changes would leave an empty box.
+        [areas.changes, rest] = split(rest, changes_height);
+    } else if !areas.chart.is_empty() {
         let width = if has_changes { areas.chart.width } else { 0 };
         [rest, areas.changes] = Layout::horizontal([Fill(1), Length(width)]).areas(rest);
     } else if has_room_below && (has_changes || has_history(group)) {

@@ -22,14 +22,23 @@ pub(super) use group::{GroupAreas, below_list, of_tab};
 const SMALLEST: (u16, u16) = (20, 5);
 /// The least height of a screen with a timeline.
 const WITH_TIMELINE: u16 = 8;
+/// The least height of a list with the tally above it.
+const WITH_TALLY: u16 = 8;
 /// The height of a caption, and the least height of a screen with one.
 const CAPTION: u16 = 2;
 const WITH_CAPTION: u16 = 16;
 const EVENT_DETAILS: u16 = 8;
 /// The height of a summary of three rows.
 const SUMMARY_ONLY: u16 = 5;
+/// The height of a summary beside a chart.
+const USUAL_SUMMARY_HEIGHT: u16 = 7;
 /// The list keeps this many groups above the two assignments.
 const MIN_LISTED_GROUPS: usize = 3;
+
+/// The height of the panels of the highlights.
+const HIGHLIGHTS: u16 = 4;
+/// Enough for the summary, the members and the options of most groups. So the highlights stay while the cursor moves.
+const USUAL_GROUP_HEIGHT: u16 = 20;
 
 /// The areas that every screen has.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -51,6 +60,8 @@ pub(super) struct ListAreas {
     /// Lines about all rows.
     pub above: Rect,
     pub table: Rect,
+    /// The worst case of each highlight. Only the list of groups has it.
+    pub highlights: Rect,
     pub below: Rect,
 }
 
@@ -92,12 +103,18 @@ fn list(state: &State, body: Rect, lines: u16, count: usize) -> ListAreas {
     let wanted = rows(count.max(1)) + 1 + Frames::at(state.size).rows();
     let table = if below == 0 { height } else { wanted.min(height - below) };
     let [above, table, below] = Layout::vertical([Length(lines), Length(table), Fill(1)]).areas(body);
-    ListAreas { above: indented(above), table, below }
+    ListAreas { above: indented(above), table, below, highlights: Rect::default() }
+}
+
+/// Whether the screen has the line with the counts of groups and highlights.
+pub(super) fn has_tally(state: &State) -> bool {
+    let is_list = matches!(state.screen(), Screen::Groups | Screen::By(_)) && state.page.is_none();
+    is_list && frame(state).body.height >= WITH_TALLY
 }
 
 /// The areas of the current screen. A group's screen has [`of_tab`] instead.
 pub(super) fn of_list(state: &State, body: Rect) -> ListAreas {
-    let tally = u16::from(body.height >= 8);
+    let tally = u16::from(body.height >= WITH_TALLY);
     match state.screen() {
         Screen::By(breakdown) => {
             // Hosts and brokers have a sentence below the totals.
@@ -126,12 +143,7 @@ fn list_of_groups(state: &State, body: Rect, tally: u16) -> ListAreas {
     let summary = group::summary_height(state, group, both);
     // A tall screen keeps some members, even if hundreds of groups are in trouble.
     let below = (both.height / 3).max(SUMMARY_ONLY).max(summary);
-    // Where the members are short of rows, their legend takes a row from a list that scrolls anyway.
-    let is_tight = usual.below.height <= summary + group::members_height(state, group);
-    let scrolls = usual.table.height < height_for(state.groups.len());
-    let for_legend = if is_tight && scrolls { group::legend_height(state, group) } else { 0 };
-    let mut table =
-        usual.table.height.saturating_sub(for_legend).max(for_trouble).min(both.height.saturating_sub(below));
+    let mut table = usual.table.height.max(for_trouble).min(both.height.saturating_sub(below));
     if shown_plan(group).is_some() && summary > 0 {
         // A third row is for a sentence that wraps beside the chart.
         let summary = summary + u16::from(both.width >= group::WIDE);
@@ -143,8 +155,16 @@ fn list_of_groups(state: &State, body: Rect, tally: u16) -> ListAreas {
             beside_plan.max(height_for(MIN_LISTED_GROUPS))
         });
     }
-    let [table, below] = Layout::vertical([Length(table), Fill(1)]).areas(both);
-    ListAreas { table, below, ..usual }
+    let for_plan = || {
+        summary.max(USUAL_SUMMARY_HEIGHT)
+            + group::whole_members_height(state, group)
+            + group::options_heights(state, group)[1]
+    };
+    let needed = if shown_plan(group).is_some() { for_plan().max(USUAL_GROUP_HEIGHT) } else { USUAL_GROUP_HEIGHT };
+    let has_free_rows = both.height >= table + HIGHLIGHTS + needed && Frames::at(state.size) == Frames::Whole;
+    let highlights = if has_free_rows && state.has_highlights() { HIGHLIGHTS } else { 0 };
+    let [table, highlights, below] = Layout::vertical([Length(table), Length(highlights), Fill(1)]).areas(both);
+    ListAreas { table, highlights, below, ..usual }
 }
 
 /// The areas of the overview.
@@ -251,9 +271,9 @@ mod tests {
             let of_tabs = Tab::ALL.map(|tab| of_tab(&state, group, tab, body));
             for areas in of_tabs.into_iter().chain([below_list(&state, of_list(&state, body).below)]) {
                 let GroupAreas { summary, chart, tabs, members, moves, changes, topics, partitions, .. } = areas;
-                let GroupAreas { causes, lanes, rebalances, page, outlook, options, legend, .. } = areas;
+                let GroupAreas { causes, lanes, rebalances, page, outlook, options, recommendation, .. } = areas;
                 let all = [summary, chart, tabs, members, moves, changes, topics, partitions];
-                let all = all.into_iter().chain([causes, lanes, rebalances, page, outlook, options, legend]);
+                let all = all.into_iter().chain([causes, lanes, rebalances, page, outlook, options, recommendation]);
                 let all: Vec<Rect> = all.filter(|area| !area.is_empty()).collect();
                 for (index, area) in all.iter().enumerate() {
                     assert_eq!(area.intersection(body), *area, "{size:?} {areas:?}");

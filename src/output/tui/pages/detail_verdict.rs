@@ -98,7 +98,14 @@ pub(super) fn of_incidents(group: &GroupView, now: At) -> Vec<Entry> {
                 and_more(incident.stuck.len() - 1)
             )
         });
-        Entry::new("incident", format!("{} for {least}{lasted}, {state}{stuck}", incident.severity.name()))
+        // An incident often begins as a warning, so its length is not that of its worst severity.
+        let ends = incident.verdicts.iter().skip(1).map(|next| next.at).chain([incident.ended.unwrap_or(now)]);
+        let worst = incident.verdicts.iter().zip(ends).filter(|(span, _)| span.severity == incident.severity);
+        let (severity, at_worst) =
+            (incident.severity.name(), duration(worst.map(|(span, end)| end.since(span.at)).sum()));
+        let in_all = if at_worst == lasted { String::new() } else { format!(" of {least}{lasted}") };
+        let least = if in_all.is_empty() { least } else { "" };
+        Entry::new("incident", format!("{severity} for {least}{at_worst}{in_all}, {state}{stuck}"))
     };
     group.incidents().iter().rev().map(entry).collect()
 }

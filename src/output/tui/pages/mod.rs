@@ -101,10 +101,10 @@ const LEGEND: &[(&str, &str)] = &[
         "LOAD",
         "a member's input divided by its capacity; above the mark of 100 %, its lag grows; ~ assumes the capacity",
     ),
-    ("[0==][1*=] +3", "a member's partitions; * or the highlight: the plan moves it; +3 counts the rest"),
+    ("OWNS", "a member's partitions, with the late ones in red; KEEPS and GETS: the same under the plan"),
     ("tight", "an option that leaves a member less than 5 % of its capacity to spare"),
     ("idle", "members without partitions"),
-    ("storm", "too many rebalances in a short time (--storm)"),
+    ("9 rebalances", "too many in a short time (--storm)"),
     ("hash changed", "the hash of a topic changed (KIP-1101), which rebalances the group; m says why"),
     ("slow member?", "a cause with ? is inferred from speeds"),
 ];

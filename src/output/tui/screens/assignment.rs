@@ -10,12 +10,13 @@ use crate::diagnosis::rank::Severity;
 use crate::diagnosis::view::GroupView;
 use crate::output::look::text;
 use crate::output::look::theme::Role;
-use crate::output::table::Priority::{Essential, Optional};
+use crate::output::table::Priority::Optional;
 use crate::output::table::Table;
 use crate::output::table::fit::Placed;
 use crate::output::table::groups::WITH_WORD;
 use crate::output::table::members::{DIVIDER, MemberRow, Members};
 use crate::output::tui::canvas::{BOLD, Canvas, Frames, Label, Panel};
+use crate::output::tui::keymap::{Change, Command};
 use crate::output::tui::state::{Focus, State};
 use crate::output::tui::widgets::table::Listed;
 use crate::output::wording::figures::plural;
@@ -25,20 +26,36 @@ use crate::output::wording::{plan, verdict};
 pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Members> {
     let is_fresh = state.is_fresh_group(group);
     let (rows, plan) = (state.members.visible(), state.drawn_plan(group));
-    let rows = rows.enumerate().filter_map(|(row, (_, index, selected))| {
-        Some((MemberRow { plan, row, ..MemberRow::at(group, index)? }, is_fresh, selected))
+    let rows = rows.filter_map(|(_, index, selected)| {
+        Some((MemberRow { plan, ..MemberRow::at(group, index)? }, is_fresh, selected))
     });
     let mut table = Listed::new(state, rows).of_list(Focus::Members, state.member_sort, None);
+    if let Some((last, folded)) = table.rows.last_mut().zip(folded_row(state, group)) {
+        last.row = folded;
+    }
     table.subject = format!("{} {}", group.id, plan.is_some());
     // Two bars leave room for one figure each: the one that they show.
     table.priorities = match (plan, measure(state, group)) {
         (None, _) => &[],
-        // Without bars, only the figures say what moves.
-        (Some(_), _) if usize::from(state.size.0) < WITH_WORD => &[("moves", Essential(5))],
-        (Some(_), BarQuantity::Load) => &[("planned-lag", Optional(1))],
+        (Some(_), _) if usize::from(state.size.0) < WITH_WORD => {
+            &[("load", Optional(1)), ("planned-load", Optional(1))]
+        }
+        (Some(_), BarQuantity::Load) => &[("lag", Optional(1)), ("planned-lag", Optional(4))],
         (Some(_), BarQuantity::Lag) => &[("load", Optional(1)), ("planned-load", Optional(1))],
     };
     table
+}
+
+/// The last row on screen stands for all members from there on, if none of them changes. The cursor unfolds it.
+fn folded_row<'a>(state: &State, group: &'a GroupView) -> Option<MemberRow<'a>> {
+    let last = state.members.window().end.checked_sub(1)?;
+    let folded = state.members.len() - last;
+    let has_cursor = state.focused() == Focus::Members && state.members.index() == last;
+    if has_cursor || !(2..=state.folded_members(group)).contains(&folded) {
+        return None;
+    }
+    let busiest = state.member_rows(group).skip(last).max_by(|a, b| a.load_or_lag().total_cmp(&b.load_or_lag()))?;
+    Some(MemberRow { folded, ..busiest })
 }
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) {
@@ -69,9 +86,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     });
     let is_fresh = state.is_fresh_group(group);
     let (window, has_focus) = (state.members.window(), table.has_focus());
-    let hidden = state.members.len() - window.len();
-    let mut now = Panel { has_focus, ..current(canvas, state, group) };
-    let why_not = is_fresh.then(|| plan::why_not(group)).flatten();
+    let folded = table.rows.last().map_or(0, |last| last.row.folded.saturating_sub(1));
+    let hidden = state.members.len() - window.len() - folded;
+    let mut now = Panel { has_focus, ..current(canvas, left, state, group) };
+    let why_not = is_fresh.then(|| plan::why_not(group, state.tab().is_some())).flatten();
     if let Some(why_not) = why_not.filter(|_| plan.is_none()) {
         let outcome = &now.footer.0;
         let both = if outcome.is_empty() { why_not } else { format!("{outcome}; {why_not}") };
@@ -94,29 +112,23 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     }
     if let Some((plan, x)) = plan {
         let right = Rect { x: x + 1, width: area.right().saturating_sub(x + 1), ..area };
-        let mut then = Panel { has_focus, ..planned(canvas, right, state, group, plan) };
-        let has_marked_moves = plan.moves > 0 && usize::from(state.size.0) >= WITH_WORD && is_fresh;
-        let key = Label("* moved".to_owned(), Style::new());
-        // The rows show how many members there are, but nothing else explains the star.
-        if has_marked_moves && let Some(key) = then.add(key, canvas.frames.label_room(right)) {
-            now.top_right = key;
-        }
-        then.draw(canvas, right);
+        Panel { has_focus, ..planned(canvas, right, state, group, plan) }.draw(canvas, right);
     }
     now.draw(canvas, left);
-    canvas.scrollbar(area, window.start, window.len(), state.members.len());
+    canvas.scrollbar(area, window.start, window.len(), state.members.len() - folded);
     if state.members.is_empty() {
         canvas.paragraph(inner, &state.members.filter.nothing("member"), canvas.look.style(Role::Muted));
     }
 }
 
-/// Draws the line that says which topic each letter in the bars stands for.
-pub(super) fn draw_legend(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView) {
-    if area.is_empty() {
-        return;
-    }
-    let legend = plan::legend(group.bar_chart(false), area.width.into(), canvas.look);
-    canvas.put(area.x, area.y, area.width, &legend.unwrap_or_default(), Style::new());
+/// Draws the line that says why Do advises something else than the right half.
+pub(super) fn draw_recommendation(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) {
+    let Some(other) = state.recommended_instead(group).filter(|_| !area.is_empty()) else { return };
+    let (sentence, key) = (plan::recommended_instead(group, other), state.keymap.key(Command::Ask(Change::Assignor)));
+    let can_draw = !key.is_empty() && group.what_if_question_for(other).is_some();
+    let with_key = |form: &String| if can_draw { format!("{form} Press {key} to draw that.") } else { form.clone() };
+    let words = text::first_fitting(sentence.iter().map(with_key).chain(sentence.clone()), area.width.into());
+    canvas.put(area.x, area.y, area.width, &canvas.look.text(&words), Style::new());
 }
 
 fn measure(state: &State, group: &GroupView) -> BarQuantity {
@@ -129,7 +141,7 @@ fn outcome_style(canvas: &Canvas<'_>, group: &GroupView, drain: Drain) -> Style 
     if is_trouble { canvas.look.style(verdict::shape_role(group)) } else { BOLD }
 }
 
-fn current(canvas: &Canvas<'_>, state: &State, group: &GroupView) -> Panel {
+fn current(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView) -> Panel {
     let (look, muted) = (canvas.look, canvas.look.style(Role::Muted));
     if !group.kind.reads_partitions() {
         let footer = Label(format!("{} groups commit no offsets, so they have no lag and no plan", group.kind), muted);
@@ -138,10 +150,15 @@ fn current(canvas: &Canvas<'_>, state: &State, group: &GroupView) -> Panel {
     let drain = group.drains.unwrap_or_default().group.drain;
     let outcome = plan::outcome_now(group).filter(|_| state.is_fresh_group(group)).unwrap_or_default();
     let of = if group.last_generation { " of the last generation" } else { "" };
+    let (title, members) =
+        (plan::title_now(group, measure(state, group), look), format!("{}{of}", plural(group.members_now(), "member")));
+    // The lists have bare numbers if there is one topic, so the frame names it.
+    let on_topic = group.bar_chart(false).only_topic().map(|topic| format!("{members} on {}", look.full(topic)));
+    let room = canvas.frames.label_room(area).saturating_sub(text::width(&title) + " ─ ".chars().count());
     Panel {
-        top_right: Label(format!("{}{of}", plural(group.members_now(), "member")), muted),
+        top_right: Label(on_topic.filter(|words| text::width(words) <= room).unwrap_or(members), muted),
         footer: Label(outcome, outcome_style(canvas, group, drain)),
-        ..Panel::titled(plan::title_now(group, measure(state, group), look))
+        ..Panel::titled(title)
     }
 }
 

@@ -8,10 +8,8 @@ use crate::output::look::text;
 use crate::output::look::theme::Role;
 use crate::output::tui::canvas::{BOLD, Canvas, Panel};
 use crate::output::tui::state::State;
-use crate::output::wording::changes::{RecentChange, recent};
+use crate::output::wording::changes::{MAX_LISTED, RecentChange, recent};
 
-/// More marks would hide the chart.
-const MAX_LISTED: usize = 9;
 /// The width of `◆ 03:04  `.
 const INDENT: u16 = 9;
 

@@ -51,7 +51,7 @@ pub(super) fn draw_in(canvas: &mut Canvas<'_>, areas: &GroupAreas, state: &State
     chart::draw(canvas, areas.chart, state, group, &changes);
     changes::draw(canvas, areas.changes, state, &changes);
     assignment::draw(canvas, areas.members, state, group);
-    assignment::draw_legend(canvas, areas.legend, group);
+    assignment::draw_recommendation(canvas, areas.recommendation, state, group);
     options::draw(canvas, areas.options, state, group);
     moves::draw(canvas, areas.moves, state, group);
     partitions::draw(canvas, areas, state, group);
@@ -77,7 +77,7 @@ fn titles(state: &State, group: &GroupView, open: Tab, width: u16) -> [(String, 
                 "Rebal.",
                 rebalance::storm(group, look).map(|(count, time)| format!("{count} in {time}")),
             ),
-            Tab::TopicHash => ("Topic hash", "Hash", state.has_metadata_news(group).then(|| "new".to_owned())),
+            Tab::TopicHash => ("Topic hash", "Hash", state.has_metadata_news(group).then(|| "changed".to_owned())),
             Tab::Details => ("Details", "Details", None),
         };
         let words = match (form, &highlight) {

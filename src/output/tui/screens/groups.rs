@@ -49,6 +49,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     }
     let inner = table.frame(canvas, areas.table, panel, &state.groups);
     table.draw(canvas, inner);
+    super::highlights::draw(canvas, areas.highlights, state);
     if let Some(group) = state.selected_group() {
         group::draw_in(canvas, &layout::below_list(state, areas.below), state, group);
     }
@@ -110,6 +111,9 @@ pub(super) fn table_of<'a>(
 fn nothing(state: &State) -> String {
     if !state.filter().is_empty() {
         return state.filter().nothing("group");
+    }
+    if state.hidden.count() > 0 {
+        return "All groups are hidden. :watch * shows them again.".to_owned();
     }
     match state.view.listing {
         None => "Nothing read yet.".to_owned(),

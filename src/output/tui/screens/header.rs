@@ -8,7 +8,8 @@ use crate::output::look::text;
 use crate::output::look::theme::Role;
 use crate::output::table::sorting::Sort;
 use crate::output::tui::canvas::Canvas;
-use crate::output::tui::screens::timeline;
+use crate::output::tui::layout;
+use crate::output::tui::screens::{highlights, timeline};
 use crate::output::tui::state::{Freshness, Screen, State};
 use crate::output::wording::figures::{byte_size, duration, interval, plural};
 
@@ -95,6 +96,16 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
     if !state.filter().is_empty() && state.prompt.is_none() {
         let shown = state.focused_list().shown();
         part(1, format!("filter: {} ({shown} shown)", look.text(&state.filter().words())), look.style(Role::Accent));
+    }
+    let is_filtered = *state.screen() == Screen::Groups && state.groups.filter.has_negated_term();
+    let hidden =
+        state.hidden.count() + if is_filtered { view.groups.len().saturating_sub(state.groups.len()) } else { 0 };
+    if hidden > 0 {
+        part(1, format!("{hidden} hidden"), look.style(Role::Accent));
+    }
+    if !layout::has_tally(state) {
+        let style = if state.is_fresh() { look.theme.highlight() } else { muted };
+        highlights::counts(state, true).for_each(|words| part(2, words, style));
     }
     if *state.screen() == Screen::Groups && state.group_sort != Sort::default() {
         let sort = state.group_sort;

@@ -11,6 +11,7 @@ mod group;
 mod group_summary;
 mod groups;
 mod header;
+mod highlights;
 mod lanes;
 mod moves;
 mod options;

@@ -45,6 +45,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
             _ if option.is_advisable() => (" ", Style::new()),
             _ => (" ", muted),
         };
+        let limited = if Some(option) == marked { with_limited_moves(option, group) } else { None };
+        let option = limited.as_ref().unwrap_or(option);
         let name = format!("{mark} {}", look.text(&name(option, group)));
         let moves = if has_titles {
             option.moved_partition_count.to_string()
@@ -67,6 +69,14 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     });
     let widths = [Length(name_width), Length(time_width), Length(moves_width), Fill(1)];
     canvas.widget(Table::new(rows, widths).column_spacing(GAP), inner);
+}
+
+/// The option with the figures of the plan on the right, if the user has limited its moves.
+fn with_limited_moves(option: &PlanOption, group: &GroupView) -> Option<PlanOption> {
+    let plan = group.plan().filter(|plan| plan.question.max_moves.is_some())?;
+    let mut limited = PlanOption { drain: plan.drains.group, moved_partition_count: plan.moves, ..option.clone() };
+    limited.recovery_forecast.partial_recovery = group.planned_partial_recovery().cloned();
+    Some(limited)
 }
 
 /// The options that get a row, in their order. The marked one and the plan's are the last to go.

@@ -4,13 +4,13 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
+use super::highlights;
 use crate::diagnosis::view::GroupHealthCounts;
 use crate::output::look::theme::Role;
 use crate::output::tui::canvas::Canvas;
 use crate::output::tui::keymap::Command;
 use crate::output::tui::state::State;
 use crate::output::wording::figures::{count, plural, rate_sum};
-use crate::output::wording::hash_changes;
 
 const GAP: &str = "  ";
 
@@ -66,17 +66,7 @@ fn notes(state: &State, is_short: bool) -> Vec<(String, Style)> {
         (failures, _) => Some((plural(failures, "problem") + &hint, Role::Warn)),
     };
     let history = state.log_percent().map(|percent| (format!("reading history {percent:>2} %"), Role::Text));
-    let (idle, storms) = (state.counts.idle_members, state.counts.groups_in_rebalance_storm);
-    let changed: Vec<bool> = state.groups_with_metadata_news().map(hash_changes::is_hashed).collect();
-    // A classic group has no hash.
-    let change = if changed.contains(&false) { "topic change" } else { "hash change" };
-    let highlights = [
-        (idle, if is_short { format!("{idle} idle") } else { plural(idle, "idle member") }),
-        (storms, plural(storms, if is_short { "storm" } else { "rebalance storm" })),
-        (changed.len(), plural(changed.len(), change)),
-    ];
-    let highlights =
-        highlights.into_iter().filter(|(count, ..)| *count > 0).map(|(_, words)| (words, state.look.theme.highlight()));
+    let highlights = highlights::counts(state, is_short).map(|words| (words, state.look.theme.highlight()));
     problems.into_iter().chain(history).map(|(words, role)| (words, state.look.style(role))).chain(highlights).collect()
 }
 

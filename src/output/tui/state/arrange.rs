@@ -13,6 +13,7 @@ impl State {
     /// Replaces the view. Call [`arrange`](Self::arrange) to rebuild the rows.
     pub(in crate::output::tui) fn replace_view(&mut self, mut view: View) {
         view.groups.retain(|group| !self.selects_topics || may_read_selected_topics(group));
+        self.hidden.take_from(&mut view);
         self.index.adopt(&self.view.groups, &view.groups, &self.groups.filter);
         let earlier = std::mem::replace(&mut self.view, view);
         self.outdate_slices(&earlier);

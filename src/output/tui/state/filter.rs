@@ -157,6 +157,11 @@ impl Filter {
         }
     }
 
+    /// Whether a term hides what it matches, as `!test` does.
+    pub(crate) fn has_negated_term(&self) -> bool {
+        self.terms.iter().any(|term| term.negated)
+    }
+
     /// Whether a term could be a glob or a regular expression.
     pub(crate) fn is_ambiguous(&self) -> bool {
         self.terms.iter().flat_map(|term| &term.texts).any(|text| text.expression.is_some())

@@ -30,7 +30,26 @@ struct Query {
     filters: [(String, bool); 2],
 }
 
+/// Fewer unchanged members than this say more in rows of their own.
+const MIN_FOLDED_MEMBERS: usize = 3;
+
 impl State {
+    /// The members in the order of their rows, beside the plan that is drawn.
+    pub(in crate::output::tui) fn member_rows<'a>(
+        &self,
+        group: &'a GroupView,
+    ) -> impl DoubleEndedIterator<Item = MemberRow<'a>> {
+        let plan = self.drawn_plan(group);
+        self.members.indexes().filter_map(move |index| Some(MemberRow { plan, ..MemberRow::at(group, index)? }))
+    }
+
+    /// How many members at the end of the list fold into one row. A user who filters or sorts wants to see them all.
+    pub(in crate::output::tui) fn folded_members(&self, group: &GroupView) -> usize {
+        let is_usual_list = self.members.len() == group.members.len() && self.member_sort == Sort::default();
+        let unchanged = self.member_rows(group).rev().take_while(|row| is_usual_list && row.is_foldable()).count();
+        if unchanged >= MIN_FOLDED_MEMBERS && unchanged < self.members.len() { unchanged } else { 0 }
+    }
+
     /// Updates the lists of the group on screen.
     pub(super) fn arrange_shown(&mut self, hold_members: bool, hold_partitions: bool) {
         let shown = self.shown_group();

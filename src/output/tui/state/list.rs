@@ -136,6 +136,11 @@ impl<K: Ord + Clone> List<K> {
         rows.iter().zip(window).map(|((key, place), index)| (key, *place, index == self.index))
     }
 
+    /// The index in the view of each row, from the top.
+    pub(in crate::output::tui) fn indexes(&self) -> impl DoubleEndedIterator<Item = usize> + ExactSizeIterator {
+        self.rows.iter().map(|(_, index)| *index)
+    }
+
     /// The rows after the selected one, and then from the top up to it.
     pub(in crate::output::tui) fn others_in_turn(&self) -> impl DoubleEndedIterator<Item = &(K, usize)> {
         self.rows.iter().skip(self.index + 1).chain(self.rows.iter().take(self.index))

@@ -15,6 +15,7 @@ pub(super) mod foresight;
 pub(super) mod freshness;
 pub(super) mod group_index;
 mod group_rows;
+pub(super) mod hidden;
 pub(super) mod lanes;
 pub(super) mod list;
 pub(super) mod narration;
@@ -168,6 +169,7 @@ pub struct State {
     pub(in crate::output::tui) profile: Option<(Name, Option<Color>)>,
     /// The user selected topics, so groups that read none of them are left out.
     pub(in crate::output::tui) selects_topics: bool,
+    pub(in crate::output::tui) hidden: hidden::HiddenGroups,
     /// `None` where the selection cannot be changed, as in a replay.
     pub(in crate::output::tui) reselection: Option<reselection::Reselection>,
     /// The group that gets the cursor as soon as it is listed.
@@ -275,6 +277,7 @@ impl State {
             profiles: Vec::new(),
             profile: None,
             selects_topics: false,
+            hidden: hidden::HiddenGroups::default(),
             reselection: None,
             start_at: None,
             marked: BTreeSet::new(),

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use crate::assign::Assignor;
 use crate::metadata::edit::{FORMS, edits};
+use crate::model::pattern::split;
 use crate::model::{At, Name, OrderBy, millis};
 use crate::output::look::theme::Theme;
 use crate::output::tui::keymap::{Command, Place};
@@ -205,7 +206,6 @@ fn asked(text: &str) -> Option<(u32, Entry)> {
 
 /// `watch GLOBS` replaces the selection. `group NAME` offers to add a group, below the watched ones that match.
 fn other_groups(state: &State, text: &str, wanted: &[String]) -> Option<(u32, Entry)> {
-    let selection = state.reselection.as_ref()?;
     let entry = |words: &str, help: &str, run| Entry {
         words: words.to_owned(),
         help: help.to_owned(),
@@ -213,7 +213,25 @@ fn other_groups(state: &State, text: &str, wanted: &[String]) -> Option<(u32, En
         run,
     };
     let text = text.trim();
-    match text.split_once(' ').map(|(command, value)| (command, value.trim())) {
+    let typed = text.split_once(' ').map(|(command, value)| (command, value.trim()));
+    // Hiding needs nothing of the source, so it also works in a replay.
+    match typed {
+        Some(("watch", patterns)) if patterns.len() > 1 && split(patterns).iter().all(|glob| glob.starts_with('!')) => {
+            return Some((
+                u32::MAX,
+                entry(text, "hide these groups from the list, the counts and the bell", Run::watch(patterns)),
+            ));
+        }
+        Some(("watch", "*")) if state.reselection.is_none() && state.hidden.count() > 0 => {
+            return Some((u32::MAX, entry(text, "show the hidden groups again", Run::watch("*"))));
+        }
+        Some(("group", id)) if state.hidden.contains(&Name::new(id)) => {
+            return Some((u32::MAX, entry(text, "hidden: show it again", Run::OpenGroup(Name::new(id)))));
+        }
+        _ => {}
+    }
+    let selection = state.reselection.as_ref()?;
+    match typed {
         Some(("watch" | "group", patterns)) if !(selection.is_valid)(patterns) => None,
         Some(("watch", patterns)) => Some((u32::MAX, entry(text, "watch only these groups", Run::watch(patterns)))),
         Some(("group", id)) if state.view.group(&Name::new(id)).is_none() => {
@@ -221,7 +239,7 @@ fn other_groups(state: &State, text: &str, wanted: &[String]) -> Option<(u32, En
             Some((0, entry(text, "not watched: add it to the selection", Run::OpenGroup(Name::new(id)))))
         }
         _ => {
-            let help = "watch all groups, or those that you name";
+            let help = "watch all groups or those that you name; !name hides one";
             Some((fits("watch *", help, wanted)?, entry("watch *", help, Run::watch("*"))))
         }
     }

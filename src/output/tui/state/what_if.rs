@@ -40,11 +40,19 @@ impl State {
         asked.filter(|asked| asked.id == group.id).unwrap_or_else(|| group.with_recommended_plan())
     }
 
-    /// The plan in the right half. The list has that half only if the plan would help.
+    /// The plan in the right half. The list has that half only if the plan would help, and the tab if it changes something.
     pub(in crate::output::tui) fn drawn_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
         // A plan counts an unknown lag as 0, which must not be shown as a figure.
         let has_lag = group.shown_lag().is_some();
-        if has_lag && matches!(self.tab(), Some((Tab::Assignment, _))) { group.plan() } else { shown_plan(group) }
+        let on_tab = if has_lag && matches!(self.tab(), Some((Tab::Assignment, _))) { group.plan() } else { None };
+        on_tab.filter(|plan| plan.members.iter().any(|member| member.gained > 0)).or_else(|| shown_plan(group))
+    }
+
+    /// The option that Do means, if the right half shows another plan that the user did not ask for.
+    pub(in crate::output::tui) fn recommended_instead<'a>(&self, group: &'a GroupView) -> Option<&'a PlanOption> {
+        let (drawn, marked) = (self.drawn_plan(group)?, group.highlighted_option()?);
+        let is_drawn = group.what_if_question_for(marked).as_ref() == Some(&drawn.question);
+        (!is_drawn && !group.is_plan_requested() && self.is_fresh_group(group)).then_some(marked)
     }
 
     /// The same, unless Do is about another option, or the plan would not help.

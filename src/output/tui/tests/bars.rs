@@ -1,96 +1,98 @@
-//! The picture of the two assignments: blocks, the legend, names and titles.
+//! The picture of the two assignments: meters, the lists beside them, and the row of unchanged members.
 
 use std::collections::BTreeSet;
 
-use ratatui::style::Color;
-
 use super::mission::with_real_names;
 use super::*;
-use crate::diagnosis::plan::AssignmentSide;
-use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::plan::{AssignmentSide, Holding};
+use crate::diagnosis::rank::Verdict;
 
-/// The columns of the marks of 100 % in each row of the members.
-fn marks(bench: &Bench) -> BTreeSet<Vec<usize>> {
+const LEDGER: &str = "prod.payments.ledger-writer.v2";
+
+/// The rows of the members.
+fn member_lines(bench: &Bench) -> Vec<String> {
     let head = usize::from(bench.find("MEMBER ").1);
-    let rows = bench.lines().into_iter().skip(head + 1).take(bench.state.members.visible().count());
-    rows.map(|row| row.chars().enumerate().filter(|(_, sign)| *sign == '┃').map(|(x, _)| x).collect()).collect()
+    bench.lines().into_iter().skip(head + 1).take(bench.state.members.visible().count()).collect()
 }
 
 #[test]
-fn several_topics_have_a_legend_and_the_right_half_has_names_where_there_is_room() {
-    let mut bench = with_real_names("prod.payments.ledger-writer.v2", (140, 40));
-    let legend =
-        "Topics: a = prod.payments.chargebacks.v1, b = prod.payments.refunds.v1, c = prod.payments.transactions.v1";
-    assert!(bench.lines().iter().any(|line| line == legend), "{}", bench.text());
-    let names = |bench: &Bench| bench.lines()[usize::from(bench.find("MEMBER ").1) + 1].matches("#7846").count();
-    assert_eq!((names(&bench), marks(&bench).len()), (2, 1), "{}", bench.text());
-    bench.assert_shows(&["CURRENT PARTITIONS", "PLANNED PARTITIONS", "* moved"]);
-    bench.act(Action::Resize(80, 24));
-    bench.assert_shows(&["a = …chargebacks.v1, b = …refunds.v1, c = …transactions.v1", "PLANNED", "* moved"]);
-    assert_eq!((names(&bench), marks(&bench).len()), (1, 1), "{}", bench.text());
+fn forty_members_take_a_few_rows_whose_topics_are_words() {
+    for size in [(80, 24), (120, 36), (200, 50)] {
+        let bench = with_real_names(LEDGER, size);
+        bench.assert_shows(&["OWNS", "GETS", "100%"]);
+        let lines = member_lines(&bench);
+        let marks = |line: &String| line.chars().enumerate().filter(|(_, sign)| *sign == '|').collect::<Vec<_>>();
+        assert_eq!(lines.iter().map(marks).collect::<BTreeSet<_>>().len(), 1, "{}", bench.text());
+        if size.0 > 80 {
+            bench.assert_shows(&["transactions 0", " others ", "unchanged"]);
+            assert!(
+                lines.len() < 10 && !bench.text().contains("─ Moves") && !bench.text().contains("╭ Moves"),
+                "{}",
+                bench.text()
+            );
+        }
+    }
 }
 
 #[test]
-fn in_colour_a_partition_is_a_block_also_in_the_selected_row() {
+fn the_cursor_unfolds_the_unchanged_members() {
+    let mut bench = with_real_names(LEDGER, (120, 36));
+    bench.key(Key::Enter);
+    bench.assert_shows(&[" others "]);
+    bench.key(Key::End);
+    assert!(!bench.text().contains(" others "), "{}", bench.text());
+}
+
+#[test]
+fn a_meter_has_one_colour_which_says_whether_the_member_keeps_up() {
     let mut bench = Bench::new((120, 40));
-    bench.state.look.theme = Theme::load("default", Depth::True).unwrap().on_background([0; 3]);
+    bench.state.look.theme = Theme::load("default", Depth::True).unwrap();
     bench.open("billing");
-    assert!(!bench.text().contains("Topics: "), "it has one topic");
-    let (y, buffer) = (bench.find("MEMBER ").1 + 1, bench.buffer());
-    let row = &bench.lines()[usize::from(y)];
-    assert!(buffer[(1, y)].symbol() == "▌" && row.contains('*') && !row.contains(['[', '━']), "{row}");
-    let backgrounds: Vec<Color> = (0..120).map(|x| buffer[(x, y)].bg).collect();
-    let shades = bench.state.look.blocks(Role::Critical).unwrap().shades;
-    assert!(shades.iter().any(|shade| backgrounds.contains(&shade.bg.unwrap())), "{backgrounds:?}");
+    let (head, buffer) = (bench.find("MEMBER ").1, bench.buffer());
+    let colours = |y: u16| {
+        let mut all: Vec<_> =
+            (0..120).filter(|x| buffer[(*x, y)].symbol() == "■").map(|x| Some(buffer[(x, y)].fg)).collect();
+        all.dedup();
+        all
+    };
+    let [red, green] = [Role::Critical, Role::Ok].map(|role| bench.state.look.style(role).fg);
+    assert_eq!([colours(head + 1), colours(head + 2)], [vec![red, green], vec![green]], "{}", bench.text());
     bench.state.look.charset = Charset::Ascii;
-    assert!(bench.lines()[usize::from(y)].contains("*="), "{}", bench.text());
+    assert!(bench.lines()[usize::from(head + 1)].contains("=|="), "{}", bench.text());
 }
 
-/// The cells and the true value of each bar in both halves.
-fn drawn_bars(bench: &Bench) -> Vec<(f64, f64)> {
-    let (state, buffer, lines) = (&bench.state, bench.buffer(), bench.lines());
+/// The cells and the true value of each meter in both halves.
+fn drawn_meters(bench: &Bench) -> Vec<(f64, f64)> {
+    let state = &bench.state;
     let Some(group) = state.selected_group().filter(|group| state.drawn_plan(group).is_some()) else {
         return Vec::new();
     };
-    let shades = [Role::Text, Role::Ok, Role::Warn, Role::Critical].map(|role| state.look.blocks(role).unwrap().shades);
-    let (chart, head) = (group.bar_chart(true), bench.find("MEMBER ").1);
-    let Some(divider) = lines[usize::from(head)]
-        .contains("PLANNED")
-        .then(|| (1..state.size.0).find(|x| buffer[(*x, head)].symbol() == "│"))
-        .flatten()
-    else {
-        return Vec::new();
-    };
-    let mut bars = Vec::new();
-    for (y, (_, member, _)) in (head + 1..).zip(state.members.visible()) {
-        for (side, columns) in [(AssignmentSide::Current, 0..divider), (AssignmentSide::Planned, divider..state.size.0)]
-        {
-            let cells = columns.filter(|x| shades.iter().flatten().any(|shade| shade.bg == Some(buffer[(*x, y)].bg)));
-            bars.push((
-                cells.count() as f64,
-                chart.member_load_or_lag(member, side).abs().min(chart.value_at_full_width()),
-            ));
+    let (chart, mut meters) = (group.bar_chart(true), Vec::new());
+    for (line, (_, member, _)) in member_lines(bench).iter().zip(state.members.visible()) {
+        let Some((now, then)) = line.split_once("││").filter(|_| !line.contains(" others ")) else { continue };
+        for (side, half) in [(AssignmentSide::Current, now), (AssignmentSide::Planned, then)] {
+            let value = chart.member_load_or_lag(member, side).abs().min(chart.value_at_full_width());
+            meters.push((half.matches('■').count() as f64, value));
         }
     }
-    bars
+    meters
 }
 
 #[test]
-fn at_every_size_one_scale_fits_all_bars_of_both_halves() {
+fn at_every_size_one_scale_fits_all_meters_of_both_halves() {
     let (mut random, mut checked) = (fastrand::Rng::with_seed(112), 0);
-    for view in [with_real_names("prod.payments.ledger-writer.v2", (80, 24)).state.view, incident::view()] {
+    for view in [with_real_names(LEDGER, (80, 24)).state.view, incident::view()] {
         for group in &view.groups {
             let mut bench = Bench::with(view.clone(), (80, 24));
-            bench.state.look.theme = Theme::load("default", Depth::True).unwrap();
             bench.state.groups.select_key(&group.id);
             bench.key(Key::Enter);
-            for _ in 0..6 {
+            for _ in 0..10 {
                 bench.act(Action::Resize(random.u16(80..220), random.u16(24..60)));
-                let bars = drawn_bars(&bench);
-                let least = bars.iter().map(|(cells, value)| (cells - 1.0) / value).fold(0.0, f64::max);
-                let most = bars.iter().map(|(cells, value)| (cells + 1.0) / value).fold(f64::MAX, f64::min);
-                assert!(least <= most, "{bars:?}\n{}", bench.text());
-                checked += bars.iter().filter(|(cells, _)| *cells > 1.0).count();
+                let meters = drawn_meters(&bench);
+                let least = meters.iter().map(|(cells, value)| (cells - 1.0) / value).fold(0.0, f64::max);
+                let most = meters.iter().map(|(cells, value)| (cells + 1.0) / value).fold(f64::MAX, f64::min);
+                assert!(least <= most, "{meters:?}\n{}", bench.text());
+                checked += meters.iter().filter(|(cells, _)| *cells > 1.0).count();
             }
         }
     }
@@ -98,15 +100,26 @@ fn at_every_size_one_scale_fits_all_bars_of_both_halves() {
 }
 
 #[test]
-fn only_the_stuck_partition_is_red_in_both_halves() {
-    let view = with_real_names("prod.payments.ledger-writer.v2", (80, 24)).state.view;
+fn each_partition_is_in_one_list_of_each_half_and_only_the_stuck_one_is_late() {
+    let view = with_real_names(LEDGER, (80, 24)).state.view;
     let group = view.groups.iter().find(|group| group.judgement.verdict == Verdict::Stalled).unwrap().unpacked();
     let stuck =
         group.partitions.iter().filter(|row| row.judgement.verdict == Verdict::Stalled).map(|row| row.partition);
     let stuck: Vec<i32> = stuck.collect();
-    for side in [AssignmentSide::Current, AssignmentSide::Planned] {
-        let segments = (0..group.members.len()).flat_map(|member| group.bar_chart(true).segments(member, side));
-        let red: Vec<i32> = segments.filter(|it| it.severity == Severity::Critical).map(|it| it.partition).collect();
-        assert_eq!(red, stuck);
+    for holdings in [&[Holding::Owns][..], &[Holding::Keeps, Holding::Gets]] {
+        let of_member =
+            |member| holdings.iter().flat_map(move |holding| group.bar_chart(true).partitions(member, *holding));
+        let listed: Vec<_> = (0..group.members.len()).flat_map(of_member).collect();
+        assert_eq!(listed.len(), group.partitions.len());
+        assert_eq!(listed.iter().filter(|it| it.is_late).map(|it| it.number).collect::<Vec<_>>(), stuck);
     }
+}
+
+#[test]
+fn a_limit_on_the_moves_changes_the_row_of_the_plan() {
+    let mut bench = with_real_names(LEDGER, (120, 40));
+    bench.go("\naax");
+    let moves = bench.state.question().and_then(|question| question.max_moves).expect("a limit");
+    let row = bench.line_with("▶ lag-balanced");
+    assert!(moves < 3 && row.contains(&format!(" {moves}  a Java class")), "{}", bench.text());
 }

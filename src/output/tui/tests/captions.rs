@@ -32,3 +32,13 @@ fn a_caption_about_a_group_follows_the_cursor_and_the_list_does_not_jump() {
     bench.key(Key::Up);
     assert!(bench.text().contains(SAID), "{}", bench.text());
 }
+
+#[test]
+fn pausing_the_tour_leaves_the_list_at_its_worst_group() {
+    let mut bench = narrated("group:audit");
+    assert!(bench.state.groups.index() > 0);
+    bench.press("p");
+    bench.assert_shows(&[SAID, "audit"]);
+    bench.key(Key::Esc);
+    assert!(bench.state.groups.index() == 0 && bench.state.filter().is_empty(), "{}", bench.text());
+}

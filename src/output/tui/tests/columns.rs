@@ -77,9 +77,9 @@ fn a_click_on_a_title_sorts() {
     let (column, row) = bench.find("MEMBER");
     bench.act(Action::Mouse(Mouse::Click { column, row }));
     assert!(bench.text().contains("MEMBER▲"), "{}", bench.text());
-    let (column, row) = bench.find("MOVES");
+    let (column, row) = bench.find("BEHIND");
     bench.act(Action::Mouse(Mouse::Click { column, row }));
-    assert!(bench.text().contains("MOVES▼"), "{}", bench.text());
+    assert!(bench.text().contains("BEHIND▼"), "{}", bench.text());
 }
 
 #[test]

@@ -41,7 +41,10 @@ fn moves_that_would_not_help_are_shown_only_on_request() {
     let mut bench = Bench::new((120, 40));
     let text = bench.open("audit").text();
     assert!(["would not help", "no backlog", "MOVES", "THEN"].iter().all(|words| !text.contains(words)), "{text}");
-    assert!(text.contains("Lag if lag-balanced"), "the tab has both halves: {text}");
+    assert!(
+        text.contains("no move would help") && !text.contains("lag-balanced"),
+        "a sentence replaces the plan: {text}"
+    );
     bench.key(Key::Esc);
     assert!(!bench.text().contains("lag-balanced"), "{}", bench.text());
     bench.press("a");
@@ -89,7 +92,8 @@ fn no_screen_has_a_riddle() {
 fn members_and_options_come_first_at_80_by_24() {
     let mut bench = Bench::new((80, 24));
     assert_eq!(bench.open("billing").state.members.visible().count(), 7, "{}", bench.text());
-    assert!(bench.text().contains("1 more, 1 idle") && bench.text().contains("▶ lag-balanced"), "{}", bench.text());
+    assert_eq!(bench.text().matches("IDLE").count(), 5, "three now, and two under the plan: {}", bench.text());
+    bench.assert_shows(&["1 more unchanged", "▶ lag-balanced"]);
     bench.key(Key::Tab);
     assert!(bench.state.partitions.visible().count() >= 5, "{}", bench.text());
 }

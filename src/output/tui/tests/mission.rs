@@ -59,8 +59,8 @@ impl Bench {
 fn the_list_draws_the_plan_beside_another_step_and_a_and_y_follow_the_options() {
     let mut bench = recorded("assignment/new-group-backlog", "12:11:50", "billing", (80, 24));
     bench.assert_shows(&["Switch to the roundrobin", "Lag now: range", "Lag if lag-balanced", "▶ roundrobin", "3 4 5"]);
-    assert_eq!(bench.text().matches("0*━").count(), 2, "it moves, on both sides");
-    assert!(bench.buffer()[bench.find("0*━")].modifier.contains(ratatui::style::Modifier::UNDERLINED));
+    assert!(bench.line_with("3 4 5").trim_end().ends_with("3 4 5  0"), "it keeps three and gets one: {}", bench.text());
+    bench.assert_shows(&["Recommended", "roundrobin", "needs only a setting", "Press a to draw that"]);
     assert!(!bench.text().contains("0%"));
     assert!(bench.copy().to_lowercase().contains("roundrobin"));
     bench.press("a");
@@ -72,14 +72,19 @@ fn the_list_draws_the_plan_beside_another_step_and_a_and_y_follow_the_options() 
     bench.assert_shows(&["Lag with 4 more members", "▶ 6 members"]);
     bench.select("modern");
     bench.state.look = Look::plain();
-    bench.assert_shows(&["Lag if lag-balanced", "> 6 members", "not possible: the broker assigns", "*=="]);
+    bench.assert_shows(&[
+        "Lag if lag-balanced",
+        "> 6 members",
+        "not possible: the broker assigns",
+        "cannot use the plan",
+    ]);
 }
 
 #[test]
 fn highlights_have_their_colour_and_are_found_by_tab_and_by_the_filter() {
     let mut bench = recorded("assignment/python-skew", "11:31:40", "click-app", (120, 36));
     bench.assert_shows(&["REBAL/h", "Load if lag-balanced", "not possible with librdkafka"]);
-    for words in ["1 idle member", "1 rebalance storm", "15 rebalances", "topic changed", "1 idle,", "new hash"] {
+    for words in ["1 idle member", "15 rebalances", "3 hash changed", "1 idle,", "hash changed 1"] {
         assert!(bench.is_highlighted(words), "{words}");
     }
     let visited = [Key::Tab, Key::Tab, Key::Tab, Key::Tab, Key::BackTab].map(|key| {
@@ -87,7 +92,7 @@ fn highlights_have_their_colour_and_are_found_by_tab_and_by_the_filter() {
         bench.state.selected_group().unwrap().id.to_string()
     });
     assert_eq!(visited, ["flaky", "order-app", "order-new", "flaky", "order-new"]);
-    for (typed, found) in [("uneven", 1), ("hash changed", 1), ("^order-", 2), ("owner:uneven", 0)] {
+    for (typed, found) in [("uneven", 1), ("hash changed", 3), ("^order-", 2), ("owner:uneven", 0)] {
         bench.press(&format!("/{typed}"));
         assert_eq!(bench.state.groups.len(), found, "{typed}");
         bench.key(Key::Esc);
@@ -155,7 +160,7 @@ fn y_copies_no_plan_while_another_row_is_marked() {
 #[test]
 fn a_plan_that_cures_a_part_is_drawn_and_named() {
     let mut bench = recorded("assignment/hot-key", "08:04:00", "order-service", (80, 24));
-    bench.assert_shows(&["Load if lag-balanced", "7 moves; 7 of 8 in 11m", "then spread"]);
+    bench.assert_shows(&["Load if lag-balanced", "7 moves; 7 of 8 catch up in 11m", "then spread"]);
     bench.act(Action::Resize(120, 40));
     bench.assert_shows(&["7 moves; 7 of 8 catch up in 11m", "▶ lag-balanced  7 of 8 in 11m"]);
     assert!(bench.copy().contains("orders-41 still grows by 12/s"));

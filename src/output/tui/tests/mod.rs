@@ -70,7 +70,7 @@ impl Bench {
     fn with(view: View, size: (u16, u16)) -> Self {
         let look = Look {
             // Snapshots are text, in which only brackets show the bars.
-            theme: Theme::load("default", Depth::Ansi16).unwrap().with_brackets(),
+            theme: Theme::load("default", Depth::Ansi16).unwrap(),
             charset: Charset::Unicode,
             zone: Zone::default(),
         };

@@ -46,7 +46,7 @@ fn the_bell_rings_once_for_each_group_that_becomes_critical() {
         for (group, severity) in view.groups.iter_mut().zip(severities) {
             Arc::make_mut(group).judgement.severity = severity;
         }
-        assert_eq!(bell.observe(&view, false), rings, "{severities:?}");
+        assert_eq!(bell.observe(&view, &Bench::new((80, 24)).state), rings, "{severities:?}");
     }
 }
 
@@ -55,5 +55,24 @@ fn the_bell_does_not_ring_for_an_incident_that_returns_to_the_selection() {
     let (mut bell, view) = (Bell::default(), incident::view());
     let mut narrowed = view.clone();
     narrowed.groups.clear();
-    assert_eq!([&view, &narrowed, &view].map(|view| bell.observe(view, false)), [true, false, false]);
+    assert_eq!(
+        [&view, &narrowed, &view].map(|view| bell.observe(view, &Bench::new((80, 24)).state)),
+        [true, false, false]
+    );
+}
+
+#[test]
+fn a_hidden_group_leaves_the_list_the_counts_and_the_bell() {
+    let (mut bench, view) = (Bench::new((120, 40)), incident::view());
+    let critical =
+        view.groups.iter().filter(|group| group.judgement.severity == Severity::Critical && !group.is_dormant());
+    let critical: Vec<String> = critical.map(|group| format!("!{}", group.id)).collect();
+    assert!(!critical.is_empty() && Bell::default().observe(&view, &bench.state));
+    bench.go(&format!(":watch {}\n", critical.join(",")));
+    bench.act(Action::View(Box::new(view.clone())));
+    bench.assert_shows(&[&format!("{} hidden", critical.len())]);
+    assert_eq!((bench.state.counts.critical, bench.state.groups.len()), (0, view.groups.len() - critical.len()));
+    assert!(!Bell::default().observe(&view, &bench.state));
+    bench.go(":watch *\n");
+    assert_eq!((bench.state.counts.critical, bench.state.groups.len()), (critical.len(), view.groups.len()));
 }

@@ -13,7 +13,7 @@ const LARGE: &str = "prod.payments.ledger-writer.v2";
 
 impl Bench {
     /// The first line that has these words.
-    fn line_with(&self, words: &str) -> String {
+    pub(super) fn line_with(&self, words: &str) -> String {
         self.lines().swap_remove(self.find(words).1.into())
     }
 }
@@ -27,8 +27,8 @@ fn real_names_leave_room_for_the_main_figures_and_short_details() {
     }
     assert!(bench.line_with("fraud-scoring").contains("8 rebalances"), "{}", bench.text());
     // The trend gives way to a highlight, and comes back as soon as there is room for both.
-    assert!(bench.line_with("reconciler.v2").contains("stuck offset, topic changed"), "{}", bench.text());
-    assert!(with_real_names(LARGE, (128, 40)).line_with("GROUP").contains("10 MIN"));
+    assert!(bench.line_with("reconciler.v2").contains("stuck offset, hash changed"), "{}", bench.text());
+    assert!(with_real_names(LARGE, (132, 40)).line_with("GROUP").contains("10 MIN"));
 
     bench.press("d");
     let lines = usize::from(bench.state.page_rows) + bench.state.page_below;
@@ -48,7 +48,7 @@ fn the_main_figures_never_hide_a_highlight() {
     for width in [120, 125, 130, 140, 160] {
         let bench = real_names::bench((width, 40));
         let row = bench.line_with("fraud-scoring");
-        assert!(row.contains("6 rebalances") && row.contains("topic changed"), "{}", bench.text());
+        assert!(row.contains("6 rebalances") && row.contains("hash changed"), "{}", bench.text());
     }
 }
 
@@ -79,7 +79,7 @@ fn a_plan_that_would_not_cure_the_cause_promises_no_loads() {
     let mut bench = with_real_names("prod.orders.fulfilment-service.v3", (160, 40));
     bench.key(Key::Enter);
     bench.assert_shows(&["would not cure the cause", "Lag if lag-balanced"]);
-    let titles = bench.line_with("PLANNED");
+    let titles = bench.line_with("GETS");
     let (now, then) = titles.split_once("││").unwrap();
     assert!(now.contains("LOAD") && !then.contains("LOAD"), "{}", bench.text());
 }

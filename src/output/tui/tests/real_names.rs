@@ -105,8 +105,8 @@ fn no_worse_group_stays_above_the_edge_after_a_filter() {
 
 #[test]
 fn both_halves_have_their_titles_and_loads_at_80_columns() {
-    let mut bench = bench((80, 24));
-    bench.open(LARGE);
+    let mut bench = super::mission::with_real_names(LARGE, (80, 24));
+    bench.key(Key::Enter);
     let (lines, head) = (bench.lines(), usize::from(bench.find("MEMBER").1));
     assert!(lines[head - 1].contains("Load now: range") && lines[head - 1].contains("Load if lag-balanced"));
     let (now, then) = lines[head].split_once('│').unwrap();

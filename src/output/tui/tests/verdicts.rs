@@ -56,10 +56,11 @@ fn the_worst_is_first() {
         let bench = Bench::with(view, (120, 50));
         let rank = |place: usize| {
             let group = &bench.state.view.groups[place];
-            (
-                group.judgement.rank(),
-                std::cmp::Reverse(group.shown_lag().filter(|_| !crate::output::wording::verdict::is_quiet(group))),
-            )
+            // A highlight lifts a group above those that are plainly OK.
+            let is_lifted = group.judgement.severity == Severity::Ok && group.newest_metadata_change_number().is_some();
+            let severity = if is_lifted { Severity::Note } else { group.judgement.severity };
+            let lag = if crate::output::wording::verdict::is_quiet(group) { None } else { group.shown_lag() };
+            ((severity, group.judgement.verdict), std::cmp::Reverse(lag))
         };
         let order: Vec<_> = bench.state.groups.visible().map(|(_, place, _)| rank(place)).collect();
         assert!(order.is_sorted(), "{order:?}");

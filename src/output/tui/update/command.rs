@@ -23,7 +23,7 @@ use crate::output::wording::figures::{self, plural};
 /// Runs the action of a palette line.
 pub(super) fn run(state: &mut State, run: Run, effects: &mut Vec<Effect>) {
     if let Some(patterns) = run.watched_patterns() {
-        return selection::watch(state, vec![patterns.to_owned()], effects);
+        return selection::watch_or_hide(state, patterns, effects);
     }
     match run {
         Run::Command(command) => obey(state, command, effects),

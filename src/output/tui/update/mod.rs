@@ -18,6 +18,7 @@ use crate::output::tui::keymap::SavedAs;
 use crate::output::tui::keymap::key::{Key, Mouse};
 use crate::output::tui::layout;
 use crate::output::tui::screens;
+use crate::output::tui::state::list::AnyList;
 use crate::output::tui::state::narration::Narration;
 use crate::output::tui::state::{Screen, State};
 use crate::session::playback::{Answer, Control};
@@ -69,7 +70,8 @@ pub fn update(state: &mut State, action: Action, now: Duration) -> Vec<Effect> {
     state.now = now;
     let open_tab = |state: &State| state.tab().map(|(tab, id)| (tab, id.clone()));
     let (before, tab_before) = (state.screen().clone(), open_tab(state));
-    let mut effects = Vec::new();
+    let (mut effects, was_touring) =
+        (Vec::new(), state.narration == Narration::Followed && state.view.caption.is_some());
     if matches!(action, Action::Key(_) | Action::Paste(_) | Action::Mouse(_)) {
         selection::stop_awaiting(state);
         if state.narration == Narration::Followed {
@@ -95,6 +97,10 @@ pub fn update(state: &mut State, action: Action, now: Duration) -> Vec<Effect> {
                 arrange(state, true);
             }
         }
+    }
+    // The tour has scrolled the list to its group. Behind that group's screen, the worst groups would seem filtered out.
+    if was_touring && state.paused && state.tab().is_some() {
+        state.groups.end(false, now);
     }
     if *state.screen() != before {
         (state.columns.page, state.columns.choosing) = (0, false);

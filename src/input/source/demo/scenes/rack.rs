@@ -6,9 +6,10 @@ use super::{Caption, Scene, at};
 pub(super) const SCENE: Scene = Scene {
     name: "rack",
     about: "A broker comes back in another rack, which rebalances groups; a leader that moves does not",
-    lasts: 75,
+    lasts: 90,
+    // So late that the broker is back before the tour begins. Its banner would stand over the other scenes.
     moment: (
-        32,
+        85,
         Caption {
             says: "A broker came back in another rack. That alone rebalances every KIP-848, share and streams group.",
             shows: "metadata:orders-enrich",
