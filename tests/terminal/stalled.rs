@@ -44,6 +44,29 @@ fn the_dashboard_records_on_and_draws_afresh_when_the_terminal_is_back() {
 }
 
 #[test]
+fn a_hang_up_ends_a_dashboard_that_waits_to_suspend() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("night.lagtop").display().to_string();
+    let mut terminal = Terminal::start(&["demo", "--record", &file, "-i", "500ms", "-g", "billing"], (80, 24), &[]);
+    terminal.shows("billing");
+    // The terminal can only hang up once its reader has let go of it, which takes another frame.
+    terminal.stall();
+    wait_for_more_polls(&file);
+    terminal.set_blocked(true);
+    terminal.press("\x1a");
+    // The dashboard takes no more polls once it waits to suspend.
+    let size = || std::fs::metadata(&file).unwrap().len();
+    wait_until("the recording to pause", DEADLINE, || {
+        let before = size();
+        std::thread::sleep(Duration::from_secs(3));
+        if size() == before { Ok(()) } else { Err("it grows".to_owned()) }
+    });
+    terminal.vanish();
+    terminal.ended();
+    assert_eq!(run(&mut lagtop(&["snapshot", &file])).err, "", "the recording has its end");
+}
+
+#[test]
 fn record_goes_on_without_its_status_line() {
     records_while_blocked(&["record", "--demo", "--output"], "Ctrl-C stops", |_| {});
 }

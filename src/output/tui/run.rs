@@ -481,6 +481,10 @@ impl Dashboard {
     fn suspend(&mut self) -> io::Result<Next> {
         self.terminal.wait_until_idle(Duration::MAX);
         self.guard.restore();
+        // A hang-up also ends the wait for a stalled terminal. No shell is left then to continue a stopped process.
+        if self.guard.has_hung_up() {
+            return self.happened(TerminalEvent::Gone);
+        }
         kill_process(getpid(), Signal::STOP)?;
         self.resumed = true;
         self.guard.enter()?;

@@ -105,6 +105,11 @@ impl Guard {
         }
     }
 
+    /// Whether the other end of the terminal has gone away.
+    pub(crate) fn has_hung_up(&self) -> bool {
+        tcgetattr(self.steps().keys.as_fd()).is_err()
+    }
+
     /// Whether the dashboard has taken over the terminal.
     pub(crate) fn is_entered(&self) -> bool {
         !self.steps().done.is_empty()
