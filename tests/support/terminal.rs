@@ -13,6 +13,7 @@ use std::{
 
 use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
 use rustix::process::{Pid, Signal, kill_process};
+use rustix::termios::{LocalModes, tcgetattr};
 
 use super::lagtop::LAGTOP;
 use super::wait::{DEADLINE, wait_until};
@@ -178,11 +179,22 @@ impl Terminal {
                 let end: String = written.chars().skip(written.chars().count().saturating_sub(60)).collect();
                 return Err(format!("it ends with {end:?}"));
             }
-            let name = self.ends.as_ref().and_then(|(master, _)| master.tty_name()).expect("a terminal");
-            let modes = rustix::termios::tcgetattr(File::open(name).expect("a terminal")).expect("modes").local_modes;
-            let canonical = rustix::termios::LocalModes::ICANON | rustix::termios::LocalModes::ECHO;
+            let (modes, canonical) = (self.local_modes(), LocalModes::ICANON | LocalModes::ECHO);
             if modes.contains(canonical) { Ok(()) } else { Err(format!("still raw: {modes:?}")) }
         });
+    }
+
+    /// Waits until the program has turned the echo off, which it may do only after it has printed its prompt.
+    #[track_caller]
+    pub(crate) fn hides_input(&self) {
+        wait_until("the echo to be off", DEADLINE, || {
+            if self.local_modes().contains(LocalModes::ECHO) { Err("it is on".to_owned()) } else { Ok(()) }
+        });
+    }
+
+    fn local_modes(&self) -> LocalModes {
+        let name = self.ends.as_ref().and_then(|(master, _)| master.tty_name()).expect("a terminal");
+        tcgetattr(File::open(name).expect("a terminal")).expect("modes").local_modes
     }
 }
 

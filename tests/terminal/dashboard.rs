@@ -171,6 +171,7 @@ fn a_password_is_asked_for_without_echo() {
     let args = ["snapshot", "-b", "127.0.0.1:1", "--timeout", "1s", "-X", "sasl.password=prompt"];
     let mut terminal = Terminal::start(&[&args[..], &login].concat(), (100, 30), &[]);
     terminal.shows("sasl.password: ");
+    terminal.hides_input();
     terminal.press("hunter2\r");
     terminal.shows("Connection refused");
     assert_eq!(terminal.ended(), 1);
