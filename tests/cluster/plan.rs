@@ -185,9 +185,12 @@ fn what_cannot_be_planned_is_said() {
 fn people_get_a_table_or_markdown() {
     let args = ["plan", "--demo", "-g", "checkout", "--observe", "0s", "--stats"];
     let table = run(&mut lagtop(&args));
-    for words in ["checkout  classic  range now", "SIMULATED", "Moves: ", "How to get there", "largest member lag"] {
+    for words in ["checkout  classic  range now", "SIMULATED", "Moves: 0", "largest member lag"] {
         assert!(table.out.contains(words), "{words} in {}", table.out);
     }
+    assert!(!table.out.contains("How to get there"), "no move needs no steps: {}", table.out);
+    let with_moves = run(&mut lagtop(&["plan", "--demo", "-g", "billing", "--observe", "0s"]));
+    assert!(with_moves.out.contains("How to get there"), "{}", with_moves.out);
     let markdown = run(lagtop(&args).args(["--format", "markdown"]));
     assert!(markdown.out.starts_with("## checkout") && markdown.out.contains("| MEMBER"), "{}", markdown.out);
 }
