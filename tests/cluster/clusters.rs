@@ -47,6 +47,7 @@ fn each_cluster_has_its_own_login_and_one_that_fails_hides_no_other() {
 
     let mut terminal = Terminal::start(&[&config[..], &["-P", "a-plain,refused,typed"]].concat(), (120, 30), &[]);
     terminal.shows("profile typed, sasl.password: ");
+    terminal.hides_input();
     terminal.press("right\r");
     // The header names the profiles, too.
     let row = |text: &str, name: &str| text.lines().skip(1).find(|it| it.contains(name)).unwrap_or_default().to_owned();
