@@ -35,6 +35,8 @@ use triage::{Outcome, Triage};
 
 /// The most partitions that one leader searches at a time. A search occupies one of its threads.
 const BATCH: usize = 250;
+/// The same if answers are slow. A batch then takes ten answers in a row however large it is, and the next one waits.
+const SLOW_BATCH: usize = 2 * BATCH;
 /// How long a report waits for the queue, beside the time for [`QUEUE_TIMEOUT_ANSWERS`] answers in a row. The groups
 /// that are worst off come first.
 const QUEUE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -201,6 +203,7 @@ impl PastFacts {
     pub(super) fn ask_next(&mut self, configs: &Configs, calls: &mut Calls, state: &ClusterState) {
         self.take_triage(configs, state);
         let search = |log: &Log, commits| begin_search(log, commits, configs, state);
+        let batch = if calls.are_answers_slow() { SLOW_BATCH } else { BATCH };
         let mut queues = self.queues(state);
         for leader in self.triage.leaders() {
             queues.entry(leader).or_default();
@@ -218,7 +221,7 @@ impl PastFacts {
                 logs.sort_unstable();
                 let with_search =
                     |(_, log): (_, &Log)| Some((log.clone(), search(log, some_of(self.wanted[log].commits.clone()))?));
-                logs.into_iter().take(BATCH).filter_map(with_search).collect()
+                logs.into_iter().take(batch).filter_map(with_search).collect()
             };
             calls.ask(
                 call,

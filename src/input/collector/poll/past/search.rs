@@ -33,6 +33,11 @@ const RISE_PRECISION: Duration = Duration::from_secs(7);
 const GAPS_PER_AGE: u32 = 10;
 /// It splits at most so many gaps of one log at a time, the oldest first.
 const MAX_GAPS_PER_ROUND: usize = 4;
+/// How many such gaps a first search dates ahead of a commit if answers are slow. A consumer crosses them in about half
+/// a minute, and a thorough search at a second for each answer takes as long.
+const GAPS_AHEAD: u32 = 4;
+/// Those gaps are no shorter than this, which is within a tenth of the default limit.
+const MIN_GAP_AHEAD: Duration = Duration::from_secs(5);
 
 /// A timestamp that is further ahead of our clock shows that the producer's clock cannot be trusted.
 const AHEAD: Duration = Duration::from_secs(10);
@@ -48,7 +53,7 @@ pub(super) enum Narrowing {
     /// Halves it. The samples that this leaves also date the earlier and the later commits.
     FewLookups,
     /// Asks just before and after the time that an even input suggests, which usually ends the search. It also splits
-    /// the interval in three, in case the input was not even.
+    /// the interval in three, in case the input was not even, and dates the records that the commit will pass next.
     FewRounds,
 }
 
@@ -199,18 +204,32 @@ impl Search {
             let [younger, older] = [younger, older].map(|age| age.as_secs_f64() + EVEN);
             Duration::from_secs_f64((younger * (older / younger).powf(share) - EVEN).max(0.0))
         };
-        let ages = match narrowing {
-            Narrowing::FewLookups => vec![split(0.5)],
-            Narrowing::FewRounds => {
-                let records = high_offset.saturating_sub(low_offset).max(1);
-                let share_unread = (high_offset.saturating_sub(commit) as f64 / records as f64).clamp(0.0, 1.0);
-                let likely = younger + older.saturating_sub(younger).mul_f64(share_unread);
-                // A little less than half, since the tolerance is that of the younger one.
-                let margin = age_tolerance(likely).mul_f64(0.48);
-                vec![likely.saturating_sub(margin), likely + margin, split(1.0 / 3.0), split(2.0 / 3.0)]
-            }
+        let inside = |ages: &[Duration]| -> Vec<Wall> {
+            ages.iter().map(|age| self.now.minus(*age)).filter(|time| *time > low && *time < high).collect()
         };
-        ages.into_iter().map(|age| self.now.minus(age)).filter(|time| *time > low && *time < high).collect()
+        if narrowing == Narrowing::FewLookups {
+            return inside(&[split(0.5)]);
+        }
+        let records = high_offset.saturating_sub(low_offset).max(1);
+        let share_unread = (high_offset.saturating_sub(commit) as f64 / records as f64).clamp(0.0, 1.0);
+        let likely = younger + older.saturating_sub(younger).mul_f64(share_unread);
+        // A little less than half, since the tolerance is that of the younger one.
+        let margin = age_tolerance(likely).mul_f64(0.48);
+        let mut times = inside(&[likely.saturating_sub(margin), likely + margin, split(1.0 / 3.0), split(2.0 / 3.0)]);
+        if self.dates_until.is_none() {
+            times.extend(self.just_after(likely));
+        }
+        times
+    }
+
+    /// The times after a record of this age that have no sample nearby. A commit moves on while slow answers are awaited.
+    /// Without these, it would be in a wide gap again by the time that its earlier place is dated.
+    fn just_after(&self, age: Duration) -> impl Iterator<Item = Wall> {
+        let step = MIN_GAP_AHEAD.max(age / (GAPS_PER_AGE + GAPS_AHEAD));
+        let has_sample_nearby =
+            move |time: &Wall| self.found.range(time.minus(step / 4)..=time.plus(step / 4)).next().is_some();
+        let ages = (1..=GAPS_AHEAD).filter_map(move |steps| age.checked_sub(steps * step));
+        ages.map(|age| self.now.minus(age)).filter(move |time| !has_sample_nearby(time))
     }
 
     /// The record with the newest timestamp, if so many follow it that timestamps may be out of order. Old brokers
@@ -389,6 +408,19 @@ mod tests {
             let (younger, older) = passed(&search, commit);
             assert_eq!(rounds, 1, "{seconds} s");
             assert!((younger..=older).contains(&truth) && older - younger <= 2000.max(truth / 20), "{seconds} s");
+        }
+    }
+
+    #[test]
+    fn with_slow_answers_a_commit_that_moves_meanwhile_is_still_dated() {
+        let log = Log((0..72_000).rev().map(|record| 100 * record).collect());
+        for seconds in [70, 90, 253, 700] {
+            let commit = 71_999 - 10 * seconds;
+            let (search, _) = log.run_by(FewRounds, Search::new(NOW, (0, 72_000), vec![commit], true));
+            for seconds_read in 0..20 {
+                let (younger, older) = passed(&search, commit + 10 * seconds_read);
+                assert!(older - younger <= 100 * seconds, "{seconds} s, then {seconds_read} s: {younger}..{older}");
+            }
         }
     }
 
