@@ -13,7 +13,10 @@ use crate::output::tui::screens::{highlights, timeline};
 use crate::output::tui::state::{Freshness, Screen, State};
 use crate::output::wording::figures::{byte_size, duration, interval, plural};
 
-/// A part of the header. If there is no room, the parts with the highest rank are dropped first.
+/// The columns that the header keeps for the state of the data, such as `REPLAY 20:54:49 paused`, and for gaps.
+const STATE_WIDTH: usize = 25;
+
+/// A part of the header. If there is no room, the last part with the highest rank is dropped first.
 struct Part {
     rank: u8,
     text: String,
@@ -26,8 +29,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let mut parts = parts(canvas, state);
     let width = |parts: &[Part]| parts.iter().map(|part| text::width(&part.text) + 2).sum::<usize>();
     while width(&parts) > usize::from(area.width) + 2 {
-        let Some(rank) = parts.iter().map(|part| part.rank).max().filter(|rank| *rank > 0) else { break };
-        parts.retain(|part| part.rank != rank);
+        let droppable = (0..parts.len()).filter(|index| parts[*index].rank > 0);
+        let Some(index) = droppable.max_by_key(|index| parts[*index].rank) else { break };
+        parts.remove(index);
     }
     let (right, left): (Vec<Part>, Vec<Part>) = parts.into_iter().partition(|part| part.right);
     let mut x = area.x;
@@ -50,18 +54,23 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
     let mut parts = Vec::new();
     let mut part = |rank, text: String, style| parts.push(Part { rank, text, style, right: false });
     let view = &state.view;
-    part(6, "lagtop".to_owned(), bold);
-    let room = (usize::from(state.size.0) / 3).clamp(16, 60);
+    part(7, "lagtop".to_owned(), bold);
+    let counts: Vec<String> =
+        if layout::has_tally(state) { Vec::new() } else { highlights::counts(state, true).collect() };
+    // A long name of the cluster is shortened before it could displace a highlight.
+    let (width, counts_width) =
+        (usize::from(state.size.0), counts.iter().map(|words| text::width(words) + 2).sum::<usize>());
+    let room = (width / 3).min(width.saturating_sub(counts_width + STATE_WIDTH)).clamp(16, 60);
     if let Some((name, colour)) = &state.profile {
         let style = colour.map_or_else(|| look.style(Role::Accent), |colour| look.theme.coloured(colour));
         part(0, format!(" {} ", look.name(name, room)), style.add_modifier(Modifier::BOLD | Modifier::REVERSED));
     }
     // On a narrow screen, the profile's name is enough.
-    part(u8::from(state.profile.is_some()), look.name(state.cluster(), room), bold);
+    part(if state.profile.is_some() { 3 } else { 0 }, look.name(state.cluster(), room), bold);
     if let Some(brokers) = view.cluster.brokers() {
-        part(7, plural(brokers, "broker"), plain);
+        part(8, plural(brokers, "broker"), plain);
     }
-    part(1, "read-only".to_owned(), muted);
+    part(3, "read-only".to_owned(), muted);
     if view.cluster.simulated {
         part(0, "SIMULATED".to_owned(), bold.add_modifier(Modifier::REVERSED));
     }
@@ -73,7 +82,7 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
             part(2, "reading the history".to_owned(), warn);
         }
         if let Some(wall) = state.wall().filter(|_| state.replay) {
-            part(5, state.look.zone.date(wall), muted);
+            part(6, state.look.zone.date(wall), muted);
         }
     }
     if state.paused {
@@ -81,7 +90,7 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
     }
     match &state.recording {
         Some(Status { failure: Some(cause), .. }) => part(0, format!("NOT RECORDED: {}", look.text(cause)), critical),
-        Some(status) => part(3, format!("REC {}", byte_size(status.written)), warn),
+        Some(status) => part(4, format!("REC {}", byte_size(status.written)), warn),
         None => {}
     }
     let error = state.cluster_problem().is_some();
@@ -103,23 +112,22 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
     if hidden > 0 {
         part(1, format!("{hidden} hidden"), look.style(Role::Accent));
     }
-    if !layout::has_tally(state) {
-        let style = if state.is_fresh() { look.theme.highlight() } else { muted };
-        highlights::counts(state, true).for_each(|words| part(2, words, style));
+    for words in counts {
+        part(2, words, if state.is_fresh() { look.theme.highlight() } else { muted });
     }
     if *state.screen() == Screen::Groups && state.group_sort != Sort::default() {
         let sort = state.group_sort;
         let glyphs = look.glyphs();
         let mark = if sort.descending() { glyphs.descending } else { glyphs.ascending };
-        part(4, format!("by {} {mark}", sort.column().name), plain);
+        part(5, format!("by {} {mark}", sort.column().name), plain);
     }
     let mut part = |rank, text: String, style| parts.push(Part { rank, text, style, right: true });
     if is_live {
         if let Some(wall) = state.wall() {
-            part(8, state.look.zone.time_and_offset(wall, Some(wall)), muted);
+            part(9, state.look.zone.time_and_offset(wall, Some(wall)), muted);
         }
         if state.interval_ms > 0 {
-            part(5, format!("every {}", interval(state.interval_ms)), muted);
+            part(6, format!("every {}", interval(state.interval_ms)), muted);
         }
     }
     if let Some(age) = state.age().filter(|_| is_live && state.freshness() != Freshness::Ended) {

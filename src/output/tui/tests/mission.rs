@@ -103,6 +103,19 @@ fn highlights_have_their_colour_and_are_found_by_tab_and_by_the_filter() {
 }
 
 #[test]
+fn a_narrow_header_keeps_all_three_counts_beside_a_long_name() {
+    let mut bench = recorded("assignment/python-skew", "11:31:40", "click-app", (80, 24));
+    bench.state.replay = true;
+    bench.state.profile = Some(("production-payments-eu-central-1".into(), None));
+    bench.key(Key::Enter);
+    let text = bench.text();
+    let header = text.lines().next().unwrap();
+    for words in ["prod", "REPLAY", "1 idle", "15 rebalances", "3 hash changed"] {
+        assert!(header.contains(words), "{words}: {header}");
+    }
+}
+
+#[test]
 fn the_first_minutes_of_a_cluster_are_explained() {
     let mut bench = recorded("assignment/python-skew", "11:31:40", "order-app", (160, 50));
     bench.assert_shows(&["new partitions await a metadata refresh"]);
