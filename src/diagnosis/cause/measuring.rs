@@ -32,9 +32,13 @@ impl GroupView {
         (0..self.members.len()).filter(|member| self.is_late_member(*member))
     }
 
-    /// Whether the member has a backlog that is half way to the limit or beyond.
     fn is_late_member(&self, member: usize) -> bool {
-        self.partitions_of(member).any(|row| row.has_backlog() && row.least_record_age() > self.thresholds.time_lag / 2)
+        self.partitions_of(member).any(|row| self.has_old_backlog(row))
+    }
+
+    /// Whether the partition has a backlog that is half way to the limit or beyond.
+    pub(super) fn has_old_backlog(&self, row: &PartitionView) -> bool {
+        row.has_backlog() && row.least_record_age() > self.thresholds.time_lag / 2
     }
 
     pub(super) fn partitions_of(&self, member: usize) -> impl Iterator<Item = &PartitionView> + Clone {

@@ -197,6 +197,7 @@ impl Backfill<'_> {
         let topics = self.group_history.commits.keys().filter_map(known).collect();
         let mut cluster_state = Snapshot { topics, progress: present.progress, ..Snapshot::default() };
         let (mut before, mut events, mut group) = (begin, Vec::new(), GroupFacts::default());
+        let unowned = self.last_commits_of_unowned_partitions();
         for now in self.replay_times(begin) {
             if let Some((_, incidents, standing)) = seen.take_if(|(judged_until, ..)| now >= *judged_until) {
                 (memory.incidents, memory.verdict_since) = (incidents, standing);
@@ -210,7 +211,11 @@ impl Backfill<'_> {
             let rebalances = &self.rebalances[later..];
             group.apply(Group {
                 kind: self.group.kind.clone(),
-                description: Some(self.description_at(now, rebalances.first().is_some_and(|last| last.emptied))),
+                description: Some(self.description_at(
+                    now,
+                    rebalances.first().is_some_and(|last| last.emptied),
+                    &unowned,
+                )),
                 described_at: Some(now),
                 commits: Some(commits),
                 commits_at: Some(now),
@@ -330,9 +335,22 @@ impl Backfill<'_> {
         }
     }
 
+    /// The time of the last commit in each partition that no member owns now.
+    fn last_commits_of_unowned_partitions(&self) -> BTreeMap<(Name, i32), At> {
+        let description = self.group.members_and_assignments.to_model();
+        let assigned: BTreeSet<(&Name, i32)> = (description.members.iter())
+            .flat_map(|member| member.assignment.iter().flatten())
+            .flat_map(|(topic, partitions)| partitions.iter().map(move |partition| (topic, *partition)))
+            .collect();
+        self.commit_histories()
+            .filter(|(topic, partition, _)| !assigned.contains(&(*topic, *partition)))
+            .filter_map(|(topic, partition, commits)| Some(((topic.clone(), partition), commits.last()?.at)))
+            .collect()
+    }
+
     /// The group's members at the past time `now`. One placeholder member owns the partitions of all former members,
     /// whose identities are unknown.
-    fn description_at(&self, now: At, is_empty: bool) -> Description {
+    fn description_at(&self, now: At, is_empty: bool, unowned: &BTreeMap<(Name, i32), At>) -> Description {
         let mut description = self.group.members_and_assignments.to_model();
         let mut others = TopicPartitions::new();
         if is_empty {
@@ -345,15 +363,8 @@ impl Backfill<'_> {
         } else if !description.members.is_empty() {
             // A broker refuses the commits of outsiders while a group has members. So a partition that has no owner now
             // had one until its last commit, and those commits do not show a standalone consumer.
-            let assigned: BTreeSet<(&Name, i32)> = (description.members.iter())
-                .flat_map(|member| member.assignment.iter().flatten())
-                .flat_map(|(topic, partitions)| partitions.iter().map(move |partition| (topic, *partition)))
-                .collect();
-            for (topic, partition, commit_history) in self.commit_histories() {
-                let commits_later = commit_history.last().is_some_and(|last| now <= last.at);
-                if commits_later && !assigned.contains(&(topic, partition)) {
-                    others.entry(topic.clone()).or_default().push(partition);
-                }
+            for ((topic, partition), _) in unowned.iter().filter(|(_, last_commit)| now <= **last_commit) {
+                others.entry(topic.clone()).or_default().push(*partition);
             }
         }
         for member in &mut description.members {

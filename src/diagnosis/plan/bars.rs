@@ -66,7 +66,7 @@ pub(crate) struct AssignmentBarChart<'a> {
 #[derive(Debug, Clone)]
 pub(super) struct TopicWord {
     topic: Name,
-    word: Name,
+    word: Option<Name>,
 }
 
 impl BarQuantity {
@@ -144,10 +144,10 @@ impl<'a> AssignmentBarChart<'a> {
             Holding::Gets => row.owner != Some(member),
         };
         let listed = |row: &PartitionView| {
-            let topic = words.binary_search_by(|known| known.topic.cmp(&row.topic)).ok().filter(|_| words.len() > 1);
+            let topic = words.binary_search_by(|known| known.topic.cmp(&row.topic)).ok();
             let stays_late = holding == Holding::Owns || self.is_plan_ruled_out || is_stuck(row);
             ListedPartition {
-                topic: topic.map(|index| &words[index].word),
+                topic: topic.and_then(|index| words[index].word.as_ref()),
                 number: row.partition,
                 is_late: stays_late && row.judgement.severity <= Severity::Warn,
             }
@@ -206,8 +206,11 @@ pub(super) fn topic_words(partitions: &[PartitionView]) -> Box<[TopicWord]> {
 }
 
 /// The names without the dotted parts with which all of them begin and end: `refunds` for `prod.pay.refunds.v1`. Each
-/// keeps at least one part, so they stay distinct.
-pub(crate) fn short_topic_names(topics: &[&Name]) -> Vec<Name> {
+/// keeps at least one part, so they stay distinct. A single topic needs no name, and gets `None`.
+pub(crate) fn short_topic_names(topics: &[&Name]) -> Vec<Option<Name>> {
+    if topics.len() == 1 {
+        return vec![None];
+    }
     let mut parts: Vec<Vec<&str>> = topics.iter().map(|topic| topic.raw().split('.').collect()).collect();
     let can_spare = |parts: &[Vec<&str>]| !parts.is_empty() && parts.iter().all(|name| name.len() > 1);
     while can_spare(&parts) && parts.iter().all(|name| name.last() == parts[0].last()) {
@@ -220,7 +223,7 @@ pub(crate) fn short_topic_names(topics: &[&Name]) -> Vec<Name> {
             name.remove(0);
         }
     }
-    parts.into_iter().map(|name| Name::new(name.join("."))).collect()
+    parts.into_iter().map(|name| Some(Name::new(name.join(".")))).collect()
 }
 
 #[cfg(test)]
@@ -231,11 +234,12 @@ mod tests {
     fn a_topic_is_named_by_what_sets_it_apart() {
         let short = |topics: &[&str]| -> Vec<String> {
             let topics: Vec<Name> = topics.iter().map(|topic| Name::new(*topic)).collect();
-            short_topic_names(&topics.iter().collect::<Vec<_>>()).iter().map(ToString::to_string).collect()
+            short_topic_names(&topics.iter().collect::<Vec<_>>()).iter().flatten().map(ToString::to_string).collect()
         };
         assert_eq!(short(&["orders", "refunds"]), ["orders", "refunds"]);
         assert_eq!(short(&["prod.pay.orders.v1", "prod.pay.refunds.v1"]), ["orders", "refunds"]);
         assert_eq!(short(&["prod.orders", "prod.orders.retry"]), ["orders", "orders.retry"]);
+        assert_eq!(short(&["orders"]), [""; 0]);
         assert_eq!(short(&[]), [""; 0]);
     }
 }

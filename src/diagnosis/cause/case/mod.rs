@@ -235,7 +235,7 @@ impl<'a> Case<'a> {
     /// Whether the partition has a backlog that is older than half of the `--time-lag` threshold. A steady delay that
     /// the consumer may intend does not count.
     pub(super) fn has_unusual_backlog(&self, row: &PartitionView) -> bool {
-        row.has_backlog() && !self.may_delay_on_purpose(row) && row.least_record_age() > self.thresholds.time_lag / 2
+        self.has_old_backlog(row) && !self.may_delay_on_purpose(row)
     }
 
     /// The newest event in the incident's timeline that could explain the group's trouble, among those that the
@@ -431,8 +431,7 @@ impl<'a> Case<'a> {
     /// Whether the group's program may keep its position elsewhere, as a Flink job does in its checkpoints. Such programs
     /// commit without joining the group. So does a plain client that assigns itself, which only the user can tell.
     pub(super) fn may_ignore_its_commits(&self) -> bool {
-        self.members.is_empty()
-            && (self.simple || self.partitions.iter().any(|row| row.signs.alone))
+        (self.commits_without_members() || (self.members.is_empty() && self.simple))
             && self.diagnosis().consumers.configured_program.is_none_or(|program| program.keeps_own_position)
     }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::departures::RESTARTS;
 use super::late_start::stands_still_since_start;
 use super::slowness::COSTLY_RECORDS;
-use super::stop_timing::commits_ended_with_deployment;
+use super::stop_timing::replacement_that_ended_commits;
 use super::stopped::SILENT_MEMBERS;
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
 use crate::diagnosis::cause::{
@@ -187,8 +187,7 @@ pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -
     let row = late.max_by_key(|partition| (partition.signs.new_owners, partition.least_record_age()))?;
     // Owners that were evicted in mid-batch, or restarted in turn, had no chance to commit.
     let had_no_chance = case.rebalances.restart.is_some()
-        || (case.changes.last().is_some_and(Change::is_deployment)
-            && commits_ended_with_deployment(case, row).is_some())
+        || replacement_that_ended_commits(case, row).is_some_and(Change::is_deployment)
         || case.member_absences.iter().any(|absence| absence.is_slow_poll_eviction);
     if usize::from(row.signs.new_owners) < MIN_CRASH_LOOP_OWNERS
         || had_no_chance

@@ -41,16 +41,19 @@ pub(in crate::diagnosis::cause) fn all_stopped_at_once(case: &Case<'_>) -> Optio
     Some(case.with_quota_hint(found).with_alternative_cause(&SHARED_BOTTLENECK).with_figure("members", members))
 }
 
-/// The old members committed until they were replaced, and the new ones never have.
-pub(super) fn commits_ended_with_deployment(case: &Case<'_>, worst: &PartitionView) -> Option<Found> {
+/// The last change, if the old members committed until it replaced them, and the new ones never have.
+pub(super) fn replacement_that_ended_commits<'a>(case: &'a Case<'_>, worst: &PartitionView) -> Option<&'a Change> {
     let last = case.changes.last().filter(|last| last.replaces_all_members() && !last.is_in_open_incident)?;
     let (began_ago, ended_ago) = (case.now.since(last.began), case.now.since(last.ended));
     let worked_until_then = worst.known_record_age()? <= began_ago + case.thresholds.time_lag;
     let has_committed_since =
         |row: &PartitionView| row.has_backlog() && row.least_record_age() + COMMIT_GRACE < ended_ago;
-    if !worked_until_then || datable_partitions(case).any(has_committed_since) {
-        return None;
-    }
+    (worked_until_then && !datable_partitions(case).any(has_committed_since)).then_some(last)
+}
+
+pub(super) fn commits_ended_with_deployment(case: &Case<'_>, worst: &PartitionView) -> Option<Found> {
+    let last = replacement_that_ended_commits(case, worst)?;
+    let ended_ago = case.now.since(last.ended);
     let why = format!("Commits ended with {} {} ago", last.full_replacement_label(), duration(ended_ago));
     let found = Found::from_cause_and_action(why, roll_back_step(last)).with_appended_sentence(
         "If the old version commits nothing either, check a database or an API that it waits for.",

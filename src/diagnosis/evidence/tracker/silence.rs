@@ -38,9 +38,10 @@ impl Silence {
         let lasted = readings.iter().map(|reading| reading.track.commit_unchanged_for(seen)).min().unwrap_or_default();
         let is_member = matches!(kind, ConsumerKind::Member | ConsumerKind::StaticMember);
         let next_commit_late_after = progress.next_commit_late_after().map(|usual| {
-            let Some(batch) = consumer.program.reading.batch.filter(|_| is_member && lasted > usual) else {
+            if !is_member || lasted <= usual {
                 return usual;
-            };
+            }
+            let Some(batch) = consumer.program.reading.batch else { return usual };
             // It took the batch before its next commit was due.
             let taken = seen.minus(lasted).plus(progress.commit_interval().unwrap_or_default().max(SHORTEST));
             let waiting = |reading: &PartitionReading<'_>| {

@@ -204,7 +204,7 @@ fn partition_lists(page: &Page, report: &PlanReport<'_>) -> Vec<[String; 3]> {
     let (input, plan) = (&report.saved.basis.input, report.plan());
     let words = short_topic_names(&input.topics.iter().map(|topic| &topic.name).collect::<Vec<_>>());
     let listed = |tp: &TopicPartition| ListedPartition {
-        topic: words.get(tp.topic as usize).filter(|_| words.len() > 1),
+        topic: words.get(tp.topic as usize).and_then(Option::as_ref),
         number: tp.partition as i32,
         is_late: false,
     };
@@ -345,7 +345,7 @@ fn frontier(page: &mut Page, report: &PlanReport<'_>) {
 fn how(report: &PlanReport<'_>) -> String {
     let (program, plan) = (report.setup.program, report.plan());
     let is_planned = plan.assignor == Assignor::LagBalanced;
-    if let Some(obstacle) = report.obstacle().filter(|_| is_planned) {
+    if is_planned && let Some(obstacle) = report.obstacle() {
         return obstacle;
     }
     match report.instruction(&PlannedChange::Assignor(plan.assignor, 0)) {

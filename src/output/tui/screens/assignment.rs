@@ -123,7 +123,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
 
 /// Draws the line that says why Do advises something else than the right half.
 pub(super) fn draw_recommendation(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) {
-    let Some(other) = state.recommended_instead(group).filter(|_| !area.is_empty()) else { return };
+    if area.is_empty() {
+        return;
+    }
+    let Some(other) = state.recommended_instead(group) else { return };
     let (sentence, key) = (plan::recommended_instead(group, other), state.keymap.key(Command::Ask(Change::Assignor)));
     let can_draw = !key.is_empty() && group.what_if_question_for(other).is_some();
     let with_key = |form: &String| if can_draw { format!("{form} Press {key} to draw that.") } else { form.clone() };

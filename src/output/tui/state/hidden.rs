@@ -26,8 +26,7 @@ impl HiddenGroups {
     }
 
     pub(super) fn take_from(&mut self, view: &mut View) {
-        self.groups =
-            view.groups.extract_if(.., |group| self.globs.iter().any(|glob| is_match(glob, &group.id))).collect();
+        self.groups = view.groups.extract_if(.., |group| self.contains(&group.id)).collect();
     }
 }
 

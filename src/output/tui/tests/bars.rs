@@ -69,7 +69,10 @@ fn drawn_meters(bench: &Bench) -> Vec<(f64, f64)> {
     };
     let (chart, mut meters) = (group.bar_chart(true), Vec::new());
     for (line, (_, member, _)) in member_lines(bench).iter().zip(state.members.visible()) {
-        let Some((now, then)) = line.split_once("││").filter(|_| !line.contains(" others ")) else { continue };
+        if line.contains(" others ") {
+            continue;
+        }
+        let Some((now, then)) = line.split_once("││") else { continue };
         for (side, half) in [(AssignmentSide::Current, now), (AssignmentSide::Planned, then)] {
             let value = chart.member_load_or_lag(member, side).abs().min(chart.value_at_full_width());
             meters.push((half.matches('■').count() as f64, value));

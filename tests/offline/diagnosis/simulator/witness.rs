@@ -111,8 +111,8 @@ impl fmt::Display for Comparison {
 }
 
 fn costly_step(group: &GroupView) -> Option<&'static str> {
-    let first = group.advice().first().filter(|_| group.judgement.severity <= Severity::Warn)?;
-    COSTLY_REMEDIES.contains(&first.remedy).then_some(first.remedy)
+    let first = group.advice().first()?.remedy;
+    (group.judgement.severity <= Severity::Warn && COSTLY_REMEDIES.contains(&first)).then_some(first)
 }
 
 #[derive(Default)]
