@@ -9,9 +9,12 @@ use std::ffi::{CStr, c_char};
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
-/// Threads take turns in a poll, so they share one arena and have small caches. Free pages go back to the system within
-/// about a poll. Huge pages would round every part of the heap up to 2 MB.
-const OPTIONS: &CStr = c"narenas:1,dirty_decay_ms:1000,tcache_max:4096,thp:never";
+/// Threads take turns in a poll, so they share one arena and have small caches. Huge pages would round every part of the
+/// heap up to 2 MB.
+///
+/// Free pages are kept for jemalloc's usual 10 s, because the next poll needs them again. Returning them between two
+/// polls saves 4 MB, but the kernel then clears them anew, which is a sixth of the CPU time for one large group.
+const OPTIONS: &CStr = c"narenas:1,tcache_max:4096,thp:never";
 
 /// jemalloc reads this before `main`. Settings in `.cargo/config.toml` would not reach `cargo install --git`.
 #[allow(unsafe_code)]
