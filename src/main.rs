@@ -6,8 +6,7 @@ use std::process::ExitCode;
 
 use lagtop::cli::{Args, harden, run};
 
-// Other builds have an empty jemalloc, which is enough for clippy.
-#[cfg(all(target_os = "linux", feature = "jemalloc", any(optimized, clippy)))]
+#[cfg(all(target_os = "linux", feature = "jemalloc"))]
 #[path = "input/kafka/librdkafka/allocator.rs"]
 mod allocator;
 
