@@ -15,23 +15,31 @@ env:
 
 jobs:
   check:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lints, default-tests, long-tests]
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
+      # The compiled dependencies, and the jars of Kafka. Each part compiles with other settings.
+      - uses: Swatinem/rust-cache@v2
+        with:
+          key: ${{ matrix.part }}
+          cache-directories: ~/.m2/repository
       - name: Install what the tests need
+        if: matrix.part != 'lints'
         run: sudo --preserve-env env "PATH=$PATH" tests/run --all --install-only
-      - run: .ci/run
-        env:
-          # As in the packages. A checkout usually takes the system's.
-          LAGTOP_OPENSSL: built-in
+      - run: .ci/run ${{ matrix.part }}
 
   portability:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
+      - uses: Swatinem/rust-cache@v2
       - run: .ci/portability
 
   advisories:
