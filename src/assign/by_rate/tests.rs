@@ -111,7 +111,8 @@ impl Incident {
     }
 }
 
-/// The number of cases and the seed of a measurement.
+/// The number of cases and the seed of a measurement. The plan was tuned on the default seed, so the manual's figures
+/// need another: `LAGTOP_PLAN_SEED=N LAGTOP_PLAN_CASES=1000 cargo test --lib assign::by_rate -- --nocapture`.
 fn experiment(cases: usize) -> (usize, Dice) {
     let number = |name| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
     let seed = number("LAGTOP_PLAN_SEED").unwrap_or(1).wrapping_mul(0x9e37_79b9_7f4a_7c15);

@@ -203,7 +203,8 @@ fn nothing_is_no_error() {
     assert_eq!(assign(&group).len(), 2);
 }
 
-/// Compares with brute force, for at most 4 members and 9 partitions. `LAGTOP_BRUTE_CASES` sets the number of groups.
+/// Compares with brute force, for at most 4 members and 9 partitions. The manual's figures come from
+/// `LAGTOP_BRUTE_CASES=300000 cargo test --release --lib close_to_the_optimum -- --nocapture`.
 #[test]
 fn close_to_the_optimum() {
     let cases = std::env::var("LAGTOP_BRUTE_CASES").ok().and_then(|n| n.parse().ok()).unwrap_or(400);

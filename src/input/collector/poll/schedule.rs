@@ -1,4 +1,8 @@
-//! How often lagtop makes each call while it polls. A table in docs/reference/requests.md has the same intervals.
+//! How often lagtop makes each call while it polls.
+//!
+//! Members, commits and log ends are read in every poll. With librdkafka, which takes one group a request, a poll reads
+//! the groups on screen and 200 of the others. Where logs ended in the last hour is asked once for each group that is
+//! behind or begins to read a topic, and again after an outage. A call that no broker answered is repeated in the next poll.
 
 use std::time::Duration;
 
@@ -8,30 +12,32 @@ const fn seconds(count: u64) -> Duration {
 
 /// ListGroups.
 pub(super) const LISTING: Duration = seconds(10);
-/// The same in a cluster with few groups.
+/// The same in a cluster with up to 200 groups.
 pub(super) const LISTING_SMALL: Duration = seconds(1);
 /// The same if the user named every selected group. Polls find those without the list.
 pub(super) const LISTING_NAMED: Duration = seconds(60);
-/// Metadata of the brokers and of the topics that the selected groups read.
+/// Metadata of the brokers and of the topics that the selected groups read. An error or a sign that a topic has changed
+/// brings it forward.
 pub(super) const METADATA: Duration = seconds(5);
 /// Metadata of all topics, while the log has a new topic id without a name.
 pub(super) const TOPIC_NAMES: Duration = seconds(5);
 /// The same for `--compat kafka-exporter`, which finds new topics as often as that exporter does.
 pub(super) const ALL_TOPICS: Duration = seconds(30);
-/// DescribeConfigs.
+/// DescribeConfigs of one broker, of topics and of groups. A new topic is asked for at once.
 pub(super) const CONFIGS: Duration = seconds(600);
 /// The same for a topic that lacks replicas or is mostly unread. Brokers log each denial, so it is no shorter than
 /// `DENIED`.
 pub(super) const CONFIGS_DEGRADED: Duration = DENIED;
-/// DescribeClientQuotas.
+/// DescribeClientQuotas, if lagtop may read the broker's configuration.
 pub(super) const QUOTAS: Duration = seconds(120);
 /// DescribeConfigs after it failed.
 pub(super) const CONFIGS_FAILED: Duration = seconds(60);
 /// With librdkafka: a group that the log covers, to check the log.
 pub(super) const COVERED_GROUP: Duration = seconds(60);
-/// ListOffsets earliest.
+/// ListOffsets earliest. A commit near the start of its log brings it forward.
 pub(super) const LOG_STARTS: Duration = seconds(30);
-/// ListOffsets latest, `read_committed`.
+/// ListOffsets latest, `read_committed`. It is in every poll while a transaction is open, and with
+/// `--isolation read_committed`.
 pub(super) const STABLE_OFFSETS: Duration = seconds(30);
 /// The record at a commit: how long the commit must stand still before lagtop reads there. It reads again after the
 /// same time while there is no record and the log grows.
@@ -53,34 +59,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_architecture_says_the_same() {
-        let docs = include_str!("../../../../docs/reference/requests.md");
-        let table: [(&str, &[Duration]); 13] = [
-            ("ListGroups", &[LISTING, LISTING_SMALL, LISTING_NAMED]),
-            ("Metadata of the brokers and the groups' topics", &[METADATA]),
-            ("Metadata of all topics", &[TOPIC_NAMES, ALL_TOPICS]),
-            ("DescribeConfigs of one broker, of topics and of groups", &[CONFIGS, CONFIGS_FAILED, CONFIGS_DEGRADED]),
-            ("DescribeClientQuotas", &[QUOTAS]),
-            ("the same with librdkafka", &[COVERED_GROUP]),
-            ("ListOffsets earliest", &[LOG_STARTS]),
-            ("ListOffsets latest, read_committed (before the ends)", &[STABLE_OFFSETS]),
-            ("the record at a commit that stands still", &[STANDSTILL]),
-            ("where logs ended in the last hour (ListOffsets by time)", &[PAST_FAILED]),
-            ("the records ahead of a late commit, and when the input rose (ListOffsets by time)", &[DATING]),
-            ("where to begin to read a coordinator log", &[LOG_START]),
-            ("whatever failed", &[FAILED, DENIED]),
-        ];
-        for (what, periods) in table {
-            let row = docs.lines().find(|line| line.starts_with(&format!("| {what} |")));
-            let row = row.unwrap_or_else(|| panic!("docs/reference/requests.md has no row \"{what}\""));
-            for period in periods {
-                let written = match period.as_secs() {
-                    0 => format!("{} ms", period.as_millis()),
-                    seconds if seconds > 60 => format!("{} min", seconds / 60),
-                    seconds => format!("{seconds} s"),
-                };
-                assert!(row.contains(&written), "{what}: {written} is not in {row}");
-            }
-        }
+    fn the_manual_gives_these_intervals() {
+        let manual = include_str!("../../../../docs/reference/requests.md");
+        assert!(manual.contains(&format!("lagtop reads metadata every {} s", METADATA.as_secs())));
+        assert!(manual.contains("waits at least a minute") && DENIED >= seconds(60));
     }
 }
