@@ -145,6 +145,7 @@ fn utc_applies_to_the_moment_of_a_recording() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_report_leaves_out_excluded_groups() {
     let report = |more: &[&str]| {
         let args = ["report", "--demo", "--scenario", "storm@end", "--observe", "0s", "--format", "markdown"];

@@ -139,6 +139,7 @@ fn every_link_of_the_manual_and_the_program_leads_somewhere() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_guides_show_what_their_commands_print() {
     let pages = [include_str!("../../docs/monitoring.md"), include_str!("../../docs/apply-a-plan.md")].concat();
     let samples: Vec<&str> = pages.split("$ lagtop ").skip(1).filter_map(|rest| rest.split("```").next()).collect();

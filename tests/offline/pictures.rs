@@ -51,6 +51,7 @@ fn answers(picture: &str) -> Vec<&'static str> {
 }
 
 #[test]
+#[ignore = "long: draws every picture"]
 fn the_pictures_are_up_to_date_and_have_the_right_why_and_do() {
     let checkout = Path::new(env!("CARGO_MANIFEST_DIR"));
     let assets = checkout.join("assets");

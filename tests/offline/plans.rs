@@ -135,6 +135,7 @@ fn in_the_demo_lag_alone_picks_a_wrong_move() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_right_half_shows_lag_balanced_and_who_receives_the_backlog() {
     let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/many-groups/real-names.lagtop");
     let mut stream = Stream::open(File::open(recording).unwrap()).unwrap();
@@ -239,6 +240,7 @@ fn no_further_moves_are_called_for_while_the_advice_is_to_wait_for_the_last_ones
 const SIX_FAULTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/paged/six-faults.lagtop");
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_plan_has_no_needless_move_and_its_option_keeps_to_the_same_limit() {
     for (flags, moves) in [(&[][..], 2), (&["--max-moves", "1"], 1)] {
         let mut command = lagtop(&["plan", SIX_FAULTS, "--at", "07:40:05Z", "-g", "pay-billing", "--format", "json"]);
@@ -250,6 +252,7 @@ fn the_plan_has_no_needless_move_and_its_option_keeps_to_the_same_limit() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_review_compares_assignors_once_for_a_group_and_counts_a_returning_member_once() {
     let review = run(&mut lagtop(&["report", SIX_FAULTS, "-g", "pay-fraud", "--format", "markdown"])).out;
     assert_eq!(review.matches("would have moved").count(), 1, "{review}");

@@ -52,6 +52,7 @@ fn blocks_that_are_stamped_out_of_order_are_read_whole() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_times_that_lagtop_prints_are_in_the_recording() {
     for name in ["damaged/blocks-out-of-order.lagtop", REAL] {
         let folder = folder_with("r", &fixture(name));

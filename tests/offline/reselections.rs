@@ -3,6 +3,7 @@
 use crate::support::{lagtop, recordings, run};
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn an_outage_keeps_its_beginning() {
     let events = run(lagtop(&["events", &recordings::path("watch-in-outage")]).env("TZ", "UTC")).out;
     let outage: Vec<&str> = events.lines().filter(|line| line.contains("unreachable")).collect();

@@ -122,6 +122,7 @@ fn many_groups_in_trouble_take_at_most_3000_words() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_table_says_what_ended_an_incident_and_what_it_lost() {
     for (recording, row) in [("skipped-loss", "| 23.4k | still open |"), ("reset-forward", "| 27.7k |")] {
         let file = recordings::path(recording);

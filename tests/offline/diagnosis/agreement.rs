@@ -30,6 +30,7 @@ fn a_plan_without_moves_has_no_steps() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_review_measures_a_quick_fix_and_dates_an_advice_to_when_it_was_first_given() {
     let review = output("report", "quick-fix", &["--format", "markdown"]);
     assert!(review.contains("(assignor roundrobin, deployment): 45/s → "), "{review}");

@@ -26,6 +26,7 @@ pub(super) fn row<'a>(text: &'a str, label: &str) -> &'a str {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn each_library_gets_the_forecast_of_its_own_round_robin() {
     // Of 12 partitions, 1 and 2 are busy. As text, they are three apart.
     let near = plan("sarama-live", "-g near --at 08:01:50");

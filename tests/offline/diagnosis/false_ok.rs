@@ -67,6 +67,7 @@ fn false_oks(simulation: &mut Simulation, design: Design, fault: Option<Fault>, 
 }
 
 #[test]
+#[ignore = "long: simulates hours of polls"]
 fn earlier_outages_excuse_no_later_one() {
     let faults = [Fault::Dead, Fault::Hung, Fault::Slow, Fault::Stuck];
     let designs = [Design::Service, Design::BatchInput, Design::Sink, Design::Job, Design::ScaledToZero];

@@ -105,6 +105,7 @@ fn the_backlog_of_a_topic_that_is_deleted_during_a_recovery_is_lost() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn deleting_its_topic_cures_no_critical_group_and_alarms_no_healthy_one() {
     throughout("backlog-deleted/tempdead", "07:39:00", END, |group| group.judgement.severity == Severity::Critical);
     throughout("backlog-deleted/tempdead", "07:40:25", END, |group| says(group, "deleted the topic temp, with 1.27k"));

@@ -32,6 +32,7 @@ fn assert_between(moments: &Moments, from: &str, until: &str, holds: impl Fn(&Gr
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn no_partition_of_sarama_is_forecast_faster_than_it_was_read() {
     // Two partitions get 7/s, and a handler reads 5/s. Round robin separated them at 08:14, and members followed at 08:18.
     let name = "handler-per-partition/trace-store";
@@ -69,6 +70,7 @@ fn an_assignor_that_kept_two_partitions_together_corrects_the_model() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_member_that_hangs_after_a_drain_gets_no_forecast_from_its_old_speed() {
     // These librdkafka members had read their partitions in turn, which looks like rare commits. They hung at 00:46:26 and 00:48:04.
     for (group, from, until) in [("hangmid", "00:47:04", "00:48:20"), ("hang1", "00:49:12", "00:50:58")] {

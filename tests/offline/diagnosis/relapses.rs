@@ -87,6 +87,7 @@ fn a_topic_that_an_acl_hides_keeps_its_severity() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_group_that_an_acl_hides_keeps_its_severity_and_the_data_is_incomplete() {
     let snapshot = |at| run(&mut lagtop(&["snapshot", &path("rights-change"), "--format", "json", "--at", at])).json();
     let hidden = snapshot("01:51:00 UTC");

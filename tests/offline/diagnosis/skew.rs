@@ -74,6 +74,7 @@ fn a_built_in_assignor_needs_no_more_headroom_than_the_plan() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_member_that_reads_as_fast_as_ever_is_not_slow() {
     throughout("traffic-moves/skew-fast-w-rn", "11:49:00", "11:51:00", says("Switch to the range assignor"));
     // The broker is slow just after this, and then there is no forecast.

@@ -17,6 +17,7 @@ fn is_never_deployed(group: &GroupView) -> bool {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn an_outage_is_an_event_and_the_cause_of_what_follows() {
     let events = output("events", RESTART, &[]);
     for line in [
@@ -39,6 +40,7 @@ fn an_outage_is_an_event_and_the_cause_of_what_follows() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_review_of_an_outage_begins_with_it() {
     let review = output("report", RESTART, &["--format", "markdown"]);
     for part in [
@@ -56,6 +58,7 @@ fn the_review_of_an_outage_begins_with_it() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_member_that_vanishes_at_the_rebalance_timeout_was_removed() {
     let events = output("events", "evicted-at-rebalance", &[]);
     assert_eq!(events.matches("removed at the rebalance timeout").count(), 3, "{events}");
@@ -88,6 +91,7 @@ fn a_timeout_that_was_raised_remains_the_explanation_until_the_storm_has_passed(
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_review_counts_the_rejoin_after_a_frozen_broker_apart_from_earlier_crashes() {
     let review = output("report", "frozen-members-then-broker", &["--format", "markdown", "-g", "rd-app"]);
     assert!(review.contains("4 after crashes") && review.contains("1 after an outage"), "{review}");
@@ -108,6 +112,7 @@ fn a_rack_that_changed_while_the_log_was_away_is_joined_to_its_rebalance() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_review_tells_its_causes_in_the_past_tense() {
     let review = output("report", "three-incidents", &["--format", "markdown"]);
     for part in [

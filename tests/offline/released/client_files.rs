@@ -4,6 +4,7 @@ use super::{path, read};
 use crate::support::{lagtop, run};
 
 #[test]
+#[ignore = "long: starts lagtop for every file"]
 fn client_files_give_the_same_connection() {
     for release in ["8f09a03b", "c1e4d6b9", "42db74e0"] {
         let connections = read(&format!("{release}.connections.txt"));

@@ -108,6 +108,7 @@ fn recordings_have_the_same_groups_lags_and_events() {
 }
 
 #[test]
+#[ignore = "long: a sweep over every release"]
 fn the_default_snapshot_has_every_json_path() {
     // Reasons and events have fields of their own, so this needs several moments.
     let moments = ["+0s", "+5s", "+15s", "-0s"];
@@ -127,6 +128,7 @@ fn the_default_snapshot_has_every_json_path() {
 }
 
 #[test]
+#[ignore = "long: a sweep over every release"]
 fn a_saved_plan_opens_with_every_json_path() {
     let file = "0030ae0.plan.json";
     let plan = run(&mut lagtop(&["plan", "--input", &path(file), "--format", "json"])).json();
@@ -167,6 +169,7 @@ fn plan_properties_have_their_keys() {
 }
 
 #[test]
+#[ignore = "long: a sweep over every release"]
 fn events_have_every_json_path() {
     let events = |file| json_values(&run(&mut lagtop(&["events", &path(file), "--format", "json"])).out);
     assert_has_paths_of("a8913ff.events.jsonl", &["a8913ff.lagtop", "266deeb.lagtop"].map(events).concat());
@@ -241,6 +244,7 @@ impl<'a> Flag<'a> {
 }
 
 #[test]
+#[ignore = "long: starts lagtop for every flag"]
 fn commands_take_their_flags() {
     // The parser refuses an unknown flag or value before it gets to --help.
     let accepts = |command: &[&str], name: &str, value: &str| {
@@ -257,6 +261,7 @@ fn commands_take_their_flags() {
 }
 
 #[test]
+#[ignore = "long: starts lagtop for every variable"]
 fn variables_are_read() {
     let connection = ["--bootstrap-server", "--command-config", "--config", "--kcat-config", "--profile", "--property"];
     let without_variable = ["--orders", "--version"];

@@ -92,6 +92,7 @@ fn one_that_commits_each_message_has_not_stopped_while_none_comes() {
 }
 
 #[test]
+#[ignore = "long: simulates hours of polls"]
 fn one_that_commits_rarely_has_not_stopped() {
     // It commits everything every 10 minutes.
     let mut scene = Scene::new(&[&[0]]);

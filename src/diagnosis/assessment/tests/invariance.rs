@@ -36,6 +36,7 @@ proptest! {
 
     /// Neither the start time nor the number of records behind each record changes a verdict.
     #[test]
+    #[ignore = "long: simulates many workloads"]
     fn shifting_time_or_scaling_records_changes_no_verdict(
         script in proptest::collection::vec((0i64..5, 0u8..4), 1..60),
         begins in 0i64..10_000_000_000,

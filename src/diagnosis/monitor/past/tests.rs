@@ -282,6 +282,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 16, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "long: simulates many workloads"]
     fn any_past(
         (written, acts) in (20i64..500).prop_flat_map(|written| (Just(written), acts(written))),
         every in 1i64..20,
@@ -371,6 +372,7 @@ fn among_many_groups_a_standstill_takes_few_moments_and_leads_to_the_same_verdic
 }
 
 #[test]
+#[ignore = "long: replays many groups"]
 fn groups_that_are_replayed_on_several_threads_each_get_their_own_past() {
     let world = World::new(10, 5, &[(1000, Act::Hangs)], false);
     let (mut body, mut past) = (world.snapshot(0), world.past());

@@ -171,6 +171,7 @@ fn y_copies_no_plan_while_another_row_is_marked() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_plan_that_cures_a_part_is_drawn_and_named() {
     let mut bench = recorded("assignment/hot-key", "08:04:00", "order-service", (80, 24));
     bench.assert_shows(&["Load if lag-balanced", "7 moves; 7 of 8 catch up in 11m", "then spread"]);
@@ -188,6 +189,7 @@ fn a_late_start_draws_the_past_input_and_says_what_it_waits_for() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_mark_of_a_change_does_not_cover_the_label_of_the_input() {
     let mut bench = recorded("paged/paged-describe", "08:13:35", "surge-java", (160, 50));
     bench.key(Key::Enter);

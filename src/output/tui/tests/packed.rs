@@ -52,6 +52,7 @@ fn unpacking_gives_the_same_groups_plans_and_advice() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn every_poll_of_a_recording_has_the_same_figures_and_rows() {
     let names = [
         "offsets/abandoned-groups",

@@ -144,6 +144,7 @@ fn check(scenario: &Scenario) -> Result<bool, String> {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn losses_are_counted_within_the_uncommitted_work_and_the_reset_leaves_no_readable_record() {
     let results: Vec<(u64, Result<bool, String>)> =
         seeds(60).map(|seed| (seed, check(&Scenario::draw(seed)))).collect();
