@@ -160,7 +160,10 @@ pub(in crate::diagnosis::verdict) fn judge_partition_lag(signs: &PartitionSigns)
     // A lower bound on the age shows nothing, so OK needs the age itself or an estimate. That estimate assumes that the
     // consumer has kept pace with the input. It says little until the commit has moved, and nothing while the lag rises.
     let has_seen_progress = signs.commit.watched >= SHORTEST && signs.commit.moves && !rising;
-    if matches!(time, TimeLag::Known { .. }) || (estimate.is_some() && has_seen_progress) {
+    // It also assumes that the input was as high before the start. One burst in the first 10 s can make the records of
+    // three minutes look like those of 30 s, so lagtop must have seen at least half of the time that it estimates.
+    let is_mostly_watched = estimate.is_some_and(|estimate| estimate / 2 <= signs.commit.watched);
+    if matches!(time, TimeLag::Known { .. }) || (is_mostly_watched && has_seen_progress) {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::Within { time, estimate, threshold: longest });
     }
     watched_too_briefly_finding(signs.commit.watched)
