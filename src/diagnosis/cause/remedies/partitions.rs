@@ -66,8 +66,10 @@ pub(in crate::diagnosis::cause) fn hot_partition(case: &Case<'_>) -> Option<Foun
     let (input, total) = (hot.produce_rate()?, compared().filter_map(PartitionView::produce_rate).sum::<f64>());
     let stands_out = input * (compared().count() - 1) as f64 > HOT_PARTITION_INPUT_FACTOR * (total - input);
     let share = hot.lag.readable()? as f64 / totals.lag.max(1) as f64;
-    // New keys or partitions cannot be undone, so this advice needs real trouble and an exact lag.
-    let is_certain = case.judgement.severity <= Severity::Warn && !totals.at_least() && !totals.at_most();
+    // New keys or partitions cannot be undone, so this advice needs real trouble. Through a slow broker, every lag is an
+    // upper bound, and only the age of the records shows that the backlog exists.
+    let has_real_backlog = !totals.at_most() || case.has_old_backlog(hot);
+    let is_certain = case.judgement.severity <= Severity::Warn && !totals.at_least() && has_real_backlog;
     if !stands_out || share < HOT_LAG_SHARE || !is_certain {
         return None;
     }
