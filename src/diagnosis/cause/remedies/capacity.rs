@@ -164,6 +164,9 @@ pub(in crate::diagnosis::cause) fn advise_restoring_lost_members(case: &Case<'_>
     }
     let loss = case.member_loss_event();
     let TimelineEventKind::Members { change, .. } = &loss?.kind else { return None };
+    // If lagtop starts during a rollout, it first sees extra members. Only a number at which it has measured the group's
+    // throughput is known to be the usual one.
+    change.before?;
     // Members that went are no reason for the others to read at half their speed.
     let have_slowed = case.member_speeds.lagging_owners().next().is_some()
         && case.member_speeds.lagging_owners().all(OwnerRates::has_slowed);
