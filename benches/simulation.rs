@@ -190,6 +190,11 @@ fn witness(first: u64, count: u64) {
         sum(|run| run.unwitnessed_steps.len()),
         sum(|run| run.costly_steps.len()),
     );
+    row(
+        "those of them that name the true fault",
+        sum(|run| run.right_unwitnessed_steps),
+        sum(|run| run.unwitnessed_steps.len()),
+    );
     println!();
     for run in all.iter().filter(|run| !run.false_oks.is_empty() || !run.unwitnessed_steps.is_empty()) {
         println!("- {run}");

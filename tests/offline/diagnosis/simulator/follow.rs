@@ -44,7 +44,7 @@ fn name<'a>(advice: &'a Advice, name: &str) -> Option<&'a str> {
 }
 
 /// The remedies that name the cause of a fault.
-fn true_causes(workload: &Workload, fault: Fault) -> &'static [&'static str] {
+pub(super) fn true_causes(workload: &Workload, fault: Fault) -> &'static [&'static str] {
     let slowest = workload.simulation.consumers.iter().map(|it| it.capacity).fold(f64::MAX, f64::min);
     let is_hot = (0..workload.simulation.logs.len()).any(|partition| workload.load(partition) > slowest);
     match fault {

@@ -10,6 +10,7 @@ use lagtop::model::{At, Past, Snapshot};
 use lagtop::monitor::Monitor;
 use lagtop::monitor::view::GroupView;
 
+use super::follow::true_causes;
 use super::observer::EPOCH;
 use super::workload::{Fault, Workload};
 use super::{Observer, Simulation};
@@ -59,6 +60,8 @@ pub(crate) struct Comparison {
     pub costly_steps: Vec<&'static str>,
     /// Those of them that the witness never gave.
     pub unwitnessed_steps: Vec<&'static str>,
+    /// How many of those name the simulated fault all the same.
+    pub right_unwitnessed_steps: usize,
 }
 
 impl Comparison {
@@ -97,16 +100,26 @@ impl Comparison {
                 false_oks.push(now);
             }
         }
-        let unwitnessed_steps = costly_steps.iter().copied().filter(|step| !known_steps.contains(step)).collect();
-        Self { seed, fault: workload.faults[0].fault, handicaps, false_oks, costly_steps, unwitnessed_steps }
+        let unwitnessed_steps: Vec<_> =
+            costly_steps.iter().copied().filter(|step| !known_steps.contains(step)).collect();
+        let fault = workload.faults[0].fault;
+        let causes = true_causes(&workload, fault);
+        let right_unwitnessed_steps = unwitnessed_steps.iter().filter(|step| causes.contains(step)).count();
+        Self { seed, fault, handicaps, false_oks, costly_steps, unwitnessed_steps, right_unwitnessed_steps }
     }
 }
 
 impl fmt::Display for Comparison {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { seed, fault, handicaps, false_oks, unwitnessed_steps: steps, .. } = self;
+        let Self {
+            seed, fault, handicaps, false_oks, unwitnessed_steps: steps, right_unwitnessed_steps: right, ..
+        } = self;
         let kinds: BTreeSet<_> = steps.iter().collect();
-        write!(f, "seed {seed}, {fault:?}, {handicaps:?}: false OK at {false_oks:?}, {} of {kinds:?}", steps.len())
+        write!(
+            f,
+            "seed {seed}, {fault:?}, {handicaps:?}: false OK at {false_oks:?}, {} of {kinds:?}, {right} right",
+            steps.len()
+        )
     }
 }
 
