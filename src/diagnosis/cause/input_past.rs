@@ -7,9 +7,9 @@
 use std::time::Duration;
 
 use super::lag_rise::LagRise;
+use crate::diagnosis::evidence::LogHistory;
 use crate::diagnosis::evidence::logs::LogHistories;
-use crate::diagnosis::evidence::{LogHistory, TimeLag};
-use crate::diagnosis::tuning::{COMMIT_GRACE, COMPLETE, RATE_RISE_FACTOR, RELATIVE_RATE_NOISE};
+use crate::diagnosis::tuning::{COMMIT_GRACE, COMPLETE, RELATIVE_RATE_NOISE};
 use crate::diagnosis::view::{GroupView, MemberView, ObservedGroup, PartitionView};
 use crate::model::figures::rate;
 use crate::model::input_rise::InputRise;
@@ -28,7 +28,6 @@ pub(crate) struct InputPast {
     /// The records per second in each [`INPUT_CHART_STEP`] before `until`, newest first.
     pub rates: Box<[f32]>,
     pub until: At,
-    /// Empty if the coordinator log gave the past commits, which show more.
     members: Box<[(Name, MemberPast)]>,
 }
 
@@ -37,9 +36,13 @@ pub(crate) struct InputPast {
 pub(super) struct MemberPast {
     /// They must have been read at this many records per second, or faster, for some time.
     pub proven_throughput: f64,
-    pub has_input_risen: bool,
-    /// Whether their input is known to have been about as high before their oldest unread record arrived.
-    pub had_same_input_before_backlog: bool,
+    /// The records per second that they received before their input rose. `None` if no rise is known.
+    pub input_before_rise: Option<f64>,
+    /// Their mean input per second in the time `known_for`.
+    pub mean_input: f64,
+    pub known_for: Duration,
+    /// Whether that time reaches back to when the topic was new.
+    pub has_first_records: bool,
 }
 
 impl InputPast {
@@ -57,18 +60,18 @@ impl InputPast {
         let all = SummedLogs::of(group.partitions.iter(), logs, now)?;
         let of_member = |member: &MemberView| {
             let rows = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
-            let own = SummedLogs::of(rows.clone(), logs, now)?;
-            let has_input_risen = own.rise(started).is_some();
-            let backlog_age = TimeLag::longest(rows.map(|row| row.time_lag)).known();
+            let own = SummedLogs::of(rows, logs, now)?;
+            let ((from, first_end), (until, last_end)) = (*own.ends.first()?, *own.ends.last()?);
+            let known_for = until.since(from);
             let past = MemberPast {
                 proven_throughput: own.least_throughput_to_reach_commits(now),
-                has_input_risen,
-                had_same_input_before_backlog: !has_input_risen
-                    && backlog_age.is_some_and(|age| own.had_same_input_before(now.minus(age))),
+                input_before_rise: own.rise(started).map(|rise| rise.before),
+                mean_input: last_end.saturating_sub(first_end) as f64 / known_for.max(COMPLETE).as_secs_f64(),
+                known_for,
+                has_first_records: own.has_first_records,
             };
             Some((member.id.clone(), past))
         };
-        let members = if group.lived_since.is_some() { &[] } else { members };
         Some(Self {
             rise: all.rise(started).filter(|_| all.has_all_input),
             rates: all.chart_rates(now),
@@ -97,6 +100,8 @@ struct SummedLogs<'a> {
     logs: Vec<&'a LogHistory>,
     /// Whether the logs that were left out receive next to nothing.
     has_all_input: bool,
+    /// Whether the known past reaches back to when the topic was new.
+    has_first_records: bool,
     committed: i64,
     /// Their summed end offsets, oldest first, at the times at which the log with the largest lag was sampled.
     ends: Vec<(At, i64)>,
@@ -130,7 +135,8 @@ impl<'a> SummedLogs<'a> {
         let began = largest.write_time_of(0).and_then(|written| written.earliest);
         let times: Vec<At> = largest.sample_times().filter(|at| *at >= known_since && Some(*at) >= began).collect();
         let ends = summed_ends(&logs, &times);
-        (now.since(known_since) >= COMPLETE).then_some(Self { logs, has_all_input, committed, ends })
+        let has_first_records = began >= Some(known_since);
+        (now.since(known_since) >= COMPLETE).then_some(Self { logs, has_all_input, has_first_records, committed, ends })
     }
 
     /// The records per second in each step of the chart that the logs are known for, newest first.
@@ -144,17 +150,6 @@ impl<'a> SummedLogs<'a> {
 
     fn rise(&self, started: Wall) -> Option<InputRise> {
         InputRise::find(&self.ends.iter().map(|(at, end)| (started.at(*at), *end)).collect::<Vec<_>>())
-    }
-
-    /// Whether the logs grew as fast in the known time before `at`, which must be a minute or more, as they did since.
-    fn had_same_input_before(&self, at: At) -> bool {
-        let rate = |ends: &[(At, i64)]| {
-            let ((from, first), (until, last)) = (*ends.first()?, *ends.last()?);
-            (until.since(from) >= COMPLETE).then(|| last.saturating_sub(first) as f64 / until.since(from).as_secs_f64())
-        };
-        let later = self.ends.partition_point(|(time, _)| *time <= at);
-        let rates = rate(&self.ends[..later]).zip(rate(&self.ends[later.saturating_sub(1)..]));
-        rates.is_some_and(|(before, since)| since <= RATE_RISE_FACTOR * before)
     }
 
     fn least_throughput_to_reach_commits(&self, now: At) -> f64 {

@@ -169,6 +169,8 @@ pub struct Found {
     /// The diagnosis from before the last rebalance, if it still holds. It is set only when the advice is to wait after
     /// that rebalance.
     cause_before_rebalance: Option<Box<Advice>>,
+    /// The step is a check, and the text goes on with the cure of an overload, in case the check finds nothing.
+    is_check_before_cure: bool,
     /// The advice does not explain the group's current trouble, so it is listed last.
     is_secondary: bool,
     /// The advice would only make a harmless deployment cheaper, so the summary leaves it to the details page.
@@ -239,7 +241,9 @@ impl Advice {
             partitions::HOT_PARTITION,
         ];
         let is_own_cause = self.cause_provenance().is_some_and(|provenance| provenance != CauseProvenance::Shared);
-        is_own_cause && !compatible_with_scaling.iter().any(|remedy| self.is_from_remedy(remedy))
+        is_own_cause
+            && !self.found.is_check_before_cure
+            && !compatible_with_scaling.iter().any(|remedy| self.is_from_remedy(remedy))
     }
 
     /// Whether the advice names a cause that would remain under any other assignment. Advice to wait and an unknown

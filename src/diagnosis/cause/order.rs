@@ -5,7 +5,7 @@
 use super::disturbance::{did_bottleneck_join_before_rebalance, may_be_rolling_out, pending_disturbance};
 use super::remedies::{
     assignment, capacity, checking, departures, late_start, losses, members, observed, offsets, own_limit, partitions,
-    producers, restarted, retention, shared, slowness, stop_timing, stopped, unexplained, waiting,
+    producers, restarted, retention, shared, slowness, stop_timing, stopped, unexplained, unproven_load, waiting,
 };
 use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind};
 use crate::diagnosis::plan::PlannedChange;
@@ -75,8 +75,8 @@ const INFERRED_CAUSES: &[RemedyWithDetector] = &[
     (&unexplained::WHERE_TO_LOOK, unexplained::sole_lagging_member_not_committing),
 ];
 
-/// Causes for members that consume, but too slowly. They are tried after [`INFERRED_CAUSES`].
-const SLOWNESS_CAUSES: &[RemedyWithDetector] = &[
+/// Causes for members that have become slower or fewer. They are tried after [`INFERRED_CAUSES`].
+const SLOWDOWN_CAUSES: &[RemedyWithDetector] = &[
     // First what more members would not cure, unless members were seen to go.
     (&slowness::SHARED_BOTTLENECK, slowness::advise_on_ineffective_scale_out),
     (&capacity::MORE_MEMBERS, capacity::advise_restoring_lost_members),
@@ -89,11 +89,14 @@ const SLOWNESS_CAUSES: &[RemedyWithDetector] = &[
     (&slowness::SHARED_BOTTLENECK, late_start::group_reads_less),
     (&unexplained::WHERE_TO_LOOK, late_start::member_reads_less),
     (&unexplained::WHERE_TO_LOOK, unexplained::overload_or_slowdown),
+];
+
+/// Causes for members that receive more than they can read. They are tried after [`SLOWDOWN_CAUSES`].
+const OVERLOAD_CAUSES: &[RemedyWithDetector] = &[
     (&partitions::HOT_PARTITION, own_limit::partition_at_its_throughput_limit),
     (&partitions::HOT_PARTITION, partitions::hot_partition),
     (&unexplained::WHERE_TO_LOOK, unexplained::advise_on_unknown_reset_policy),
-    (&unexplained::WHERE_TO_LOOK, late_start::behind_under_level_input),
-    // An overload, with the cheapest cure first.
+    // The cheapest cure comes first.
     (&assignment::SKEWED_LAG, assignment::skewed_lag),
     (&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members_in_overload),
     (&assignment::SKEWED_LAG, capacity::more_members_against_skew),
@@ -206,7 +209,7 @@ impl Case<'_> {
         }
         let mut step = match pending_disturbance(self) {
             Some(_) => infer(REMEDIES_SOON_AFTER_DISTURBANCE)?,
-            None => infer(INFERRED_CAUSES).or_else(|| infer(SLOWNESS_CAUSES))?,
+            None => infer(INFERRED_CAUSES).or_else(|| self.cause_of_slowness())?,
         };
         if !step.is_from_remedy(&checking::AWAIT_EFFECT)
             || self.member_with_new_pace().is_some()
@@ -219,7 +222,7 @@ impl Case<'_> {
         let lasting =
             [assignment::SKEWED_LAG, capacity::MORE_MEMBERS, partitions::HOT_PARTITION, slowness::SLOW_MEMBER];
         let Some(cause) =
-            infer(SLOWNESS_CAUSES).filter(|cause| lasting.iter().any(|remedy| cause.is_from_remedy(remedy)))
+            self.cause_of_slowness().filter(|cause| lasting.iter().any(|remedy| cause.is_from_remedy(remedy)))
         else {
             return Some(step);
         };
@@ -229,6 +232,17 @@ impl Case<'_> {
         step.found = step.found.with_figure("cause", &Name::new(cause.remedy));
         step.found.cause_before_rebalance = Some(Box::new(cause));
         Some(step)
+    }
+
+    fn cause_of_slowness(&self) -> Option<Advice> {
+        let infer = |candidates| self.first_applicable_cause(candidates, CauseProvenance::Inferred);
+        infer(SLOWDOWN_CAUSES).or_else(|| {
+            let cause = infer(OVERLOAD_CAUSES)?;
+            let is_costly = [partitions::HOT_PARTITION, assignment::SKEWED_LAG, capacity::MORE_MEMBERS]
+                .iter()
+                .any(|remedy| cause.is_from_remedy(remedy));
+            Some(if is_costly { unproven_load::check_before_cure(self, cause) } else { cause })
+        })
     }
 
     fn first_applicable_cause(&self, candidates: &[RemedyWithDetector], provenance: CauseProvenance) -> Option<Advice> {

@@ -30,6 +30,7 @@ mod simulator;
 mod skew;
 mod stops;
 mod turnover;
+mod unproven_load;
 mod workloads;
 
 use lagtop::health::{Drain, Judgement};

@@ -6,7 +6,7 @@ use super::capacity::MORE_MEMBERS;
 use super::departures::LONG_BATCH;
 use super::slowness::{SHARED_BOTTLENECK, SLOW_MEMBER};
 use super::stopped::SILENT_MEMBERS;
-use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange, is_overloaded};
+use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange};
 use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::{AGE_MARGIN, RATE_RISE_FACTOR, SHORTEST};
@@ -79,10 +79,14 @@ pub(in crate::diagnosis::cause) fn silent_since_start(case: &Case<'_>) -> Option
 /// The least that the late members' partitions were once read at, and their present speed, if that is clearly lower.
 /// Also returns whether their input has risen.
 fn proven_fall(case: &Case<'_>) -> Option<(RateChange, bool)> {
+    // The coordinator log has given the past commits, which show more.
+    if case.lived_since.is_some() {
+        return None;
+    }
     let (mut fall, mut highest_speed, mut has_input_risen) = (RateChange { before: 0.0, now: 0.0 }, 0.0, false);
     for member in case.member_speeds.lagging_owners().map(|owner| owner.member_index) {
         let past = case.input_past()?.of_member(&case.members[member].id)?;
-        has_input_risen |= past.has_input_risen;
+        has_input_risen |= past.input_before_rise.is_some();
         if let Some(range) = case.speed_measurement(member).range {
             fall.before += past.proven_throughput;
             fall.now += range.middle();
@@ -137,28 +141,5 @@ pub(in crate::diagnosis::cause) fn member_reads_less(case: &Case<'_>) -> Option<
         Found::from_cause_and_action(why, action)
             .with_names_to_shorten([&label])
             .with_cause_and_alternative(&SLOW_MEMBER, &SHARED_BOTTLENECK),
-    )
-}
-
-/// All members are behind, although their input has been level since before that began. So they once kept up, unless they
-/// have always been too few. That much is no reason to multiply them, before the database is checked.
-pub(in crate::diagnosis::cause) fn behind_under_level_input(case: &Case<'_>) -> Option<Found> {
-    let owners = &case.member_speeds.owner_rates;
-    let is_level = |owner: &OwnerRates| {
-        let past = case.input_past().and_then(|past| past.of_member(&case.members[owner.member_index].id));
-        owner.is_behind && past.is_some_and(|past| past.had_same_input_before_backlog)
-    };
-    let is_unexplained =
-        case.incident()?.or_earlier && case.changes.is_empty() && case.produce_rate_rise_event().is_none();
-    if !is_unexplained || !is_overloaded(case) || !owners.iter().all(is_level) {
-        return None;
-    }
-    let why = "Its input was as high before these records arrived, so it may have become slower".to_owned();
-    let action = "Check the database or API behind the group, and whether members are missing";
-    let found = case.with_quota_hint(Found::from_cause_and_action(why, action));
-    Some(
-        found
-            .with_appended_sentence("If those are fine, add members.")
-            .with_cause_and_alternative(&SHARED_BOTTLENECK, &MORE_MEMBERS),
     )
 }

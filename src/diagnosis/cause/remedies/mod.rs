@@ -21,4 +21,5 @@ pub(crate) mod slowness;
 pub(crate) mod stop_timing;
 pub(crate) mod stopped;
 pub(crate) mod unexplained;
+pub(super) mod unproven_load;
 pub(crate) mod waiting;

@@ -1,0 +1,117 @@
+//! Puts a check before the cure of an overload, if lagtop has not seen how the overload began.
+//!
+//! Members that receive 400 records a second and read 300 look the same whether their input rose from 200, or their
+//! database slowed them down from 500. More members or new keys cure only the first. So those steps need evidence that
+//! the load is at fault, and a lack of evidence for a slowdown is none.
+
+use std::time::Duration;
+
+use super::slowness::SHARED_BOTTLENECK;
+use super::unexplained::WHERE_TO_LOOK;
+use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange};
+use crate::diagnosis::cause::input_past::MemberPast;
+use crate::diagnosis::cause::{Advice, Case, CauseProvenance, Found};
+use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::tuning::{COMPLETE, PATIENCE, RATE_RISE_FACTOR};
+use crate::model::Name;
+use crate::model::figures::rate;
+
+/// A shorter past may lie wholly within the incident, and then says nothing about the group's usual state.
+const MIN_LONG_PAST: Duration = Duration::from_secs(30 * 60);
+/// A commit leaves out the batch in progress. In a past of fewer batches, that would hide a fall.
+const MIN_BATCHES_IN_PAST: u32 = 20;
+
+/// Why the members may have slowed down.
+enum Doubt {
+    /// Their partitions were probably read faster before.
+    Fall(RateChange),
+    /// lagtop has hardly seen them keep up, and nothing shows why they no longer do.
+    UnknownPast,
+}
+
+/// Returns `cure` if the load is shown to be at fault, and else a check that names `cure` as the step after it.
+pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, cure: Advice) -> Advice {
+    let why = match doubt_about_load(case) {
+        None => return cure,
+        Some(Doubt::Fall(RateChange { before, now })) => {
+            format!("Late members read {}, and probably once read {}", rate(now), rate(before))
+        }
+        Some(Doubt::UnknownPast) => "No rise of its input is known, nor its usual speed".to_owned(),
+    };
+    let check = case
+        .with_quota_hint(Found::from_cause_and_action(why, "Check the database, recent deployments and lost members"))
+        .with_appended_sentence(&format!("If it is as fast as ever: {}", cure.text()))
+        .with_figure("cause", &Name::new(SHARED_BOTTLENECK.name))
+        .with_figure("alternative", &Name::new(cure.remedy));
+    // The forecasts rest on the present speeds, so the cure's option stays marked and its plan stays on the screen.
+    let found = Found {
+        names_to_shorten: cure.found.names_to_shorten,
+        advised_option: cure.found.advised_option,
+        cause_provenance: Some(CauseProvenance::Unknown),
+        is_check_before_cure: true,
+        ..check
+    };
+    Advice { remedy: WHERE_TO_LOOK.name, source: WHERE_TO_LOOK.source, found }
+}
+
+fn doubt_about_load(case: &Case<'_>) -> Option<Doubt> {
+    let incident = case.incident()?;
+    let incident_age = case.context.monotonic_now.since(incident.began);
+    // A member that gains on its backlog is fast enough, whatever made that backlog.
+    let gains = |owner: &OwnerRates| owner.consume_rate_under_backlog > Some(owner.produce_rate);
+    let losing: Vec<&OwnerRates> = case.member_speeds.lagging_owners().filter(|owner| !gains(owner)).collect();
+    // A job that commits without members, as Flink does, shows only whether it gains as a whole.
+    let is_gaining = if case.commits_without_members() {
+        matches!(case.forecast.drain_time, Drain::In(_))
+    } else {
+        losing.is_empty()
+    };
+    // A scale-out is a better test than any past, and one that has not helped has a remedy of its own.
+    if is_gaining || case.last_scale_out().is_some() {
+        return None;
+    }
+    let with_past: Vec<(f64, MemberPast)> =
+        losing.iter().filter_map(|owner| owner.consume_rate_under_backlog.zip(past_of(case, owner))).collect();
+    // Most groups keep up with their input until it rises.
+    let earlier_speed = |past: &MemberPast| past.proven_throughput.max(past.input_before_rise.unwrap_or(0.0));
+    let speeds = RateChange {
+        before: with_past.iter().map(|(_, past)| earlier_speed(past)).sum(),
+        now: with_past.iter().map(|(speed, _)| speed).sum(),
+    };
+    if speeds.before > RATE_RISE_FACTOR * speeds.now {
+        return Some(Doubt::Fall(speeds));
+    }
+    let has_input_risen =
+        case.produce_rate_rise_event().is_some() || with_past.iter().any(|(_, past)| past.input_before_rise.is_some());
+    let is_load_at_fault = has_input_risen
+        // Other members have room for the load, whether or not the group was faster once.
+        || case.is_unevenly_assigned()
+        // lagtop's own polls are a past like any other.
+        || incident_age >= MIN_LONG_PAST
+        || losing.iter().any(|owner| has_never_kept_up(case, owner));
+    // Records take minutes to become late, so a group that is OK at lagtop's start may have slowed before it.
+    let was_seen_keeping_up =
+        !incident.or_earlier && case.partitions.iter().any(|row| row.signs.watched >= incident_age + PATIENCE);
+    (!was_seen_keeping_up && !is_load_at_fault).then_some(Doubt::UnknownPast)
+}
+
+fn past_of(case: &Case<'_>, owner: &OwnerRates) -> Option<MemberPast> {
+    case.input_past()?.of_member(&case.members[owner.member_index].id)
+}
+
+/// Whether the member's partitions have received too much for as long as matters, given that no fall is proven.
+fn has_never_kept_up(case: &Case<'_>, owner: &OwnerRates) -> bool {
+    let Some(speed) = owner.consume_rate_under_backlog else { return false };
+    let Some(past) = past_of(case, owner) else { return has_only_just_begun(case, owner.member_index, speed) };
+    let batch_time = case.batch_time(owner.member_index).unwrap_or_default();
+    let is_whole_life = past.has_first_records && past.known_for >= MIN_BATCHES_IN_PAST * batch_time;
+    past.mean_input > speed && (is_whole_life || past.known_for >= MIN_LONG_PAST)
+}
+
+/// Whether the member has read nearly everything up to its commits while lagtop watched. A topic that new has no past.
+fn has_only_just_begun(case: &Case<'_>, member: usize, speed: f64) -> bool {
+    let rows = case.partitions_of(member);
+    let read: f64 = rows.clone().filter_map(|row| row.commit).map(|offset| offset as f64).sum();
+    let watched = rows.map(|row| row.signs.watched).max().unwrap_or_default();
+    read <= RATE_RISE_FACTOR * speed * (watched + COMPLETE).as_secs_f64()
+}

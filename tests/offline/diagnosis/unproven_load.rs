@@ -1,0 +1,147 @@
+//! Three members receive 40 records a second each and read 25, and lagtop starts late without the coordinator log. Only
+//! the past shows whether they need help or have become slower.
+
+use std::sync::Arc;
+
+use fastrand::Rng;
+use lagtop::monitor::view::GroupView;
+
+use super::late_start::is_first_step;
+use super::simulator::witness::Comparison;
+use super::simulator::{CommitStyle, Simulation};
+
+const INPUT: f64 = 40.0;
+const SPEED: f64 = 25.0;
+
+fn group(speed: f64, input: f64) -> Simulation {
+    let mut simulation = Simulation::of(Rng::with_seed(1), vec![speed; 3], 12, input);
+    (simulation.style, simulation.reads_log) = (CommitStyle::All(5), false);
+    simulation
+}
+
+/// The group has kept up for over an hour, and its input has now been too much for five minutes.
+fn after_input_rose() -> Simulation {
+    let mut simulation = group(SPEED, 15.0);
+    simulation.run(4000);
+    simulation.input = INPUT;
+    simulation.run(300);
+    simulation
+}
+
+/// The group has kept up for over an hour, and all members have now been too slow for `seconds`.
+fn after_slowdown(seconds: i64) -> Simulation {
+    let mut simulation = group(2.0 * INPUT, INPUT);
+    simulation.run(4000);
+    simulation.consumers.iter_mut().for_each(|consumer| consumer.capacity = SPEED);
+    simulation.run(seconds);
+    simulation
+}
+
+fn first_text(group: &GroupView) -> &str {
+    group.advice().first().map_or("", |advice| advice.text())
+}
+
+fn is_told_to_check_first(group: &GroupView) -> bool {
+    is_first_step(group, "where_to_look") && first_text(group).contains("Check the database, recent deployments")
+}
+
+fn assert_no_cure_for_load(polls: &[Arc<GroupView>]) {
+    for group in polls {
+        let is_cure = ["more_members", "skewed_lag", "hot_partition"].iter().any(|cure| is_first_step(group, cure));
+        assert!(!is_cure, "{}", first_text(group));
+    }
+}
+
+#[test]
+fn without_a_past_a_rise_and_a_slowdown_get_the_same_check_and_then_the_cure() {
+    for mut simulation in [after_input_rose(), after_slowdown(300)] {
+        simulation.observer.lacks_history = true;
+        let polls = simulation.watch(180);
+        assert_no_cure_for_load(&polls);
+        let last = polls.last().expect("a poll");
+        assert!(is_told_to_check_first(last), "{}", first_text(last));
+        assert!(first_text(last).contains("If it is as fast as ever: Scale from 3 to "), "{}", first_text(last));
+        let outcome = lagtop::report::Outcome::of_past(simulation.observer.monitor.view());
+        let json = serde_json::to_value(lagtop::report::json::snapshot(&outcome)).expect("JSON");
+        let options = json["groups"][0]["all_options"].as_array().expect("options");
+        assert!(options.iter().any(|option| option["outcome"] == "in_time"), "{options:?}");
+    }
+}
+
+#[test]
+fn a_job_without_members_gets_the_check_unless_its_input_rose() {
+    for (mut simulation, has_input_risen) in [(after_slowdown(300), false), (after_input_rose(), true)] {
+        simulation.standalone = true;
+        let polls = simulation.watch(180);
+        let last = polls.last().expect("a poll");
+        assert!(first_text(last).contains("Raise the job's parallelism"), "{}", first_text(last));
+        assert_eq!(is_told_to_check_first(last), !has_input_risen, "{}", first_text(last));
+    }
+}
+
+#[test]
+fn a_rise_that_timestamps_show_gets_the_cure_at_once() {
+    let polls = after_input_rose().watch(60);
+    assert!(!polls.iter().any(|group| is_told_to_check_first(group)));
+    assert!(is_first_step(polls.last().expect("a poll"), "more_members"));
+}
+
+#[test]
+fn a_group_that_is_still_ok_at_the_start_may_have_slowed_before_it() {
+    let mut simulation = after_slowdown(20);
+    simulation.observer.lacks_history = true;
+    let polls = simulation.watch(360);
+    assert_no_cure_for_load(&polls);
+    assert!(is_told_to_check_first(polls.last().expect("a poll")));
+}
+
+#[test]
+fn a_group_that_has_not_kept_up_for_an_hour_gets_the_cure() {
+    let mut simulation = group(SPEED, INPUT);
+    simulation.run(4000);
+    let polls = simulation.watch(60);
+    assert!(is_first_step(polls.last().expect("a poll"), "more_members"));
+}
+
+#[test]
+fn the_cure_follows_once_a_scale_out_has_helped_too_little() {
+    let mut simulation = after_input_rose();
+    simulation.observer.lacks_history = true;
+    assert!(is_told_to_check_first(simulation.watch(180).last().expect("a poll")));
+    simulation.join(SPEED);
+    let polls = simulation.watch(300);
+    let last = polls.last().expect("a poll");
+    assert!(is_first_step(last, "more_members"), "{}", first_text(last));
+}
+
+#[test]
+fn a_partition_whose_owner_once_read_it_in_time_is_not_hot() {
+    // Its owner receives more than its peers, so no comparison with them shows it to be slow.
+    let mut simulation = Simulation::of(Rng::with_seed(1), vec![2.0 * INPUT; 3], 3, 10.0);
+    (simulation.style, simulation.reads_log) = (CommitStyle::All(5), false);
+    simulation.logs[0].weight = INPUT / 10.0;
+    simulation.run(4000);
+    simulation.consumers[0].capacity = SPEED;
+    simulation.run(300);
+    let polls = simulation.watch(120);
+    assert_no_cure_for_load(&polls);
+    let last = polls.last().expect("a poll");
+    assert!(is_told_to_check_first(last) && first_text(last).contains("probably once read"), "{}", first_text(last));
+}
+
+#[test]
+fn slow_answers_do_not_hide_a_hot_partition() {
+    let run = Comparison::of(86_000_247);
+    assert!(run.costly_steps.contains(&"hot_partition") && run.unwitnessed_steps.is_empty(), "{run}");
+}
+
+#[test]
+fn the_extra_members_of_a_rollout_that_lagtop_starts_in_are_not_asked_back() {
+    let mut simulation = after_slowdown(120);
+    simulation.observer.lacks_history = true;
+    simulation.join(SPEED);
+    simulation.run(5);
+    simulation.watch(10);
+    simulation.leave(0);
+    assert_no_cure_for_load(&simulation.watch(300));
+}
