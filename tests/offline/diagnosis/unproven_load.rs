@@ -104,6 +104,30 @@ fn a_group_that_has_not_kept_up_for_an_hour_gets_the_cure() {
 }
 
 #[test]
+fn a_young_topic_gets_the_cure_only_if_its_members_were_never_faster() {
+    let at_first_record = |speed| {
+        let mut simulation = group(speed, INPUT);
+        simulation.input = 0.0;
+        simulation.run(4000);
+        simulation.input = INPUT;
+        simulation
+    };
+    // The simulated search by time has a sample 15 minutes back, which must still find the logs empty.
+    let mut always_slow = at_first_record(SPEED);
+    always_slow.run(895);
+    let polls = always_slow.watch(180);
+    let last = polls.last().expect("a poll");
+    assert!(is_first_step(last, "more_members"), "{}", first_text(last));
+
+    // So short a time of keeping up barely shows in the commits, and the first speeds are too rough to show it at all.
+    let mut slowed = at_first_record(2.0 * INPUT);
+    slowed.run(240);
+    slowed.consumers.iter_mut().for_each(|consumer| consumer.capacity = SPEED);
+    slowed.run(655);
+    assert_no_cure_for_load(&slowed.watch(180));
+}
+
+#[test]
 fn the_cure_follows_once_a_scale_out_has_helped_too_little() {
     let mut simulation = after_input_rose();
     simulation.observer.lacks_history = true;

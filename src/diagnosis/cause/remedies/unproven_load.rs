@@ -99,13 +99,16 @@ fn past_of(case: &Case<'_>, owner: &OwnerRates) -> Option<MemberPast> {
     case.input_past()?.of_member(&case.members[owner.member_index].id)
 }
 
-/// Whether the member's partitions have received too much for as long as matters, given that no fall is proven.
+/// Whether the member's partitions have received too much for as long as matters, and were never read faster.
 fn has_never_kept_up(case: &Case<'_>, owner: &OwnerRates) -> bool {
     let Some(speed) = owner.consume_rate_under_backlog else { return false };
     let Some(past) = past_of(case, owner) else { return has_only_just_begun(case, owner.member_index, speed) };
     let batch_time = case.batch_time(owner.member_index).unwrap_or_default();
     let is_whole_life = past.has_first_records && past.known_for >= MIN_BATCHES_IN_PAST * batch_time;
-    past.mean_input > speed && (is_whole_life || past.known_for >= MIN_LONG_PAST)
+    // A speed from a few commits is too rough to prove a fall, and just as little does it rule one out.
+    let least_speed = case.speed_measurement(owner.member_index).range.map_or(speed, |range| range.min);
+    let was_never_faster = past.proven_throughput <= RATE_RISE_FACTOR * least_speed;
+    past.mean_input > speed && was_never_faster && (is_whole_life || past.known_for >= MIN_LONG_PAST)
 }
 
 /// Whether the member has read nearly everything up to its commits while lagtop watched. A topic that new has no past.
