@@ -17,6 +17,9 @@ use crate::diagnosis::view::{GroupView, MemberView, PartitionView};
 /// The relative error of a drain time that is assumed if the member's capacity is not being measured, but is taken from
 /// another member or from an earlier measurement.
 const DEFAULT_RELATIVE_DRAIN_ERROR: f64 = 0.4;
+/// A slow broker casts doubt on some seconds' worth of every lag, which is a tenth of a backlog that has just become late.
+/// Up to this share, the doubt only widens the range of a drain time, so that such a group still gets its options.
+const MAX_DOUBTFUL_SHARE_OF_LAG: f64 = 0.25;
 
 /// The verdicts, trends and drain times that a group's members are shown with, and what follows from them for the group.
 #[derive(Debug, Default)]
@@ -157,7 +160,8 @@ fn withhold_if_unreliable(forecast: MemberForecast, trend: Direction, too_wide: 
 
 /// The relative error of a member's drain time: 0.1 means ±10 %.
 fn relative_drain_error(member: &MemberView) -> f64 {
-    member.drain_error.unwrap_or(DEFAULT_RELATIVE_DRAIN_ERROR).max(MIN_RELATIVE_DRAIN_ERROR)
+    let error_of_rates = member.drain_error.unwrap_or(DEFAULT_RELATIVE_DRAIN_ERROR).max(MIN_RELATIVE_DRAIN_ERROR);
+    error_of_rates.max(doubtful_share(&member.totals))
 }
 
 /// Whether a consumer's drain time depends on its unknown start offset in partitions that have no commit yet.
@@ -197,7 +201,11 @@ fn reason_for_no_drain_time<'a>(
         Verdict::Stalled => Some(NoDrain::Stalled),
         _ if rewound => Some(NoDrain::Rewound),
         _ if totals.at_least() || lacks_start => Some(NoDrain::NotKnown),
-        // A slow broker casts doubt on a few records of every lag. That matters only beyond the error of any drain time.
-        _ => (totals.doubtful as f64 > MIN_RELATIVE_DRAIN_ERROR * totals.lag as f64).then_some(NoDrain::UpperBound),
+        _ => (doubtful_share(totals) > MAX_DOUBTFUL_SHARE_OF_LAG).then_some(NoDrain::UpperBound),
     }
+}
+
+/// The share of a lag that may not exist.
+fn doubtful_share(totals: &LagTotals) -> f64 {
+    totals.doubtful as f64 / totals.lag.max(1) as f64
 }

@@ -57,16 +57,19 @@ struct CommitSample {
 pub(crate) struct CommitAndEndOffsetPairing {
     /// The recent committed offsets of each partition, oldest first.
     recent_commits: BTreeMap<(Name, i32), Vec<CommitSample>>,
-    /// For each partition, the most records by which its lag may recently have been too high (see
-    /// [`lag_overestimate`]), and when that last happened. The value is kept because a displayed lag may come from an
-    /// earlier poll.
-    lag_overestimates: BTreeMap<(Name, i32), (u64, At)>,
+    /// For each partition, by how many records its lag may have been too high in recent polls (see [`lag_overestimate`]),
+    /// and when. They are kept because a displayed lag may come from an earlier poll. The largest is first, and each
+    /// expires by itself: the first poll's can be the whole lag, and must not last for as long as the broker is slow.
+    lag_overestimates: BTreeMap<(Name, i32), Vec<(u64, At)>>,
 }
 
 impl CommitAndEndOffsetPairing {
     /// Drops the entries that are older than `max_data_age`, because no current lag can depend on them.
     pub(super) fn drop_stale_entries(&mut self, now: At, max_data_age: Duration) {
-        self.lag_overestimates.retain(|_, (_, at)| now.since(*at) <= max_data_age);
+        self.lag_overestimates.retain(|_, recent| {
+            recent.retain(|(_, at)| now.since(*at) <= max_data_age);
+            !recent.is_empty()
+        });
         self.recent_commits.retain(|_, samples| {
             samples.retain(|sample| now.since(sample.last_request_and_response_times.1) <= max_data_age);
             !samples.is_empty()
@@ -131,13 +134,14 @@ impl CommitAndEndOffsetPairing {
         let (key, records) =
             (|| (partition.0.clone(), partition.1), lag_overestimate(facts, newest, partition, context));
         if records > 0 {
-            let known = self.lag_overestimates.entry(key()).or_default();
-            *known = (records.max(known.0), context.now);
+            let recent = self.lag_overestimates.entry(key()).or_default();
+            recent.retain(|(earlier, _)| *earlier > records);
+            recent.push((records, context.now));
         }
         if self.lag_overestimates.is_empty() {
             0
         } else {
-            self.lag_overestimates.get(&key()).map_or(0, |(records, _)| *records)
+            self.lag_overestimates.get(&key()).and_then(|recent| recent.first()).map_or(0, |(records, _)| *records)
         }
     }
 }

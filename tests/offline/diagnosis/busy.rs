@@ -3,8 +3,9 @@
 //! how they were set up.
 
 use lagtop::health::advice::Advice;
-use lagtop::health::{TimeLag, Verdict};
+use lagtop::health::{Drain, TimeLag, Verdict};
 
+use super::drain;
 use super::invariants::seeds;
 use super::late_start::is_first_step;
 use super::replay::{advises, at, is, moments, throughout};
@@ -15,6 +16,15 @@ fn a_lower_bound_on_the_age_makes_no_group_ok() {
     for group in ["skew-java", "slowpod-rd", "surge-rd"] {
         throughout(&format!("answers-in-1s/{group}"), "01:46:53", "01:48:13", |group| !is(group, Verdict::Ok));
     }
+}
+
+#[test]
+fn slow_answers_cast_doubt_on_seconds_of_a_backlog_and_leave_it_a_forecast() {
+    at("answers-in-1s/skew-rd", "01:48:10", |group| {
+        (1..group.totals.lag / 5).contains(&group.totals.doubtful)
+            && drain(group) == Drain::Never
+            && is_first_step(group, "skewed_lag")
+    });
 }
 
 #[test]
