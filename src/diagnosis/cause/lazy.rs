@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::remedies::checking::AWAIT_EFFECT;
 use super::remedies::observed::BROKER_TROUBLE;
+use super::remedies::unproven_load::Doubt;
 use super::shared_cause::SharedCause;
 use super::what_changed::{IncidentTimeline, TimelineEvent};
 use super::{Advice, Case, CauseProvenance, LagForecast, Planner, lagtop_plan_command};
@@ -235,7 +236,13 @@ impl GroupView {
         if matches!(self.drains?.group.drain, Drain::In(time) if time <= within) {
             return Some(self.members_now());
         }
-        if self.may_benefit_from_scaling() { Planner::needed(self, within)?.in_time } else { None }
+        // An autoscaler acts on this number at once, and cannot make the check that the advice puts first.
+        let may_have_slowed =
+            self.advice().iter().any(|advice| advice.found.doubt_about_cure.is_some_and(Doubt::points_to_slowdown));
+        if may_have_slowed || !self.may_benefit_from_scaling() {
+            return None;
+        }
+        Planner::needed(self, within)?.in_time
     }
 
     pub(super) fn simulated_plan_options(&self) -> &Options {

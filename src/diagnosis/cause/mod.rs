@@ -57,6 +57,7 @@ pub(crate) mod what_changed;
 use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::verdict::rules::{self, Rule};
 use crate::model::Name;
+use remedies::unproven_load::Doubt;
 use remedies::{assignment, capacity, checking, partitions, slowness, waiting};
 use what_changed::TimelineEvent;
 
@@ -169,8 +170,8 @@ pub struct Found {
     /// The diagnosis from before the last rebalance, if it still holds. It is set only when the advice is to wait after
     /// that rebalance.
     cause_before_rebalance: Option<Box<Advice>>,
-    /// The step is a check, and the text goes on with the cure of an overload, in case the check finds nothing.
-    is_check_before_cure: bool,
+    /// Set if the step is a check, and the text goes on with the cure of an overload in case the check finds nothing.
+    doubt_about_cure: Option<Doubt>,
     /// The advice does not explain the group's current trouble, so it is listed last.
     is_secondary: bool,
     /// The advice would only make a harmless deployment cheaper, so the summary leaves it to the details page.
@@ -242,7 +243,7 @@ impl Advice {
         ];
         let is_own_cause = self.cause_provenance().is_some_and(|provenance| provenance != CauseProvenance::Shared);
         is_own_cause
-            && !self.found.is_check_before_cure
+            && self.found.doubt_about_cure.is_none()
             && !compatible_with_scaling.iter().any(|remedy| self.is_from_remedy(remedy))
     }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use fastrand::Rng;
 use lagtop::monitor::view::GroupView;
 
-use super::late_start::is_first_step;
+use super::late_start::{is_first_step, printed};
 use super::simulator::witness::Comparison;
 use super::simulator::{CommitStyle, Simulation};
 
@@ -42,7 +42,7 @@ fn first_text(group: &GroupView) -> &str {
 }
 
 fn is_told_to_check_first(group: &GroupView) -> bool {
-    is_first_step(group, "where_to_look") && first_text(group).contains("Check the database, recent deployments")
+    is_first_step(group, "where_to_look") && first_text(group).contains("Check the database, deployments")
 }
 
 fn assert_no_cure_for_load(polls: &[Arc<GroupView>]) {
@@ -66,6 +66,13 @@ fn without_a_past_a_rise_and_a_slowdown_get_the_same_check_and_then_the_cure() {
         let options = json["groups"][0]["all_options"].as_array().expect("options");
         assert!(options.iter().any(|option| option["outcome"] == "in_time"), "{options:?}");
     }
+}
+
+#[test]
+fn an_autoscaler_gets_no_number_for_a_group_that_fell_behind_without_a_rise() {
+    let metrics = printed("opened-slow-database", "snapshot", &["--at", "01:47:40", "--format", "prometheus"]);
+    let has_series = |name: &str| metrics.contains(&format!("{name}{{group=\"index-load\""));
+    assert!(has_series("lagtop_group_lag_records") && !has_series("lagtop_group_members_needed"), "{metrics}");
 }
 
 #[test]

@@ -22,24 +22,34 @@ const MIN_LONG_PAST: Duration = Duration::from_secs(30 * 60);
 const MIN_BATCHES_IN_PAST: u32 = 20;
 
 /// Why the members may have slowed down.
-enum Doubt {
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(in crate::diagnosis::cause) enum Doubt {
     /// Their partitions were probably read faster before.
     Fall(RateChange),
+    /// Timestamps show the past of their input, and it has no rise that would explain the backlog.
+    NoRise,
     /// lagtop has hardly seen them keep up, and nothing shows why they no longer do.
     UnknownPast,
 }
 
+impl Doubt {
+    /// Whether evidence speaks for a slowdown, and does not merely fail to rule one out.
+    pub(in crate::diagnosis::cause) fn points_to_slowdown(self) -> bool {
+        self != Self::UnknownPast
+    }
+}
+
 /// Returns `cure` if the load is shown to be at fault, and else a check that names `cure` as the step after it.
 pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, cure: Advice) -> Advice {
-    let why = match doubt_about_load(case) {
-        None => return cure,
-        Some(Doubt::Fall(RateChange { before, now })) => {
+    let Some(doubt) = doubt_about_load(case) else { return cure };
+    let why = match doubt {
+        Doubt::Fall(RateChange { before, now }) => {
             format!("Late members read {}, and probably once read {}", rate(now), rate(before))
         }
-        Some(Doubt::UnknownPast) => "No rise of its input is known, nor its usual speed".to_owned(),
+        Doubt::NoRise | Doubt::UnknownPast => "No rise of its input is known, nor its usual speed".to_owned(),
     };
     let check = case
-        .with_quota_hint(Found::from_cause_and_action(why, "Check the database, recent deployments and lost members"))
+        .with_quota_hint(Found::from_cause_and_action(why, "Check the database, deployments and lost members"))
         .with_appended_sentence(&format!("If it is as fast as ever: {}", cure.text()))
         .with_figure("cause", &Name::new(SHARED_BOTTLENECK.name))
         .with_figure("alternative", &Name::new(cure.remedy));
@@ -48,7 +58,7 @@ pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, cure: Advi
         names_to_shorten: cure.found.names_to_shorten,
         advised_option: cure.found.advised_option,
         cause_provenance: Some(CauseProvenance::Unknown),
-        is_check_before_cure: true,
+        doubt_about_cure: Some(doubt),
         ..check
     };
     Advice { remedy: WHERE_TO_LOOK.name, source: WHERE_TO_LOOK.source, found }
@@ -92,7 +102,10 @@ fn doubt_about_load(case: &Case<'_>) -> Option<Doubt> {
     // Records take minutes to become late, so a group that is OK at lagtop's start may have slowed before it.
     let was_seen_keeping_up =
         !incident.or_earlier && case.partitions.iter().any(|row| row.signs.watched >= incident_age + PATIENCE);
-    (!was_seen_keeping_up && !is_load_at_fault).then_some(Doubt::UnknownPast)
+    if was_seen_keeping_up || is_load_at_fault {
+        return None;
+    }
+    Some(if with_past.is_empty() { Doubt::UnknownPast } else { Doubt::NoRise })
 }
 
 fn past_of(case: &Case<'_>, owner: &OwnerRates) -> Option<MemberPast> {
