@@ -152,6 +152,7 @@ impl Poller {
             self.log.reread_history(&mut self.calls, &mut self.state);
         }
         self.past.ask(self.interval + delay, &self.configs.topics, &mut self.calls, &mut self.state);
+        self.refine_ages();
         if self.interval.is_zero() {
             // A report ends with the past, so another poll would take longer.
             self.wait_for(|call| matches!(call, Call::Past(_)), MAX_WAIT).await;
@@ -313,6 +314,13 @@ impl Poller {
         }
     }
 
+    /// A report ends with the first ages, so only a lagtop that keeps polling needs later commits dated.
+    fn refine_ages(&mut self) {
+        if !self.interval.is_zero() {
+            self.past.refine_ages(&self.configs.topics, &mut self.calls, &self.state);
+        }
+    }
+
     /// Passes an answer to its area.
     fn take(&mut self, reply: Reply) {
         let is_of_this_poll = self.calls.done(&reply);
@@ -339,6 +347,7 @@ impl Poller {
             Answer::Past(leader, answer) => {
                 self.past.take(leader, answer, state);
                 self.past.ask_next(&self.configs.topics, calls, state);
+                self.refine_ages();
             }
             Answer::Dating(answer) => self.past.take_dating(answer, state),
             Answer::Probe(answer) => self.probe.take(answer, state),

@@ -59,6 +59,8 @@ pub(super) enum Pace {
     Stopped(i64),
     /// The same, by a consumer that was never a member, and whose commits are older than the log's history.
     Forgotten(i64),
+    /// Like `Stopped(from)`, until a batch ends at `second` and the group is like `Stopped(to)`.
+    OneBatch { from: i64, to: i64, second: i64 },
     /// Its member subscribes to the topic, and never commits.
     Never,
 }
@@ -83,6 +85,7 @@ impl Reader {
         match self.pace {
             Pace::Behind(seconds) => Some(end(At((at.0 / 1000 - seconds) * 1000))),
             Pace::Stopped(seconds) | Pace::Forgotten(seconds) => Some(end(At(-seconds * 1000))),
+            Pace::OneBatch { from, to, second } => Some(end(At(-1000 * if at.0 < second * 1000 { from } else { to }))),
             Pace::Never => None,
         }
     }

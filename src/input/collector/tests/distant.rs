@@ -39,3 +39,13 @@ async fn a_later_poll_takes_two_answers_and_the_history_still_arrives() {
     assert_eq!((took[took.len() / 2], took[took.len() - 1]), (2, 3), "a third for the last stable offsets");
     assert!(seen.others.iter().any(|frame| matches!(frame, Frame::Past(past) if !past.body.groups.is_empty())));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_commit_that_jumps_during_the_first_search_is_dated_by_the_next_at_once() {
+    let pace = Pace::OneBatch { from: 800, to: 500, second: 7 };
+    let reader = Reader { has_member: true, ..Reader::new("late", 1, "t", pace) };
+    let seen = watch_for(Scripted::distant(vec![reader], seconds(1)), 60).await;
+    let is_dated = |age| matches!(age, TimeLag::Known { time, error } if time < seconds(600) && error < time / 5);
+    let dated = answers_until(&seen, |group| is_dated(group.time_lag));
+    assert!(dated.is_some_and(|answers| answers <= 13), "{dated:?}");
+}

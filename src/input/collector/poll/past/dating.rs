@@ -34,6 +34,8 @@ struct LateLog {
 #[derive(Default)]
 pub(super) struct Dating {
     logs: BTreeMap<Log, LateLog>,
+    /// When a first search last found a late commit.
+    last_found: Option<Instant>,
     last_turn: Option<Instant>,
 }
 
@@ -45,14 +47,17 @@ impl Dating {
             let late =
                 LateLog { watched_since: now, watched_from: end, first_commits: commits.into(), dated_for: None };
             self.logs.insert(log.clone(), late);
-            self.last_turn = Some(Instant::now());
+            self.last_found = Some(Instant::now());
         }
     }
 
     /// Searches the next logs, if that is due.
     pub(super) fn ask(&mut self, configs: &Configs, calls: &mut Calls, state: &ClusterState) {
         let is_busy = state.brokers.iter().any(|id| calls.is_in_flight(&Call::Dating(*id)));
-        if self.logs.is_empty() || is_busy || self.last_turn.is_some_and(|at| at.elapsed() < schedule::DATING) {
+        // A quick broker gets a rest after the first search, whose ages are still fresh. While a slow one answered, a
+        // batch may already have taken the commit past the records that were dated.
+        let rests_since = if calls.are_answers_slow() { self.last_turn } else { self.last_turn.max(self.last_found) };
+        if self.logs.is_empty() || is_busy || rests_since.is_some_and(|at| at.elapsed() < schedule::DATING) {
             return;
         }
         self.last_turn = Some(Instant::now());

@@ -147,7 +147,11 @@ impl PastFacts {
             }
         }
         self.ask_next(configs, calls, state);
-        if self.queued_at.is_none() && !interval.is_zero() {
+    }
+
+    /// Searches logs with late commits more thoroughly, once no log waits for its first search.
+    pub(super) fn refine_ages(&mut self, configs: &Configs, calls: &mut Calls, state: &ClusterState) {
+        if self.queued_at.is_none() {
             self.dating.ask(configs, calls, state);
         }
     }
