@@ -94,6 +94,18 @@ fn a_rise_that_timestamps_show_gets_the_cure_at_once() {
 }
 
 #[test]
+fn a_rise_after_the_start_does_not_explain_the_backlog_from_before_it() {
+    let mut simulation = after_slowdown(300);
+    simulation.observer.lacks_history = true;
+    simulation.input = SPEED;
+    simulation.watch(120);
+    simulation.input = INPUT;
+    let polls = simulation.watch(240);
+    assert_no_cure_for_load(&polls);
+    assert!(is_told_to_check_first(polls.last().expect("a poll")));
+}
+
+#[test]
 fn a_group_that_is_still_ok_at_the_start_may_have_slowed_before_it() {
     let mut simulation = after_slowdown(20);
     simulation.observer.lacks_history = true;
@@ -158,6 +170,21 @@ fn a_partition_whose_owner_once_read_it_in_time_is_not_hot() {
     assert_no_cure_for_load(&polls);
     let last = polls.last().expect("a poll");
     assert!(is_told_to_check_first(last) && first_text(last).contains("probably once read"), "{}", first_text(last));
+}
+
+#[test]
+fn a_slow_member_is_only_replaced_once_it_has_read_a_second_partition() {
+    for (fetch_records, is_replaced) in [(1_000_000, false), (50, true)] {
+        let mut simulation = group(2.0 * INPUT, INPUT);
+        simulation.fetch_records = fetch_records;
+        simulation.run(4000);
+        simulation.consumers[0].capacity = INPUT / 20.0;
+        simulation.run(600);
+        let polls = simulation.watch(90);
+        let last = polls.last().expect("a poll");
+        assert_eq!(polls.iter().any(|group| is_first_step(group, "slow_member")), is_replaced, "{}", first_text(last));
+        assert_eq!(first_text(last).contains("Take thread dumps of c001-0"), !is_replaced, "{}", first_text(last));
+    }
 }
 
 #[test]

@@ -262,13 +262,21 @@ fn describe_slowness_evidence(reference: SlownessEvidence) -> String {
     }
 }
 
+/// Whether all that lagtop has seen of the member's speed comes from the records of one partition.
+fn is_speed_from_one_partition(case: &Case<'_>, member: usize) -> bool {
+    // Most clients finish what they fetched from one partition before they turn to the next. A slow member can need
+    // minutes for that, so after a late start it may not have touched its other partitions yet.
+    let seen_read = case.partitions_of(member).filter(|row| row.signs.has_moved).count();
+    seen_read == 1 || case.sole_active_partition_of_member(member).is_some()
+}
+
 /// Reports a slow member when the evidence also fits another cause. A slow database looks the same if there is no
-/// faster member to compare with, and slow records look the same if the member has only one busy partition.
+/// faster member to compare with, and slow records look the same if the member has only read one partition.
 pub(in crate::diagnosis::cause) fn ambiguous_slow_member(case: &Case<'_>) -> Option<Found> {
     let Slowdown::One { member, speed, reference } = case.member_speeds.slowdown? else { return None };
     let alternative = match reference {
         _ if case.changes_during_incident().any(|change| change.replaced == 1) => return None,
-        SlownessEvidence::Peers(_) if case.sole_active_partition_of_member(member).is_some() => &COSTLY_RECORDS,
+        SlownessEvidence::Peers(_) if is_speed_from_one_partition(case, member) => &COSTLY_RECORDS,
         SlownessEvidence::Peers(_) => return None,
         SlownessEvidence::Past(_) | SlownessEvidence::Output(_) => &SHARED_BOTTLENECK,
     };

@@ -10,6 +10,7 @@ use super::slowness::SHARED_BOTTLENECK;
 use super::unexplained::WHERE_TO_LOOK;
 use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange};
 use crate::diagnosis::cause::input_past::MemberPast;
+use crate::diagnosis::cause::what_changed::TimelineEvent;
 use crate::diagnosis::cause::{Advice, Case, CauseProvenance, Found};
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::tuning::{COMPLETE, PATIENCE, RATE_RISE_FACTOR};
@@ -91,8 +92,10 @@ fn doubt_about_load(case: &Case<'_>) -> Option<Doubt> {
     if speeds.before > RATE_RISE_FACTOR * speeds.now {
         return Some(Doubt::Fall(speeds));
     }
-    let has_input_risen =
-        case.produce_rate_rise_event().is_some() || with_past.iter().any(|(_, past)| past.input_before_rise.is_some());
+    // A rise that came after lagtop had found the group behind leaves open why it was behind.
+    let came_in_time = |rise: &TimelineEvent| !incident.or_earlier || case.now.since(rise.at) >= incident_age;
+    let has_input_risen = case.produce_rate_rise_event().is_some_and(came_in_time)
+        || with_past.iter().any(|(_, past)| past.input_before_rise.is_some());
     let is_load_at_fault = has_input_risen
         // Other members have room for the load, whether or not the group was faster once.
         || case.is_unevenly_assigned()
