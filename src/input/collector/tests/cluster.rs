@@ -222,11 +222,15 @@ impl Scripted {
             let mut next = from[&0].max(cluster.log_base.unwrap());
             tokio::spawn(async move {
                 while !sender.is_closed() {
-                    if let Ok(end) = cluster.ask(Api::Fetch, 1, |at| cluster.log_end(at)).await {
-                        let records = (next..end).map(|offset| cluster.log_record(offset, started)).collect();
-                        next = end;
-                        let _ = sender.send(Message::Records(records)).await;
-                        let _ = sender.send(Message::CaughtUp([(0, Some(end))].into())).await;
+                    match cluster.ask(Api::Fetch, 1, |at| cluster.log_end(at)).await {
+                        Ok(end) => {
+                            let records = (next..end).map(|offset| cluster.log_record(offset, started)).collect();
+                            next = end;
+                            let _ = sender.send(Message::Records(records)).await;
+                            let _ = sender.send(Message::CaughtUp([(0, Some(end))].into())).await;
+                        }
+                        Err(error) if error.is_denied() => _ = sender.send(Message::Failed(error)).await,
+                        Err(_) => {}
                     }
                     tokio::time::sleep(Duration::from_millis(450)).await;
                 }

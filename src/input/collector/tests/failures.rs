@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::input::kafka::CallError;
+use crate::model::LogGap;
 
 fn error(code: i32) -> Fate {
     Fate { error: Some(CallError::Code { code, text: "scripted".into() }), ..Fate::default() }
@@ -70,4 +71,24 @@ async fn a_deleted_backlog_is_lost_whether_the_commits_or_the_metadata_show_it_f
         let lost = view.group(&"g".into()).unwrap().records_in_deleted_topics();
         assert!(lost > 180_000, "deleted at {second} s, and known {metadata_delay} s later: {lost}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_denied_log_is_not_catching_up_while_it_is_tried_again_and_is_read_once_allowed() {
+    let mut cluster = Scripted::new(readers(), |api, _, now| match api {
+        Api::Fetch if now < At(150_000) => Fate { before: seconds(10), ..error(29) },
+        _ => Fate::default(),
+    });
+    cluster.log_base = Some(10_000_000);
+    let seen = watch_for(cluster, 200).await;
+    let log_state = |second| {
+        let view = seen.at(second);
+        let is_denied = view.problems.iter().any(|problem| problem.to_string().contains("not authorized"));
+        (is_denied, view.group(&"behind".into()).unwrap().log_gap == Some(LogGap::CatchingUp))
+    };
+    for second in 15..150 {
+        assert_eq!(log_state(second), (true, false), "at {second} s");
+    }
+    assert_eq!(log_state(199), (false, false));
+    assert_eq!(seen.at(199).log.as_ref().map(|log| log.caught_up), Some(1));
 }

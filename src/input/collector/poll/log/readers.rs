@@ -66,6 +66,9 @@ pub(crate) struct Readers {
 struct Reading {
     /// The reader, while the log is read.
     running: Option<Running>,
+    /// A reader that tries a denied log again. Through a slow broker that takes many seconds, in which the log must not
+    /// look as if it were catching up. So this reader only counts once it has fetched.
+    on_trial: Option<Running>,
     unavailable: Option<Unavailable>,
     /// Whether no partition was catching up when the groups were last published.
     is_settled: bool,
@@ -78,9 +81,16 @@ struct Running {
     budget: Budget,
 }
 
+impl Running {
+    fn close(self) {
+        // librdkafka takes a while to close.
+        tokio::task::spawn_blocking(move || drop(self));
+    }
+}
+
 impl Reading {
     fn messages(&mut self) -> Option<&mut Receiver<Message>> {
-        Some(self.running.as_mut()?.reader.messages())
+        Some(self.running.as_mut().or(self.on_trial.as_mut())?.reader.messages())
     }
 }
 
@@ -211,21 +221,36 @@ impl Readers {
             running.reader.add(&plan.from).map_err(Unavailable::Client)?;
             running.plan.add(plan.clone());
             state.log.add(log, &plan);
-        } else {
-            let reader = (self.open)(log, &plan.from, &state.settings, &state.selection);
-            let (reader, started) = (reader.map_err(Unavailable::Client)?, Instant::now());
-            self.of_mut(log).running =
-                Some(Running { reader, plan: plan.clone(), started, budget: Budget::new(started) });
-            match log {
-                Log::Groups => state.log.begin(&plan),
-                Log::Shares => state.log.begin_shares(&plan),
-            }
+            self.await_catching_up(log, &plan, state);
+            return Ok(());
         }
+        let reader = (self.open)(log, &plan.from, &state.settings, &state.selection).map_err(Unavailable::Client)?;
+        let started = Instant::now();
+        let running = Running { reader, plan, started, budget: Budget::new(started) };
+        if !matches!(self.of(log).unavailable, Some(Unavailable::Denied)) {
+            self.begin(log, running, state);
+        } else if let Some(unanswered) = self.of_mut(log).on_trial.replace(running) {
+            unanswered.close();
+        }
+        Ok(())
+    }
+
+    /// Makes `running` the reader of a log that is not being read.
+    fn begin(&mut self, log: Log, running: Running, state: &mut ClusterState) {
+        match log {
+            Log::Groups => state.log.begin(&running.plan),
+            Log::Shares => state.log.begin_shares(&running.plan),
+        }
+        self.await_catching_up(log, &running.plan, state);
+        self.of_mut(log).running = Some(running);
+    }
+
+    /// Distrusts the partitions that the reader has just been given.
+    fn await_catching_up(&mut self, log: Log, plan: &Plan, state: &mut ClusterState) {
         self.of_mut(log).is_settled = false;
         // The plan may be older than this poll's commits.
         plan.from.keys().for_each(|partition| state.log.trust_mut(log).expire_watermark(*partition));
-        self.note_missed(log, &plan);
-        Ok(())
+        self.note_missed(log, plan);
     }
 
     /// Notes the partitions that could not be resumed. Their events in between are lost.
@@ -292,6 +317,9 @@ impl Readers {
             Some(Message::Failed(error)) => self.give_up(log, error.into(), state),
             Some(message) => {
                 // Only a fetch proves that the log can be read.
+                if let Some(admitted) = self.of_mut(log).on_trial.take() {
+                    self.begin(log, admitted, state);
+                }
                 if self.of_mut(log).unavailable.take().is_some() {
                     state.problems.cleared(Scope::Topic(Name::new(log.topic())), &missing(log));
                 }
@@ -304,9 +332,11 @@ impl Readers {
 
     /// Ends a reader. The next one goes on from where it stopped.
     fn end(&mut self, log: Log, state: &mut ClusterState) {
+        if let Some(on_trial) = self.of_mut(log).on_trial.take() {
+            on_trial.close();
+        }
         let Some(running) = self.of_mut(log).running.take() else { return };
-        // librdkafka takes a while to close.
-        tokio::task::spawn_blocking(move || drop(running));
+        running.close();
         if log == Log::Groups {
             self.resume.extend(state.log.resume());
         }
