@@ -65,6 +65,10 @@ impl Problems {
         self.known.keys().any(|(_, known)| known == missing)
     }
 
+    pub(super) fn get(&self, scope: Scope, missing: Missing) -> Option<&Problem> {
+        self.known.get(&(scope, missing))
+    }
+
     pub(super) fn all(&self) -> Vec<Problem> {
         self.known.values().cloned().collect()
     }

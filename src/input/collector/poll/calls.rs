@@ -308,9 +308,14 @@ impl Calls {
         self.limits().round_trip.min(MAX_ROUND_TRIP)
     }
 
+    /// How long each broker usually takes to answer one request.
+    pub(super) fn answer_times(&self) -> BTreeMap<i32, Duration> {
+        self.client.answer_times()
+    }
+
     /// How long even the quickest broker takes to answer. A single slow broker is left to [`Self::deadline`].
     pub(super) fn answer_time(&self) -> Duration {
-        self.client.answer_times().into_values().min().unwrap_or_default()
+        self.answer_times().into_values().min().unwrap_or_default()
     }
 
     /// Whether each answer that a poll waits for delays the lags noticeably.

@@ -11,6 +11,8 @@ use crate::model::{BrokerDelay, IntoMap, Missing, Name, OrderBy, Scope};
 
 /// A call that takes this long shows a slow broker at once. A shorter delay must happen twice in a row.
 const CLEARLY_SLOW: Duration = Duration::from_secs(3);
+/// A broker that was reported as slow has not recovered while it usually takes longer than this for one answer.
+const RECOVERED_ANSWER_TIME: Duration = Duration::from_millis(500);
 /// How long a report waits for a call that only adds to the figures.
 pub(super) const OVERDUE: Duration = Duration::from_secs(5);
 /// The longest delay after which facts still count as current.
@@ -50,8 +52,8 @@ pub(super) fn publish(calls: &Calls, state: &mut ClusterState) {
     let causes =
         slow.iter().filter_map(|slow| subject(slow.call, state).map(|(scope, request)| of_slow(scope, request, slow)));
     let throttles = calls.throttles().into_iter().map(|(broker, pause)| of_throttle(broker, pause));
-    // The last cause of a broker stays: its throttle, or else its slowest call.
-    let mut causes: BTreeMap<Scope, Cause> = causes.chain(throttles).into_map();
+    // The last cause of a broker stays: its throttle, or else its slowest call, or else its usual time.
+    let mut causes: BTreeMap<Scope, Cause> = still_slow(calls, state).chain(causes).chain(throttles).into_map();
     if causes.len() > 1 {
         // One slow broker delays the calls that go to all.
         causes.remove(&Scope::Cluster);
@@ -62,16 +64,33 @@ pub(super) fn publish(calls: &Calls, state: &mut ClusterState) {
     }
 }
 
+/// The brokers that were reported as slow, and have not recovered. At a second for each answer, a call is late or not
+/// by how many others it queues behind. Without this, the banner would come and go with every poll.
+fn still_slow(calls: &Calls, state: &ClusterState) -> impl Iterator<Item = (Scope, Cause)> {
+    calls.answer_times().into_iter().filter_map(|(broker, time)| {
+        let reported = state.problems.get(Scope::Broker(broker), Missing::TimelyAnswers)?;
+        let is_still_slow = reported.slow_broker().is_some() && time > RECOVERED_ANSWER_TIME;
+        is_still_slow.then(|| slow_because(Scope::Broker(broker), &format!("an answer takes {}s", whole_seconds(time))))
+    })
+}
+
 fn of_slow(scope: Scope, request: &str, slow: &SlowCall<'_>) -> (Scope, Cause) {
-    let who = if scope == Scope::Cluster { "a broker".to_owned() } else { scope.to_string() };
-    let seconds = slow.takes.as_secs_f64().round();
-    let text = if slow.is_waiting && !slow.is_repeated {
-        format!("{who} is slow: no answer to {request} for {seconds}s")
+    let seconds = whole_seconds(slow.takes);
+    if slow.is_waiting && !slow.is_repeated {
+        slow_because(scope, &format!("no answer to {request} for {seconds}s"))
     } else {
-        format!("{who} is slow: {request} takes {seconds}s")
-    };
+        slow_because(scope, &format!("{request} takes {seconds}s"))
+    }
+}
+
+fn whole_seconds(time: Duration) -> f64 {
+    time.as_secs_f64().round()
+}
+
+fn slow_because(scope: Scope, evidence: &str) -> (Scope, Cause) {
+    let who = if scope == Scope::Cluster { "a broker".to_owned() } else { scope.to_string() };
     let remedy = "check its load and its disks, and the network".to_owned();
-    (scope, Cause { text: Name::from(text), remedy: Some(remedy), lasting: false })
+    (scope, Cause { text: Name::from(format!("{who} is slow: {evidence}")), remedy: Some(remedy), lasting: false })
 }
 
 fn of_throttle(broker: i32, pause: Duration) -> (Scope, Cause) {

@@ -49,3 +49,19 @@ async fn a_commit_that_jumps_during_the_first_search_is_dated_by_the_next_at_onc
     let dated = answers_until(&seen, |group| is_dated(group.time_lag));
     assert!(dated.is_some_and(|answers| answers <= 13), "{dated:?}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_broker_stays_reported_only_while_its_answers_are_slow() {
+    for (usual_ms, stays_reported) in [(1000, true), (250, false)] {
+        let usual = Duration::from_millis(usual_ms);
+        let mut cluster = Scripted::new(readers(), move |api, _, now| {
+            let is_queued = api == Api::OffsetFetch && (At(20_000)..At(30_000)).contains(&now);
+            Fate { before: if is_queued { seconds(4) } else { usual }, ..Fate::default() }
+        });
+        cluster.answer_time = usual;
+        let seen = watch_for(cluster, 90).await;
+        let is_reported = |second| seen.problems(second).iter().any(|problem| problem.contains("is slow"));
+        assert!(!is_reported(19) && (20..40).any(is_reported), "{usual:?}: {:?}", seen.problems(19));
+        assert!((50..90).all(|second| is_reported(second) == stays_reported), "{usual:?}: {:?}", seen.problems(89));
+    }
+}
