@@ -83,7 +83,8 @@ fn doubt_about_load(case: &Case<'_>) -> Option<Doubt> {
     }
     let with_past: Vec<(f64, MemberPast)> =
         losing.iter().filter_map(|owner| owner.consume_rate_under_backlog.zip(past_of(case, owner))).collect();
-    // Most groups keep up with their input until it rises.
+    // A fall that the commits prove has already been named as the cause. To put a check first, a likely one is enough:
+    // most groups keep up with their input until it rises.
     let earlier_speed = |past: &MemberPast| past.proven_throughput.max(past.input_before_rise.unwrap_or(0.0));
     let speeds = RateChange {
         before: with_past.iter().map(|(_, past)| earlier_speed(past)).sum(),
