@@ -181,36 +181,41 @@ impl GroupView {
     /// The list is empty if the cause of the trouble invalidates the forecasts.
     pub(crate) fn plan_options(&self) -> &Options {
         self.diagnosis().cause.cache.applicable_plan_options.get_or_init(|| {
-            let (Some(basis), Some(terms)) = (&self.basis, self.plan_option_constraints()) else {
-                return Box::default();
-            };
-            if !self.diagnosis().cause.is_advice_hidden
-                && !self.has_cause_outside_consumers()
-                && let Some(options) = self.options_of_unblocked_pools(terms)
-            {
-                return Box::new(options);
-            }
-            if !self.may_benefit_from_scaling() && !self.has_measured_load_skew() {
-                return Box::default();
-            }
-            let options = self.simulated_plan_options().clone();
-            let mut primary = self.advice().iter().filter(|advice| !advice.is_secondary());
-            Box::new(match primary.find_map(Advice::advised_option) {
-                // The plan finds the slowest member, and the diagnosis decides whether that is the cause.
-                Some(change) if change.targets_slow_member() => match basis.slow_member(&self.capacity_error_margins())
-                {
-                    Some(slow) => options.with_slow_member_options(basis, &slow),
-                    None => options,
-                },
-                Some(change @ PlannedChange::Members(members)) => {
-                    options.with_scale_out_option(basis, *members, terms).with_preferred_change(change.clone())
-                }
-                Some(change) if options.option_for_change(change).is_some() => {
-                    options.with_preferred_change(change.clone())
-                }
-                _ => options,
-            })
+            let options = self.options_that_fit_advice();
+            let is_cure_in_doubt = self.advice().iter().any(|advice| advice.found.doubt_about_cure.is_some());
+            Box::new(if is_cure_in_doubt { options.with_check_first() } else { options })
         })
+    }
+
+    fn options_that_fit_advice(&self) -> Options {
+        let (Some(basis), Some(terms)) = (&self.basis, self.plan_option_constraints()) else {
+            return Options::default();
+        };
+        if !self.diagnosis().cause.is_advice_hidden
+            && !self.has_cause_outside_consumers()
+            && let Some(options) = self.options_of_unblocked_pools(terms)
+        {
+            return options;
+        }
+        if !self.may_benefit_from_scaling() && !self.has_measured_load_skew() {
+            return Options::default();
+        }
+        let options = self.simulated_plan_options().clone();
+        let mut primary = self.advice().iter().filter(|advice| !advice.is_secondary());
+        match primary.find_map(Advice::advised_option) {
+            // The plan finds the slowest member, and the diagnosis decides whether that is the cause.
+            Some(change) if change.targets_slow_member() => match basis.slow_member(&self.capacity_error_margins()) {
+                Some(slow) => options.with_slow_member_options(basis, &slow),
+                None => options,
+            },
+            Some(change @ PlannedChange::Members(members)) => {
+                options.with_scale_out_option(basis, *members, terms).with_preferred_change(change.clone())
+            }
+            Some(change) if options.option_for_change(change).is_some() => {
+                options.with_preferred_change(change.clone())
+            }
+            _ => options,
+        }
     }
 
     fn plan_option_constraints(&self) -> Option<OptionRatingSettings> {

@@ -5,7 +5,9 @@ use std::time::Duration;
 use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::diagnosis::evidence::{Drain, MemberForecast, NoDrain};
-use crate::diagnosis::plan::{BarQuantity, Fit, PartialRecovery, PlanOption, PlanView, PlannedChange, Question};
+use crate::diagnosis::plan::{
+    BarQuantity, Fit, Options, PartialRecovery, PlanOption, PlanView, PlannedChange, Question,
+};
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::view::GroupView;
 use crate::output::look::Look;
@@ -136,7 +138,23 @@ pub(crate) fn recommended_instead(group: &GroupView, marked: &PlanOption) -> [St
         _ => (marked.label(), "the plan is not enough"),
     };
     let time = if let Drain::In(time) = marked.drain.drain { format!(", {}", round_time(time)) } else { String::new() };
+    if group.plan_options().needs_check_first() {
+        let step = format!("If the check finds nothing: {name}");
+        return [format!("{step}{time}, because {reason}."), format!("{step}.")];
+    }
     [format!("Recommended instead: {name}{time}, because {reason}."), format!("Recommended: {name}; {reason}.")]
+}
+
+/// What a list of options calls its marked row.
+pub(crate) fn mark(options: &Options) -> &'static str {
+    if options.needs_check_first() { "after a check" } else { "recommended" }
+}
+
+/// The check that `mark` refers to, for an output that lists options without the advice.
+pub(crate) fn check_before_options(options: &Options) -> Option<&'static str> {
+    options
+        .needs_check_first()
+        .then_some("The members may have slowed down. First check the database, deployments and lost members.")
 }
 
 /// Why the group cannot have this plan, or may get another one than lagtop predicts.

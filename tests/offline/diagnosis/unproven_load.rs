@@ -7,8 +7,10 @@ use fastrand::Rng;
 use lagtop::monitor::view::GroupView;
 
 use super::late_start::{is_first_step, printed};
+use super::replay::path;
 use super::simulator::witness::Comparison;
 use super::simulator::{CommitStyle, Simulation};
+use crate::support::{lagtop, run};
 
 const INPUT: f64 = 40.0;
 const SPEED: f64 = 25.0;
@@ -73,6 +75,34 @@ fn an_autoscaler_gets_no_number_for_a_group_that_fell_behind_without_a_rise() {
     let metrics = printed("opened-slow-database", "snapshot", &["--at", "01:47:40", "--format", "prometheus"]);
     let has_series = |name: &str| metrics.contains(&format!("{name}{{group=\"index-load\""));
     assert!(has_series("lagtop_group_lag_records") && !has_series("lagtop_group_members_needed"), "{metrics}");
+}
+
+#[test]
+fn no_output_recommends_the_option_that_waits_for_the_check() {
+    let output = |command, flags: &[&str]| {
+        printed("opened-slow-database", command, &[&["--at", "01:47:40", "-g", "index-load"], flags].concat())
+    };
+    let screen = |size| {
+        let picture = output("snapshot", &["--format", "svg", "--size", size, "--screen", "group:index-load"]);
+        // Each word is an element of its own.
+        let words = picture.lines().filter_map(|line| Some(line.strip_suffix("</text>")?.rsplit_once('>')?.1));
+        words.collect::<Vec<_>>().join(" ")
+    };
+    for (text, expected) in [
+        (screen("80x24"), "If the check finds nothing: 9 members."),
+        (screen("160x50"), "If the check finds nothing: 9 members, "),
+        (output("plan", &[]), "9 members (after a check)"),
+        (output("plan", &[]), "First check the database"),
+    ] {
+        assert!(text.contains(expected) && !text.to_lowercase().contains("recommended"), "{text}");
+    }
+}
+
+#[test]
+fn a_client_that_cannot_follow_a_plan_is_told_the_check_before_its_best_option() {
+    let flags = ["--at", "01:48:35", "-g", "surge-rd", "--format", "properties"];
+    let refusal = run(lagtop(&["plan", &path("answers-in-1s")]).args(flags).env("TZ", "UTC")).err;
+    assert!(refusal.contains("deployments and lost members. The best that it can do: 4 members"), "{refusal}");
 }
 
 #[test]

@@ -85,6 +85,8 @@ pub(crate) struct Options {
     all_rows: Vec<PlanOption>,
     /// The change to recommend ahead of all others, provided that it is forecast to reduce the lag.
     preferred_change: Option<PlannedChange>,
+    /// The advice puts a check before the marked option, so no output may simply recommend that option.
+    needs_check_first: bool,
     /// The `--drain-within` setting against which the options were rated.
     drain_within: Duration,
 }
@@ -132,7 +134,7 @@ fn is_simpler_and_sooner(single: &PlanOption, combined: &PlanOption) -> bool {
 impl Options {
     /// Builds the list from options that are already rated. The first option must be to leave the group as it is.
     pub(crate) fn from_rated_options(rows: Vec<PlanOption>, within: Duration) -> Self {
-        Self { all_rows: rows, preferred_change: None, drain_within: within }
+        Self { all_rows: rows, preferred_change: None, needs_check_first: false, drain_within: within }
     }
 
     pub(crate) fn all_rows(&self) -> &[PlanOption] {
@@ -183,6 +185,14 @@ impl Options {
     /// change may be to leave the group as it is.
     pub(crate) fn with_preferred_change(self, change: PlannedChange) -> Self {
         Self { preferred_change: Some(change), ..self }
+    }
+
+    pub(crate) fn with_check_first(self) -> Self {
+        Self { needs_check_first: true, ..self }
+    }
+
+    pub(crate) fn needs_check_first(&self) -> bool {
+        self.needs_check_first
     }
 
     pub(super) fn without_preference(self) -> Self {
@@ -293,6 +303,7 @@ impl Basis {
         Options {
             all_rows: std::iter::once(comparison.no_change_option).chain(changes).collect(),
             preferred_change: held.choices.first().map(|choice| self.to_planned_change(*choice)),
+            needs_check_first: false,
             drain_within: terms.drain_within,
         }
     }

@@ -87,8 +87,8 @@ fn options(incident: &Incident, moment: &Moment) -> Option<Table> {
     let options = moment.group.plan_options();
     let recommended = options.recommended().filter(|option| option.helps() && !option.change.targets_slow_member())?;
     let row = |option: &PlanOption| {
-        let mark = if option == recommended { " (recommended)" } else { "" };
-        [option.label() + mark, option.describe_effect(), plan::effort(option, moment.group.consumer_setup())]
+        let mark = if option == recommended { format!(" ({})", plan::mark(options)) } else { String::new() };
+        [option.label() + &mark, option.describe_effect(), plan::effort(option, moment.group.consumer_setup())]
             .map(Cell::from)
             .into()
     };

@@ -5,6 +5,7 @@ use super::PlanReport;
 use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::diagnosis::plan::PlannedChange;
 use crate::model::Name;
+use crate::output::wording::plan::check_before_options;
 use crate::output::wording::plan_properties::{Planned, comment, comment_for, properties};
 
 const DOWNGRADE: [&str; 3] = [
@@ -28,7 +29,10 @@ impl PlanReport<'_> {
             _ => "only classic groups can follow a plan; the broker assigns this one".to_owned(),
         };
         Some(match self.options.helpful_options_best_first().next() {
-            Some(best) => format!("{why}. The best that it can do: {}", self.option(best)),
+            Some(best) => {
+                let check = check_before_options(&self.options).map(|check| format!(" {check}")).unwrap_or_default();
+                format!("{why}.{check} The best that it can do: {}", self.option(best))
+            }
             None if self.options.all_rows().is_empty() => why,
             None => format!("{why}. No other change is known to help"),
         })
@@ -78,7 +82,7 @@ impl PlanReport<'_> {
             return format!("{}\n{}", comment(&format!("Warning: {obstacle}.")), self.planned_properties());
         }
         let remark = |text: &str| comment_for(self.setup.program, text);
-        let mut lines = Vec::new();
+        let mut lines: Vec<String> = check_before_options(&self.options).map(remark).into_iter().collect();
         if let Some(best) = self.options.recommended() {
             lines.push(remark(&format!(
                 "The best option for {}: {} ({}).",

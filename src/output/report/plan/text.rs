@@ -24,7 +24,7 @@ use crate::output::report::grid::Column::{self, Figures, Text};
 use crate::output::report::grid::Grid;
 use crate::output::wording::figures::likely_time;
 use crate::output::wording::partition_list;
-use crate::output::wording::plan::effort;
+use crate::output::wording::plan::{check_before_options, effort, mark};
 
 /// The most moves that are listed.
 const LISTED: usize = 50;
@@ -367,9 +367,9 @@ fn options(page: &mut Page, report: &PlanReport<'_>) {
     }
     page.title("Options, the cheapest first");
     let row = |option: &PlanOption| {
-        let mark = if Some(option) == options.recommended() { " (recommended)" } else { "" };
+        let mark = if Some(option) == options.recommended() { format!(" ({})", mark(options)) } else { String::new() };
         let cells = [
-            report.label(option) + mark,
+            report.label(option) + &mark,
             option.describe_effect(),
             option.moved_partition_count.to_string(),
             effort(option, report.setup),
@@ -387,12 +387,13 @@ fn options(page: &mut Page, report: &PlanReport<'_>) {
             .map(|pool| format!("{}: scale {}", option.label(), pool.describe_scale_out()));
         setting(option).into_iter().chain(pools).collect()
     };
-    let settings: Vec<String> =
-        options.helpful_options_best_first().flat_map(steps).map(|line| page.text(&line)).collect();
-    if !settings.is_empty() {
+    let check = check_before_options(options).map(str::to_owned);
+    let steps = check.into_iter().chain(options.helpful_options_best_first().flat_map(steps));
+    let lines: Vec<String> = steps.map(|step| page.text(&step)).collect();
+    if !lines.is_empty() {
         page.line("");
     }
-    for setting in &settings {
-        page.item(setting);
+    for line in &lines {
+        page.item(line);
     }
 }

@@ -83,9 +83,9 @@ pub(super) fn of_group(group: &GroupView, action: Option<&str>, next_step: &[Ent
 
 /// With `has_properties`, the page already has the settings of the marked option.
 fn options(group: &GroupView, has_properties: bool) -> Vec<Entry> {
-    let mut entries = Vec::new();
-    for option in group.plan_options().options_to_display() {
-        let label = if Some(option) == group.plan_options().recommended() { "recommended" } else { "option" };
+    let (options, mut entries) = (group.plan_options(), Vec::new());
+    for option in options.options_to_display() {
+        let label = if Some(option) == options.recommended() { plan::mark(options) } else { "option" };
         let effort = match option.obstacle {
             _ if !option.helps() => String::new(),
             Some(obstacle) => format!("; {obstacle}"),
