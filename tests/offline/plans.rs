@@ -146,8 +146,7 @@ fn the_right_half_shows_lag_balanced_and_who_receives_the_backlog() {
     let look = Look { theme: Theme::mono(), charset: Charset::Ascii, zone: Zone::default() };
     let shot = Shot { screen: format!("group:{group}").parse().ok(), timeline: None, size: (80, 24), look };
     let svg = picture::shoot(vec![monitor.view()], &shot).unwrap();
-    let texts = svg.split("</text>").filter_map(|line| line.rsplit_once('>'));
-    let text = texts.flat_map(|(_, text)| text.split_whitespace()).collect::<Vec<_>>().join(" ");
+    let text = crate::demo::words(&svg);
     for words in [
         "Switch to the roundrobin assignor",
         "Load if lag-balanced",

@@ -7,6 +7,7 @@ use lagtop::health::{Severity, Verdict};
 use super::observed::{lacks, says};
 use super::production::is_critical;
 use super::replay::{END, advises, at, is, is_calm, path, throughout};
+use crate::demo::words;
 use crate::support::{lagtop, run};
 
 #[test]
@@ -31,8 +32,8 @@ fn a_rewind_loop_pages_under_the_users_own_limit_and_why_says_so() {
     let at = ["-g", "billing", "--time-lag", "5m", "--at", "01:00:50 UTC"];
     assert_eq!(run(lagtop(&["check", &recording]).args(at)).code, Some(2));
     let screen = run(lagtop(&["snapshot", &recording, "--format", "svg", "--screen", "group:billing"]).args(at)).out;
-    let words: Vec<&str> = screen.lines().filter_map(|line| line.strip_suffix("</text>")?.rsplit('>').next()).collect();
-    assert!(words.join(" ").contains("Why The recovery failed."), "{words:?}");
+    let text = words(&screen);
+    assert!(text.contains("Why The recovery failed."), "{text}");
 }
 
 #[test]

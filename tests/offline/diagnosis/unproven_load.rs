@@ -10,6 +10,7 @@ use super::late_start::{is_first_step, printed};
 use super::replay::path;
 use super::simulator::witness::Comparison;
 use super::simulator::{CommitStyle, Simulation};
+use crate::demo::words;
 use crate::support::{lagtop, run};
 
 const INPUT: f64 = 40.0;
@@ -82,12 +83,8 @@ fn no_output_recommends_the_option_that_waits_for_the_check() {
     let output = |command, flags: &[&str]| {
         printed("opened-slow-database", command, &[&["--at", "01:47:40", "-g", "index-load"], flags].concat())
     };
-    let screen = |size| {
-        let picture = output("snapshot", &["--format", "svg", "--size", size, "--screen", "group:index-load"]);
-        // Each word is an element of its own.
-        let words = picture.lines().filter_map(|line| Some(line.strip_suffix("</text>")?.rsplit_once('>')?.1));
-        words.collect::<Vec<_>>().join(" ")
-    };
+    let screen =
+        |size| words(&output("snapshot", &["--format", "svg", "--size", size, "--screen", "group:index-load"]));
     for (text, expected) in [
         (screen("80x24"), "If the check finds nothing: 9 members."),
         (screen("160x50"), "If the check finds nothing: 9 members, "),
