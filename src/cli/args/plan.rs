@@ -68,7 +68,7 @@ pub struct Plan {
     /// Also show every member, how even both assignments are, and the lag to expect later.
     #[arg(long)]
     pub stats: bool,
-    /// Watch the group for up to this long, until its rates and drain times are known; 0s: do not watch.
+    /// Watch the group for up to this long, until its drain times and the cause of its lag are known; 0s: do not watch.
     #[arg(long, value_name = "TIME", default_value = "30s", value_parser = wait)]
     pub observe: Duration,
     /// How long to wait for the group. The default counts from the end of the first poll.

@@ -148,10 +148,12 @@ fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<(Saved, MemberDe
     saved(&outcome, name)
 }
 
-/// Whether waiting longer would not help: all drain times are known, now and under the plan, or there are none.
+/// Whether waiting longer would not help: all drain times are known, now and under the plan, or there are none, and the
+/// diagnosis has had its say on the options.
 fn is_foretold(group: &GroupView) -> bool {
     let drains = [group.drains, group.plan().map(|plan| plan.drains)];
-    drains.iter().flatten().all(|drains| drains.group.drain != Drain::Unknown)
+    let awaits_cause = group.basis.is_some() && group.is_cause_pending();
+    drains.iter().flatten().all(|drains| drains.group.drain != Drain::Unknown) && !awaits_cause
 }
 
 fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)> {
@@ -198,7 +200,8 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
     let (held, program) = (group.cached_option_search().cloned(), Some(group.program()));
     let (capacity_errors, is_start_unknown) =
         (group.capacity_error_margins(), group.backlog_if_reset_is_earliest().is_some());
-    Ok((saved, MemberDetails { names, capacity_errors, held, options, program, is_start_unknown }))
+    let caveat = group.caveat_about_options();
+    Ok((saved, MemberDetails { names, capacity_errors, held, options, caveat, program, is_start_unknown }))
 }
 
 fn why_not(group: &GroupView) -> String {

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::remedies::checking::AWAIT_EFFECT;
 use super::remedies::observed::BROKER_TROUBLE;
+use super::remedies::unexplained::{WHERE_TO_LOOK, generic_first_step};
 use super::remedies::unproven_load::Doubt;
 use super::shared_cause::SharedCause;
 use super::what_changed::{IncidentTimeline, TimelineEvent};
@@ -13,8 +14,8 @@ use super::{Advice, Case, CauseProvenance, LagForecast, Planner, lagtop_plan_com
 use crate::assign::Assignor;
 use crate::diagnosis::evidence::{Direction, Drain, NoDrain};
 use crate::diagnosis::plan::{
-    AssignmentBarChart, MissedForecast, Needed, OptionRatingSettings, Options, Outcome, PlanOption, PlannedChange,
-    Question, is_gain_worth_a_rebalance, view_with_recommended_plan,
+    AssignmentBarChart, Caveat, MissedForecast, Needed, OptionRatingSettings, Options, Outcome, PlanOption,
+    PlannedChange, Question, is_gain_worth_a_rebalance, view_with_recommended_plan,
 };
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::DepartureCause;
@@ -180,11 +181,27 @@ impl GroupView {
     /// The changes that could clear the group's lag, such as more members, with the advised one marked as recommended.
     /// The list is empty if the cause of the trouble invalidates the forecasts.
     pub(crate) fn plan_options(&self) -> &Options {
-        self.diagnosis().cause.cache.applicable_plan_options.get_or_init(|| {
-            let options = self.options_that_fit_advice();
-            let is_cure_in_doubt = self.advice().iter().any(|advice| advice.found.doubt_about_cure.is_some());
-            Box::new(if is_cure_in_doubt { options.with_check_first() } else { options })
-        })
+        let options = || Box::new(self.options_that_fit_advice().with_caveat(self.caveat_about_options()));
+        self.diagnosis().cause.cache.applicable_plan_options.get_or_init(options)
+    }
+
+    pub(crate) fn caveat_about_options(&self) -> Option<Caveat> {
+        if self.advice().iter().any(|advice| advice.found.doubt_about_cure.is_some()) {
+            return Some(Caveat::NeedsCheckFirst);
+        }
+        self.is_cause_pending().then_some(Caveat::CausePending)
+    }
+
+    /// Whether the group is in trouble, and its advice waits for more polls. Once waiting would not help, every such
+    /// group has advice, if only where to look.
+    pub(crate) fn is_cause_pending(&self) -> bool {
+        let is_in_trouble =
+            self.judgement.severity <= Severity::Warn && generic_first_step(self.judgement.verdict).is_some();
+        let says_only_measuring =
+            |advice: &Advice| advice.is_from_remedy(&WHERE_TO_LOOK) && self.awaited_commit().is_some();
+        is_in_trouble
+            && !self.diagnosis().cause.is_advice_hidden
+            && self.root_cause_advice().is_none_or(says_only_measuring)
     }
 
     fn options_that_fit_advice(&self) -> Options {

@@ -6,7 +6,7 @@ use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::diagnosis::evidence::{Drain, MemberForecast, NoDrain};
 use crate::diagnosis::plan::{
-    BarQuantity, Fit, Options, PartialRecovery, PlanOption, PlanView, PlannedChange, Question,
+    BarQuantity, Caveat, Fit, Options, PartialRecovery, PlanOption, PlanView, PlannedChange, Question,
 };
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::view::GroupView;
@@ -138,7 +138,7 @@ pub(crate) fn recommended_instead(group: &GroupView, marked: &PlanOption) -> [St
         _ => (marked.label(), "the plan is not enough"),
     };
     let time = if let Drain::In(time) = marked.drain.drain { format!(", {}", round_time(time)) } else { String::new() };
-    if group.plan_options().needs_check_first() {
+    if group.plan_options().caveat() == Some(Caveat::NeedsCheckFirst) {
         let step = format!("If the check finds nothing: {name}");
         return [format!("{step}{time}, because {reason}."), format!("{step}.")];
     }
@@ -147,14 +147,23 @@ pub(crate) fn recommended_instead(group: &GroupView, marked: &PlanOption) -> [St
 
 /// What a list of options calls its marked row.
 pub(crate) fn mark(options: &Options) -> &'static str {
-    if options.needs_check_first() { "after a check" } else { "recommended" }
+    match options.caveat() {
+        None => "recommended",
+        Some(Caveat::CausePending) => "provisional",
+        Some(Caveat::NeedsCheckFirst) => "after a check",
+    }
 }
 
-/// The check that `mark` refers to, for an output that lists options without the advice.
+/// What to do before the marked option, for an output that lists options without the advice.
 pub(crate) fn check_before_options(options: &Options) -> Option<&'static str> {
-    options
-        .needs_check_first()
-        .then_some("The members may have slowed down. First check the database, deployments and lost members.")
+    options.caveat().map(|caveat| match caveat {
+        Caveat::CausePending => {
+            "The cause is not known yet, and may need another step. First plan again with --observe 5m, or a later --at."
+        }
+        Caveat::NeedsCheckFirst => {
+            "The members may have slowed down. First check the database, deployments and lost members."
+        }
+    })
 }
 
 /// Why the group cannot have this plan, or may get another one than lagtop predicts.

@@ -96,6 +96,14 @@ fn no_output_recommends_the_option_that_waits_for_the_check() {
 }
 
 #[test]
+fn a_plan_recommends_nothing_while_the_cause_is_being_measured() {
+    for (at, marked) in [("01:46:50", "roundrobin assignor (provisional)"), ("01:47:05", "9 members (provisional)")] {
+        let plan = printed("opened-slow-database", "plan", &["--at", at, "-g", "index-load"]);
+        assert!(plan.contains(marked) && plan.contains("--observe 5m") && !plan.contains("recommended"), "{plan}");
+    }
+}
+
+#[test]
 fn a_client_that_cannot_follow_a_plan_is_told_the_check_before_its_best_option() {
     let flags = ["--at", "01:48:35", "-g", "surge-rd", "--format", "properties"];
     let refusal = run(lagtop(&["plan", &path("answers-in-1s")]).args(flags).env("TZ", "UTC")).err;

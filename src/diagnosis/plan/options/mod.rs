@@ -78,6 +78,15 @@ pub(crate) struct PlanOption {
     pub scale_outs_by_subscription: Vec<SubscriptionScaleOut>,
 }
 
+/// Why the option with the best forecast may not cure the group's trouble.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Caveat {
+    /// The diagnosis is still measuring. The forecasts need only rates, so they come sooner than the cause.
+    CausePending,
+    /// The members may have slowed down, so the advice puts a check first.
+    NeedsCheckFirst,
+}
+
 /// The changes that a group could make, each with its forecast. Empty if the group has no backlog, or has stopped.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Options {
@@ -85,8 +94,8 @@ pub(crate) struct Options {
     all_rows: Vec<PlanOption>,
     /// The change to recommend ahead of all others, provided that it is forecast to reduce the lag.
     preferred_change: Option<PlannedChange>,
-    /// The advice puts a check before the marked option, so no output may simply recommend that option.
-    needs_check_first: bool,
+    /// If there is one, no output may simply recommend the marked option.
+    caveat: Option<Caveat>,
     /// The `--drain-within` setting against which the options were rated.
     drain_within: Duration,
 }
@@ -134,7 +143,7 @@ fn is_simpler_and_sooner(single: &PlanOption, combined: &PlanOption) -> bool {
 impl Options {
     /// Builds the list from options that are already rated. The first option must be to leave the group as it is.
     pub(crate) fn from_rated_options(rows: Vec<PlanOption>, within: Duration) -> Self {
-        Self { all_rows: rows, preferred_change: None, needs_check_first: false, drain_within: within }
+        Self { all_rows: rows, preferred_change: None, caveat: None, drain_within: within }
     }
 
     pub(crate) fn all_rows(&self) -> &[PlanOption] {
@@ -187,12 +196,12 @@ impl Options {
         Self { preferred_change: Some(change), ..self }
     }
 
-    pub(crate) fn with_check_first(self) -> Self {
-        Self { needs_check_first: true, ..self }
+    pub(crate) fn with_caveat(self, caveat: Option<Caveat>) -> Self {
+        Self { caveat, ..self }
     }
 
-    pub(crate) fn needs_check_first(&self) -> bool {
-        self.needs_check_first
+    pub(crate) fn caveat(&self) -> Option<Caveat> {
+        self.caveat
     }
 
     pub(super) fn without_preference(self) -> Self {
@@ -303,7 +312,7 @@ impl Basis {
         Options {
             all_rows: std::iter::once(comparison.no_change_option).chain(changes).collect(),
             preferred_change: held.choices.first().map(|choice| self.to_planned_change(*choice)),
-            needs_check_first: false,
+            caveat: None,
             drain_within: terms.drain_within,
         }
     }

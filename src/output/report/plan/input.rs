@@ -15,7 +15,7 @@ use crate::assign::program::Program;
 use crate::assign::{FormerMember, GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::diagnosis::evidence::{NoDrain, Reset};
 use crate::diagnosis::forecast::{Basis, Pace};
-use crate::diagnosis::plan::{CapacityErrorMargins, OptionSearchResult, Options};
+use crate::diagnosis::plan::{CapacityErrorMargins, Caveat, OptionSearchResult, Options};
 use crate::metadata::changes::Observation;
 use crate::metadata::what_if::Reader;
 use crate::model::{IntoMap, Name, millis};
@@ -182,6 +182,8 @@ pub(crate) struct MemberDetails {
     pub held: Option<OptionSearchResult>,
     /// What answers the diagnosis of a group that was observed in trouble. A file has only speeds to go by.
     pub options: Option<Options>,
+    /// What the diagnosis has against the marked option, also where it has no options of its own.
+    pub caveat: Option<Caveat>,
     /// What the members run, if more than their ids shows it. Those of KIP-848 and static members have no client id.
     pub program: Option<&'static Program>,
     /// The group has no forecast only because it may or may not read the records of partitions without a commit.
@@ -195,6 +197,7 @@ impl MemberDetails {
             capacity_errors: CapacityErrorMargins::new(),
             held: None,
             options: None,
+            caveat: None,
             program: None,
             is_start_unknown: false,
         }
@@ -303,7 +306,10 @@ impl Saved {
         let saved = Self::from_input(input)?;
         let held = held.filter(|held| held.is_valid_for(&saved.basis));
         let names = names.map_or_else(|| MemberNames::from_ids(&saved.basis.input.members), MemberNames);
-        Ok((saved, MemberDetails { names, capacity_errors, held, options: None, program, is_start_unknown }))
+        Ok((
+            saved,
+            MemberDetails { names, capacity_errors, held, options: None, caveat: None, program, is_start_unknown },
+        ))
     }
 
     /// The group if it starts at earliest and at latest, for one whose start is unknown.

@@ -101,7 +101,7 @@ impl<'a> PlanReport<'a> {
                 None => options,
             }
         });
-        let options = options.with_move_limit(basis, question, (&held, terms));
+        let options = options.with_move_limit(basis, question, (&held, terms)).with_caveat(members.caveat);
         let now = basis.now_with_limits(&held.limits);
         Ok(Self { saved, members, options, setup, now, answer, by_itself, by_start: None, with_statistics: false })
     }
