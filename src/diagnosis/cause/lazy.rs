@@ -189,19 +189,21 @@ impl GroupView {
         if self.advice().iter().any(|advice| advice.found.doubt_about_cure.is_some()) {
             return Some(Caveat::NeedsCheckFirst);
         }
-        self.is_cause_pending().then_some(Caveat::CausePending)
+        self.has_no_cause_yet().then_some(Caveat::NoCauseYet)
+    }
+
+    fn has_no_cause_yet(&self) -> bool {
+        let says_only_measuring =
+            |advice: &Advice| advice.is_from_remedy(&WHERE_TO_LOOK) && self.awaited_commit().is_some();
+        !self.diagnosis().cause.is_advice_hidden && self.root_cause_advice().is_none_or(says_only_measuring)
     }
 
     /// Whether the group is in trouble, and its advice waits for more polls. Once waiting would not help, every such
     /// group has advice, if only where to look.
     pub(crate) fn is_cause_pending(&self) -> bool {
-        let is_in_trouble =
-            self.judgement.severity <= Severity::Warn && generic_first_step(self.judgement.verdict).is_some();
-        let says_only_measuring =
-            |advice: &Advice| advice.is_from_remedy(&WHERE_TO_LOOK) && self.awaited_commit().is_some();
-        is_in_trouble
-            && !self.diagnosis().cause.is_advice_hidden
-            && self.root_cause_advice().is_none_or(says_only_measuring)
+        self.judgement.severity <= Severity::Warn
+            && generic_first_step(self.judgement.verdict).is_some()
+            && self.has_no_cause_yet()
     }
 
     fn options_that_fit_advice(&self) -> Options {

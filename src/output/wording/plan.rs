@@ -149,7 +149,7 @@ pub(crate) fn recommended_instead(group: &GroupView, marked: &PlanOption) -> [St
 pub(crate) fn mark(options: &Options) -> &'static str {
     match options.caveat() {
         None => "recommended",
-        Some(Caveat::CausePending) => "provisional",
+        Some(Caveat::NoCauseYet) => "provisional",
         Some(Caveat::NeedsCheckFirst) => "after a check",
     }
 }
@@ -157,8 +157,8 @@ pub(crate) fn mark(options: &Options) -> &'static str {
 /// What to do before the marked option, for an output that lists options without the advice.
 pub(crate) fn check_before_options(options: &Options) -> Option<&'static str> {
     options.caveat().map(|caveat| match caveat {
-        Caveat::CausePending => {
-            "The cause is not known yet, and may need another step. First plan again with --observe 5m, or a later --at."
+        Caveat::NoCauseYet => {
+            "No cause is known yet, so this may be the wrong step. First plan again with --observe 5m, or a later --at."
         }
         Caveat::NeedsCheckFirst => {
             "The members may have slowed down. First check the database, deployments and lost members."

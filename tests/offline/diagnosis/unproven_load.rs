@@ -104,6 +104,12 @@ fn a_plan_recommends_nothing_while_the_cause_is_being_measured() {
 }
 
 #[test]
+fn a_plan_recommends_no_restart_for_a_healthy_group_whose_rates_are_unknown() {
+    let plan = printed("answers-in-250ms-describe", "plan", &["--at", "+10s", "-g", "calm-spring"]);
+    assert!(plan.contains("roundrobin assignor (provisional)") && !plan.contains("recommended"), "{plan}");
+}
+
+#[test]
 fn a_client_that_cannot_follow_a_plan_is_told_the_check_before_its_best_option() {
     let flags = ["--at", "01:48:35", "-g", "surge-rd", "--format", "properties"];
     let refusal = run(lagtop(&["plan", &path("answers-in-1s")]).args(flags).env("TZ", "UTC")).err;

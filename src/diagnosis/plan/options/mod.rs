@@ -78,11 +78,11 @@ pub(crate) struct PlanOption {
     pub scale_outs_by_subscription: Vec<SubscriptionScaleOut>,
 }
 
-/// Why the option with the best forecast may not cure the group's trouble.
+/// Why the option with the best forecast may not be what the group needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Caveat {
-    /// The diagnosis is still measuring. The forecasts need only rates, so they come sooner than the cause.
-    CausePending,
+    /// The diagnosis has found no trouble yet, or is still measuring. A forecast needs less evidence than a cause.
+    NoCauseYet,
     /// The members may have slowed down, so the advice puts a check first.
     NeedsCheckFirst,
 }
@@ -201,7 +201,9 @@ impl Options {
     }
 
     pub(crate) fn caveat(&self) -> Option<Caveat> {
-        self.caveat
+        // To leave a group alone costs nothing, so that needs no cause.
+        let marks_change = || self.recommended().is_some_and(|option| option.change != PlannedChange::Leave);
+        self.caveat.filter(|caveat| *caveat != Caveat::NoCauseYet || marks_change())
     }
 
     pub(super) fn without_preference(self) -> Self {
