@@ -63,7 +63,8 @@ fn notes(state: &State, is_short: bool) -> Vec<(String, Style)> {
     let problems = match (state.view.problems.len() - gaps, gaps) {
         (0, 0) => None,
         (0, gaps) => Some((plural(gaps, "missing ACL") + &hint, Role::Text)),
-        (failures, _) => Some((plural(failures, "problem") + &hint, Role::Warn)),
+        // One count for both kinds leaves the room to the highlights.
+        (failures, gaps) => Some((plural(failures + gaps, "problem") + &hint, Role::Warn)),
     };
     let history = state.log_percent().map(|percent| (format!("reading history {percent:>2} %"), Role::Text));
     let highlights = highlights::counts(state, is_short).map(|words| (words, state.look.theme.highlight()));

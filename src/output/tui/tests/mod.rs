@@ -324,6 +324,26 @@ fn what_is_missing_of_the_cluster_alone_is_no_error_of_all() {
 }
 
 #[test]
+fn a_failure_does_not_take_missing_acls_out_of_the_count() {
+    let problem = |missing: &str, remedy: Option<&str>| Problem {
+        scope: Scope::Cluster,
+        missing: missing.into(),
+        cause: Name::new("no answer"),
+        remedy: remedy.map(str::to_owned),
+        lasting: false,
+        since: At(0),
+    };
+    let header = |problems: Vec<Problem>| {
+        Bench::with(View { problems: problems.into(), ..incident::view() }, (120, 40)).lines()[..2].join("\n")
+    };
+    let denied = problem("configs", Some("needs DESCRIBE_CONFIGS on the cluster"));
+    let alone = header(vec![denied.clone()]);
+    assert!(alone.contains("1 missing ACL (press 3)"), "{alone}");
+    let beside_a_failure = header(vec![denied, problem("racks", None)]);
+    assert!(beside_a_failure.contains("2 problems (press 3)"), "{beside_a_failure}");
+}
+
+#[test]
 fn a_lost_source_dims_the_rows_and_takes_verdicts_back() {
     let mut view = incident::view();
     view.feed = Feed::Stale { since: view.now, cause: Name::new("the collector was killed by signal 9") };
