@@ -339,7 +339,8 @@ impl Calls {
         let deadlines = self.of_this_poll().filter(|call| wanted(call)).filter_map(|call| {
             let usual = self.slow_after(call);
             let patience = match self.timings.get(call) {
-                None if self.poll == 1 => usual.max(FIRST_PATIENCE) + self.time_to_connect(),
+                // An earlier call of the first poll may have included the login, so its time says little.
+                _ if self.poll == 1 => usual.max(FIRST_PATIENCE) + self.time_to_connect(),
                 None => usual + self.time_to_connect(),
                 Some(last) => {
                     Some(usual + self.round_trip() * ROUND_TRIPS).filter(|patience| last.took <= *patience)?

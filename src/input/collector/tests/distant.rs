@@ -32,6 +32,19 @@ async fn the_lags_do_not_wait_for_the_ages_or_the_log() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_first_poll_has_the_lags_although_its_first_metadata_included_a_login() {
+    let reader = Reader { has_member: true, ..Reader::new("late", 1, "t", Pace::Behind(253)) };
+    let mut cluster = Scripted::new(vec![reader], |api, _, now| {
+        let has_login = api == Api::Metadata && now < At(500);
+        Fate { before: seconds(if has_login { 4 } else { 1 }), ..Fate::default() }
+    });
+    cluster.answer_time = seconds(1);
+    let seen = watch_for(cluster, 30).await;
+    let first_poll = seen.views.iter().find(|view| view.progress.polls == 1).expect("a poll");
+    assert!(first_poll.group(&"late".into()).is_some_and(|group| group.shown_lag().is_some()));
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_later_poll_takes_two_answers_and_the_history_still_arrives() {
     let seen = watch_late_group(Some(10_000_000)).await;
     let mut took: Vec<u64> = (40..90).map(|second| seen.at(second).progress.took_ms / 1000).collect();
