@@ -166,6 +166,7 @@ pub(crate) async fn observe_within(
     let mut refused = None;
     let mut progress = Completeness::Waiting;
     let mut polls = 0;
+    let mut most_facts = 0;
     let (mut before, mut gone) = (View::default(), BTreeMap::new());
     tokio::pin!(interrupted);
     loop {
@@ -207,6 +208,11 @@ pub(crate) async fn observe_within(
             Some(_) => format!("measuring rates for up to {}s", stay.time.as_secs()),
             None => progress::reading(&view),
         });
+        // A poll does not wait for a slow broker, so the members, the commits and the log ends may come polls apart.
+        let facts = count_facts(&view);
+        if facts > most_facts && over.is_none() {
+            (most_facts, deadline) = (facts, last_deadline);
+        }
         if view.progress.polls > 0 && over.is_none() {
             deadline = deadline.min(Instant::now() + timeout);
         }
@@ -248,6 +254,16 @@ pub(crate) async fn observe_within(
     let complete = progress == Completeness::All && !monitor.unconfirmed_past_end();
     let gone = gone.into_values().collect();
     Outcome { view: monitor.view(), taken_at: SystemTime::now().into(), complete, gone }
+}
+
+/// How many groups, lists of members, sets of commits and lags are known. The count stands still while a broker hangs,
+/// although the others keep answering.
+fn count_facts(view: &View) -> usize {
+    let of_group = |group: &GroupView| {
+        let lags = group.partitions.iter().filter(|partition| partition.lag != PartitionLag::Unknown).count();
+        1 + usize::from(group.described_at.is_some()) + usize::from(group.commits_at.is_some()) + lags
+    };
+    view.groups.iter().map(|group| of_group(group)).sum()
 }
 
 /// Remembers the groups that were in `before` and are not in `view`, until they come back.

@@ -6,6 +6,10 @@ use crate::model::{At, Group, GroupKind, Listing, Progress, Snapshot};
 use tokio::sync::mpsc;
 
 fn partial_frame(at: i64, groups: &[&str], gone: &[&str]) -> Input {
+    poll_frame(at, groups, gone, true)
+}
+
+fn poll_frame(at: i64, groups: &[&str], gone: &[&str], all_seen: bool) -> Input {
     let at = At(at);
     let group = |name: &&str| {
         let group = Group {
@@ -20,7 +24,7 @@ fn partial_frame(at: i64, groups: &[&str], gone: &[&str]) -> Input {
     };
     let body = Snapshot {
         listing: Some(Listing { observed_at: at, total: 41, complete: true }),
-        progress: Some(Progress { polls: at.0 as u64, all_seen: true, ..Progress::default() }),
+        progress: Some(Progress { polls: at.0 as u64, all_seen, ..Progress::default() }),
         groups: groups.iter().map(group).collect(),
         gone_groups: gone.iter().map(|name| Name::new(*name)).collect(),
         ..Snapshot::default()
@@ -55,6 +59,35 @@ async fn the_first_poll_has_time_of_its_own() {
         )
         .await;
         assert_eq!(began.elapsed().as_secs(), waits, "on the paused clock");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_report_waits_as_long_as_new_facts_keep_coming() {
+    let seconds = Duration::from_secs;
+    let names = ["a", "b", "c", "d", "e", "f", "g"];
+    // A poll comes every 8 s, and knows this many groups. Polls that bring nothing new earn no time.
+    for (allowed, known, waits) in [
+        (30, [1; 7], 10),
+        (30, [1, 2, 3, 3, 3, 3, 3], 26),
+        (30, [1, 2, 3, 4, 5, 6, 7], 40),
+        (0, [1, 2, 3, 4, 5, 6, 7], 10),
+    ] {
+        let ((frames, inputs), (orders, mut taken)) = (mpsc::channel(8), mpsc::channel(8));
+        let polls = async move {
+            for (poll, known) in (1..).zip(known) {
+                let _ = frames.send(poll_frame(poll, &names[..known], &[], false)).await;
+                tokio::time::sleep(seconds(8)).await;
+            }
+        };
+        let stop = async move { while taken.recv().await.is_some_and(|order| order != Order::Stop) {} };
+        tokio::spawn(async {
+            tokio::select! { () = polls => {}, () = stop => {} }
+        });
+        let (began, timeout) = (Instant::now(), Timeout { limit: seconds(10), first_poll: seconds(allowed) });
+        let (source, mut monitor) = (Source { inputs, orders }, Monitor::default());
+        observe_within(source, &mut monitor, timeout, Stay::default(), |_| true, pending()).await;
+        assert_eq!(began.elapsed().as_secs(), waits, "{known:?}, on the paused clock");
     }
 }
 
