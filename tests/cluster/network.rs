@@ -181,6 +181,21 @@ fn the_users_request_timeout_applies() {
 }
 
 #[test]
+#[ignore = "long: waits for a timeout"]
+fn a_plan_without_any_lag_is_an_error_instead_of_zeros() {
+    const LIST_OFFSETS: i16 = 2;
+    let proxy = lagging("unanswered");
+    let _member = shared().start_group(&GroupSpec::classic("unanswered.readers", "range").topics(&["unanswered"]), 1);
+    let args =
+        ["plan", NO_LOG, "-g", "unanswered.readers", "--observe=0s", "-b", &proxy.address(), &proxy.broker_map()];
+    assert_eq!(run(&mut lagtop(&args)).code, Some(0));
+    proxy.swallow(LIST_OFFSETS);
+    let refused = run(&mut lagtop(&args));
+    assert_eq!((refused.code, refused.out.as_str()), (Some(1), ""));
+    assert!(refused.err.contains("none of its lags arrived in time; pass a longer --timeout"), "{}", refused.err);
+}
+
+#[test]
 fn a_garbled_response_costs_at_most_a_collector_restart() {
     let proxy = lagging("garbled");
     let file = tempfile::NamedTempFile::new().expect("a file");

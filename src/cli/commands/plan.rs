@@ -16,7 +16,7 @@ use crate::cli::named;
 use crate::cli::recordings::reading_at;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
-use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::evidence::{Drain, PartitionLag};
 use crate::diagnosis::monitor::metadata::around;
 use crate::diagnosis::plan::{Question, QuestionError};
 use crate::diagnosis::verdict::Unread;
@@ -145,7 +145,22 @@ fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<(Saved, MemberDe
         report::observe_within(source, &mut monitor, settings.timeout(args.timeout), stay, enough, pending()).await
     })?;
     state_file.close(&monitor);
-    saved(&outcome, name)
+    let plan_input = saved(&outcome, name)?;
+    // A plan counts an unknown lag as 0, so it would show a late group as one that needs nothing.
+    if let Some(group) = named::find(&outcome.view, name).into_iter().find(|group| awaits_every_lag(group)) {
+        return Err(anyhow!(
+            "no plan for group {}: none of its lags arrived in time; pass a longer --timeout",
+            group.id
+        ));
+    }
+    Ok(plan_input)
+}
+
+/// Whether no lag is known, and nothing but time is missing for that.
+fn awaits_every_lag(group: &GroupView) -> bool {
+    !group.partitions.is_empty()
+        && group.partitions.iter().all(|partition| partition.lag == PartitionLag::Unknown)
+        && !group.problems.iter().any(|problem| problem.lasting)
 }
 
 /// Whether waiting longer would not help: all drain times are known, now and under the plan, or there are none, and the
