@@ -9,14 +9,14 @@ use serde_json::json;
 
 use super::fleet::Fleet;
 use super::support::exporter::{get, samples};
-use super::support::{Cluster, ClusterSpec, DEADLINE, GroupSpec, Running, wait_until};
+use super::support::{Cluster, ClusterSpec, DEADLINE, GroupSpec, Running, reserved_address, wait_until};
 use super::watcher::{self, Watcher};
 use super::{Arguments, cluster, listed, process, since};
 
 const SCRAPE_INTERVAL: Duration = Duration::from_secs(15);
 
 fn original(arguments: &Arguments, bootstrap: &str) -> Watcher {
-    let port = watcher::free_port();
+    let port = reserved_address().port();
     let mut command = Command::new(arguments.kafka_exporter.as_ref().expect("--kafka-exporter PATH"));
     command.args([format!("--kafka.server={bootstrap}"), format!("--web.listen-address=127.0.0.1:{port}")]);
     let process = Running::start(command.stderr(Stdio::null()));

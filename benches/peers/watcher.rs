@@ -1,7 +1,7 @@
 //! The programs that watch a cluster: the parts of `lagtop`, and other tools if their paths are given.
 
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::OnceLock;
@@ -12,7 +12,7 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::process;
 use super::support::terminal::Terminal;
-use super::support::{self, DEADLINE, LAGTOP, Running, wait_until};
+use super::support::{self, DEADLINE, LAGTOP, Running, reserved_address, wait_until};
 
 /// The binary to measure, if it is not the one that Cargo built.
 pub(crate) static BINARY: OnceLock<PathBuf> = OnceLock::new();
@@ -69,7 +69,7 @@ impl Watcher {
     }
 
     pub(crate) fn exporter(binary: &Path, bootstrap: &str, flags: &[&str]) -> Self {
-        let port = free_port();
+        let port = reserved_address().port();
         let mut command = command(binary, &["exporter", "-b", bootstrap, "--listen", &format!("127.0.0.1:{port}")]);
         let process = Running::start(command.args(flags).stderr(Stdio::null()));
         wait_until("the exporter's figures", DEADLINE, || scrape(port));
@@ -77,7 +77,7 @@ impl Watcher {
     }
 
     pub(crate) fn kminion(path: &Path, bootstrap: &str) -> Self {
-        let port = free_port();
+        let port = reserved_address().port();
         let mut command = Command::new(path);
         command
             .env("KAFKA_BROKERS", bootstrap)
@@ -127,10 +127,6 @@ pub(crate) fn watch(watchers: &[&Watcher], window: Duration, interval: Duration)
         }
         thread::sleep(interval.saturating_sub(round.elapsed()));
     }
-}
-
-pub(crate) fn free_port() -> u16 {
-    TcpListener::bind("127.0.0.1:0").and_then(|l| l.local_addr()).expect("a port").port()
 }
 
 /// Scrapes an exporter.

@@ -2,14 +2,12 @@
 //! cause and the remedy.
 #![allow(clippy::expect_used)]
 
-use std::net::TcpListener;
-
 use crate::support::{
     CHAINED, Cluster, ClusterSpec, DEADLINE,
     certificates::{Authority, Validity},
     lagtop as command,
     refused::{LONG, SECRET, runtime, steady},
-    run, shared, token, token_until, wait_until,
+    reserved_address, run, shared, token, token_until, wait_until,
 };
 
 /// The password of the user `odd`: with everything that a file format, JAAS or a shell may take for something else.
@@ -47,10 +45,7 @@ pub(crate) fn secured() -> &'static Cluster {
 /// A port on which nothing listens.
 pub(crate) fn closed_port() -> u16 {
     static PORT: std::sync::OnceLock<u16> = std::sync::OnceLock::new();
-    *PORT.get_or_init(|| {
-        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
-        listener.local_addr().expect("an address").port()
-    })
+    *PORT.get_or_init(|| reserved_address().port())
 }
 
 #[test]

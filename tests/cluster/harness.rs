@@ -2,7 +2,9 @@
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
 use std::{
+    collections::BTreeSet,
     io::{BufRead, BufReader},
+    net::TcpListener,
     path::Path,
     process::{Command, Stdio},
     time::Duration,
@@ -320,6 +322,18 @@ fn nothing_outlives_a_test() {
             let left: Vec<_> = pids.iter().filter(|pid| crate::support::processes::is_running(pid)).collect();
             if left.is_empty() && !Path::new(dir).exists() { Ok(()) } else { Err(format!("{left:?} {dir}")) }
         });
+    }
+}
+
+/// Among this many ports that the system chose and got back, some would almost surely be the same.
+#[test]
+fn a_reserved_address_is_given_to_nobody_else() {
+    const DRAWS: usize = 400;
+    let reserved: BTreeSet<_> = (0..DRAWS).map(|_| support::reserved_address()).collect();
+    assert_eq!(reserved.len(), DRAWS);
+    for _ in 0..DRAWS {
+        let chosen = TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr()).expect("a port");
+        assert!(!reserved.contains(&chosen), "{chosen}");
     }
 }
 

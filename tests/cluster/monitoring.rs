@@ -2,7 +2,6 @@
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
 use std::fs::{self, File};
-use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, SystemTime};
@@ -13,7 +12,9 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 
 use crate::support::exporter::{Exporter, get, samples};
-use crate::support::{Cluster, ClusterSpec, DEADLINE, GroupSpec, Proxy, Running, lagtop, run, shared, wait_until};
+use crate::support::{
+    Cluster, ClusterSpec, DEADLINE, GroupSpec, Proxy, Running, lagtop, reserved_address, run, shared, wait_until,
+};
 
 const ASSETS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/monitoring");
 
@@ -34,7 +35,7 @@ impl Prometheus {
             "scrape_configs": [{ "job_name": "lagtop", "static_configs": [{ "targets": [target] }] }],
         });
         fs::write(folder.join("prometheus.yml"), config.to_string()).unwrap();
-        let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
+        let address = reserved_address().to_string();
         let mut command = Command::new("prometheus");
         command.args(["--config.file=prometheus.yml", "--storage.tsdb.path=data", "--web.listen-address", &address]);
         Self { _process: Running::start(command.current_dir(folder).stderr(Stdio::null())), address }
@@ -214,8 +215,9 @@ fn an_exporter_that_is_killed_loses_no_page_and_adds_none() {
     fs::write(&config, format!("state = '{}'\n{keys}", path.display())).unwrap();
     let watch =
         |command| lagtop(&[command, "-b", &kafka.bootstrap(), "-i", "500ms", "--config", config.to_str().unwrap()]);
-    let mut exporter = Exporter::start(&mut watch("exporter"));
-    let (address, prometheus) = (exporter.address.clone(), Prometheus::start(folder.path(), &exporter.address));
+    let address = reserved_address().to_string();
+    let mut exporter = Exporter::start_at(&mut watch("exporter"), &address);
+    let prometheus = Prometheus::start(folder.path(), &address);
     service.into_iter().chain(job).for_each(crate::support::Member::close);
     kafka.produce("resumed.t", 0, 50);
     prometheus

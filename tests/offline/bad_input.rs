@@ -16,7 +16,7 @@ use {
 use crate::support::{
     lagtop as command,
     refused::{LONG, fails, runtime, steady, usage},
-    run,
+    reserved_address, run,
 };
 
 #[test]
@@ -275,9 +275,7 @@ fn what_the_client_refuses_is_named() {
 #[test]
 #[ignore = "long: tries large or many inputs"]
 fn a_closed_port() {
-    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
-    let address = listener.local_addr().expect("an address").to_string();
-    drop(listener);
+    let address = reserved_address().to_string();
     let ran = runtime(&["-b", &address, "--timeout", "2s"], &[&address, "Connection refused", "check host and port"]);
     assert_eq!(ran.out, "");
     runtime(&["-b", &address, "--timeout", "1s", "--format", "svg"], &["could not be read"]);
@@ -315,9 +313,7 @@ fn a_port_that_is_not_kafka() {
 #[test]
 #[ignore = "long: tries large or many inputs"]
 fn the_doctor_names_the_step_that_fails() {
-    let listener = || TcpListener::bind("127.0.0.1:0").expect("a port");
-    let address = |listener: &TcpListener| listener.local_addr().expect("an address").to_string();
-    let (closed, silent) = (address(&listener()), listener());
+    let (closed, silent) = (reserved_address().to_string(), TcpListener::bind("127.0.0.1:0").expect("a port"));
     // No name may be that long, so no server is asked for it.
     let unknown = format!("{}.example:9092", "broker".repeat(11));
     let tls = ["-X", "security.protocol=ssl"];
@@ -327,7 +323,7 @@ fn the_doctor_names_the_step_that_fails() {
         ("a web server", stranger(b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n"), &[]),
         ("a web server, asked for TLS", stranger(b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n"), &tls),
         ("a server that closes connections", stranger(b""), &[]),
-        ("a server that does not answer", address(&silent), &[]),
+        ("a server that does not answer", silent.local_addr().expect("an address").to_string(), &[]),
         ("two servers, of which none works", format!("{closed},{closed}"), &[]),
     ];
     let said = std::thread::scope(|scope| {

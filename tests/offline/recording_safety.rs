@@ -6,7 +6,7 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
-use crate::support::{LAGTOP, Ran, lagtop, run, terminal::Terminal};
+use crate::support::{LAGTOP, Ran, lagtop, reserved_address, run, terminal::Terminal};
 
 const REAL: &str = "released/266deeb.lagtop";
 
@@ -106,7 +106,7 @@ fn a_file_size_limit_gives_a_message() {
 fn an_unreachable_cluster_is_reported_at_once_and_fails_the_run() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("r");
-    let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
+    let closed = reserved_address().to_string();
     let mut terminal = Terminal::start(&["record", "-b", &closed, "-o", path.to_str().unwrap()], (200, 24), &[]);
     terminal.shows("cannot read the cluster");
     terminal.shows("kB (Ctrl-C stops)");

@@ -27,6 +27,7 @@
 //! | compare frames with the truth | [`Tool::agrees`], [`happened()`], [`rebalances`] |
 //! | read what a group's coordinator writes to its broker's log | [`Cluster::said`], [`steps()`] |
 //! | record the requests that a client sends | [`Proxy`], [`ClusterSpec::advertise`] |
+//! | get a port for another server, or one on which nothing listens | [`reserved_address`] |
 //! | wait for a condition with a deadline | [`wait_until`] |
 //!
 //! Clusters need JDK 17 or later and Maven. Without them, each test that needs a cluster fails and names the missing
@@ -96,6 +97,7 @@ pub(crate) use self::{
     happened::*,
     lagtop::*,
     members::*,
+    ports::reserved_address,
     proxy::*,
     schema::*,
     security::*,

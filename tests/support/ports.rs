@@ -1,14 +1,18 @@
-//! Loopback ports for brokers. Other test binaries do not take them, even while a broker is down.
+//! Loopback ports for brokers and other servers. Other tests do not take them, even while a server is down.
 //!
 //! They are below the range that the system uses for outgoing connections. A locked file for each block keeps the test
 //! binaries of a target directory apart. Ports that other programs use are found by trying to listen on them.
 
 use std::{
     fs::File,
-    net::TcpListener,
+    net::{Ipv4Addr, SocketAddr, TcpListener},
+    ops::Range,
     path::Path,
+    sync::Mutex,
     time::{SystemTime, UNIX_EPOCH},
 };
+
+use super::jars;
 
 /// The ports in a block: three brokers with five listeners each.
 const BLOCK: u16 = 15;
@@ -16,6 +20,22 @@ const BLOCK: u16 = 15;
 pub(super) const CONTROLLER: usize = 4;
 const FIRST: u16 = 20_000;
 const BLOCKS: u16 = 800;
+
+/// An address that is the caller's alone until the process ends: for a server that must be told its port, or for a port
+/// on which nothing listens.
+///
+/// Binding port 0 and closing the listener would not do. The system may then give the same port to the next test.
+pub(crate) fn reserved_address() -> SocketAddr {
+    static UNUSED: Mutex<Range<u16>> = Mutex::new(0..0);
+    let mut unused = UNUSED.lock().expect("the unused ports");
+    if unused.is_empty() {
+        let block = Ports::take(&jars::harness_dir().join("ports"));
+        *unused = block.first..block.first + BLOCK;
+        // Its file stays locked until the process ends.
+        std::mem::forget(block);
+    }
+    (Ipv4Addr::LOCALHOST, unused.next().expect("a port")).into()
+}
 
 /// A block of free ports, reserved until it is dropped.
 pub(super) struct Ports {

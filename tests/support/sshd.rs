@@ -1,14 +1,13 @@
 //! A real sshd on loopback, with one user key.
 
 use std::fs;
-use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
 use rustix::process::geteuid;
 
-use super::{Running, wait_until};
+use super::{Running, reserved_address, wait_until};
 
 /// Starts it with these further lines of configuration. Its files and its `log` go to `folder`, and `ssh -F FOLDER/ssh_config jump`
 /// logs in.
@@ -18,10 +17,10 @@ pub(crate) fn start(folder: &Path, passphrase: &str, configuration: &str) -> Run
         let arguments = ["-q", "-t", "ed25519", "-N", passphrase, "-f", &format!("{path}/{key}")];
         assert!(Command::new("ssh-keygen").args(arguments).status().expect("ssh-keygen").success());
     }
-    let address = TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr()).expect("a port");
+    let address = reserved_address();
     let server = [
         format!("ListenAddress {address}\nHostKey {path}/host\nAuthorizedKeysFile {path}/user.pub"),
-        format!("StrictModes no\nPidFile none\n{configuration}\n"),
+        format!("StrictModes no\nPidFile {path}/sshd.pid\n{configuration}\n"),
     ];
     let client = [
         format!("HostName 127.0.0.1\nPort {}\nUserKnownHostsFile {path}/known_hosts", address.port()),
@@ -35,6 +34,9 @@ pub(crate) fn start(folder: &Path, passphrase: &str, configuration: &str) -> Run
     }
     let arguments = ["-D", "-E", &format!("{path}/log"), "-f", &format!("{path}/sshd_config")];
     let sshd = Running::start(Command::new("/usr/sbin/sshd").args(arguments));
-    wait_until("sshd", Duration::from_secs(30), || TcpStream::connect(address));
+    // It writes this file once it listens. A connection would only prove that something does.
+    wait_until("sshd to listen", Duration::from_secs(30), || {
+        fs::metadata(folder.join("sshd.pid")).map_err(|_| fs::read_to_string(folder.join("log")).unwrap_or_default())
+    });
     sshd
 }

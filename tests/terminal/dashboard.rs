@@ -138,8 +138,7 @@ fn where_nobody_looks_it_says_so() {
 
 #[test]
 fn a_cluster_that_is_not_there_is_a_banner_and_retried() {
-    // Nothing listens on a port that was just released.
-    let port = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+    let port = support::reserved_address().port();
     let mut terminal = Terminal::start(&["-b", &format!("127.0.0.1:{port}")], (100, 30), &[]);
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     let text = terminal.wait("a banner with the cause", |text| words(text).contains("Connection refused"));
