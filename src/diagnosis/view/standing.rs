@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::diagnosis::evidence::Rate;
+use crate::diagnosis::evidence::lag::is_only_upper_bound;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::model::At;
 
@@ -105,6 +106,8 @@ pub struct TallyPart {
     verdict_before_data_went_stale: (Severity, Verdict),
     lag: Option<u128>,
     is_lag_lower_bound: bool,
+    /// The records of `lag` that may not exist.
+    doubtful_lag: u128,
     is_dormant: bool,
     /// The group's write and consume rates; `None` unless both are known, so that their sums cover the same groups.
     produce_and_consume_rates: Option<(Rate, Rate)>,
@@ -130,6 +133,23 @@ pub(crate) struct GroupHealthCounts {
 /// The number of groups with each severity, where a group with stale data counts with its last known severity.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct LastKnownHealthCounts(pub GroupHealthCounts);
+
+/// How many records of the lag of all groups may not exist. It stands beside [`Tally`], because a new field there would
+/// break programs that construct one.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct DoubtfulLag(u128);
+
+impl DoubtfulLag {
+    pub(crate) fn makes_upper_bound_of(self, lag: u128) -> bool {
+        is_only_upper_bound(self.0, lag)
+    }
+}
+
+impl<'a> FromIterator<&'a TallyPart> for DoubtfulLag {
+    fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
+        Self(parts.into_iter().map(|part| part.doubtful_lag).sum())
+    }
+}
 
 impl<'a> FromIterator<&'a TallyPart> for GroupHealthCounts {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
@@ -188,6 +208,7 @@ impl TallyPart {
             verdict_before_data_went_stale: rank_before_stale,
             lag,
             is_lag_lower_bound: at_least,
+            doubtful_lag: group.totals.doubtful,
             is_dormant: dormant,
             produce_and_consume_rates: rates,
             has_traffic_of_unknown_rate: lacks_rates,

@@ -91,7 +91,12 @@ pub(crate) fn besides(totals: &LagTotals) -> String {
 
 /// The sign for a sum of lags: `≤` if some of the lag may not exist, `≥` if some lag is unknown, `~` if both.
 pub(crate) fn bound(totals: &LagTotals, look: &Look) -> &'static str {
-    match (totals.at_most(), totals.at_least()) {
+    bound_sign(totals.at_most(), totals.at_least(), look)
+}
+
+/// The sign of [`bound`] for a sum over several groups, which has no [`LagTotals`].
+pub(crate) fn bound_sign(at_most: bool, at_least: bool, look: &Look) -> &'static str {
+    match (at_most, at_least) {
         (true, true) => "~",
         (true, false) => look.glyphs().at_most,
         (false, true) => look.glyphs().at_least,

@@ -8,8 +8,9 @@ use lagtop::health::{Drain, TimeLag, Verdict};
 use super::drain;
 use super::invariants::seeds;
 use super::late_start::is_first_step;
-use super::replay::{advises, at, is, moments, throughout};
+use super::replay::{advises, at, is, moments, path, throughout};
 use super::simulator::witness::Comparison;
+use crate::support::{lagtop, run};
 
 #[test]
 fn a_lower_bound_on_the_age_makes_no_group_ok() {
@@ -25,6 +26,17 @@ fn slow_answers_cast_doubt_on_seconds_of_a_backlog_and_leave_it_a_forecast() {
             && drain(group) == Drain::Never
             && is_first_step(group, "skewed_lag")
     });
+}
+
+#[test]
+fn the_sum_of_upper_bounds_is_shown_as_one() {
+    let is_bound = |recording| {
+        let picture = run(&mut lagtop(&["snapshot", &path(recording), "--at=01:48:10Z", "--format=svg"])).out;
+        let text = regex::Regex::new(r"(<[^>]*>|\s)+").expect("a pattern").replace_all(&picture, " ").into_owned();
+        let total = regex::Regex::new(r" lag (≤?)[\d.]+k, in ").expect("a pattern").captures(&text).expect("the total");
+        !total[1].is_empty()
+    };
+    assert_eq!(["answers-in-1s", "answers-in-250ms"].map(is_bound), [true, false]);
 }
 
 #[test]

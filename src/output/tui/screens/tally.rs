@@ -11,6 +11,7 @@ use crate::output::tui::canvas::Canvas;
 use crate::output::tui::keymap::Command;
 use crate::output::tui::state::State;
 use crate::output::wording::figures::{count, plural, rate_sum};
+use crate::output::wording::verdict::bound_sign;
 
 const GAP: &str = "  ";
 
@@ -74,8 +75,10 @@ fn notes(state: &State, is_short: bool) -> Vec<(String, Style)> {
 /// The lag and the traffic of all groups.
 pub(super) fn totals(state: &State) -> String {
     let (look, tally) = (&state.look, &state.tally);
-    let least = if tally.at_least { look.glyphs().at_least } else { "" };
-    let lag = tally.lag.map(|lag| format!("lag {least}{}", count(lag)));
+    let lag = tally.lag.map(|lag| {
+        let sign = bound_sign(state.doubtful_lag.makes_upper_bound_of(lag), tally.at_least, look);
+        format!("lag {sign}{}", count(lag))
+    });
     let rates =
         [("in", tally.rates.written), ("out", tally.rates.consumed)].into_iter().filter(|(_, rate)| rate.is_some());
     let rates = rates.map(|(word, rate)| format!("{word} {}/s", rate_sum(rate, look)));
