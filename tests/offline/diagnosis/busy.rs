@@ -8,6 +8,7 @@ use lagtop::health::{Drain, TimeLag, Verdict};
 use super::drain;
 use super::invariants::seeds;
 use super::late_start::is_first_step;
+use super::observed::snapshot;
 use super::replay::{advises, at, is, moments, path, throughout};
 use super::simulator::witness::Comparison;
 use crate::support::{lagtop, run};
@@ -26,6 +27,16 @@ fn slow_answers_cast_doubt_on_seconds_of_a_backlog_and_leave_it_a_forecast() {
             && drain(group) == Drain::Never
             && is_first_step(group, "skewed_lag")
     });
+}
+
+#[test]
+fn a_link_that_was_slow_from_the_start_is_a_problem_but_no_change_and_no_cause() {
+    let snapshot = snapshot("answers-in-1s", Some("01:48:10"));
+    assert!(snapshot["problems"].to_string().contains("broker 1 is slow"), "{}", snapshot["problems"]);
+    for group in snapshot["groups"].as_array().expect("groups") {
+        let said = format!("{} {}", group["what_changed"], group["advice"]);
+        assert!(!said.contains("broker_slow") && !said.contains("broker_trouble"), "{}: {said}", group["group"]);
+    }
 }
 
 #[test]

@@ -152,6 +152,7 @@ impl SharedCauseTracker {
         self.broker_history.record_broker_states(
             view.cluster.nodes.keys().copied(),
             lost.chain(slow),
+            Duration::from_millis(view.progress.interval_ms),
             started.at(view.now),
         );
         // `None` is the least, so one loss without a time leaves the time of all unknown.

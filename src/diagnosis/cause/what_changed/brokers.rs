@@ -1,7 +1,7 @@
 //! When brokers were lost, slow or all unreachable, and which of them coordinated a group. Metadata only shows the
 //! present: seconds after a failover, nothing in it connects a group to the broker that stopped it.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,6 +13,9 @@ use crate::model::Wall;
 /// The longest gap between two sightings of a slow or lost broker that still count as one episode. An overloaded broker
 /// answers some requests in time, so only some polls see it as slow.
 pub(super) const MAX_GAP_WITHIN_BROKER_EPISODE: Duration = Duration::from_secs(180);
+/// How long lagtop may take to notice that a broker is slow, on top of two poll intervals. It first has to log in and
+/// find the groups through the same slow answers, and a call must then be late twice in a row.
+const TIME_TO_NOTICE_SLOWNESS: Duration = Duration::from_secs(30);
 /// How long lagtop remembers broker trouble. This matches the hour of rebalance history that advice reads.
 const BROKER_HISTORY_RETENTION: Duration = Duration::from_secs(3600);
 
@@ -63,22 +66,34 @@ impl ClusterTroubles {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct BrokerHistory {
     pub troubles: Arc<ClusterTroubles>,
-    brokers_ever_seen_up: BTreeSet<i32>,
+    /// The brokers that lagtop has seen up, each with the time until which its slowness counts as older than lagtop's
+    /// first look at it.
+    brokers_ever_seen_up: BTreeMap<i32, Wall>,
     last_poll: Option<Wall>,
 }
 
 impl BrokerHistory {
-    /// Records the result of one poll: the brokers that are up, and the brokers that are lost or slow.
+    /// Records the result of one poll: the brokers that are up, and the brokers that are lost or slow. Only a change
+    /// that lagtop has watched is recorded, because only that has a time to compare with a group's trouble.
     pub(crate) fn record_broker_states(
         &mut self,
         up: impl Iterator<Item = i32>,
         in_trouble: impl Iterator<Item = (i32, BrokerState)>,
+        poll_interval: Duration,
         now: Wall,
     ) {
-        self.brokers_ever_seen_up.extend(up);
+        for broker in up {
+            self.brokers_ever_seen_up.entry(broker).or_insert(now.plus(TIME_TO_NOTICE_SLOWNESS + 2 * poll_interval));
+        }
         let last_poll = self.last_poll.replace(now);
-        // A broker that was down from the first poll on may have been down for days. Its loss has no time.
-        for (broker, state) in in_trouble.filter(|(broker, _)| self.brokers_ever_seen_up.contains(broker)) {
+        for (broker, state) in in_trouble {
+            // A broker that was down from the first poll on may have been down for days.
+            let Some(slow_from_start_until) = self.brokers_ever_seen_up.get_mut(&broker) else { continue };
+            // One that has been slow from the start may only be far from lagtop, and quick for the consumers.
+            if state == BrokerState::Slow && now <= *slow_from_start_until {
+                *slow_from_start_until = now.plus(MAX_GAP_WITHIN_BROKER_EPISODE).max(*slow_from_start_until);
+                continue;
+            }
             let troubles = &mut Arc::make_mut(&mut self.troubles).broker_troubles;
             let earlier = troubles.iter_mut().rfind(|trouble| (trouble.broker, trouble.state) == (broker, state));
             match earlier {

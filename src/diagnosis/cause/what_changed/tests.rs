@@ -7,6 +7,8 @@ fn second(second: i64) -> Wall {
     Wall(1_000_000_000 + 1000 * second)
 }
 
+const INTERVAL: Duration = Duration::from_secs(5);
+
 /// A group of two members whose lag began to rise at second 0. Broker 2 coordinated it until second 10.
 #[derive(Default)]
 struct Scene {
@@ -105,24 +107,43 @@ fn a_long_list_keeps_its_explanation_and_its_newest_entries() {
 #[test]
 fn only_a_loss_that_was_watched_has_a_time() {
     let mut history = BrokerHistory::default();
-    history.record_broker_states([1, 2].into_iter(), [(3, BrokerState::Lost)].into_iter(), second(0));
+    history.record_broker_states([1, 2].into_iter(), [(3, BrokerState::Lost)].into_iter(), INTERVAL, second(0));
     for at in [10, 20] {
         history.record_broker_states(
             [1].into_iter(),
             [2, 3].map(|broker| (broker, BrokerState::Lost)).into_iter(),
+            INTERVAL,
             second(at),
         );
     }
     assert_eq!([2, 3].map(|broker| history.lost_at(broker)), [Some(second(10)), None]);
-    history.record_broker_states([1, 2, 3].into_iter(), std::iter::empty(), second(4000));
+    history.record_broker_states([1, 2, 3].into_iter(), std::iter::empty(), INTERVAL, second(4000));
     assert!(history.troubles.broker_troubles.is_empty());
+}
+
+#[test]
+fn only_a_slowdown_that_was_watched_has_a_time() {
+    let onsets = |interval_s: u16, is_slow_at: &dyn Fn(i64) -> bool| {
+        let mut history = BrokerHistory::default();
+        for at in (0..=900).step_by(interval_s.into()) {
+            let slow = is_slow_at(at).then_some((1, BrokerState::Slow));
+            let interval = Duration::from_secs(interval_s.into());
+            history.record_broker_states([1].into_iter(), slow.into_iter(), interval, second(at));
+        }
+        history.troubles.broker_troubles.iter().map(|trouble| trouble.began).collect::<Vec<_>>()
+    };
+    assert_eq!(onsets(5, &|at| at >= 15), [], "it took three polls to notice");
+    assert_eq!(onsets(60, &|at| at >= 120), [], "the same with rare polls");
+    assert_eq!(onsets(5, &|at| at % 100 == 15), [], "only some polls show it");
+    assert_eq!(onsets(5, &|at| at >= 45), [second(45)]);
+    assert_eq!(onsets(5, &|at| !(100..400).contains(&at)), [second(400)], "it was quick in between");
 }
 
 #[test]
 fn an_outage_lasts_some_seconds_in_a_cluster_that_has_answered() {
     let mut history = BrokerHistory::default();
     assert_eq!(history.observe_connection(Some(second(-90)), second(-30)), None, "it was never reached");
-    history.record_broker_states([1].into_iter(), std::iter::empty(), second(-10));
+    history.record_broker_states([1].into_iter(), std::iter::empty(), INTERVAL, second(-10));
     // A collector that is restarted counts from its own first failure.
     let polls = [(Some(0), 2), (None, 4), (Some(10), 12), (Some(10), 16), (Some(19), 20), (None, 50), (None, 52)];
     let news = polls.map(|(since, now)| history.observe_connection(since.map(second), second(now)));
