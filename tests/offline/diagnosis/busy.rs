@@ -1,5 +1,5 @@
-//! A lagtop that knows less may say less, but never something else. These recordings are of one run on Kafka 4.4, and
-//! begin minutes into its faults. In three, a proxy has delayed each answer. The groups are called FAULT-CLIENT, after
+//! A lagtop that knows less may say less, but never something else. These recordings are of runs on Kafka 4.4, and
+//! begin minutes into their faults. In most, a proxy has delayed each answer. The groups are called FAULT-CLIENT, after
 //! how they were set up.
 
 use lagtop::health::advice::Advice;
@@ -58,6 +58,15 @@ fn a_skewed_group_is_not_told_to_scale_out_through_a_slow_broker() {
         throughout(&name, "01:46:53", "01:48:13", |group| !advises(group, "more_members"));
         at(&name, "01:47:53", |group| is_first_step(group, "skewed_lag"));
     }
+}
+
+#[test]
+fn a_rough_first_capacity_is_no_reason_to_add_partitions() {
+    // In this run, each answer takes 1 s. A member reads 12.5/s, and two of its partitions receive 10/s each. Its first two
+    // commits give 9.3/s, give or take 0.9/s.
+    let name = "rough-first-capacity/skew-java";
+    throughout(name, "11:06:40", "11:07:40", |group| !advises(group, "more_members"));
+    at(name, "11:07:40", |group| is_first_step(group, "skewed_lag"));
 }
 
 #[test]

@@ -64,7 +64,15 @@ pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found
     }
     let scope = ScalingScope::for_case(case);
     let has_forecast = lacks_capacity(case) || (is_in_trouble && scope.scale_out_option.is_some());
-    let found = match has_forecast.then(|| case.planner.needed(case.context.target_drain_time)).flatten() {
+    let within = case.context.target_drain_time;
+    // "No number of members keeps up" leads to new partitions, which cannot be removed again. A first capacity that is a
+    // little too low is enough for that forecast, so it must hold even for the highest possible capacity.
+    let is_reliable = |needed: &Needed| {
+        let is_hopeless =
+            case.forecast.drain_time == Drain::Never && needed.to_fall.is_none() && scope.scale_out_option.is_none();
+        !(is_hopeless && case.may_keep_up_with_more_members(within))
+    };
+    let found = match has_forecast.then(|| case.planner.needed(within)).flatten().filter(is_reliable) {
         Some(needed) => scale_out_advice_from_forecast(case, &scope, needed),
         None if is_in_trouble && !may_be_only_skewed(case) => scale_out_advice_without_forecast(case, &scope),
         None => return None,

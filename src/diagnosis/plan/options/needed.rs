@@ -128,6 +128,19 @@ impl Basis {
 }
 
 impl GroupView {
+    /// Whether some number of members would make the lag fall, if the members are as fast as the errors of their
+    /// measured capacities allow. False for a group with partition speed limits, which no capacity lifts.
+    pub(crate) fn may_keep_up_with_more_members(&self, within: Duration) -> bool {
+        let Some(basis) = self.basis.as_deref().filter(|_| self.partition_speed_limits().is_empty()) else {
+            return false;
+        };
+        let (mut fastest, errors) = (basis.clone(), self.capacity_error_margins());
+        for (member, capacity) in &mut fastest.pace.capacity {
+            *capacity += errors.get(member).copied().unwrap_or(0.0);
+        }
+        fastest.needed(within).is_some_and(|needed| needed.to_fall.is_some())
+    }
+
     /// The largest number of members that can each get a partition. `None` for share groups and Kafka Streams, and for
     /// a group with several topics whose assignor is unknown.
     pub(crate) fn max_useful_members(&self) -> Option<usize> {
