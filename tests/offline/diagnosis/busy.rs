@@ -11,6 +11,7 @@ use super::late_start::is_first_step;
 use super::observed::snapshot;
 use super::replay::{advises, at, is, moments, path, throughout};
 use super::simulator::witness::Comparison;
+use crate::demo::words;
 use crate::support::{lagtop, run};
 
 #[test]
@@ -43,7 +44,7 @@ fn a_link_that_was_slow_from_the_start_is_a_problem_but_no_change_and_no_cause()
 fn the_sum_of_upper_bounds_is_shown_as_one() {
     let is_bound = |recording| {
         let picture = run(&mut lagtop(&["snapshot", &path(recording), "--at=01:48:10Z", "--format=svg"])).out;
-        let text = regex::Regex::new(r"(<[^>]*>|\s)+").expect("a pattern").replace_all(&picture, " ").into_owned();
+        let text = words(&picture);
         let total = regex::Regex::new(r" lag (≤?)[\d.]+k, in ").expect("a pattern").captures(&text).expect("the total");
         !total[1].is_empty()
     };
