@@ -373,13 +373,18 @@ fn an_id_without_a_name_is_not_a_deleted_topic() {
     let kafka = shared();
     let id = "f.created";
     kafka.create_topic("f.created.0", 1);
-    let members = kafka.start_group(&GroupSpec::consumer(id).pattern("f\\.created\\..*"), 1);
+    let spec = GroupSpec::consumer(id).pattern("f\\.created\\..*");
+    let (members, replacement) = (kafka.start_group(&spec, 1), std::cell::OnceCell::new());
     let frames = Frames::collect(&kafka.bootstrap(), &["-g", id]);
     let held = |told: &Told| {
         // On a loaded machine a call may time out. That is a problem of the cluster, not of the group.
         let wrong = told.facts.problems.iter().flatten().find(|problem| problem.scope != Scope::Cluster);
         assert_eq!(wrong, None, "{:#?} {:?}", told.facts.problems, told.facts.groups);
         let description = told.by_log(id)?;
+        // Java's client sometimes loses its membership when one of its topics is deleted, and never joins again.
+        if description.members.is_empty() && kafka.describe(id).members.is_empty() {
+            replacement.get_or_init(|| kafka.join(&spec, 1));
+        }
         let member = description.members.first().ok_or_else(|| {
             format!(
                 "no member in {description:?}; broker: {:?}; client: {:?}",
