@@ -36,7 +36,8 @@
 //! assert_ne!(hash(["east", "west"]), hash(["east", "north"]));
 //! ```
 //!
-//! The other modules make up the program. They are hidden here, but their released paths keep working.
+//! Later releases keep what this documentation shows. The other modules make up the program: they are hidden here, and
+//! can change in any release.
 
 // Data flows one way: input → diagnosis → output. Each wing's mod.rs says what goes in and what comes out, and
 // docs/ARCHITECTURE.md has the whole picture.

@@ -3,7 +3,7 @@
 //! Each assignor has its own file. [`Assignor`] lists them all. They read a [`GroupInput`] and return an
 //! [`Assignment`]. [`metrics`] and [`moves`] rate an assignment, and [`what_if`] changes the group first. There
 //! is no clock, environment, randomness or I/O here. There is also no estimate of how fast members consume:
-//! `by_rate` is given the rates, and the drain forecast is in `health`.
+//! `by_rate` is given the rates, and the drain forecast is in `diagnosis`.
 //!
 //! Names appear only where Java sorts by them. Everything else uses indexes: a member is its index in
 //! [`GroupInput::members`], and a topic its index in [`GroupInput::topics`].

@@ -278,3 +278,22 @@ fn the_incidents_and_speeds_of_release_0_9_0_are_read() {
     encode(&mut written, &sections[0], &sections[1..]).unwrap();
     assert_eq!(String::from_utf8(written).unwrap(), released);
 }
+
+#[test]
+fn the_open_waits_of_release_0_6_0_are_read() {
+    let released = include_str!("../../../tests/data/released/c1e4d6b9-2.state.json");
+    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    assert_eq!(sections.iter().map(|section| section.groups.len()).collect::<Vec<_>>(), [4, 4]);
+    encode(&mut written, &sections[0], &sections[1..]).unwrap();
+    assert_eq!(String::from_utf8(written).unwrap(), released);
+}
+
+#[test]
+fn the_incidents_and_promises_of_release_0_10_0_are_read() {
+    let released = include_str!("../../../tests/data/released/86d01158.state.json");
+    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    let in_trouble = sections[0].groups.iter().filter(|(_, group)| group.incident.is_some());
+    assert_eq!(in_trouble.map(|(id, _)| id.raw()).collect::<Vec<_>>(), ["batch-cure", "ledger-dead", "mail-send"]);
+    encode(&mut written, &sections[0], &sections[1..]).unwrap();
+    assert_eq!(String::from_utf8(written).unwrap(), released);
+}

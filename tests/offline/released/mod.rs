@@ -1,33 +1,19 @@
-//! Guards for the promises of docs/reference/compatibility.md.
+//! Guards for the promises of docs/reference/compatibility.md. This file checks that stored files still open, and
+//! [`interface`] that documented names still exist.
 #![allow(clippy::unwrap_used)]
 
 mod client_files;
-mod hidden_surface;
-// The releases were frozen on Linux, and name an item that only exists there.
-#[cfg(target_os = "linux")]
-mod library_paths;
-
-/// It never runs. It stops compiling when a released field, variant, signature or trait is gone or has changed.
-#[allow(warnings, clippy::all, clippy::pedantic, clippy::restriction)]
-#[cfg(target_os = "linux")]
-mod frozen_program {
-    include!("../../data/released/a8913ff.api.rs");
-
-    mod later {
-        include!("../../data/released/7b0f94a.api.rs");
-    }
-}
+mod interface;
+mod library;
 
 use std::collections::BTreeSet;
-use std::ffi::OsStr;
 use std::fs;
-use std::os::unix::ffi::OsStrExt;
 
 use serde_json::Value;
 
 use crate::support::{lagtop, run};
 
-const RECORDINGS: [&str; 11] = [
+const RECORDINGS: [&str; 13] = [
     "0030ae0.frames",
     "266deeb.frames",
     "266deeb.lagtop",
@@ -36,11 +22,13 @@ const RECORDINGS: [&str; 11] = [
     "b0fc2fd9.lagtop",
     "8f09a03b.lagtop",
     "c1e4d6b9.lagtop",
+    "c1e4d6b9-2.lagtop",
     "42db74e0.lagtop",
     "14cac0ca.lagtop",
     "2c60c8a8.lagtop",
+    "86d01158.lagtop",
 ];
-/// The moment of a8913ff.lagtop that its snapshot, plan and metrics show.
+/// The moment of a8913ff.lagtop that its plan shows.
 const A8913FF_AT: &str = "05:23:20 UTC";
 
 fn path(file: &str) -> String {
@@ -109,26 +97,6 @@ fn recordings_have_the_same_groups_lags_and_events() {
 
 #[test]
 #[ignore = "long: a sweep over every release"]
-fn the_default_snapshot_has_every_json_path() {
-    // Reasons and events have fields of their own, so this needs several moments.
-    let moments = ["+0s", "+5s", "+15s", "-0s"];
-    let mut outputs: Vec<Value> = RECORDINGS.iter().flat_map(|file| moments.map(|at| snapshot(file, at))).collect();
-    outputs.extend(moments.map(|at| snapshot("../version-1.lagtop", at)));
-    // Only this one has a group that was judged on its past.
-    outputs.push(snapshot("../damaged/intact.lagtop", "+0s"));
-    outputs.push(snapshot("a8913ff.lagtop", A8913FF_AT));
-    // This group needs more members.
-    outputs.push(snapshot("../recordings/overload/turn-batch.lagtop", "00:36:30Z"));
-    for release in [
-        "0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9", "8f09a03b", "c1e4d6b9", "42db74e0", "14cac0ca",
-        "2c60c8a8",
-    ] {
-        assert_has_paths_of(&format!("{release}.snapshot.json"), &outputs);
-    }
-}
-
-#[test]
-#[ignore = "long: a sweep over every release"]
 fn a_saved_plan_opens_with_every_json_path() {
     let file = "0030ae0.plan.json";
     let plan = run(&mut lagtop(&["plan", "--input", &path(file), "--format", "json"])).json();
@@ -151,6 +119,7 @@ fn a_saved_plan_opens_with_every_json_path() {
         ("42db74e0", "billing", "-0s"),
         ("14cac0ca", "skewed", "-0s"),
         ("2c60c8a8", "mail-send", "-0s"),
+        ("86d01158", "mail-send", "-0s"),
     ] {
         let (file, recording) = (format!("{release}.plan.json"), path(&format!("{release}.lagtop")));
         let plan = run(&mut lagtop(&["plan", "--input", &path(&file), "--format", "json"])).json();
@@ -169,119 +138,6 @@ fn plan_properties_have_their_keys() {
 }
 
 #[test]
-#[ignore = "long: a sweep over every release"]
-fn events_have_every_json_path() {
-    let events = |file| json_values(&run(&mut lagtop(&["events", &path(file), "--format", "json"])).out);
-    assert_has_paths_of("a8913ff.events.jsonl", &["a8913ff.lagtop", "266deeb.lagtop"].map(events).concat());
-    assert_has_paths_of("7b0f94a.events.jsonl", &events("7b0f94a.lagtop"));
-    assert_has_paths_of("b0fc2fd9.events.jsonl", &events("b0fc2fd9.lagtop"));
-    assert_has_paths_of("8f09a03b.events.jsonl", &events("8f09a03b.lagtop"));
-    assert_has_paths_of("c1e4d6b9.events.jsonl", &events("c1e4d6b9.lagtop"));
-    assert_has_paths_of("42db74e0.events.jsonl", &events("42db74e0.lagtop"));
-    assert_has_paths_of("14cac0ca.events.jsonl", &events("14cac0ca.lagtop"));
-    assert_has_paths_of("2c60c8a8.events.jsonl", &events("2c60c8a8.lagtop"));
-}
-
-/// The type of each metric, and each metric with the names of its labels.
-fn metric_shapes(exposition: &str) -> BTreeSet<String> {
-    let shape = |line: &str| {
-        if line.starts_with('#') {
-            return line.starts_with("# TYPE").then(|| line.to_owned());
-        }
-        // Every second piece is the value of a label.
-        Some(line.rsplit_once(' ')?.0.split('"').step_by(2).collect())
-    };
-    exposition.lines().filter_map(shape).collect()
-}
-
-#[test]
-fn metrics_have_their_types_and_labels() {
-    for (release, at) in [
-        ("a8913ff", A8913FF_AT),
-        ("7b0f94a", "-0s"),
-        ("b0fc2fd9", "+90s"),
-        ("8f09a03b", "-0s"),
-        ("c1e4d6b9", "-0s"),
-        ("42db74e0", "-0s"),
-        ("14cac0ca", "-0s"),
-        ("2c60c8a8", "-0s"),
-    ] {
-        let flags =
-            ["--format", "prometheus", "--per-partition", "--per-member", "--compat", "kafka-exporter", "--at", at];
-        let current = metric_shapes(&run(lagtop(&["snapshot", &path(&format!("{release}.lagtop"))]).args(flags)).out);
-        let released = metric_shapes(&read(&format!("{release}.metrics.txt")));
-        assert!(released.contains("lagtop_topic_lag_records{group=,topic=}"), "{released:#?}");
-        let missing: Vec<_> = released.difference(&current).collect();
-        assert!(missing.is_empty(), "{missing:#?}");
-    }
-}
-
-fn flags() -> String {
-    ["", "a8913ff.", "7b0f94a.", "8f09a03b.", "c1e4d6b9.", "42db74e0.", "14cac0ca."]
-        .map(|release| read(&format!("{release}flags.txt")))
-        .concat()
-}
-
-/// A line of flags.txt.
-struct Flag<'a> {
-    /// The long name first.
-    names: Vec<&'a str>,
-    values: Vec<&'a str>,
-    commands: Vec<Vec<&'a str>>,
-}
-
-impl<'a> Flag<'a> {
-    fn parse(line: &'a str) -> Self {
-        let (flag, commands) = line.split_once(' ').unwrap();
-        let (names, values) = flag.split_once('=').unwrap_or((flag, ""));
-        let words = |command: &'a str| command.split('/').filter(|word| *word != "dashboard").collect();
-        Self {
-            names: names.split('|').collect(),
-            values: values.split('|').collect(),
-            commands: commands.split(' ').map(words).collect(),
-        }
-    }
-}
-
-#[test]
-#[ignore = "long: starts lagtop for every flag"]
-fn commands_take_their_flags() {
-    // The parser refuses an unknown flag or value before it gets to --help.
-    let accepts = |command: &[&str], name: &str, value: &str| {
-        let word = if value.is_empty() { name.to_owned() } else { format!("{name}={value}") };
-        lagtop(command).args([&word, "--help"]).output().unwrap().status.success()
-    };
-    assert!(!accepts(&["snapshot"], "--no-such-flag", "") && !accepts(&["snapshot"], "--format", "none"));
-    for Flag { names, values, commands } in flags().lines().map(Flag::parse) {
-        for command in &commands {
-            assert!(names.iter().all(|name| accepts(command, name, values[0])), "{command:?} {names:?}");
-        }
-        assert!(values[1..].iter().all(|value| accepts(&commands[0], names[0], value)), "{names:?} {values:?}");
-    }
-}
-
-#[test]
-#[ignore = "long: starts lagtop for every variable"]
-fn variables_are_read() {
-    let connection = ["--bootstrap-server", "--command-config", "--config", "--kcat-config", "--profile", "--property"];
-    let without_variable = ["--orders", "--version"];
-    for Flag { names, commands, .. } in flags().lines().map(Flag::parse) {
-        let variable = format!("LAGTOP_{}", names[0][2..].replace('-', "_").to_uppercase());
-        if connection.contains(&names[0]) {
-            let value = if names[0] == "--property" { "client.id=marker:1" } else { "marker:1" };
-            let ran = run(lagtop(&["config", "show"]).env(&variable, value));
-            assert!(ran.out.contains("marker:1") || ran.err.contains("marker:1"), "{variable}: {ran:?}");
-        } else if !without_variable.contains(&names[0]) {
-            let subject: &[&str] = if commands[0] == ["plan"] && names[0] != "--input" { &["-g", "g"] } else { &[] };
-            let command = if names[0] == "--input" { &commands[1] } else { &commands[0] };
-            let ran = run(lagtop(command).args(subject).env(&variable, OsStr::from_bytes(b"\xff")));
-            let (code, message) = if command == &["check"] { (3, &ran.out) } else { (2, &ran.err) };
-            assert!(ran.code == Some(code) && message.contains(&variable), "{variable}: {ran:?}");
-        }
-    }
-}
-
-#[test]
 fn configuration_keys_and_themes_are_read() {
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("client.properties"), "client.id=from-the-file").unwrap();
@@ -297,16 +153,4 @@ fn configuration_keys_and_themes_are_read() {
         let ran = run(&mut lagtop(&["snapshot", &recording, "--format", "svg", "--theme", &theme]));
         assert!(ran.code == Some(0) && ran.out.contains("billing"), "{ran:?}");
     }
-}
-
-#[test]
-#[allow(deprecated)]
-fn the_first_interface_of_the_simulation_works() {
-    let at = lagtop::model::At(60_000);
-    let mut simulation = lagtop::source::demo::Simulation::new(1);
-    let before = simulation.snapshot(at);
-    simulation.advance(std::time::Duration::from_secs(60));
-    let commits =
-        |snapshot: &lagtop::model::Snapshot| snapshot.groups[&lagtop::model::Name::new("billing")].commits.clone();
-    assert_ne!(commits(&before), commits(&simulation.snapshot(at)));
 }
