@@ -1,5 +1,7 @@
 //! Errors in flags, variables and files.
 
+use std::path::PathBuf;
+
 use thiserror::Error;
 
 use crate::input::collector::PatternError;
@@ -32,6 +34,10 @@ To watch the same cluster every time, write bootstrap-server = \"broker:9092\" i
     PropertyVariable { key: String, variable: String },
     #[error("--collector \"{0}\" is not a command: a quote is not closed")]
     Collector(String),
+    #[error("the {what} {} cannot be written: {cause}", path.display())]
+    Output { what: &'static str, path: PathBuf, cause: std::io::Error },
+    #[error("{first} and {second} both name {}: give each its own file", path.display())]
+    SharedOutput { first: &'static str, second: &'static str, path: PathBuf },
     #[error(transparent)]
     Pattern(#[from] PatternError),
     #[error("{0}")]

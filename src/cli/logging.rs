@@ -1,8 +1,7 @@
 //! lagtop's own log, and messages on stderr.
 
-use std::fs::File;
 use std::io::{self, IsTerminal, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -16,10 +15,12 @@ use super::error::UsageError;
 use crate::released::log_targets::with_current_module_paths;
 use crate::support::background_writer::BackgroundWriter;
 use crate::support::journal::Journal;
+use crate::support::output_file::{FileKind, standard_stream};
 
 /// How long a command that ends waits for stderr to take its last messages.
 const LAST_MESSAGES_TIMEOUT: Duration = Duration::from_secs(2);
 const ERASE_LINE: &str = "\r\x1b[K";
+const LOG: FileKind = FileKind { name: "a log", recognizes: is_log };
 
 /// The queue for stderr, while a [`NonBlockingStderr`] exists.
 fn stderr_queue() -> MutexGuard<'static, Option<BackgroundWriter>> {
@@ -84,14 +85,24 @@ pub(super) fn log_to_file(log: &Log) -> anyhow::Result<Journal> {
         let _ = tracing_subscriber::registry().with(warnings).try_init();
         return Ok(journal);
     };
-    // The log names clusters and groups, so only its owner may read it.
-    let file = File::options().create(true).append(true).mode(0o600).open(path);
-    let file =
-        file.map_err(|error| UsageError::Other(format!("cannot write to log file {}: {error}", path.display())))?;
+    let file = standard_stream(path).map_or_else(|| LOG.append(path), Ok);
+    let file = file.map_err(|cause| UsageError::Output { what: "log file", path: path.clone(), cause })?;
     let filter = filter("info");
     let to_file = fmt::layer().with_ansi(false).with_writer(Arc::new(file)).log_internal_errors(false);
     tracing_subscriber::registry().with(warnings).with(to_file.with_filter(filter)).init();
     Ok(journal)
+}
+
+/// Whether a file begins with a line of lagtop's log or one of its messages, or is a text that is named like a log.
+/// Several programs may share such a file.
+fn is_log(path: &Path, beginning: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(beginning);
+    let begins_with_time = text.split_once(' ').is_some_and(|(time, rest)| {
+        let level = rest.split_whitespace().next().unwrap_or_default();
+        humantime::parse_rfc3339(time).is_ok() && level.parse::<tracing::Level>().is_ok()
+    });
+    let is_named_log = path.extension().is_some_and(|extension| extension == "log") && !beginning.contains(&0);
+    begins_with_time || text.starts_with("lagtop: ") || is_named_log
 }
 
 /// Starts the collector's log. Its stdout is the stream, and its parent reads stderr.

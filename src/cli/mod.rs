@@ -22,6 +22,7 @@ mod hide;
 mod input;
 mod logging;
 mod named;
+mod outputs;
 mod parse;
 mod property;
 mod recorded_limits;

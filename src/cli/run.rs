@@ -8,7 +8,7 @@ use super::error::UsageError;
 use super::logging::{log_to_file, log_to_stderr, say};
 use super::resolve::is_check;
 use super::settings::Settings;
-use super::{clusters, commands};
+use super::{clusters, commands, outputs};
 use crate::model::name::safe;
 use crate::output::report::progress;
 use crate::support::journal::Journal;
@@ -19,6 +19,10 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     super::signals::stay_mortal()?;
     let settings = &Settings::of(&mut args)?;
     let clusters = &clusters::several(&mut args, settings)?;
+    outputs::check_distinct(args.command.as_ref(), settings)?;
+    for settings in clusters.iter().filter_map(|(_, settings)| settings.as_ref().ok()) {
+        outputs::check_distinct(args.command.as_ref(), settings)?;
+    }
     for warning in &settings.provenance.warnings {
         say(warning);
     }

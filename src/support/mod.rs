@@ -6,5 +6,6 @@ pub mod clock;
 #[cfg(test)]
 pub(crate) mod generated_docs;
 pub mod journal;
+pub(crate) mod output_file;
 pub(crate) mod set_aside;
 pub(crate) mod text_file;

@@ -37,7 +37,7 @@ const WINGS: &[(&str, &[&str])] = &[
 
 /// The modules of a wing in layers. A module may use only those of earlier layers.
 const LAYERS: &[(&str, &str)] = &[
-    ("support", "background_writer clock generated_docs journal set_aside text_file"),
+    ("support", "background_writer clock generated_docs journal output_file set_aside text_file"),
     ("input", "kafka recording → collector → source"),
     (
         "diagnosis",
@@ -251,4 +251,19 @@ fn pure_modules_have_no_clock_environment_randomness_or_io() {
             }
         }
     }
+}
+
+/// That module keeps new files private, and leaves files of another kind alone.
+#[test]
+fn only_output_file_creates_files() {
+    let creates = |text: &str| {
+        let code = without_test_modules(text);
+        ["File::create", "fs::write", "fs::copy", ".create(true)", ".create_new(true)", ".truncate(true)"]
+            .iter()
+            .any(|call| code.contains(call))
+    };
+    let places: BTreeSet<String> =
+        sources().into_iter().filter(|(_, text)| creates(text)).map(|(place, _)| place).collect();
+    // Only tests compile `generated_docs`.
+    assert_eq!(Vec::from_iter(places), ["support/generated_docs", "support/output_file"]);
 }

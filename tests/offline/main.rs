@@ -12,6 +12,7 @@ mod fleet;
 mod hostile_text;
 mod monitoring;
 mod oracle;
+mod output_files;
 mod page;
 mod pictures;
 mod plan_inputs;

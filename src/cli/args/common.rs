@@ -255,7 +255,7 @@ pub struct Recording {
 #[derive(Debug, Clone, Default, ClapArgs)]
 #[command(next_help_heading = "Log")]
 pub struct Log {
-    /// Write a log to this file. While the dashboard is open, nothing is logged to the terminal.
+    /// Write a log to this file, or add to the log in it. While the dashboard is open, nothing is logged to the terminal.
     #[arg(long, value_name = "FILE")]
     pub log_file: Option<PathBuf>,
 }

@@ -30,7 +30,8 @@ pub struct Report {
     pub last: Option<Duration>,
     #[arg(long, value_enum, default_value_t)]
     pub format: ReportFormat,
-    /// Write the report to this file instead of standard output. A name that ends in .md gets Markdown.
+    /// Write the report to this file instead of standard output. A name that ends in .md gets Markdown. An existing
+    /// file is replaced only if it is a report or empty.
     #[arg(short, long, value_name = "FILE")]
     pub(in crate::cli) output: Option<PathBuf>,
     /// Show times in UTC instead of the local time zone.

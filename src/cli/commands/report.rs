@@ -1,8 +1,7 @@
 //! `lagtop report`: reviews an incident, from a recording or from what a cluster still knows of it.
 
-use std::fs;
 use std::io::IsTerminal;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::ExitCode;
 use std::sync::mpsc;
 use std::time::Duration;
@@ -101,7 +100,8 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     };
     match output {
         Some(path) => {
-            fs::write(path, text).with_context(|| format!("cannot write the report to {}", path.display()))?;
+            let written = incident::REPORT.replace(path, text.as_bytes());
+            written.with_context(|| format!("the report {} cannot be written", path.display()))?;
         }
         None => print_text(text)?,
     }
@@ -118,14 +118,11 @@ fn destination(args: &Report) -> Result<(Option<&Path>, ReportFormat), UsageErro
         return Ok((None, args.format));
     };
     let has_extension = |extension: &str| path.extension().is_some_and(|it| it.eq_ignore_ascii_case(extension));
-    let is_input =
-        |input: &PathBuf| path.canonicalize().is_ok_and(|path| input.canonicalize().is_ok_and(|it| it == path));
-    if has_extension("lagtop") || args.files.iter().any(is_input) {
-        return refused("-o names the report, and would overwrite a recording: write -o report.html");
+    if has_extension("lagtop") {
+        return refused("-o names the report, and .lagtop is the ending of a recording: write -o report.html");
     }
-    if path.parent().is_some_and(|folder| !folder.as_os_str().is_empty() && !folder.is_dir()) {
-        return refused("-o names a file in a folder that does not exist: create the folder first");
-    }
+    let checked = incident::REPORT.check_replaceable(path);
+    checked.map_err(|cause| UsageError::Output { what: "report", path: path.to_owned(), cause })?;
     Ok((Some(path), if has_extension("md") { ReportFormat::Markdown } else { args.format }))
 }
 

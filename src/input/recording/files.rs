@@ -2,15 +2,17 @@
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use thiserror::Error;
 
-use super::{Block, RecordingError, Stream, Target, blocks};
+use super::{Block, RecordingError, Stream, Target, blocks, is_recording};
 use crate::model::frame::{Frame, Hello};
 use crate::model::{Name, Wall};
+use crate::support::output_file::{FileKind, Refusal};
 use crate::support::set_aside::{self, beside};
+
+const RECORDING: FileKind = FileKind { name: "a recording", recognizes: |_, beginning| is_recording(beginning) };
 
 /// Why a file is left alone.
 #[derive(Debug, Error)]
@@ -21,8 +23,6 @@ pub(super) enum Conflict {
     Replaced,
     #[error("it was emptied")]
     Emptied,
-    #[error("it exists and is not a recording")]
-    NotARecording,
     #[error("it is {existing}, and this would be {new}")]
     OtherKind { existing: &'static str, new: &'static str },
     #[error("--max-size would replace {0}, which is not an earlier part of this recording")]
@@ -37,9 +37,7 @@ impl From<Conflict> for io::Error {
 
 /// Opens and locks a file to append to it. Returns the hello of the recording that it already has.
 pub(super) fn open(path: &Path) -> io::Result<(File, Option<Hello>)> {
-    // It names groups and hosts, so only its owner may read it.
-    // A pipe that was also open to read from would never fail when its reader ends.
-    let file = File::options().create(true).append(true).mode(0o600).open(path)?;
+    let file = RECORDING.append(path)?;
     if !file.metadata()?.is_file() {
         return Ok((file, None));
     }
@@ -56,7 +54,7 @@ pub(super) fn open(path: &Path) -> io::Result<(File, Option<Hello>)> {
 fn blocks_of(path: &Path) -> io::Result<Vec<Block>> {
     match blocks(File::open(path)?) {
         Ok(Some(blocks)) => Ok(blocks),
-        Ok(None) | Err(RecordingError::NotOurs) => Err(Conflict::NotARecording.into()),
+        Ok(None) | Err(RecordingError::NotOurs) => Err(Refusal::OtherKind(RECORDING.name).into()),
         Err(error) => Err(io::Error::other(error)),
     }
 }

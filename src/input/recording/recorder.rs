@@ -12,6 +12,7 @@ use super::Piece;
 use super::files::{self, Conflict, Rotated};
 use crate::model::frame::Hello;
 use crate::model::{Name, Wall};
+use crate::support::output_file;
 
 /// The most pieces that wait for a slow disk.
 const WAITING: usize = 1000;
@@ -30,9 +31,7 @@ pub struct Target {
 impl Target {
     /// A rotation must rename the file, and not a link to it. That file may not exist yet.
     pub(crate) fn behind_links(self) -> Self {
-        let Ok(link) = self.path.read_link() else { return self };
-        let path = self.path.canonicalize().unwrap_or_else(|_| self.path.with_file_name(link));
-        Self { path, ..self }
+        Self { path: output_file::behind_links(&self.path), ..self }
     }
 }
 

@@ -5,7 +5,6 @@ use std::fs::File;
 use std::future::poll_fn;
 use std::io::{self, Write};
 use std::os::fd::{AsFd, OwnedFd};
-use std::os::unix::fs::OpenOptionsExt;
 use std::task::Poll;
 use std::time::{Duration, SystemTime};
 
@@ -48,6 +47,7 @@ use crate::session::state_file::StateFile;
 use crate::support::background_writer::BackgroundWriter;
 use crate::support::clock::Clock;
 use crate::support::journal::Journal;
+use crate::support::output_file;
 
 /// Most terminals answer within this time, even remote ones.
 const ANSWER: Duration = Duration::from_millis(200);
@@ -463,7 +463,7 @@ impl Dashboard {
         let stem = format!("lagtop-{}", state.look.zone.file_name(Wall::from(SystemTime::now())));
         let write = |kind: &str, content: &str| {
             let name = format!("{stem}.{kind}");
-            File::options().write(true).create_new(true).mode(0o600).open(&name)?.write_all(content.as_bytes())?;
+            output_file::create_new(name.as_ref())?.write_all(content.as_bytes())?;
             io::Result::Ok(name)
         };
         let copied = state.copied().filter(|_| self.clusters.is_open && format == SavedAs::Text);

@@ -2,7 +2,7 @@
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, BufWriter, ErrorKind};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
@@ -12,6 +12,7 @@ use super::Warn;
 use super::entries::{Entries, Scope};
 use super::format::{self, FormatError, Section};
 use crate::model::Wall;
+use crate::support::output_file::{self, FileKind, Refusal};
 use crate::support::set_aside::{self, beside};
 
 use crate::diagnosis::monitor::SavedState;
@@ -22,6 +23,13 @@ use crate::support::text_file;
 const MAX_FILE_BYTES: u64 = 256 << 20;
 /// A `check` from cron must report a loss more than once, or its scheduler would never notify anybody.
 const LOSS_IS_NEWS_FOR: Duration = Duration::from_secs(24 * 3600);
+/// What a killed process leaves in `FILE.new`. After a crash of the machine, that can be zeros.
+const UNFINISHED_STATE: FileKind = FileKind {
+    name: "a state file",
+    recognizes: |_, beginning| {
+        format::is_state(&String::from_utf8_lossy(beginning)) || beginning.iter().all(|byte| *byte == 0)
+    },
+};
 
 /// Why a file has no state that this process can use.
 #[derive(Debug, Error)]
@@ -40,6 +48,8 @@ enum ReadError {
 enum SaveError {
     #[error("another process holds its lock, so this one only reads it")]
     Locked,
+    #[error("lagtop needs the name {} while it saves, and that is no state file; move it away", .0.display())]
+    TemporaryTaken(PathBuf),
     #[error("{0}. lagtop goes on, but a restart would forget what it knows")]
     Io(#[from] io::Error),
 }
@@ -75,7 +85,7 @@ impl Store {
 
     fn new(path: &Path, scope: Scope, warn: Warn) -> Self {
         // A rename would replace a symbolic link, and not the file behind it.
-        let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+        let path = path.canonicalize().unwrap_or_else(|_| output_file::behind_links(path));
         Self { path, warn, lock: None, entries: Entries::new(scope), is_unread: false, warned: None }
     }
 
@@ -109,6 +119,7 @@ impl Store {
         }
         self.entries.update(state);
         let temporary = beside(&self.path, "new");
+        clear_temporary(&temporary)?;
         let written =
             write(&temporary, &self.path, &self.entries.sections).and_then(|()| fs::rename(&temporary, &self.path));
         if written.is_err() {
@@ -127,13 +138,7 @@ impl Store {
         {
             return Err(io::Error::other(error).into());
         }
-        let path = beside(&self.path, "lock");
-        // Another user's lock file can still be opened for reading, which shows whether it is held.
-        let lock = File::options()
-            .create(true)
-            .append(true)
-            .open(&path)
-            .or_else(|error| File::open(&path).map_err(|_| error))?;
+        let lock = output_file::open_lock(&beside(&self.path, "lock"))?;
         lock.try_lock().map_err(|error| match error {
             TryLockError::WouldBlock => SaveError::Locked,
             TryLockError::Error(error) => SaveError::Io(error),
@@ -170,6 +175,18 @@ impl Store {
     }
 }
 
+/// Removes what a killed process has left under the temporary name, and nothing else.
+fn clear_temporary(path: &Path) -> Result<(), SaveError> {
+    match UNFINISHED_STATE.check(path) {
+        // If that fails, creating the file says why.
+        Ok(()) => drop(fs::remove_file(path)),
+        // A run as root may have left it, which must not keep the exporter's user from saving.
+        Err(Refusal::Unreadable { .. }) => drop(set_aside::rename(path)?),
+        Err(_) => return Err(SaveError::TemporaryTaken(path.to_owned())),
+    }
+    Ok(())
+}
+
 /// A folder or a device must be neither read nor replaced.
 fn require_regular_file(path: &Path) -> io::Result<()> {
     match path.metadata() {
@@ -199,9 +216,7 @@ fn read(path: &Path) -> Result<Vec<Section>, ReadError> {
 /// The new file gets the mode of the one that it `replaces`. A first one is private, since it names groups and topics.
 fn write(path: &Path, replaces: &Path, sections: &[Section]) -> io::Result<()> {
     let (first, others) = sections.split_first().ok_or(ErrorKind::InvalidInput)?;
-    // What a killed process has left may be a link, or belong to another user.
-    let _ = fs::remove_file(path);
-    let file = File::options().write(true).create_new(true).mode(0o600).open(path)?;
+    let file = output_file::create_new(path)?;
     if let Ok(before) = replaces.metadata() {
         // A run as root must not take the file away from the exporter's user. Others may not change owners.
         let _ = std::os::unix::fs::fchown(&file, Some(before.uid()), Some(before.gid()));

@@ -190,6 +190,29 @@ fn a_link_stays_a_link() {
 }
 
 #[test]
+fn a_link_to_a_file_that_does_not_exist_yet_stays_a_link() {
+    let folder = tempfile::tempdir().unwrap();
+    let (path, link) = (folder.path().join("state"), folder.path().join("link"));
+    std::os::unix::fs::symlink("state", &link).unwrap();
+    assert!(open(&link).save(&state("c", &[("a", 1)])));
+    assert!(link.is_symlink() && read(&path).groups.len() == 1);
+}
+
+#[test]
+fn only_an_unfinished_state_is_removed_from_the_temporary_name() {
+    let folder = tempfile::tempdir().unwrap();
+    let (path, temporary) = (folder.path().join("state"), folder.path().join("state.new"));
+    for leftover in [&VERSION_1.as_bytes()[..200], &[0; 900], &[]] {
+        fs::write(&temporary, leftover).unwrap();
+        assert!(open(&path).save(&state("c", &[("a", 1)])) && !temporary.exists());
+    }
+    fs::write(&temporary, "my thesis").unwrap();
+    assert!(!open(&path).save(&state("c", &[("a", 2)])));
+    assert_eq!(fs::read(&temporary).unwrap(), b"my thesis");
+    assert!(matches!(&WARNINGS.take()[..], [only] if only.contains("state.new") && only.contains("move it away")));
+}
+
+#[test]
 fn a_file_of_another_kind_stays_as_it_is() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("state");

@@ -15,6 +15,8 @@ mod summary;
 mod table;
 mod trouble;
 
+pub(crate) use summary::REPORT;
+
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

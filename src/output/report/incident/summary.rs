@@ -7,6 +7,7 @@ use crate::diagnosis::tuning::PAGES_AFTER;
 use crate::model::figures::{and_more, duration, plural};
 use crate::model::{At, OrderBy, Tense};
 use crate::output::report::document::{Document, Figure, Item, Part, words};
+use crate::support::output_file::FileKind;
 
 /// The most words of a review. Sections are added while they fit.
 const MAX_WORDS: usize = 3000;
@@ -16,6 +17,16 @@ const MAX_SECTIONS: usize = 10;
 const MAX_LANES: usize = 25;
 /// The most gaps that are listed, and the most problems.
 const MAX_MISSING: usize = 5;
+/// The reports of every release have this title, so it shows which files a new report may replace.
+const TITLE_START: &str = "Consumer groups of ";
+
+pub(crate) const REPORT: FileKind = FileKind { name: "a report", recognizes: |_, beginning| is_report(beginning) };
+
+fn is_report(beginning: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(beginning);
+    let is_page = text.starts_with("<!DOCTYPE html>") && text.contains(&format!("<title>{TITLE_START}"));
+    is_page || text.starts_with(&format!("# {TITLE_START}"))
+}
 
 impl Incident {
     /// The incident as a document. `notes` say what else is missing from the recording.
@@ -44,7 +55,7 @@ impl Incident {
             parts.push(Part::Text(text));
         }
         parts.extend(sections.into_iter().flatten().chain(missing));
-        Document { title: format!("Consumer groups of {}", self.last.cluster.name), parts }
+        Document { title: format!("{TITLE_START}{}", self.last.cluster.name), parts }
     }
 
     /// The indexes of the stories that deserve a section. The worst group of a shared cause stands for the others.
