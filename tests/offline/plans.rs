@@ -56,14 +56,15 @@ fn a_group_that_cannot_follow_a_plan_is_told_what_it_can_do() {
 }
 
 #[test]
-fn a_kip_848_group_gets_the_downgrade_but_never_together_with_a_remote_assignor() {
+fn a_kip_848_group_gets_the_downgrade_only_as_comments() {
     let mut input: Value = serde_json::from_str(&NEVER_DRAINS.replace("classic", "consumer")).unwrap();
     let ran = plan(&input.to_string(), &["--format", "properties"]);
     assert!(ran.code == Some(0) && ran.err.contains("group.protocol=classic, which lagtop does not recommend"));
     assert_eq!(plan(&input.to_string(), &[]).err, "");
     let printed = ran.out;
     assert!(printed.starts_with("# The best option for billing: 6 members"), "{printed}");
-    assert!(printed.contains("\ngroup.protocol=classic") && printed.contains("\nlagtop.plan.1."), "{printed}");
+    assert!(printed.contains("\n#group.protocol=classic") && printed.contains("\n#lagtop.plan.1."), "{printed}");
+    assert!(printed.lines().all(|line| line.is_empty() || line.starts_with('#')), "{printed}");
     // Range separates the two partitions of the first member.
     input["assignor"] = json!("uniform");
     input["topics"] = json!([{"topic": "t", "lag": [900, 0, 900, 0], "written": [7, 1, 7, 1]}]);

@@ -57,9 +57,11 @@ pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<Ex
         return Err(UsageError::Other(format!("--format properties: {obstacle}")).into());
     }
     // The settings often go straight into a file, where nobody reads their comments.
-    if args.format == PlanFormat::Properties && report.downgrades_protocol() {
-        say("these settings downgrade the group to group.protocol=classic, which lagtop does not recommend: \
-             records that were not committed are read again. Leave out --format properties to see the other options");
+    if args.format == PlanFormat::Properties && report.has_only_downgrade() {
+        say(
+            "all settings are commented out: they need group.protocol=classic, which lagtop does not recommend, because \
+             records that were not committed are read again. Leave out --format properties to see the other options",
+        );
     }
     let text = report.print(args.format)?;
     report::print_text(&text)?;

@@ -8,10 +8,11 @@ use crate::model::Name;
 use crate::output::wording::plan::check_before_options;
 use crate::output::wording::plan_properties::{Planned, comment, comment_for, properties};
 
-const DOWNGRADE: [&str; 3] = [
+const DOWNGRADE: [&str; 4] = [
     "Java consumers can follow the lag-balanced plan only on the classic protocol. lagtop does not recommend that downgrade.",
     "It takes one rolling restart, and records that were not committed are read again.",
     "Remove group.remote.assignor for it. To return, also set group.protocol=consumer and remove the strategy.",
+    "To downgrade all the same, remove the # before each setting below.",
 ];
 
 impl PlanReport<'_> {
@@ -71,8 +72,8 @@ impl PlanReport<'_> {
         self.saved.basis.protocol == Some(Protocol::Consumer) && self.may_be_java() && has_plan
     }
 
-    /// Whether the settings that are not commented out move a KIP-848 group to the classic protocol.
-    pub(crate) fn downgrades_protocol(&self) -> bool {
+    /// Whether all settings are commented out, because they would move a KIP-848 group to the classic protocol.
+    pub(crate) fn has_only_downgrade(&self) -> bool {
         self.can_downgrade() && self.built_in().is_none()
     }
 
@@ -91,8 +92,7 @@ impl PlanReport<'_> {
                 best.describe_effect()
             )));
         }
-        let built_in = self.built_in();
-        if let Some(assignor) = built_in {
+        if let Some(assignor) = self.built_in() {
             lines.push(remark(&format!("The {assignor} assignor takes {}.", self.setup.effort(assignor))));
             lines.extend(self.setup.settings(assignor));
         }
@@ -101,8 +101,9 @@ impl PlanReport<'_> {
             lines.extend(DOWNGRADE.map(comment));
             let downgrade =
                 format!("{}{}group.protocol=classic", self.planned_properties(), self.setup.program.property_prefix);
-            // A client refuses to start with settings of both protocols, so only one of the two ways can be active.
-            let sign = |line: &str| if built_in.is_some() && !line.starts_with('#') { "#" } else { "" };
+            // The output often goes straight into a file, and a downgrade repeats records. The plan's settings cannot be
+            // active without it either: a KIP-848 client refuses to start with a `partition.assignment.strategy`.
+            let sign = |line: &str| if line.starts_with('#') { "" } else { "#" };
             lines.extend(downgrade.lines().map(|line| format!("{}{line}", sign(line))));
         }
         lines.join("\n") + "\n"
