@@ -31,6 +31,17 @@ pub(crate) enum Client {
 }
 
 impl Client {
+    /// The assignors that a member of a classic group offers by default, the preferred one first.
+    pub(crate) fn default_assignors(self) -> &'static [Assignor] {
+        match self {
+            Self::Java | Self::Unknown => &[Assignor::Range, Assignor::CooperativeSticky],
+            Self::Librdkafka | Self::KafkaGo | Self::KafkaPython { .. } => &[Assignor::Range, Assignor::RoundRobin],
+            Self::Sarama => &[Assignor::Range],
+            Self::KafkaJs | Self::Aiokafka => &[Assignor::RoundRobin],
+            Self::FranzGo => &[Assignor::CooperativeSticky],
+        }
+    }
+
     /// Whether a member leaves its group by itself when the application does not poll in time.
     pub(crate) fn limits_poll_interval(self) -> bool {
         !matches!(self, Self::Sarama | Self::FranzGo | Self::KafkaGo | Self::KafkaJs)

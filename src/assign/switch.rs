@@ -9,7 +9,7 @@ use super::{Assignor, Protocol};
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Setup {
     pub program: &'static Program,
-    /// `None` if lagtop does not know it.
+    /// `None` if lagtop does not know it, as for a paste of `kafka-consumer-groups.sh --describe`.
     pub assignor: Option<Assignor>,
     pub has_static_members: bool,
     pub topics: usize,
@@ -19,11 +19,22 @@ impl Setup {
     /// The value that selects an assignor once the last member was restarted; `None` if the client lacks it.
     pub(crate) fn value(self, to: Assignor) -> Option<String> {
         let (_, new) = self.program.setting(to)?;
-        let is_listed = |from: &Assignor| {
-            *from != to && !self.needs_stop(to) && [*from, to].iter().all(|it| it.protocols() == [Protocol::Classic])
-        };
-        let old = self.assignor.filter(is_listed).and_then(|from| self.program.setting(from));
-        Some(old.map_or_else(|| new.to_owned(), |(_, old)| self.program.join_assignors(new, old)))
+        if !is_classic(to) || self.needs_stop(to) {
+            return Some(new.to_owned());
+        }
+        let listed = self.assignors_before(to).iter().filter(|from| **from != to && is_classic(**from));
+        let values = listed.filter_map(|from| self.program.setting(*from));
+        Some(values.fold(new.to_owned(), |list, (_, old)| self.program.join_assignors(&list, old)))
+    }
+
+    /// What the members offer before a switch to `to`, the group's assignor first. If that is not known, they most likely
+    /// have their library's defaults.
+    fn assignors_before(&self, to: Assignor) -> &[Assignor] {
+        if self.assumes_defaults(to) { self.program.library.default_assignors() } else { self.assignor.as_slice() }
+    }
+
+    fn assumes_defaults(self, to: Assignor) -> bool {
+        self.assignor.is_none() && is_classic(to)
     }
 
     /// The setting as a line of the client's code or properties.
@@ -38,7 +49,10 @@ impl Setup {
             return true;
         }
         let is_cooperative = |it| it == Assignor::CooperativeSticky;
-        let Some(from) = self.assignor.filter(|from| is_cooperative(*from) != is_cooperative(to)) else { return false };
+        let Some(&from) = self.assignors_before(to).first() else { return false };
+        if is_cooperative(from) == is_cooperative(to) {
+            return false;
+        }
         match self.program.library {
             // They refuse to start with a list that has both a cooperative and an eager assignor.
             Client::Librdkafka | Client::KafkaPython { .. } => true,
@@ -89,12 +103,13 @@ impl Setup {
 
     /// What the switch needs or breaks, in sentences.
     pub(crate) fn cautions(self, to: Assignor) -> impl Iterator<Item = &'static str> {
-        let breaks_joins = self.assignor.is_some_and(Assignor::is_range) && !to.is_range() && self.topics > 1;
+        let from = self.assignors_before(to).first().copied();
+        let breaks_joins = from.is_some_and(Assignor::is_range) && !to.is_range() && self.topics > 1;
         let may_need_stop = self.program.library == Client::Unknown
             && Program::LIBRDKAFKA.setting(to).is_some()
             && Self { program: Program::LIBRDKAFKA, ..self }.needs_stop(to);
         // The class that follows a plan is cooperative, too.
-        let becomes_eager = self.assignor == Some(Assignor::CooperativeSticky)
+        let becomes_eager = from == Some(Assignor::CooperativeSticky)
             && !matches!(to, Assignor::CooperativeSticky | Assignor::LagBalanced);
         let stop = match self.program.library {
             _ if !self.program.can_list_assignors() => "Stop all members first: the setting takes only one assignor.",
@@ -108,6 +123,10 @@ impl Setup {
         let cautions = [
             (breaks_joins, "Do not switch if the application joins topics by partition number, which needs range."),
             (self.needs_stop(to), stop),
+            (
+                self.assumes_defaults(to) && !self.needs_stop(to),
+                "This assumes the library's default assignor. If the group has another, list that too, or restarted members cannot join.",
+            ),
             (becomes_eager, "Rebalances become eager: each one pauses all partitions."),
             // KAFKA-20434
             (
@@ -126,6 +145,10 @@ impl Setup {
         ];
         cautions.into_iter().filter_map(|(holds, caution)| holds.then_some(caution))
     }
+}
+
+fn is_classic(assignor: Assignor) -> bool {
+    assignor.protocols() == [Protocol::Classic]
 }
 
 #[cfg(test)]
@@ -166,6 +189,27 @@ mod tests {
         let connect = Setup { topics: 2, ..running("connect", Assignor::Range) };
         assert!(connect.instruction(Assignor::RoundRobin).unwrap().starts_with("consumer.override.partition."));
         assert!(connect.cautions(Assignor::RoundRobin).any(|it| it.contains("joins topics")));
+    }
+
+    #[test]
+    fn without_a_known_assignor_a_restarted_member_lists_the_defaults_of_its_library() {
+        let unknown = |client| Setup { assignor: None, ..running(client, Assignor::Range) };
+        let java = "org.apache.kafka.clients.consumer";
+        let of_java = format!("{java}.RoundRobinAssignor,{java}.RangeAssignor,{java}.CooperativeStickyAssignor");
+        for (client, to, value) in [
+            ("java", Assignor::RoundRobin, of_java.as_str()),
+            ("unknown", Assignor::RoundRobin, &of_java),
+            ("librdkafka", Assignor::RoundRobin, "roundrobin,range"),
+            ("aiokafka", Assignor::Range, "[RangePartitionAssignor,RoundRobinPartitionAssignor]"),
+        ] {
+            assert_eq!(unknown(client).value(to).as_deref(), Some(value));
+            assert!(unknown(client).cautions(to).any(|caution| caution.contains("default assignor")), "{client}");
+        }
+        for (client, to) in [("librdkafka", Assignor::CooperativeSticky), ("franz-go", Assignor::RoundRobin)] {
+            assert!(!unknown(client).value(to).unwrap().contains(','), "{client}");
+            assert_eq!(unknown(client).effort(to), "a setting, and a stop of all members");
+        }
+        assert_eq!(unknown("java").settings(Assignor::ServerRange), ["group.remote.assignor=range"]);
     }
 
     #[test]

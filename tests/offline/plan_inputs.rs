@@ -133,3 +133,12 @@ fn the_partitions_that_an_excerpt_leaves_out_take_one_line() {
     let plan = plan_of_paste("excerpt.txt");
     assert!(plan.contains("375 partitions have neither") && !plan.contains("unassigned ->"), "{plan}");
 }
+
+#[test]
+fn a_paste_without_an_assignor_keeps_the_defaults_for_the_rolling_restart() {
+    let text = plan_of_paste("plain.txt");
+    assert!(text.contains("set partition.assignment.strategy=roundrobin,range (This assumes"), "{text}");
+    let json = plan(include_str!("../data/pastes/plain.txt"), &["--assignor", "roundrobin"]).json();
+    assert_eq!(json["options"][0]["value"], "roundrobin,range");
+    assert_eq!(json["way"]["value"], "roundrobin,range");
+}

@@ -117,11 +117,7 @@ pub(crate) fn comment_for(program: &Program, text: &str) -> String {
 
 /// The new class, and the current assignor, which restarted members need until the last one has that class.
 fn strategy(setup: Setup) -> String {
-    let setup = Setup { program: Program::JAVA, ..setup };
-    setup.value(Assignor::LagBalanced).filter(|_| setup.assignor.is_some()).unwrap_or_else(|| {
-        let java = "org.apache.kafka.clients.consumer";
-        format!("{PLANNED_CLASS},{java}.RangeAssignor,{java}.CooperativeStickyAssignor")
-    })
+    Setup { program: Program::JAVA, ..setup }.value(Assignor::LagBalanced).unwrap_or_else(|| PLANNED_CLASS.to_owned())
 }
 
 /// The partitions of each member of the plan, the busiest first.

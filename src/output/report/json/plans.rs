@@ -229,7 +229,6 @@ pub fn way(way: &Way) -> WayRow {
 /// The same with the setting that a running group can be restarted with.
 pub(crate) fn way_from(way: &Way, setup: Setup) -> WayRow {
     let Way { property, value, assignor, exact, same, largest_lag, moves } = *way;
-    let listed = setup.assignor.and_then(|_| setup.value(assignor));
-    let (property, value) = (property.to_owned(), listed.unwrap_or_else(|| value.to_owned()));
-    WayRow { property, value, assignor: assignor.name(), exact, same, largest_lag, moves }
+    let value = setup.value(assignor).unwrap_or_else(|| value.to_owned());
+    WayRow { property: property.to_owned(), value, assignor: assignor.name(), exact, same, largest_lag, moves }
 }
