@@ -249,7 +249,7 @@ impl GroupView {
     pub(crate) fn is_unevenly_assigned(&self) -> bool {
         let options = self.simulated_plan_options();
         // An assignment that only halves a wait of hours is not the cause, beside members that would end it in time.
-        let best = options.recommended().map_or(Outcome::Helps, |best| best.outcome);
+        let best = options.marked().map_or(Outcome::Helps, |best| best.outcome);
         options.best_assignor_switch().is_some_and(|option| option.is_based_on_rates && option.outcome <= best)
     }
 

@@ -64,7 +64,7 @@ pub use options::needed::Needed;
 pub(crate) use options::pools::SubscriptionScaleOut;
 pub(crate) use options::review::{OptionRatingSettings, OptionSearchResult};
 pub(crate) use options::slow_member::{CapacityErrorMargins, SlowMember};
-pub(crate) use options::{Caveat, Options, Outcome, PlanOption, is_gain_worth_a_rebalance};
+pub(crate) use options::{Caveat, Mark, Options, Outcome, PlanOption, is_gain_worth_a_rebalance};
 pub(crate) use promise::{ForecastTracker, GroupAfterPoll, MissedForecast};
 pub(crate) use view::{Fit, MemberChange, PlanView, PlannedMember, Way};
 pub(crate) use what_if::view_with_recommended_plan;

@@ -6,7 +6,7 @@ use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::diagnosis::evidence::{Drain, MemberForecast, NoDrain};
 use crate::diagnosis::plan::{
-    BarQuantity, Caveat, Fit, Options, PartialRecovery, PlanOption, PlanView, PlannedChange, Question,
+    BarQuantity, Caveat, Fit, Mark, Options, PartialRecovery, PlanOption, PlanView, PlannedChange, Question,
 };
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::view::GroupView;
@@ -138,20 +138,19 @@ pub(crate) fn recommended_instead(group: &GroupView, marked: &PlanOption) -> [St
         _ => (marked.label(), "the plan is not enough"),
     };
     let time = if let Drain::In(time) = marked.drain.drain { format!(", {}", round_time(time)) } else { String::new() };
-    if group.plan_options().caveat() == Some(Caveat::NeedsCheckFirst) {
-        let step = format!("If the check finds nothing: {name}");
-        return [format!("{step}{time}, because {reason}."), format!("{step}.")];
+    let step = format!("{name}{time}, because {reason}.");
+    match group.plan_options().mark() {
+        Mark::Recommended => [format!("Recommended instead: {step}"), format!("Recommended: {name}; {reason}.")],
+        Mark::Provisional => [format!("Provisional: {step}"), format!("Provisional: {name}; {reason}.")],
+        Mark::AfterCheck => {
+            [format!("If the check finds nothing: {step}"), format!("If the check finds nothing: {name}.")]
+        }
     }
-    [format!("Recommended instead: {name}{time}, because {reason}."), format!("Recommended: {name}; {reason}.")]
 }
 
-/// What a list of options calls its marked row.
-pub(crate) fn mark(options: &Options) -> &'static str {
-    match options.caveat() {
-        None => "recommended",
-        Some(Caveat::NoCauseYet) => "provisional",
-        Some(Caveat::NeedsCheckFirst) => "after a check",
-    }
+/// What follows the label of an option in a list, such as ` (provisional)`. It is empty for an option without a mark.
+pub(crate) fn mark_suffix(options: &Options, option: &PlanOption) -> String {
+    options.mark_of(option).map(|mark| format!(" ({})", mark.words())).unwrap_or_default()
 }
 
 /// What to do before the marked option, for an output that lists options without the advice.

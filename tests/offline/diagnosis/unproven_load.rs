@@ -5,13 +5,14 @@ use std::sync::Arc;
 
 use fastrand::Rng;
 use lagtop::monitor::view::GroupView;
+use serde_json::Value;
 
 use super::late_start::{is_first_step, printed};
 use super::replay::path;
 use super::simulator::witness::Comparison;
 use super::simulator::{CommitStyle, Simulation};
 use crate::demo::words;
-use crate::support::{lagtop, run};
+use crate::support::{assert_matches_schema, lagtop, run};
 
 const INPUT: f64 = 40.0;
 const SPEED: f64 = 25.0;
@@ -100,6 +101,27 @@ fn a_plan_recommends_nothing_while_the_cause_is_being_measured() {
     for (at, marked) in [("01:46:50", "roundrobin assignor (provisional)"), ("01:47:05", "9 members (provisional)")] {
         let plan = printed("opened-slow-database", "plan", &["--at", at, "-g", "index-load"]);
         assert!(plan.contains(marked) && plan.contains("--observe 5m") && !plan.contains("recommended"), "{plan}");
+    }
+}
+
+#[test]
+fn json_recommends_nothing_that_the_text_does_not() {
+    for (at, mark) in [("01:47:05", "provisional"), ("01:47:40", "after_check")] {
+        let json = |command| -> Value {
+            let text = printed("opened-slow-database", command, &["--at", at, "-g", "index-load", "--format", "json"]);
+            serde_json::from_str(&text).expect("JSON")
+        };
+        let (snapshot, plan) = (json("snapshot"), json("plan"));
+        assert_matches_schema("plan_output", std::slice::from_ref(&plan));
+        let file = tempfile::NamedTempFile::new().expect("a file");
+        std::fs::write(&file, plan.to_string()).expect("a saved plan");
+        let reopened = run(lagtop(&["plan", "--format", "json", "--input"]).arg(file.path())).json();
+        for output in [&snapshot["groups"][0], &plan, &reopened] {
+            let options = output["all_options"].as_array().expect("a list");
+            let marks: Vec<&str> = options.iter().filter_map(|option| option["mark"].as_str()).collect();
+            assert_eq!(marks, [mark], "{options:#?}");
+            assert!(options.iter().all(|option| option["recommended"] == false), "{options:#?}");
+        }
     }
 }
 

@@ -138,7 +138,7 @@ impl<'a> Case<'a> {
     pub(super) fn recommended_reassignment_option(&self) -> Option<&'a PlanOption> {
         self.forecast
             .plan_options
-            .recommended()
+            .marked()
             .filter(|option| option.is_based_on_rates && option.change.question_for_assignor_switch().is_some())
     }
 

@@ -330,7 +330,7 @@ pub(in crate::diagnosis::cause) fn is_overloaded(case: &Case<'_>) -> bool {
         owner.consume_rate_under_backlog.map_or(grows_with_input, |speed| speed < owner.produce_rate)
     };
     let needs_no_change =
-        case.forecast.plan_options.recommended().is_some_and(|option| option.change == PlannedChange::Leave);
+        case.forecast.plan_options.marked().is_some_and(|option| option.change == PlannedChange::Leave);
     if !case.member_speeds.is_group_behind || needs_no_change {
         return false;
     }

@@ -87,6 +87,40 @@ pub(crate) enum Caveat {
     NeedsCheckFirst,
 }
 
+impl Caveat {
+    /// Its name in a saved plan.
+    pub(crate) fn json_name(self) -> &'static str {
+        match self {
+            Self::NoCauseYet => "no_cause_yet",
+            Self::NeedsCheckFirst => "needs_check_first",
+        }
+    }
+
+    /// A name from a later release still says that the option is not to be recommended.
+    pub(crate) fn from_json_name(name: &str) -> Self {
+        if name == Self::NeedsCheckFirst.json_name() { Self::NeedsCheckFirst } else { Self::NoCauseYet }
+    }
+}
+
+/// How far lagtop stands behind the best option of a list. A program may act on a recommended one without a person.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Mark {
+    Recommended,
+    Provisional,
+    AfterCheck,
+}
+
+impl Mark {
+    pub(crate) fn words(self) -> &'static str {
+        match self {
+            Self::Recommended => "recommended",
+            Self::Provisional => "provisional",
+            Self::AfterCheck => "after a check",
+        }
+    }
+}
+
 /// The changes that a group could make, each with its forecast. Empty if the group has no backlog, or has stopped.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Options {
@@ -178,9 +212,9 @@ impl Options {
         helpful.into_iter()
     }
 
-    /// The option to recommend, which may be to leave the group as it is. `None` if the group is late and nothing
-    /// helps.
-    pub(crate) fn recommended(&self) -> Option<&PlanOption> {
+    /// The best option, which may be to leave the group as it is. `None` if the group is late and nothing helps. Only
+    /// [`Self::mark_of`] says whether it is recommended.
+    pub(crate) fn marked(&self) -> Option<&PlanOption> {
         let leave = self.all_rows.first()?;
         let is_left_alone = match &self.preferred_change {
             Some(PlannedChange::Leave) => true,
@@ -188,6 +222,20 @@ impl Options {
             _ => leave.outcome == Outcome::InTime,
         };
         if is_left_alone { Some(leave) } else { self.helpful_options_best_first().next() }
+    }
+
+    /// What every output calls the marked option.
+    pub(crate) fn mark(&self) -> Mark {
+        match self.caveat() {
+            None => Mark::Recommended,
+            Some(Caveat::NoCauseYet) => Mark::Provisional,
+            Some(Caveat::NeedsCheckFirst) => Mark::AfterCheck,
+        }
+    }
+
+    /// `None` for all options but the marked one.
+    pub(crate) fn mark_of(&self, option: &PlanOption) -> Option<Mark> {
+        (self.marked() == Some(option)).then(|| self.mark())
     }
 
     /// Returns the options with `change` ranked first, so that the list agrees with the advice that the user sees. That
@@ -202,7 +250,7 @@ impl Options {
 
     pub(crate) fn caveat(&self) -> Option<Caveat> {
         // To leave a group alone costs nothing, so that needs no cause.
-        let marks_change = || self.recommended().is_some_and(|option| option.change != PlannedChange::Leave);
+        let marks_change = || self.marked().is_some_and(|option| option.change != PlannedChange::Leave);
         self.caveat.filter(|caveat| *caveat != Caveat::NoCauseYet || marks_change())
     }
 

@@ -10,7 +10,7 @@ fn options(basis: &Basis, program: &'static Program) -> Options {
 
 fn recommendation(basis: &Basis, program: &'static Program) -> String {
     options(basis, program)
-        .recommended()
+        .marked()
         .map_or_else(String::new, |row| format!("{}: {}", row.label(), row.describe_effect()))
 }
 
@@ -120,7 +120,7 @@ fn a_number_of_members_for_a_sticky_assignor_does_not_rest_on_the_order_in_which
 fn the_label_for_many_pools_counts_them() {
     let label = |inputs: &[f64]| {
         let each: Vec<_> = inputs.iter().map(|input| (group(2, &[(*input, 100); 12]), 100.0)).collect();
-        options(&pools(&each), Program::LIBRDKAFKA).recommended().unwrap().label()
+        options(&pools(&each), Program::LIBRDKAFKA).marked().unwrap().label()
     };
     assert_eq!(label(&[60.0; 5]), "12 members in each of 5 pools");
     assert_eq!(label(&[60.0, 40.0, 30.0]), "22 members in 3 pools");
@@ -138,7 +138,7 @@ fn a_cheaper_row_that_is_late_may_take_twice_as_long_as_the_best() {
         let rows =
             [row(PlannedChange::Assignor(Assignor::RoundRobin, 0), minutes), row(PlannedChange::Members(12), 31)];
         let rows = std::iter::once(PlanOption::default()).chain(rows).collect();
-        Options::from_rated_options(rows, Duration::from_secs(1800)).recommended().unwrap().label()
+        Options::from_rated_options(rows, Duration::from_secs(1800)).marked().unwrap().label()
     };
     assert_eq!([62, 63, 660].map(recommended), ["roundrobin assignor", "12 members", "12 members"]);
 }

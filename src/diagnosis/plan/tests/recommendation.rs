@@ -156,7 +156,7 @@ fn two_kinds_of_change_lose_to_one_that_cures_sooner() {
             row(combined.clone(), 4, 24),
             row(PlannedChange::Members(members), members - 6, minutes),
         ];
-        Options::from_rated_options(rows.into(), Duration::from_mins(30)).recommended().unwrap().change.clone()
+        Options::from_rated_options(rows.into(), Duration::from_mins(30)).marked().unwrap().change.clone()
     };
     assert_eq!(best(12, 6), PlannedChange::Members(12));
     assert_eq!(best(12, 28), combined);

@@ -85,9 +85,9 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
 /// The list of options, if the group needed one of them.
 fn options(incident: &Incident, moment: &Moment) -> Option<Table> {
     let options = moment.group.plan_options();
-    let recommended = options.recommended().filter(|option| option.helps() && !option.change.targets_slow_member())?;
+    options.marked().filter(|option| option.helps() && !option.change.targets_slow_member())?;
     let row = |option: &PlanOption| {
-        let mark = if option == recommended { format!(" ({})", plan::mark(options)) } else { String::new() };
+        let mark = plan::mark_suffix(options, option);
         [option.label() + &mark, option.describe_effect(), plan::effort(option, moment.group.consumer_setup())]
             .map(Cell::from)
             .into()

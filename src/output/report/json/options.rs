@@ -6,7 +6,7 @@ use super::plans::{self, DrainRow};
 use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::diagnosis::forecast::rounded;
-use crate::diagnosis::plan::{Options, PartialRecovery, PlanOption, PlannedChange, RemainingLagForecast};
+use crate::diagnosis::plan::{Mark, Options, PartialRecovery, PlanOption, PlannedChange, RemainingLagForecast};
 use crate::diagnosis::view::GroupView;
 use crate::model::Name;
 use crate::output::wording::plan::effort;
@@ -31,6 +31,7 @@ pub(in crate::output::report) struct OptionRow {
     outcome: &'static str,
     usable: bool,
     recommended: bool,
+    mark: Option<Mark>,
     /// What it takes, or why it is not usable.
     takes: String,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -86,6 +87,7 @@ impl OptionRow {
             PlannedChange::Without(member) | PlannedChange::Replace(member) => (None, Some(member.clone())),
             PlannedChange::Leave | PlannedChange::Members(_) => (None, None),
         };
+        let mark = list.mark_of(option);
         let usable = option.obstacle.is_none();
         let to_set = if usable { assignor } else { None };
         let setting = to_set.and_then(|assignor| setup.program.setting(assignor));
@@ -107,7 +109,8 @@ impl OptionRow {
             approximate: option.is_forecast_approximate,
             outcome: option.outcome.json_name(),
             usable,
-            recommended: Some(option) == list.recommended(),
+            recommended: mark == Some(Mark::Recommended),
+            mark,
             takes: effort(option, setup),
             pools: pools
                 .map(|pool| PoolRow {

@@ -93,6 +93,9 @@ pub struct Input {
     no_drain: Option<String>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     start_unknown: bool,
+    /// Why the best option was not recommended. The figures alone do not show that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    caveat: Option<String>,
     members: Vec<MemberRow>,
     topics: Vec<TopicRow>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -211,6 +214,7 @@ impl Input {
             row.capacity_error = details.capacity_errors.get(&row.member).copied();
         }
         self.start_unknown = details.is_start_unknown;
+        self.caveat = details.caveat.map(|caveat| caveat.json_name().to_owned());
         let by_ids = Program::of_group(self.members.iter().map(|row| &row.member), self.assignor.as_ref());
         self.client = details.program.filter(|program| *program != by_ids).and_then(Program::name).map(str::to_owned);
         let choice = details.held.as_ref().and_then(|held| serde_json::to_value(held).ok());
@@ -274,6 +278,7 @@ impl Input {
             rebalance_ms: pace.rebalance.map(millis),
             no_drain: pace.none.map(|reason| reason.name().to_owned()),
             start_unknown: false,
+            caveat: None,
             members: input.members.iter().map(member).collect(),
             topics: input.topics.iter().enumerate().map(topic).collect(),
             departed: departed.collect(),
@@ -301,15 +306,13 @@ impl Saved {
         let held = input.held.as_ref().filter(|held| held.figures == input.digest());
         let held = held.and_then(|held| OptionSearchResult::deserialize(&held.choice).ok());
         let is_start_unknown = input.start_unknown;
+        let caveat = input.caveat.as_deref().map(Caveat::from_json_name);
         // A later release may know more clients.
         let program = input.client.as_ref().and_then(|name| name.parse().ok());
         let saved = Self::from_input(input)?;
         let held = held.filter(|held| held.is_valid_for(&saved.basis));
         let names = names.map_or_else(|| MemberNames::from_ids(&saved.basis.input.members), MemberNames);
-        Ok((
-            saved,
-            MemberDetails { names, capacity_errors, held, options: None, caveat: None, program, is_start_unknown },
-        ))
+        Ok((saved, MemberDetails { names, capacity_errors, held, options: None, caveat, program, is_start_unknown }))
     }
 
     /// The group if it starts at earliest and at latest, for one whose start is unknown.

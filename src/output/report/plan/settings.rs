@@ -84,7 +84,7 @@ impl PlanReport<'_> {
         }
         let remark = |text: &str| comment_for(self.setup.program, text);
         let mut lines: Vec<String> = check_before_options(&self.options).map(remark).into_iter().collect();
-        if let Some(best) = self.options.recommended() {
+        if let Some(best) = self.options.marked() {
             lines.push(remark(&format!(
                 "The best option for {}: {} ({}).",
                 self.saved.group,

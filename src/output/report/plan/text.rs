@@ -24,7 +24,7 @@ use crate::output::report::grid::Column::{self, Figures, Text};
 use crate::output::report::grid::Grid;
 use crate::output::wording::figures::likely_time;
 use crate::output::wording::partition_list;
-use crate::output::wording::plan::{check_before_options, effort, mark};
+use crate::output::wording::plan::{check_before_options, effort, mark_suffix};
 
 /// The most moves that are listed.
 const LISTED: usize = 50;
@@ -367,9 +367,8 @@ fn options(page: &mut Page, report: &PlanReport<'_>) {
     }
     page.title("Options, the cheapest first");
     let row = |option: &PlanOption| {
-        let mark = if Some(option) == options.recommended() { format!(" ({})", mark(options)) } else { String::new() };
         let cells = [
-            report.label(option) + &mark,
+            report.label(option) + &mark_suffix(options, option),
             option.describe_effect(),
             option.moved_partition_count.to_string(),
             effort(option, report.setup),

@@ -72,7 +72,7 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
     let waits = count(&["draining", "await_effect", "handover", "waits_on_purpose"]);
     let first_option = group.plan_options().helpful_options_best_first().next().map(|option| &option.change);
     let has_forecast = group.plan_options().helpful_options_best_first().any(|option| option.is_based_on_rates);
-    let (marked, recommended) = (group.highlighted_option(), group.plan_options().recommended());
+    let (marked, recommended) = (group.highlighted_option(), group.plan_options().marked());
     let grows = said.what.contains("grow") || said.what.contains("further behind");
     let drains_soon = matches!(drain, Drain::In(time) if time <= crate::diagnosis::tuning::DRAIN_WITHIN);
     // A steady level is rounded, and is no age of this moment.

@@ -1,7 +1,7 @@
 //! Details of advice: each piece with the settings that it is about, and its source.
 
 use crate::diagnosis::cause::Setting;
-use crate::diagnosis::plan::PlannedChange;
+use crate::diagnosis::plan::{Mark, PlannedChange};
 use crate::diagnosis::view::GroupView;
 use crate::model::{Tense, Wall};
 use crate::output::look::Look;
@@ -85,7 +85,7 @@ pub(super) fn of_group(group: &GroupView, action: Option<&str>, next_step: &[Ent
 fn options(group: &GroupView, has_properties: bool) -> Vec<Entry> {
     let (options, mut entries) = (group.plan_options(), Vec::new());
     for option in options.options_to_display() {
-        let label = if Some(option) == options.recommended() { plan::mark(options) } else { "option" };
+        let label = options.mark_of(option).map_or("option", Mark::words);
         let effort = match option.obstacle {
             _ if !option.helps() => String::new(),
             Some(obstacle) => format!("; {obstacle}"),

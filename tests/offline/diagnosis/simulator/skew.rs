@@ -104,8 +104,8 @@ fn number(value: &Value) -> usize {
     value.as_u64().unwrap_or(0) as usize
 }
 
-fn recommended(options: &[Value]) -> &Value {
-    options.iter().find(|row| row["recommended"] == true).unwrap_or(&Value::Null)
+fn marked(options: &[Value]) -> &Value {
+    options.iter().find(|row| row["mark"].is_string()).unwrap_or(&Value::Null)
 }
 
 fn added_members(advice: &Value) -> usize {
@@ -114,7 +114,7 @@ fn added_members(advice: &Value) -> usize {
 
 fn follow(group: &mut SkewedGroup, seen: &GroupView, advice: &Value, options: &[Value]) {
     let pool_of = |name: &Value| (0..3).find(|pool| *name == topic(*pool).raw()).unwrap_or(0);
-    let (row, added) = (recommended(options), added_members(advice));
+    let (row, added) = (marked(options), added_members(advice));
     let old_members: Vec<usize> = group.pools.iter().map(|pool| pool.consumers.len()).collect();
     // Do names the members of each pool in words, and its row has them as figures.
     match row["pools"].as_array().filter(|_| added > 0) {
@@ -161,7 +161,7 @@ fn contradiction(view: View, advice: &Value, options: &[Value]) -> Option<&'stat
     let has_forecast = |row: &Value| row["drains"]["drain"] == "in" || row["partial"].is_object();
     let helpful = || options.iter().filter(|row| row["outcome"] != "no_gain" && has_forecast(row));
     let mut switches = helpful().filter(|row| row["change"] == "assignor" && row["members"].is_null());
-    let row = recommended(options);
+    let row = marked(options);
     let remedy = match row["change"].as_str() {
         Some("assignor") => "skewed_lag",
         Some("members") => "more_members",
