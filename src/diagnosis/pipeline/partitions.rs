@@ -140,6 +140,7 @@ impl<'a> PolledPartitions<'a> {
             open_transaction: evidence.records_behind_open_transaction,
             open_for: evidence.open_transaction_age,
             lag: evidence.lag,
+            unread_without_commit: evidence.unread_records_without_commit,
             doubtful: evidence
                 .offsets_possibly_without_records
                 .max(display.possible_lag_overestimate.min(evidence.lag.records().unwrap_or(0))),

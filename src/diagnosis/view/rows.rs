@@ -142,6 +142,8 @@ pub struct PartitionView {
     /// The age of the oldest record that an open transaction blocks.
     pub open_for: TimeLag,
     pub lag: PartitionLag,
+    /// The records that are known to wait although the partition has no commit, and so no lag. `time_lag` has their age.
+    pub unread_without_commit: u64,
     /// How many records of the lag may not exist, because of compaction, transactions or a slow broker.
     pub doubtful: u64,
     /// The number of offsets, from the committed offset on, at which lagtop read the log and found no committed record.

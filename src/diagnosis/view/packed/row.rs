@@ -153,11 +153,11 @@ impl PackedPartitions {
 
 impl PackedRow {
     /// Converts a partition row to the compact form; `None` if that would lose a value. The pattern in the body checks
-    /// that every field without compact storage has its usual value. The matched types are public API, so they get no
-    /// new fields.
+    /// that every field without compact storage has its usual value.
     fn try_pack(row: &PartitionView) -> Option<(Self, BacklogFields)> {
         let PartitionView {
             lag: PartitionLag::Known(lag),
+            unread_without_commit: 0,
             end_at: Some(end_at),
             is_unpaired: false,
             open_transaction: 0,
