@@ -62,6 +62,12 @@ impl GroupView {
         &self.diagnosis().reasoning
     }
 
+    /// Whether records wait in this partition of the group, although it has no commit. They do not count if the
+    /// assessment has set all such records aside, as those of an abandoned topic.
+    pub(crate) fn awaits_reader_without_commit(&self, partition: &super::PartitionView) -> bool {
+        partition.unread_without_commit > 0 && self.severity_assessment().records_without_commit.is_some()
+    }
+
     /// The likely age of the oldest unread record, if the time lag is a lower bound that is more than a tenth below it.
     pub(crate) fn likely_time_lag(&self) -> Option<Duration> {
         let TimeLag::MoreThan(bound) = self.time_lag else { return None };

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::diagnosis::assessment::UnreadRecords;
 use crate::diagnosis::evidence::freshness::fresh;
 use crate::diagnosis::evidence::{LagTotals, PartitionLag, Rate, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -56,12 +57,6 @@ impl Figure {
         value.map_or(Self::Unknown, if is_exact { Self::Exact } else { Self::AtLeast })
     }
 
-    /// Combines it with the figure of further partitions, which can only raise it.
-    pub(super) fn with(self, further: Option<f64>, combine: fn(f64, f64) -> f64) -> Self {
-        let Some(further) = further else { return self };
-        Self::new(Some(combine(self.at_least().unwrap_or(0.0), further)), self.exact().is_some())
-    }
-
     pub(super) fn exact(self) -> Option<f64> {
         if let Self::Exact(value) = self { Some(value) } else { None }
     }
@@ -71,7 +66,7 @@ impl Figure {
     }
 }
 
-/// The lag of some partitions of a group.
+/// The lag of some partitions of a group, with the records that wait in those without a commit.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Lag {
     pub records: Figure,
@@ -173,11 +168,11 @@ impl Reading {
         let is_described = self.is_recent(self.view.described_at(view)) && !lacks(view, &Missing::Members);
         let has_all_partitions = view.hidden.is_none() && has_whole_topics(view);
         let partitions = view.partition_rows_without_verdicts();
-        let lag = self.lag(&*partitions, has_all_partitions);
+        let lag = self.sum(&*partitions, view.severity_assessment().records_without_commit, has_all_partitions);
         let has_offsets = !tracks_offsets(view) || (has_all_partitions && lag.unknown == 0);
         let is_complete = is_described && has_offsets;
         let topics = partitions.chunk_by(|a, b| a.topic == b.topic);
-        let topics = topics.map(|rows| (rows[0].topic.clone(), self.lag(rows, has_whole_topics(view)))).collect();
+        let topics = topics.map(|rows| (rows[0].topic.clone(), self.lag(view, rows, has_whole_topics(view)))).collect();
         let rate = |total: Option<Rate>, of: fn(&PartitionView) -> Option<Rate>| {
             let is_whole = partitions.iter().all(|it| of(it).is_some() || !is_active(it));
             total.filter(|_| is_complete && is_whole).map(|rate| rate.per_second)
@@ -187,8 +182,26 @@ impl Reading {
         GroupReading { view, lag, is_described, is_complete, topics, written, consumed }
     }
 
-    /// The lag of these partitions. Unless they `are_all` that belong in the sum, it is a lower bound.
-    pub(super) fn lag<'a>(&self, partitions: impl IntoIterator<Item = &'a PartitionView>, are_all: bool) -> Lag {
+    /// The lag of these partitions of `group`. Unless they `are_all` that belong in the sum, it is a lower bound.
+    pub(super) fn lag<'a>(
+        &self,
+        group: &GroupView,
+        partitions: impl IntoIterator<Item = &'a PartitionView, IntoIter: Clone>,
+        are_all: bool,
+    ) -> Lag {
+        let partitions = partitions.into_iter();
+        let without_commit = partitions.clone().filter(|row| group.awaits_reader_without_commit(row));
+        let without_commit = without_commit
+            .map(|row| UnreadRecords { records: row.unread_without_commit.into(), oldest_record_age: row.time_lag });
+        self.sum(partitions, without_commit, are_all)
+    }
+
+    fn sum<'a>(
+        &self,
+        partitions: impl IntoIterator<Item = &'a PartitionView>,
+        without_commit: impl IntoIterator<Item = UnreadRecords>,
+        are_all: bool,
+    ) -> Lag {
         let mut totals = LagTotals::default();
         let (mut longest, mut is_timed, mut age) = (None, true, None);
         for partition in partitions {
@@ -198,14 +211,21 @@ impl Reading {
                 totals.add(&partition.lag);
                 age = age.max(partition.end_at.map(|at| self.now.since(at)));
                 longest = longest.max(partition.time_lag.at_least());
-                is_timed &= matches!(partition.time_lag, TimeLag::None | TimeLag::Known { .. });
+                is_timed &= partition.time_lag.known().is_some();
             } else {
                 totals.add(&PartitionLag::Unknown);
             }
         }
+        // A partition without a commit has no lag, but the records that have arrived there are just as unread.
+        let mut records = totals.behind();
+        for waiting in without_commit {
+            *records.get_or_insert(0) += waiting.records;
+            longest = longest.max(waiting.oldest_record_age.at_least());
+            is_timed &= waiting.oldest_record_age.known().is_some();
+        }
         let is_whole = are_all && !totals.at_least();
         Lag {
-            records: Figure::new(totals.behind().map(|records| records as f64), is_whole),
+            records: Figure::new(records.map(|records| records as f64), is_whole),
             seconds: Figure::new(longest.map(|time| time.as_secs_f64()), is_whole && is_timed),
             age,
             unknown: totals.stale + totals.unknown + totals.no_leader,
@@ -215,6 +235,12 @@ impl Reading {
 }
 
 impl GroupReading<'_> {
+    /// Whether the group was read in full, and a commit shows its place wherever records wait. Without one, it may yet
+    /// skip them, or start at older ones.
+    pub(super) fn is_wholly_known(&self) -> bool {
+        self.is_complete && self.view.severity_assessment().records_without_commit.is_none()
+    }
+
     /// The dashboard's verdict, except that a group which is only known in part is never fine.
     pub(super) fn judgement(&self) -> (Severity, Verdict) {
         let (severity, verdict) = self.view.judgement.rank();

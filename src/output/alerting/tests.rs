@@ -63,20 +63,53 @@ fn status_and_metrics(reading: Reading) -> (Status, String) {
     )
 }
 
+/// Topic `b` has got a partition, in which 90 records have waited for over 700 s without a commit.
+fn with_added_partition() -> Reading {
+    let age = TimeLag::MoreThan(std::time::Duration::from_secs(700));
+    Reading::from(view(|group| {
+        group.partitions.iter_mut().for_each(|partition| partition.time_lag = TimeLag::None);
+        group.partitions.push(PartitionView {
+            partition: 1,
+            lag: PartitionLag::NoCommit { held: Some(90) },
+            unread_without_commit: 90,
+            time_lag: age,
+            ..group.partitions[1].clone()
+        });
+        group.diagnosis_mut().reasoning.records_without_commit =
+            Some(UnreadRecords { records: 90, oldest_record_age: age });
+    }))
+}
+
+#[test]
+fn the_metrics_count_records_without_a_commit_and_give_their_age_only_as_a_bound() {
+    let (_, text) = status_and_metrics(with_added_partition());
+    for series in [
+        r#"lagtop_group_lag_records{group="g"} 100"#,
+        r#"lagtop_topic_lag_records{group="g",topic="b"} 95"#,
+        r#"kafka_consumergroup_lag_sum{consumergroup="g",topic="b"} 95"#,
+        r#"lagtop_partition_lag_records{group="g",topic="b",partition="1"} 90"#,
+        r#"lagtop_group_time_lag_lower_bound_seconds{group="g"} 700"#,
+        r#"lagtop_topic_time_lag_seconds{group="g",topic="a"} 0"#,
+        r#"lagtop_group_complete{group="g"} 0"#,
+        "lagtop_incomplete_groups 1",
+        "lagtop_complete 1",
+    ] {
+        assert!(text.lines().any(|line| line == series), "{series} in {text}");
+    }
+    for absent in ["lagtop_group_time_lag_seconds{", r#"lagtop_topic_time_lag_seconds{group="g",topic="b"}"#] {
+        assert!(!text.contains(absent), "{text}");
+    }
+}
+
 #[test]
 fn the_limits_of_check_count_records_without_a_commit() {
-    let waiting =
-        UnreadRecords { records: 90, oldest_record_age: TimeLag::MoreThan(std::time::Duration::from_secs(700)) };
-    let reading = Reading::from(view(|group| {
-        group.partitions.iter_mut().for_each(|partition| partition.time_lag = TimeLag::None);
-        group.diagnosis_mut().reasoning.records_without_commit = Some(waiting);
-    }));
+    let reading = with_added_partition();
     let status = |(measure, critical)| {
         let limits = vec![Limit { measure, warning: None, critical: Some(critical) }];
         Check { limits, ..Check::default() }.evaluate(&reading).status
     };
     let limits = [(Measure::Lag, 99.0), (Measure::Lag, 100.0), (Measure::TimeLag, 600.0), (Measure::TimeLag, 800.0)];
-    assert_eq!(limits.map(status), [Status::Critical, Status::Ok, Status::Critical, Status::Ok]);
+    assert_eq!(limits.map(status), [Status::Critical, Status::Ok, Status::Critical, Status::Unknown]);
 }
 
 #[test]

@@ -371,7 +371,7 @@ fn group_row(group: &GroupView, view: &View) -> Group {
             .filter(|(_, lag)| lag.is_none())
             .map(|(index, _)| index)
             .collect(),
-        totals: totals(&group.totals),
+        totals: totals(&group.totals, group.severity_assessment().records_without_commit.is_some()),
         rates: plans::rates(group.rates),
         drains: group.drains.as_ref().map(|drains| plans::group_drain(drains, called)),
         drain_range: group.drain_range.map(health::drain_range),
@@ -396,13 +396,14 @@ pub(super) fn kind(kind: &GroupKind) -> String {
     }
 }
 
-fn totals(totals: &LagTotals) -> Totals {
+/// `lag` leaves out the records that wait in partitions without a commit, so with those it is a lower bound.
+fn totals(totals: &LagTotals, has_records_without_commit: bool) -> Totals {
     Totals {
         lag: totals.has_known().then_some(totals.lag),
         backlog: (totals.shared > 0).then_some(totals.backlog),
         lost: totals.lost,
         at_most: totals.at_most(),
-        at_least: totals.at_least(),
+        at_least: totals.at_least() || has_records_without_commit,
         states: States {
             known: totals.known,
             backlog: totals.shared,
@@ -425,6 +426,7 @@ fn member_row(member: &MemberView, group: &GroupView) -> Member {
         let held = places.iter().map(|place| &group.partitions[*place]);
         held.map(|held| TopicPartition { topic: held.topic.clone(), partition: held.partition }).collect()
     };
+    let mut rows = member.partitions.iter().flatten().map(|place| &group.partitions[*place]);
     Member {
         member: member.id.clone(),
         instance_id: member.instance_id.clone(),
@@ -437,7 +439,7 @@ fn member_row(member: &MemberView, group: &GroupView) -> Member {
         awaits: member.awaits.as_ref().map(held),
         elsewhere: member.elsewhere,
         unnamed: member.unnamed.iter().flat_map(|unnamed| &unnamed.held).map(by_id).into_map(),
-        totals: totals(&member.totals),
+        totals: totals(&member.totals, rows.any(|row| group.awaits_reader_without_commit(row))),
         health: health::verdict(&member.judgement, group),
         time_lag: health::time_lag(member.time_lag),
         idle: member.idle.map(|reason| reason.to_string()),

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::outcome::{Outcome, Status};
 use crate::model::Evidence;
 use crate::model::figures::duration;
-use crate::output::alerting::reading::{Figure, GroupReading, Reading, has_lag};
+use crate::output::alerting::reading::{Figure, GroupReading, Reading};
 
 const REBALANCE_WINDOW: Duration = Duration::from_secs(300);
 
@@ -54,16 +54,12 @@ impl Measure {
 
     /// `None` if the group has no such figure, because it has no commits.
     fn of(self, group: &GroupReading<'_>, reading: &Reading) -> Option<Figure> {
-        // A partition without a commit has no lag, but the records that have arrived there are just as unread.
-        let uncommitted = group.view.severity_assessment().records_without_commit;
-        let records = uncommitted.map(|waiting| waiting.records as f64);
-        let seconds = uncommitted.and_then(|waiting| waiting.oldest_record_age.at_least()).map(|age| age.as_secs_f64());
         Some(match self {
-            Self::Lag | Self::TimeLag if group.is_complete && !group.view.partitions.iter().any(has_lag) => {
-                Figure::Exact(if self == Self::Lag { records? } else { seconds? })
+            Self::Lag | Self::TimeLag if group.is_wholly_known() && group.lag.records == Figure::Unknown => {
+                return None;
             }
-            Self::Lag => group.lag.records.with(records, |lag, uncommitted| lag + uncommitted),
-            Self::TimeLag => group.lag.seconds.with(seconds, f64::max),
+            Self::Lag => group.lag.records,
+            Self::TimeLag => group.lag.seconds,
             Self::IdleMembers => Figure::new(group.idle_members(), true),
             Self::Rebalances => {
                 let (history, now) = (&group.view.rebalances, reading.view.wall(reading.now));

@@ -35,7 +35,11 @@ const GAUGES: [GroupGauge; 17] = [
         let lost = group.view.totals.lost + group.view.records_in_deleted_topics();
         (group.is_complete || lost > 0).then_some(lost as f64)
     }),
-    ("lagtop_group_complete", "Whether members and all offsets are current.", |group| Some(group.is_complete.into())),
+    (
+        "lagtop_group_complete",
+        "Whether members and all offsets are current, and no records wait without a commit.",
+        |group| Some(group.is_wholly_known().into()),
+    ),
     ("lagtop_group_unknown_partitions", "Partitions whose lag is unknown or stale.", |group| {
         Some(group.lag.unknown as f64)
     }),
@@ -50,7 +54,7 @@ const GAUGES: [GroupGauge; 17] = [
     ("lagtop_group_written_records_per_second", "Input of its partitions.", |group| group.written),
     ("lagtop_group_consumed_records_per_second", "Throughput.", |group| group.consumed),
     ("lagtop_group_skew_ratio", "Largest member lag divided by the mean.", |group| {
-        group.view.skew().filter(|_| group.is_complete)
+        group.view.skew().filter(|_| group.is_wholly_known())
     }),
 ];
 
@@ -121,7 +125,7 @@ pub(super) fn write_members(out: &mut Families<'_>, reading: &Reading, groups: &
                 ("client_id", client_id.into()),
                 ("host", host),
             ];
-            (labels, reading.lag(partitions, has_whole_topics(view)))
+            (labels, reading.lag(view, partitions, has_whole_topics(view)))
         }));
     }
     let records = series.iter().map(|(labels, lag)| (labels.clone(), lag.records.exact()));
@@ -153,7 +157,7 @@ pub(super) fn partitions<'a>(
             (
                 [(group_label, (&group.view.id).into()), topic, number],
                 partition,
-                reading.lag(std::slice::from_ref(partition), true),
+                reading.lag(group.view, [partition], true),
             )
         })
     })

@@ -9,7 +9,7 @@ use super::groups::{members, partitions, topics};
 use crate::diagnosis::evidence::PartitionLag;
 use crate::diagnosis::view::PartitionView;
 use crate::model::{Column, Name, Partition, Presence, TopicOffsets};
-use crate::output::alerting::reading::{GroupReading, Reading, has_whole_topics};
+use crate::output::alerting::reading::{GroupReading, Lag, Reading, has_whole_topics};
 
 const GROUP: &str = "consumergroup";
 
@@ -70,12 +70,14 @@ fn write_groups(out: &mut Families<'_>, reading: &Reading, groups: &[GroupReadin
     out.gauge("kafka_consumergroup_lag", "Lag of a group in a partition.", records)?;
 
     // A commit comes from the coordinator, so it is known while its partition has no leader.
-    let is_current = |it: &PartitionView| it.lag == PartitionLag::NoLeader || reading.lag([it], true).unknown == 0;
-    let current = partitions(reading, groups, GROUP).filter(|(_, partition, _)| is_current(partition));
+    let is_current = |partition: &PartitionView, lag: Lag| partition.lag == PartitionLag::NoLeader || lag.unknown == 0;
+    let current = partitions(reading, groups, GROUP).filter(|(_, partition, lag)| is_current(partition, *lag));
     let commits = current.map(|(labels, partition, _)| (labels, partition.commit.map(|offset| offset as f64)));
     out.gauge("kafka_consumergroup_current_offset", "Committed offset.", commits)?;
     let sums = groups.iter().filter(|group| has_whole_topics(group.view)).flat_map(|GroupReading { view, .. }| {
-        view.partitions.chunk_by(|a, b| a.topic == b.topic).filter(|rows| rows.iter().all(is_current)).map(|rows| {
+        let are_current =
+            |rows: &&[PartitionView]| rows.iter().all(|row| is_current(row, reading.lag(view, [row], true)));
+        view.partitions.chunk_by(|a, b| a.topic == b.topic).filter(are_current).map(|rows| {
             let sum = rows.iter().filter_map(|row| Some(row.commit? as f64)).reduce(|a, b| a + b);
             ([(GROUP, (&view.id).into()), ("topic", (&rows[0].topic).into())], sum)
         })

@@ -95,14 +95,15 @@ impl Scrape {
         let id = view.cluster.id.iter().map(|id| ([("cluster_id", id.into())], Some(1.0)));
         out.gauge("lagtop_cluster_info", "The id of the cluster that answered last.", id)?;
         out.scalar("lagtop_up", "Whether the cluster is being read.", Some(is_up.into()))?;
-        let incomplete = view.groups.len() - groups.iter().filter(|group| group.is_complete).count();
+        let incomplete = view.groups.len() - groups.iter().filter(|group| group.is_wholly_known()).count();
+        // Alerts take this for a fault of lagtop's access, which records without a commit are not.
+        let has_read_all = groups.iter().all(|group| group.is_complete);
         // A pattern such as `batch-*` may match nothing for days. If that counted, it would hide every real gap.
         let selects_nothing = view.groups.is_empty() && view.unmatched_group_patterns_problem().is_some();
-        let is_complete =
-            is_up && reading.has_all_groups() && self.has_all_topics && !selects_nothing && incomplete == 0;
+        let is_complete = is_up && reading.has_all_groups() && self.has_all_topics && !selects_nothing && has_read_all;
         out.scalar(
             "lagtop_complete",
-            "Whether all selected groups are listed and wholly known.",
+            "Whether all selected groups are listed, and could be read in full.",
             Some(is_complete.into()),
         )?;
         out.scalar(
