@@ -46,9 +46,10 @@ pub(super) fn replacement_that_ended_commits<'a>(case: &'a Case<'_>, worst: &Par
     let last = case.changes.last().filter(|last| last.replaces_all_members() && !last.is_in_open_incident)?;
     let (began_ago, ended_ago) = (case.now.since(last.began), case.now.since(last.ended));
     let worked_until_then = worst.known_record_age()? <= began_ago + case.thresholds.time_lag;
-    let has_committed_since =
+    // A bound on the age cannot show a commit, but it leaves one possible, and then the change is not to blame.
+    let may_have_committed_since =
         |row: &PartitionView| row.has_backlog() && row.least_record_age() + COMMIT_GRACE < ended_ago;
-    (worked_until_then && !datable_partitions(case).any(has_committed_since)).then_some(last)
+    (worked_until_then && !datable_partitions(case).any(may_have_committed_since)).then_some(last)
 }
 
 pub(super) fn commits_ended_with_deployment(case: &Case<'_>, worst: &PartitionView) -> Option<Found> {
