@@ -9,6 +9,7 @@ use crate::diagnosis::cause::{AdviceContext, Case, LagForecast, remedies};
 use crate::diagnosis::evidence::{
     CommitSigns, Drain, LagTotals, MemberForecast, PartitionLag, PartitionRates, Rate, TimeLag,
 };
+use crate::diagnosis::forecast::LagSum;
 pub use crate::diagnosis::plan::Needed;
 use crate::diagnosis::plan::{Options, Outcome, PlanOption, PlannedChange};
 use crate::diagnosis::rebalances::{IdleReason, Summary};
@@ -143,13 +144,14 @@ impl Situation<'_> {
     /// Its plan as rows of a list of options.
     pub(crate) fn rows(&self) -> Vec<PlanOption> {
         let forecast = |drain| MemberForecast { drain, assumed: false };
+        let exact = |records| LagSum { records, is_lower_bound: false };
         let largest_lag = self.plan.as_ref().map_or(0, |plan| plan.largest.0);
         let leave =
-            PlanOption { drain: forecast(self.drain), largest_member_lag: largest_lag, ..PlanOption::default() };
+            PlanOption { drain: forecast(self.drain), largest_member_lag: exact(largest_lag), ..PlanOption::default() };
         let plan = self.plan.as_ref().filter(|plan| plan.gains).map(|plan| PlanOption {
             change: PlannedChange::Assignor(plan.assignor, 0),
             drain: forecast(plan.drain),
-            largest_member_lag: plan.largest.1,
+            largest_member_lag: exact(plan.largest.1),
             moved_partition_count: plan.moves,
             is_based_on_rates: true,
             outcome: Outcome::Helps,

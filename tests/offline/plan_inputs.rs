@@ -3,7 +3,8 @@
 
 use serde_json::json;
 
-use crate::support::{Ran, lagtop, run};
+use crate::demo::words;
+use crate::support::{Ran, assert_matches_schema, lagtop, run};
 
 const DESCRIBE: &str = include_str!("../data/describe.txt");
 
@@ -141,4 +142,50 @@ fn a_paste_without_an_assignor_keeps_the_defaults_for_the_rolling_restart() {
     let json = plan(include_str!("../data/pastes/plain.txt"), &["--assignor", "roundrobin"]).json();
     assert_eq!(json["options"][0]["value"], "roundrobin,range");
     assert_eq!(json["way"]["value"], "roundrobin,range");
+}
+
+#[test]
+fn an_unknown_lag_is_never_shown_as_zero() {
+    // The brokers gave no log end for partitions 1 and 2, which are one of a member's two and all of the other's.
+    let paste = DESCRIBE
+        .replace("152             143", "-               -  ")
+        .replace("152             129", "-               -  ");
+    let saved = plan(&paste, &[]);
+    let json = saved.json();
+    assert_matches_schema("plan_output", std::slice::from_ref(&json));
+    assert_eq!(plan(&saved.out, &[]).json(), json);
+    for assignment in [&json["current"], &json["plan"]] {
+        let members = assignment["members"].as_array().unwrap().iter();
+        let lags: Vec<_> = members.map(|member| json!([member["lag"], member["at_least"]])).collect();
+        assert_eq!(lags, [json!([null, true]), json!([138, true])]);
+        assert_eq!(assignment["members"][0]["drains"]["reason"], "not_known");
+        assert!(assignment["at_least"] == true && assignment["largest_over_mean"].is_null(), "{assignment}");
+    }
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, &paste).unwrap();
+    for (format, bound) in [("table", ">=138"), ("markdown", "≥138")] {
+        let text = run(lagtop(&["plan", "--stats", "--format", format, "--input"]).arg(file.path())).out;
+        let row = |name: &str| text.lines().find(|line| line.contains(name) && line.contains(['>', '→'])).unwrap();
+        assert_eq!(row("zebraclient2").matches('?').count(), 2, "{text}");
+        assert_eq!(row("zebrainst").matches(bound).count(), 2, "{text}");
+        assert!(text.contains("largest member lag at least 138") && !text.contains(" 0s"), "{text}");
+    }
+}
+
+#[test]
+fn a_partition_without_a_leader_makes_the_lag_of_its_member_a_bound() {
+    let output = |command, flags: &[&str]| {
+        let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/cluster-faults.lagtop");
+        run(lagtop(&[command, recording, "--at", "05:06:04Z", "-g", "logs-b"]).args(flags))
+    };
+    let plan = output("plan", &["--format", "json"]).json();
+    assert_eq!(plan["input"]["topics"][0]["unknown_lag"], json!([2]));
+    let snapshot = output("snapshot", &["--format", "json"]).json();
+    for assignment in [&plan["current"], &plan["plan"], &snapshot["groups"][0]["plan"]] {
+        let member = &assignment["members"][0];
+        assert_eq!([&member["lag"], &member["at_least"]], [&json!(20), &json!(true)]);
+    }
+    let screen =
+        words(&output("snapshot", &["--format", "svg", "--size", "160x120", "--screen", "details:logs-b"]).out);
+    assert!(screen.contains("largest member lag ≥20 → ≥20") && screen.contains("evenness unknown"), "{screen}");
 }

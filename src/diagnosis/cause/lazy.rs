@@ -384,7 +384,7 @@ impl Planner for GroupView {
                 _ => None,
             })?;
         let (property, value) = self.program().setting(assignor)?;
-        Some((property, value, assignor, option.largest_member_lag))
+        Some((property, value, assignor, option.largest_member_lag.records))
     }
 
     fn needed(&self, within: Duration) -> Option<Needed> {

@@ -26,6 +26,7 @@ impl Pace {
         let nothing = || self.backlog.iter().flatten().all(|backlog| *backlog == 0);
         match self.none {
             Some(_) => [None; 2],
+            None if !self.unknown_lags.is_empty() => [None; 2],
             // Members without a backlog keep up. Most groups of a cluster are like this.
             None if moves == 0 && nothing() => [Some(Outlook::default()); 2],
             None => self.member_rates_for_projection(group, plan).map_or([None; 2], |(loads, assumed)| {

@@ -25,6 +25,9 @@ pub struct Pace {
     pub consumed: Vec<Vec<Option<f64>>>,
     /// The backlog in records, by topic and partition. Records in flight between two commits do not count.
     pub backlog: Vec<Vec<u64>>,
+    /// The partitions whose lag is unknown, sorted. Their lag and their backlog count as 0.
+    #[serde(default)]
+    pub unknown_lags: Vec<TopicPartition>,
     /// Records per second that each member can consume. Only members seen with a backlog are listed.
     pub capacity: BTreeMap<Name, f64>,
     /// The median time that a rebalance takes.
@@ -58,6 +61,11 @@ impl Pace {
     pub(crate) fn backlog(&self, tp: TopicPartition) -> u64 {
         let topic = self.backlog.get(tp.topic as usize);
         topic.and_then(|topic| topic.get(tp.partition as usize)).copied().unwrap_or(0)
+    }
+
+    /// Whether the lag of any of these partitions is unknown.
+    pub(crate) fn lacks_lag_of(&self, partitions: &[TopicPartition]) -> bool {
+        !self.unknown_lags.is_empty() && partitions.iter().any(|tp| self.unknown_lags.binary_search(tp).is_ok())
     }
 
     /// The median of the members' measured capacities, in records per second.
@@ -144,7 +152,10 @@ impl Pace {
         for (index, ((member, assigned), capacity)) in members.enumerate() {
             let own = self.capacity.get(&member.id).copied();
             forecast.measured += usize::from(own.is_some());
-            let drain = drain_time(assigned.iter().map(demand), capacity, pause);
+            let drain = match drain_time(assigned.iter().map(demand), capacity, pause) {
+                Drain::Done | Drain::In(_) if self.lacks_lag_of(assigned) => Drain::None(NoDrain::NotKnown),
+                drain => drain,
+            };
             let assumed = own.is_none() && matches!(drain, Drain::In(_) | Drain::Never);
             forecast.members.push(MemberForecast { drain, assumed });
             let (kind, time, overload) = match drain {
@@ -172,6 +183,10 @@ impl Pace {
                 forecast.last = None;
             }
             _ => {}
+        }
+        // A partition whose lag is unknown may have no owner.
+        if !self.unknown_lags.is_empty() && matches!(forecast.group.drain, Drain::Done | Drain::In(_)) {
+            forecast.group = forecast.group.withheld(Some(NoDrain::NotKnown));
         }
         // Any member with an estimate may turn out to be the slowest.
         forecast.group.assumed |=

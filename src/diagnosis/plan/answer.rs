@@ -12,7 +12,7 @@ use super::{
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::{Moves, Owner};
 use crate::assign::program::Program;
-use crate::assign::{Assignor, GroupInput};
+use crate::assign::{Assignment, Assignor, GroupInput};
 use crate::diagnosis::evidence::{Drain, DrainView};
 use crate::diagnosis::forecast::{Basis, Forecast, MemberLoad, MemberLoads};
 use crate::model::Name;
@@ -93,7 +93,7 @@ impl Basis {
             ..
         } = result;
         let metrics = Metrics::of(&asked, &assignment);
-        let members = self.planned_members(&asked, &metrics, &forecast, &moves);
+        let members = self.planned_members(&asked, &assignment, &metrics, &forecast, &moves);
         let indexes_by_id: HashMap<&Name, usize> =
             members.iter().enumerate().map(|(index, member)| (&member.id, index)).collect();
         let index_of = |member: usize| indexes_by_id.get(&asked.members[member].id).copied();
@@ -183,16 +183,18 @@ impl Basis {
     fn planned_members(
         &self,
         asked: &GroupInput,
+        assignment: &Assignment,
         metrics: &Metrics,
         forecast: &Forecast,
         moves: &Moves,
     ) -> Vec<PlannedMember> {
-        let all = asked.members.iter().zip(&metrics.loads).zip(&forecast.members);
-        let planned = all.map(|((member, load), drain)| PlannedMember {
+        let all = asked.members.iter().zip(&metrics.loads).zip(&forecast.members).zip(&assignment.members);
+        let planned = all.map(|(((member, load), drain), assigned)| PlannedMember {
             id: member.id.clone(),
             presence: MemberChange::New,
             partitions: load.partitions as usize,
             lag: load.lag,
+            is_lag_lower_bound: self.pace.lacks_lag_of(assigned),
             drain: *drain,
             ..PlannedMember::default()
         });

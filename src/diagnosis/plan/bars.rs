@@ -2,7 +2,7 @@
 //! both draw these.
 
 use crate::diagnosis::evidence::Drain;
-use crate::diagnosis::forecast::MemberLoads;
+use crate::diagnosis::forecast::{LagSum, MemberLoads};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{GroupView, PartitionView};
 use crate::model::Name;
@@ -113,20 +113,22 @@ impl<'a> AssignmentBarChart<'a> {
     /// The value that the bar of the member with index `member` shows: its load or its lag, as [`Self::bar_quantity`]
     /// chooses.
     pub(crate) fn member_load_or_lag(self, member: usize, side: AssignmentSide) -> f64 {
-        let group = self.group;
-        let value = match (self.bar_quantity(), side) {
-            (BarQuantity::Load, _) => self
+        let value = match self.bar_quantity() {
+            BarQuantity::Load => self
                 .member_loads(side)
                 .and_then(|loads| loads.load_of_member(member))
                 .map(|load| load.produce_rate_over_capacity),
-            (BarQuantity::Lag, AssignmentSide::Current) => {
-                group.metrics.as_ref().and_then(|metrics| metrics.loads.get(member)).map(|load| load.lag as f64)
-            }
-            (BarQuantity::Lag, AssignmentSide::Planned) => {
-                group.plan().and_then(|plan| plan.members.get(member)).map(|planned| planned.lag as f64)
-            }
+            BarQuantity::Lag => self.member_lag(member, side).map(|lag| lag.records as f64),
         };
         value.unwrap_or(0.0)
+    }
+
+    /// `None` if there is no such assignment.
+    pub(crate) fn member_lag(self, member: usize, side: AssignmentSide) -> Option<LagSum> {
+        match side {
+            AssignmentSide::Current => self.group.metrics.is_some().then(|| self.group.member_lag(member)),
+            AssignmentSide::Planned => Some(self.group.plan()?.members.get(member)?.lag_sum()),
+        }
     }
 
     /// A member's partitions, sorted by topic and number. Under the plan, only one with a stuck record stays late.

@@ -15,7 +15,7 @@ use super::{
 use crate::assign::Assignor;
 use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::{Drain, NoDrain};
-use crate::diagnosis::forecast::{Basis, MemberLoads};
+use crate::diagnosis::forecast::{Basis, LagSum, MemberLoads};
 use crate::diagnosis::view::{GroupView, MemberView, PartitionView};
 use crate::model::{At, Name};
 
@@ -355,6 +355,18 @@ impl GroupView {
 }
 
 impl GroupView {
+    /// The current lag of the member at `index`. If there is a plan, this is the figure that the plan is compared with.
+    pub(crate) fn member_lag(&self, index: usize) -> LagSum {
+        let totals = self.members.get(index).map(|member| member.totals).unwrap_or_default();
+        let load = self.metrics.as_ref().and_then(|metrics| metrics.loads.get(index));
+        LagSum { records: load.map_or(totals.lag, |load| load.lag), is_lower_bound: totals.has_unknown() }
+    }
+
+    /// The largest member lag under the current assignment; `None` without one.
+    pub(crate) fn largest_member_lag(&self) -> Option<LagSum> {
+        Some(LagSum { records: self.metrics.as_ref()?.largest_lag, is_lower_bound: self.totals.has_unknown() })
+    }
+
     /// By how many records the plan lowers the largest member lag. Negative if that lag rises; `None` without a plan.
     pub fn gain(&self) -> Option<i128> {
         let (plan, now) = (self.plan()?, self.metrics.as_ref()?);

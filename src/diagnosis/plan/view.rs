@@ -6,6 +6,7 @@ use crate::assign::Assignor;
 use crate::assign::lag_balanced::FrontierPoint;
 use crate::assign::metrics::Metrics;
 use crate::diagnosis::evidence::{Drain, DrainView, MemberForecast};
+use crate::diagnosis::forecast::LagSum;
 use crate::model::Name;
 
 /// The assignment that an assignor would make, for the group as it is or with the changes that a question asks for.
@@ -52,6 +53,8 @@ pub struct PlannedMember {
     pub partitions: usize,
     /// The total lag of the member's planned partitions, in records.
     pub lag: u128,
+    /// The lag of some of those partitions is unknown.
+    pub is_lag_lower_bound: bool,
     /// How many partitions the member would receive that it does not have now.
     pub gained: usize,
     /// How many of its current partitions the member would give up.
@@ -101,6 +104,10 @@ pub struct Way {
 }
 
 impl PlannedMember {
+    pub(crate) fn lag_sum(&self) -> LagSum {
+        LagSum { records: self.lag, is_lower_bound: self.is_lag_lower_bound }
+    }
+
     /// Whether the plan leaves this member unaffected: it stays, no partition with a backlog moves to or from it, and
     /// it is caught up before and after. `now` is the member's forecast under the current assignment.
     pub(crate) fn is_unaffected_by_plan(&self, now: MemberForecast) -> bool {
@@ -109,6 +116,11 @@ impl PlannedMember {
 }
 
 impl PlanView {
+    pub(crate) fn largest_member_lag(&self) -> LagSum {
+        let is_lower_bound = self.members.iter().any(|member| member.is_lag_lower_bound);
+        LagSum { records: self.metrics.largest_lag, is_lower_bound }
+    }
+
     /// How many members the plan table collapses into one summary row. `bystanders` is the number of members that the
     /// plan does not affect. They are collapsed if there are at least 6 and some other member is affected.
     pub(crate) fn collapsed_member_count(&self, bystanders: usize) -> usize {

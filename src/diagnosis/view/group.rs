@@ -177,8 +177,11 @@ impl GroupView {
         self.end_offsets_read_at().max(self.described_at).max(self.commits_at)
     }
 
-    /// The largest member lag divided by the mean; `None` without lag or members.
+    /// The largest member lag divided by the mean; `None` without lag or members, or if a lag is unknown.
     pub fn skew(&self) -> Option<f64> {
+        if self.totals.has_unknown() {
+            return None;
+        }
         self.metrics.as_ref().and_then(|metrics| metrics.lag_over_mean)
     }
 }

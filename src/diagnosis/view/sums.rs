@@ -32,6 +32,13 @@ pub(super) fn may_have_traffic(partition: &PartitionView) -> bool {
         || (partition.lag.records().is_some() && !is_quiet)
 }
 
+impl LagTotals {
+    /// Whether some partition has no lag to count, not even a stale one.
+    pub(crate) fn has_unknown(&self) -> bool {
+        self.unknown + self.no_leader > 0
+    }
+}
+
 /// The total lag of these partitions.
 pub(crate) fn lag_totals<'a>(partitions: impl IntoIterator<Item = &'a PartitionView>) -> LagTotals {
     let mut totals = LagTotals::default();

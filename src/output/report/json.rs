@@ -376,7 +376,7 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         drains: group.drains.as_ref().map(|drains| plans::group_drain(drains, called)),
         drain_range: group.drain_range.map(health::drain_range),
         dormant: group.is_dormant(),
-        current: group.metrics.as_ref().map(plans::judged),
+        current: group.metrics.as_ref().map(|metrics| plans::judged(metrics, group.totals.has_unknown())),
         plan: group.plan().map(plans::plan),
         no_plan: group.no_plan(),
         partitions: (0..group.partitions.len()).map(|place| partition::row(group, place, view.now)).collect(),

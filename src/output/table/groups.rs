@@ -8,6 +8,7 @@ use super::cell::{or_dash, when};
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table, notes};
 use crate::diagnosis::evidence::{Drain, LagTotals, TimeLag};
+use crate::diagnosis::forecast::LagSum;
 use crate::diagnosis::plan::Question;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
@@ -313,7 +314,7 @@ fn rebalances(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
 
 fn largest(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     let bound = verdict::bound(&group.totals, cx.look);
-    or_dash(group.metrics.as_ref().map(|metrics| format!("{bound}{}", cx.count(metrics.largest_lag))))
+    or_dash(group.largest_member_lag().and_then(LagSum::figure).map(|lag| format!("{bound}{}", cx.count(lag))))
 }
 
 /// As much of a group as its row on screen needs.

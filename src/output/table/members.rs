@@ -84,7 +84,7 @@ impl<'a> MemberRow<'a> {
     }
 
     fn lag(self) -> u128 {
-        member::lag_now(self.group, self.member, self.index)
+        self.group.member_lag(self.index).records
     }
 
     /// Its lag without the records in flight.
@@ -257,6 +257,9 @@ impl Table for Members {
         C::new("lag", "LAG", Essential(0), |it, cx| {
             // Several members of a share group may read the same partition, so its backlog belongs to none of them.
             let is_known = it.group.kind != GroupKind::Share && it.member.totals.was_behind().is_none();
+            if is_known && it.group.shown_lag().is_some() && it.group.member_lag(it.index).figure().is_none() {
+                return it.now(|| cx.muted(if cx.is_print { "?" } else { "? " }));
+            }
             // It is compared with the plan's, so it has the records that plans assume. Those are no measured bound.
             if is_known && it.lag() > it.member.totals.lag && it.group.backlog_assumed_without_commit().is_some() {
                 return it.now(|| format!("~{}{}", cx.count(it.lag()), if cx.is_print { "" } else { " " }));
@@ -304,10 +307,12 @@ impl Table for Members {
             .down('t', |it| SortKey::number(it.planned().map(|plan| plan.partitions)))
             .figures(3)
             .only(Medium::OnRequest),
-        C::new("planned-lag", "LAG", Essential(6), |it, cx| it.then(|plan| cx.count(plan.lag)))
-            .down('a', |it| SortKey::number(it.planned().map(|plan| plan.lag)))
-            .figures(6)
-            .only(Medium::Screen),
+        C::new("planned-lag", "LAG", Essential(6), |it, cx| {
+            it.then(|plan| plan.lag_sum().cell(cx.look.glyphs().at_least, |lag| cx.count(lag)))
+        })
+        .down('a', |it| SortKey::number(it.planned().map(|plan| plan.lag)))
+        .figures(6)
+        .only(Medium::Screen),
         C::new("keeps", "KEEPS ", Essential(9), |it, cx| when(it.has_bars(cx), || it.then(|_| it.keeps(cx))))
             .shrinks_to(partition_list::LEAST_WIDTH + 1)
             .only(Medium::Screen),

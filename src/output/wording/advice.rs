@@ -10,8 +10,8 @@ use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::view::GroupView;
 use crate::model::{Tense, Wall};
 use crate::output::look::Look;
-use crate::output::wording::figures::{capital, count, plural};
-use crate::output::wording::plan_effect::{drain_times, is_blocked};
+use crate::output::wording::figures::{capital, plural};
+use crate::output::wording::plan_effect::{drain_times, is_blocked, lag_sum};
 use crate::output::wording::{plan, plan_properties, verdict};
 
 /// The greatest width of a name.
@@ -185,7 +185,7 @@ fn of_plan(group: &GroupView, plan: &PlanView, look: &Look) -> String {
     if let Some(partial) = group.planned_partial_recovery() {
         return format!("{subject} would move {moves}: {partial}.");
     }
-    let (bound, to) = (verdict::bound(&group.totals, look), look.glyphs().to);
+    let to = look.glyphs().to;
     let loads = group
         .current_member_loads()
         .most_loaded_member()
@@ -195,8 +195,8 @@ fn of_plan(group: &GroupView, plan: &PlanView, look: &Look) -> String {
     let effect = if let Some(((_, now), (_, then))) = loads {
         format!("highest load {now} {to} {then}")
     } else {
-        let now = group.metrics.as_ref().map_or(0, |metrics| metrics.largest_lag);
-        format!("largest member lag {bound}{} {to} {bound}{}", count(now), count(plan.metrics.largest_lag))
+        let now = group.largest_member_lag().map_or_else(|| "?".to_owned(), |lag| lag_sum(lag, group, look));
+        format!("largest member lag {now} {to} {}", lag_sum(plan.largest_member_lag(), group, look))
     };
     format!("{subject} would move {moves}: {effect}.")
 }

@@ -44,9 +44,3 @@ pub(crate) fn unreadable(member: &MemberView) -> String {
     let not_decodable = |bytes| Unread::NotDecodable { bytes }.to_string();
     member.undecodable.map_or_else(|| "cannot read its assignment".to_owned(), not_decodable)
 }
-
-/// The current lag of a member. If there is a plan, this is the figure that the plan is compared with.
-pub(crate) fn lag_now(group: &GroupView, member: &MemberView, place: usize) -> u128 {
-    let load = group.metrics.as_ref().and_then(|metrics| metrics.loads.get(place));
-    load.map_or(member.totals.lag, |load| load.lag)
-}

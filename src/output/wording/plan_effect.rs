@@ -1,13 +1,14 @@
 //! The effect of a plan, short enough for a table.
 
 use crate::diagnosis::evidence::{Drain, MemberForecast};
+use crate::diagnosis::forecast::LagSum;
 use crate::diagnosis::plan::PlanView;
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::view::GroupView;
 use crate::output::look::Look;
 use crate::output::wording::figures::{count, plural};
 use crate::output::wording::plan;
-use crate::output::wording::verdict::is_quiet;
+use crate::output::wording::verdict::{bound, is_quiet};
 
 /// The effect of a plan: a shorter time until the lag is gone or, failing that, a smaller largest lag of a member.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,7 +36,7 @@ pub(crate) fn shown_plan(group: &GroupView) -> Option<&PlanView> {
 
 /// The effect of the group's plan, or `None` without a plan, and where balancing is beside the point.
 pub(crate) fn plan_effect(group: &GroupView, look: &Look) -> Option<PlanEffect> {
-    let (plan, metrics) = (group.plan()?, group.metrics.as_ref()?);
+    let (plan, largest_now) = (group.plan()?, group.largest_member_lag()?);
     if !group.would_gain() {
         return without_gain(group);
     }
@@ -49,16 +50,21 @@ pub(crate) fn plan_effect(group: &GroupView, look: &Look) -> Option<PlanEffect> 
         (Drain::Never, Drain::In(_)) => true,
         _ => false,
     };
-    let at_most = if group.totals.at_most() { look.glyphs().at_most } else { "" };
-    let lag = |lag| format!("{at_most}{}", count(lag));
+    let lag = |lag| lag_sum(lag, group, look);
     let (now, then) = if let Some(partial) = group.planned_partial_recovery() {
         (now.to_string(), format!("{} in {}", plan::cured_share(partial), plan::cure_time(partial)))
     } else if sooner {
         (now.to_string(), then.to_string())
     } else {
-        (lag(metrics.largest_lag), lag(plan.metrics.largest_lag))
+        (lag(largest_now), lag(plan.largest_member_lag()))
     };
     Some(PlanEffect::Gain { moves: plan.moves, now, then })
+}
+
+/// The lag of a member of `group`, with the sign of a bound, or `?`.
+pub(crate) fn lag_sum(lag: LagSum, group: &GroupView, look: &Look) -> String {
+    let bound = bound(&group.totals, look);
+    lag.figure().map_or_else(|| "?".to_owned(), |records| format!("{bound}{}", count(records)))
 }
 
 /// The drain time now and under the plan. One that the trend does not confirm yet is marked as an estimate.

@@ -19,7 +19,7 @@ use crate::diagnosis::rebalances::{IdleReason, Rebalance};
 use crate::diagnosis::tuning::{FREQUENT_REBALANCES_PER_HOUR, MAX_GAP_WITHIN_ROLLOUT};
 use crate::diagnosis::verdict::rules;
 use crate::diagnosis::view::MemberView;
-use crate::model::figures::{count, plural};
+use crate::model::figures::plural;
 use crate::model::{GroupKind, Name};
 
 /// Adds to the advice the client setting that selects the new assignor (`to`), and any cautions about the switch. For
@@ -102,7 +102,7 @@ pub(in crate::diagnosis::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> 
             format!("drains in {after} (now {before})")
         }
         (_, after @ Drain::In(_), _) => format!("drains in {after}"),
-        _ => format!("largest member lag {} (now {})", count(then), count(now)),
+        _ => format!("largest member lag {then} (now {now})"),
     };
     let added = SubscriptionScaleOut::describe_member_counts(&row.scale_outs_by_subscription, |pool| pool.more_members)
         .unwrap_or_else(|| plural(adds, "member"));
@@ -135,7 +135,7 @@ pub(in crate::diagnosis::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> 
     }
     let found = with_assignor_setting(
         case,
-        found.with_figure("largest_lag", now).with_figure("planned_largest_lag", then),
+        found.with_known_figures([("largest_lag", now.figure()), ("planned_largest_lag", then.figure())]),
         assignor,
     );
     Some(found.with_known_figures([("nearest_largest_lag", case.planner.nearest().map(|(.., lag)| lag))]))

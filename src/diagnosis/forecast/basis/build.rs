@@ -100,9 +100,11 @@ impl Basis {
             let Ok(number) = usize::try_from(partition.partition) else { continue };
             let Some(lag) = input.topics[at].lags.get_mut(number) else { continue };
             *lag = lag_for_planning(&partition.lag);
-            if let PartitionLag::NoCommit { held } = partition.lag {
-                let tp = TopicPartition { topic: at as u32, partition: number as u32 };
-                uncommitted.push((tp, held.unwrap_or(0)));
+            let tp = TopicPartition { topic: at as u32, partition: number as u32 };
+            match partition.lag {
+                PartitionLag::NoCommit { held } => uncommitted.push((tp, held.unwrap_or(0))),
+                PartitionLag::NoLeader | PartitionLag::Unknown => pace.unknown_lags.push(tp),
+                _ => {}
             }
             pace.written[at][number] = partition.rates.written.map(|rate| rounded(rate.per_second));
             pace.backlog[at][number] = partition.rates.backlog_among(*lag);

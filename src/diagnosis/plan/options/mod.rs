@@ -21,9 +21,8 @@ use crate::assign::program::Program;
 use crate::assign::{Assignor, Protocol};
 use crate::diagnosis::evidence::drain_time::drains_within;
 use crate::diagnosis::evidence::{Drain, MemberForecast};
-use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::forecast::{Basis, LagSum};
 use crate::model::OrderBy;
-use crate::model::figures::count;
 use change::{AssignorAndScaleOut, ChangeObstacle, PlannedChange};
 use cure::RecoveryForecast;
 use slow_member::SlowMember;
@@ -60,7 +59,7 @@ pub(crate) struct PlanOption {
     /// The time until the group's whole lag is gone after the change.
     pub drain: MemberForecast,
     pub recovery_forecast: RecoveryForecast,
-    pub largest_member_lag: u128,
+    pub largest_member_lag: LagSum,
     pub moved_partition_count: usize,
     /// How many of the moved partitions would lose a replica in their consumer's rack.
     pub partitions_moved_out_of_rack: usize,
@@ -442,8 +441,8 @@ impl<'a> OptionRater<'a> {
         let ends_lateness = is_in_time && matches!(leave.drain.drain, Drain::In(time) if time > within);
         let is_gain = ends_lateness
             || is_gain_worth_a_rebalance(
-                (leave.drain.drain, leave.largest_member_lag),
-                (row.drain.drain, row.largest_member_lag),
+                (leave.drain.drain, leave.largest_member_lag.records),
+                (row.drain.drain, row.largest_member_lag.records),
             )
             || row.recovery_forecast.is_partial_recovery_worthwhile(
                 &leave.recovery_forecast,
@@ -472,7 +471,14 @@ impl PlanOption {
             change,
             drain: result.forecast.group,
             recovery_forecast: solver.recovery_forecast(result),
-            largest_member_lag: Metrics::of(&result.what_if_group, &result.assignment).largest_lag,
+            largest_member_lag: LagSum {
+                records: Metrics::of(&result.what_if_group, &result.assignment).largest_lag,
+                is_lower_bound: result
+                    .assignment
+                    .members
+                    .iter()
+                    .any(|assigned| solver.basis.pace.lacks_lag_of(assigned)),
+            },
             moved_partition_count: result.moves.count(),
             partitions_moved_out_of_rack: drawbacks::partitions_moved_out_of_rack(result),
             is_based_on_rates: matches!(result.group_drain_time(), Drain::In(_) | Drain::Never),
@@ -540,7 +546,7 @@ impl PlanOption {
             (Drain::Never, ..) => "never drains".to_owned(),
             (_, PlannedChange::Without(_), _) => "only if the others have capacity to spare".to_owned(),
             (_, PlannedChange::Replace(_), _) => "drain time unknown".to_owned(),
-            _ => format!("largest member lag {}", count(self.largest_member_lag)),
+            _ => format!("largest member lag {}", self.largest_member_lag),
         };
         let headroom = if self.outcome == Outcome::NoHeadroom { ", without headroom" } else { "" };
         let doubt = self

@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use super::Incident;
 use super::story::{Moment, Story};
-use crate::diagnosis::plan::PlanOption;
+use crate::diagnosis::forecast::LagSum;
+use crate::diagnosis::plan::{PlanOption, PlannedMember};
 use crate::diagnosis::view::GroupView;
-use crate::model::figures::{and_more, count, plural};
+use crate::model::figures::{and_more, plural};
 use crate::model::{IntoMap, Name, OrderBy};
 use crate::output::report::document::{Cell, Part, Table, Title};
 use crate::output::wording::plan_effect::shown_plan;
@@ -110,18 +111,18 @@ fn held(group: &GroupView, place: usize) -> String {
     let member = &group.members[place];
     match (member::idle(member), &member.partitions) {
         (Some(idle), _) => format!("idle: {idle}"),
-        (None, Some(partitions)) => listed(group, partitions, member::lag_now(group, member, place)),
+        (None, Some(partitions)) => listed(group, partitions, group.member_lag(place)),
         (None, None) => member::unreadable(member),
     }
 }
 
 fn under_plan(group: &GroupView, member: usize) -> String {
-    let lag = group.plan().and_then(|plan| plan.members.get(member)).map_or(0, |planned| planned.lag);
-    listed(group, group.planned_partitions(member), lag)
+    let lag = group.plan().and_then(|plan| plan.members.get(member)).map(PlannedMember::lag_sum);
+    listed(group, group.planned_partitions(member), lag.unwrap_or_default())
 }
 
 /// Partitions and their lag: `orders 0 2, payments 1 (lag 1.2M)`.
-fn listed(group: &GroupView, places: &[usize], lag: u128) -> String {
+fn listed(group: &GroupView, places: &[usize], lag: LagSum) -> String {
     if places.is_empty() {
         return "nothing".to_owned();
     }
@@ -136,5 +137,5 @@ fn listed(group: &GroupView, places: &[usize], lag: u128) -> String {
         }
         let _ = write!(words, " {}", partition.partition);
     }
-    format!("{words}{} (lag {})", and_more(places.len().saturating_sub(LISTED)), count(lag))
+    format!("{words}{} (lag {lag})", and_more(places.len().saturating_sub(LISTED)))
 }

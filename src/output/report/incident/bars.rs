@@ -68,7 +68,7 @@ pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figur
             label(&mut svg, (left + BAR_WIDTH / bars.value_at_full_width() - 2.0 * CHARACTER_WIDTH, 1), "", "100%");
         }
         for (row, member) in (2..).zip(&members) {
-            meter(&mut svg, (left, row), bars, *member, side);
+            meter(&mut svg, (left, row), bars, *member, side, look);
         }
         for (column, (holding, title)) in (0..).zip(lists) {
             let x = left + METER_WIDTH + f64::from(column) * LIST_WIDTH;
@@ -93,11 +93,14 @@ fn meter(
     bars: AssignmentBarChart<'_>,
     member: usize,
     side: AssignmentSide,
+    look: &Look,
 ) {
     let value = bars.member_load_or_lag(member, side);
-    let figure = match bars.member_loads(side).and_then(|loads| loads.load_of_member(member)) {
-        Some(load) if bars.bar_quantity() == BarQuantity::Load => load.to_string(),
-        _ => count(value as u128),
+    let figure = match bars.bar_quantity() {
+        BarQuantity::Load => {
+            bars.member_loads(side).and_then(|loads| loads.load_of_member(member)).map(|load| load.to_string())
+        }
+        BarQuantity::Lag => bars.member_lag(member, side).map(|lag| lag.cell(look.glyphs().at_least, count)),
     };
     let class = match bars.outlook(member, side) {
         MemberOutlook::KeepsUp => "ok",
@@ -109,7 +112,7 @@ fn meter(
         let (x, top) = (left + BAR_WIDTH / bars.value_at_full_width(), ROW_HEIGHT * row);
         let _ = writeln!(svg, "<path class=\"event\" d=\"M{x:.1} {top}v{ROW_HEIGHT}\"/>");
     }
-    label(svg, (left + BAR_WIDTH + CHARACTER_WIDTH, row), "", &figure);
+    label(svg, (left + BAR_WIDTH + CHARACTER_WIDTH, row), "", figure.as_deref().unwrap_or("-"));
 }
 
 fn rectangle(svg: &mut String, (x, row): (f64, usize), width: f64, class: &str) {

@@ -12,6 +12,7 @@ use crate::model::Name;
 use crate::output::wording::plan::effort;
 
 #[derive(Debug, Serialize)]
+#[allow(clippy::struct_excessive_bools)] // each is a field of the JSON
 pub(in crate::output::report) struct OptionRow {
     change: &'static str,
     assignor: Option<&'static str>,
@@ -24,7 +25,9 @@ pub(in crate::output::report) struct OptionRow {
     /// Set if only some of the late partitions catch up, or the others take much longer.
     #[serde(skip_serializing_if = "Option::is_none")]
     partial: Option<PartialRow>,
-    largest_lag: u128,
+    largest_lag: Option<u128>,
+    /// The lag of some partitions is unknown.
+    at_least: bool,
     moves: usize,
     out_of_rack: usize,
     approximate: bool,
@@ -103,7 +106,8 @@ impl OptionRow {
                 .and_then(|assignor| setup.value(assignor)),
             drains: plans::drain(option.drain),
             partial: option.recovery_forecast.partial_recovery.as_ref().map(PartialRow::of),
-            largest_lag: option.largest_member_lag,
+            largest_lag: option.largest_member_lag.figure(),
+            at_least: option.largest_member_lag.is_lower_bound,
             moves: option.moved_partition_count,
             out_of_rack: option.partitions_moved_out_of_rack,
             approximate: option.is_forecast_approximate,

@@ -5,7 +5,7 @@ use serde::Serialize;
 use crate::assign::metrics::Metrics;
 use crate::assign::switch::Setup;
 use crate::diagnosis::evidence::{Drain, DrainView, MemberForecast, Outlook, Rate};
-use crate::diagnosis::forecast::AHEAD;
+use crate::diagnosis::forecast::{AHEAD, LagSum};
 use crate::diagnosis::plan::{Fit, MemberChange, PlanView, Way};
 use crate::diagnosis::view::Rates;
 use crate::model::{Name, millis};
@@ -61,7 +61,9 @@ struct Ahead {
 
 #[derive(Debug, Serialize)]
 pub struct Judged {
-    largest_lag: u128,
+    largest_lag: Option<u128>,
+    /// The lag of some partitions is unknown.
+    at_least: bool,
     largest_over_mean: Option<f64>,
     lag_variation: Option<f64>,
     partitions_over_mean: Option<f64>,
@@ -106,10 +108,24 @@ struct PlannedMember {
     /// `stays`, `new`, `leaves`.
     presence: &'static str,
     partitions: usize,
-    lag: u128,
+    #[serde(flatten)]
+    lag: MemberLag,
     gained: usize,
     lost: usize,
     drains: DrainRow,
+}
+
+#[derive(Debug, Serialize)]
+pub(in crate::output::report) struct MemberLag {
+    lag: Option<u128>,
+    /// The lag of some of its partitions is unknown.
+    at_least: bool,
+}
+
+impl From<LagSum> for MemberLag {
+    fn from(sum: LagSum) -> Self {
+        Self { lag: sum.figure(), at_least: sum.is_lower_bound }
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -127,7 +143,7 @@ pub struct WayRow {
     assignor: &'static str,
     exact: bool,
     same: bool,
-    largest_lag: u128,
+    largest_lag: Option<u128>,
     moves: usize,
 }
 
@@ -167,15 +183,18 @@ pub fn group_drain(drains: &DrainView, called: impl Fn(usize) -> Option<Name>) -
     }
 }
 
-pub fn judged(metrics: &Metrics) -> Judged {
+pub fn judged(metrics: &Metrics, has_unknown_lag: bool) -> Judged {
+    // A ratio of two lower bounds is no bound at all.
+    let ratio = |ratio: Option<f64>| if has_unknown_lag { None } else { ratio };
     Judged {
-        largest_lag: metrics.largest_lag,
-        largest_over_mean: metrics.lag_over_mean,
-        lag_variation: metrics.lag_variation,
+        largest_lag: LagSum { records: metrics.largest_lag, is_lower_bound: has_unknown_lag }.figure(),
+        at_least: has_unknown_lag,
+        largest_over_mean: ratio(metrics.lag_over_mean),
+        lag_variation: ratio(metrics.lag_variation),
         partitions_over_mean: metrics.partitions_over_mean,
         idle: metrics.idle,
         lower_bound: metrics.lower_bound,
-        over_bound: metrics.over_bound,
+        over_bound: ratio(metrics.over_bound),
     }
 }
 
@@ -188,20 +207,22 @@ pub fn plan(plan: &PlanView) -> Plan {
             MemberChange::Leaves => "leaves",
         },
         partitions: member.partitions,
-        lag: member.lag,
+        lag: member.lag_sum().into(),
         gained: member.gained,
         lost: member.lost,
         drains: drain(member.drain),
     });
-    let frontier = plan.frontier.iter();
+    let has_unknown_lag = plan.largest_member_lag().is_lower_bound;
+    let frontier = if has_unknown_lag { &[] } else { plan.frontier.as_slice() };
     Plan {
         assignor: plan.assignor.name(),
         moves: plan.moves,
         forced_moves: plan.forced,
-        judged: judged(&plan.metrics),
+        judged: judged(&plan.metrics, has_unknown_lag),
         drains: group_drain(&plan.drains, |place| Some(plan.members.get(place)?.id.clone())),
         members: members.collect(),
         frontier: frontier
+            .iter()
             .map(|point| Point { moves: point.moves, largest_lag: point.largest_lag, even: point.even })
             .collect(),
         fit: match plan.fit {
@@ -223,12 +244,13 @@ pub fn plan(plan: &PlanView) -> Plan {
 }
 
 pub fn way(way: &Way) -> WayRow {
-    way_from(way, Setup::default())
+    way_from(way, Setup::default(), false)
 }
 
 /// The same with the setting that a running group can be restarted with.
-pub(crate) fn way_from(way: &Way, setup: Setup) -> WayRow {
+pub(crate) fn way_from(way: &Way, setup: Setup, has_unknown_lag: bool) -> WayRow {
     let Way { property, value, assignor, exact, same, largest_lag, moves } = *way;
     let value = setup.value(assignor).unwrap_or_else(|| value.to_owned());
+    let largest_lag = LagSum { records: largest_lag, is_lower_bound: has_unknown_lag }.figure();
     WayRow { property: property.to_owned(), value, assignor: assignor.name(), exact, same, largest_lag, moves }
 }

@@ -1,7 +1,7 @@
 //! The input of a plan as JSON. `lagtop plan` writes it under `input`, and `lagtop plan --input` reads it. It has names
 //! instead of indexes, so that people can read and change it.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::slice;
 use std::time::Duration;
 
@@ -164,6 +164,9 @@ struct TopicRow {
     /// Partitions without a commit, each with the records in its log. `lag` has what `assume_reset` makes of them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     no_commit: Vec<(u32, u64)>,
+    /// Partitions whose lag is unknown. `lag` has 0 for them, because assignors need a number.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    unknown_lag: Vec<u32>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -263,6 +266,12 @@ impl Input {
             consumed: pace.consumed.get(place).cloned().unwrap_or_default(),
             racks: topic.racks.iter().map(|racks| racks.iter().filter_map(rack).collect()).collect(),
             no_commit: uncommitted(place),
+            unknown_lag: pace
+                .unknown_lags
+                .iter()
+                .filter(|tp| tp.topic as usize == place)
+                .map(|tp| tp.partition)
+                .collect(),
         };
         let departed =
             input.departed.iter().map(|gone| DepartedRow { member: gone.id.clone(), owned: owned(&gone.owned) });
@@ -454,6 +463,9 @@ fn take_topic(row: TopicRow, group: &mut GroupInput, pace: &mut Pace) -> Result<
     if !row.racks.is_empty() {
         check("racks", row.racks.len())?;
     }
+    let topic = group.topics.len() as u32;
+    let unknown: BTreeSet<u32> = row.unknown_lag.into_iter().filter(|number| Some(*number) < partitions).collect();
+    pace.unknown_lags.extend(unknown.into_iter().map(|partition| TopicPartition { topic, partition }));
     let racks = row.racks.iter().map(|racks| racks.iter().map(|rack| group.rack(rack.raw())).collect());
     let racks: Vec<Vec<u32>> = racks.collect();
     group.topics.push(TopicInput { name: row.topic, id: row.id, partitions, racks, lags });

@@ -10,7 +10,7 @@ use crate::diagnosis::plan::Question;
 use crate::model::{Name, millis};
 use crate::output::report::hash::GroupRow;
 use crate::output::report::json::options::OptionRow;
-use crate::output::report::json::plans::{self, DrainRow, GroupDrainRow, Judged, Plan, WayRow};
+use crate::output::report::json::plans::{self, DrainRow, GroupDrainRow, Judged, MemberLag, Plan, WayRow};
 
 #[derive(Debug, Serialize)]
 pub(super) struct Report<'a> {
@@ -77,7 +77,8 @@ struct Current {
 struct CurrentMember {
     member: Name,
     partitions: u32,
-    lag: u128,
+    #[serde(flatten)]
+    lag: MemberLag,
     drains: DrainRow,
 }
 
@@ -95,11 +96,13 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
     let Question { assignor, max_moves, members, without, partitions } = &report.plan().question;
     let ids = || basis.input.members.iter().map(|member| &member.id);
     let current = ids().zip(&report.now.metrics.loads).zip(&report.now.members);
-    let current = current.map(|((id, load), drain)| CurrentMember {
-        member: id.clone(),
-        partitions: load.partitions,
-        lag: load.lag,
-        drains: plans::drain(*drain),
+    let current = current.enumerate().filter_map(|(index, ((id, load), drain))| {
+        Some(CurrentMember {
+            member: id.clone(),
+            partitions: load.partitions,
+            lag: report.member_lag_now(index)?.into(),
+            drains: plans::drain(*drain),
+        })
     });
     let row = |option| OptionRow::of(option, &report.options, report.setup, basis.input.members.len());
     Report {
@@ -116,7 +119,7 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
         },
         current: Current {
             assignor: basis.assignor.clone(),
-            judged: plans::judged(&report.now.metrics),
+            judged: plans::judged(&report.now.metrics, report.has_unknown_lag()),
             drains: plans::group_drain(&report.now.drains, |place| ids().nth(place).cloned()),
             members: current.collect(),
         },
@@ -132,7 +135,7 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             .collect(),
         way: basis
             .listed_way(report.plan(), &report.options, report.setup.program)
-            .map(|way| plans::way_from(&way, report.setup)),
+            .map(|way| plans::way_from(&way, report.setup, report.has_unknown_lag())),
         options: report.options.helpful_options_best_first().map(row).collect(),
         all_options: report.options.all_rows().iter().map(row).collect(),
         by_itself: report.by_itself.as_ref().map(GroupRow::of),

@@ -11,7 +11,7 @@ mod text;
 use crate::assign::TopicPartition;
 use crate::assign::switch::Setup;
 use crate::diagnosis::cause::lagtop_plan_command;
-use crate::diagnosis::forecast::Answered;
+use crate::diagnosis::forecast::{Answered, LagSum};
 use crate::diagnosis::plan::{
     Answer, OptionRatingSettings, Options, PlanOption, PlanView, PlannedChange, Question, QuestionError,
 };
@@ -163,6 +163,17 @@ impl<'a> PlanReport<'a> {
 
     fn plan(&self) -> &PlanView {
         &self.answer.plan
+    }
+
+    /// The lag of the member at `index` under the current assignment; `None` for a member that the question adds.
+    fn member_lag_now(&self, index: usize) -> Option<LagSum> {
+        let basis = &self.saved.basis;
+        let is_lower_bound = basis.pace.lacks_lag_of(&basis.input.members.get(index)?.owned);
+        Some(LagSum { records: self.now.metrics.loads.get(index)?.lag, is_lower_bound })
+    }
+
+    fn has_unknown_lag(&self) -> bool {
+        !self.saved.basis.pace.unknown_lags.is_empty()
     }
 
     /// The moves, in the order of topics and partitions.

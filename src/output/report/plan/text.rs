@@ -10,7 +10,7 @@ use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
 use crate::assign::{Assignor, TopicPartition};
 use crate::diagnosis::evidence::{DrainView, Outlook};
-use crate::diagnosis::forecast::AHEAD;
+use crate::diagnosis::forecast::{AHEAD, LagSum};
 use crate::diagnosis::plan::{
     Fit, ListedPartition, MemberChange, PlanOption, PlannedChange, PlannedMember, Question, short_topic_names,
 };
@@ -60,6 +60,10 @@ impl Page {
             table.add_row(row);
         }
         table.write_to(&mut self.out);
+    }
+
+    fn lag(&self, lag: LagSum) -> String {
+        lag.cell(if self.markdown { "≥" } else { ">=" }, |records| records.to_string())
     }
 
     /// A name, escaped so that it cannot break the page.
@@ -231,15 +235,15 @@ fn members(page: &mut Page, report: &PlanReport<'_>) {
     let row = |(place, planned): (usize, &PlannedMember)| {
         let [owns, keeps, gets] = lists[place].clone();
         let mut row = vec![page.name(report.members.names.name(&planned.id))];
-        match now.metrics.loads.get(place).zip(now.members.get(place)) {
-            Some((load, drain)) => row.extend([load.lag.to_string(), drain.to_string(), owns]),
+        match report.member_lag_now(place).zip(now.members.get(place)) {
+            Some((lag, drain)) => row.extend([page.lag(lag), drain.to_string(), owns]),
             None => row.extend([String::new(), "new".into(), String::new()]),
         }
         row.push(if page.markdown { "→".into() } else { "->".into() });
         if planned.presence == MemberChange::Leaves {
             row.extend([String::new(), "leaves".into()]);
         } else {
-            row.extend([planned.lag.to_string(), planned.drain.to_string(), keeps, gets]);
+            row.extend([page.lag(planned.lag_sum()), planned.drain.to_string(), keeps, gets]);
         }
         row
     };
@@ -262,14 +266,18 @@ fn members(page: &mut Page, report: &PlanReport<'_>) {
 fn figures(page: &mut Page, report: &PlanReport<'_>) {
     let (now, then) = (&report.now.metrics, &report.plan().metrics);
     let ratio = |value: Option<f64>| value.map_or_else(|| "-".to_owned(), |value| format!("{value:.2}"));
+    let is_lower_bound = report.has_unknown_lag();
+    let lag = |records: u128| page.lag(LagSum { records, is_lower_bound });
+    // A ratio of two lower bounds is no bound at all.
+    let lag_ratio = |value: Option<f64>| if is_lower_bound { "?".to_owned() } else { ratio(value) };
     let row = |what: &str, figure: &dyn Fn(&Metrics) -> String| vec![what.to_owned(), figure(now), figure(then)];
     let (drains, planned) = (&report.now.drains, &report.plan().drains);
     let mut rows = vec![
-        row("largest member lag", &|metrics| metrics.largest_lag.to_string()),
-        row("best possible", &|metrics| metrics.lower_bound.to_string()),
-        row("largest / best possible", &|metrics| ratio(metrics.over_bound)),
-        row("lag, max / mean", &|metrics| ratio(metrics.lag_over_mean)),
-        row("lag, std. deviation / mean", &|metrics| ratio(metrics.lag_variation)),
+        row("largest member lag", &|metrics| lag(metrics.largest_lag)),
+        row("best possible", &|metrics| lag(metrics.lower_bound)),
+        row("largest / best possible", &|metrics| lag_ratio(metrics.over_bound)),
+        row("lag, max / mean", &|metrics| lag_ratio(metrics.lag_over_mean)),
+        row("lag, std. deviation / mean", &|metrics| lag_ratio(metrics.lag_variation)),
         row("partitions, max / mean", &|metrics| ratio(metrics.partitions_over_mean)),
         row("idle members", &|metrics| metrics.idle.to_string()),
         vec!["drains".into(), drains.group.to_string(), planned.group.to_string()],
@@ -317,7 +325,8 @@ fn moves(page: &mut Page, report: &PlanReport<'_>) {
         let from = from.map_or_else(|| "unassigned".to_owned(), |from| page.name(report.members.names.name(from)));
         let (topic, to) = (page.name(topic), page.name(report.members.names.name(to)));
         let input = input(moved).map(|rate| format!(", {rate:.1}/s in")).unwrap_or_default();
-        let line = format!("{topic}-{}  {from} -> {to}  (backlog {}{input})", id.partition, rates.backlog(*id));
+        let backlog = if rates.lacks_lag_of(&[*id]) { "unknown".to_owned() } else { rates.backlog(*id).to_string() };
+        let line = format!("{topic}-{}  {from} -> {to}  (backlog {backlog}{input})", id.partition);
         page.item(&line);
     }
     if moves.len() > LISTED {
@@ -330,7 +339,7 @@ fn moves(page: &mut Page, report: &PlanReport<'_>) {
 
 fn frontier(page: &mut Page, report: &PlanReport<'_>) {
     let frontier = &report.plan().frontier;
-    if frontier.len() < 2 {
+    if frontier.len() < 2 || report.has_unknown_lag() {
         return;
     }
     page.title("Largest lag by number of moves");

@@ -109,7 +109,7 @@ fn of_member(state: &State, group: &GroupView, place: usize, look: &Look) -> Vec
     if let Some((plan, planned)) = group.plan().and_then(|plan| Some((plan, plan.members.get(place)?))) {
         entries.push(Entry::title(format!("Under {}", plan.assignor)));
         entries.push(Entry::new("partitions", planned.partitions.to_string()));
-        entries.push(Entry::new("lag", planned.lag.to_string()));
+        entries.push(Entry::new("lag", planned.lag_sum().cell(look.glyphs().at_least, |lag| lag.to_string())));
         entries.push(Entry::new("drains", planned.drain.to_string()));
         let mine = |owner: Option<usize>| owner == Some(place);
         let changed = |gained: bool| {

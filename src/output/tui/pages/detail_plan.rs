@@ -2,7 +2,7 @@
 
 use crate::assign::metrics::Metrics;
 use crate::diagnosis::evidence::DrainView;
-use crate::diagnosis::forecast::AHEAD;
+use crate::diagnosis::forecast::{AHEAD, LagSum};
 use crate::diagnosis::plan::{Fit, PlanView, PlannedChange};
 use crate::diagnosis::view::GroupView;
 use crate::output::look::Look;
@@ -11,18 +11,24 @@ use crate::output::wording::figures::{duration, likely_time, outlook, ratio, rou
 use crate::output::wording::{member, plan};
 
 pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
-    let Some(now) = &group.metrics else { return Vec::new() };
+    let Some((now, largest_now)) = group.metrics.as_ref().zip(group.largest_member_lag()) else { return Vec::new() };
     let (plan, arrow) = (group.plan(), look.glyphs().to);
     let joined =
         |now: String, then: Option<String>| then.into_iter().fold(now, |now, then| format!("{now} {arrow} {then}"));
     let both = |figure: fn(&Metrics) -> String| joined(figure(now), plan.map(|plan| figure(&plan.metrics)));
-    let largest = both(|metrics| metrics.largest_lag.to_string());
+    let lag = |lag: LagSum| lag.cell(look.glyphs().at_least, |records| records.to_string());
+    let largest = joined(lag(largest_now), plan.map(|plan| lag(plan.largest_member_lag())));
     let (skew, spread) =
         (both(|metrics| ratio(metrics.lag_over_mean)), both(|metrics| variation(metrics.lag_variation)));
+    let evenness = if largest_now.is_lower_bound {
+        "unknown, as is the lag of some partitions".to_owned()
+    } else {
+        format!("max/mean {skew}; variation (cv) {spread}")
+    };
     let mut entries = vec![
         Entry::title(joined("Assignment now".to_owned(), plan.map(|plan| format!("under {}", plan.assignor)))),
         Entry::new("largest member lag", format!("{largest}; no assignment gets below {}", now.lower_bound)),
-        Entry::new("evenness", format!("max/mean {skew}; variation (cv) {spread}")),
+        Entry::new("evenness", evenness),
     ];
     if now.idle > 0 || plan.is_some_and(|plan| plan.metrics.idle > 0) {
         entries.push(Entry::new("idle members", both(|metrics| metrics.idle.to_string())));
@@ -75,7 +81,7 @@ fn with_basis(time: String, group: &GroupView, drains: &DrainView) -> String {
 fn of_moves(group: &GroupView, plan: &PlanView) -> Vec<Entry> {
     let mut entries = vec![Entry::new("moves", format!("{}; {}", plan.moves, plan.fit.words()))];
     // The first point and the last are the two assignments themselves.
-    if plan.frontier.len() > 2 {
+    if plan.frontier.len() > 2 && !plan.largest_member_lag().is_lower_bound {
         let points = plan.frontier.iter().map(|point| format!("{}: {}", point.moves, point.largest_lag));
         entries.push(Entry::new("largest lag by moves", points.collect::<Vec<_>>().join(", ")));
     }

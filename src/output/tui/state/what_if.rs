@@ -42,7 +42,7 @@ impl State {
 
     /// The plan in the right half. The list has that half only if the plan would help, and the tab if it changes something.
     pub(in crate::output::tui) fn drawn_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
-        // A plan counts an unknown lag as 0, which must not be shown as a figure.
+        // Without any lag, a plan has nothing to go by.
         let has_lag = group.shown_lag().is_some();
         let on_tab = if has_lag && matches!(self.tab(), Some((Tab::Assignment, _))) { group.plan() } else { None };
         on_tab.filter(|plan| plan.members.iter().any(|member| member.gained > 0)).or_else(|| shown_plan(group))

@@ -230,12 +230,10 @@ impl DescribedGroup {
         };
         let input = GroupInput { members: self.members.iter().map(member).collect(), ..GroupInput::default() };
         let mut basis = Basis { input, protocol: Some(protocol), assignor: self.assignor, ..Basis::default() };
-        let mut unknown = partitions;
         for (topic, (name, rows)) in (0..).zip(&self.topics) {
             let mut lags = vec![0; count(rows)];
             for (&partition, row) in rows {
                 lags[partition as usize] = row.lag.unwrap_or(0);
-                unknown -= usize::from(row.lag.is_some() || row.uncommitted.is_some());
                 let partition = TopicPartition { topic, partition };
                 basis.uncommitted.extend(row.uncommitted.map(|(records, _)| (partition, records)));
                 let members = &mut basis.input.members;
@@ -245,12 +243,18 @@ impl DescribedGroup {
                     members[owner].owned.push(partition);
                 }
             }
+            if is_read(rows) {
+                let has_figure = |row: &PartitionRow| row.lag.is_some() || row.uncommitted.is_some();
+                let unknown = (0..lags.len() as u32).filter(|number| !rows.get(number).is_some_and(has_figure));
+                basis.pace.unknown_lags.extend(unknown.map(|partition| TopicPartition { topic, partition }));
+            }
             basis.pace.written.push(vec![None; lags.len()]);
             basis.pace.backlog.push(lags.clone());
             let partitions = Some(lags.len() as u32);
             basis.input.topics.push(TopicInput { name: name.clone(), partitions, lags, ..TopicInput::default() });
         }
         let mut uncommitted = self.topics.values().flat_map(BTreeMap::values).filter_map(|row| row.uncommitted);
+        let unknown = basis.pace.unknown_lags.len();
         let knows_idle = self.has_member_table || self.member_count.is_some() || !has_owners;
         let assumptions = [
             (

@@ -24,6 +24,7 @@ fn saved() -> Saved {
         written: vec![vec![Some(0.125), None], Vec::new()],
         consumed: vec![vec![None, Some(2.5)]],
         backlog: vec![vec![0, 70], Vec::new()],
+        unknown_lags: vec![tp(0, 1)],
         capacity: BTreeMap::from([("n".into(), 12.345)]),
         rebalance: Some(Duration::from_millis(1500)),
         none: None,
