@@ -116,12 +116,17 @@ pub(crate) const USUAL_WAIT_TOLERANCE_FACTOR: f64 = 1.5;
 pub(crate) const MAX_EXCUSED_BACKLOG_AGE: Duration = seconds(1800);
 /// How long lagtop remembers a wait or a commit pause that it has learned. Traffic and schedules repeat each week.
 pub(crate) const LEARNED_WAIT_RETENTION: Duration = seconds(7 * 24 * 3600);
+/// A group that commits on time for this long is a service, and no job that is on time only at the end of its run.
+pub(crate) const MIN_SERVICE_TIME: Duration = seconds(900);
 /// A consumer will surely meet its own limit in time if it needs less than this share of its throughput. Only then does
 /// a page end early: with 3 % to spare, the forecast is mostly noise.
 pub(crate) const SAFE_THROUGHPUT_SHARE: f64 = 0.95;
 /// An open transaction that blocks a consumer for longer than this is a warning. Producers time out after 1 min by
 /// default.
 pub(crate) const LONG_TRANSACTION: Duration = seconds(300);
+/// An open transaction that blocks a consumer for longer than this is critical. By default, brokers allow no producer
+/// a longer timeout (`transaction.max.timeout.ms`), so such a transaction will not end by itself.
+pub(crate) const HANGING_TRANSACTION: Duration = seconds(900);
 /// lagtop warns if retention will reach a commit within this time, which leaves enough time to react to a page.
 pub(crate) const NEAR_LOSS: Duration = seconds(900);
 

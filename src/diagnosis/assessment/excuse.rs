@@ -139,24 +139,18 @@ fn candidate_excuses(
     candidates
 }
 
-pub(super) fn has_excuse_without_forecast(
-    group: &ObservedGroup,
-    row: &PartitionView,
-    evidence: &PartitionEvidence,
-    now: At,
-) -> bool {
-    excuses_without_forecast(group, row, evidence, now).iter().any(|excuse| excuse.is_valid_at(now))
-}
-
 /// The possible excuses that rest only on what lagtop has seen.
-fn excuses_without_forecast(
+pub(super) fn excuses_without_forecast(
     group: &ObservedGroup,
     row: &PartitionView,
     evidence: &PartitionEvidence,
     now: At,
 ) -> Vec<ExcuseWithDeadline> {
     let (signs, given) = (&evidence.signs, group.thresholds.time_lag);
-    let age = evidence.time_lag.at_least().unwrap_or_default();
+    // A lower bound would put a deadline off by the part of the age that lagtop has not seen.
+    let estimate =
+        evidence.lag.records().and_then(|lag| row.time_lag.estimate_from_produce_rate(lag.into(), row.rates.written));
+    let age = evidence.time_lag.at_least().max(estimate).unwrap_or(signs.watched);
     // An excuse for something that has lasted `so_far`, and may last `at_most`.
     let lasting = |excuse, so_far, at_most| ExcuseWithDeadline::until(excuse, now.minus(so_far).plus(at_most));
     let mut candidate_excuses = Vec::new();

@@ -1,25 +1,29 @@
-//! The floor under all rules: a group that is late and gets worse is critical. [`gets_worse`] compares ages and lags that
-//! lagtop has seen. It uses no rate, no forecast and no phase, so a mistake in those cannot hide a broken group.
+//! The floor under all rules: a group that is late and gets no better is critical. [`BacklogHistory::judge`] compares ages
+//! and lags that lagtop has seen. It uses no rate, no forecast and no phase, so a mistake in those cannot hide a broken
+//! group.
 
 use std::collections::VecDeque;
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use crate::diagnosis::evidence::TimeLag;
+use crate::diagnosis::verdict::incident::Page;
 use crate::model::At;
 
 /// Younger records are left to the rules, and the group is compared with itself once and twice this long ago.
-const FLOOR_LOOKBACK: Duration = Duration::from_secs(300);
+pub(super) const FLOOR_AGE: Duration = Duration::from_secs(300);
 /// Ages and lags saw up and down between commits, so each earlier time stands for the peak this close to it.
 const PEAK_RADIUS: Duration = Duration::from_secs(60);
-/// An age is clearly higher by this much for each lookback. A group that reads 19 of 20 records ages by more.
-const CLEAR_AGE_GAIN: Duration = Duration::from_secs(10);
-/// How long the floor outlasts its last finding. Where a recovery leaves it behind, each commit would otherwise end the
-/// page, and the next poll bring it back.
-const FLOOR_HOLD_TIME: Duration = Duration::from_secs(30);
-/// The polls of this many milliseconds share a sample.
-const SAMPLE_MILLIS: i64 = 20_000;
-/// A group whose records are at most this old needs no samples: it counts as having no backlog.
-const MAX_UNSAMPLED_AGE: Duration = Duration::from_secs(60);
+/// While a page is open, the present stands for the peak in this time. Where a recovery leaves the floor behind, each
+/// commit would otherwise end the page, and the next poll bring it back.
+const RECENT_PEAK_TIME: Duration = Duration::from_secs(20);
+/// An age is clearly different by this much in five minutes. A group that reads 19 of 20 records ages by more.
+const CLEAR_AGE_CHANGE: Duration = Duration::from_secs(10);
+/// The polls of this time share a sample.
+const SAMPLE_PERIOD: Duration = Duration::from_secs(20);
+/// A group whose records are at most this old needs no samples: it counts as having no backlog. A burst must have a
+/// sample within [`PEAK_RADIUS`], or its drain would later seem to be a rise from nothing.
+const MAX_UNSAMPLED_AGE: Duration = PEAK_RADIUS.saturating_sub(SAMPLE_PERIOD);
 
 /// The age of a group's oldest unread record, and the number of its unread records.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -32,15 +36,25 @@ impl Backlog {
     fn peak(self, other: Self) -> Self {
         Self { age: self.age.max(other.age), records: self.records.max(other.records) }
     }
+
+    /// Whether the age is lower by more than `margin`, or the records are fewer by more than arrive in that time.
+    fn is_clearly_lower_than(self, earlier: Self, margin: Duration) -> bool {
+        let Some(lower_age) = earlier.age.checked_sub(margin).filter(|age| !age.is_zero()) else { return false };
+        self.age < lower_age || (self.records as f64) < earlier.records as f64 * lower_age.div_duration_f64(earlier.age)
+    }
+
+    fn is_clearly_worse_than(self, earlier: Self, margin: Duration) -> bool {
+        self.age > earlier.age + margin && self.records >= earlier.records
+    }
 }
 
-/// Whether a late backlog is over five minutes old, and clearly older and no smaller than each of the `earlier` ones.
-/// The age may be off by `age_error`, because it is interpolated between two samples of the log end.
-fn gets_worse(now: Backlog, age_error: Duration, earlier: [Backlog; 2]) -> bool {
-    let is_worse_than = |(then, lookbacks): (&Backlog, u32)| {
-        now.age > then.age + (lookbacks * CLEAR_AGE_GAIN).max(age_error) && now.records >= then.records
-    };
-    now.age > FLOOR_LOOKBACK && earlier.iter().zip(1..).all(is_worse_than)
+/// Why the floor makes a group critical.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum FloorFinding {
+    /// Its oldest record is clearly older, and its backlog no smaller, than five and ten minutes ago.
+    GetsWorse,
+    /// It was once on time, and neither its age nor its backlog is clearly lower than five or ten minutes ago.
+    NoBetter,
 }
 
 /// A group's backlog in the last minutes.
@@ -49,8 +63,6 @@ pub(crate) struct BacklogHistory {
     watch: Option<UnbrokenWatch>,
     /// The start of each sample's period, and the peak in that period. The oldest comes first.
     samples: VecDeque<(At, Backlog)>,
-    /// When the group was last found to get worse, for as long as that finding holds.
-    got_worse_at: Option<At>,
 }
 
 /// The time for which lagtop has known the group's backlog without a gap.
@@ -96,7 +108,7 @@ impl BacklogHistory {
     }
 
     fn add_sample(&mut self, backlog: Backlog, now: At) {
-        let needed_from = now.minus(2 * FLOOR_LOOKBACK + PEAK_RADIUS);
+        let needed_from = now.minus(2 * FLOOR_AGE + PEAK_RADIUS);
         while self.samples.front().is_some_and(|(at, _)| *at < needed_from) {
             self.samples.pop_front();
         }
@@ -106,42 +118,51 @@ impl BacklogHistory {
             }
             return;
         }
-        let period = At(now.0.saturating_sub(now.0.rem_euclid(SAMPLE_MILLIS)));
+        let period = At(now.0.saturating_sub(now.0.rem_euclid(SAMPLE_PERIOD.as_millis() as i64)));
         match self.samples.back_mut() {
             Some((at, peak)) if *at == period => *peak = peak.peak(backlog),
             _ => self.samples.push_back((period, backlog)),
         }
     }
 
-    fn peak_around(&self, time: At) -> Backlog {
-        let period =
-            time.minus(PEAK_RADIUS)..=time.plus(PEAK_RADIUS).minus(Duration::from_millis(SAMPLE_MILLIS as u64));
-        let samples = self.samples.iter().filter(|(at, _)| period.contains(at));
+    /// The peak of the samples whose periods begin in this range.
+    fn peak_in(&self, starts: RangeInclusive<At>) -> Backlog {
+        let samples = self.samples.iter().filter(|(at, _)| starts.contains(at));
         samples.map(|(_, backlog)| *backlog).fold(Backlog::default(), Backlog::peak)
     }
 
-    /// Decides whether the floor makes the group critical. `late` has the age of its oldest late record and the number
-    /// of its unread records, if it is late. It takes ten minutes of watching to tell.
-    pub(super) fn judge(&mut self, late: Option<(TimeLag, u64)>, now: At) -> bool {
-        let is_watched = self.watch.is_some_and(|watch| {
-            now.since(watch.since) >= 2 * FLOOR_LOOKBACK && now.since(watch.last_poll.0) <= FLOOR_LOOKBACK
-        });
-        let is_worse = |(age, records): (TimeLag, u64)| {
-            let error = if let TimeLag::Known { error, .. } = age { error } else { Duration::ZERO };
-            let earlier = [1, 2].map(|times| self.peak_around(now.minus(times * FLOOR_LOOKBACK)));
-            gets_worse(Backlog { age: age.at_least().unwrap_or_default(), records }, error, earlier)
-        };
-        self.got_worse_at = match late {
-            Some(late) if is_watched && is_worse(late) => Some(now),
-            Some(_) => self.got_worse_at.filter(|at| now.since(*at) < FLOOR_HOLD_TIME),
-            None => None,
-        };
-        self.is_worsening()
+    fn peak_around(&self, time: At) -> Backlog {
+        self.peak_in(time.minus(PEAK_RADIUS)..=time.plus(PEAK_RADIUS).minus(SAMPLE_PERIOD))
     }
 
-    /// What [`Self::judge`] has found last.
-    pub(crate) fn is_worsening(&self) -> bool {
-        self.got_worse_at.is_some()
+    /// Decides whether the floor makes a late group critical, after [`Self::observe`] has recorded the poll. `age` is
+    /// that of its oldest late record. Unless it `must_improve`, only getting worse counts. It takes ten minutes of
+    /// watching to tell.
+    pub(super) fn judge(&self, age: TimeLag, must_improve: bool, page: Page, now: At) -> Option<FloorFinding> {
+        let TimeLag::Known { time, error } = age else { return None };
+        let UnbrokenWatch { since, last_poll: (polled_at, polled), .. } = self.watch?;
+        if polled_at != now || now.since(since) < 2 * FLOOR_AGE {
+            return None;
+        }
+        let present = if page == Page::Open {
+            self.peak_in(now.minus(RECENT_PEAK_TIME + SAMPLE_PERIOD)..=now)
+        } else {
+            Backlog { age: time, ..polled }
+        };
+        if present.age <= FLOOR_AGE {
+            return None;
+        }
+        // The age is interpolated between two samples of the log end, and may be off by their distance.
+        let mut earlier = [1, 2]
+            .map(|times| (self.peak_around(now.minus(times * FLOOR_AGE)), (times * CLEAR_AGE_CHANGE).max(error)))
+            .into_iter();
+        if earlier.clone().all(|(then, margin)| present.is_clearly_worse_than(then, margin)) {
+            return Some(FloorFinding::GetsWorse);
+        }
+        // Ten minutes ago alone would not do. It may lie before a short stop, and a consumer that then drains its
+        // partitions in turn would page again whenever one of them has waited for five minutes.
+        let is_better = earlier.any(|(then, margin)| present.is_clearly_lower_than(then, margin));
+        (must_improve && !is_better).then_some(FloorFinding::NoBetter)
     }
 }
 
@@ -152,10 +173,14 @@ mod tests {
     /// The minutes in which the floor applies to a group that receives 100 records a second for an hour. `age` gives the
     /// age of its oldest record at each second.
     fn critical_minutes(age: impl Fn(u64) -> u64) -> Vec<u64> {
-        critical_minutes_with_error(Duration::from_secs(2), age)
+        critical_minutes_with(Duration::from_secs(2), false, age)
     }
 
-    fn critical_minutes_with_error(error: Duration, age: impl Fn(u64) -> u64) -> Vec<u64> {
+    fn critical_minutes_of_service(age: impl Fn(u64) -> u64) -> Vec<u64> {
+        critical_minutes_with(Duration::from_secs(2), true, age)
+    }
+
+    fn critical_minutes_with(error: Duration, must_improve: bool, age: impl Fn(u64) -> u64) -> Vec<u64> {
         let mut history = BacklogHistory::default();
         let mut minutes = Vec::new();
         for second in (0..3600).step_by(2) {
@@ -163,7 +188,7 @@ mod tests {
             let records = 100 * age(second);
             let now = At(1000 * second as i64);
             history.observe(time_lag, records, now);
-            if history.judge(Some((time_lag, records)), now) {
+            if history.judge(time_lag, must_improve, Page::None, now).is_some() {
                 minutes.push(second / 60);
             }
         }
@@ -183,9 +208,31 @@ mod tests {
     }
 
     #[test]
+    fn a_group_that_was_once_on_time_is_critical_unless_it_clearly_gains() {
+        let after_ten_minutes: Vec<u64> = (10..60).collect();
+        assert_eq!(critical_minutes_of_service(|_| 1200), after_ten_minutes);
+        assert_eq!(critical_minutes_of_service(|second| 1200 - second / 100), after_ten_minutes);
+        assert_eq!(critical_minutes_of_service(|second| 1200 - second / 10), [0; 0]);
+        assert_eq!(critical_minutes_of_service(|_| 290), [0; 0]);
+    }
+
+    #[test]
+    fn a_burst_that_drains_is_better_although_nothing_waited_ten_minutes_ago() {
+        let mut history = BacklogHistory::default();
+        for second in (0..2400_u64).step_by(2) {
+            let age = second.saturating_sub(1200);
+            let records = if age == 0 { 0 } else { 200_000 - 100 * age };
+            let time_lag = TimeLag::Known { time: Duration::from_secs(age), error: Duration::ZERO };
+            let now = At(1000 * second as i64);
+            history.observe(time_lag, records, now);
+            assert_eq!(history.judge(time_lag, true, Page::None, now), None, "{second}");
+        }
+    }
+
+    #[test]
     fn a_rise_within_the_error_of_the_age_is_not_clear() {
         let delay = |second| if second < 1800 { 1800 } else { 1850 };
-        assert_eq!(critical_minutes_with_error(Duration::from_secs(60), delay), [0; 0]);
+        assert_eq!(critical_minutes_with(Duration::from_secs(60), false, delay), [0; 0]);
         assert_eq!(critical_minutes(delay).first(), Some(&30));
     }
 
@@ -204,7 +251,7 @@ mod tests {
             let bound = TimeLag::MoreThan(Duration::from_secs(second));
             let now = At(1000 * second as i64);
             history.observe(bound, 9000, now);
-            assert!(!history.judge(Some((bound, 9000)), now), "{second}");
+            assert_eq!(history.judge(bound, true, Page::Open, now), None, "{second}");
         }
     }
 }

@@ -1,21 +1,24 @@
-//! The late records that a consumer can and should read. A failed recovery and the floor make exactly these critical.
+//! The late records that a consumer can and should read. An open page makes exactly these critical.
 
-use super::excuse::{excuse_if_abandoned_or_dormant, has_excuse_without_forecast, is_blocked_by_open_transaction};
-use super::floor::BacklogHistory;
+use super::AssessmentContext;
+use super::excuse::{
+    LatenessExcuse, excuse_if_abandoned_or_dormant, excuses_without_forecast, is_blocked_by_open_transaction,
+};
+use super::floor::{BacklogHistory, FLOOR_AGE, FloorFinding};
 use super::judged::{JudgedGroup, JudgedRow};
 use super::lateness::Lateness;
-use crate::diagnosis::evidence::recovery::{GroupBacklog, RecoveryPoll};
-use crate::diagnosis::evidence::{AgeTrend, PartitionEvidence, PartitionLag, TimeLag};
+use crate::diagnosis::evidence::recovery::RecoveryPoll;
+use crate::diagnosis::evidence::{AgeTrend, CatchUpForecast, GroupEvidence, PartitionEvidence, PartitionLag, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::NEGLIGIBLE_LAG;
-use crate::diagnosis::verdict::incident::Incidents;
+use crate::diagnosis::verdict::incident::{Incidents, Page, PagePoll};
 use crate::diagnosis::verdict::{Finding, Reason};
 use crate::diagnosis::view::{ObservedGroup, PartitionView};
 use crate::model::At;
 
 /// Whether a partition has unread records that a consumer can read, and that one is surely meant to read.
 fn has_work(group: &ObservedGroup, row: JudgedRow<'_>, evidence: &PartitionEvidence) -> bool {
-    // The rules only warn about records without a consumer if the group may be retired, or may have dropped their topic.
+    // The rules only warn about records without a consumer if the group may have dropped their topic.
     let may_be_given_up = |finding: &Finding| {
         matches!(finding.reason, Reason::Readers(_))
             && (finding.severity, finding.verdict) == (Severity::Warn, Verdict::Stopped)
@@ -40,22 +43,36 @@ pub(super) struct LateRecords {
 }
 
 impl LateRecords {
-    pub(super) fn of(group: &JudgedGroup<'_>, evidence: &[PartitionEvidence], now: At) -> Self {
+    pub(super) fn of(group: &JudgedGroup<'_>, evidence: &GroupEvidence, page: Page, now: At) -> Self {
+        let was_seen_on_time = evidence.was_seen_on_time;
         let is_unread = |row: &PartitionView| {
             !row.denied
                 && matches!(row.lag, PartitionLag::Unknown | PartitionLag::Stale { .. } | PartitionLag::NoLeader)
         };
         let is_complete = group.progress_read && !group.partitions.iter().any(is_unread);
         let mut late = Self { partitions: Vec::new(), age: TimeLag::None, records: 0, is_complete };
-        for (index, (row, evidence)) in group.rows().zip(evidence).enumerate() {
+        for (index, (row, evidence)) in group.rows().zip(&evidence.partitions).enumerate() {
             if !has_work(group, row, evidence) {
                 continue;
             }
             late.age = TimeLag::longest([late.age, evidence.time_lag]);
             late.records = late.records.saturating_add(row.lag.records().unwrap_or(0));
-            if Lateness::of(row, evidence, evidence.time_lag_limit.max_time_lag(), group.thresholds.lag).is_late()
-                && !has_excuse_without_forecast(group, &row, evidence, now)
-            {
+            // A fault that returns at each peak is still a fault. Jobs and rhythms keep their limits.
+            let has_outgrown_usual_backlog = was_seen_on_time
+                && evidence.time_lag_limit.is_usual_backlog()
+                && (page != Page::None || evidence.time_lag.at_least() > Some(FLOOR_AGE));
+            let limit = if has_outgrown_usual_backlog {
+                group.thresholds.time_lag
+            } else {
+                evidence.time_lag_limit.max_time_lag()
+            };
+            let is_excused = || {
+                excuses_without_forecast(group, &row, evidence, now).into_iter().any(|claim| {
+                    let is_usual_wait = matches!(claim.excuse, LatenessExcuse::UsualWait(_));
+                    claim.is_valid_at(now) && !(is_usual_wait && has_outgrown_usual_backlog)
+                })
+            };
+            if Lateness::of(row, evidence, limit, group.thresholds.lag).is_late() && !is_excused() {
                 late.partitions.push(index);
             }
         }
@@ -66,46 +83,100 @@ impl LateRecords {
         self.partitions.binary_search(&partition).is_ok()
     }
 
-    /// What this poll shows about the group's recovery. `incidents` must not have seen the poll yet.
-    pub(super) fn recovery_poll(
+    /// Moves the group's recovery and its page on by this poll. Returns why the page keeps the late records critical, if
+    /// it does. `incidents` must not have seen the poll yet.
+    pub(super) fn update_page(
+        &self,
+        group: &ObservedGroup,
+        evidence: &GroupEvidence,
+        (incidents, history): (&mut Incidents, &mut BacklogHistory),
+        may_still_drain: bool,
+        conditions: &AssessmentContext<'_>,
+    ) -> Option<PageReason> {
+        let now = conditions.now;
+        let late = || self.partitions.iter().map(|index| &evidence.partitions[*index]);
+        let is_late = !self.partitions.is_empty();
+        let has_own_limit = late().any(|partition| partition.time_lag_limit.is_group_specific());
+        let must_be_on_time = evidence.was_seen_on_time || has_own_limit;
+        let mut floor = None;
+        // A partial sum would look like progress, so the page stays as it is.
+        if self.is_complete {
+            let is_steady =
+                is_late && late().all(|partition| matches!(partition.signs.age_trend, Some(AgeTrend::Steady(_))));
+            let is_confirmed = self.is_recovery_confirmed(group, &evidence.partitions, incidents);
+            let phase = incidents.phase.next(&RecoveryPoll {
+                now,
+                backlog: evidence.backlog,
+                is_late,
+                may_wait_on_purpose: is_steady && !must_be_on_time,
+                is_confirmed,
+                has_partition_left_behind: late().any(|partition| partition.is_left_behind),
+                has_paged: incidents.page != Page::None,
+                has_own_limit,
+            });
+            // The interpolated backlogs of the past may make a promise, but only a measured one can break it.
+            if !conditions.is_backfilled_moment || phase.failure() == incidents.phase.failure() {
+                incidents.phase = phase;
+            }
+            if !conditions.is_backfilled_moment {
+                history.observe(self.age, self.records, now);
+                let oldest = late().map(|partition| partition.time_lag).max_by_key(|age| age.at_least());
+                // Under its own limit, a group that gets no better is critical anyway, and one that drains in time is not.
+                let must_improve = evidence.was_seen_on_time && !has_own_limit;
+                floor = oldest.and_then(|age| history.judge(age, must_improve, incidents.page, now));
+            }
+            if is_late {
+                incidents.page = incidents.page.next(&PagePoll {
+                    now,
+                    must_be_on_time,
+                    is_below_floor: floor.is_some(),
+                    has_failed_recovery: incidents.phase.failure().is_some(),
+                    is_steady,
+                    is_recovery_confirmed: is_confirmed,
+                    do_all_partitions_gain: late()
+                        .all(|partition| partition.recovery.is_some_and(|share| share.drains_in.is_some())),
+                    drains_in_time: may_still_drain && late().all(drains_in_time),
+                });
+            }
+        }
+        match floor {
+            _ if !is_late || incidents.page != Page::Open => None,
+            Some(finding) => Some(PageReason::Floor(finding)),
+            None if incidents.phase.failure().is_some() => Some(PageReason::FailedRecovery),
+            // The partitions of any other group stop paging one by one, as each turns or settles.
+            None => must_be_on_time.then_some(PageReason::NotOnTimeSoon),
+        }
+    }
+
+    /// Whether the members' recoveries are confirmed, and cover every late partition that pages.
+    fn is_recovery_confirmed(
         &self,
         group: &ObservedGroup,
         evidence: &[PartitionEvidence],
-        backlog: GroupBacklog,
         incidents: &Incidents,
-        now: At,
-    ) -> RecoveryPoll {
+    ) -> bool {
         let late = || self.partitions.iter().copied();
         let is_confirmed = |index: usize| evidence[index].recovery.is_some_and(|share| share.is_confirmed);
-        let is_steady = |index: usize| matches!(evidence[index].signs.age_trend, Some(AgeTrend::Steady(_)));
         let pages = |index: usize| {
             let row = &group.partitions[index];
             let unrecovered = incidents.unrecovered_verdict_of(&row.topic, row.partition);
             unrecovered.is_some_and(|(severity, _)| severity == Severity::Critical)
         };
-        let is_late = !self.partitions.is_empty();
-        RecoveryPoll {
-            now,
-            backlog,
-            is_late,
-            is_steady: is_late && late().all(is_steady),
-            is_confirmed: late().any(is_confirmed) && late().all(|index| is_confirmed(index) || !pages(index)),
-            has_partition_left_behind: late().any(|index| evidence[index].is_left_behind),
-            has_paged: incidents.has_paged,
-            has_own_limit: late().any(|index| evidence[index].time_lag_limit.is_group_specific()),
-        }
+        late().any(is_confirmed) && late().all(|index| is_confirmed(index) || !pages(index))
     }
+}
 
-    /// Adds this poll to `history`, and returns the partition with the oldest late record if the group gets worse.
-    pub(super) fn worsening_partition(
-        &self,
-        evidence: &[PartitionEvidence],
-        history: &mut BacklogHistory,
-        now: At,
-    ) -> Option<usize> {
-        history.observe(self.age, self.records, now);
-        let oldest = self.partitions.iter().copied().max_by_key(|index| evidence[*index].time_lag.at_least());
-        let late = oldest.map(|index| (evidence[index].time_lag, self.records));
-        if history.judge(late, now) { oldest } else { None }
-    }
+/// Whether a late partition shares in a recovery that will be on time within `--drain-within`. Under a limit of hours,
+/// that is long before the backlog is gone.
+fn drains_in_time(partition: &PartitionEvidence) -> bool {
+    partition.recovery.is_some_and(|share| share.is_in_time || partition.catch_up_forecast == CatchUpForecast::Surely)
+}
+
+/// Why a group's page keeps its late records critical, whatever the rules find in them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PageReason {
+    Floor(FloorFinding),
+    FailedRecovery,
+    /// The group is not expected to be on time within `--drain-within`.
+    NotOnTimeSoon,
 }

@@ -1,15 +1,16 @@
-//! What a group's [`Ledger`] means for its view: the counts that screens and reviews give, and the note about records
+//! What a group's [`Ledger`] means for its view: the counts that screens and reviews give, and the finding about records
 //! that it may have skipped. A certain loss is a finding of its partition instead, by the rules in `verdict`.
 
 use super::SeverityReasoning;
 use crate::diagnosis::evidence::LagTotals;
-use crate::diagnosis::evidence::ledger::{Ledger, UnreadCounts, UnreadKind, UnreadRange};
-use crate::diagnosis::verdict::{Judgement, Position};
+use crate::diagnosis::evidence::ledger::{Ledger, SkipReason, UnreadCounts, UnreadKind, UnreadRange};
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::verdict::{Finding, Judgement, Position};
 use crate::diagnosis::view::{GroupView, ObservedGroup, PartitionView};
 use crate::model::At;
 
-/// Adds a note to the group's judgement if a recent commit may have skipped records.
-pub(super) fn note_possible_skips(judgement: &mut Judgement, group: &ObservedGroup, ledger: &Ledger, now: At) {
+/// Adds a finding to the group's judgement if a recent commit may have skipped records.
+pub(super) fn add_possible_skips(judgement: &mut Judgement, group: &ObservedGroup, ledger: &Ledger, now: At) {
     if ledger.is_empty() {
         return;
     }
@@ -22,7 +23,15 @@ pub(super) fn note_possible_skips(judgement: &mut Judgement, group: &ObservedGro
     let Some(&(worst, newest, _)) = possible.iter().max_by_key(|(.., records)| *records) else { return };
     let records = possible.iter().map(|(.., records)| u128::from(*records)).sum();
     let reason = Position::maybe_skipped(records, newest.kind.cause(), now.since(newest.at));
-    judgement.add_note_about_partitions(reason.into(), Some(worst), possible.len());
+    // Most clients start a partition without a commit at its end unless they are told otherwise, so that skip is likely.
+    let is_likely = newest.kind.skip_reason() == Some(SkipReason::MissingCommit);
+    if is_likely && judgement.verdict == Verdict::Ok {
+        let finding = Finding::new(Severity::Warn, Verdict::Lagging, reason);
+        (judgement.severity, judgement.verdict) = (finding.severity, finding.verdict);
+        judgement.reasons.insert(0, Finding { partition: Some(worst), count: possible.len(), ..finding });
+    } else {
+        judgement.add_note_about_partitions(reason.into(), Some(worst), possible.len());
+    }
 }
 
 impl SeverityReasoning {

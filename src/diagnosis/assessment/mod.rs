@@ -12,8 +12,8 @@
 //! | [`lateness`] | whether unread records exceed a limit |
 //! | [`excuse`] | whether late records are acceptable, and until when |
 //! | [`own_limit`] | whether the group misses a limit that the user set for it |
-//! | [`late_records`] | which late records a failed recovery or the floor makes critical |
-//! | [`floor`] | whether a late group gets worse, whatever the forecasts say |
+//! | [`late_records`] | which late records an open page keeps critical |
+//! | [`floor`] | whether a late group gets no better, whatever the forecasts say |
 //! | [`input`] | whether the group's topics still receive records |
 //! | [`vanished`] | whether a critical backlog disappeared unread, as with a deleted topic |
 //! | [`losses`] | how many records the group has lost, and whether it may have skipped some |
@@ -25,7 +25,8 @@
 //! Its consumer is catching up, and the rules rate that below a warning. If the backlog will be gone in 10 minutes,
 //! which is within the default `--drain-within` of 30 minutes, the partition gets [`LatenessExcuse::Drain`] with a
 //! deadline 30 minutes from now. If the backlog needs 45 minutes, or outlasts the deadline, the partition has no
-//! excuse, and the group is a warning on the ground [`SeverityReason::SlowDrain`].
+//! excuse, and the group is a warning on the ground [`SeverityReason::SlowDrain`]. If it has paged for this backlog, and
+//! was on time before, it stays critical instead.
 
 mod drain_times;
 mod excuse;
@@ -63,10 +64,11 @@ use drain_times::MemberAssessments;
 pub(crate) use drain_times::is_overloaded;
 use excuse::{ExcuseContext, ExcuseWithDeadline, Excuses, excuse_if_abandoned_or_dormant};
 pub(crate) use excuse::{GrantedExcuse, LatenessExcuse};
-pub(crate) use floor::BacklogHistory;
+pub(crate) use floor::{BacklogHistory, FloorFinding};
 pub(crate) use judged::JudgedRow;
 use judged::{JudgedGroup, RaisedVerdicts};
 use late_records::LateRecords;
+pub(crate) use late_records::PageReason;
 pub(crate) use lateness::{BacklogTrend, Lateness, UnreadRecords};
 use members::CombinedFindings;
 use own_limit::UserSetLimitStatus;
@@ -174,28 +176,12 @@ fn assess_poll(
     let drains_to_own_limit = own_limit == UserSetLimitStatus::DrainsInTime;
     let beyond_own_limit = if let UserSetLimitStatus::Missed(late) = own_limit { late } else { Box::default() };
     group.make_critical(&beyond_own_limit);
-    // A partition's earlier trouble stays until something shows a recovery, and returns if that recovery fails.
-    let late = LateRecords::of(&group, evidence, now);
-    if late.is_complete {
-        let poll = late.recovery_poll(&group, evidence, group_evidence.backlog, memory.incidents, now);
-        let phase = memory.incidents.phase.next(&poll);
-        // The incident of a consumer that waits on purpose never closes, but what it once paged for is over.
-        memory.incidents.has_paged &= !poll.is_steady;
-        // The interpolated backlogs of the past may make a promise, but only a measured one can break it.
-        if is_present || phase.failure() == memory.incidents.phase.failure() {
-            memory.incidents.phase = phase;
-        }
-    }
-    carry_over_unresolved_problems(&mut group, evidence, &late, memory, now);
-    // The floor comes after all that, so that nothing can overrule it.
-    let worsening_partition = if is_present && late.is_complete {
-        late.worsening_partition(evidence, memory.backlog_history, now)
-    } else {
-        None
-    };
-    let is_critical_only_by_floor =
-        worsening_partition.is_some() && group.rows().all(|row| row.judgement.severity != Severity::Critical);
-    group.make_critical(worsening_partition.as_slice());
+    // A partition's earlier trouble stays until something shows a recovery, and so does the group's page.
+    let is_critical_by_rules = group.rows().any(|row| row.judgement.severity == Severity::Critical);
+    let late = LateRecords::of(&group, group_evidence, memory.incidents.page, now);
+    let remembered = (&mut *memory.incidents, &mut *memory.backlog_history);
+    let page_reason = late.update_page(&group, group_evidence, remembered, drain.is_valid_at(now), conditions);
+    carry_over_unresolved_problems(&mut group, evidence, page_reason.map(|_| &late), memory, now);
 
     // Then the members, and the group.
     let CombinedFindings { by_member, of_group: mut findings } = members::combine_findings(&group);
@@ -211,7 +197,7 @@ fn assess_poll(
         evidence,
         excuses: &excuses,
         exceeds_user_set_limit: !beyond_own_limit.is_empty(),
-        is_critical_only_by_floor,
+        page_reason: if is_critical_by_rules { None } else { page_reason },
         producer_silence: if is_present { input::track_producer_silence(&group, memory, conditions) } else { None },
         producer_stop: if has_readers { producer_stop.as_deref() } else { None },
         has_topic_under_min_isr: is_present
@@ -226,16 +212,16 @@ fn assess_poll(
     let is_promised = (drains_to_own_limit && severity > Severity::Critical)
         || (excuses.has_drain_excuse() && severity > Severity::Warn);
     memory.incidents.late_period.update_drain_deadline(backlog, is_promised.then_some(drain_deadline));
-    if group.totals.stale == 0 || group.totals.has_known() {
-        *memory.last_fresh_severity_and_verdict = Some((severity, verdict));
-    }
 
     let mut judgement = severity_reason.to_judgement(severity, verdict, findings, &group);
     if severity > Severity::Warn && !excuses.granted.is_empty() {
         // Events and JSON quote the findings, and this one speaks only for the other partitions.
         judgement.reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
     }
-    losses::note_possible_skips(&mut judgement, &group, memory.ledger, now);
+    losses::add_possible_skips(&mut judgement, &group, memory.ledger, now);
+    if group.totals.stale == 0 || group.totals.has_known() {
+        *memory.last_fresh_severity_and_verdict = Some(judgement.rank());
+    }
     let reasoning = SeverityReasoning {
         most_late_partition,
         time_lag_limit,
@@ -243,7 +229,6 @@ fn assess_poll(
         excuses,
         missed_drain_deadline: (!drain.is_valid_at(now)).then_some(drain_deadline),
         partitions_over_user_set_limit: beyond_own_limit,
-        worsening_partition,
         phase: memory.incidents.phase,
         records_without_commit: records_without_commit(&group, evidence),
         severity_reason,
@@ -265,11 +250,12 @@ fn is_late_only_by_interpolated_age(group: &JudgedGroup<'_>, evidence: &[Partiti
     troubled.peek().is_some() && troubled.all(|(_, evidence)| evidence.is_late_only_by_interpolation)
 }
 
-/// Adds to each partition's judgement any earlier problem from which the partition has not yet recovered.
+/// Adds to each partition's judgement any earlier problem from which the partition has not yet recovered. The
+/// `paging` records are critical in any case.
 fn carry_over_unresolved_problems(
     group: &mut JudgedGroup<'_>,
     evidence: &[PartitionEvidence],
-    late: &LateRecords,
+    paging: Option<&LateRecords>,
     memory: &mut AssessmentMemory<'_>,
     now: At,
 ) {
@@ -277,14 +263,13 @@ fn carry_over_unresolved_problems(
     if !group.progress_read {
         return;
     }
-    let has_failed_recovery = memory.incidents.phase.failure().is_some();
     let judged = group.rows().zip(evidence).enumerate().map(|(index, (row, evidence))| JudgedPartition {
         topic: &row.view.topic,
         partition: row.partition,
         commit: row.commit,
         evidence,
         judgement: row.judgement,
-        is_held_by_failed_recovery: has_failed_recovery && late.contains(index),
+        is_held_by_page: paging.is_some_and(|late| late.contains(index)),
     });
     for (index, unresolved) in memory.incidents.update_troubled_partitions(judged, memory.hidden_topics, now) {
         group.keep_unresolved(index, unresolved);
@@ -298,6 +283,8 @@ fn worst_partition_timeliness(group: &JudgedGroup<'_>, evidence: &[PartitionEvid
         let limit = evidence.time_lag_limit.max_time_lag();
         let most = group.thresholds.lag;
         match Lateness::of(row, evidence, limit / 2, most.map(|most| most / 2)) {
+            // One commit that is a batch ahead brings even an overloaded consumer close to the end.
+            Lateness::NothingWaits | Lateness::OnTime if evidence.may_hide_late_records => Timeliness::OnTime,
             Lateness::NothingWaits | Lateness::OnTime => Timeliness::CaughtUp,
             _ if excuse_if_abandoned_or_dormant(group, &row).is_some() => Timeliness::CaughtUp,
             _ => match Lateness::of(row, evidence, limit, most) {

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::excuse::{Excuses, GrantedExcuse};
 use super::input::ProducerSilence;
-use super::{Lateness, SeverityReason, UnreadRecords};
+use super::{FloorFinding, Lateness, PageReason, SeverityReason, UnreadRecords};
 use crate::diagnosis::evidence::learned::saved::VanishedBacklog;
 use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::evidence::logs::inflow::ProducerStop;
@@ -28,8 +28,6 @@ pub(crate) struct SeverityReasoning {
     pub missed_drain_deadline: Option<At>,
     /// The indexes of the partitions that exceed the limit which the user set for this group.
     pub partitions_over_user_set_limit: Box<[usize]>,
-    /// The index of the partition with the oldest late record, if the floor applies because the group gets worse.
-    pub worsening_partition: Option<usize>,
     pub phase: GroupPhase,
     /// The unread records in partitions without a commit. No lag includes them, but `lagtop check` counts them.
     pub records_without_commit: Option<UnreadRecords>,
@@ -61,6 +59,14 @@ impl GroupView {
     /// Whether the group pages because a recovery missed its forecast, and the lost ground is not regained.
     pub(crate) fn has_failed_recovery(&self) -> bool {
         self.judgement.severity == Severity::Critical && self.severity_assessment().phase.failure().is_some()
+    }
+
+    /// Whether the group is critical only because it has yet to get on time, and not for a stop or a growing backlog.
+    pub(crate) fn is_critical_only_until_on_time(&self) -> bool {
+        matches!(
+            self.severity_assessment().severity_reason,
+            SeverityReason::Page(PageReason::NotOnTimeSoon | PageReason::Floor(FloorFinding::NoBetter))
+        )
     }
 
     /// The reasons why the group's late records raise no warning. Empty if the group is a warning or critical anyway.

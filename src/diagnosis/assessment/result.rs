@@ -62,7 +62,6 @@ impl Assessment {
                 group.keep_unresolved(index, unresolved);
             }
         }
-        group.make_critical(self.reasoning.worsening_partition.as_slice());
         Self { raised_verdicts: group.raised, ..self }
     }
 }

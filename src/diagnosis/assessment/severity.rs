@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::excuse::Excuses;
 use super::input::ProducerSilence;
-use super::{AssessmentContext, uncommitted};
+use super::{AssessmentContext, PageReason, uncommitted};
 use crate::diagnosis::evidence::PartitionEvidence;
 use crate::diagnosis::evidence::logs::inflow::ProducerStop;
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -21,8 +21,8 @@ pub(crate) enum SeverityReason {
     Finding,
     /// The group exceeds the limit that the user set for it, and will not be on time within `--drain-within`.
     OwnLimit,
-    /// The group is late and gets worse, although no rule and no phase makes it critical.
-    GetsWorse,
+    /// The group's page keeps it critical, although no rule finds that now.
+    Page(PageReason),
     /// The group cannot be judged now, so it keeps the severity of an incident that has been open for this long.
     OpenIncident(Duration),
     /// The group's topics have (or may have) received no record for longer than its `max-silence`.
@@ -59,7 +59,8 @@ pub(super) struct SeverityInputs<'a> {
     pub evidence: &'a [PartitionEvidence],
     pub excuses: &'a Excuses,
     pub exceeds_user_set_limit: bool,
-    pub is_critical_only_by_floor: bool,
+    /// Set if only the page makes the group critical.
+    pub page_reason: Option<PageReason>,
     pub producer_silence: Option<ProducerSilence>,
     pub producer_stop: Option<&'a ProducerStop>,
     pub has_topic_under_min_isr: bool,
@@ -80,8 +81,8 @@ impl SeverityInputs<'_> {
         if self.exceeds_user_set_limit {
             return (Severity::Critical, verdict, SeverityReason::OwnLimit);
         }
-        if self.is_critical_only_by_floor {
-            return (Severity::Critical, verdict, SeverityReason::GetsWorse);
+        if let Some(reason) = self.page_reason {
+            return (Severity::Critical, verdict, SeverityReason::Page(reason));
         }
         if found == Severity::Critical {
             return (found, verdict, SeverityReason::Finding);
@@ -169,7 +170,7 @@ impl SeverityReason {
             reasons.insert(0, Finding::new(severity, verdict, reason));
         };
         match self {
-            Self::Finding | Self::OwnLimit | Self::GetsWorse => {}
+            Self::Finding | Self::OwnLimit | Self::Page(_) => {}
             Self::OpenIncident(lasting) | Self::Unrecovered(lasting) => {
                 lead_with(Unresolved { verdict, severity, lasting, time: group.time_lag }.into());
             }

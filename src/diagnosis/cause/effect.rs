@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use crate::diagnosis::evidence::{Drain, PaceChange};
-use crate::diagnosis::rank::Verdict;
+use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::verdict::{Finding, Position, Reason};
 use crate::diagnosis::view::GroupView;
 use crate::model::figures::{and_more, rate};
 
@@ -12,7 +13,11 @@ const MIN_TIME_SAVED_BY_SECOND_CHANGE: Duration = Duration::from_secs(180);
 
 impl GroupView {
     pub(super) fn is_behind(&self) -> bool {
-        matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp)
+        // A skip is LAGGING too, but leaves no backlog.
+        let is_skip = |finding: &Finding| matches!(finding.reason, Reason::Position(Position::Skipped { .. }));
+        let has_only_skipped = self.judgement.lead().is_some_and(is_skip)
+            && self.judgement.reasons.iter().all(|finding| finding.severity > Severity::Warn || is_skip(finding));
+        matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp) && !has_only_skipped
     }
 
     /// Whether the group has late members, and each has been recovering for a minute.

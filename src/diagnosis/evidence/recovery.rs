@@ -66,6 +66,8 @@ pub(crate) struct RecoveryCourse {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct RecoveryShare {
     pub is_confirmed: bool,
+    /// Whether the owner's forecast has its backlog gone within `--drain-within`.
+    pub is_in_time: bool,
     /// How long the owner's backlog still takes. Set only once this partition is seen to gain, too.
     pub drains_in: Option<Duration>,
 }
@@ -119,8 +121,8 @@ pub(crate) struct RecoveryPoll {
     pub now: At,
     pub backlog: GroupBacklog,
     pub is_late: bool,
-    /// Whether the late records all keep a steady age, so that there is nothing to recover from.
-    pub is_steady: bool,
+    /// Whether the late records may wait on purpose, so that there is nothing to recover from.
+    pub may_wait_on_purpose: bool,
     /// Whether the members' recoveries are confirmed, and cover every late partition that pages.
     pub is_confirmed: bool,
     /// Whether a late partition has dropped out of its owner's recovery.
@@ -153,14 +155,14 @@ pub(crate) enum GroupPhase {
 pub(crate) struct FailedRecovery {
     /// The lowest backlog that it reached, in records. The next recovery must get below that to suspend the page.
     pub lowest_backlog: u64,
-    /// Whether there is a page to keep. A backfill that has never paged gets one only if it fails twice in a row.
-    pub keeps_page: bool,
+    /// Whether it opens the group's page. A backfill that has never paged may stumble once.
+    pub opens_page: bool,
 }
 
 impl GroupPhase {
     /// The failed recovery that keeps the group's late records critical.
     pub(crate) fn failure(self) -> Option<FailedRecovery> {
-        self.last_failure().filter(|failure| failure.keeps_page)
+        self.last_failure().filter(|failure| failure.opens_page)
     }
 
     fn last_failure(self) -> Option<FailedRecovery> {
@@ -183,7 +185,7 @@ impl GroupPhase {
         let not_regained = self.last_failure().filter(|failure| must_be_on_time || records >= failure.lowest_backlog);
         match self {
             Self::Cleared => self,
-            _ if poll.is_steady => Self::InTrouble { failure: None },
+            _ if poll.may_wait_on_purpose => Self::InTrouble { failure: None },
             Self::InTrouble { .. } if !poll.is_late => Self::InTrouble { failure: not_regained },
             Self::InTrouble { .. } if poll.is_confirmed && !poll.has_partition_left_behind => {
                 Self::Recovering { promise: latest, failure: not_regained }
@@ -196,8 +198,8 @@ impl GroupPhase {
                     // Each round of a restart loop has a higher low than the last, so none regains its ground. A cure
                     // need only make up for the last round.
                     let lowest_backlog = promise.backlog as u64;
-                    let keeps_page = poll.has_paged || not_regained.is_some();
-                    return Self::InTrouble { failure: Some(FailedRecovery { lowest_backlog, keeps_page }) };
+                    let opens_page = poll.has_paged || not_regained.is_some();
+                    return Self::InTrouble { failure: Some(FailedRecovery { lowest_backlog, opens_page }) };
                 }
                 Self::Recovering { promise, failure: not_regained }
             }
@@ -245,7 +247,7 @@ mod tests {
                 now: At(1000 * second),
                 backlog: GroupBacklog { records, throughput: 120.0, input: 100.0, ..GroupBacklog::default() },
                 is_late: true,
-                is_steady: false,
+                may_wait_on_purpose: false,
                 is_confirmed: true,
                 has_partition_left_behind: false,
                 has_paged,
@@ -275,7 +277,7 @@ mod tests {
                     has_unmeasured_member,
                 },
                 is_late: true,
-                is_steady: false,
+                may_wait_on_purpose: false,
                 is_confirmed: false,
                 has_partition_left_behind: false,
                 has_paged: true,
@@ -300,13 +302,13 @@ mod tests {
 
     #[test]
     fn under_its_own_limit_a_group_that_failed_once_must_be_on_time() {
-        let failure = Some(FailedRecovery { lowest_backlog: 6000, keeps_page: true });
+        let failure = Some(FailedRecovery { lowest_backlog: 6000, opens_page: true });
         let failure_after = |is_late| {
             let poll = RecoveryPoll {
                 now: At(0),
                 backlog: GroupBacklog { records: 3000, throughput: 120.0, input: 100.0, ..GroupBacklog::default() },
                 is_late,
-                is_steady: false,
+                may_wait_on_purpose: false,
                 is_confirmed: true,
                 has_partition_left_behind: false,
                 has_paged: true,

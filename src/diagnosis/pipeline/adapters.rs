@@ -7,7 +7,7 @@ use super::context::GroupBuildContext;
 use super::facts::GroupFacts;
 use super::memory::GroupMemory;
 use crate::diagnosis::evidence::{GroupEvidence, GroupPoll, PartitionLag, PartitionPoll};
-use crate::diagnosis::rebalances::membership::has_lost_last_subscriber_for_good;
+use crate::diagnosis::rebalances::membership::{has_lost_dedicated_member, has_lost_last_subscriber_for_good};
 use crate::diagnosis::rebalances::{Asked, Committed, GroupEventKind, History, Pace, Poll, Reach};
 use crate::diagnosis::view::{GroupView, PartitionView, RebalanceView, data_last_known_current_at};
 use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, LogProgress, Name, Snapshot, Wall};
@@ -225,8 +225,6 @@ pub(crate) fn update_tracker(
         has_lasting_incident: memory.has_incident_old_enough_to_page(now),
         current_incident_began: memory.incidents.open_or_reopenable_incident(now).map(|incident| incident.began),
         phase: memory.incidents.phase,
-        has_paged: memory.incidents.has_paged,
-        is_worsening: memory.backlog_history.is_worsening(),
         may_count_as_abandoned: &|topic| settings.is_abandoned_after_configured || !is_missed(topic),
         history_retention: preferences.keep,
         allowed_drain_time: preferences.drain_within,
@@ -238,18 +236,24 @@ pub(crate) fn update_tracker(
     memory.evidence_tracker.observe(&poll, partitions)
 }
 
-/// Updates `lost`, the list of the group's topics without a consumer: adds the topics whose last subscriber has left
-/// permanently, and removes those that have a subscriber again.
+/// Updates `lost`, the list of the group's topics without a consumer: adds the topics that have lost their last
+/// subscriber for good or members of their own, and removes those that have a subscriber again.
 fn update_topics_without_consumer(
     lost: &mut Vec<Name>,
     partitions: &[PartitionPoll<'_>],
     rebalances: &RebalanceView,
     now: Wall,
 ) {
+    let is_dropped = |topic: &Name| {
+        let found = partitions.binary_search_by(|partition| partition.topic.cmp(topic));
+        found.is_ok_and(|index| partitions[index].facts.subscribed == Some(false))
+    };
     for of_topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
         let topic = of_topic[0].topic;
-        let has_lost_listener =
-            |poll: &PartitionPoll<'_>| has_lost_last_subscriber_for_good(topic, poll.partition, rebalances, now);
+        let has_lost_listener = |poll: &PartitionPoll<'_>| {
+            has_lost_last_subscriber_for_good(topic, poll.partition, rebalances, now)
+                || has_lost_dedicated_member(topic, poll.partition, &rebalances.list, is_dropped)
+        };
         match of_topic[0].facts.subscribed {
             Some(true) => lost.retain(|known| known != topic),
             Some(false) if !lost.contains(topic) && of_topic.iter().any(has_lost_listener) => lost.push(topic.clone()),

@@ -31,7 +31,7 @@ pub(crate) struct GroupMemory {
     pub vanished_backlogs: VanishedBacklogs,
     pub hidden_topics: Vec<HiddenTopic>,
     pub last_produce_activity: Option<LastProducedRecord>,
-    /// The topics whose last consumer has left, other than for a redeployment. They are stored here because the
+    /// The topics that have lost a listener, as opposed to a place in a subscription. They are stored here because the
     /// rebalance that shows the departure may drop out of the history.
     pub topics_without_consumer: Vec<Name>,
     /// The start of the lag history that lagtop reconstructed from past commits; `None` if it reconstructed none.

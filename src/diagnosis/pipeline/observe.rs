@@ -79,6 +79,7 @@ pub(super) fn gather_evidence(
         time_lag: match sums::longest_time_lag(partitions.iter()) {
             // A partition that was not read may have older records.
             TimeLag::Known { time, .. } if totals.at_least() => TimeLag::MoreThan(time),
+            TimeLag::None if totals.at_least() => TimeLag::Unknown,
             time_lag => time_lag,
         },
         rates: sums::total_rates(&partitions),

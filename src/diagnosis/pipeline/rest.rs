@@ -107,10 +107,11 @@ impl InactiveGroupOffsets {
             // Young records become an incident by waiting.
             let is_old =
                 row.judgement.severity <= Severity::Warn && row.time_lag.at_least() > Some(group.thresholds.time_lag);
-            let leads = match &row.judgement.reasons[..] {
-                [finding] => finding.severity == lead.severity && finding.reason.rule() == lead.reason.rule(),
-                _ => false,
-            };
+            // A dormant group's second finding is its loss, which new records do not change.
+            let leads = (row.judgement.reasons.len() == 1 || is_dormant)
+                && row.judgement.lead().is_some_and(|finding| {
+                    finding.severity == lead.severity && finding.reason.rule() == lead.reason.rule()
+                });
             let grows = row.signs.arrives && row.rates.written.is_some();
             let is_plain =
                 matches!(row.lag, PartitionLag::Known(_) | PartitionLag::Expired { .. }) && row.doubtful == 0;

@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use super::{DepartedMember, DepartureCause, MAX_REBALANCES, Move, Rebalance, Summary};
 use crate::assign::program::Program;
-use crate::diagnosis::tuning::{MIN_ABSENCE, MIN_CRASH_LOOP_OWNERS, MIN_CRASH_LOOP_STALL, MIN_POLL_INTERVAL};
+use crate::diagnosis::tuning::{
+    MIN_ABSENCE, MIN_CRASH_LOOP_OWNERS, MIN_CRASH_LOOP_STALL, MIN_POLL_INTERVAL, MIN_SERVICE_TIME,
+};
 use crate::model::{Name, Wall};
 
 /// The longest gap between two steps of one deployment. By default, Kubernetes gives up a rollout that makes no
@@ -14,7 +16,7 @@ use crate::model::{Name, Wall};
 const MAX_TIME_BETWEEN_ROLLOUT_STEPS: Duration = Duration::from_secs(600);
 
 /// The time from one run to the next, if the group behaves like a scheduled job: it has come back at least twice at
-/// similar intervals, has no members for most of the time, and is not overdue. `rebalances` are newest first.
+/// similar intervals, runs briefly, has no members for most of the time, and is not overdue. `rebalances` are newest first.
 pub(crate) fn scheduled_job_period(rebalances: &[Arc<Rebalance>], now: Wall) -> Option<Duration> {
     // For each absence: when the run before it ended, and when the next one began.
     let absences = rebalances.windows(2).filter(|pair| pair[1].emptied && !pair[0].emptied);
@@ -23,8 +25,10 @@ pub(crate) fn scheduled_job_period(rebalances: &[Arc<Rebalance>], now: Wall) -> 
     let lengths = || absences.iter().map(|(left, back)| back.since(*left));
     let (shortest, longest) = (lengths().min()?, lengths().max()?);
     let regular = shortest >= MIN_ABSENCE && longest <= shortest + shortest / 2 && period <= 2 * longest;
+    // The rebalances do not show whether the members were on time, so such runs may be those of a service that fails.
+    let has_long_runs = absences.windows(2).all(|pair| pair[0].0.since(pair[1].1) >= MIN_SERVICE_TIME);
     let evicted = rebalances.iter().take(4).flat_map(|rebalance| &rebalance.gone.list).any(was_evicted_for_slow_poll);
-    (regular && !evicted && now.since(absences[0].1) <= period + period / 2).then_some(period)
+    (regular && !evicted && !has_long_runs && now.since(absences[0].1) <= period + period / 2).then_some(period)
 }
 
 /// When the members came that have left the group empty; `None` while it has members. `rebalances` are newest first.
@@ -138,6 +142,24 @@ pub(crate) fn has_lost_last_subscriber_for_good(topic: &Name, partition: i32, hi
         && departed_last_subscriber(topic, partition, history).is_some()
 }
 
+/// Whether a partition's last owner has left, and read only topics for which `is_dropped` holds. Such a member was a
+/// listener of its own. A deployment that merely takes a topic out of a subscription removes no such member.
+pub(crate) fn has_lost_dedicated_member(
+    topic: &Name,
+    partition: i32,
+    rebalances: &[Arc<Rebalance>],
+    is_dropped: impl Fn(&Name) -> bool,
+) -> bool {
+    let Some(departure) = rebalances.iter().find(|it| find_partition_move(it, topic, partition).is_some()) else {
+        return false;
+    };
+    let Some((listener, moves)) = departed_owner(departure, topic, partition).zip(departure.moves.as_ref()) else {
+        return false;
+    };
+    let was_its_own = |moved: &&Move| moved.from.as_ref().is_some_and(|owner| listener.who.is(owner));
+    moves.list.iter().filter(was_its_own).all(|moved| is_dropped(&moved.topic))
+}
+
 fn find_partition_move<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a Move> {
     let moves = &rebalance.moves.as_ref()?.list;
     moves.get(moves.binary_search_by(|moved| (&moved.topic, moved.partition).cmp(&(topic, partition))).ok()?)
@@ -146,4 +168,42 @@ fn find_partition_move<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i3
 fn departed_owner<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a DepartedMember> {
     let owner = find_partition_move(rebalance, topic, partition)?.from.as_ref()?;
     rebalance.gone.list.iter().find(|gone| gone.who.is(owner))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::diagnosis::rebalances::{MemberIdentity, Members, Moves};
+
+    /// Whether `refunds` has lost a member of its own, after one has left that owned partition 0 of these topics.
+    fn has_lost_listener_of_refunds(topics: &[&str]) -> bool {
+        let who = Arc::new(MemberIdentity { id: Name::new("old"), ..MemberIdentity::default() });
+        let moved = |topic: &&str| Move { topic: Name::new(*topic), partition: 0, from: Some(who.clone()), to: None };
+        let deployment = Rebalance {
+            gone: Members { count: 1, list: vec![DepartedMember { who: who.clone(), ..DepartedMember::default() }] },
+            moves: Some(Moves { list: topics.iter().map(moved).collect(), ..Moves::default() }),
+            ..Rebalance::default()
+        };
+        has_lost_dedicated_member(&Name::new("refunds"), 0, &[Arc::new(deployment)], |topic| topic.raw() != "orders")
+    }
+
+    #[test]
+    fn regular_absences_are_a_schedule_only_between_short_runs() {
+        let period_after_runs_of = |minutes: i64| {
+            let at = |minute: i64, emptied| {
+                let time = Wall(60_000 * minute);
+                Arc::new(Rebalance { began: time, ended: time, emptied, ..Rebalance::default() })
+            };
+            let runs = [240, 120, 0].into_iter().flat_map(|began| [at(began + minutes, true), at(began, false)]);
+            scheduled_job_period(&runs.collect::<Vec<_>>(), Wall(60_000 * 300))
+        };
+        assert_eq!([5, 30].map(period_after_runs_of), [Some(Duration::from_secs(7200)), None]);
+    }
+
+    #[test]
+    fn a_member_is_dedicated_to_a_dropped_topic_unless_it_also_read_one_that_stays() {
+        assert!(has_lost_listener_of_refunds(&["refunds"]));
+        assert!(has_lost_listener_of_refunds(&["refunds", "returns"]));
+        assert!(!has_lost_listener_of_refunds(&["orders", "refunds"]));
+    }
 }

@@ -76,6 +76,7 @@ fn partition_facts_for_rules(group: &ObservedGroup, partition: &PartitionView, a
             .then(|| partition.rates.two_steps.max(partition.lag.records()).unwrap_or(0)),
         commit: partition.signs,
         group_commits: partition.signs.group_committed,
+        last_commit_age: group.last_commit_age,
         rebalancing,
         thresholds: group.thresholds,
     }

@@ -127,7 +127,7 @@ impl Judgement {
         self.add_note(remark.into());
     }
 
-    /// Whether the group that this is about is no longer used, so that its lag does not matter.
+    /// Whether the group that this is about has long been unused, or has a generated id.
     pub(crate) fn is_dormant(&self) -> bool {
         self.lead().is_some_and(|lead| matches!(lead.reason, Reason::Readers(Readers::Dormant { .. })))
     }

@@ -32,10 +32,14 @@ fn apply_rules(signs: &PartitionSigns) -> Vec<Finding> {
     } else {
         unreadable::find_lag_without_readable_records(signs)
     };
-    if nothing_to_read.is_none()
+    let has_lost_records = matches!(signs.lag, PartitionLag::Expired { lost: 2.., .. });
+    if (nothing_to_read.is_none() || has_lost_records)
         && let Some(dormant) = readers::find_dormant_group(signs)
     {
-        return vec![dormant];
+        // The losses of a dormant group count, but never page. Nobody misses those of a generated id.
+        let severity = dormant.severity;
+        let lost = position::find_lost_records(signs).filter(|_| has_lost_records && severity == Severity::Warn);
+        return [dormant].into_iter().chain(lost.map(|lost| Finding { severity, ..lost })).collect();
     }
     findings.extend(
         [position::find_lost_records, position::find_skipped_records, position::find_commit_rewind]

@@ -50,6 +50,8 @@ pub struct PartitionSigns {
     pub commit: CommitSigns,
     /// Whether any partition of the group has a commit.
     pub group_commits: bool,
+    /// A lower bound on the time since the group last committed in any partition.
+    pub last_commit_age: Duration,
     /// How long the group has been rebalancing, and whether that duration is only a lower bound.
     pub rebalancing: Option<(Duration, bool)>,
     pub thresholds: Thresholds,

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use crate::diagnosis::assessment::SeverityReason;
+use crate::diagnosis::assessment::{FloorFinding, PageReason, SeverityReason};
 use crate::diagnosis::cause::{Advice, CauseProvenance, NO_INPUT, SupportingFactKind, generic_first_step};
 use crate::diagnosis::evidence::{Drain, TimeLag, TimeLagLimit};
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -245,11 +245,16 @@ fn unseen_members(group: &GroupView) -> Option<String> {
 fn limit(group: &GroupView) -> Option<String> {
     let given = duration(group.thresholds.time_lag);
     match (group.severity_assessment().time_lag_limit, group.severity_assessment().severity_reason) {
+        (_, SeverityReason::Page(PageReason::Floor(FloorFinding::GetsWorse))) => {
+            Some("It is further behind than 5 and 10 minutes ago".to_owned())
+        }
+        (_, SeverityReason::Page(PageReason::Floor(FloorFinding::NoBetter))) => {
+            Some("It is no better than 5 and 10 minutes ago".to_owned())
+        }
         (TimeLagLimit::Raised(limit), _) => {
             Some(format!("Its limit is raised from {given} to {}: {limit}", duration(limit.max_time_lag())))
         }
         (_, SeverityReason::OwnLimit) => Some(format!("It is beyond its own limit of {given}")),
-        (_, SeverityReason::GetsWorse) => Some("It is further behind than 5 and 10 minutes ago".to_owned()),
         _ => None,
     }
 }

@@ -74,14 +74,13 @@ fn an_hourly_sink_is_never_critical_within_its_limit() {
 
 #[test]
 #[ignore = "long: simulates many workloads"]
-fn a_daily_peak_becomes_a_warning_and_excuses_no_stop() {
+fn a_daily_peak_of_ten_minutes_pages_each_day_and_excuses_no_stop() {
     let mut simulation = small_group(2.0);
     for day in 0..3 {
         simulation.watch(23 * HOUR);
         simulation.input = 12.0;
         let peak = simulation.watch(HOUR / 2).pop().expect("a poll");
-        let expected = if day < 2 { (Severity::Critical, "behind") } else { (Severity::Warn, "behind") };
-        assert_eq!((peak.judgement.severity, rule(&peak)), expected, "day {day}");
+        assert_eq!((peak.judgement.severity, rule(&peak)), (Severity::Critical, "behind"), "day {day}");
         simulation.input = 4.0;
     }
     simulation.watch(HOUR);

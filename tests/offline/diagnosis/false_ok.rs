@@ -106,6 +106,16 @@ fn a_deployment_that_drops_a_topic_is_a_warning_that_says_how_to_end_it() {
     throughout("listeners/order-service", "05:13:30", END, says("--delete-offsets"));
 }
 
+/// Such a topic never becomes abandoned by time alone.
+#[test]
+fn a_listener_that_a_deployment_lost_is_remembered() {
+    let folder = tempfile::tempdir().unwrap();
+    let state = folder.path().join("state.json");
+    assert_eq!(run(lagtop(&["snapshot", &path("listeners"), "--state"]).arg(&state)).code, Some(0));
+    let saved = std::fs::read_to_string(state).unwrap();
+    assert!(saved.contains(r#""lost_listeners":["legacy-carts"]"#), "{saved}");
+}
+
 #[test]
 #[ignore = "long: replays whole recordings"]
 fn the_users_own_abandoned_after_still_ends_a_page() {
@@ -126,6 +136,9 @@ fn records_without_a_commit_keep_a_group_from_being_empty() {
 #[test]
 fn commits_that_are_a_batch_ahead_hide_no_overload() {
     // One member receives 10 records a second, and reads 6.7.
+    throughout("long-batch-skew/skew-slow-jn", "11:34:20", "11:36:20", |group| {
+        group.judgement.severity <= Severity::Warn
+    });
     throughout("long-batch-skew/skew-slow-jn", "11:36:00", "11:40:00", |group| (5.3..8.0).contains(&capacity(group)));
     throughout("long-batch-skew/skew-slow-jn", "11:36:20", "11:40:00", is_critical);
 }

@@ -36,7 +36,7 @@ fn run_job(simulation: &mut Simulation, runs: usize, away: i64) {
 
 #[test]
 #[ignore = "long: simulates many workloads"]
-fn a_late_backlog_that_grows_is_never_ok_and_pages_at_half_an_hour() {
+fn a_late_backlog_that_grows_is_never_ok_and_pages_beyond_five_minutes() {
     for seed in seeds(3) {
         let mut simulation = group(seed, 8.0);
         let (mut length, mut delayed) = (simulation.rng.i64(8..12) * MINUTE, 0);
@@ -47,15 +47,15 @@ fn a_late_backlog_that_grows_is_never_ok_and_pages_at_half_an_hour() {
                 let group = simulation.watch(MINUTE).pop().expect("a poll");
                 let (age, severity) = (simulation.age(), group.judgement.severity);
                 let is_right =
-                    (age < 2 * MINUTE || severity <= Severity::Warn) && (age < 32 * MINUTE || is_critical(&group));
+                    (age < 2 * MINUTE || severity <= Severity::Warn) && (age < 6 * MINUTE || is_critical(&group));
                 assert!(is_right, "seed {seed}, {age} s behind: {}", describe(&group));
-                delayed += usize::from(age > 10 * MINUTE && severity == Severity::Warn);
+                delayed += usize::from(age > 3 * MINUTE && severity == Severity::Warn);
             }
             simulation.consumers[0].capacity = INPUT * 8.0;
             simulation.watch(length / 5 + 5 * MINUTE);
             length += length / 5;
         }
-        assert!(delayed > 20, "seed {seed}: a usual wait delayed the page in {delayed} minutes");
+        assert!(delayed > 10, "seed {seed}: a usual wait delayed the page in {delayed} minutes");
     }
 }
 

@@ -72,9 +72,9 @@ fn a_skip_of_added_partitions_begins_at_their_log_start_whenever_lagtop_started(
 }
 
 #[test]
-fn a_quick_first_commit_pages_nobody() {
+fn a_quick_first_commit_is_a_warning_and_pages_nobody() {
     throughout("opened-new-partitions-left-alone/gate-count", "01:49:20", "01:50:40", |group| {
-        is_calm(group) && group.skipped == 0
+        group.judgement.severity == lagtop::health::Severity::Warn && group.skipped == 0
     });
 }
 

@@ -12,6 +12,7 @@ mod fixes;
 mod forecasts;
 mod incidents;
 mod invariants;
+mod lasting;
 mod late_start;
 mod learned;
 mod losses;

@@ -95,6 +95,16 @@ fn recordings_have_the_same_groups_lags_and_events() {
     }
 }
 
+fn assert_keeps_values(saved: &Value, now: &Value) {
+    match (saved, now) {
+        (Value::Object(saved), _) => saved.iter().for_each(|(key, value)| assert_keeps_values(value, &now[key])),
+        (Value::Array(saved), Value::Array(now)) if saved.len() == now.len() => {
+            saved.iter().zip(now).for_each(|(saved, now)| assert_keeps_values(saved, now));
+        }
+        _ => assert_eq!(saved, now),
+    }
+}
+
 #[test]
 #[ignore = "long: a sweep over every release"]
 fn a_saved_plan_opens_with_every_json_path() {
@@ -105,7 +115,8 @@ fn a_saved_plan_opens_with_every_json_path() {
 
     let file = "a8913ff.plan.json";
     let plan = run(&mut lagtop(&["plan", "--input", &path(file), "--format", "json"])).json();
-    assert_eq!(plan["current"], json_values(&read(file))[0]["current"]);
+    // Later releases have added fields.
+    assert_keeps_values(&json_values(&read(file))[0]["current"], &plan["current"]);
     let recorded = ["plan", &path("a8913ff.lagtop"), "-g", "skew", "--at", A8913FF_AT, "--format", "json"];
     // Only a plan that leaves a lag has a ratio of lags later.
     let by_range = run(lagtop(&recorded).args(["--assignor", "range"])).json();
@@ -123,7 +134,7 @@ fn a_saved_plan_opens_with_every_json_path() {
     ] {
         let (file, recording) = (format!("{release}.plan.json"), path(&format!("{release}.lagtop")));
         let plan = run(&mut lagtop(&["plan", "--input", &path(&file), "--format", "json"])).json();
-        assert_eq!(plan["current"], json_values(&read(&file))[0]["current"]);
+        assert_keeps_values(&json_values(&read(&file))[0]["current"], &plan["current"]);
         let recorded = run(&mut lagtop(&["plan", &recording, "-g", group, "--at", at, "--format", "json"])).json();
         assert_has_paths_of(&file, &[plan, recorded]);
     }

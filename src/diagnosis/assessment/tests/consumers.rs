@@ -180,7 +180,7 @@ fn a_commit_that_is_set_by_hand_is_no_consumers() {
 }
 
 #[test]
-fn a_group_that_nobody_was_ever_seen_to_read_is_not_critical() {
+fn a_group_that_never_had_members_has_stopped_once_its_commit_is_overdue() {
     let of = |commits: &[i64]| {
         let mut scene = Scene::new(&[]);
         (scene.simple, scene.commits) = (true, vec![Some(10)]);
@@ -193,7 +193,7 @@ fn a_group_that_nobody_was_ever_seen_to_read_is_not_critical() {
         (soon, verdict(&scene.for_seconds(400, |scene, _| scene.write(10))))
     };
     let (unknown, stopped) = ((Verdict::Unknown, Severity::Unknown), Verdict::Stopped);
-    assert_eq!(of(&[]), (unknown, (stopped, Severity::Warn)));
+    assert_eq!(of(&[]), (unknown, (stopped, Severity::Critical)));
     assert_eq!(of(&[200, 300]).1, (stopped, Severity::Critical), "it was seen to read");
 }
 

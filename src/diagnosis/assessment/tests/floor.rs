@@ -1,6 +1,6 @@
 //! How often the floor decides. It is meant to catch what the rules and phases miss, and not to do their work.
 
-use crate::diagnosis::assessment::SeverityReason;
+use crate::diagnosis::assessment::{PageReason, SeverityReason};
 use crate::diagnosis::rank::Severity;
 use crate::offline_tests::simulator::score::{Score, Watch};
 
@@ -15,7 +15,10 @@ fn the_floor_decides_few_of_the_critical_polls() {
         let polls_before = polls_by_floor;
         Score::of(Watch::Hour, seed, |_, group, _| {
             critical_polls += usize::from(group.judgement.severity == Severity::Critical);
-            polls_by_floor += usize::from(group.severity_assessment().severity_reason == SeverityReason::GetsWorse);
+            polls_by_floor += usize::from(matches!(
+                group.severity_assessment().severity_reason,
+                SeverityReason::Page(PageReason::Floor(_))
+            ));
         });
         workloads_by_floor += usize::from(polls_by_floor > polls_before);
     }

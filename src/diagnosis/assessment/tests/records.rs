@@ -120,6 +120,17 @@ fn an_open_transaction_is_not_the_consumers_fault() {
 }
 
 #[test]
+fn a_transaction_that_blocks_for_a_quarter_of_an_hour_is_critical() {
+    for read_committed in [false, true] {
+        let mut scene = Scene::new(&[&[0]]);
+        (scene.commits, scene.stable, scene.ends) = (vec![Some(200)], Some(vec![200]), vec![1663]);
+        scene.read_committed = read_committed;
+        assert_eq!(verdict(&scene.for_seconds(890, |_, _| {})), (Verdict::Stalled, Severity::Warn));
+        assert_eq!(verdict(&scene.for_seconds(20, |_, _| {})), (Verdict::Stalled, Severity::Critical));
+    }
+}
+
+#[test]
 fn lag_on_a_compacted_topic_is_an_upper_bound() {
     let mut scene = Scene::new(&[&[0]]);
     scene.commits = vec![Some(400)];

@@ -27,6 +27,27 @@ fn a_group_that_the_user_named_is_never_dormant() {
 }
 
 #[test]
+fn a_dormant_group_with_unread_records_stays_a_warning_and_its_losses_count() {
+    let dormant = |commit, start| {
+        let mut scene = Scene { commits: vec![Some(commit)], committed: vec![Wall(1)], ..Scene::new(&[]) };
+        scene.starts = vec![start];
+        let group = scene.for_seconds(600, |_, _| {});
+        assert!(group.incident().is_none(), "{:?}", group.incident());
+        (verdict(&group), rules(&group))
+    };
+    let warning = (Verdict::Stopped, Severity::Warn);
+    assert_eq!(dormant(10, 0), (warning, vec!["dormant"]));
+    assert_eq!([dormant(10, 500), dormant(10, 1000)], [0, 1].map(|_| (warning, vec!["dormant", "lost"])));
+    assert_eq!(dormant(1000, 0).0, (Verdict::Empty, Severity::Ok));
+}
+
+#[test]
+fn a_stop_is_critical_even_if_no_more_records_arrive() {
+    let mut scene = Scene { commits: vec![Some(10)], ..Scene::new(&[]) };
+    assert_eq!(verdict(&scene.for_seconds(70, |_, _| {})), (Verdict::Stopped, Severity::Critical));
+}
+
+#[test]
 fn the_age_announces_a_loss_before_the_log_start_moves() {
     let warns = |compacted, seconds| {
         let scene = Scene { retention_ms: Some(1_900_000), compacted: Some(compacted), ..Scene::new(&[&[0]]) };

@@ -16,7 +16,7 @@ pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
     source: MANAGING_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     // The reset needs a stopped group, and its command must stay on screen then.
-    addressed_rules: AddressedRules::Only(&[&rules::SKIPPED, &rules::NO_MEMBERS]),
+    addressed_rules: AddressedRules::Only(&[&rules::SKIPPED, &rules::MAYBE_SKIPPED, &rules::NO_MEMBERS]),
     #[cfg(test)]
     docs: "A commit has [passed unread records](health-rules.md#lost-records) in the last 5 min, or may have. If the skip \
            is only possible, make the given check first. To read the skipped records that are still in the log, stop \
@@ -102,8 +102,9 @@ pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Fo
     // After a deliberate reset, or with nothing to bring back, a stopped group's next step is to start.
     let awaits_reset = offers_reset && may_have_started_over;
     let is_stopped = case.rule_behind_verdict() == Some(&rules::NO_MEMBERS);
-    found.is_secondary =
-        if is_stopped { !awaits_reset } else { loss.is_none() && case.judgement.severity <= Severity::Warn };
+    let has_other_trouble =
+        case.judgement.severity <= Severity::Warn && case.rule_behind_verdict() != Some(&rules::MAYBE_SKIPPED);
+    found.is_secondary = if is_stopped { !awaits_reset } else { loss.is_none() && has_other_trouble };
     let found = found.with_figure("topic", &partition.topic).with_figure("partition", partition.partition);
     let counts = [
         ("records", skips.all.lost_or_possibly_skipped()),

@@ -77,7 +77,8 @@ fn specific_first_step(case: &Case<'_>) -> Option<String> {
         let owner = case.member_name(row.owner);
         return Some(format!("Check the log or a thread dump of {owner}, which has not committed in {}", row.name()));
     }
-    if case.judgement.rank() == (Severity::Warn, Verdict::Lagging) && case.has_burst_ended() {
+    let is_only_behind = case.judgement.severity == Severity::Warn || case.is_critical_only_until_on_time();
+    if case.judgement.verdict == Verdict::Lagging && is_only_behind && case.has_burst_ended() {
         return Some("Watch whether the next commits gain on the backlog: the burst is over".to_owned());
     }
     if case.judgement.verdict != Verdict::Rebalancing {

@@ -42,7 +42,7 @@ pub(in crate::diagnosis::cause) fn waits_on_purpose(case: &Case<'_>) -> Option<F
         }
         _ => None,
     });
-    let is_growing = case.judgement.severity == Severity::Critical;
+    let is_growing = case.judgement.severity == Severity::Critical && !case.is_critical_only_until_on_time();
     let scaled = case.last_scale_out().filter(|change| change.after.is_some());
     let level = if is_growing || scaled.is_some_and(Change::has_raised_consume_rate) { None } else { level };
     let (why, is_proven) = match (case.expected_delay(), scaled.map(|change| change.members)) {

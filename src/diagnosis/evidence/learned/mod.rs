@@ -36,6 +36,9 @@ pub(crate) struct LearnedBehavior {
     /// Whether a member has ever committed the log end offset. That rules out the off-by-one bug of committing the last
     /// processed offset instead of the next one.
     pub has_ever_committed_log_end: bool,
+    /// Whether the group has ever committed a record in time while none was late. A backfill and the reader of a retry
+    /// topic never do.
+    pub was_seen_on_time: bool,
     /// The group's state as the previous lagtop process saved it, including the incident that was open then.
     pub state_before_restart: Option<Box<SavedGroup>>,
 }
@@ -79,7 +82,9 @@ impl LearnedBehavior {
         self.waits.uptime_since_commit_pause.time = other.waits.uptime_since_commit_pause.time;
         self.waits.uptime_since_group_was_empty.time = other.waits.uptime_since_group_was_empty.time;
         self.waits.starts_when_records_arrive = other.waits.starts_when_records_arrive;
+        self.waits.served_until = other.waits.served_until;
         self.has_ever_committed_log_end |= other.has_ever_committed_log_end;
+        self.was_seen_on_time |= other.was_seen_on_time;
     }
 
     pub(super) fn forget_usual_commit_pause(&mut self) {

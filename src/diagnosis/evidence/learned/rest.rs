@@ -1,5 +1,5 @@
-//! A daily rest: an absence or a pause that is far longer than a job's cycle, and recurs at one time of day. A rest
-//! excuses only those hours.
+//! A daily rest: an absence or a pause that recurs at one time of day, in a service, or in a job whose cycle is far
+//! shorter. A rest excuses only those hours.
 
 use std::time::Duration;
 
@@ -11,8 +11,8 @@ use crate::model::Wall;
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct DailyDowntime {
     pub(super) waits: [PastWait; 2],
-    /// The time lag limit that applies to the job outside its daily downtime.
-    pub(super) time_lag_limit_at_any_hour: Duration,
+    /// How much earlier the downtime may begin, and how much later it may end. For a job, that is its usual limit.
+    pub(super) tolerance: Duration,
 }
 
 impl DailyDowntime {
@@ -31,10 +31,10 @@ impl DailyDowntime {
     /// wait until 07:30. A record produced at noon gets no extra time, even if it is still unread at night.
     pub(crate) fn consume_deadline_for_record(self, written: Wall) -> Option<Wall> {
         let [first, second] = self.waits.map(|wait| {
-            let opens = wait.began.minus(self.time_lag_limit_at_any_hour);
+            let opens = wait.began.minus(self.tolerance);
             let since_opening = written.0.saturating_sub(opens.0).rem_euclid(DAY.as_millis() as i64);
             let remaining = wait.ended.since(opens).checked_sub(Duration::from_millis(since_opening as u64))?;
-            Some(written.plus(remaining).plus(self.time_lag_limit_at_any_hour))
+            Some(written.plus(remaining).plus(self.tolerance))
         });
         Some(first?.min(second?))
     }
@@ -56,7 +56,7 @@ mod tests {
             ended: hour(until),
         };
         // From 22:00 to 07:00, and from 18:00 to 06:00.
-        let rest = DailyDowntime { waits: [wait(22, 31), wait(42, 54)], time_lag_limit_at_any_hour: HOUR };
+        let rest = DailyDowntime { waits: [wait(22, 31), wait(42, 54)], tolerance: HOUR };
         let until =
             [72 + 12, 72 + 19, 72 + 21, 96 + 5, 96 + 7].map(|written| rest.consume_deadline_for_record(hour(written)));
         assert_eq!(until, [None, None, Some(hour(96 + 7)), Some(hour(96 + 7)), None]);

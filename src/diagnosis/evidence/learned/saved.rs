@@ -23,6 +23,7 @@ const MAX_SAVED_MEMBER_SPEEDS: usize = 8;
 const OPEN_INCIDENT_RETENTION: Duration = Duration::from_secs(366 * 24 * 3600);
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[allow(clippy::struct_excessive_bools)] // each is a field of the stored format
 pub(crate) struct SavedGroup {
     /// When lagtop last read the group.
     pub seen: Wall,
@@ -30,6 +31,11 @@ pub(crate) struct SavedGroup {
     alive: Option<Wall>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     reached_end: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    was_on_time: bool,
+    /// When the group last had 15 minutes of commits on time behind it, as a service has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    served: Option<Wall>,
     /// The group's usual pause between commits, and when a commit last confirmed that pause.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     rhythm: Option<(Seconds, Wall)>,
@@ -64,7 +70,7 @@ pub(crate) struct SavedGroup {
     /// When the group's topics last received a record. This is saved only for a group with a `max-silence`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_input: Option<LastProducedRecord>,
-    /// The topics whose last subscribed member left outside a deployment.
+    /// The topics whose last subscribed member left outside a deployment, or read no other topic.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_listeners: Vec<Name>,
     /// Whether the group disappeared from the cluster while its health was critical. `seen` is then the time of that.
@@ -203,6 +209,8 @@ impl SavedGroup {
             seen,
             alive: learned.last_had_consumers_at,
             reached_end: learned.has_ever_committed_log_end,
+            was_on_time: learned.was_seen_on_time,
+            served: learned.waits.served_until,
             rhythm: rhythm.map(|rhythm| (rhythm.pause.into(), rhythm.last_confirmed_at)),
             on_time,
             present: (present != on_time).then_some(present),
@@ -267,6 +275,7 @@ impl SavedGroup {
             self.open_wait = self.open_wait.or(other.open_wait);
         }
         self.alive = self.alive.max(other.alive);
+        self.was_on_time |= other.was_on_time;
         other.lost_listeners.retain(|topic| !self.lost_listeners.contains(topic));
         self.lost_listeners.append(&mut other.lost_listeners);
         other.vanished_backlogs.retain(|new| self.vanished_backlogs.iter().all(|own| own.topic != new.topic));
@@ -345,6 +354,7 @@ impl From<SavedGroup> for LearnedBehavior {
         waits.uptime_since_commit_pause.time = saved.on_time.into();
         waits.uptime_since_group_was_empty.time = saved.present.unwrap_or(saved.on_time).into();
         waits.starts_when_records_arrive = saved.runs_on_input;
+        waits.served_until = saved.served;
         let past_wait = |&(kind, peak, ended): &(WaitKind, Seconds, Wall)| {
             let rest = saved.rests.iter().find(|(_, end)| *end == ended);
             PastWait {
@@ -365,6 +375,7 @@ impl From<SavedGroup> for LearnedBehavior {
             time_between_job_runs: None,
             last_had_consumers_at: saved.alive,
             has_ever_committed_log_end: saved.reached_end,
+            was_seen_on_time: saved.was_on_time,
             state_before_restart: Some(Box::new(saved)),
         }
     }

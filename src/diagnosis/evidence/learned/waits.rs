@@ -1,12 +1,13 @@
 //! The waits that a group has recovered from within a week. The second highest wait of each kind counts as usual,
-//! unless the group is a job whose schedule that wait does not fit. Then the wait is an outage, or a [`DailyDowntime`].
+//! unless the group is a job whose schedule that wait does not fit. Then the wait is an outage, or a [`DailyDowntime`]. The
+//! same goes for every absence and pause after which the group has run as a service.
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
 use super::rest::DailyDowntime;
-use crate::diagnosis::tuning::{LEARNED_WAIT_RETENTION, USUAL_WAIT_TOLERANCE_FACTOR};
+use crate::diagnosis::tuning::{LEARNED_WAIT_RETENTION, MIN_SERVICE_TIME, PATIENCE, USUAL_WAIT_TOLERANCE_FACTOR};
 use crate::model::Wall;
 
 /// The maximum number of past waits (periods of high time lag) that are kept for each cause. The two longest set the
@@ -121,6 +122,10 @@ pub(crate) struct WaitHistory {
     /// The longest time between two commits that is still on time for the group.
     max_on_time_commit_interval: Duration,
     on_time_run_streak: Option<OnTimeRunStreak>,
+    /// The first and the last of the group's commits since its records were last late, or it last had no work for long.
+    unbroken_commits: Option<(Wall, Wall)>,
+    /// When those commits last spanned [`MIN_SERVICE_TIME`]. The downtimes before that were no gaps between a job's runs.
+    pub(super) served_until: Option<Wall>,
     /// When the oldest wait that is still open began, in any partition.
     late_since: Option<Wall>,
     /// Whether the group's latest runs were triggered by arriving records instead of a clock. This is cleared when the
@@ -171,6 +176,9 @@ impl WaitHistory {
     pub(crate) fn observe(&mut self, open: Option<Wait>, is_running: bool, on_time: Duration, now: Wall) {
         self.max_on_time_commit_interval = on_time;
         self.late_since = open.map(|wait| wait.began);
+        if open.is_some() {
+            self.unbroken_commits = None;
+        }
         let absence = open.and_then(|wait| wait.duration_if_counted_as(WaitKind::Absence));
         // Each commit cycle of a sink is a wait, but no stop.
         let pause = open.and_then(|wait| wait.duration_if_counted_as(WaitKind::Pause)).filter(|pause| *pause > on_time);
@@ -191,6 +199,13 @@ impl WaitHistory {
 
     /// Records a poll in which a committed offset advanced and every partition was within its time lag limit.
     pub(crate) fn observe_on_time_commit(&mut self, now: Wall) {
+        // Two runs of a job can both find only young records, so the time between them proves nothing.
+        let unbroken = self.unbroken_commits.filter(|(_, last)| now.since(*last) <= PATIENCE);
+        let first = unbroken.map_or(now, |(first, _)| first);
+        self.unbroken_commits = Some((first, now));
+        if now.since(first) >= MIN_SERVICE_TIME {
+            self.served_until = Some(now);
+        }
         let runs =
             self.on_time_run_streak.get_or_insert(OnTimeRunStreak { first_commit: now, last_commit: now, count: 1 });
         runs.count += u32::from(now.since(runs.last_commit) > self.max_on_time_commit_interval);
@@ -205,6 +220,17 @@ impl WaitHistory {
 
     pub(super) fn forget_expired_waits(&mut self, now: Wall) {
         self.waits.retain(|wait| now.since(wait.ended) <= LEARNED_WAIT_RETENTION);
+        self.served_until.take_if(|served| now.since(*served) > LEARNED_WAIT_RETENTION);
+    }
+
+    /// Whether the group has run as a service within the last week.
+    pub(crate) fn is_service(&self) -> bool {
+        self.served_until.is_some()
+    }
+
+    /// Whether the group has run as a service since this downtime. It is kept only to show a daily rest.
+    fn was_followed_by_service(&self, wait: PastWait) -> bool {
+        wait.kind != WaitKind::Backlog && Some(wait.ended) < self.served_until
     }
 
     /// Whether it may be intended that records wait this long for this cause. A downtime may be intended only if it is
@@ -311,29 +337,38 @@ impl WaitHistory {
     pub(super) fn usual_wait_length(&self, kind: WaitKind) -> Option<Duration> {
         let longest = self.longest_wait_on_schedule(kind);
         self.pairs_of_waits(kind)
+            .filter(|[first, _]| !self.was_followed_by_service(*first))
             .map(|[first, later]| first.peak_time_lag.min(later.peak_time_lag))
             .filter(|peak| *peak <= longest)
             .max()
     }
 
-    /// The downtimes that recur at one time of day and are far longer than the usual gap between the job's runs, such
-    /// as nights. Other downtimes of that length were outages.
-    pub(crate) fn daily_downtimes(&self) -> Vec<DailyDowntime> {
-        let of_kind = |kind| {
-            let any_hour_limit = self.longest_wait_on_schedule(kind);
-            let rests = self
-                .pairs_of_waits(kind)
-                .map(move |waits| DailyDowntime { waits, time_lag_limit_at_any_hour: any_hour_limit });
-            rests.filter(move |rest| {
-                rest.length() > any_hour_limit && rest.waits[0].ends_at_same_time_of_day_as(rest.waits[1])
-            })
-        };
-        [WaitKind::Pause, WaitKind::Absence].into_iter().flat_map(of_kind).collect()
+    /// Whether a downtime can only be an outage or a part of a daily rest.
+    fn is_off_schedule(&self, wait: PastWait) -> bool {
+        wait.peak_time_lag > self.longest_wait_on_schedule(wait.kind) || self.was_followed_by_service(wait)
     }
 
-    /// The past waits that are too long for the job's schedule. Each was an outage or part of a daily downtime.
+    /// The downtimes that recur at one time of day, and are no gaps between a job's runs, such as nights. Other
+    /// downtimes of that kind were outages.
+    pub(crate) fn daily_downtimes(&self) -> Vec<DailyDowntime> {
+        let pairs = [WaitKind::Pause, WaitKind::Absence].into_iter().flat_map(|kind| self.pairs_of_waits(kind));
+        let rest = |waits @ [first, later]: [PastWait; 2]| {
+            if !first.ends_at_same_time_of_day_as(later) {
+                return None;
+            }
+            let length = first.peak_time_lag.min(later.peak_time_lag);
+            let on_schedule = self.longest_wait_on_schedule(first.kind);
+            if length > on_schedule {
+                return Some(DailyDowntime { waits, tolerance: on_schedule });
+            }
+            let tolerance = length / TIME_OF_DAY_TOLERANCE_DIVISOR;
+            self.was_followed_by_service(first).then_some(DailyDowntime { waits, tolerance })
+        };
+        pairs.filter_map(rest).collect()
+    }
+
     pub(super) fn off_schedule_waits(&self) -> impl Iterator<Item = &PastWait> {
-        self.waits.iter().filter(|wait| wait.peak_time_lag > self.longest_wait_on_schedule(wait.kind))
+        self.waits.iter().filter(|wait| self.is_off_schedule(**wait))
     }
 }
 

@@ -389,12 +389,7 @@ pub(super) fn backlog_trends(
     let trend = trouble.backlog.observe_owner_trend(owner);
     if let Some(ages) = &mut trouble.time_lag_plateau {
         // Where a recovery turns into a slow loss, the age stays level for some minutes. That must not end the matter.
-        let has_begun_to_recover = poll.phase.promise().is_some() || owner.tracker.phase.recovery().is_some();
-        ages.has_backlog_grown |= poll.phase.failure().is_some() || (poll.has_paged && has_begun_to_recover);
-        if poll.is_worsening && ages.steady_time_lag_above_limit(age, pause, limit).is_some() {
-            *ages = TimeLagPlateau::starting_at(age, poll.now);
-            ages.has_backlog_grown = true;
-        }
+        ages.has_backlog_grown |= poll.phase.failure().is_some();
     }
     // The age of a backlog that was growing hardly falls at first when it drains.
     let ages = trouble.time_lag_plateau.filter(|ages| !ages.has_backlog_grown || trend != Direction::Falling);

@@ -63,6 +63,7 @@ pub(super) fn partition_evidence(
         delayed_lag_measurement: reading.delayed_lag_measurement,
         offsets_possibly_without_records: offsets_possibly_without_records(reading),
         lag_may_be_transaction_marker: reading.lag_may_be_transaction_marker,
+        may_hide_late_records: reading.may_have_committed_unprocessed(owner, context),
         time_lag: reading.time_lag,
         unread_records_without_commit: reading.unread_records_without_commit,
         records_behind_open_transaction: open_transaction,

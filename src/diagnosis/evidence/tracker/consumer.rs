@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::lag_trend::LagTrend;
 use super::silence::Silence;
 use super::track::{PartitionReading, ReadingSpeed};
-use super::{MemberProgress, PartitionRates, PollContext, Workload};
+use super::{GroupPoll, MemberProgress, PartitionRates, PollContext, Workload};
 use crate::assign::program::Program;
 use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::evidence::progress::{CommitTime, ConsumerProgress, Offsets, ProcessingTimeRegression};
@@ -372,6 +372,15 @@ impl PartitionReading<'_> {
 }
 
 impl ConsumerState<'_> {
+    /// Whether this poll's commit covers a record that was not late yet. The lag after a commit does not show that: the
+    /// reader of a quiet retry topic has none either.
+    pub(super) fn has_committed_fresh_record(&self, poll: &GroupPoll<'_>) -> bool {
+        matches!(
+            self.newest_consumed_write_time,
+            Some(NewestConsumedWriteTime::Known(written)) if poll.now.since(written) <= poll.thresholds.time_lag
+        )
+    }
+
     /// The consumer's throughput in records per second, if it has worked on a backlog for the whole rate window.
     pub(super) fn saturated_throughput(&self) -> Option<f64> {
         if self.tracker.progress.is_saturated() { self.tracker.progress.throughput() } else { None }

@@ -42,7 +42,7 @@ pub(super) fn update_backlog_direction(
     context: &PollContext<'_>,
 ) {
     if let MemberPhase::Recovering(recovery) = phase {
-        follow_recovering_owner(assigned, evidence, *recovery);
+        follow_recovering_owner(assigned, evidence, *recovery, context);
         mark_partitions_left_behind(assigned, evidence, *recovery);
     }
     let is_unsettled =

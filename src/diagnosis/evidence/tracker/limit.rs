@@ -204,6 +204,11 @@ impl TimeLagLimit {
         matches!(self, Self::Own(_))
     }
 
+    /// Whether the limit was learned from backlogs of running consumers, and not from a job or a rhythm.
+    pub(crate) fn is_usual_backlog(self) -> bool {
+        matches!(self, Self::Raised(RaisedLimit::Usual(WaitKind::Backlog, _)))
+    }
+
     /// Whether a wait of the length `wait` is still normal for a periodic job. `usual` is its usual time between runs.
     pub(crate) fn is_normal_gap_between_job_runs(usual: Duration, wait: Duration) -> bool {
         wait <= RaisedLimit::Usual(WaitKind::Absence, usual).max_time_lag()

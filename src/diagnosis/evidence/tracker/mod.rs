@@ -181,6 +181,7 @@ impl Tracker {
             self.unassigned_partitions_consumer = None;
         }
         let (mut confirmed_pause, mut has_backlog) = (None, false);
+        let mut has_committed_fresh_record = false;
         let mut workloads = vec![None; poll.description.members.len()];
         let mut standalone_workload = Workload::default();
         let mut backlog = GroupBacklog::default();
@@ -208,6 +209,7 @@ impl Tracker {
                 consumer.program = Program::of_library(library);
             }
             let state = consumer.observe(owned, member, &mut self.ledger, &context);
+            has_committed_fresh_record |= state.has_committed_fresh_record(poll);
             for reading in owned.iter_mut() {
                 confirmed_pause = confirmed_pause.max(reading.learn_from_commit(&state, &context));
             }
@@ -254,6 +256,7 @@ impl Tracker {
             let elapsed = context.commits_read_at.since(context.previous_read_at.unwrap_or(context.commits_read_at));
             self.learned.observe_commit_pause(pause, elapsed, !poll.is_history_replay, wall);
         }
+        self.learned.was_seen_on_time |= has_committed_fresh_record && waits::is_none_open(&readings);
         if !poll.is_history_replay {
             waits::update_uptime(&readings, &mut self.learned, &context);
         }
@@ -288,6 +291,7 @@ impl Tracker {
             workloads: self.complete_workloads(workloads, poll),
             standalone_workload,
             backlog,
+            was_seen_on_time: self.learned.was_seen_on_time,
             last_commit_age,
             likely_time_lag,
             job_time: context.job_time,

@@ -49,10 +49,6 @@ pub(crate) struct GroupPoll<'a> {
     pub current_incident_began: Option<At>,
     /// The phase of the group's incident after the previous poll.
     pub phase: GroupPhase,
-    /// Whether the group has been critical for its present backlog.
-    pub has_paged: bool,
-    /// Whether the previous poll found the group further behind than five and ten minutes earlier.
-    pub is_worsening: bool,
     /// Returns whether a topic may count as abandoned just because enough time has passed.
     pub may_count_as_abandoned: &'a dyn Fn(&Name) -> bool,
     /// How long a rewind or an outage is remembered.
@@ -128,6 +124,8 @@ pub(crate) struct PartitionEvidence {
     /// How many offsets of the lag may have no record, because of compaction or transaction markers.
     pub offsets_possibly_without_records: u64,
     pub lag_may_be_transaction_marker: bool,
+    /// Whether the commit may be ahead of late records that the consumer is still processing.
+    pub may_hide_late_records: bool,
     pub time_lag: TimeLag,
     /// The number of records that are known to wait in a partition without a commit. `time_lag` is the age of the
     /// oldest.
@@ -164,6 +162,8 @@ pub(crate) struct GroupEvidence {
     pub standalone_workload: Workload,
     /// Measured only while the group has the backlog of an incident.
     pub backlog: GroupBacklog,
+    /// Whether lagtop, or a process before it, has seen the group commit on time.
+    pub was_seen_on_time: bool,
     /// A lower bound on the time since the group last committed.
     pub last_commit_age: Duration,
     /// The greatest likely age among the records whose age is known only as a lower bound.

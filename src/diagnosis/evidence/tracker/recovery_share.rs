@@ -1,7 +1,7 @@
 //! What a consumer's [phase](super::phase) means for each of its partitions.
 //!
-//! A consumer can gain on a cheap partition while a costly or stuck one falls further behind. So its recovery ends a
-//! page, but the warning ends only when the late partitions are seen to gain, too.
+//! A consumer can gain on a cheap partition while a costly or stuck one falls further behind. So its recovery
+//! excuses the late partitions only when they are seen to gain, too.
 
 use std::time::Duration;
 
@@ -66,8 +66,11 @@ pub(super) fn mark_draining_partitions(
                 && recovery.has_reached_all_partitions
                 && signs.silent <= patience.max(recovery.longest_turn.mul_f64(MAX_GROWTH_OF_TURN))
         });
-        evidence.recovery =
-            Some(RecoveryShare { is_confirmed: true, drains_in: (gains || follows_owner).then_some(drains_in) });
+        evidence.recovery = Some(RecoveryShare {
+            is_confirmed: true,
+            is_in_time: drains_in <= context.poll.allowed_drain_time,
+            drains_in: (gains || follows_owner).then_some(drains_in),
+        });
         if signs.owner_trend.is_some_and(shows_nothing)
             && signs.age_trend == Some(AgeTrend::Unsettled)
             && !state.backlog.is_passed_over_by_owner()
@@ -83,7 +86,9 @@ pub(super) fn follow_recovering_owner(
     assigned: &[PartitionReading<'_>],
     evidence: &mut [PartitionEvidence],
     recovery: RecoveryCourse,
+    context: &PollContext<'_>,
 ) {
+    let is_in_time = recovery.forecast.is_in_time(context.poll);
     for reading in assigned {
         let (backlog, evidence) = (&reading.track.lagging_or_unassigned_state.backlog, &mut evidence[reading.index]);
         // Under a new owner, its turn has not come yet.
@@ -93,7 +98,7 @@ pub(super) fn follow_recovering_owner(
         if backlog.is_passed_over_by_owner() || is_in_doubt {
             continue;
         }
-        evidence.recovery = Some(RecoveryShare { is_confirmed: recovery.is_confirmed, drains_in: None });
+        evidence.recovery = Some(RecoveryShare { is_confirmed: recovery.is_confirmed, is_in_time, drains_in: None });
         let signs = &mut evidence.signs;
         if signs.owner_trend.is_some() {
             (signs.owner_trend, signs.age_trend) = (Some(Direction::Falling), Some(AgeTrend::Unsettled));

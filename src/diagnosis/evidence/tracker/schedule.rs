@@ -24,7 +24,8 @@ impl Tracker {
             self.has_unfinished_run = partitions.iter().any(|partition| self.was_left_unfinished(partition, began));
         }
         let is_failing = self.has_unfinished_run || poll.phase.failure().is_some();
-        if is_failing { None } else { scheduled_job_period(poll.rebalances, now) }
+        // Three outages of a service can be as regular as the runs of a job.
+        if is_failing || self.learned.waits.is_service() { None } else { scheduled_job_period(poll.rebalances, now) }
     }
 
     /// Whether the run that began at `run_began` has read in a partition, but not all that was there by then. A

@@ -65,16 +65,16 @@ impl Tracker {
         if is_alive || poll.description.state != GroupState::Empty {
             return None;
         }
+        // No consumer comes back to a generated id, so there is nothing that could end its incident.
+        if self.usage.is_replaced_by_newer_group || is_throwaway(poll.id) {
+            return Some(Dormancy::Throwaway);
+        }
         let last_commit_age = last_commit_age.max(self.remembered_commit_age(poll).unwrap_or_default());
         let unused_for = last_commit_age.min(poll.time_since_rebalance().unwrap_or(Duration::MAX));
         // A service that died on Friday looks retired on Sunday. Time alone must not resolve its page.
         let is_missed =
             self.learned.last_had_consumers_at.is_some() || poll.is_explicitly_selected || poll.has_lasting_incident;
-        if unused_for >= DORMANT_AFTER && !is_missed {
-            return Some(Dormancy::Unused(unused_for));
-        }
-        // No consumer comes back to a generated id, so there is nothing that could end its incident.
-        (self.usage.is_replaced_by_newer_group || is_throwaway(poll.id)).then_some(Dormancy::Throwaway)
+        (unused_for >= DORMANT_AFTER && !is_missed).then_some(Dormancy::Unused(unused_for))
     }
 
     /// The age of the group's newest commit as remembered from an earlier poll; `None` if a commit has moved since.

@@ -65,6 +65,11 @@ pub(super) fn update_waits(
     }
 }
 
+/// Whether the group has caught up in all partitions whose records have been late.
+pub(super) fn is_none_open(readings: &[PartitionReading<'_>]) -> bool {
+    readings.iter().all(|reading| reading.track.lagging_or_unassigned_state.open_wait.is_none())
+}
+
 /// Updates how long the whole group has run on time. The uptime distinguishes an outage of a service from the gap
 /// between a job's runs.
 pub(super) fn update_uptime(

@@ -165,6 +165,21 @@ fn a_service_that_died_before_the_restart_is_not_dormant_and_its_records_keep_th
 }
 
 #[test]
+fn a_restart_remembers_that_a_group_was_on_time_and_so_keeps_its_page() {
+    let mut simulation = Simulation::of(Rng::with_seed(1), vec![60.0], 2, 20.0);
+    (simulation.poll_seconds, simulation.fetch_records, simulation.reads_log) = (10, 20, false);
+    simulation.watch(2 * MINUTE);
+    simulation.running = false;
+    simulation.watch(3 * MINUTE);
+    simulation.start();
+    simulation.consumers[0].capacity = 20.0;
+    simulation.watch(2 * MINUTE);
+    simulation.observer = restarted(&simulation.observer);
+    let polls = simulation.watch(30 * MINUTE);
+    assert!(polls.iter().all(|group| group.judgement.severity == Severity::Critical));
+}
+
+#[test]
 fn a_resumed_incident_stays_open_until_the_group_is_read() {
     let (mut simulation, state) = dead_service();
     simulation.start();

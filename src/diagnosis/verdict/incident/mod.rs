@@ -1,6 +1,7 @@
 //! Incidents: the times in which a group is in trouble. An incident opens on evidence of trouble, and closes only on
 //! evidence of recovery. This module reads the verdicts of the rules, and never the history of an offset.
 
+mod page;
 mod spell;
 
 use std::sync::Arc;
@@ -9,10 +10,11 @@ use std::time::Duration;
 use super::{Finding, Judgement, Position, Reason, Silence, Unresolved};
 use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedIncident, SavedPromise};
 use crate::diagnosis::evidence::recovery::{FailedRecovery, GroupPhase};
-use crate::diagnosis::evidence::{CatchUpForecast, HiddenTopic, PartitionEvidence, PartitionLag, TimeLag};
+use crate::diagnosis::evidence::{HiddenTopic, PartitionEvidence, PartitionLag, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER};
 use crate::model::{At, Name, OrderBy, Wall};
+pub(crate) use page::{Page, PagePoll};
 pub(crate) use spell::Timeliness;
 use spell::{BacklogDrainDeadline, OverTimeLagLimitPeriod};
 
@@ -97,8 +99,8 @@ pub(crate) struct JudgedPartition<'a> {
     pub commit: Option<i64>,
     pub evidence: &'a PartitionEvidence,
     pub judgement: &'a Judgement,
-    /// Whether its records are late, and a failed recovery keeps such records critical.
-    pub is_held_by_failed_recovery: bool,
+    /// Whether its records are late, and the group's [`Page`] keeps such records critical.
+    pub is_held_by_page: bool,
 }
 
 /// A partition that was in trouble and has not recovered yet.
@@ -124,8 +126,7 @@ pub(crate) struct Incidents {
     list: Option<Arc<Vec<Incident>>>,
     was_seen_healthy: bool,
     pub phase: GroupPhase,
-    /// Whether the group has been critical since it last had no backlog, or a steady one.
-    pub has_paged: bool,
+    pub page: Page,
     pub late_period: OverTimeLagLimitPeriod,
 }
 
@@ -165,17 +166,23 @@ impl Incidents {
             drain.map(|(due, lowest_backlog)| BacklogDrainDeadline { due: started.when(due), lowest_backlog });
         // Earlier releases did not save how far a failed recovery had come. Such a group must be on time instead.
         let lowest_backlog = lowest_before_relapse.unwrap_or(0);
-        let failure = relapsed.then_some(FailedRecovery { lowest_backlog, keeps_page: true });
+        let failure = relapsed.then_some(FailedRecovery { lowest_backlog, opens_page: true });
         let phase = match promise {
             Some(promise) => GroupPhase::Recovering { promise: promise.to_forecast(started), failure },
             None => GroupPhase::InTrouble { failure },
+        };
+        let page = match (worst, severity) {
+            (_, Severity::Critical) => Page::Open,
+            // The time between the two processes does not count against the forecast.
+            (Severity::Critical, _) => Page::Suspended { forecast_at: At::default() },
+            _ => Page::None,
         };
         Some(Self {
             unrecovered_partitions: partitions,
             list: Some(Arc::new(vec![incident])),
             was_seen_healthy: false,
             phase,
-            has_paged: worst == Severity::Critical,
+            page,
             late_period: spell,
         })
     }
@@ -259,20 +266,21 @@ impl Incidents {
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.unrecovered_partitions), Vec::new());
         self.unrecovered_partitions.reserve_exact(before.len());
+        let has_failed_recovery = self.phase.failure().is_some();
         for (index, judged) in partitions.enumerate().filter(|(_, judged)| !is_hidden(judged.topic, hidden)) {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
             let open = found.ok().map(|index| &before[index]);
-            let paging = judged.is_held_by_failed_recovery.then(|| TroubledPartition::paging(open, &judged, now));
+            let paging = judged.is_held_by_page.then(|| TroubledPartition::paging(open, &judged, now));
             let open = paging.as_ref().or(open);
             if let Some((open, unresolved)) =
-                open.and_then(|open| Some((open, open.verdict_kept_until_recovery(&judged, now)?)))
+                open.and_then(|open| Some((open, open.verdict_kept_until_recovery(&judged, has_failed_recovery, now)?)))
             {
                 let verdict = if unresolved.verdict == Verdict::Unknown { open.verdict } else { unresolved.verdict };
                 self.unrecovered_partitions.push(TroubledPartition { verdict, ..open.clone() });
                 carried.push((index, unresolved));
-            } else if let Some(finding) =
-                judged.judgement.reasons.iter().find(|finding| persists_until_recovery(finding))
+            } else if !judged.judgement.is_dormant()
+                && let Some(finding) = judged.judgement.reasons.iter().find(|finding| persists_until_recovery(finding))
             {
                 self.unrecovered_partitions.push(TroubledPartition {
                     verdict: finding.verdict.min(Verdict::Lagging),
@@ -338,7 +346,9 @@ impl Incidents {
     /// Records the group's final verdict of a poll, which may open, extend or close an incident. `age` is the age of
     /// the group's oldest unread record, and `keep` is how long closed incidents are retained.
     pub(crate) fn record_group_verdict(&mut self, judgement: &Judgement, age: TimeLag, now: At, keep: Duration) {
-        let span = VerdictSpan { at: now, verdict: judgement.verdict, severity: judgement.severity };
+        // A dormant group has no incident: nothing has happened to it lately, and an incident would keep it awake.
+        let severity = if judgement.is_dormant() { Severity::Note } else { judgement.severity };
+        let span = VerdictSpan { at: now, verdict: judgement.verdict, severity };
         let is_fine = span.ends_incident();
         let is_expired = |incident: &Incident| incident.ended.is_some_and(|ended| now.since(ended) > keep);
         if self.list.as_ref().is_some_and(|list| list.first().is_some_and(is_expired)) {
@@ -348,9 +358,11 @@ impl Incidents {
         self.was_seen_healthy |= is_fine;
         if is_fine && age.is_at_most(COMPLETE) {
             self.phase = GroupPhase::Cleared;
-            self.has_paged = false;
+            self.page = Page::None;
         }
-        self.has_paged |= span.severity == Severity::Critical;
+        if span.severity == Severity::Critical {
+            self.page = Page::Open;
+        }
         if self.open_incident().is_none() {
             if span.severity > Severity::Warn {
                 return;
@@ -437,26 +449,29 @@ impl TroubledPartition {
 
     /// The earlier verdict and severity that this partition must keep, because its new verdict is milder without
     /// evidence of recovery; `None` if the new verdict applies. The mere passing of time never counts as a recovery.
-    fn verdict_kept_until_recovery(&self, judged: &JudgedPartition<'_>, now: At) -> Option<Unresolved> {
+    fn verdict_kept_until_recovery(
+        &self,
+        judged: &JudgedPartition<'_>,
+        has_failed_recovery: bool,
+        now: At,
+    ) -> Option<Unresolved> {
         let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
         // A stop ends with the owner's first commit, and a stuck record with its own. A share group has no turns.
         let awaits_turn = evidence.signs.in_turn && !self.is_stuck && !matches!(evidence.lag, PartitionLag::Backlog(_));
-        // Beyond the user's own limit, it is no recovery that a backlog has turned or is steady.
-        let is_strict = evidence.time_lag_limit.is_group_specific() && self.severity == Severity::Critical;
         let stands_still = self.verdict < Verdict::Lagging && !has_moved && !awaits_turn;
         // The members of a restart loop gain in each of their runs. Only the regained ground shows more than that.
-        let recovery = if judged.is_held_by_failed_recovery { None } else { evidence.recovery };
+        let recovery = if judged.is_held_by_page && has_failed_recovery { None } else { evidence.recovery };
         let has_turned = match self.severity {
             Severity::Critical => recovery.is_some_and(|share| share.is_confirmed),
             _ => new.verdict == Verdict::CatchingUp,
         };
-        let has_recovered = has_turned && (!is_strict || evidence.catch_up_forecast == CatchUpForecast::Surely);
         // A limit that lagtop learns in the middle of a stop must not end its page. It may end a mere warning.
-        let is_limit_trusted = !is_strict && (has_moved || self.severity != Severity::Critical);
+        let is_limit_trusted = has_moved || self.severity != Severity::Critical;
+        let has_recovered = !new.may_exceed_time_lag_limit(is_limit_trusted) || (has_turned && !stands_still);
         let verdict = match new.verdict {
             _ if new.severity < self.severity => return None,
             _ if new.lacks_current_offsets() => Verdict::Unknown,
-            _ if !new.may_exceed_time_lag_limit(is_limit_trusted) || (has_recovered && !stands_still) => return None,
+            _ if has_recovered && !judged.is_held_by_page => return None,
             Verdict::Stalled | Verdict::Stopped | Verdict::Rewound => new.verdict,
             Verdict::Rebalancing if new.severity == self.severity => new.verdict,
             _ if stands_still => self.verdict,

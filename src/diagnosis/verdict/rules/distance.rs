@@ -237,6 +237,10 @@ impl Explains for Distance {
     fn problem_size(&self) -> u128 {
         match self {
             Self::BehindBy { lag, .. } => lag.count,
+            // A partition that only shares the group's page says less than one that falls further behind.
+            Self::Behind { time, estimate, growing: true, .. } => {
+                u128::from(u64::MAX) + u128::from(millis(time.at_least().max(*estimate).unwrap_or_default()))
+            }
             Self::Behind { time, estimate, .. }
             | Self::CatchingUp { time, estimate }
             | Self::Within { time, estimate, .. } => millis(time.at_least().max(*estimate).unwrap_or_default()).into(),

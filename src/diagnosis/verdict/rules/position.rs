@@ -30,7 +30,7 @@ declare! {
     SKIPPED = "skipped", "LAGGING, warn",
         "a commit [passed unread records](#lost-records) within the last 5 min. The finding's cause is `retention`, \
          `reset`, or `leap` for a jump while the group was running";
-    MAYBE_SKIPPED = "maybe_skipped", "note",
+    MAYBE_SKIPPED = "maybe_skipped", "note; LAGGING, warn for a first commit",
         "a commit of the last 5 min may have skipped records, but reading them would have left the same offsets";
     REWOUND = "rewound", "REWOUND, warn",
         "the commit moved back, and has not returned to where it was or to the end of the log";

@@ -6,9 +6,9 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use super::distance::{self, Distance};
-use crate::diagnosis::evidence::{Dormancy, TimeLag};
+use crate::diagnosis::evidence::Dormancy;
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::tuning::DORMANT_AFTER;
+use crate::diagnosis::tuning::MAX_ASSUMED_COMMIT_INTERVAL;
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
 use crate::diagnosis::verdict::{Finding, Judgement, Owner, PartitionSigns, Reason, Records, judge};
@@ -16,11 +16,9 @@ use crate::model::figures::duration;
 use crate::model::millis;
 
 declare! {
-    // The group is only a warning if the age of the records is not known, if they are over a day old and no more
-    // arrive, or if the group was never seen with a consumer.
     NO_MEMBERS = "no_members", "STOPPED; note while the records are young, then critical",
-        "records wait, and the group has neither members nor new commits. It is only a warning if it may be retired, \
-         or if the records' age is unknown";
+        "records wait, and the group has neither members nor new commits. It is only a warning while the records' age \
+         is unknown";
     NO_OWNER = "no_owner", "as for `no_members`; OK, note without lag",
         "a member subscribes to the topic, but the partition has no owner although the group is Stable. Without a \
          commit, its whole log waits";
@@ -35,9 +33,9 @@ declare! {
     // These ids count as generated: `console-consumer-`, `perf-consumer-`, `spark-kafka-source-`,
     // `spark-kafka-relation-`, `anonymous.`, transient ksqlDB queries, and an id with a UUID if a newer group reads the
     // same topics and its id differs only in the UUID.
-    DORMANT = "dormant", "STOPPED, note",
-        "the group [seems retired](#dormant-groups-and-abandoned-topics), or is empty and has a generated id, like \
-         those of console consumers, Spark and transient ksqlDB queries";
+    DORMANT = "dormant", "STOPPED; warn, or a note for a generated id",
+        "records wait for a group that [has long been unused](#dormant-groups-and-abandoned-topics), or that is empty \
+         and has a generated id, like those of console consumers, Spark and transient ksqlDB queries";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,7 +52,7 @@ pub enum Readers {
     /// The group is a scheduled job that has no members now, and whose next run is not overdue. `period` is the usual
     /// wait for a run.
     BetweenRuns { period: Duration },
-    /// Nobody uses the group any more. `unused_for` is `None` if the group id shows that a tool generated it for a
+    /// The group has long been unused. `unused_for` is `None` if the group id shows that a tool generated it for a
     /// single run.
     Dormant { lag: Records, unused_for: Option<Duration> },
 }
@@ -68,13 +66,14 @@ pub(in crate::diagnosis::verdict) fn find_scheduled_job_between_runs(signs: &Par
     Some(Finding::new(Severity::Note, Verdict::Ok, Readers::BetweenRuns { period }))
 }
 
-/// Reports unread records in a group that nobody uses any more; `None` if the group is in use.
+/// Reports unread records in a group that has long been unused; `None` if the group is in use.
 pub(in crate::diagnosis::verdict) fn find_dormant_group(signs: &PartitionSigns) -> Option<Finding> {
-    let unused_for = match signs.commit.dormancy? {
-        Dormancy::Unused(time) => Some(time),
-        Dormancy::Throwaway => None,
+    let (severity, unused_for) = match signs.commit.dormancy? {
+        // Only its owner can tell a retired group from a service that died unnoticed.
+        Dormancy::Unused(time) => (Severity::Warn, Some(time)),
+        Dormancy::Throwaway => (Severity::Note, None),
     };
-    Some(Finding::new(Severity::Note, Verdict::Stopped, Readers::Dormant { lag: signs.unread_records(), unused_for }))
+    Some(Finding::new(severity, Verdict::Stopped, Readers::Dormant { lag: signs.unread_records(), unused_for }))
 }
 
 /// Reports unread records that no consumer is there to read; `None` if the partition has or may have a consumer. The
@@ -88,27 +87,22 @@ pub(in crate::diagnosis::verdict) fn find_missing_consumer(
     if commit.unheld {
         return None;
     }
-    // Without a record of its last use, a group that was given up long ago looks the same.
-    let is_recent = commit.arrives || matches!(signs.time_lag, TimeLag::Known { time, .. } if time < DORMANT_AFTER);
-    let has_read = signs.owner != (Owner::NoMembers { ever: false }) || commit.alone;
     let severity = match symptom.reason {
         Reason::Distance(Distance::Within { .. } | Distance::InFlight { .. }) => Severity::Note,
-        Reason::Distance(Distance::WatchedShortly { .. }) if !has_read => Severity::Note,
         Reason::Distance(Distance::WatchedShortly { .. }) => Severity::Warn,
-        _ if is_recent && signs.exceeds_lag_or_time_lag_limit() => Severity::Critical,
+        _ if signs.exceeds_lag_or_time_lag_limit() => Severity::Critical,
         _ => Severity::Warn,
     };
-    let (growing, at_most_warn) = (commit.arrives, severity.max(Severity::Warn));
+    // A consumer that assigns itself shows only by its commits, and those may be rare.
+    let may_still_commit = commit.watched <= commit.patience && signs.last_commit_age <= MAX_ASSUMED_COMMIT_INTERVAL;
     let (severity, reason) = match signs.owner {
-        // A consumer that assigns itself shows only by its commits, and those may be rare.
-        Owner::NoMembers { ever: false } if growing && commit.watched <= commit.patience => {
+        Owner::NoMembers { ever: false } if may_still_commit => {
             return Some(distance::watched_too_briefly_finding(commit.watched));
         }
-        Owner::NoMembers { .. } if has_read => (severity, Readers::NoMembers { lag, growing }),
-        Owner::NoMembers { .. } => (at_most_warn, Readers::NoMembers { lag, growing }),
+        Owner::NoMembers { .. } => (severity, Readers::NoMembers { lag, growing: commit.arrives }),
         Owner::Nobody { subscribed: true } => (severity, Readers::NoOwner { lag }),
         // The subscription may have been changed on purpose.
-        Owner::Nobody { subscribed: false } => (at_most_warn, Readers::NotSubscribed { lag }),
+        Owner::Nobody { subscribed: false } => (severity.max(Severity::Warn), Readers::NotSubscribed { lag }),
         Owner::Member | Owner::Unsettled => return None,
     };
     Some(Finding::new(severity, Verdict::Stopped, reason))

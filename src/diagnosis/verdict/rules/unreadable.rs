@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::diagnosis::evidence::{AgeTrend, TimeLag, is_blocked_by_transaction};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::tuning::LONG_TRANSACTION;
+use crate::diagnosis::tuning::{HANGING_TRANSACTION, LONG_TRANSACTION};
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
 use crate::diagnosis::verdict::{Finding, PartitionSigns, Records, u128_to_json};
@@ -20,8 +20,9 @@ declare! {
     // With `--isolation read_committed`, the lag does not include the records that are held back. The group gets no
     // warning while those records are within the limit. When the transaction ends, the members get their usual time to
     // commit.
-    OPEN_TRANSACTION = "open_transaction", "OK; note after `--time-lag`; STALLED, warn after 5 min",
-        "an open transaction keeps the consumers from reading the waiting records";
+    OPEN_TRANSACTION = "open_transaction", "OK; note after `--time-lag`; STALLED, warn after 5 min, critical after 15 min",
+        "an open transaction keeps the consumers from reading the waiting records. A wait that is [usual](#the-limit) for \
+         the group stays a note";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -67,6 +68,7 @@ pub(in crate::diagnosis::verdict) fn find_open_transaction(signs: &PartitionSign
         && !is_usual
         && signs.commit.dormancy.is_none();
     let (severity, verdict) = match (long, blocks) {
+        (true, true) if open_for.at_least() > Some(HANGING_TRANSACTION) => (Severity::Critical, Verdict::Stalled),
         (true, true) => (Severity::Warn, Verdict::Stalled),
         (true, false) => (Severity::Note, Verdict::Ok),
         (false, _) => (Severity::Ok, Verdict::Ok),

@@ -10,7 +10,7 @@ use crate::diagnosis::evidence::TimeLag;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare, distance};
-use crate::diagnosis::verdict::{Distance, Finding, Judgement, Reason, Unread};
+use crate::diagnosis::verdict::{Distance, Finding, Judgement, Readers, Reason, Unread};
 use crate::model::figures::duration;
 use crate::model::millis;
 
@@ -48,7 +48,10 @@ impl Judgement {
             Reason::Distance(Distance::Within { time, .. }) => !matches!(time, TimeLag::Known { .. }),
             Reason::Distance(Distance::Steady { .. } | Distance::UsualPeak { .. }) => !trusts_learned_limit,
             Reason::Distance(_) => true,
-            Reason::Readers(_) => finding.severity <= Severity::Warn,
+            // A group seems to have just stopped until `__consumer_offsets` shows that it is dormant.
+            Reason::Readers(readers) => {
+                finding.severity <= Severity::Warn && !matches!(readers, Readers::Dormant { .. })
+            }
             _ => false,
         })
     }
@@ -57,10 +60,9 @@ impl Judgement {
     /// the deciding reason.
     pub(crate) fn override_with_unresolved_verdict(&mut self, unresolved: Unresolved) {
         (self.verdict, self.severity) = (unresolved.verdict, unresolved.severity);
-        // An estimate of the age says more than how long the trouble has lasted.
+        // How far behind the partition is says more than how long the trouble has lasted.
         if let Some(lead) = self.reasons.first_mut().filter(|lead| lead.verdict == unresolved.verdict)
-            && let Reason::Distance(Distance::Behind { time: TimeLag::MoreThan(_), estimate: Some(_), .. }) =
-                lead.reason
+            && let Reason::Distance(Distance::Behind { .. } | Distance::Steady { .. }) = lead.reason
         {
             lead.severity = unresolved.severity;
             return;

@@ -164,11 +164,11 @@ fn nobody_reads() {
         PartitionSigns { commit, ..nobody(Owner::NoMembers { ever: false }, true) }
     };
     assert_eq!(of(&simple(300)), (Verdict::Unknown, Severity::Unknown, "watched_shortly"));
-    assert_eq!(of(&simple(301)), (Verdict::Stopped, Severity::Warn, "no_members"), "nobody was ever seen to read it");
-    let went = PartitionSigns { commit: CommitSigns { alone: true, ..simple(301).commit }, ..simple(301) };
-    assert_eq!(of(&went), (Verdict::Stopped, Severity::Critical, "no_members"));
-    let quiet = nobody(Owner::NoMembers { ever: false }, false);
-    assert_eq!(of(&quiet), (Verdict::Stopped, Severity::Warn, "no_members"));
+    assert_eq!(of(&simple(301)), (Verdict::Stopped, Severity::Critical, "no_members"));
+    let quiet = PartitionSigns { commit: CommitSigns { arrives: false, ..simple(10).commit }, ..simple(10) };
+    assert_eq!(of(&quiet), (Verdict::Unknown, Severity::Unknown, "watched_shortly"));
+    let long_silent = PartitionSigns { last_commit_age: secs(3600), ..quiet };
+    assert_eq!(of(&long_silent), (Verdict::Stopped, Severity::Critical, "no_members"));
     let subscribed = Owner::Nobody { subscribed: true };
     assert_eq!(of(&nobody(subscribed, false)), (Verdict::Stopped, Severity::Critical, "no_owner"));
     assert_eq!(of(&nobody(subscribed, true)), (Verdict::Stopped, Severity::Critical, "no_owner"));

@@ -1,6 +1,6 @@
 //! The steps that led to a group's severity, with their figures. They say why it is OK as well as why it is critical.
 
-use crate::diagnosis::assessment::{BacklogTrend, Lateness, SeverityReason};
+use crate::diagnosis::assessment::{BacklogTrend, FloorFinding, Lateness, PageReason, SeverityReason};
 use crate::diagnosis::cause::CauseProvenance;
 use crate::diagnosis::evidence::TimeLagLimit;
 use crate::diagnosis::tuning::RECOVERS_AFTER;
@@ -116,8 +116,17 @@ fn ground(group: &GroupView) -> String {
         SeverityReason::OwnLimit => {
             "it is beyond its own limit, and not known to be on time within --drain-within".to_owned()
         }
-        SeverityReason::GetsWorse => {
+        SeverityReason::Page(PageReason::Floor(FloorFinding::GetsWorse)) => {
             "its oldest record is older, and its backlog no smaller, than 5 and 10 minutes ago".to_owned()
+        }
+        SeverityReason::Page(PageReason::Floor(FloorFinding::NoBetter)) => {
+            "it is over 5 minutes behind, and not clearly better than 5 or 10 minutes ago".to_owned()
+        }
+        SeverityReason::Page(PageReason::FailedRecovery) => {
+            "a recovery failed, and it has not regained the lost ground".to_owned()
+        }
+        SeverityReason::Page(PageReason::NotOnTimeSoon) => {
+            "it has been critical, and is not known to be on time within --drain-within".to_owned()
         }
         SeverityReason::NoTrend => "nothing shows yet that the backlog drains".to_owned(),
         SeverityReason::SlowDrain(within) => {

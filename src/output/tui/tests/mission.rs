@@ -91,7 +91,7 @@ fn highlights_have_their_colour_and_are_found_by_tab_and_by_the_filter() {
         bench.key(key);
         bench.state.selected_group().unwrap().id.to_string()
     });
-    assert_eq!(visited, ["flaky", "order-app", "order-new", "flaky", "order-new"]);
+    assert_eq!(visited, ["order-new", "flaky", "order-app", "order-new", "order-app"]);
     for (typed, found) in [("uneven", 1), ("hash changed", 3), ("^order-", 2), ("owner:uneven", 0)] {
         bench.press(&format!("/{typed}"));
         assert_eq!(bench.state.groups.len(), found, "{typed}");

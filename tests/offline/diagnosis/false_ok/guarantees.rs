@@ -49,10 +49,10 @@ impl Drain {
 fn is_by_design(history: &History) -> bool {
     let (now, age) = (history.now, history.age());
     match history.story {
-        Story::QuietSpell { is_deployment, .. } => is_deployment && now >= 2 * HOUR + DAY,
         // The consumer has not committed elsewhere since they became late.
         Story::AddedPartitions { .. } => age <= GENERAL_LIMIT + 2 * history.step,
-        Story::Bursts { .. } => false,
+        // The refunds have a listener of their own, which even a deployment may have lost by mistake.
+        Story::QuietSpell { .. } | Story::Bursts { .. } => false,
         Story::NightOutages { evening, morning, .. } => {
             let rest_began = now - (now - evening).rem_euclid(DAY);
             let rest_ends = rest_began + DAY - evening + morning;
@@ -94,7 +94,7 @@ fn visible_excuse(view: View, history: &History, context: &str) -> String {
     let age = excuse["time_lag"]["ms"].as_i64().expect("an age") / 60_000;
     assert!((age - history.age()).abs() <= history.step + history.age() / 4, "{context}: {excuse}");
     let now = rfc3339(Wall(0).at(At(60_000 * history.now)));
-    assert!(excuse["excuse"] == "abandoned" || excuse["until"].as_str() >= now.as_deref(), "{context}: {excuse}");
+    assert!(excuse["until"].as_str() >= now.as_deref(), "{context}: {excuse}");
     excuse["excuse"].as_str().expect("a name").to_owned()
 }
 
@@ -133,6 +133,6 @@ fn a_limit_is_arithmetic_and_every_excuse_is_visible_and_runs_out() {
         }
     }
     // Without any excuse, the guarantees would hold, too.
-    assert!(["abandoned", "drain", "usual_wait"].iter().all(|excuse| excuses.contains(*excuse)), "{excuses:?}");
+    assert!(["drain", "usual_wait"].iter().all(|excuse| excuses.contains(*excuse)), "{excuses:?}");
     assert!(longest_usual_wait > 6 * HOUR, "a rest at night excused only {longest_usual_wait} min");
 }
