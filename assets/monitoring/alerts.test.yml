@@ -367,6 +367,40 @@ tests:
     promql_expr_test:
       - { eval_time: 30m, expr: 'last_over_time(ALERTS{alertname=~"Kafka.*"}[30m])', exp_samples: [] }
 
+  - name: dormant groups share one warning, and one for their losses; a generated id counts in neither
+    interval: 1m
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x30 }
+      - { series: 'lagtop_group_severity{group="old",severity="warn"}', values: 1x30 }
+      - { series: 'lagtop_group_severity{group="older",severity="warn"}', values: 1x30 }
+      - { series: 'lagtop_group_severity{group="console",severity="note"}', values: 1x30 }
+      - { series: 'lagtop_group_dormant{group="old"}', values: 1x30 }
+      - { series: 'lagtop_group_dormant{group="older"}', values: 1x30 }
+      - { series: 'lagtop_group_dormant{group="console"}', values: 1x30 }
+      - { series: 'lagtop_group_lost_records{group="old"}', values: 0x30 }
+      - { series: 'lagtop_group_lost_records{group="older"}', values: 0x18 500x12 }
+      - { series: 'lagtop_group_lost_records{group="console"}', values: 500x30 }
+    alert_rule_test:
+      - eval_time: 17m
+        alertname: KafkaDormantGroups
+        exp_alerts:
+          - exp_labels: { bootstrap: b, severity: warning }
+            exp_annotations:
+              summary: >-
+                Dormant consumer groups have unread records (2 groups). Start their consumers, or set retired groups aside
+                with --exclude-group
+              command: lagtop -b 'b'
+      - { eval_time: 17m, alertname: KafkaDormantGroupsLostRecords, exp_alerts: [] }
+      - eval_time: 20m
+        alertname: KafkaDormantGroupsLostRecords
+        exp_alerts:
+          - exp_labels: { bootstrap: b, severity: warning }
+            exp_annotations:
+              summary: Retention has deleted unread records of dormant consumer groups (1 groups)
+              command: lagtop -b 'b'
+    promql_expr_test:
+      - { eval_time: 30m, expr: 'last_over_time(ALERTS{alertname=~"KafkaConsumer.*"}[30m])', exp_samples: [] }
+
   - name: a critical group that vanishes has not recovered, and a state file that cannot be written is a warning
     interval: 1m
     input_series:

@@ -145,7 +145,7 @@ groups:
 
       - alert: KafkaConsumerGroupDegraded
         expr: >-
-          max without (severity) (lagtop:group_severity)
+          (max without (severity) (lagtop:group_severity) unless last_over_time(lagtop_group_dormant[3m]) == 1)
           * on (job, instance) group_left (bootstrap) lagtop:info
         for: 15m
         keep_firing_for: 5m
@@ -156,6 +156,37 @@ groups:
           runbook_url: *runbook
           summary: Consumer group {{ $labels.group }} has been unhealthy for 15 minutes
           command: *open
+
+      # A large cluster has hundreds of dormant groups, so they share one alert, and one more for their losses. A group with a
+      # generated id is dormant too, but no warning.
+      - record: lagtop:dormant_backlog
+        expr: >-
+          max without (severity) (lagtop:group_severity) and last_over_time(lagtop_group_dormant[3m]) == 1
+
+      - alert: KafkaDormantGroups
+        expr: >-
+          count without (group) (lagtop:dormant_backlog)
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        for: 15m
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Dormant consumer groups have unread records ({{ $value }} groups). Start their consumers, or set retired groups
+            aside with --exclude-group
+          command: lagtop -b '{{ $labels.bootstrap }}'
+
+      - alert: KafkaDormantGroupsLostRecords
+        expr: >-
+          count without (group) (max_over_time(lagtop_group_lost_records[10m]) >= 2 and lagtop:dormant_backlog)
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Retention has deleted unread records of dormant consumer groups ({{ $value }} groups)
+          command: lagtop -b '{{ $labels.bootstrap }}'
 
       - alert: KafkaConsumerGroupCrashing
         expr: >-
@@ -171,8 +202,8 @@ groups:
           summary: Members of {{ $labels.group }} keep crashing or polling too slowly
           command: *open
 
-      # Records are lost while the commit is before the log start, and skipped when it leaps. Nobody waits for those of a
-      # dormant group.
+      # Records are lost while the commit is before the log start, and skipped when it leaps. A dormant group never
+      # pages, so its losses are in KafkaDormantGroupsLostRecords.
       - alert: KafkaConsumerGroupLostRecords
         expr: >-
           (

@@ -32,8 +32,11 @@ impl View {
     /// Precomputes the proposed assignment and the advice of every group with a warning or worse, for reports that
     /// print them all.
     pub(crate) fn precompute_plans_and_advice(&self) {
-        let mut troubled: Vec<_> =
-            self.groups.iter().filter(|group| group.judgement.severity <= Severity::Warn).collect();
+        let mut troubled: Vec<_> = self
+            .groups
+            .iter()
+            .filter(|group| group.judgement.severity <= Severity::Warn && !group.is_dormant())
+            .collect();
         map_chunks_in_parallel(&mut troubled, |part| part.iter().for_each(|group| _ = (group.plan(), group.advice())));
     }
 }

@@ -14,6 +14,7 @@ use crate::diagnosis::cause::lag_rise::LagRise;
 use crate::diagnosis::evidence::{Direction, DrainView, LagTotals, Thresholds, TimeLag};
 use crate::diagnosis::forecast::Basis;
 use crate::diagnosis::plan::LazyPlan;
+use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::rebalances::{Change, MemberIdentity, Storm};
 use crate::diagnosis::verdict::{Hidden, Incident, Judgement};
@@ -152,9 +153,14 @@ impl GroupView {
         self.incidents().last().filter(|incident| incident.ended.is_none())
     }
 
-    /// Whether nobody uses the group any more, so that its lag does not matter.
+    /// Whether the group has long been unused, or has a generated id. Such a group never pages.
     pub fn is_dormant(&self) -> bool {
         self.judgement.is_dormant()
+    }
+
+    /// Whether the group is dormant, and someone may miss its unread records. Nobody misses those of a generated id.
+    pub(crate) fn has_dormant_backlog(&self) -> bool {
+        self.is_dormant() && self.judgement.severity <= Severity::Warn
     }
 
     /// The short name of a current or former member.

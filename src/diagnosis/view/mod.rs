@@ -56,7 +56,7 @@ pub(crate) use observed::{ObservedGroup, runs_on_schedule};
 pub use packed::PackedRows;
 pub(crate) use rows::short_name_among;
 pub use rows::{MemberView, PartitionView, Rates};
-pub(crate) use standing::{DoubtfulLag, GroupHealthCounts, LastKnownHealthCounts};
+pub(crate) use standing::{DormantBacklogs, DoubtfulLag, GroupHealthCounts, LastKnownHealthCounts};
 pub use standing::{Tally, TallyPart, VerdictSince};
 
 /// The message that is shown if the brokers list no groups at all.

@@ -93,7 +93,7 @@ pub struct Tally {
     pub at_least: bool,
     /// The write and consume rates of all groups. Both count a record once for each group that reads the record.
     pub rates: Rates,
-    /// The number of dormant groups, which nobody uses any more. The other fields leave these groups out.
+    /// The number of dormant groups, with or without a generated id. The other fields leave these groups out.
     pub dormant: usize,
 }
 
@@ -109,6 +109,7 @@ pub struct TallyPart {
     /// The records of `lag` that may not exist.
     doubtful_lag: u128,
     is_dormant: bool,
+    dormant_backlog: DormantBacklogs,
     /// The group's write and consume rates; `None` unless both are known, so that their sums cover the same groups.
     produce_and_consume_rates: Option<(Rate, Rate)>,
     has_traffic_of_unknown_rate: bool,
@@ -126,8 +127,33 @@ pub(crate) struct GroupHealthCounts {
     pub catching_up: usize,
     /// The number of other groups whose severity is OK or a note. Dormant groups are not counted.
     pub ok: usize,
+    /// The dormant groups that are a warning. `warning` leaves them out, so that they cannot hide live trouble.
+    pub dormant: DormantBacklogs,
     pub idle_members: usize,
     pub groups_in_rebalance_storm: usize,
+}
+
+/// The number of dormant groups with unread records, and the sums of their records.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct DormantBacklogs {
+    pub groups: usize,
+    pub unread: u128,
+    /// The records that retention has deleted beyond their commits.
+    pub lost: u128,
+}
+
+impl DormantBacklogs {
+    pub(crate) fn of(group: &GroupView) -> Self {
+        if group.has_dormant_backlog() {
+            Self { groups: 1, unread: group.totals.lag, lost: group.totals.lost }
+        } else {
+            Self::default()
+        }
+    }
+
+    pub(crate) fn plus(self, other: Self) -> Self {
+        Self { groups: self.groups + other.groups, unread: self.unread + other.unread, lost: self.lost + other.lost }
+    }
 }
 
 /// The number of groups with each severity, where a group with stale data counts with its last known severity.
@@ -169,7 +195,11 @@ impl GroupHealthCounts {
         rank: fn(&TallyPart) -> (Severity, Verdict),
     ) -> Self {
         let mut counts = Self::default();
-        for part in parts.into_iter().filter(|part| !part.is_dormant) {
+        for part in parts {
+            if part.is_dormant {
+                counts.dormant = counts.dormant.plus(part.dormant_backlog);
+                continue;
+            }
             *match rank(part) {
                 (Severity::Critical, _) => &mut counts.critical,
                 (Severity::Warn, _) => &mut counts.warning,
@@ -195,6 +225,7 @@ impl TallyPart {
                 severity_and_verdict: rank,
                 verdict_before_data_went_stale: rank_before_stale,
                 is_dormant: dormant,
+                dormant_backlog: DormantBacklogs::of(group),
                 has_rebalance_storm,
                 ..Self::default()
             };
@@ -210,6 +241,7 @@ impl TallyPart {
             is_lag_lower_bound: at_least,
             doubtful_lag: group.totals.doubtful,
             is_dormant: dormant,
+            dormant_backlog: DormantBacklogs::default(),
             produce_and_consume_rates: rates,
             has_traffic_of_unknown_rate: lacks_rates,
             idle_members: group.idle,

@@ -114,7 +114,10 @@ fn text(clusters: &[Cluster<'_>], terminal: Option<(usize, usize)>) -> String {
         return whole;
     }
     let folded = paragraph(&format!("{fine} groups are OK, empty or dormant. To list them, add | less"), width);
-    format!("{head}{}{folded}{closing}", table(clusters, false).text(width))
+    let dormant: String = read(clusters)
+        .filter_map(|(name, snapshot)| Some(paragraph(&format!("{name}: {}", snapshot.dormant_line()?), width)))
+        .collect();
+    format!("{head}{}{folded}{dormant}{closing}", table(clusters, false).text(width))
 }
 
 fn document(clusters: &[Cluster<'_>]) -> Document {

@@ -8,7 +8,7 @@ use super::document::{self, Document, Item, Part, Title};
 use crate::diagnosis::cause::{Advice, SHARED_CAUSE};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::{Distance, Reason};
-use crate::diagnosis::view::{GroupView, NO_GROUPS, View};
+use crate::diagnosis::view::{DormantBacklogs, GroupView, NO_GROUPS, View};
 use crate::model::figures::plural;
 use crate::output::look::{Look, text};
 use crate::output::table::groups::{GroupRow, Groups};
@@ -17,6 +17,7 @@ use crate::output::table::partitions::{PartitionRow, Partitions};
 use crate::output::table::printed::Printed;
 use crate::output::table::slices::{SliceRow, Slices, topics_of};
 use crate::output::table::sorting::Sort;
+use crate::output::wording::dormant::dormant_backlogs;
 use crate::output::wording::selection::{NO_READERS, may_read_selected_topics};
 use crate::output::wording::shared_cause;
 
@@ -123,6 +124,7 @@ impl<'a> Snapshot<'a> {
                 width,
             ));
         }
+        out.extend(self.dormant_line().map(|line| paragraph(&line, width)));
         for (group, tables) in self.details() {
             if self.groups.len() > 1 {
                 out.extend(["\n", &paragraph(&group.id.safe(), width)]);
@@ -198,9 +200,16 @@ impl<'a> Snapshot<'a> {
 
     /// What would help the groups in trouble. A shared cause stands once, at the top.
     pub(super) fn advice(&self) -> impl Iterator<Item = (&GroupView, &Advice)> {
-        let troubled = self.groups.iter().filter(|group| group.judgement.severity <= Severity::Warn);
+        let troubled =
+            self.groups.iter().filter(|group| group.judgement.severity <= Severity::Warn && !group.is_dormant());
         let all = troubled.flat_map(|group| group.advice().iter().map(move |advice| (&***group, advice)));
         all.filter(|(_, advice)| !advice.is_from_remedy(&SHARED_CAUSE))
+    }
+
+    /// The unread records of all dormant groups, whose rows a terminal may have no room for.
+    pub(super) fn dormant_line(&self) -> Option<String> {
+        let all = self.groups.iter().map(|group| DormantBacklogs::of(group)).reduce(DormantBacklogs::plus)?;
+        (all.groups > 0).then(|| dormant_backlogs(all))
     }
 
     pub(super) fn head_line(&self) -> String {
@@ -223,7 +232,7 @@ pub(super) fn paragraph(words: &str, width: Option<usize>) -> String {
     width.map_or_else(|| words.to_owned(), |width| text::wrap(words, width.saturating_sub(2)).join("\n  ")) + "\n"
 }
 
-/// Whether there is nothing to say about a group.
+/// Whether a group needs no row of its own on a terminal that is too small for all.
 pub(super) fn is_fine(group: &GroupView) -> bool {
     group.is_dormant() || (group.judgement.severity == Severity::Ok && !group.is_falling_behind())
 }

@@ -175,6 +175,10 @@ impl Table for Groups {
 
 /// The worst severity, then the verdict, then the lag. A highlight lifts a group above those that are plainly OK.
 fn by_verdict(group: &GroupView) -> SortKey {
+    if group.has_dormant_backlog() {
+        // Below all live trouble and the highlights, and above the groups that are fine.
+        return SortKey::verdict((Severity::Unknown, Verdict::Ok)).then(group.shown_lag());
+    }
     if group.is_dormant() {
         return SortKey::number(Some(i32::MIN)).then(group.shown_lag());
     }

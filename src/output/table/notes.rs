@@ -190,6 +190,7 @@ fn reason(group: &GroupView) -> Option<String> {
     let finding = match judgement.verdict {
         _ if is_explained => None,
         Verdict::Unknown => judgement.lead(),
+        _ if group.has_dormant_backlog() => judgement.lead(),
         Verdict::Ok if judgement.severity != Severity::Ok && !has_other_note => {
             judgement.reasons.iter().find(|finding| finding.severity == judgement.severity).or(judgement.lead())
         }
@@ -238,7 +239,7 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
 }
 
 fn is_in_trouble(group: &GroupView) -> bool {
-    group.judgement.severity <= Severity::Warn
+    group.judgement.severity <= Severity::Warn && !group.is_dormant()
 }
 
 /// A single offset does not count, because it may be a transaction marker.

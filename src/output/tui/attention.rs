@@ -45,6 +45,7 @@ fn counts(states: &[State]) -> String {
     let warning: usize = current.iter().map(|counts| counts.warning).sum();
     let unknown: usize = current.iter().map(|counts| counts.unknown).sum();
     let catching_up: usize = current.iter().map(|counts| counts.catching_up).sum();
+    let dormant: usize = current.iter().map(|counts| counts.dormant.groups).sum();
     let ok: usize = current.iter().map(|counts| counts.ok).sum();
     let unread = states.len() - current.len();
     let parts = [
@@ -53,6 +54,7 @@ fn counts(states: &[State]) -> String {
         (warning, plural(warning, "warning")),
         (unknown, format!("{unknown} unknown")),
         (catching_up, format!("{catching_up} catching up")),
+        (dormant, format!("{dormant} dormant")),
         (ok, format!("{ok} ok")),
     ];
     let mut words: Vec<String> = parts.into_iter().filter(|(count, _)| *count > 0).map(|(_, words)| words).collect();

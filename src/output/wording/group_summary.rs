@@ -61,7 +61,7 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     let verdict = group.judgement.verdict;
     let step = fresh.then(|| advice::next_step(group, look)).flatten();
     let is_rebalancing = group.rebalances.frequency.storm.is_some() || verdict == Verdict::Rebalancing;
-    let is_quiet = verdict::is_quiet(group) && !is_rebalancing;
+    let is_quiet = (verdict::is_quiet(group) || group.is_dormant()) && !is_rebalancing;
     let mut facts = facts(group, fresh, now, look);
     let why = if fresh && (step.is_some() || !is_quiet) { take_why(group, &mut facts, look) } else { None };
     let why = match why {
@@ -199,6 +199,7 @@ fn first_aid(group: &GroupView, look: &Look) -> Option<String> {
         return Some(awaited.to_string());
     }
     match group.judgement.verdict {
+        _ if group.has_dormant_backlog() => Some(super::dormant::DORMANT_STEP.to_owned()),
         Verdict::CatchingUp => group
             .plan_options()
             .helpful_options_best_first()

@@ -60,7 +60,7 @@ impl ShownVerdict {
 
 /// Whether the lag of a group needs nobody's attention.
 pub(crate) fn is_quiet(group: &GroupView) -> bool {
-    group.is_dormant()
+    (group.is_dormant() && !group.has_dormant_backlog())
         || (matches!(group.judgement.verdict, Verdict::Ok | Verdict::Empty)
             && group.judgement.severity > Severity::Warn
             && !group.is_falling_behind())

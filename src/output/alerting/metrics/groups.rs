@@ -27,7 +27,9 @@ const GAUGES: [GroupGauge; 17] = [
         "The limit in force: --time-lag, or a higher one that was learned.",
         |group| Some(group.view.severity_assessment().time_lag_limit.max_time_lag().as_secs_f64()),
     ),
-    ("lagtop_group_dormant", "Whether nobody uses the group any more.", |group| Some(group.view.is_dormant().into())),
+    ("lagtop_group_dormant", "Whether the group has long been unused, or has a generated id.", |group| {
+        Some(group.view.is_dormant().into())
+    }),
     ("lagtop_group_lag_age_seconds", "Time since the oldest part of the lag was read.", |group| {
         group.lag.age.map(|age| age.as_secs_f64())
     }),

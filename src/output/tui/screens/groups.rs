@@ -4,21 +4,26 @@
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
+use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{GroupHealthCounts, GroupView, NO_GROUPS, TallyPart};
 use crate::model::GroupState;
+use crate::output::look::text;
 use crate::output::look::theme::Role;
 use crate::output::table::Priority;
 use crate::output::table::groups::{GroupRow, Groups, PLAN_COLUMN, listed};
 use crate::output::table::sorting::Sort;
 use crate::output::tui::canvas::{Canvas, Label, Panel};
+use crate::output::tui::keymap::Command;
 use crate::output::tui::layout;
 use crate::output::tui::screens::{group, start, tally};
 use crate::output::tui::state::columns::Table;
 use crate::output::tui::state::filter::Field;
 use crate::output::tui::state::{Focus, Freshness, State};
 use crate::output::tui::widgets::table::Listed;
+use crate::output::wording::dormant::dormant_backlogs;
 use crate::output::wording::figures::plural;
 use crate::output::wording::selection::{NO_READERS, suggestion};
+use crate::output::wording::verdict::ShownVerdict;
 
 /// From this width on, names and the trend give way to the main figures.
 const WITH_MAIN_FIGURES: u16 = 120;
@@ -48,11 +53,25 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         return canvas.paragraph(inner, &nothing(state), Style::new());
     }
     let inner = table.frame(canvas, areas.table, panel, &state.groups);
-    table.draw(canvas, inner);
+    table.draw_with(canvas, inner, |canvas, row, index, _| {
+        let group = table.rows[index].row.group;
+        if state.index.is_folded_row(&group.id) {
+            draw_dormant_groups(canvas, row, state);
+        }
+    });
     super::highlights::draw(canvas, areas.highlights, state);
     if let Some(group) = state.selected_group() {
         group::draw_in(canvas, &layout::below_list(state, areas.below), state, group);
     }
+}
+
+fn draw_dormant_groups(canvas: &mut Canvas<'_>, row: Rect, state: &State) {
+    let warning = ShownVerdict { severity: Severity::Warn, verdict: Verdict::Stopped };
+    let sentence = warning.marked(&dormant_backlogs(state.counts.dormant), canvas.look);
+    let with_key = format!("{sentence}; {} lists them", state.keymap.key(Command::Open));
+    let fitting = if text::width(&with_key) <= usize::from(row.width) { with_key } else { sentence };
+    canvas.clear(row);
+    canvas.paragraph(row, &fitting, canvas.look.style(Role::Warn));
 }
 
 /// `16 groups`, or `3 of at least 16 groups`.
@@ -72,7 +91,9 @@ fn rest(state: &State, table: &Listed<'_, Groups>) -> Option<String> {
     let shown: GroupHealthCounts =
         table.rows.iter().map(|it| TallyPart::of(it.row.group)).collect::<Vec<_>>().iter().collect();
     let shows_all_trouble = (shown.critical, shown.warning, shown.unknown, shown.catching_up)
-        == (counts.critical, counts.warning, counts.unknown, counts.catching_up);
+        == (counts.critical, counts.warning, counts.unknown, counts.catching_up)
+        && (shown.dormant.groups == counts.dormant.groups
+            || table.rows.iter().any(|it| state.index.is_folded_row(&it.row.group.id)));
     let verb = if hidden == 1 { "is" } else { "are" };
     (hidden > 0 && shows_all_trouble && state.is_fresh()).then(|| format!("{hidden} more {verb} ok"))
 }

@@ -21,13 +21,14 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let span = |(words, style): (String, Style)| {
         Span::styled(words + GAP, if is_fresh { style } else { canvas.look.style(Role::Muted) })
     };
+    let dormant_role = if counts.dormant.groups > 0 { Role::Warn } else { Role::Muted };
     let severities = [
         (counts.critical, format!("{} critical", counts.critical), Role::Critical),
         (counts.warning, plural(counts.warning, "warning"), Role::Warn),
         (counts.unknown, format!("{} unknown", counts.unknown), Role::Unknown),
         (counts.catching_up, format!("{} catching up", counts.catching_up), Role::Text),
         (counts.ok, format!("{} ok", counts.ok), Role::Ok),
-        (state.tally.dormant, format!("{} dormant", state.tally.dormant), Role::Muted),
+        (state.tally.dormant, format!("{} dormant", state.tally.dormant), dormant_role),
     ];
     let was = (!is_fresh && counts != GroupHealthCounts::default())
         .then(|| Span::styled("was: ", canvas.look.style(Role::Muted)));

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::diagnosis::view::{GroupView, View};
 use crate::model::{OrderBy, Problem};
 use crate::output::table::slices::SliceRow;
+use crate::output::tui::state::filter::Filter;
 use crate::output::tui::state::list::List;
 use crate::output::tui::state::{Screen, State, event_rows};
 use crate::output::wording::selection::may_read_selected_topics;
@@ -57,6 +58,9 @@ impl State {
         if let Some(id) = self.start_at.take_if(|id| self.view.progress.all_seen || self.view.group(id).is_some())
             && self.view.group(&id).is_some()
         {
+            if self.view.group(&id).is_some_and(|group| group.has_dormant_backlog()) {
+                self.list_dormant_groups();
+            }
             self.groups.select_key(&id);
         }
         let hold_members = holds(self.members.holds(now));
@@ -95,6 +99,12 @@ impl State {
             _ => {}
         }
         self.held = hold_groups || hold_members || hold_partitions || hold_slices;
+    }
+
+    /// Unfolds the dormant groups with a filter for them, which Esc clears.
+    pub(in crate::output::tui) fn list_dormant_groups(&mut self) {
+        self.groups.filter = Filter::new("dormant");
+        self.arrange(false);
     }
 
     /// Shows the members and partitions of the newly selected group.

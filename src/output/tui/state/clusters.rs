@@ -80,7 +80,7 @@ impl State {
         match self.current_counts() {
             None => Condition::Unread,
             Some(counts) if counts.critical > 0 => Condition::Critical,
-            Some(counts) if counts.warning > 0 || self.banner().is_some() => Condition::Warning,
+            Some(counts) if counts.warning + counts.dormant.groups > 0 || self.banner().is_some() => Condition::Warning,
             Some(counts) if counts.unknown > 0 || counts.ok + counts.catching_up == 0 || self.lacks_groups() => {
                 Condition::PartlyUnknown
             }
@@ -91,9 +91,9 @@ impl State {
     /// The worst of the groups that are in trouble or unknown.
     pub(in crate::output::tui) fn worst_group(&self) -> Option<&GroupView> {
         let doubtful = |it: &&Arc<GroupView>| {
-            !it.is_dormant() && (it.judgement.severity <= Severity::Warn || it.judgement.severity == Severity::Unknown)
+            it.judgement.severity <= Severity::Warn || it.judgement.severity == Severity::Unknown
         };
-        let rank = |it: &&Arc<GroupView>| (it.judgement.rank(), Reverse(it.shown_lag()));
+        let rank = |it: &&Arc<GroupView>| (it.is_dormant(), it.judgement.rank(), Reverse(it.shown_lag()));
         self.view.groups.iter().filter(doubtful).min_by_key(rank).map(|group| &**group.unpacked())
     }
 }

@@ -61,6 +61,8 @@ pub(crate) struct GroupIndex {
     stale: bool,
     /// Groups were replaced since the last view.
     unsorted: bool,
+    /// The group whose row stands for all dormant groups with unread records, if they are folded.
+    folded_into: Option<Name>,
 }
 
 impl GroupIndex {
@@ -158,7 +160,8 @@ impl GroupIndex {
         self.stale = true;
     }
 
-    /// The rows that the filter shows, sorted.
+    /// The rows that the filter shows, sorted. Unless the user searches, the dormant groups with unread records share the
+    /// row of the first.
     pub(crate) fn rows(
         &mut self,
         groups: &[Arc<GroupView>],
@@ -173,7 +176,20 @@ impl GroupIndex {
                 && (!filter.only_marked || marked.contains(&group.id));
             accepted.then(|| (group.id.clone(), place))
         };
-        self.order.iter().filter_map(|place| shown(*place)).collect()
+        let mut rows: Vec<(Name, usize)> = self.order.iter().filter_map(|place| shown(*place)).collect();
+        let is_dormant = |(_, place): &(Name, usize)| groups[*place].has_dormant_backlog();
+        let may_fold = filter.text().is_empty() && !filter.only_marked;
+        let mut dormant = rows.iter().filter(|row| may_fold && is_dormant(row));
+        self.folded_into = dormant.next().zip(dormant.next()).map(|((first, _), _)| first.clone());
+        if let Some(first) = &self.folded_into {
+            rows.retain(|row| row.0 == *first || !is_dormant(row));
+        }
+        rows
+    }
+
+    /// Whether this group's row stands for all dormant groups with unread records.
+    pub(crate) fn is_folded_row(&self, id: &Name) -> bool {
+        self.folded_into.as_ref() == Some(id)
     }
 
     /// Whether the rows may have changed since they were last asked for.

@@ -9,6 +9,7 @@ mod clusters;
 mod columns;
 mod coordinator_log;
 mod deadlines;
+mod dormant;
 mod filter;
 pub(crate) mod fixtures;
 mod glance;
