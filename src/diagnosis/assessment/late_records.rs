@@ -133,8 +133,6 @@ impl LateRecords {
                     has_failed_recovery: incidents.phase.failure().is_some(),
                     is_steady,
                     is_recovery_confirmed: is_confirmed,
-                    do_all_partitions_gain: late()
-                        .all(|partition| partition.recovery.is_some_and(|share| share.drains_in.is_some())),
                     drains_in_time: may_still_drain && late().all(drains_in_time),
                 });
             }

@@ -21,9 +21,9 @@ fn a_cured_group_catches_up_within_a_minute_and_only_improves() {
         let severities = moments(&name, "07:56:47", END);
         assert!(severities.is_sorted_by_key(|(_, group)| group.judgement.severity.min(Severity::Note)), "{cured}");
         // After a stop of five minutes, a group is further behind than five minutes earlier until it has drained for a
-        // while. The fourth guarantee keeps its page for that time.
+        // while. The fourth guarantee keeps its page until its recent peak is lower, too.
         let had_stopped = !cured.starts_with("skew") && !cured.starts_with("slowdb");
-        at(&name, if had_stopped { "07:59:07" } else { "07:57:47" }, |group| !is_critical(group));
+        at(&name, if had_stopped { "07:59:17" } else { "07:57:47" }, |group| !is_critical(group));
     }
 }
 

@@ -42,9 +42,6 @@ pub(crate) struct PagePoll {
     pub is_steady: bool,
     /// Whether the members' recoveries have held for long enough to count.
     pub is_recovery_confirmed: bool,
-    /// Whether each late partition is seen to gain. A member's forecast may rest on a cheap one, while a costly one
-    /// falls further behind.
-    pub do_all_partitions_gain: bool,
     /// Whether every late partition is expected to be on time within `--drain-within`.
     pub drains_in_time: bool,
 }
@@ -59,9 +56,8 @@ impl Page {
             return Self::None;
         }
         let is_soon_enough = poll.drains_in_time || !poll.must_be_on_time;
-        let is_proven = poll.is_recovery_confirmed && (poll.do_all_partitions_gain || !poll.must_be_on_time);
         match self {
-            Self::Open if is_proven && is_soon_enough => Self::Suspended { forecast_at: poll.now },
+            Self::Open if poll.is_recovery_confirmed && is_soon_enough => Self::Suspended { forecast_at: poll.now },
             Self::Suspended { .. } if is_soon_enough => Self::Suspended { forecast_at: poll.now },
             Self::Suspended { forecast_at } if poll.now.since(forecast_at) > MAX_TIME_WITHOUT_FORECAST => Self::Open,
             _ => self,
@@ -76,7 +72,7 @@ mod tests {
     const SUSPENDED: Page = Page::Suspended { forecast_at: At(0) };
 
     fn service() -> PagePoll {
-        PagePoll { must_be_on_time: true, do_all_partitions_gain: true, ..PagePoll::default() }
+        PagePoll { must_be_on_time: true, ..PagePoll::default() }
     }
 
     #[test]
@@ -97,8 +93,6 @@ mod tests {
     fn a_forecast_suspends_no_page_before_the_recovery_is_confirmed_or_below_the_floor() {
         let quick = PagePoll { drains_in_time: true, ..service() };
         assert_eq!(Page::Open.next(&quick), Page::Open);
-        let partial = PagePoll { is_recovery_confirmed: true, do_all_partitions_gain: false, ..quick };
-        assert_eq!(Page::Open.next(&partial), Page::Open);
         assert_eq!(
             SUSPENDED.next(&PagePoll { is_recovery_confirmed: true, is_below_floor: true, ..quick }),
             Page::Open
