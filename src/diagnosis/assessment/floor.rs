@@ -37,10 +37,11 @@ impl Backlog {
         Self { age: self.age.max(other.age), records: self.records.max(other.records) }
     }
 
-    /// Whether the age is lower by more than `margin`, or the records are fewer by more than arrive in that time.
+    /// Whether the age is lower by more than `margin`, or the records are fewer by more than arrive in that time. A young
+    /// backlog may be a burst, which says little about the input, so it counts as the input of [`FLOOR_AGE`].
     fn is_clearly_lower_than(self, earlier: Self, margin: Duration) -> bool {
-        let Some(lower_age) = earlier.age.checked_sub(margin).filter(|age| !age.is_zero()) else { return false };
-        self.age < lower_age || (self.records as f64) < earlier.records as f64 * lower_age.div_duration_f64(earlier.age)
+        let share = margin.div_duration_f64(earlier.age.max(FLOOR_AGE));
+        self.age + margin < earlier.age || (self.records as f64) < earlier.records as f64 * (1.0 - share)
     }
 
     fn is_clearly_worse_than(self, earlier: Self, margin: Duration) -> bool {
