@@ -25,8 +25,10 @@ pub(super) fn add_possible_skips(judgement: &mut Judgement, group: &ObservedGrou
     let reason = Position::maybe_skipped(records, newest.kind.cause(), now.since(newest.at));
     // Most clients start a partition without a commit at its end unless they are told otherwise, so that skip is likely.
     let is_likely = newest.kind.skip_reason() == Some(SkipReason::MissingCommit);
-    if is_likely && judgement.verdict == Verdict::Ok {
-        let finding = Finding::new(Severity::Warn, Verdict::Lagging, reason);
+    // A group that works through a backlog has not started at the end. A stop proves nothing, so the warning outlasts it.
+    if is_likely && judgement.severity > Severity::Warn && matches!(judgement.verdict, Verdict::Ok | Verdict::Stopped) {
+        let verdict = if judgement.verdict == Verdict::Ok { Verdict::Lagging } else { judgement.verdict };
+        let finding = Finding::new(Severity::Warn, verdict, reason);
         (judgement.severity, judgement.verdict) = (finding.severity, finding.verdict);
         judgement.reasons.insert(0, Finding { partition: Some(worst), count: possible.len(), ..finding });
     } else {
