@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 
 use super::story::Moment;
 use crate::diagnosis::cause::remedies::checking::AWAIT_EFFECT;
-use crate::diagnosis::cause::remedies::waiting::PARTITION_HANDOVER;
+use crate::diagnosis::cause::remedies::waiting::{BACKLOG_DRAINING, PARTITION_HANDOVER};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::view::GroupView;
 use crate::model::{At, OrderBy};
@@ -90,9 +90,11 @@ impl Trouble {
         let frequency = |moment: &Moment| {
             let same = || speakers.iter().filter(|(other, _)| remedy(other) == remedy(moment));
             let same_size = same().filter(|(other, _)| other.group.members.len() == moment.group.members.len());
-            // A moment at which lagtop only waits for a change to settle explains nothing, however many there are.
+            // A moment at which lagtop only waits, for a change to settle or for a drain, explains nothing, however
+            // many there are.
             (
                 ![Some(AWAIT_EFFECT.name), Some(PARTITION_HANDOVER.name)].contains(&remedy(moment)),
+                remedy(moment) != Some(BACKLOG_DRAINING.name),
                 same().map(|(_, moments)| moments).sum::<usize>(),
                 same_size.map(|(_, moments)| moments).sum::<usize>(),
             )
