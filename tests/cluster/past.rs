@@ -148,7 +148,7 @@ fn a_first_snapshot_knows_the_last_hour() {
     let without = snapshot(&kafka.bootstrap(), &["-g", "p.slow", "--history", "off"]);
     let slow = group(&without, "p.slow");
     // One sample shows neither that a consumer without a membership goes on, nor that records arrive.
-    assert_eq!((&slow["severity"], &slow["history"]["since"]), (&json!("note"), &Value::Null), "{slow:#}");
+    assert_eq!((&slow["severity"], &slow["history"]["since"]), (&json!("unknown"), &Value::Null), "{slow:#}");
 }
 
 /// lagtop asks for the past of 250 partitions. Each group gets its share of them.
