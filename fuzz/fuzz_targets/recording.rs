@@ -16,6 +16,7 @@ mod input {
 }
 #[path = "../../src/support"]
 mod support {
+    pub mod output_file;
     pub mod set_aside;
 }
 
