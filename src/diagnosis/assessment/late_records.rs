@@ -8,7 +8,9 @@ use super::floor::{BacklogHistory, FLOOR_AGE, FloorFinding};
 use super::judged::{JudgedGroup, JudgedRow};
 use super::lateness::Lateness;
 use crate::diagnosis::evidence::recovery::RecoveryPoll;
-use crate::diagnosis::evidence::{AgeTrend, CatchUpForecast, GroupEvidence, PartitionEvidence, PartitionLag, TimeLag};
+use crate::diagnosis::evidence::{
+    AgeTrend, CatchUpForecast, GroupEvidence, PartitionEvidence, PartitionLag, TimeLag, is_retry_topic,
+};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::NEGLIGIBLE_LAG;
 use crate::diagnosis::verdict::incident::{Incidents, Page, PagePoll};
@@ -34,6 +36,9 @@ fn has_work(group: &ObservedGroup, row: JudgedRow<'_>, evidence: &PartitionEvide
 pub(super) struct LateRecords {
     /// Their indexes, in ascending order.
     partitions: Vec<usize>,
+    /// The age of the oldest late record that is not meant to wait. `None` if only retry topics are late, or if the
+    /// group was never seen on time.
+    due_age: Option<TimeLag>,
     /// The age of the oldest record that the group has to read, whether or not it is late.
     age: TimeLag,
     /// The number of records that the group has to read.
@@ -44,13 +49,13 @@ pub(super) struct LateRecords {
 
 impl LateRecords {
     pub(super) fn of(group: &JudgedGroup<'_>, evidence: &GroupEvidence, page: Page, now: At) -> Self {
-        let was_seen_on_time = evidence.was_seen_on_time;
+        let is_due = |topic| evidence.was_seen_on_time && !is_retry_topic(topic);
         let is_unread = |row: &PartitionView| {
             !row.denied
                 && matches!(row.lag, PartitionLag::Unknown | PartitionLag::Stale { .. } | PartitionLag::NoLeader)
         };
         let is_complete = group.progress_read && !group.partitions.iter().any(is_unread);
-        let mut late = Self { partitions: Vec::new(), age: TimeLag::None, records: 0, is_complete };
+        let mut late = Self { partitions: Vec::new(), due_age: None, age: TimeLag::None, records: 0, is_complete };
         for (index, (row, evidence)) in group.rows().zip(&evidence.partitions).enumerate() {
             if !has_work(group, row, evidence) {
                 continue;
@@ -58,8 +63,8 @@ impl LateRecords {
             late.age = TimeLag::longest([late.age, evidence.time_lag]);
             late.records = late.records.saturating_add(row.lag.records().unwrap_or(0));
             // A fault that returns at each peak is still a fault. Jobs and rhythms keep their limits.
-            let has_outgrown_usual_backlog = was_seen_on_time
-                && evidence.time_lag_limit.is_usual_backlog()
+            let has_outgrown_usual_backlog = evidence.time_lag_limit.is_usual_backlog()
+                && is_due(&row.view.topic)
                 && (page != Page::None || evidence.time_lag.at_least() > Some(FLOOR_AGE));
             let limit = if has_outgrown_usual_backlog {
                 group.thresholds.time_lag
@@ -74,6 +79,9 @@ impl LateRecords {
             };
             if Lateness::of(row, evidence, limit, group.thresholds.lag).is_late() && !is_excused() {
                 late.partitions.push(index);
+                if is_due(&row.view.topic) {
+                    late.due_age = Some(TimeLag::longest(late.due_age.into_iter().chain([evidence.time_lag])));
+                }
             }
         }
         late
@@ -97,7 +105,7 @@ impl LateRecords {
         let late = || self.partitions.iter().map(|index| &evidence.partitions[*index]);
         let is_late = !self.partitions.is_empty();
         let has_own_limit = late().any(|partition| partition.time_lag_limit.is_group_specific());
-        let must_be_on_time = evidence.was_seen_on_time || has_own_limit;
+        let must_be_on_time = self.due_age.is_some() || has_own_limit;
         let mut floor = None;
         // A partial sum would look like progress, so the page stays as it is.
         if self.is_complete {
@@ -122,7 +130,9 @@ impl LateRecords {
                 history.observe(self.age, self.records, now);
                 let oldest = late().map(|partition| partition.time_lag).max_by_key(|age| age.at_least());
                 // Under its own limit, a group that gets no better is critical anyway, and one that drains in time is not.
-                let must_improve = evidence.was_seen_on_time && !has_own_limit;
+                // A retry topic never gets better, so its age must not page for a brief delay in another topic.
+                let is_old = |age: TimeLag| age.at_least() >= oldest.and_then(TimeLag::at_least).min(Some(FLOOR_AGE));
+                let must_improve = !has_own_limit && self.due_age.is_some_and(is_old);
                 floor = oldest.and_then(|age| history.judge(age, must_improve, incidents.page, now));
             }
             if is_late {

@@ -9,6 +9,7 @@
 //! | `learned` | the waits and commit pauses that are usual for a group, and their stored form |
 //! | `ledger` | the ranges of offsets that a group has passed without reading them |
 //! | `limits` | the thresholds and other settings that the user gives groups |
+//! | `retry_topic` | the topics whose records are meant to wait |
 //! | `lag` | the state and the lag in records of a partition, and totals |
 //! | `time_lag` | the lag in time |
 //! | `rate` | records per second, with the window of the measurement |
@@ -38,6 +39,7 @@ pub(crate) mod logs;
 pub(crate) mod progress;
 mod rate;
 pub(crate) mod recovery;
+mod retry_topic;
 mod samples;
 mod time_lag;
 pub(crate) mod tracker;
@@ -49,6 +51,7 @@ pub use limits::reset::Reset;
 pub use limits::thresholds::{Rule, Rules, Thresholds};
 pub use logs::history::LogHistory;
 pub use rate::Rate;
+pub(crate) use retry_topic::is_retry_topic;
 pub use samples::Samples;
 pub use time_lag::TimeLag;
 pub use tracker::{

@@ -1,6 +1,7 @@
 //! The groups whose commits are late although nothing is wrong.
 
 use crate::diagnosis::cause::Case;
+use crate::diagnosis::evidence::is_retry_topic;
 use crate::diagnosis::verdict::rules;
 
 #[derive(Debug, Clone, Copy)]
@@ -16,7 +17,7 @@ impl Case<'_> {
     pub(in crate::diagnosis::cause) fn expected_delay(&self) -> Option<ExpectedDelay> {
         let reasons = &self.judgement.reasons;
         let worst = reasons.iter().find_map(|finding| self.partitions.get(finding.partition?));
-        if self.program.runs_user_code && worst.is_some_and(|partition| is_retry_topic(partition.topic.raw())) {
+        if self.program.runs_user_code && worst.is_some_and(|partition| is_retry_topic(&partition.topic)) {
             return Some(ExpectedDelay::RetryTopic);
         }
         let is_standalone = reasons.iter().any(|finding| *finding.reason.rule_definition() == rules::STANDALONE);
@@ -24,10 +25,4 @@ impl Case<'_> {
         (is_standalone && worst.is_none_or(|partition| partition.commit.is_some()))
             .then_some(ExpectedDelay::CommitsTrail)
     }
-}
-
-/// Spring names them `orders-retry` or `orders-retry-2000`, and other applications have followed it.
-fn is_retry_topic(topic: &str) -> bool {
-    let numbered = topic.rsplit_once('-').filter(|(_, number)| number.parse::<u64>().is_ok());
-    numbered.map_or(topic, |(name, _)| name).ends_with("-retry")
 }

@@ -36,8 +36,8 @@ pub(crate) struct LearnedBehavior {
     /// Whether a member has ever committed the log end offset. That rules out the off-by-one bug of committing the last
     /// processed offset instead of the next one.
     pub has_ever_committed_log_end: bool,
-    /// Whether the group has ever committed a record in time while none was late. A backfill and the reader of a retry
-    /// topic never do.
+    /// Whether the group has ever committed a record in time while none was late, except in retry topics. A backfill
+    /// and a group that delays all its records never do.
     pub was_seen_on_time: bool,
     /// The group's state as the previous lagtop process saved it, including the incident that was open then.
     pub state_before_restart: Option<Box<SavedGroup>>,

@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::consumer::{ConsumerKind, ConsumerState};
 use super::track::PartitionReading;
 use super::{PartitionEvidence, PollContext};
+use crate::diagnosis::evidence::is_retry_topic;
 use crate::diagnosis::evidence::learned::{LearnedBehavior, RaisedLimit, Wait, WaitKind};
 
 /// The partition's ongoing period of high time lag, which may have begun before lagtop restarted.
@@ -65,9 +66,11 @@ pub(super) fn update_waits(
     }
 }
 
-/// Whether the group has caught up in all partitions whose records have been late.
+/// Whether the group has caught up in all partitions whose records have been late, and are not meant to wait.
 pub(super) fn is_none_open(readings: &[PartitionReading<'_>]) -> bool {
-    readings.iter().all(|reading| reading.track.lagging_or_unassigned_state.open_wait.is_none())
+    readings.iter().all(|reading| {
+        reading.track.lagging_or_unassigned_state.open_wait.is_none() || is_retry_topic(reading.poll.topic)
+    })
 }
 
 /// Updates how long the whole group has run on time. The uptime distinguishes an outage of a service from the gap

@@ -34,8 +34,7 @@ impl Observer {
         Self { monitor, ..Self::default() }
     }
 
-    /// Polls once, and returns the group.
-    pub(crate) fn poll(&mut self, simulation: &Simulation, reads_log: bool) -> Arc<GroupView> {
+    fn begin_poll(&mut self, simulation: &Simulation, reads_log: bool) {
         let at = At(simulation.now_ms);
         if self.polls == 0 {
             // Advice has commands only if it knows an address.
@@ -49,6 +48,12 @@ impl Observer {
             }
         }
         self.polls += 1;
+    }
+
+    /// Polls once, and returns the group.
+    pub(crate) fn poll(&mut self, simulation: &Simulation, reads_log: bool) -> Arc<GroupView> {
+        self.begin_poll(simulation, reads_log);
+        let at = At(simulation.now_ms);
         let mut body = simulation.snapshot(reads_log, self.polls);
         let group = body.groups[&Name::new("g")].clone();
         body.groups.extend((0..self.copies).map(|copy| (Name::new(format!("g{copy}")), group.clone())));
@@ -88,6 +93,35 @@ impl Simulation {
         let polls = polls.collect();
         self.observer = observer;
         polls
+    }
+
+    /// Like [`Self::watch`], for a group whose `other` members read a second topic with this name.
+    pub(crate) fn watch_beside(&mut self, other: &mut Self, topic: &str, seconds: i64) -> Vec<Arc<GroupView>> {
+        let (simulated, topic) = (Name::new("t"), Name::new(topic));
+        let poll_seconds = self.poll_seconds;
+        let poll = |_| {
+            self.run(self.poll_seconds);
+            other.run(self.poll_seconds);
+            let mut observer = std::mem::take(&mut self.observer);
+            observer.begin_poll(self, self.reads_log);
+            self.observer = observer;
+            let [mut body, added] = [&*self, &*other].map(|it| it.snapshot(self.reads_log, self.observer.polls));
+            body.topics.insert(topic.clone(), added.topics[&simulated].clone());
+            body.offsets.insert(topic.clone(), added.offsets[&simulated].clone());
+            let (group, added) = (body.groups.values_mut().next().unwrap(), added.groups.into_values().next().unwrap());
+            let commits = added.commits.unwrap().topics[&simulated].clone();
+            group.commits.as_mut().unwrap().topics.insert(topic.clone(), commits);
+            let members = added.description.unwrap().members.into_iter().map(|member| Member {
+                id: Name::new(format!("other-{}", member.id)),
+                subscription: Some([topic.clone()].into_iter().collect()),
+                assignment: member.assignment.map(|own| [(topic.clone(), own[&simulated].clone())].into()),
+                ..member
+            });
+            group.description.as_mut().unwrap().members.extend(members);
+            self.observer.monitor.fold(Frame::Full(Stamped { at: At(self.now_ms), body }));
+            self.observer.monitor.view().groups.remove(0)
+        };
+        (0..seconds / poll_seconds).map(poll).collect()
     }
 
     /// What the collector finds out about the time before its first poll.
