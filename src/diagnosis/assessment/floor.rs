@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use crate::diagnosis::evidence::TimeLag;
+use crate::diagnosis::evidence::learned::saved::{SavedBacklogHistory, Seconds};
 use crate::diagnosis::verdict::incident::Page;
 use crate::model::At;
 
@@ -21,6 +22,8 @@ const RECENT_PEAK_TIME: Duration = Duration::from_secs(20);
 const CLEAR_AGE_CHANGE: Duration = Duration::from_secs(10);
 /// The polls of this time share a sample.
 const SAMPLE_PERIOD: Duration = Duration::from_secs(20);
+/// The state file has little room, so the samples of this time share a peak there.
+const SAVED_PERIOD: Duration = Duration::from_secs(60);
 /// A group whose records are at most this old needs no samples: it counts as having no backlog. A burst must have a
 /// sample within [`PEAK_RADIUS`], or its drain would later seem to be a rise from nothing.
 const MAX_UNSAMPLED_AGE: Duration = PEAK_RADIUS.saturating_sub(SAMPLE_PERIOD);
@@ -106,6 +109,33 @@ impl BacklogHistory {
         let age = if last.age.is_zero() { last.age } else { last.age + now.since(at) };
         let age = TimeLag::Known { time: age, error: Duration::ZERO };
         self.observe(age, last.records.saturating_add(new_records), now);
+    }
+
+    /// The history as the state file stores it, for a group that was last read at `seen`.
+    pub(crate) fn to_saved(&self, seen: At) -> Option<SavedBacklogHistory> {
+        let watch = self.watch.filter(|_| !self.samples.is_empty())?;
+        let minute = |(at, _): &(At, Backlog)| seen.since(*at).as_secs() / SAVED_PERIOD.as_secs();
+        let samples: Vec<_> = self.samples.iter().copied().collect();
+        let peaks = samples.chunk_by(|a, b| minute(a) == minute(b)).map(|samples| {
+            let peak = samples.iter().map(|(_, backlog)| *backlog).fold(Backlog::default(), Backlog::peak);
+            (seen.since(samples[samples.len() / 2].0).into(), peak.age.into(), peak.records)
+        });
+        Some(SavedBacklogHistory { watched: seen.since(watch.since).into(), peaks: peaks.collect() })
+    }
+
+    /// Continues the history of an earlier process. After a long restart, it begins anew as after any other gap.
+    pub(crate) fn from_saved(saved: &SavedBacklogHistory, seen: At) -> Self {
+        let sample = |&(ago, age, records): &(Seconds, Seconds, u64)| {
+            (seen.minus(ago.into()), Backlog { age: age.into(), records })
+        };
+        let samples: VecDeque<_> = saved.peaks.iter().map(sample).collect();
+        let oldest_written_at = samples.iter().map(|(at, backlog)| at.minus(backlog.age)).min();
+        let watch = samples.back().zip(oldest_written_at).map(|((_, last), oldest_written_at)| UnbrokenWatch {
+            since: seen.minus(saved.watched.into()),
+            last_poll: (seen, *last),
+            oldest_written_at,
+        });
+        Self { watch, samples }
     }
 
     fn add_sample(&mut self, backlog: Backlog, now: At) {
@@ -200,6 +230,20 @@ mod tests {
     #[test]
     fn a_group_that_reads_19_of_20_records_is_critical_after_ten_minutes() {
         assert_eq!(critical_minutes(|second| 1200 + second / 20), (10..60).collect::<Vec<_>>());
+    }
+
+    #[test]
+    fn a_saved_history_decides_at_once_unless_the_restart_took_long() {
+        let age = TimeLag::Known { time: Duration::from_secs(1200), error: Duration::ZERO };
+        let mut history = BacklogHistory::default();
+        (0..=900).step_by(5).for_each(|second| history.observe(age, 5000, At(1000 * second)));
+        let saved = history.to_saved(At(900_000)).unwrap();
+        let after_restart_of = |seconds: i64| {
+            let mut history = BacklogHistory::from_saved(&saved, At(-1000 * seconds));
+            history.observe(age, 5000, At(0));
+            history.judge(age, true, Page::Open, At(0))
+        };
+        assert_eq!([30, 180].map(after_restart_of), [Some(FloorFinding::NoBetter), None]);
     }
 
     #[test]

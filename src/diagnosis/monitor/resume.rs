@@ -12,6 +12,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::Monitor;
+use crate::diagnosis::assessment::BacklogHistory;
 use crate::diagnosis::evidence::TimeLag;
 use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedPartition};
 use crate::diagnosis::pipeline::memory::GroupMemory;
@@ -212,6 +213,9 @@ impl Monitor {
             if let Some(incidents) = Incidents::restore_from_saved(&saved, started) {
                 memory.incidents = incidents;
             }
+            if let Some(history) = &saved.recent_backlog {
+                memory.backlog_history = BacklogHistory::from_saved(history, started.when(saved.seen));
+            }
             memory.last_produce_activity = saved.last_input;
             memory.vanished_backlogs.list.clone_from(&saved.vanished_backlogs);
             memory.topics_without_consumer.clone_from(&saved.lost_listeners);
@@ -314,6 +318,7 @@ impl Monitor {
         saved.lost_listeners =
             memory.topics_without_consumer.iter().take(MAX_SAVED_PARTITIONS_PER_GROUP).cloned().collect();
         (saved.incident, saved.partitions) = (incidents.open_incident_to_save(started), partitions);
+        saved.recent_backlog = saved.incident.and_then(|_| memory.backlog_history.to_saved(seen));
         Some(saved)
     }
 }

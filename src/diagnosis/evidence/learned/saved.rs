@@ -78,6 +78,17 @@ pub(crate) struct SavedGroup {
     pub vanished: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub vanished_backlogs: Vec<VanishedBacklog>,
+    /// The backlog of the last ten minutes, without which a new process could not tell that the group gets no better.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recent_backlog: Option<SavedBacklogHistory>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct SavedBacklogHistory {
+    /// For how long before `seen` lagtop had known the backlog without a gap.
+    pub watched: Seconds,
+    /// The peak of each minute, oldest first: how long before `seen` it was, the highest age, and the most records.
+    pub peaks: Vec<(Seconds, Seconds, u64)>,
 }
 
 /// The unread records of a critical group in a topic in which the group has no commits any more.
@@ -92,7 +103,7 @@ pub(crate) struct VanishedBacklog {
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct Seconds(u32);
+pub(crate) struct Seconds(u32);
 
 /// A hash that is stored instead of a member id, which is long and may name a host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -251,6 +262,8 @@ impl SavedGroup {
     /// Drops the partitions of topics that are not kept. The incident is dropped too if no troubled partition remains.
     pub(crate) fn retain_topics(&mut self, is_kept: impl Fn(&Name) -> bool) {
         let had_trouble = self.has_troubled_partition();
+        // The recent backlog is a sum over all topics.
+        self.recent_backlog.take_if(|_| self.partitions.iter().any(|partition| !is_kept(&partition.topic)));
         self.partitions.retain(|partition| is_kept(&partition.topic));
         self.lost_listeners.retain(&is_kept);
         self.vanished_backlogs.retain(|backlog| is_kept(&backlog.topic));
@@ -273,6 +286,7 @@ impl SavedGroup {
                 .min_by_key(|incident| (incident.latest.0, incident.began));
             (self.seen, self.vanished) = (self.seen.max(other.seen), false);
             self.open_wait = self.open_wait.or(other.open_wait);
+            self.recent_backlog = None;
         }
         self.alive = self.alive.max(other.alive);
         self.was_on_time |= other.was_on_time;
@@ -306,6 +320,9 @@ impl SavedGroup {
         }
         if self.partitions.len() > 1 {
             return self.partitions.pop().is_some();
+        }
+        if self.recent_backlog.take().is_some() {
+            return true;
         }
         if !self.rests.is_empty() {
             self.rests.remove(0);

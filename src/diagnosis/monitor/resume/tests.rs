@@ -3,7 +3,9 @@
 use fastrand::Rng;
 
 use super::*;
+use crate::diagnosis::assessment::{PageReason, SeverityReason};
 use crate::diagnosis::rank::Verdict;
+use crate::diagnosis::view::GroupView;
 use crate::model::Snapshot;
 use crate::model::frame::{Frame, Stamped};
 use crate::offline_tests::simulator::workload::{Episode, Fault, Workload};
@@ -23,6 +25,13 @@ fn alert_level(severity: Severity) -> Severity {
     severity.min(Severity::Note)
 }
 
+/// Whether the group has left the floor, which keeps its page for some seconds more so that it does not flap. A new process
+/// may lack the exact ages of those seconds.
+fn is_held_by_earlier_peak(group: &GroupView) -> bool {
+    matches!(group.severity_assessment().severity_reason, SeverityReason::Page(PageReason::Floor(_)))
+        && group.time_lag.is_at_most(Duration::from_secs(300))
+}
+
 /// Restarts lagtop after every `stride` polls, and compares each new process with the old one a minute later.
 #[derive(Default)]
 struct Restarts {
@@ -32,23 +41,24 @@ struct Restarts {
     polls: usize,
     /// The severities without and with the restart.
     results: Vec<(Severity, Severity)>,
-    /// The polls at which a new process eased trouble that the old one has had ever since the restart, with the new
-    /// verdict.
-    eased: Vec<(Verdict, String)>,
+    /// The polls at which a new process eased trouble that the old one has had ever since the restart.
+    eased: Vec<String>,
 }
 
 impl Restarts {
     fn poll(&mut self, simulation: &Simulation, stride: usize) {
-        let expected = self.whole.poll(simulation, simulation.reads_log).judgement.severity;
+        let whole = self.whole.poll(simulation, simulation.reads_log);
+        let expected = whole.judgement.severity;
         self.pending.retain_mut(|(due, lasting, observer)| {
             let judgement = &observer.poll(simulation, simulation.reads_log).judgement;
             let severity = judgement.severity;
             *lasting = expected.max(*lasting);
-            if alert_level(severity) > alert_level(*lasting) {
-                let words = format!("{}: {lasting:?} became {:?}", simulation.setup(), judgement.lead());
-                self.eased.push((judgement.verdict, words));
+            if !is_held_by_earlier_peak(&whole) {
+                if alert_level(severity) > alert_level(*lasting) {
+                    self.eased.push(format!("{}: {lasting:?} became {:?}", simulation.setup(), judgement.lead()));
+                }
+                self.results.extend((simulation.seconds() >= *due).then_some((expected, severity)));
             }
-            self.results.extend((simulation.seconds() >= *due).then_some((expected, severity)));
             simulation.seconds() < *due
         });
         self.polls += 1;
@@ -90,10 +100,8 @@ fn a_restart_loses_no_page_and_seldom_changes_the_severity() {
     let same = all.count(|expected, severity| alert_level(expected) == alert_level(severity));
     let figures = format!("{same} of {} are the same; {lost} of {critical} critical ones look fine", all.results.len());
     println!("{figures}");
-    // The floor's ten minutes are not saved, so it cannot hold the new process's page through a confirmed recovery.
-    let do_all_recover = all.eased.iter().all(|(verdict, _)| *verdict == Verdict::CatchingUp);
-    assert!(do_all_recover && 100 * all.eased.len() <= critical, "{:#?}", all.eased);
-    assert!(critical > 50 && lost <= all.eased.len() && 100 * same >= 90 * all.results.len(), "{figures}");
+    assert!(all.eased.is_empty(), "{:#?}", all.eased);
+    assert!(critical > 50 && lost == 0 && 100 * same >= 90 * all.results.len(), "{figures}");
 }
 
 fn small_group(seed: u64) -> Simulation {
