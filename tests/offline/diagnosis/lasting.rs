@@ -1,5 +1,7 @@
 //! Trouble that lasts or returns must keep its page with default settings. Each case has a healthy twin.
 
+use std::time::Duration;
+
 use fastrand::Rng;
 use lagtop::health::{Severity, Verdict};
 use lagtop::monitor::view::GroupView;
@@ -81,6 +83,65 @@ fn a_group_that_was_never_on_time_pages_neither_for_a_delay_nor_for_a_slow_drain
         backfill.watch(10 * MINUTE);
         always(&mut backfill, 30 * MINUTE, is_not_critical);
     }
+}
+
+#[test]
+fn a_retry_topic_may_stay_late_beside_a_topic_that_must_be_on_time() {
+    for (seed, (topic, may_wait)) in seeds(2).zip([("t-retry", true), ("t-audit", false)].into_iter().cycle()) {
+        let (mut main, mut other) = (service(seed), service(seed + 1));
+        (other.input, other.delay_seconds) = (0.0, 8 * MINUTE);
+        main.watch_beside(&mut other, topic, 5 * MINUTE);
+        other.input = INPUT;
+        main.watch_beside(&mut other, topic, 20 * MINUTE);
+        for group in main.watch_beside(&mut other, topic, 15 * MINUTE) {
+            assert_eq!(is_critical(&group), !may_wait, "seed {seed}: {}", describe(&group));
+        }
+    }
+}
+
+#[test]
+fn a_retry_topic_that_is_always_late_does_not_excuse_the_other_topic() {
+    for seed in seeds(2) {
+        let (mut main, mut retries) = (service(seed), service(seed + 1));
+        retries.delay_seconds = 8 * MINUTE;
+        main.observer.lacks_history = true;
+        main.run(10 * MINUTE);
+        retries.run(10 * MINUTE);
+        main.watch_beside(&mut retries, "t-retry", 20 * MINUTE);
+        main.consumers[0].capacity = 0.1 * INPUT;
+        main.watch_beside(&mut retries, "t-retry", 10 * MINUTE);
+        main.consumers[0].capacity = INPUT;
+        for group in main.watch_beside(&mut retries, "t-retry", 25 * MINUTE) {
+            assert!(is_critical(&group), "seed {seed}: {}", describe(&group));
+        }
+    }
+}
+
+#[test]
+fn a_fault_that_begins_between_two_distant_polls_is_no_usual_peak() {
+    for (seed, gap) in seeds(4).zip([20, 50, 100, 240].into_iter().cycle()) {
+        let mut simulation = service(seed);
+        for (capacity, seconds) in [(3.0, 3 * MINUTE), (0.5, 8 * MINUTE), (3.0, 5 * MINUTE)].repeat(2) {
+            simulation.consumers[0].capacity = capacity * INPUT;
+            simulation.watch(seconds);
+        }
+        simulation.consumers[0].capacity = 0.3 * INPUT;
+        simulation.watch((90 - gap).max(0));
+        simulation.run(gap);
+        // A commit is up to five seconds behind.
+        let is_late = |group: &GroupView| group.time_lag.at_least() > Some(Duration::from_secs(70));
+        always(&mut simulation, 3 * MINUTE, |group| !is_late(group) || !is_calm(group));
+    }
+}
+
+#[test]
+fn a_recovery_may_be_a_dip_until_it_has_held() {
+    let polls = after_outage(1, 10 * MINUTE, 3.0).watch(4 * MINUTE);
+    let waits = polls.iter().filter_map(|group| Some(group.advice().first()?.text()));
+    let mut doubts: Vec<bool> =
+        waits.filter(|text| text.contains("the backlog drains in")).map(|text| text.contains("may be a dip")).collect();
+    doubts.dedup();
+    assert_eq!(doubts, [true, false]);
 }
 
 #[test]

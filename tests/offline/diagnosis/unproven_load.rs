@@ -157,6 +157,19 @@ fn a_rise_that_timestamps_show_gets_the_cure_at_once() {
 }
 
 #[test]
+fn the_cure_names_a_slowdown_too_unless_the_members_were_seen_to_keep_up() {
+    let mut watched = group(SPEED, 15.0);
+    watched.watch(600);
+    watched.input = INPUT;
+    for (mut simulation, is_late_start) in [(after_input_rose(), true), (watched, false)] {
+        let polls = simulation.watch(300);
+        let last = polls.last().expect("a poll");
+        assert!(is_first_step(last, "more_members"), "{}", first_text(last));
+        assert_eq!(first_text(last).contains("may also have slowed down"), is_late_start, "{}", first_text(last));
+    }
+}
+
+#[test]
 fn a_rise_after_the_start_does_not_explain_the_backlog_from_before_it() {
     let mut simulation = after_slowdown(300);
     simulation.observer.lacks_history = true;

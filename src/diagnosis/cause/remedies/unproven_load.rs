@@ -6,6 +6,7 @@
 
 use std::time::Duration;
 
+use super::assignment::SKEWED_LAG;
 use super::slowness::SHARED_BOTTLENECK;
 use super::unexplained::WHERE_TO_LOOK;
 use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange};
@@ -42,7 +43,7 @@ impl Doubt {
 
 /// Returns `cure` if the load is shown to be at fault, and else a check that names `cure` as the step after it.
 pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, cure: Advice) -> Advice {
-    let Some(doubt) = doubt_about_load(case) else { return cure };
+    let Some(doubt) = doubt_about_load(case) else { return with_note_on_unseen_speed(case, cure) };
     let why = match doubt {
         Doubt::Fall(RateChange { before, now }) => {
             format!("Late members read {}, and probably once read {}", rate(now), rate(before))
@@ -63,6 +64,26 @@ pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, cure: Advi
         ..check
     };
     Advice { remedy: WHERE_TO_LOOK.name, source: WHERE_TO_LOOK.source, found }
+}
+
+/// Timestamps can show that the input rose, but not that the members are as fast as they were before it.
+fn with_note_on_unseen_speed(case: &Case<'_>, cure: Advice) -> Advice {
+    // Moving partitions to members with room helps either way, and a scale-out has tested the members.
+    let is_right_anyway = cure.is_from_remedy(&SKEWED_LAG) || case.last_scale_out().is_some();
+    let was_never_faster = || case.member_speeds.lagging_owners().any(|owner| has_never_kept_up(case, owner));
+    if is_right_anyway || case.incident().is_none() || was_seen_keeping_up(case) || was_never_faster() {
+        return cure;
+    }
+    let found = cure.found.with_appended_sentence("lagtop has not seen it keep up, so it may also have slowed down.");
+    Advice { found: found.with_alternative_cause(&SHARED_BOTTLENECK), ..cure }
+}
+
+/// Records take minutes to become late, so a group that is OK at lagtop's start may have slowed before it.
+fn was_seen_keeping_up(case: &Case<'_>) -> bool {
+    case.incident().is_some_and(|incident| {
+        let needed = case.context.monotonic_now.since(incident.began) + PATIENCE;
+        !incident.or_earlier && case.partitions.iter().any(|row| row.signs.watched >= needed)
+    })
 }
 
 fn doubt_about_load(case: &Case<'_>) -> Option<Doubt> {
@@ -103,10 +124,7 @@ fn doubt_about_load(case: &Case<'_>) -> Option<Doubt> {
         // lagtop's own polls are a past like any other.
         || incident_age >= MIN_LONG_PAST
         || losing.iter().any(|owner| has_never_kept_up(case, owner));
-    // Records take minutes to become late, so a group that is OK at lagtop's start may have slowed before it.
-    let was_seen_keeping_up =
-        !incident.or_earlier && case.partitions.iter().any(|row| row.signs.watched >= incident_age + PATIENCE);
-    if was_seen_keeping_up || is_load_at_fault {
+    if was_seen_keeping_up(case) || is_load_at_fault {
         return None;
     }
     Some(if with_past.is_empty() { Doubt::UnknownPast } else { Doubt::NoRise })

@@ -162,6 +162,15 @@ pub(in crate::diagnosis::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Fou
         _ => ("Wait for the next commits before you change anything".to_owned(), None),
     };
     let found = explain_backlog_origin(case, &action).unwrap_or_else(|| Found::new(format!("{action}.")));
+    let is_unconfirmed = |member| {
+        let progress = case.member_progress(member);
+        progress.recovers_in_time && !progress.is_recovery_confirmed
+    };
+    let found = if time.is_some() && case.late_members().any(is_unconfirmed) {
+        found.with_appended_sentence("It has only just begun to gain, so this may be a dip.")
+    } else {
+        found
+    };
     Some(found.with_known_figures([("drain_ms", time)]).with_advised_option(plan::PlannedChange::Leave))
 }
 
