@@ -4,7 +4,6 @@ use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::thread;
 
-use crate::diagnosis::rank::Severity;
 use crate::diagnosis::view::View;
 
 /// Above this number of groups, work is spread over threads, and past commits are replayed in fewer steps.
@@ -32,11 +31,7 @@ impl View {
     /// Precomputes the proposed assignment and the advice of every group with a warning or worse, for reports that
     /// print them all.
     pub(crate) fn precompute_plans_and_advice(&self) {
-        let mut troubled: Vec<_> = self
-            .groups
-            .iter()
-            .filter(|group| group.judgement.severity <= Severity::Warn && !group.is_dormant())
-            .collect();
+        let mut troubled: Vec<_> = self.groups.iter().filter(|group| group.is_in_live_trouble()).collect();
         map_chunks_in_parallel(&mut troubled, |part| part.iter().for_each(|group| _ = (group.plan(), group.advice())));
     }
 }

@@ -113,11 +113,10 @@ pub(crate) fn departed_last_subscriber<'a>(
     partition: i32,
     history: &'a Summary,
 ) -> Option<&'a DepartedMember> {
-    let departure = history.list.iter().find(|rebalance| find_partition_move(rebalance, topic, partition).is_some())?;
+    let (departure, listener) = last_owner_if_departed(&history.list, topic, partition)?;
     if departure.emptied {
         return None;
     }
-    let listener = departed_owner(departure, topic, partition)?;
     let (from, until) =
         (departure.began.minus(MAX_TIME_BETWEEN_ROLLOUT_STEPS), departure.ended.plus(MAX_TIME_BETWEEN_ROLLOUT_STEPS));
     for rebalance in history.list.iter().skip_while(|rebalance| rebalance.began > until) {
@@ -150,14 +149,19 @@ pub(crate) fn has_lost_dedicated_member(
     rebalances: &[Arc<Rebalance>],
     is_dropped: impl Fn(&Name) -> bool,
 ) -> bool {
-    let Some(departure) = rebalances.iter().find(|it| find_partition_move(it, topic, partition).is_some()) else {
-        return false;
-    };
-    let Some((listener, moves)) = departed_owner(departure, topic, partition).zip(departure.moves.as_ref()) else {
-        return false;
-    };
+    let Some((departure, listener)) = last_owner_if_departed(rebalances, topic, partition) else { return false };
     let was_its_own = |moved: &&Move| moved.from.as_ref().is_some_and(|owner| listener.who.is(owner));
-    moves.list.iter().filter(was_its_own).all(|moved| is_dropped(&moved.topic))
+    departure.moves.iter().flat_map(|moves| &moves.list).filter(was_its_own).all(|moved| is_dropped(&moved.topic))
+}
+
+/// The rebalance that last moved a partition, and its former owner, if that member left the group then.
+fn last_owner_if_departed<'a>(
+    rebalances: &'a [Arc<Rebalance>],
+    topic: &Name,
+    partition: i32,
+) -> Option<(&'a Rebalance, &'a DepartedMember)> {
+    let departure = rebalances.iter().find(|it| find_partition_move(it, topic, partition).is_some())?;
+    Some((departure, departed_owner(departure, topic, partition)?))
 }
 
 fn find_partition_move<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a Move> {

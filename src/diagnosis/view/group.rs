@@ -158,6 +158,11 @@ impl GroupView {
         self.judgement.is_dormant()
     }
 
+    /// Whether the group is a warning or critical for something that happens now.
+    pub(crate) fn is_in_live_trouble(&self) -> bool {
+        self.judgement.severity <= Severity::Warn && !self.is_dormant()
+    }
+
     /// Whether the group is dormant, and someone may miss its unread records. Nobody misses those of a generated id.
     pub(crate) fn has_dormant_backlog(&self) -> bool {
         self.is_dormant() && self.judgement.severity <= Severity::Warn

@@ -138,6 +138,10 @@ pub(crate) struct GroupHealthCounts {
 pub(crate) struct DormantBacklogs {
     pub groups: usize,
     pub unread: u128,
+    /// Whether `unread` leaves out partitions whose lag is unknown.
+    pub is_lower_bound: bool,
+    /// The records of `unread` that may not exist.
+    doubtful: u128,
     /// The records that retention has deleted beyond their commits.
     pub lost: u128,
 }
@@ -145,14 +149,31 @@ pub(crate) struct DormantBacklogs {
 impl DormantBacklogs {
     pub(crate) fn of(group: &GroupView) -> Self {
         if group.has_dormant_backlog() {
-            Self { groups: 1, unread: group.totals.lag, lost: group.totals.lost }
+            let totals = &group.totals;
+            Self {
+                groups: 1,
+                unread: totals.lag,
+                is_lower_bound: totals.at_least(),
+                doubtful: totals.doubtful,
+                lost: totals.lost,
+            }
         } else {
             Self::default()
         }
     }
 
     pub(crate) fn plus(self, other: Self) -> Self {
-        Self { groups: self.groups + other.groups, unread: self.unread + other.unread, lost: self.lost + other.lost }
+        Self {
+            groups: self.groups + other.groups,
+            unread: self.unread + other.unread,
+            is_lower_bound: self.is_lower_bound || other.is_lower_bound,
+            doubtful: self.doubtful + other.doubtful,
+            lost: self.lost + other.lost,
+        }
+    }
+
+    pub(crate) fn is_upper_bound(self) -> bool {
+        is_only_upper_bound(self.doubtful, self.unread)
     }
 }
 

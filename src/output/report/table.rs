@@ -200,8 +200,7 @@ impl<'a> Snapshot<'a> {
 
     /// What would help the groups in trouble. A shared cause stands once, at the top.
     pub(super) fn advice(&self) -> impl Iterator<Item = (&GroupView, &Advice)> {
-        let troubled =
-            self.groups.iter().filter(|group| group.judgement.severity <= Severity::Warn && !group.is_dormant());
+        let troubled = self.groups.iter().filter(|group| group.is_in_live_trouble());
         let all = troubled.flat_map(|group| group.advice().iter().map(move |advice| (&***group, advice)));
         all.filter(|(_, advice)| !advice.is_from_remedy(&SHARED_CAUSE))
     }
@@ -209,7 +208,7 @@ impl<'a> Snapshot<'a> {
     /// The unread records of all dormant groups, whose rows a terminal may have no room for.
     pub(super) fn dormant_line(&self) -> Option<String> {
         let all = self.groups.iter().map(|group| DormantBacklogs::of(group)).reduce(DormantBacklogs::plus)?;
-        (all.groups > 0).then(|| dormant_backlogs(all))
+        (all.groups > 0).then(|| dormant_backlogs(all, &self.look))
     }
 
     pub(super) fn head_line(&self) -> String {

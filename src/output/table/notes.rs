@@ -165,11 +165,13 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'
     });
     let idle = (group.idle > 0).then(|| Note::new(highlight, format!("{} idle", group.idle)));
     let hash = has_metadata_news.then(|| hash_note(group, cx));
-    let cause =
-        (is_in_trouble(group) && !cx.is_print).then(|| cause(group)).flatten().map(|words| Note::new(plain, words));
+    let cause = (group.is_in_live_trouble() && !cx.is_print)
+        .then(|| cause(group))
+        .flatten()
+        .map(|words| Note::new(plain, words));
     let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(plain, LAG_GROWS));
     let silence = group.severity_assessment().reported_time_without_new_records().map(|time| Note {
-        style: if is_in_trouble(group) { cx.look.style(Role::Warn) } else { plain },
+        style: if group.is_in_live_trouble() { cx.look.style(Role::Warn) } else { plain },
         wordings: vec![format!("{NO_INPUT} for {}", round_time(time)), NO_INPUT.to_owned()],
     });
     let excuse = if cx.is_print { None } else { excuse_note(group, plain) };
@@ -235,11 +237,7 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
             .is_some_and(|granted| accepts(granted.earliest_expiring_excuse.excuse.json_name_and_label().1))
         || reason(group).is_some_and(|words| accepts(&words))
         || (group.newest_metadata_change_number().is_some() && accepts(metadata::HASH_CHANGED))
-        || (is_in_trouble(group) && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
-}
-
-fn is_in_trouble(group: &GroupView) -> bool {
-    group.judgement.severity <= Severity::Warn && !group.is_dormant()
+        || (group.is_in_live_trouble() && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
 }
 
 /// A single offset does not count, because it may be a transaction marker.

@@ -67,7 +67,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
 
 fn draw_dormant_groups(canvas: &mut Canvas<'_>, row: Rect, state: &State) {
     let warning = ShownVerdict { severity: Severity::Warn, verdict: Verdict::Stopped };
-    let sentence = warning.marked(&dormant_backlogs(state.counts.dormant), canvas.look);
+    let sentence = warning.marked(&dormant_backlogs(state.counts.dormant, canvas.look), canvas.look);
     let with_key = format!("{sentence}; {} lists them", state.keymap.key(Command::Open));
     let fitting = if text::width(&with_key) <= usize::from(row.width) { with_key } else { sentence };
     canvas.clear(row);
