@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use crate::diagnosis::rebalances::{GroupEventKind, SharedCauseEvent};
 use crate::diagnosis::verdict::{Remark, RemarkContent};
-use crate::output::tui::Run;
 
 impl Remark {
     /// The remark that no records have arrived for this long. A released enum gets no new variant.
@@ -57,24 +56,5 @@ impl GroupEventKind {
         SHARED_CAUSE.into_iter().zip([false, true]).find_map(|(prefix, has_ended)| {
             Some(SharedCauseEvent { cause_name: subject.raw().strip_prefix(prefix)?, has_ended })
         })
-    }
-}
-
-/// The first argument of a [`Run::Again`] that stands for `:watch`. No command line begins like this.
-const WATCH: &str = ":watch";
-
-impl Run {
-    /// Watch only the groups of this list of patterns.
-    pub(crate) fn watch(patterns: &str) -> Self {
-        Self::Again(vec![WATCH.into(), patterns.into()])
-    }
-
-    /// The patterns of [`Self::watch`].
-    pub(crate) fn watched_patterns(&self) -> Option<&str> {
-        let Self::Again(arguments) = self else { return None };
-        match &arguments[..] {
-            [command, patterns] if command == WATCH => patterns.to_str(),
-            _ => None,
-        }
     }
 }

@@ -46,7 +46,6 @@ pub(crate) use run::run_all;
 pub use screens::draw;
 pub use state::State;
 pub use state::columns::Columns;
-pub(crate) use state::palette::Run;
 pub(crate) use state::reselection::Reselection;
 pub use terminal::environment::{ColourWish, Environment, Refusal, TerminalFacts, check_terminal, depth};
 pub use update::{Action, Effect, update};

@@ -67,6 +67,8 @@ pub enum Run {
     Speed(Speed),
     /// Record to this file.
     Record(PathBuf),
+    /// Watch only the groups that match this list of globs, and hide those of the globs that begin with `!`.
+    Watch(String),
     /// Start again with these arguments.
     Again(Vec<OsString>),
 }
@@ -219,11 +221,15 @@ fn other_groups(state: &State, text: &str, wanted: &[String]) -> Option<(u32, En
         Some(("watch", patterns)) if patterns.len() > 1 && split(patterns).iter().all(|glob| glob.starts_with('!')) => {
             return Some((
                 u32::MAX,
-                entry(text, "hide these groups from the list, the counts and the bell", Run::watch(patterns)),
+                entry(
+                    text,
+                    "hide these groups from the list, the counts and the bell",
+                    Run::Watch(patterns.to_owned()),
+                ),
             ));
         }
         Some(("watch", "*")) if state.reselection.is_none() && state.hidden.count() > 0 => {
-            return Some((u32::MAX, entry(text, "show the hidden groups again", Run::watch("*"))));
+            return Some((u32::MAX, entry(text, "show the hidden groups again", Run::Watch("*".to_owned()))));
         }
         Some(("group", id)) if state.hidden.contains(&Name::new(id)) => {
             return Some((u32::MAX, entry(text, "hidden: show it again", Run::OpenGroup(Name::new(id)))));
@@ -233,14 +239,16 @@ fn other_groups(state: &State, text: &str, wanted: &[String]) -> Option<(u32, En
     let selection = state.reselection.as_ref()?;
     match typed {
         Some(("watch" | "group", patterns)) if !(selection.is_valid)(patterns) => None,
-        Some(("watch", patterns)) => Some((u32::MAX, entry(text, "watch only these groups", Run::watch(patterns)))),
+        Some(("watch", patterns)) => {
+            Some((u32::MAX, entry(text, "watch only these groups", Run::Watch(patterns.to_owned()))))
+        }
         Some(("group", id)) if state.view.group(&Name::new(id)).is_none() => {
             selection.adding(id)?;
             Some((0, entry(text, "not watched: add it to the selection", Run::OpenGroup(Name::new(id)))))
         }
         _ => {
             let help = "watch all groups or those that you name; !name hides one";
-            Some((fits("watch *", help, wanted)?, entry("watch *", help, Run::watch("*"))))
+            Some((fits("watch *", help, wanted)?, entry("watch *", help, Run::Watch("*".to_owned()))))
         }
     }
 }

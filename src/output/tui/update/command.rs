@@ -22,11 +22,9 @@ use crate::output::wording::figures::{self, plural};
 
 /// Runs the action of a palette line.
 pub(super) fn run(state: &mut State, run: Run, effects: &mut Vec<Effect>) {
-    if let Some(patterns) = run.watched_patterns() {
-        return selection::watch_or_hide(state, patterns, effects);
-    }
     match run {
         Run::Command(command) => obey(state, command, effects),
+        Run::Watch(patterns) => selection::watch_or_hide(state, &patterns, effects),
         Run::Again(arguments) => effects.push(Effect::Again(arguments)),
         Run::At(at) => travel::go(state, Place::Time(at), effects),
         Run::Speed(speed) => effects.push(Effect::Travel(Control::Speed(speed))),
