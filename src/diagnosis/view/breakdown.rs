@@ -17,27 +17,8 @@ pub enum Breakdown {
     Hosts,
     /// One row for each broker, which counts as the coordinator of groups and as the leader of partitions.
     Brokers,
-}
-
-/// The key by which totals are split into rows: topic, host, broker or owning team. This type exists because adding a
-/// variant for teams to the public [`Breakdown`] would break the API.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum BreakdownKey {
-    Topics,
-    Hosts,
-    Brokers,
     /// One row for each team that owns groups. Groups without an owning team share a row with an empty name.
     Owners,
-}
-
-impl From<Breakdown> for BreakdownKey {
-    fn from(breakdown: Breakdown) -> Self {
-        match breakdown {
-            Breakdown::Topics => Self::Topics,
-            Breakdown::Hosts => Self::Hosts,
-            Breakdown::Brokers => Self::Brokers,
-        }
-    }
 }
 
 /// One row of a breakdown: the totals of all groups for one topic, host, broker or owner.
@@ -145,15 +126,11 @@ const BEST_SEVERITY_AND_VERDICT: (Severity, Verdict) = (Severity::Ok, Verdict::O
 impl View {
     /// The rows of a breakdown, sorted by name (brokers by id).
     pub fn by(&self, breakdown: Breakdown) -> Vec<Slice> {
-        self.breakdown_rows(breakdown.into())
-    }
-
-    pub(crate) fn breakdown_rows(&self, dimension: BreakdownKey) -> Vec<Slice> {
-        match dimension {
-            BreakdownKey::Topics => self.breakdown_by_topic(),
-            BreakdownKey::Hosts => self.breakdown_by_host(),
-            BreakdownKey::Brokers => self.breakdown_by_broker(),
-            BreakdownKey::Owners => self.breakdown_by_owner(),
+        match breakdown {
+            Breakdown::Topics => self.breakdown_by_topic(),
+            Breakdown::Hosts => self.breakdown_by_host(),
+            Breakdown::Brokers => self.breakdown_by_broker(),
+            Breakdown::Owners => self.breakdown_by_owner(),
         }
     }
 

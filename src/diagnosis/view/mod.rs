@@ -43,8 +43,8 @@ use crate::metadata::changes::Observation;
 use crate::model::{At, Broker, Evidence, FetchQuota, Listing, LogProgress, Name, Problem, Progress, Wall};
 
 pub(crate) use crate::diagnosis::rebalances::Summary as RebalanceView;
+pub(crate) use breakdown::host_without_leading_slash;
 pub use breakdown::{Breakdown, Slice};
-pub(crate) use breakdown::{BreakdownKey, host_without_leading_slash};
 pub(crate) use diagnosis::Diagnosis;
 pub use diagnosis::LazyAdvice;
 pub use group::GroupView;

@@ -9,7 +9,7 @@ use super::groups::WITH_WORD;
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Table};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::view::{BreakdownKey, GroupView, Slice, View};
+use crate::diagnosis::view::{Breakdown, GroupView, Slice, View};
 use crate::model::OrderBy;
 use crate::output::look::text;
 use crate::output::look::theme::Role;
@@ -24,7 +24,7 @@ pub struct Slices;
 pub struct SliceRow<'a> {
     pub(crate) slice: &'a Slice,
     /// `None` for a topic of one group.
-    breakdown: Option<BreakdownKey>,
+    breakdown: Option<Breakdown>,
     /// Set for a broker.
     broker: Option<BrokerState>,
 }
@@ -53,13 +53,9 @@ impl<'a> SliceRow<'a> {
         Self { slice, breakdown: None, broker: None }
     }
 
-    pub(crate) fn in_view(slice: &'a Slice, breakdown: BreakdownKey, view: &View) -> Self {
-        let id = slice
-            .name
-            .raw()
-            .parse()
-            .ok()
-            .filter(|_| breakdown == BreakdownKey::Brokers && !view.cluster.nodes.is_empty());
+    pub(crate) fn in_view(slice: &'a Slice, breakdown: Breakdown, view: &View) -> Self {
+        let id =
+            slice.name.raw().parse().ok().filter(|_| breakdown == Breakdown::Brokers && !view.cluster.nodes.is_empty());
         let broker = id.map(|id: i32| match view.cluster.nodes.get(&id) {
             None => BrokerState::Down,
             Some(_) if view.problems.iter().any(|problem| problem.slow_broker() == Some(id)) => BrokerState::Slow,
@@ -80,7 +76,7 @@ pub(crate) fn topics_of(group: &Arc<GroupView>) -> Vec<Slice> {
     if rows.first().map(|row| &row.topic) == rows.last().map(|row| &row.topic) {
         return Vec::new();
     }
-    let mut topics = View { groups: vec![Arc::clone(group)], ..View::default() }.breakdown_rows(BreakdownKey::Topics);
+    let mut topics = View { groups: vec![Arc::clone(group)], ..View::default() }.by(Breakdown::Topics);
     // The order does not follow what is in flight.
     let is_quiet = crate::output::wording::verdict::is_quiet(group);
     topics.order_by_key(|topic| Reverse(topic.totals.behind().filter(|_| !is_quiet)));
@@ -103,7 +99,7 @@ impl Table for Slices {
         C::new("name", "TOPIC", RowName, |it, cx| {
             if it.slice.name.is_empty() { cx.muted("none") } else { cx.name(&it.slice.name) }
         })
-        .titled(|it, _| noun(it.breakdown.unwrap_or(BreakdownKey::Topics)).to_uppercase().into())
+        .titled(|it, _| noun(it.breakdown.unwrap_or(Breakdown::Topics)).to_uppercase().into())
         .up('o', |it| match it.slice.name.raw().parse::<i32>() {
             Ok(id) => SortKey::number(Some(id)),
             Err(_) => SortKey::text(&it.slice.name),
@@ -112,7 +108,7 @@ impl Table for Slices {
             .down('g', |it| SortKey::count(it.slice.groups.len()))
             .shrinks_to(8),
         C::new("coordinates", "COORDINATES", Optional(1), |it, _| {
-            when(it.breakdown == Some(BreakdownKey::Brokers), || it.slice.coordinates.to_string())
+            when(it.breakdown == Some(Breakdown::Brokers), || it.slice.coordinates.to_string())
         })
         .down('c', |it| SortKey::count(it.slice.coordinates))
         .figures(3),
@@ -135,9 +131,7 @@ impl Table for Slices {
             .figures(5),
         C::new("members", "MEMBERS", Optional(2), |it, _| {
             let idle = when(it.slice.idle > 0, || format!(" ({} idle)", it.slice.idle));
-            when(it.breakdown != Some(BreakdownKey::Brokers), || {
-                Cell::from(format!("{:>3}", it.slice.members)).then(idle)
-            })
+            when(it.breakdown != Some(Breakdown::Brokers), || Cell::from(format!("{:>3}", it.slice.members)).then(idle))
         })
         .down('m', |it| SortKey::count(it.slice.members)),
     ];

@@ -3,32 +3,32 @@
 use std::sync::Arc;
 
 use crate::diagnosis::cause::shared_cause::{Fault, SharedCause};
-use crate::diagnosis::view::{BreakdownKey, Slice};
+use crate::diagnosis::view::{Breakdown, Slice};
 use crate::output::wording::figures::{capital, plural};
 
 /// What a row of a breakdown is called.
-pub(crate) fn noun(breakdown: BreakdownKey) -> &'static str {
+pub(crate) fn noun(breakdown: Breakdown) -> &'static str {
     match breakdown {
-        BreakdownKey::Topics => "topic",
-        BreakdownKey::Hosts => "host",
-        BreakdownKey::Brokers => "broker",
-        BreakdownKey::Owners => "owner",
+        Breakdown::Topics => "topic",
+        Breakdown::Hosts => "host",
+        Breakdown::Brokers => "broker",
+        Breakdown::Owners => "owner",
     }
 }
 
 /// Where the partitions or the members in trouble are, and whether that is a shared cause. `None` for topics and owners.
 pub(crate) fn concentration(
-    breakdown: BreakdownKey,
+    breakdown: Breakdown,
     slices: &[Slice],
     causes: &[Arc<SharedCause>],
 ) -> Option<(String, bool)> {
     let thing = match breakdown {
-        BreakdownKey::Topics | BreakdownKey::Owners => return None,
-        BreakdownKey::Hosts => "member",
-        BreakdownKey::Brokers => "partition",
+        Breakdown::Topics | Breakdown::Owners => return None,
+        Breakdown::Hosts => "member",
+        Breakdown::Brokers => "partition",
     };
     let cause = causes.iter().find(|cause| match breakdown {
-        BreakdownKey::Hosts => matches!(cause.fault, Fault::Host { .. }),
+        Breakdown::Hosts => matches!(cause.fault, Fault::Host { .. }),
         _ => cause.is_broker_fault(),
     });
     if let Some(cause) = cause {
@@ -61,7 +61,7 @@ mod tests {
             let slice =
                 |(id, &troubled): (usize, &usize)| Slice { name: id.to_string().into(), troubled, ..Slice::default() };
             let slices: Vec<Slice> = brokers.iter().enumerate().map(slice).collect();
-            let (sentence, is_blamed) = concentration(BreakdownKey::Brokers, &slices, &[]).unwrap();
+            let (sentence, is_blamed) = concentration(Breakdown::Brokers, &slices, &[]).unwrap();
             assert!(sentence.starts_with(begins) && !is_blamed, "{sentence}");
         }
     }

@@ -118,7 +118,7 @@ pub(super) fn of_list(state: &State, body: Rect) -> ListAreas {
     match state.screen() {
         Screen::By(breakdown) => {
             // Hosts and brokers have a sentence below the totals.
-            let has_sentence = *breakdown != Breakdown::Topics && !state.shows_owners() && body.height >= 12;
+            let has_sentence = matches!(breakdown, Breakdown::Hosts | Breakdown::Brokers) && body.height >= 12;
             let sentence = u16::from(has_sentence) * if body.width < 100 { 2 } else { 1 };
             list(state, body, tally + sentence, state.slices.1.len())
         }

@@ -60,9 +60,7 @@ pub fn draw(state: &State, buffer: &mut Buffer) {
     match (state.tab(), &state.page, state.screen()) {
         (Some((tab, id)), ..) => group::draw(canvas, places.body, state, tab, id),
         (None, Some(open), _) => page::draw(canvas, places.body, state, open),
-        (None, None, Screen::By(breakdown)) => {
-            slices::draw(canvas, places.body, state, state.dimension().unwrap_or((*breakdown).into()));
-        }
+        (None, None, Screen::By(breakdown)) => slices::draw(canvas, places.body, state, *breakdown),
         (None, None, Screen::Problems) => problems::draw(canvas, places.body, state),
         (None, None, Screen::Events) => events::draw(canvas, places.body, state),
         (None, None, Screen::Groups | Screen::Group(_) | Screen::Rebalances(_)) => {
@@ -82,10 +80,7 @@ fn tables(state: &State) -> Vec<Box<dyn AnyTable + '_>> {
     let mut tables: Vec<Box<dyn AnyTable>> = match state.screen() {
         Screen::Groups => vec![Box::new(groups::table(state))],
         Screen::By(breakdown) => {
-            return vec![
-                Box::new(slices::table(state, state.dimension().unwrap_or((*breakdown).into()))),
-                Box::new(slices::groups(state)),
-            ];
+            return vec![Box::new(slices::table(state, *breakdown)), Box::new(slices::groups(state))];
         }
         Screen::Problems => return vec![Box::new(problems::table(state))],
         Screen::Rebalances(_) => return vec![Box::new(rebalances::table(state))],

@@ -4,7 +4,7 @@ use ratatui::layout::Constraint::{Fill, Length};
 use ratatui::layout::{Layout, Rect};
 use ratatui::style::Style;
 
-use crate::diagnosis::view::{Breakdown, BreakdownKey, Slice};
+use crate::diagnosis::view::{Breakdown, Slice};
 use crate::output::look::theme::Role;
 use crate::output::table::groups::{Groups, TopicLag};
 use crate::output::table::slices::{SliceRow, Slices};
@@ -18,14 +18,14 @@ use crate::output::tui::widgets::table::Listed;
 use crate::output::wording::breakdown::{concentration, noun};
 use crate::output::wording::figures::{capital, plural};
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown: BreakdownKey) {
+pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown: Breakdown) {
     let (areas, table) = (layout::of_list(state, area), table(state, breakdown));
     let (slices, list) = &state.slices;
     let [tally, sentence] = Layout::vertical([Length(1), Fill(1)]).areas(areas.above);
     tally::draw(canvas, tally, state);
     let totals = Label(tally::totals(state), canvas.look.style(Role::Muted));
     let again = match breakdown {
-        BreakdownKey::Hosts if state.has_owners() => {
+        Breakdown::Hosts if state.has_owners() => {
             format!(" ({} again: owners)", state.keymap.key(Command::By(Breakdown::Hosts)))
         }
         _ => String::new(),
@@ -53,7 +53,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown
     }
 }
 
-pub(super) fn table(state: &State, breakdown: BreakdownKey) -> Listed<'_, Slices> {
+pub(super) fn table(state: &State, breakdown: Breakdown) -> Listed<'_, Slices> {
     let (slices, list) = &state.slices;
     let row = |index: usize| Some(SliceRow::in_view(slices.get(index)?, breakdown, &state.view));
     let rows = list.visible().filter_map(|(_, index, selected)| Some((row(index)?, state.is_fresh(), selected)));
@@ -68,7 +68,7 @@ pub(super) fn groups(state: &State) -> Listed<'_, Groups> {
     let rows = usize::from(Frames::at(state.size).inner(below).height.saturating_sub(1));
     let mut table = groups::table_of(state, state.slice_groups().take(rows).map(|group| (group, false)));
     if let Some(topic) = state.selected_slice()
-        && state.dimension() == Some(BreakdownKey::Topics)
+        && state.breakdown() == Some(Breakdown::Topics)
     {
         for shown in &mut table.rows {
             shown.row.in_topic = TopicLag::of(shown.row.group, &topic.name);
@@ -79,20 +79,20 @@ pub(super) fn groups(state: &State) -> Listed<'_, Groups> {
 }
 
 /// The title above the groups of a slice: `broker 2, kafka-2:9092, rack b: 12 groups`.
-fn heading(state: &State, breakdown: BreakdownKey, slice: &Slice) -> String {
+fn heading(state: &State, breakdown: Breakdown, slice: &Slice) -> String {
     let name = state.look.full(&slice.name);
     let mut words = match breakdown {
-        BreakdownKey::Brokers => format!("broker {name}"),
-        BreakdownKey::Owners if name.is_empty() => "No owner".to_owned(),
+        Breakdown::Brokers => format!("broker {name}"),
+        Breakdown::Owners if name.is_empty() => "No owner".to_owned(),
         _ => name.into_owned(),
     };
     let node = slice.name.raw().parse().ok().and_then(|id: i32| state.view.cluster.nodes.get(&id));
-    if let Some(node) = node.filter(|_| breakdown == BreakdownKey::Brokers) {
+    if let Some(node) = node.filter(|_| breakdown == Breakdown::Brokers) {
         words = format!("{words}, {}:{}", state.look.full(&node.host), node.port);
         if let Some(rack) = &node.rack {
             words = format!("{words}, rack {}", state.look.full(rack));
         }
     }
-    let scope = if breakdown == BreakdownKey::Topics { ", with the lag in this topic" } else { "" };
+    let scope = if breakdown == Breakdown::Topics { ", with the lag in this topic" } else { "" };
     format!("{words}: {}{scope}", plural(slice.groups.len(), "group"))
 }

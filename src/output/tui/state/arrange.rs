@@ -70,7 +70,6 @@ impl State {
         self.sum_inline();
         match self.screens.last() {
             Some(&Screen::By(breakdown)) if !self.awaits_slices() => {
-                let breakdown = self.dimension().unwrap_or(breakdown.into());
                 let (all, list) = &mut self.slices;
                 hold_slices = holds(list.holds(now));
                 list.filter.resolve::<(_, _)>(&all.iter().map(|slice| (breakdown, slice)));

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::diagnosis::view::{BreakdownKey, GroupView, Slice, View};
+use crate::diagnosis::view::{Breakdown, GroupView, Slice, View};
 use crate::output::tui::state::{Screen, State};
 
 /// The most partitions that are added up while a key waits.
@@ -21,23 +21,16 @@ pub(in crate::output::tui) enum Summing {
 
 /// A breakdown, and the groups that its rows refer to.
 pub(in crate::output::tui) struct Summed {
-    breakdown: BreakdownKey,
+    breakdown: Breakdown,
     slices: Vec<Slice>,
     groups: Vec<Arc<GroupView>>,
 }
 
 impl State {
     /// What the rows of the open breakdown stand for.
-    pub(in crate::output::tui) fn dimension(&self) -> Option<BreakdownKey> {
+    pub(in crate::output::tui) fn breakdown(&self) -> Option<Breakdown> {
         let Screen::By(breakdown) = *self.screen() else { return None };
-        Some(match breakdown.into() {
-            BreakdownKey::Hosts if self.is_by_owner => BreakdownKey::Owners,
-            dimension => dimension,
-        })
-    }
-
-    pub(in crate::output::tui) fn shows_owners(&self) -> bool {
-        self.dimension() == Some(BreakdownKey::Owners)
+        Some(breakdown)
     }
 
     pub(in crate::output::tui) fn has_owners(&self) -> bool {
@@ -76,28 +69,28 @@ impl State {
 
     /// Adds up the missing rows of a small view.
     pub(super) fn sum_inline(&mut self) {
-        if let Some(breakdown) = self.dimension()
+        if let Some(breakdown) = self.breakdown()
             && self.slices.0.is_empty()
             && self.sums_inline()
         {
-            self.slices.0 = self.view.breakdown_rows(breakdown);
+            self.slices.0 = self.view.by(breakdown);
             self.set_summing(Summing::Done);
         }
     }
 
     /// The work for another thread, if any is due. Its result goes to [`Self::take_summed`].
     pub(in crate::output::tui) fn begin_summing(&mut self) -> Option<impl FnOnce() -> Summed + use<>> {
-        let (Some(breakdown), Summing::Due) = (self.dimension(), self.summing) else { return None };
+        let (Some(breakdown), Summing::Due) = (self.breakdown(), self.summing) else { return None };
         self.summing = Summing::Running;
         let view = self.view.clone();
-        Some(move || Summed { breakdown, slices: view.breakdown_rows(breakdown), groups: view.groups })
+        Some(move || Summed { breakdown, slices: view.by(breakdown), groups: view.groups })
     }
 
     pub(in crate::output::tui) fn take_summed(&mut self, Summed { breakdown, mut slices, groups }: Summed) {
         match self.summing {
             // A smaller view was added up meanwhile.
             Summing::Inline | Summing::Done => return,
-            _ if self.dimension() != Some(breakdown) => return self.forget_slices(),
+            _ if self.breakdown() != Some(breakdown) => return self.forget_slices(),
             Summing::Running => self.summing = Summing::Done,
             Summing::Due => {}
         }

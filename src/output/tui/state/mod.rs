@@ -73,7 +73,7 @@ pub(crate) use crate::output::tui::state::tab::Tab;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Screen {
     Groups,
-    /// The topics, the hosts or the brokers, with what all groups do there.
+    /// The topics, hosts, brokers or owners, with what all groups do there.
     By(Breakdown),
     Group(Name),
     Problems,
@@ -208,8 +208,6 @@ pub struct State {
     pub columns: Columns,
     pub(in crate::output::tui) widths: Widths,
     pub(in crate::output::tui) overview: clusters::Overview,
-    /// The breakdown by host shows owners instead. A released enum gets no new variant.
-    pub(in crate::output::tui) is_by_owner: bool,
     pub pane: Pane,
     /// The user has gone from one tab of the open group to another.
     pub(in crate::output::tui) has_switched_tabs: bool,
@@ -314,7 +312,6 @@ impl State {
             rebalance_causes: Vec::new(),
             lane_count: 0,
             overview: clusters::Overview::None,
-            is_by_owner: false,
             has_switched_tabs: false,
             seen_metadata: BTreeMap::new(),
             interval_ms,
@@ -417,7 +414,7 @@ impl State {
             (Focus::Groups, _) => Some(Table::Groups),
             (Focus::Slices, Screen::By(breakdown)) => Some(match breakdown {
                 Breakdown::Topics => Table::Topics,
-                Breakdown::Hosts => Table::Hosts,
+                Breakdown::Hosts | Breakdown::Owners => Table::Hosts,
                 Breakdown::Brokers => Table::Brokers,
             }),
             (Focus::Slices | Focus::Members, _) => None,

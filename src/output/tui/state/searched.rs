@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{DepartedMember, MemberIdentity};
-use crate::diagnosis::view::{BreakdownKey, GroupView, Slice};
+use crate::diagnosis::view::{Breakdown, GroupView, Slice};
 use crate::model::{GroupKind, Name, Problem, Scope};
 use crate::output::table::members::MemberRow;
 use crate::output::table::partitions::PartitionRow;
@@ -17,12 +17,12 @@ const IDLE: &str = "idle";
 const STORM: &str = "storm";
 
 /// The field that has the names of a breakdown's rows.
-pub(crate) fn field_of(breakdown: BreakdownKey) -> Field {
+pub(crate) fn field_of(breakdown: Breakdown) -> Field {
     match breakdown {
-        BreakdownKey::Topics => Field::Topic,
-        BreakdownKey::Hosts => Field::Host,
-        BreakdownKey::Brokers => Field::Broker,
-        BreakdownKey::Owners => Field::Words,
+        Breakdown::Topics => Field::Topic,
+        Breakdown::Hosts => Field::Host,
+        Breakdown::Brokers => Field::Broker,
+        Breakdown::Owners => Field::Words,
     }
 }
 
@@ -95,13 +95,13 @@ impl Searched for PartitionRow<'_> {
     }
 }
 
-impl Searched for (BreakdownKey, &Slice) {
+impl Searched for (Breakdown, &Slice) {
     fn has(&self, field: Field, is: &dyn Fn(&str) -> bool) -> bool {
         let (breakdown, slice) = self;
         match field {
             Field::Verdict => is(slice.worst.1.word()),
             // A word looks for the number of a broker, too.
-            Field::Words => matches!(breakdown, BreakdownKey::Brokers | BreakdownKey::Owners) && is(&slice.name.safe()),
+            Field::Words => matches!(breakdown, Breakdown::Brokers | Breakdown::Owners) && is(&slice.name.safe()),
             field => field == field_of(*breakdown) && is(&slice.name.safe()),
         }
     }

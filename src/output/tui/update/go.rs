@@ -1,6 +1,6 @@
 //! Navigation: opening screens and pages, and going back.
 
-use crate::diagnosis::view::{Breakdown, BreakdownKey};
+use crate::diagnosis::view::Breakdown;
 use crate::metadata::changes::Change;
 use crate::model::Name;
 use crate::output::tui::keymap::Place;
@@ -173,7 +173,7 @@ pub(super) fn leave_to_groups(state: &mut State) {
 
 /// Lists the groups of the selected topic, host or broker.
 fn open_slice(state: &mut State) {
-    let Some((slice, noun)) = state.selected_slice().zip(state.dimension().map(noun)) else { return };
+    let Some((slice, noun)) = state.selected_slice().zip(state.breakdown().map(noun)) else { return };
     state.groups.filter =
         Filter::new(if slice.name.is_empty() { format!("!{noun}:") } else { format!("{noun}={}", term(&slice.name)) });
     state.screens.push(Screen::Groups);
@@ -182,14 +182,9 @@ fn open_slice(state: &mut State) {
 
 /// Opens a breakdown. The key of the hosts goes on to the owners, if there are any.
 pub(super) fn open_breakdown(state: &mut State, breakdown: Breakdown) {
-    let is_next =
-        breakdown == Breakdown::Hosts && state.dimension() == Some(BreakdownKey::Hosts) && state.page.is_none();
-    let is_by_owner = is_next && state.has_owners();
-    if is_by_owner != state.is_by_owner {
-        state.screens.pop_if(|screen| matches!(screen, Screen::By(_)));
-    }
-    state.is_by_owner = is_by_owner;
-    open_screen(state, Screen::By(breakdown));
+    let shows_hosts = state.breakdown() == Some(Breakdown::Hosts) && state.page.is_none();
+    let goes_on_to_owners = breakdown == Breakdown::Hosts && shows_hosts && state.has_owners();
+    open_screen(state, Screen::By(if goes_on_to_owners { Breakdown::Owners } else { breakdown }));
 }
 
 /// Opens a screen that does not belong to a group.
