@@ -11,7 +11,7 @@ use crate::output::report::print_text;
 use crate::output::tui::{ColourWish, Depth, Environment, Role, Theme, depth};
 
 /// The words that show each theme, as they look on the screen.
-const SAMPLE: [(&str, Role); 8] = [
+const SAMPLE: [(&str, Role); 9] = [
     ("x LAGGING", Role::Critical),
     ("! STALLED", Role::Warn),
     ("~ STOPPED", Role::Accent),
@@ -20,6 +20,7 @@ const SAMPLE: [(&str, Role); 8] = [
     ("plain", Role::Text),
     ("muted", Role::Muted),
     ("selected", Role::Selection),
+    ("2 idle", Role::Highlight),
 ];
 
 const CHOOSE: &str = "
@@ -45,9 +46,8 @@ fn listed(coloured: bool, depth: Depth) -> String {
         let line = format!("{name:14}{}\n", Theme::what(name));
         // Without colours, all themes look the same.
         let Some(theme) = Theme::load(name, depth).ok().filter(|_| coloured) else { return line };
-        let samples = SAMPLE.into_iter().map(|(word, role)| (word, theme.style(role)));
-        let words = samples.chain([("2 idle", theme.highlight())]).map(|(word, style)| {
-            let style: ContentStyle = theme.style(Role::Text).patch(style).into_crossterm();
+        let words = SAMPLE.into_iter().map(|(word, role)| {
+            let style: ContentStyle = theme.style(Role::Text).patch(theme.style(role)).into_crossterm();
             style.apply(format!(" {word} ")).to_string()
         });
         format!("{line}{:13}{}\n\n", "", words.collect::<String>())

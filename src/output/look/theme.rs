@@ -25,11 +25,13 @@ pub enum Role {
     Chart,
     /// The part of a name that a filter has matched.
     Found,
+    /// Idle members, rebalances, hash changes and partitions that move.
+    Highlight,
 }
 
 const MAX_FILE_BYTES: u64 = 1 << 20;
 
-/// The names of the roles in a theme file: those of [`Role`] in their order, and then the highlight.
+/// The names of the roles in a theme file, in the order of [`Role`].
 const ROLES: [&str; 12] = [
     "text",
     "ok",
@@ -167,11 +169,6 @@ impl Theme {
 
     pub fn style(&self, role: Role) -> Style {
         self.styles[role as usize]
-    }
-
-    /// The style of idle members, rebalances, hash changes and partitions that move. The released [`Role`] gets no variant.
-    pub(crate) fn highlight(&self) -> Style {
-        self.styles[ROLES.len() - 1]
     }
 
     /// Text in the nearest colour that the terminal can show.

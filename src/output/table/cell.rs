@@ -101,7 +101,7 @@ impl<'a> Context<'a> {
     }
 
     pub(super) fn highlighted(&self, text: impl Into<Cell>) -> Cell {
-        text.into().styled(self.look.theme.highlight())
+        text.into().styled(self.look.style(Role::Highlight))
     }
 
     pub(super) fn muted(&self, text: impl Into<Cell>) -> Cell {

@@ -67,7 +67,7 @@ impl<'a> MemberRow<'a> {
         match member::idle(self.member) {
             _ if !self.group.kind.reads_partitions() || self.folded > 0 => None,
             _ if self.is_new() => Some(("NEW".to_owned(), Style::new())),
-            Some(reason) => Some((format!("IDLE {reason}"), look.theme.highlight())),
+            Some(reason) => Some((format!("IDLE {reason}"), look.style(Role::Highlight))),
             None => {
                 self.member.partitions.is_none().then(|| (member::unreadable(self.member), look.style(Role::Unknown)))
             }

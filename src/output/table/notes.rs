@@ -104,7 +104,7 @@ pub(super) fn cell(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     let showing = |count: usize| {
         let (shown, hidden) = notes.split_at(count);
         // A highlight without room leaves its colour in the row, so that the user opens the group.
-        if !hidden.iter().any(|note| note.style == cx.look.theme.highlight()) {
+        if !hidden.iter().any(|note| note.style == cx.look.style(Role::Highlight)) {
             return within(shown, cx.room, ALL_WORDINGS);
         }
         let ellipsis = cx.look.text("…");
@@ -122,7 +122,7 @@ pub(super) fn cell(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
 /// The width at which the row shows its highlights, and the notes before them.
 pub(super) fn width_for_highlights(row: GroupRow<'_>, cx: &Context<'_>) -> usize {
     let notes = notes(row, cx);
-    let highlights = (0..notes.len()).filter(|index| notes[*index].style == cx.look.theme.highlight());
+    let highlights = (0..notes.len()).filter(|index| notes[*index].style == cx.look.style(Role::Highlight));
     let widths = highlights.map(|last| joined_width(notes[..=last].iter().filter_map(|note| note.wordings.last())));
     widths.filter(|width| *width <= MOST_WIDTH_FOR_HIGHLIGHTS).max().unwrap_or(0)
 }
@@ -152,7 +152,7 @@ fn within(notes: &[Note], room: usize, wordings: usize) -> Option<Cell> {
 
 /// The most important first. A narrow column has room for one or two.
 fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'_>) -> Vec<Note> {
-    let (plain, highlight) = (cx.look.style(Role::Text), cx.look.theme.highlight());
+    let (plain, highlight) = (cx.look.style(Role::Text), cx.look.style(Role::Highlight));
     let lost = lost(group).filter(|_| !cx.is_print);
     let lost = lost.map(|lost| Note::new(cx.look.style(Role::Critical), format!("lost {}", count(lost))));
     let storm = rebalance::storm(group, cx.look).map(|(count, time)| {
@@ -249,7 +249,7 @@ fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {
     let what = metadata::HASH_CHANGED;
     let time = metadata::last_change_time(group).filter(|_| !cx.is_print);
     let time = time.map(|wall| format!(" {}", cx.look.zone.minute(wall, cx.view.wall(cx.now)))).unwrap_or_default();
-    Note { style: cx.look.theme.highlight(), wordings: vec![format!("{what}{time}"), what.to_owned()] }
+    Note { style: cx.look.style(Role::Highlight), wordings: vec![format!("{what}{time}"), what.to_owned()] }
 }
 
 fn cause(group: &GroupView) -> Option<&'static str> {

@@ -104,7 +104,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         });
         now.bottom_right = match idle {
             1.. if state.members.filter.is_empty() => {
-                Label(format!("{hidden} more, {idle} idle"), canvas.look.theme.highlight())
+                Label(format!("{hidden} more, {idle} idle"), canvas.look.style(Role::Highlight))
             }
             _ if shows_all_moves => Label(format!("{hidden} more unchanged"), canvas.look.style(Role::Muted)),
             _ => Label(format!("{hidden} more"), canvas.look.style(Role::Muted)),

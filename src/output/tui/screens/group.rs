@@ -88,7 +88,7 @@ fn titles(state: &State, group: &GroupView, open: Tab, width: u16) -> [(String, 
             (Form::Abbreviated, _) => abbreviation,
             _ => name,
         };
-        let style = if highlight.is_some() { look.theme.highlight() } else { look.style(Role::Muted) };
+        let style = if highlight.is_some() { look.style(Role::Highlight) } else { look.style(Role::Muted) };
         (if tab == open { format!("[{words}]") } else { format!(" {words} ") }, style)
     };
     let in_form = |form| Tab::ALL.map(|tab| title(tab, form));

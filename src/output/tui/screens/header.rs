@@ -113,7 +113,7 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
         part(1, format!("{hidden} hidden"), look.style(Role::Accent));
     }
     for words in counts {
-        part(2, words, if state.is_fresh() { look.theme.highlight() } else { muted });
+        part(2, words, if state.is_fresh() { look.style(Role::Highlight) } else { muted });
     }
     if *state.screen() == Screen::Groups && state.group_sort != Sort::default() {
         let sort = state.group_sort;

@@ -49,7 +49,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let cases: Vec<WorstCase<'_>> =
         [most_idle(state), worst_storm(state), newest_hash(state)].into_iter().flatten().collect();
     let (look, areas) = (canvas.look, Layout::horizontal(vec![Fill(1); cases.len()]).split(area));
-    let highlight = if state.is_fresh() { look.theme.highlight() } else { look.style(Role::Muted) };
+    let highlight = if state.is_fresh() { look.style(Role::Highlight) } else { look.style(Role::Muted) };
     for (case, area) in cases.iter().zip(areas.iter()) {
         let inner = Panel { title: Label(case.title.to_owned(), highlight.patch(BOLD)), ..Panel::default() }
             .draw(canvas, *area);

@@ -69,7 +69,7 @@ fn notes(state: &State, is_short: bool) -> Vec<(String, Style)> {
         (failures, gaps) => Some((plural(failures + gaps, "problem") + &hint, Role::Warn)),
     };
     let history = state.log_percent().map(|percent| (format!("reading history {percent:>2} %"), Role::Text));
-    let highlights = highlights::counts(state, is_short).map(|words| (words, state.look.theme.highlight()));
+    let highlights = highlights::counts(state, is_short).map(|words| (words, state.look.style(Role::Highlight)));
     problems.into_iter().chain(history).map(|(words, role)| (words, state.look.style(role))).chain(highlights).collect()
 }
 

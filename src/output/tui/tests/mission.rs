@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 use super::*;
 use crate::diagnosis::monitor::Monitor;
 use crate::input::recording::Stream;
+use crate::output::look::theme::Role;
 
 /// The dashboard at a time of day in a recording, with the cursor on a group.
 fn recorded(recording: &str, time: &str, group: &str, size: (u16, u16)) -> Bench {
@@ -46,7 +47,7 @@ impl Bench {
         self.assert_shows(&[words]);
         let mut lines = (0..).zip(self.screen());
         let at = lines.find_map(|(y, line)| Some((text::width(&line[..line.find(words)?]) as u16, y)));
-        Some(self.buffer()[at.unwrap()].fg) == self.state.look.theme.highlight().fg
+        Some(self.buffer()[at.unwrap()].fg) == self.state.look.style(Role::Highlight).fg
     }
 
     fn copy(&mut self) -> String {
