@@ -76,9 +76,6 @@ pub struct Args {
     /// Forecasts and settings then fit that program. A wrong name prints all names.
     #[arg(long, global = true, value_name = "CLIENT", help_heading = "Configuration")]
     pub(super) assume_client: Option<&'static Program>,
-    /// The value of `replay --open`.
-    #[arg(skip)]
-    pub(super) open: Option<String>,
     /// Where each setting comes from.
     #[arg(skip)]
     pub(super) provenance: Provenance,

@@ -58,7 +58,7 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
         Command::Hash(args) => commands::hash::run(args, settings),
         Command::Plan(args) => commands::plan::run(args, settings),
         Command::Record(args) => commands::record::run(args, settings),
-        Command::Replay(replay) => commands::replay::run(replay, args.open.as_deref(), settings, journal),
+        Command::Replay(args) => commands::replay::run(args, settings, journal),
         Command::Report(args) => commands::report::run(args, settings),
         Command::Snapshot(args) => commands::snapshot::run(args, settings),
         Command::Profiles => commands::profiles::run(settings),

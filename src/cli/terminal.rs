@@ -67,7 +67,7 @@ pub(super) fn show_several(
                 profile: Some((name, settings.screen.profile_color)),
                 interval_ms: millis(settings.interval()),
                 selects_topics: settings.selects_topics(),
-                has_bell: settings.provenance.has_bell,
+                has_bell: settings.screen.bell,
                 ..tui::Watched::only(start(), deck, monitor, &options)
             },
             Err(cause) => {

@@ -193,8 +193,8 @@ impl Default for Judging {
 }
 
 #[derive(Debug, Clone, Default, ClapArgs)]
-// A released struct gets no new field, so the value of `--bell` is in `Provenance`.
-#[command(next_help_heading = "Screen", arg = bell_flag())]
+#[command(next_help_heading = "Screen")]
+#[allow(clippy::struct_excessive_bools)] // each is a flag of its own
 pub struct Screen {
     /// The theme: auto (default or light, to match the terminal's background), a name from `lagtop themes`, or a file
     /// with your own theme.
@@ -216,24 +216,15 @@ pub struct Screen {
     /// Show times in UTC instead of the local time zone.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_value_t = false, default_missing_value = "true")]
     pub utc: bool,
+    /// Ring the terminal's bell when a group becomes critical.
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_value_t = false, default_missing_value = "true", action = clap::ArgAction::Set)]
+    pub bell: bool,
     /// The key bindings from the configuration file.
     #[arg(skip)]
     pub keymap: Keymap,
     /// The columns of tables from the configuration file.
     #[arg(skip)]
     pub columns: Columns,
-}
-
-fn bell_flag() -> clap::Arg {
-    clap::Arg::new("bell")
-        .long("bell")
-        .help("Ring the terminal's bell when a group becomes critical")
-        .value_name("BOOL")
-        .value_parser(clap::value_parser!(bool))
-        .num_args(0..=1)
-        .require_equals(true)
-        .default_value("false")
-        .default_missing_value("true")
 }
 
 /// What the dashboard writes to a file.

@@ -6,8 +6,6 @@ use super::anonymize::Anonymize;
 use super::common::{Judging, Log, Planning, Screen};
 
 #[derive(Debug, clap::Args)]
-// A released struct gets no new field, so the value of this flag is in `Args`.
-#[command(arg = clap::arg!(--open <GLOB> "Start with the cursor on this group"))]
 pub struct Replay {
     /// The recording; `-` is standard input. Several recordings of one cluster are played in a row.
     #[arg(required = true, value_name = "FILE")]
@@ -16,6 +14,9 @@ pub struct Replay {
     /// event if not given.
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     pub from: Option<String>,
+    /// Start with the cursor on this group.
+    #[arg(long, value_name = "GLOB")]
+    pub open: Option<String>,
     #[command(flatten)]
     pub planning: Planning,
     #[command(flatten)]

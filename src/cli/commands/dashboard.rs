@@ -41,7 +41,7 @@ pub(in crate::cli) fn run(
     };
     let is_valid = |patterns: &str| matchers(&[patterns.to_owned()]).is_ok();
     let reselection = Some(tui::Reselection::new(settings.watch.groups.clone(), is_valid));
-    let has_bell = settings.provenance.has_bell;
+    let has_bell = settings.screen.bell;
     let watched = tui::Watched { reselection, has_bell, ..tui::Watched::only(source, deck, monitor, &options) };
     finish(runtime, vec![watched], None, options)
 }

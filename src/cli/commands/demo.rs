@@ -34,7 +34,7 @@ pub(in crate::cli) fn run(
         return show_several(clusters, prepare, options);
     }
     let deck = deck(&settings.recording, settings.blank_monitor())?;
-    show(prepare(settings)?, deck, settings.monitor(warn_on_screen)?, settings.provenance.has_bell, options)
+    show(prepare(settings)?, deck, settings.monitor(warn_on_screen)?, settings.screen.bell, options)
 }
 
 /// The scenarios, one a line.

@@ -25,12 +25,7 @@ use crate::support::journal::Journal;
 /// How much of a stream from a pipe is kept, to go back in it.
 const KEPT: Duration = Duration::from_secs(3600);
 
-pub(in crate::cli) fn run(
-    args: &Replay,
-    wanted_group: Option<&str>,
-    settings: &Settings,
-    journal: Journal,
-) -> anyhow::Result<ExitCode> {
+pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) -> anyhow::Result<ExitCode> {
     let mut pseudonyms = settings.anonymize.pseudonyms()?;
     if settings.files.iter().any(|file| file.as_os_str() == "-") {
         let options = screen(settings, journal, Name::new("standard input"), true)?;
@@ -38,7 +33,7 @@ pub(in crate::cli) fn run(
             let text = "replay - needs a pipe, with one stream, but stdin is a terminal or there are more files";
             return Err(UsageError::Other(text.into()).into());
         }
-        if let Some(id) = wanted_group {
+        if let Some(id) = &args.open {
             start_at(Name::new(id), settings);
         }
         let runtime = runtime()?;
@@ -47,7 +42,7 @@ pub(in crate::cli) fn run(
         let source = source.map_err(|cause| anyhow::anyhow!("{cause}"))?;
         let deck = deck(&Recording { keep_frames: KEPT, ..Recording::default() }, settings.blank_monitor())?;
         let watched = tui::Watched::only(source, deck, (StateFile::default(), monitor(settings)), &options);
-        let watched = tui::Watched { has_bell: settings.provenance.has_bell, ..watched };
+        let watched = tui::Watched { has_bell: settings.screen.bell, ..watched };
         return finish(runtime, vec![watched], None, options);
     }
     let names: Vec<_> = settings.files.iter().map(|file| safe(&file.to_string_lossy()).into_owned()).collect();
@@ -59,7 +54,7 @@ pub(in crate::cli) fn run(
         Some("start") => Place::Time(At::default()),
         Some(time) => Place::Time(moment(&tape, time, &options.zone)?),
     };
-    if let Some(pattern) = wanted_group {
+    if let Some(pattern) = &args.open {
         let at = if let Place::Time(at) = from { at } else { tape.range().0 };
         match find_group(pattern, &tape, at, pseudonyms.as_ref())? {
             Some(id) => start_at(id, settings),

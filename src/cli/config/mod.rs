@@ -44,7 +44,6 @@ pub(super) struct Config {
 
 /// Where the settings come from.
 #[derive(Debug, Clone, Default)]
-#[allow(clippy::struct_excessive_bools)] // each is about a flag of its own
 pub(super) struct Provenance {
     /// The configuration file, if there is one.
     pub path: Option<String>,
@@ -62,8 +61,6 @@ pub(super) struct Provenance {
     pub is_limit_for_groups: bool,
     /// Whether a flag, a variable or the file sets `assume-reset`.
     pub has_reset: bool,
-    /// The value of `--bell`.
-    pub has_bell: bool,
     pub consumer_flags: ConsumerFlags,
 }
 

@@ -161,9 +161,7 @@ fn complete(mut line: CommandLine<'_>, mut config: Config, environment: Environm
     let matches = line.parse()?;
     let command_matches = innermost(line.root, &matches).1;
     record_origins(&line, command_matches, &mut config.provenance);
-    config.provenance.has_bell = matches!(command_matches.try_get_one::<bool>("bell"), Ok(Some(true)));
     let mut args = Args::from_arg_matches(&matches)?;
-    args.open = matches.subcommand_matches("replay").and_then(|replay| replay.get_one("open").cloned());
     // The variable is set for all commands.
     args.owners.retain(|_| WITH_OWNERS.contains(&line.command.get_name()));
     add_tables(&mut args, config, environment)?;

@@ -62,7 +62,7 @@ const CASES: &[Case] = &[
     ("profile-color", "red", "green", &[SCREENS], |s| s.screen.profile_color == Some(ratatui::style::Color::Red)),
     ("ascii", "true", "false", &[SCREENS], |s| s.screen.ascii),
     ("mouse", "true", "false", &[SCREENS], |s| s.screen.mouse),
-    ("bell", "true", "false", &[SCREENS], |s| s.provenance.has_bell),
+    ("bell", "true", "false", &[SCREENS], |s| s.screen.bell),
     ("utc", "true", "false", &[SCREENS, REPORTS, REPORTS_OF_FILES, &["plan f -g g"]], |s| s.screen.utc),
     ("keep-frames", "7s", "1h", &[LIVE_SCREENS, &["demo"]], |s| s.recording.keep_frames.as_secs() == 7),
 ];
