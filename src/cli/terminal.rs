@@ -31,26 +31,43 @@ pub(super) fn warn_on_screen(text: &str) {
     tracing::warn!("{text}");
 }
 
-/// Opens the dashboard on a source.
-pub(super) fn show(
-    start: impl FnOnce() -> Source,
+/// A cluster for the dashboard, without a profile and with a fixed selection. `label` names it until it reports its name.
+pub(super) fn watched(
+    settings: &Settings,
+    label: Name,
+    source: Source,
     deck: Deck,
-    monitor: (StateFile, Monitor),
-    has_bell: bool,
-    options: tui::Options,
-) -> anyhow::Result<ExitCode> {
+    (state_file, monitor): (StateFile, Monitor),
+) -> tui::Watched {
+    tui::Watched {
+        source,
+        deck,
+        monitor,
+        state_file,
+        label,
+        profile: None,
+        interval_ms: millis(settings.interval()),
+        selects_topics: settings.selects_topics(),
+        reselection: None,
+        has_bell: settings.screen.bell,
+    }
+}
+
+/// Opens the dashboard on one cluster. `start` runs inside the runtime, which a source needs for its tasks.
+pub(super) fn show(start: impl FnOnce() -> tui::Watched, options: tui::Options) -> anyhow::Result<ExitCode> {
     let runtime = runtime()?;
-    let source = {
+    let cluster = {
         let _inside = runtime.enter();
         start()
     };
-    let watched = tui::Watched { has_bell, ..tui::Watched::only(source, deck, monitor, &options) };
-    finish(runtime, vec![watched], None, options)
+    finish(runtime, vec![cluster], None, options)
 }
 
-/// Opens the dashboard on several clusters. The label of the options says which they are.
+/// Opens the dashboard on several clusters, below an overview with this title.
 pub(super) fn show_several(
+    shared: &Settings,
     all: &[Each<Settings>],
+    title: Name,
     prepare: impl Fn(&Settings) -> anyhow::Result<Start>,
     options: tui::Options,
 ) -> anyhow::Result<ExitCode> {
@@ -58,26 +75,25 @@ pub(super) fn show_several(
         let start = prepare(settings)?;
         Ok((settings, start, deck(&settings.recording, settings.blank_monitor())?, settings.monitor(warn_on_screen)?))
     });
-    let (runtime, mut watched) = (runtime()?, Vec::new());
+    let runtime = runtime()?;
+    let mut clusters = Vec::new();
     for (name, prepared) in prepared {
         let _inside = runtime.enter();
-        watched.push(match prepared {
-            Ok((settings, start, deck, monitor)) => tui::Watched {
-                label: Name::new(settings.provenance.profiles.get(name.raw()).map_or("", String::as_str)),
-                profile: Some((name, settings.screen.profile_color)),
-                interval_ms: millis(settings.interval()),
-                selects_topics: settings.selects_topics(),
-                has_bell: settings.screen.bell,
-                ..tui::Watched::only(start(), deck, monitor, &options)
-            },
+        clusters.push(match prepared {
+            Ok((settings, start, deck, monitor)) => {
+                let label = Name::new(settings.provenance.profiles.get(name.raw()).map_or("", String::as_str));
+                let profile = Some((name, settings.screen.profile_color));
+                tui::Watched { profile, ..watched(settings, label, start(), deck, monitor) }
+            }
             Err(cause) => {
-                let (deck, monitor) = (deck(&Recording::default(), Monitor::default())?, Default::default());
-                let failed = tui::Watched::only(Source::failed(Name::new(cause)), deck, monitor, &options);
-                tui::Watched { label: Name::default(), profile: Some((name, None)), ..failed }
+                let deck = deck(&Recording::default(), Monitor::default())?;
+                let source = Source::failed(Name::new(cause));
+                let failed = watched(shared, Name::default(), source, deck, Default::default());
+                tui::Watched { profile: Some((name, None)), ..failed }
             }
         });
     }
-    finish(runtime, watched, Some(options.label.clone()), options)
+    finish(runtime, clusters, Some(title), options)
 }
 
 /// `overview` is the title of the overview, if there are several clusters.
@@ -92,7 +108,7 @@ pub(super) fn finish(
     for cluster in &mut watched {
         cluster.monitor = std::mem::take(&mut cluster.monitor).with_packed_groups();
     }
-    let exit = runtime.block_on(tui::run_all(watched, overview, options));
+    let exit = runtime.block_on(tui::run(watched, overview, options));
     runtime.shutdown_timeout(Duration::from_secs(1));
     let (exit, views) = exit?;
     if let tui::Exit::Again(arguments) = exit {
@@ -110,12 +126,7 @@ pub(super) fn finish(
 }
 
 /// The options of the dashboard, or an error if this terminal cannot show it.
-pub(super) fn screen(
-    settings: &Settings,
-    journal: Journal,
-    label: Name,
-    keys_from_tty: bool,
-) -> Result<tui::Options, UsageError> {
+pub(super) fn screen(settings: &Settings, journal: Journal, keys_from_tty: bool) -> Result<tui::Options, UsageError> {
     let args = &settings.screen;
     let facts = tui::check_terminal(&tui::Environment::read(keys_from_tty), args.color)
         .map_err(|refusal| UsageError::Other(refusal.to_string()))?;
@@ -129,11 +140,7 @@ pub(super) fn screen(
         keymap: args.keymap.clone(),
         columns: args.columns.clone(),
         profiles: Vec::new(),
-        profile: None,
-        selects_topics: settings.selects_topics(),
         journal,
-        label,
-        interval_ms: millis(settings.interval()),
         replay: false,
         keys_from_tty,
         note: settings.provenance.warnings.first().cloned(),

@@ -7,7 +7,7 @@ use crate::cli::args::Demo;
 use crate::cli::clusters::Each;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling, Start};
-use crate::cli::terminal::{deck, screen, show, show_several, warn_on_screen};
+use crate::cli::terminal::{deck, screen, show, show_several, warn_on_screen, watched};
 use crate::input::source::demo::{self, Options, Scenario};
 use crate::model::Name;
 use crate::model::figures::duration;
@@ -29,12 +29,15 @@ pub(in crate::cli) fn run(
             Options { speed: args.speed, captions: !args.no_captions && clusters.is_empty(), ..simulation };
         Ok(Box::new(|| demo::start(simulation)))
     };
-    let options = screen(settings, journal, Name::new("demo"), false)?;
+    let options = screen(settings, journal, false)?;
+    let label = Name::new("demo");
     if !clusters.is_empty() {
-        return show_several(clusters, prepare, options);
+        return show_several(settings, clusters, label, prepare, options);
     }
     let deck = deck(&settings.recording, settings.blank_monitor())?;
-    show(prepare(settings)?, deck, settings.monitor(warn_on_screen)?, settings.screen.bell, options)
+    let start = prepare(settings)?;
+    let monitor = settings.monitor(warn_on_screen)?;
+    show(|| watched(settings, label, start(), deck, monitor), options)
 }
 
 /// The scenarios, one a line.

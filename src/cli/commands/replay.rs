@@ -9,7 +9,7 @@ use crate::cli::error::UsageError;
 use crate::cli::recordings::{Opened, moment, open, selects};
 use crate::cli::settings::Settings;
 use crate::cli::sources::runtime;
-use crate::cli::terminal::{deck, finish, screen, show, warn_on_screen};
+use crate::cli::terminal::{deck, finish, screen, show, warn_on_screen, watched};
 use crate::diagnosis::evidence::limits::rule_book::PropertiesFileGroup;
 use crate::diagnosis::monitor::Monitor;
 use crate::input::recording::{Follower, Tape, Verify, group_ids};
@@ -28,7 +28,7 @@ const KEPT: Duration = Duration::from_secs(3600);
 pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) -> anyhow::Result<ExitCode> {
     let mut pseudonyms = settings.anonymize.pseudonyms()?;
     if settings.files.iter().any(|file| file.as_os_str() == "-") {
-        let options = screen(settings, journal, Name::new("standard input"), true)?;
+        let options = screen(settings, journal, true)?;
         if settings.files.len() > 1 || io::stdin().is_terminal() {
             let text = "replay - needs a pipe, with one stream, but stdin is a terminal or there are more files";
             return Err(UsageError::Other(text.into()).into());
@@ -41,12 +41,12 @@ pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) 
         let source = runtime.block_on(async { recording::start(io::stdin()).anonymous(pseudonyms).opened().await });
         let source = source.map_err(|cause| anyhow::anyhow!("{cause}"))?;
         let deck = deck(&Recording { keep_frames: KEPT, ..Recording::default() }, settings.blank_monitor())?;
-        let watched = tui::Watched::only(source, deck, (StateFile::default(), monitor(settings)), &options);
-        let watched = tui::Watched { has_bell: settings.screen.bell, ..watched };
-        return finish(runtime, vec![watched], None, options);
+        let monitor = (StateFile::default(), monitor(settings));
+        let stream = watched(settings, Name::new("standard input"), source, deck, monitor);
+        return finish(runtime, vec![stream], None, options);
     }
     let names: Vec<_> = settings.files.iter().map(|file| safe(&file.to_string_lossy()).into_owned()).collect();
-    let options = screen(settings, journal, Name::new(names.join(" ")), false)?;
+    let options = screen(settings, journal, false)?;
     let Opened { tape, mut damage, ref settings, .. } =
         open(settings, None, pseudonyms.as_mut(), Verify::Quickly, args.from.as_slice())?;
     let from = match args.from.as_deref() {
@@ -68,7 +68,9 @@ pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) 
         tracing::warn!("{warning}");
     }
     let options = tui::Options { replay: true, note: damage.into_iter().next().or(options.note), ..options };
-    show(Source::silent, deck, (StateFile::default(), settings.blank_monitor()), false, options)
+    let label = Name::new(names.join(" "));
+    let blank = (StateFile::default(), settings.blank_monitor());
+    show(|| tui::Watched { has_bell: false, ..watched(settings, label, Source::silent(), deck, blank) }, options)
 }
 
 /// A replay goes back and forth, so it has no state at its end to write.

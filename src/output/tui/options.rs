@@ -17,7 +17,6 @@ use crate::session::state_file::StateFile;
 use crate::support::journal::Journal;
 
 /// How the dashboard looks and behaves.
-#[allow(clippy::struct_excessive_bools)] // each is a setting of its own
 pub struct Options {
     pub theme: Theme,
     /// How long to wait for the terminal's background colour, to switch to a light theme if it is light. Later answers
@@ -34,16 +33,8 @@ pub struct Options {
     pub columns: Columns,
     /// lagtop's own warnings.
     pub journal: Journal,
-    /// The name of the cluster until the cluster reports its own.
-    pub label: Name,
-    /// The poll interval in milliseconds, until the source reports another.
-    pub interval_ms: u64,
     /// What the palette can switch to.
     pub profiles: Vec<Profile>,
-    /// The name of the profile in use, and its colour.
-    pub profile: Option<(Name, Option<Color>)>,
-    /// Leaves out the groups that read none of the selected topics.
-    pub selects_topics: bool,
     /// The source is a recording.
     pub replay: bool,
     /// Stdin carries frames, so keys come from /dev/tty.
@@ -86,44 +77,22 @@ impl Exit {
     }
 }
 
-/// A cluster to watch. Its last fields replace those of the [`Options`].
+/// A cluster to watch.
 pub(crate) struct Watched {
     pub source: Source,
     /// It plays a recording, or keeps the past of a live source.
     pub deck: Deck,
     pub monitor: Monitor,
     pub state_file: StateFile,
+    /// The name of the cluster until the cluster reports its own.
     pub label: Name,
+    /// The name of the profile in use, and its colour.
     pub profile: Option<(Name, Option<Color>)>,
+    /// The poll interval in milliseconds, until the source reports another.
     pub interval_ms: u64,
+    /// Leaves out the groups that read none of the selected topics.
     pub selects_topics: bool,
     pub reselection: Option<super::Reselection>,
     /// Whether the bell rings when one of its groups becomes critical.
     pub has_bell: bool,
-}
-
-impl Watched {
-    /// The cluster that the options describe.
-    pub(crate) fn only(
-        source: Source,
-        deck: Deck,
-        (state_file, monitor): (StateFile, Monitor),
-        options: &Options,
-    ) -> Self {
-        let Options { label, profile, interval_ms, selects_topics, .. } = options;
-        let (label, profile, interval_ms, selects_topics) =
-            (label.clone(), profile.clone(), *interval_ms, *selects_topics);
-        Self {
-            source,
-            deck,
-            monitor,
-            state_file,
-            label,
-            profile,
-            interval_ms,
-            selects_topics,
-            reselection: None,
-            has_bell: false,
-        }
-    }
 }

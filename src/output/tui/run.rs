@@ -17,9 +17,7 @@ use tokio::sync::mpsc::{self, UnboundedReceiver};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until, timeout};
 
-use crate::diagnosis::monitor::Monitor;
 use crate::diagnosis::view::{Feed, View};
-use crate::input::source::Source;
 use crate::model::frame::Order;
 use crate::model::{Name, Wall};
 use crate::output::look::Look;
@@ -42,8 +40,6 @@ use crate::output::tui::terminal::tmux;
 use crate::output::tui::update::clusters::update_all;
 use crate::output::tui::update::{Action, Effect, update};
 use crate::output::tui::worker::{Update, Worker};
-use crate::session::playback::Deck;
-use crate::session::state_file::StateFile;
 use crate::support::background_writer::BackgroundWriter;
 use crate::support::clock::Clock;
 use crate::support::journal::Journal;
@@ -57,17 +53,10 @@ const FRAME: Duration = Duration::from_millis(100);
 const NOTE: Duration = Duration::from_secs(10);
 
 /// Shows the dashboard until the user quits, a signal ends it, the terminal goes away, or there will be nothing to
-/// show. Restores the terminal in all of these cases, and on errors and panics. Returns the last view, too.
+/// show. Restores the terminal in all of these cases, and on errors and panics. Returns the last view of each cluster, too.
 ///
-/// The deck plays a recording, or keeps the past of a live source.
-pub async fn run(source: Source, deck: Deck, monitor: Monitor, options: Options) -> anyhow::Result<(Exit, View)> {
-    let watched = Watched::only(source, deck, (StateFile::default(), monitor), &options);
-    let (exit, mut views) = run_all(vec![watched], None, options).await?;
-    Ok((exit, views.pop().unwrap_or_default()))
-}
-
-/// [`run`] for one cluster, or for several below an overview with this title.
-pub(crate) async fn run_all(
+/// `overview` is the title of the overview, if there are several clusters.
+pub(crate) async fn run(
     watched: Vec<Watched>,
     overview: Option<Name>,
     options: Options,
