@@ -35,7 +35,6 @@ pub(crate) use background::{BackgroundRecorder, RecordingState};
 pub use deck::{Answer, Control, Deck, Moment, Place, Speed};
 pub(crate) use distant_past::STRETCH;
 pub(crate) use moments::{Found, Query};
-pub use through::play_through;
 pub(crate) use through::{play_between, play_every_poll};
 pub use timeline::{Mark, MarkKind, Span, Timeline};
 

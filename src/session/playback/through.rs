@@ -4,15 +4,9 @@ use std::time::Duration;
 
 use super::cursor::Cursor;
 use super::leap;
-use crate::diagnosis::monitor::{Monitor, Preferences};
+use crate::diagnosis::monitor::Monitor;
 use crate::input::recording::Tape;
 use crate::model::At;
-
-/// Shows a monitor after each snapshot between two times, oldest first, beginning with the one that held at the first of
-/// them. On a long tape, some polls are left out. `look` also gets the longest time between two views then, or else zero.
-pub fn play_through(tape: &Tape, preferences: Preferences, time: (At, At), look: impl FnMut(&Monitor, Duration)) {
-    play_between(tape, Monitor::new(preferences), time, look);
-}
 
 /// Shows a monitor after every snapshot of a tape, until `look` fails. Returns it at the end.
 pub(crate) fn play_every_poll<E>(
@@ -28,7 +22,10 @@ pub(crate) fn play_every_poll<E>(
     })
 }
 
-/// [`play_through`] with a monitor that has seen no frame yet. Returns it at the end.
+/// Shows a monitor after each snapshot between two times, oldest first, beginning with the one that held at the first of
+/// them. On a long tape, some polls are left out. `look` also gets the longest time between two views then, or else zero.
+///
+/// `monitor` has seen no frame yet. Returns it at the end.
 pub(crate) fn play_between(
     tape: &Tape,
     monitor: Monitor,

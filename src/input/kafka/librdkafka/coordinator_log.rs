@@ -408,30 +408,3 @@ fn record(log: Log, message: &BorrowedMessage<'_>, wanted: &Wanted, counts: &Cou
         }
     }
 }
-
-impl Client {
-    /// The first offset of each partition whose record is no older than `since`. Partitions without such a
-    /// record are left out. Blocks.
-    pub fn offsets_since(
-        &self,
-        topic: &str,
-        partitions: &[i32],
-        since: Wall,
-        timeout: Duration,
-    ) -> Result<BTreeMap<i32, i64>, CallError> {
-        let failed = |error: KafkaError| CallError::Code {
-            code: error.rdkafka_error_code().map_or(-1, |code| code as i32),
-            text: Name::from(error.to_string()),
-        };
-        let mut wanted = TopicPartitionList::with_capacity(partitions.len());
-        for partition in partitions {
-            wanted.add_partition_offset(topic, *partition, Offset::Offset(since.0)).map_err(failed)?;
-        }
-        let found = self.consumer.offsets_for_times(wanted, timeout).map_err(failed)?;
-        let found = found.elements().into_iter().filter_map(|element| match element.offset() {
-            Offset::Offset(offset) => Some((element.partition(), offset)),
-            _ => None,
-        });
-        Ok(found.into_map())
-    }
-}

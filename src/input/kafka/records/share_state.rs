@@ -82,9 +82,3 @@ record_types! {
     0 ShareSnapshot SharePartitionKey, ShareSnapshotValue, 0;
     1 ShareUpdate SharePartitionKey, ShareUpdateValue, 0;
 }
-
-/// A share group's lag on one partition in records, as the broker calculates it: `latest` (the log end offset) minus
-/// the start offset minus the records that are done after it. `None` if one of them is unknown (Kafka prints `-`).
-pub fn share_lag(latest: i64, start_offset: Option<i64>, delivery_complete_count: Option<i32>) -> Option<i64> {
-    Some(latest.saturating_sub(start_offset?).saturating_sub(i64::from(delivery_complete_count?)))
-}

@@ -243,12 +243,8 @@ pub fn plan(plan: &PlanView) -> Plan {
     }
 }
 
-pub fn way(way: &Way) -> WayRow {
-    way_from(way, Setup::default(), false)
-}
-
-/// The same with the setting that a running group can be restarted with.
-pub(crate) fn way_from(way: &Way, setup: Setup, has_unknown_lag: bool) -> WayRow {
+/// The row of a way, with the setting that a running group can be restarted with.
+pub(crate) fn way(way: &Way, setup: Setup, has_unknown_lag: bool) -> WayRow {
     let Way { property, value, assignor, exact, same, largest_lag, moves } = *way;
     let value = setup.value(assignor).unwrap_or_else(|| value.to_owned());
     let largest_lag = LagSum { records: largest_lag, is_lower_bound: has_unknown_lag }.figure();

@@ -135,7 +135,7 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             .collect(),
         way: basis
             .listed_way(report.plan(), &report.options, report.setup.program)
-            .map(|way| plans::way_from(&way, report.setup, report.has_unknown_lag())),
+            .map(|way| plans::way(&way, report.setup, report.has_unknown_lag())),
         options: report.options.helpful_options_best_first().map(row).collect(),
         all_options: report.options.all_rows().iter().map(row).collect(),
         by_itself: report.by_itself.as_ref().map(GroupRow::of),
