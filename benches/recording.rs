@@ -20,7 +20,7 @@ use lagtop::model::{
     At, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, LogProgress, Member, Name,
     Partition, Presence, Progress, Snapshot, Topic, TopicOffsets, Wall,
 };
-use lagtop::monitor::Preferences;
+use lagtop::monitor::Monitor;
 use lagtop::playback::Player;
 use lagtop::recording::{Encoder, Tape, blocks};
 
@@ -55,7 +55,7 @@ fn main() {
 
     let began = Instant::now();
     let tape = Tape::of(blocks(File::open(path).expect("the file")).expect("a recording").expect("blocks"));
-    let mut player = Player::new(tape, Preferences::default());
+    let mut player = Player::new(tape, Monitor::default(), None);
     println!("open: {:.0?}", began.elapsed());
     let mut times: Vec<Duration> = (0..50u64)
         .map(|place| {

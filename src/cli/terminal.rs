@@ -151,5 +151,5 @@ pub(super) fn screen(settings: &Settings, journal: Journal, keys_from_tty: bool)
 pub(super) fn deck(args: &Recording, blank: Monitor) -> anyhow::Result<Deck> {
     let recorder = args.record.as_ref().map(|path| start_recorder(path, args.max_size)).transpose()?;
     let keep = Keep { time: args.keep_frames, bytes: MAX_KEPT_BYTES };
-    Ok(Deck::live_with(blank, keep, recorder)?)
+    Ok(Deck::live(blank, keep, recorder)?)
 }

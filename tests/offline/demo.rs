@@ -10,7 +10,7 @@ use lagtop::health::Verdict;
 use lagtop::model::{Name, Wall, Zone};
 use lagtop::monitor::view::View;
 use lagtop::monitor::{Monitor, Preferences};
-use lagtop::report::{Outcome, json};
+use lagtop::report::Outcome;
 use lagtop::source::demo::{Frames, Options, Scenario};
 use lagtop::tui::picture::{self, Shot};
 use lagtop::tui::{Action, Charset, Depth, Look, State, Theme, draw, update};
@@ -18,7 +18,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use serde_json::Value;
 
-use crate::support::{Running, lagtop as command, run};
+use crate::support::{Running, json_report, lagtop as command, run};
 
 /// The end of a scene.
 struct End {
@@ -188,8 +188,7 @@ fn every_scene_ends_as_its_lesson_says() {
             assert!(text.contains(words), "{scene}: no {words} in {text}");
         }
         let outcome = Outcome { view, taken_at: SystemTime::UNIX_EPOCH.into(), complete: true, gone: Vec::new() };
-        let report = json::text(&outcome, false).expect("JSON");
-        let report: Value = serde_json::from_str(&report).expect("JSON");
+        let report = json_report(&outcome, false);
         let groups = report["groups"].as_array().into_iter().flatten();
         let found = groups.into_iter().find(|found| found["group"] == group).expect("the group");
         assert!(holds(found), "{scene}: {found:#}");

@@ -164,3 +164,10 @@ pub(crate) fn member<'a>(group: &'a Value, client_id: &str) -> &'a Value {
     let found = rows.iter().find(|row| row["client_id"] == client_id);
     found.unwrap_or_else(|| panic!("no member {client_id} in {group:#}"))
 }
+
+/// What `snapshot --format json` prints for an outcome. Without `full`, as with `--brief`.
+pub(crate) fn json_report(outcome: &lagtop::report::Outcome, full: bool) -> Value {
+    let mut bytes = Vec::new();
+    lagtop::report::json::write(&mut bytes, outcome, full).expect("a report");
+    serde_json::from_slice(&bytes).expect("JSON")
+}

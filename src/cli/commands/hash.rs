@@ -27,7 +27,7 @@ pub(in crate::cli) fn run(args: &Hash, settings: &Settings) -> anyhow::Result<Ex
     let start = sources::prepare(settings, Polling { named_topics: named.clone(), ..Polling::default() })?;
     let mut monitor = settings.blank_monitor();
     let mut outcome = sources::block_on(async {
-        report::observe_within(
+        report::observe(
             start(),
             &mut monitor,
             settings.timeout(args.timeout),

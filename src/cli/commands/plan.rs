@@ -43,7 +43,7 @@ pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<Ex
         partitions: args.partitions.iter().map(|(topic, count)| (Name::new(topic), *count)).collect(),
     };
     let starts = members.is_start_unknown.then(|| saved.by_start());
-    let report = PlanReport::with_details(&saved, members, &question).map_err(|error| refused(&error, &saved))?;
+    let report = PlanReport::of(&saved, members, &question).map_err(|error| refused(&error, &saved))?;
     let mut report = report.with_statistics(args.stats);
     if let Some(starts) = &starts {
         report = report.with_starts(starts).map_err(|error| refused(&error, &saved))?;
@@ -80,7 +80,7 @@ fn read(
     let selection = settings.watch.selection()?;
     // A ticket's fence begins with a brace, too: `{noformat}`.
     if text.trim_start().strip_prefix('{').is_some_and(|rest| !rest.starts_with(char::is_alphabetic)) {
-        let (saved, mut members) = Saved::read_with_details(&text).map_err(|cause| error(&cause))?;
+        let (saved, mut members) = Saved::read(&text).map_err(|cause| error(&cause))?;
         let unknown = input::unknown_keys(&text);
         if !unknown.is_empty() {
             say(&format!("--input {name}: unknown keys are ignored: {}", shortened(unknown)));
@@ -144,7 +144,7 @@ fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<(Saved, MemberDe
         let source = start();
         let enough = |view: &View| named::find(view, name).iter().all(|group| is_foretold(group));
         let stay = Stay { time: args.observe, interval: INTERVAL };
-        report::observe_within(source, &mut monitor, settings.timeout(args.timeout), stay, enough, pending()).await
+        report::observe(source, &mut monitor, settings.timeout(args.timeout), stay, enough, pending()).await
     })?;
     state_file.close(&monitor);
     let plan_input = saved(&outcome, name)?;

@@ -63,7 +63,7 @@ pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) 
     }
     // With pseudonyms, the tape is a copy, and what follows has real names.
     let follower = settings.files.last().filter(|_| pseudonyms.is_none()).cloned().map(Follower::new);
-    let deck = Deck::play(Player::starting_with(tape, monitor(settings), follower), from)?;
+    let deck = Deck::play(Player::new(tape, monitor(settings), follower), from)?;
     for warning in &damage {
         tracing::warn!("{warning}");
     }

@@ -83,7 +83,7 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
         });
         state_file.close(&monitor);
     };
-    let incident = incident::review_among(play, scope, &is_included);
+    let incident = incident::review(play, scope, &is_included);
     if incident.is_too_late() || to.is_some_and(|to| to < tape.range().0) {
         anyhow::bail!("nothing was recorded between --from and --to");
     }
@@ -138,7 +138,7 @@ fn watch(args: &Report, settings: &Settings) -> anyhow::Result<Vec<Frame>> {
     let mut monitor = settings.blank_monitor();
     let stay = Stay { time: args.observe, interval: settings.interval() };
     let outcome = sources::block_on(async {
-        report::observe_within(
+        report::observe(
             start().each(copy),
             &mut monitor,
             settings.timeout(args.timeout),

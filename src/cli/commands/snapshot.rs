@@ -75,10 +75,10 @@ fn observe(
     let outcome = sources::block_on(async {
         let (source, timeout) = (start(), settings.timeout(args.timeout));
         if args.observe.is_zero() {
-            return report::observe_within(source, &mut monitor, timeout, Stay::default(), |_| true, pending()).await;
+            return report::observe(source, &mut monitor, timeout, Stay::default(), |_| true, pending()).await;
         }
         let stay = Stay { time: args.observe, interval: settings.interval() };
-        report::observe_within(source, &mut monitor, timeout, stay, |_| false, sources::interrupted()).await
+        report::observe(source, &mut monitor, timeout, stay, |_| false, sources::interrupted()).await
     })?;
     state_file.close(&monitor);
     Ok((outcome, monitor.logs()))
@@ -95,7 +95,7 @@ fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode
     let outcome = Outcome::of_past(views.last().cloned().unwrap_or_default());
     let screen = args.shown(pseudonyms.as_ref());
     print(&outcome, logs, args, settings, || {
-        let mut player = Player::starting_with(tape, settings.blank_monitor(), None);
+        let mut player = Player::new(tape, settings.blank_monitor(), None);
         while player.improve().is_some() {}
         draw(views, screen, Some(Arc::new(player.timeline().clone())), args, settings)
     })

@@ -8,7 +8,7 @@ use super::{Tape, blocks};
 
 /// The file with the last blocks of a tape. It goes by the path, since `--max-size` renames the file and begins a new one.
 #[derive(Debug)]
-pub(crate) struct Follower {
+pub struct Follower {
     path: PathBuf,
     /// The inode and the length that the tape has. `None` before the first look.
     seen: Option<(u64, u64)>,

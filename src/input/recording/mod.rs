@@ -35,7 +35,7 @@ use crate::model::{At, Wall};
 pub(crate) use encoder::EncodedFrame;
 pub use encoder::{Encoder, Piece};
 pub(crate) use files::{earlier_part, make_room};
-pub(crate) use follow::Follower;
+pub use follow::Follower;
 pub use index::{Block, blocks};
 pub(crate) use load::{Loaded, Verify, anonymize, group_ids, load, load_stream};
 pub use recorder::{Recorder, Status, Target};

@@ -29,8 +29,9 @@ use crate::diagnosis::view::{Feed, GroupView, MemberView, View};
 use crate::model::{
     At, GroupKind, IntoMap, LogProgress, Missing, Name, Problem, Scope, TopicSet, millis, print_id, rfc3339,
 };
+pub use stream::write;
+pub(crate) use stream::write_clusters;
 use stream::{Form, Rows};
-pub(crate) use stream::{write, write_clusters};
 
 /// The version of the schema. It grows when a field changes its meaning or is removed, but not when one is added.
 pub const SCHEMA: u32 = 1;
@@ -259,13 +260,6 @@ struct ProblemRow {
     /// The problem will not pass by itself.
     lasting: bool,
     age_ms: u64,
-}
-
-/// The report as text. Without `full`, it leaves out what [`brief`] lists.
-pub fn text(outcome: &Outcome, full: bool) -> serde_json::Result<String> {
-    let mut bytes = Vec::new();
-    write(&mut bytes, outcome, full).map_err(serde_json::Error::io)?;
-    String::from_utf8(bytes).map_err(serde::ser::Error::custom)
 }
 
 /// The JSON report of an outcome.

@@ -13,7 +13,6 @@ pub mod table;
 mod tests;
 
 use std::collections::BTreeMap;
-use std::future::pending;
 use std::io::Write;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -116,33 +115,6 @@ pub struct Stay {
     pub interval: Duration,
 }
 
-/// Watches a source until every selected group was seen, or until `timeout` has passed. Does not wait for groups that
-/// only appear after someone acts, because a right is missing or a login is refused.
-pub async fn observe(source: Source, monitor: Monitor, timeout: Duration) -> Outcome {
-    observe_longer(source, monitor, timeout, Stay::default(), |_| true, pending()).await
-}
-
-/// Watches like [`observe`], and then goes on until `enough` is true or the time of `stay` is over. Waits for groups
-/// that appear meanwhile, as it does at the start. Ends with what is known when `interrupted` completes.
-pub async fn observe_longer(
-    source: Source,
-    mut monitor: Monitor,
-    timeout: Duration,
-    stay: Stay,
-    enough: impl Fn(&View) -> bool,
-    interrupted: impl Future<Output = ()>,
-) -> Outcome {
-    observe_within(
-        source,
-        &mut monitor,
-        Timeout { limit: timeout, first_poll: Duration::ZERO },
-        stay,
-        enough,
-        interrupted,
-    )
-    .await
-}
-
 /// How long a report waits for its groups.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Timeout {
@@ -151,8 +123,12 @@ pub(crate) struct Timeout {
     pub first_poll: Duration,
 }
 
-/// [`observe_longer`] with time to connect.
-pub(crate) async fn observe_within(
+/// Watches a source until every selected group was seen, or until the timeout has passed. Does not wait for groups that
+/// only appear after someone acts, because a right is missing or a login is refused.
+///
+/// Then goes on until `enough` is true or the time of `stay` is over. Waits for groups that appear meanwhile, as it does
+/// at the start. Ends with what is known when `interrupted` completes.
+pub(crate) async fn observe(
     mut source: Source,
     monitor: &mut Monitor,
     Timeout { limit: timeout, first_poll }: Timeout,

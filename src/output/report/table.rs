@@ -23,24 +23,14 @@ use crate::output::wording::shared_cause;
 
 /// What a snapshot for people lists.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Contents {
+pub struct Contents {
     /// The members, topics and partitions of each group.
     pub partitions: bool,
     /// Leaves out the groups that read none of the selected topics.
     pub selects_topics: bool,
 }
 
-/// The report of an outcome, as text.
-pub fn snapshot(outcome: &Outcome) -> String {
-    Snapshot::new(outcome, Contents::default()).text(None)
-}
-
-/// The same for a ticket.
-pub fn document(outcome: &Outcome) -> Document {
-    Snapshot::new(outcome, Contents::default()).document()
-}
-
-pub(super) struct Snapshot<'a> {
+pub struct Snapshot<'a> {
     pub outcome: &'a Outcome,
     contents: Contents,
     /// The worst first, as on the screen.
@@ -54,14 +44,14 @@ fn has_no_trend_yet(group: &GroupView) -> bool {
 }
 
 impl<'a> Snapshot<'a> {
-    pub(super) fn new(outcome: &'a Outcome, contents: Contents) -> Self {
+    pub fn new(outcome: &'a Outcome, contents: Contents) -> Self {
         let groups = outcome.view.groups.iter().filter(|it| !contents.selects_topics || may_read_selected_topics(it));
         let groups = Sort::<Groups>::default().sorted(groups.map(|group| (group, GroupRow::of(group))));
         Self { outcome, contents, groups, look: Look::plain() }
     }
 
     /// The text for a terminal with these columns and rows. Without one, every group is one line with all columns.
-    pub(super) fn text(&self, terminal: Option<(usize, usize)>) -> String {
+    pub fn text(&self, terminal: Option<(usize, usize)>) -> String {
         let width = terminal.map(|(width, _)| width);
         let all_advice = self.all_advice(width);
         let fits = |text: &str| terminal.is_none_or(|(_, height)| text.lines().count() < height);
@@ -290,11 +280,15 @@ mod tests {
         text.split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
+    fn printed(outcome: &Outcome) -> String {
+        Snapshot::new(outcome, Contents::default()).text(None)
+    }
+
     #[test]
     fn an_empty_list_says_what_brokers_leave_out() {
         let text = |total, complete| {
             let listing = Some(Listing { total, complete, ..Listing::default() });
-            snapshot(&Outcome::of_past(View { listing, ..View::default() }))
+            printed(&Outcome::of_past(View { listing, ..View::default() }))
         };
         assert!(text(0, true).contains("DESCRIBE"));
         assert!(!text(0, false).contains("DESCRIBE") && !text(3, true).contains("DESCRIBE"));
@@ -303,19 +297,24 @@ mod tests {
     #[test]
     fn text_and_markdown_have_the_same_cells() {
         let outcome = outcome("组", 0);
-        let text = words(&snapshot(&outcome));
+        let text = words(&printed(&outcome));
         assert!(
             text.contains("STOPPED 组 ") && text.contains("<=7 >=4.0s 1 abandoned") && text.ends_with(WHY),
             "{text}"
         );
-        assert!(document(&outcome).markdown().contains("| \\<=7 | \\>=4.0s | 1 abandoned |"));
+        assert!(
+            Snapshot::new(&outcome, Contents::default())
+                .document()
+                .markdown()
+                .contains("| \\<=7 | \\>=4.0s | 1 abandoned |")
+        );
     }
 
     #[test]
     fn an_old_lag_is_marked_as_on_screen() {
         let mut outcome = outcome("g", 0);
         Arc::make_mut(&mut outcome.view.groups[0]).totals = LagTotals { stale: 2, last: 460, ..LagTotals::default() };
-        assert!(snapshot(&outcome).contains(" 460? "), "{}", snapshot(&outcome));
+        assert!(printed(&outcome).contains(" 460? "), "{}", printed(&outcome));
     }
 
     #[test]

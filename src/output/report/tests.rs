@@ -1,5 +1,7 @@
 //! How long a report watches, and what it notes meanwhile.
 
+use std::future::pending;
+
 use super::*;
 use crate::model::frame::Stamped;
 use crate::model::{At, Group, GroupKind, Listing, Progress, Snapshot};
@@ -49,15 +51,8 @@ async fn the_first_poll_has_time_of_its_own() {
             tokio::select! { () = poll => {}, () = stop => {} }
         });
         let (began, timeout) = (Instant::now(), Timeout { limit: seconds(10), first_poll: seconds(allowed) });
-        observe_within(
-            Source { inputs, orders },
-            &mut Monitor::default(),
-            timeout,
-            Stay::default(),
-            |_| true,
-            pending(),
-        )
-        .await;
+        observe(Source { inputs, orders }, &mut Monitor::default(), timeout, Stay::default(), |_| true, pending())
+            .await;
         assert_eq!(began.elapsed().as_secs(), waits, "on the paused clock");
     }
 }
@@ -86,7 +81,7 @@ async fn a_report_waits_as_long_as_new_facts_keep_coming() {
         });
         let (began, timeout) = (Instant::now(), Timeout { limit: seconds(10), first_poll: seconds(allowed) });
         let (source, mut monitor) = (Source { inputs, orders }, Monitor::default());
-        observe_within(source, &mut monitor, timeout, Stay::default(), |_| true, pending()).await;
+        observe(source, &mut monitor, timeout, Stay::default(), |_| true, pending()).await;
         assert_eq!(began.elapsed().as_secs(), waits, "{known:?}, on the paused clock");
     }
 }
@@ -107,8 +102,9 @@ async fn groups_that_go_while_they_are_watched_are_reported() {
     }
     tokio::spawn(async move { while taken.recv().await.is_some_and(|order| order != Order::Stop) {} });
     let stay = Stay { time: Duration::from_secs(3600), interval: Duration::from_secs(1) };
-    let (source, monitor) = (Source { inputs, orders }, Monitor::default());
-    let outcome = observe_longer(source, monitor, Duration::from_secs(60), stay, |_| false, pending()).await;
+    let source = Source { inputs, orders };
+    let timeout = Timeout { limit: Duration::from_secs(60), first_poll: Duration::ZERO };
+    let outcome = observe(source, &mut Monitor::default(), timeout, stay, |_| false, pending()).await;
     assert!(outcome.view.groups.is_empty());
     let gone = outcome.gone.iter().map(|gone| (gone.group.id.raw(), gone.view.now, gone.lasting(&outcome.view)));
     let gone: Vec<_> = gone.collect();
@@ -117,7 +113,7 @@ async fn groups_that_go_while_they_are_watched_are_reported() {
     let json = serde_json::to_value(json::snapshot(&outcome)).unwrap();
     assert_eq!((&json["gone"][1]["group"], &json["gone"][1]["gone_for_ms"]), (&"b".into(), &1_000.into()));
     assert_eq!(json["gone"][1]["commits_age_ms"], 0, "as of then");
-    let table = table::snapshot(&outcome);
+    let table = table::Snapshot::new(&outcome, Contents::default()).text(None);
     assert!(table.contains("0 of 41 groups  2 gone") && table.contains("gone for up to 5.0s"), "{table}");
 }
 

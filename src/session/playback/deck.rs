@@ -9,7 +9,7 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use super::live::{between_copies, is_large};
 use super::preview::without_history;
 use super::{News, Player, Timeline, attachments};
-use crate::diagnosis::monitor::{Monitor, Preferences};
+use crate::diagnosis::monitor::Monitor;
 use crate::diagnosis::view::View;
 use crate::input::recording::{EncodedFrame, Keep, Recorder, Status, Target};
 use crate::model::frame::Frame;
@@ -147,14 +147,9 @@ impl Deck {
         Self::start(player, Some(from), None, Duration::ZERO)
     }
 
-    /// Keeps the past of a live dashboard, and records it if asked to.
-    pub fn live(preferences: Preferences, keep: Keep, recorder: Option<Recorder>) -> std::io::Result<Self> {
-        Self::live_with(Monitor::new(preferences), keep, recorder)
-    }
-
-    /// The same with a monitor that has seen no frame yet.
-    pub(crate) fn live_with(blank: Monitor, keep: Keep, recorder: Option<Recorder>) -> std::io::Result<Self> {
-        Self::start(Player::live_with(blank, keep), None, recorder, keep.time)
+    /// Keeps the past of a live dashboard, and records it if asked to. `blank` has seen no frame yet.
+    pub(crate) fn live(blank: Monitor, keep: Keep, recorder: Option<Recorder>) -> std::io::Result<Self> {
+        Self::start(Player::live(blank, keep), None, recorder, keep.time)
     }
 
     fn start(player: Player, from: Option<Place>, recorder: Option<Recorder>, kept: Duration) -> std::io::Result<Self> {

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::cursor::Cursor;
 use super::{MOST_COPIES, Player, affordable, keep, partitions};
-use crate::diagnosis::monitor::{Monitor, Preferences};
+use crate::diagnosis::monitor::Monitor;
 use crate::diagnosis::view::View;
 use crate::input::recording::{EncodedFrame, Encoder, Keep, Piece, Tape};
 use crate::model::At;
@@ -49,12 +49,8 @@ impl Live {
 
 impl Player {
     /// A player for a dashboard, which gives it every frame that it sees.
-    pub fn live(preferences: Preferences, keep: Keep) -> Self {
-        Self::live_with(Monitor::new(preferences), keep)
-    }
-
-    pub(super) fn live_with(blank: Monitor, keep: Keep) -> Self {
-        Self { live: Some(Live { keep, ..Live::default() }), ..Self::starting_with(Tape::default(), blank, None) }
+    pub(super) fn live(blank: Monitor, keep: Keep) -> Self {
+        Self { live: Some(Live { keep, ..Live::default() }), ..Self::new(Tape::default(), blank, None) }
     }
 
     /// Appends the next frame. Returns what a recording appends, too.

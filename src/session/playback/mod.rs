@@ -23,7 +23,7 @@ use std::collections::VecDeque;
 use std::sync::mpsc::RecvTimeoutError;
 use std::time::{Duration, Instant};
 
-use crate::diagnosis::monitor::{Monitor, Preferences};
+use crate::diagnosis::monitor::Monitor;
 use crate::diagnosis::view::View;
 use crate::input::recording::{Follower, Tape};
 use crate::model::At;
@@ -117,13 +117,9 @@ impl Run {
 }
 
 impl Player {
-    /// A player at the first moment of the tape.
-    pub fn new(tape: Tape, preferences: Preferences) -> Self {
-        Self::starting_with(tape, Monitor::new(preferences), None)
-    }
-
-    /// The same with a monitor that has seen no frame yet, and with the file that may make the tape longer.
-    pub(crate) fn starting_with(tape: Tape, blank: Monitor, follower: Option<Follower>) -> Self {
+    /// A player at the first moment of the tape. `blank` has seen no frame yet. `follower` reads the file that may make the
+    /// tape longer.
+    pub fn new(tape: Tape, blank: Monitor, follower: Option<Follower>) -> Self {
         let first = Cursor::new(blank.clone(), tape.numbers().start);
         let mut player = Self {
             blank,
@@ -151,11 +147,6 @@ impl Player {
         }
         player.seek(At::default());
         player
-    }
-
-    /// Waits for whole views, however far a moment is.
-    pub fn be_patient(&mut self) {
-        self.patience = Duration::from_secs(24 * 3600);
     }
 
     /// The view of the moment.

@@ -74,14 +74,14 @@ fn try_moments(player: Player, views: &[View], first: usize) {
 #[test]
 #[ignore = "long: plays hours of polls"]
 fn any_moment_is_as_if_played_up_to_there() {
-    try_moments(Player::new(tape(&FRAMES), Preferences::default()), &PLAYED, 0);
+    try_moments(Player::new(tape(&FRAMES), Monitor::default(), None), &PLAYED, 0);
 }
 
 #[test]
 #[ignore = "long: plays hours of polls"]
 fn what_a_dashboard_keeps_is_as_it_was() {
     let (frames, mut monitor) = (&*FRAMES, Monitor::default());
-    let mut player = Player::live(Preferences::default(), Keep { time: Duration::from_secs(300), bytes: 1 << 30 });
+    let mut player = Player::live(Monitor::default(), Keep { time: Duration::from_secs(300), bytes: 1 << 30 });
     for (number, frame) in frames.iter().enumerate() {
         player.add(crate::input::recording::EncodedFrame::new(frame).unwrap()).unwrap();
         monitor.fold(frame.clone());
@@ -107,7 +107,7 @@ fn what_a_dashboard_keeps_is_as_it_was() {
 #[ignore = "long: plays hours of polls"]
 fn a_far_moment_is_shown_at_once_and_whole_soon() {
     let views = &*PLAYED;
-    let mut player = Player { patience: Duration::ZERO, ..Player::new(tape(&FRAMES), Preferences::default()) };
+    let mut player = Player { patience: Duration::ZERO, ..Player::new(tape(&FRAMES), Monitor::default(), None) };
     let last = views.last().unwrap();
     player.seek(last.now);
     let soon = player.view();
@@ -126,7 +126,7 @@ fn a_far_moment_is_shown_at_once_and_whole_soon() {
 #[ignore = "long: plays hours of polls"]
 fn a_long_tape_is_explored_in_leaps() {
     let leap = Duration::from_secs(20);
-    let mut player = Player { leap, ..Player::new(tape(&FRAMES), Preferences::default()) };
+    let mut player = Player { leap, ..Player::new(tape(&FRAMES), Monitor::default(), None) };
     while player.improve().is_some() {}
     let timeline = player.timeline();
     assert_eq!((timeline.range, timeline.gaps.len()), (Some((At(0), At(895_000))), 0));
@@ -141,12 +141,12 @@ fn recordings_in_a_row_are_one_and_the_pause_shows() {
     // It begins half an hour after the first one.
     second[0] = Frames::hello(STARTED.plus(Duration::from_secs(1800)));
     let blocks = tape(&second).into_blocks().chain(tape(&FRAMES).into_blocks()).collect();
-    let mut player = Player::new(Tape::of(blocks), Preferences::default());
+    let mut player = Player::new(Tape::of(blocks), Monitor::default(), None);
     while player.improve().is_some() {}
     let timeline = player.timeline();
     assert_eq!(timeline.range, Some((At(0), At(1_800_000 + 895_000))));
     assert_eq!(timeline.gaps, [(At(895_000), At(1_800_000))]);
-    player.be_patient();
+    player.patience = HOUR;
     player.seek(At(1_700_000));
     assert_eq!(player.at(), At(895_000));
     assert!(player.forward());
@@ -157,7 +157,7 @@ fn recordings_in_a_row_are_one_and_the_pause_shows() {
 #[tokio::test]
 async fn keys_in_quick_succession_all_count() {
     let monitor = Monitor::default();
-    let mut deck = Deck::play(Player::new(tape(&FRAMES), Preferences::default()), Place::Time(At(0))).unwrap();
+    let mut deck = Deck::play(Player::new(tape(&FRAMES), Monitor::default(), None), Place::Time(At(0))).unwrap();
     for control in [Control::Pause, Control::Pause, Control::Pause, Control::Faster(true), Control::Faster(true)] {
         deck.control(control, &monitor);
     }
@@ -175,7 +175,7 @@ fn where_nothing_is_kept_a_recording_begins_with_what_is_known() {
     let (frames, mut monitor) = (&*FRAMES, Monitor::default());
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("late.lagtop");
-    let mut deck = Deck::live(Preferences::default(), Keep::default(), None).unwrap();
+    let mut deck = Deck::live(Monitor::default(), Keep::default(), None).unwrap();
     let mut told = Vec::new();
     for (number, frame) in frames[..31].iter().enumerate() {
         deck.keep(frame);
@@ -211,7 +211,7 @@ fn a_file_that_is_being_written_is_followed_to_its_end_and_through_a_rotation() 
         }
         let player: &mut Player = player.get_or_insert_with(|| {
             let blocks = crate::input::recording::blocks(std::fs::File::open(&path).unwrap()).unwrap().unwrap();
-            Player::starting_with(Tape::of(blocks), Monitor::default(), Some(Follower::new(path.clone())))
+            Player::new(Tape::of(blocks), Monitor::default(), Some(Follower::new(path.clone())))
         });
         assert_eq!((player.follow(), player.follow()), (number > 0, false));
         // It stays in the middle of a block while that grows, and the next one begins.

@@ -68,13 +68,9 @@ pub struct Incident {
     look: Look,
 }
 
-/// Reviews what happened. `play` shows the monitor after each snapshot, with the time of which polls were left out.
-pub fn review(play: impl FnOnce(&mut dyn FnMut(&Monitor, Duration)), scope: Scope<'_>) -> Incident {
-    review_among(play, scope, &|_| true)
-}
-
-/// Like [`review`], for the groups that `is_included` accepts.
-pub(crate) fn review_among(
+/// Reviews what happened to the groups that `is_included` accepts. `play` shows the monitor after each snapshot, with the
+/// time of which polls were left out.
+pub(crate) fn review(
     play: impl FnOnce(&mut dyn FnMut(&Monitor, Duration)),
     scope: Scope<'_>,
     is_included: &dyn Fn(&Name) -> bool,

@@ -52,7 +52,7 @@ impl<T, Row: Serialize> Serialize for Rows<T, Row> {
 }
 
 /// Writes the report. Without `full`, it leaves out what [`brief`] lists.
-pub(crate) fn write(out: &mut dyn Write, outcome: &Outcome, full: bool) -> io::Result<()> {
+pub fn write(out: &mut dyn Write, outcome: &Outcome, full: bool) -> io::Result<()> {
     write_value(out, &document(outcome, Form::of(full)))
 }
 

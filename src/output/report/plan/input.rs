@@ -303,11 +303,7 @@ impl Saved {
     ///
     /// # Errors
     /// If the text is not an input, or contradicts itself.
-    pub fn read(text: &str) -> Result<Self, InputError> {
-        Self::from_input(crate::output::report::saved(text)?)
-    }
-
-    pub(crate) fn read_with_details(text: &str) -> Result<(Self, MemberDetails), InputError> {
+    pub(crate) fn read(text: &str) -> Result<(Self, MemberDetails), InputError> {
         let input: Input = crate::output::report::saved(text)?;
         let rows = input.members.iter();
         let names: Option<_> = rows.clone().map(|row| Some((row.member.clone(), row.name.clone()?))).collect();

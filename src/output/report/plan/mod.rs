@@ -68,15 +68,7 @@ impl<'a> PlanReport<'a> {
     ///
     /// # Errors
     /// If the question makes no sense for this group.
-    pub fn of(saved: &'a Saved, question: &Question) -> Result<Self, QuestionError> {
-        Self::with_details(saved, MemberDetails::from_ids(&saved.basis.input.members), question)
-    }
-
-    pub(crate) fn with_details(
-        saved: &'a Saved,
-        members: MemberDetails,
-        question: &Question,
-    ) -> Result<Self, QuestionError> {
+    pub(crate) fn of(saved: &'a Saved, members: MemberDetails, question: &Question) -> Result<Self, QuestionError> {
         let basis = &saved.basis;
         let setup =
             basis.consumer_setup(basis.infer_library_if_unknown(members.program.unwrap_or_else(|| basis.program())));
@@ -111,7 +103,7 @@ impl<'a> PlanReport<'a> {
         let [earliest, latest] = starts.each_ref().map(|saved| {
             let members = MemberDetails { held: None, options: None, is_start_unknown: false, ..self.members.clone() };
             Ok::<_, QuestionError>(
-                Self::with_details(saved, members, &self.plan().question)?.with_statistics(self.with_statistics),
+                Self::of(saved, members, &self.plan().question)?.with_statistics(self.with_statistics),
             )
         });
         Ok(Self { by_start: Some(Box::new([earliest?, latest?])), ..self })

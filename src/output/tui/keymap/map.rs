@@ -72,10 +72,10 @@ impl Keymap {
         keys.map_or_else(String::new, ToString::to_string)
     }
 
-    /// The footer's hints at a place: a key and what it does.
-    pub fn hints(&self, place: Place) -> impl Iterator<Item = (String, &'static str)> {
+    /// The commands that the footer may name at a place, each with its first key.
+    pub(crate) fn hints(&self, place: Place) -> impl Iterator<Item = (Key, &Binding)> {
         let here = self.all().filter(move |(_, binding)| binding.hint.1.contains(&place));
-        here.filter_map(|(keys, binding)| Some((keys.first()?.to_string(), binding.hint.0)))
+        here.filter_map(|(keys, binding)| Some((*keys.first()?, binding)))
     }
 }
 
@@ -105,8 +105,8 @@ mod tests {
             (command("d"), map.key(Command::Detail).as_str(), map.key(Command::Filter).as_str()),
             (None, "", "f")
         );
-        assert!(map.hints(Place::Groups).any(|(key, word)| key == "f" && word == "filter"));
-        assert!(map.hints(Place::Groups).all(|(_, word)| word != "details"));
+        assert!(map.hints(Place::Groups).any(|(key, binding)| key == Key::Char('f') && binding.hint.0 == "filter"));
+        assert!(map.hints(Place::Groups).all(|(_, binding)| binding.hint.0 != "details"));
     }
 
     #[test]

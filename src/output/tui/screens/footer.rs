@@ -54,9 +54,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
 /// Draws the first hints that fit. That of the help always stands at the right end.
 fn hints(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let place = state.place();
-    let here = state.keymap.all().filter(|(_, binding)| binding.hint.1.contains(&place));
-    let here =
-        here.filter_map(|(keys, binding)| Some((binding.command, keys.first()?.to_string(), word(state, binding)?)));
+    let here = state.keymap.hints(place);
+    let here = here.filter_map(|(key, binding)| Some((binding.command, key.to_string(), word(state, binding)?)));
     let (help, others): (Vec<_>, Vec<_>) = here.partition(|(command, ..)| *command == Command::Help);
     let spans = |(key, word): (String, String)| hint(canvas.look, &key, &word);
     let help: Line<'_> = help.into_iter().flat_map(|(_, key, word)| spans((key, word))).collect();

@@ -205,7 +205,7 @@ fn the_player_takes_the_same_shortcut_and_never_starts_from_a_copy_that_has_seen
         Query { tape: &tape, monitor, moments, is_selected: None, progress: &|_| {} }.run_leaving_out(0).views
     };
     let verdicts = |view: &View| view.groups.iter().map(|it| it.judgement.clone()).collect::<Vec<_>>();
-    let player = Player::starting_with(tape.clone(), Monitor::default(), None);
+    let player = Player::new(tape.clone(), Monitor::default(), None);
     // Without a scout, as on a tape that is too long for one to judge every poll.
     let mut player = Player { small_past: 0, patience: Duration::ZERO, scout: None, ..player };
     // The second moment lies at the beginning of the stretch before the first.

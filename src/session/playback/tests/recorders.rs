@@ -38,7 +38,7 @@ fn as_exporter(frames: &[Frame], target: Target, before_end: &dyn Fn()) -> View 
 }
 
 fn as_dashboard(frames: &[Frame], target: Target, before_end: &dyn Fn()) -> View {
-    let deck = Deck::live(Preferences::default(), Keep::default(), Some(Recorder::start(target).unwrap())).unwrap();
+    let deck = Deck::live(Monitor::default(), Keep::default(), Some(Recorder::start(target).unwrap())).unwrap();
     let mut monitor = Monitor::default();
     for frame in frames {
         deck.keep(frame);
@@ -70,7 +70,7 @@ fn target(path: &Path) -> Target {
 }
 
 fn last_view(loaded: Loaded) -> View {
-    let mut player = Player::new(Tape::of(loaded.blocks), Preferences::default());
+    let mut player = Player::new(Tape::of(loaded.blocks), Monitor::default(), None);
     while player.forward() {}
     player.view()
 }

@@ -5,8 +5,7 @@ use lagtop::frame::{Frame, Hello};
 use lagtop::health::{Drain, Verdict};
 use lagtop::monitor::view::{GroupView, View};
 use lagtop::monitor::{Monitor, Preferences};
-use lagtop::report::{Outcome, json};
-use serde_json::Value;
+use lagtop::report::Outcome;
 
 use super::MINUTE;
 use super::scenario::{Client, Fault, Input, Run, Scenario, Start};
@@ -14,6 +13,7 @@ use crate::diagnosis::invariants::seeds;
 use crate::diagnosis::production::is_critical;
 use crate::diagnosis::replay::{is, is_calm};
 use crate::diagnosis::{describe, drain, remedies};
+use crate::support::json_report;
 
 /// Longer than the longest batch that lagtop waits for, and than a period of the bursts.
 const TIME_TO_NOTICE: i64 = 15 * MINUTE;
@@ -88,8 +88,7 @@ fn false_forecast(scenario: Scenario, run: &Run, view: View) -> Option<&'static 
     if never_drains && remedies(&view.groups[0]).contains(&"draining") {
         return Some("the advice to wait");
     }
-    let report: Value =
-        serde_json::from_str(&json::text(&Outcome::of_past(view), true).expect("a report")).expect("JSON");
+    let report = json_report(&Outcome::of_past(view), true);
     let group = &report["groups"][0];
     let list = |field: &str| group[field].as_array().into_iter().flatten();
     if never_drains && list("excuses").any(|excuse| excuse["excuse"] == "drain") {

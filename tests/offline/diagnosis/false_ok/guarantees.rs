@@ -9,14 +9,14 @@ use lagtop::health::Rule;
 use lagtop::model::{At, Wall, rfc3339};
 use lagtop::monitor::view::View;
 use lagtop::monitor::{Monitor, Preferences};
-use lagtop::report::{Outcome, json, table};
-use serde_json::Value;
+use lagtop::report::{Outcome, table};
 
 use super::history::{DAY, HOUR, History, Story};
 use crate::diagnosis::describe;
 use crate::diagnosis::invariants::seeds;
 use crate::diagnosis::production::is_critical;
 use crate::diagnosis::replay::is_calm;
+use crate::support::json_report;
 
 /// In minutes, as all times of a history.
 const GENERAL_LIMIT: i64 = 1;
@@ -78,10 +78,10 @@ fn monitor(own_limit: Option<i64>) -> Monitor {
 /// Checks that the reports show the late records of a group that looks fine. Returns the name of their excuse.
 fn visible_excuse(view: View, history: &History, context: &str) -> String {
     let outcome = Outcome::of_past(view);
-    let text = table::snapshot(&outcome);
+    let text = table::Snapshot::new(&outcome, table::Contents::default()).text(None);
     assert!(!text.contains("caught up") && !text.contains("within its limits"), "{context}\n{text}");
 
-    let report: Value = serde_json::from_str(&json::text(&outcome, true).expect("a report")).expect("JSON");
+    let report = json_report(&outcome, true);
     let excuse = &report["groups"][0]["excuses"][0];
     let late: i64 =
         history.waits().filter(|(age, _)| *age > GENERAL_LIMIT + history.step).map(|(_, records)| records).sum();

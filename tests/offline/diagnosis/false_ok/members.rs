@@ -5,12 +5,12 @@ use lagtop::health::{Drain, Verdict};
 use lagtop::model::{At, Description, Member, Name};
 use lagtop::monitor::view::View;
 use lagtop::monitor::{Monitor, Preferences};
-use lagtop::report::{Outcome, json};
-use serde_json::Value;
+use lagtop::report::Outcome;
 
 use super::MINUTE;
 use super::logs::{Log, frame};
 use crate::diagnosis::{describe, drain};
+use crate::support::json_report;
 
 const POLL_INTERVAL: i64 = 5;
 const PARTITIONS: i32 = 4;
@@ -52,7 +52,7 @@ fn a_stuck_record_leaves_the_options_of_another_pool() {
     });
     assert_eq!(view.groups[0].judgement.verdict, Verdict::Stalled);
     assert!(!matches!(drain(&view.groups[0]), Drain::In(_)));
-    let report: Value = serde_json::from_str(&json::text(&Outcome::of_past(view), true).unwrap()).unwrap();
+    let report = json_report(&Outcome::of_past(view), true);
     let options = report["groups"][0]["all_options"].as_array().unwrap();
     assert!(options.iter().any(|option| option["change"] == "members" && option["partial"].is_object()), "{options:?}");
     assert!(options.iter().all(|option| option["drains"]["drain"] != "in"), "{options:?}");

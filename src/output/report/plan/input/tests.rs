@@ -46,8 +46,8 @@ fn saved() -> Saved {
 fn what_is_written_is_read_again() {
     let saved = saved();
     let text = serde_json::to_string(&Input::of(&saved)).unwrap();
-    assert_eq!(Saved::read(&text).unwrap(), saved);
-    assert_eq!(Saved::read(&format!("{{\"more\": 1, \"input\": {text}}}")).unwrap(), saved);
+    assert_eq!(Saved::read(&text).unwrap().0, saved);
+    assert_eq!(Saved::read(&format!("{{\"more\": 1, \"input\": {text}}}")).unwrap().0, saved);
 }
 
 #[test]
@@ -94,9 +94,9 @@ proptest::proptest! {
         use crate::output::report::plan::{PlanFormat, PlanReport};
         let mut value = serde_json::to_value(Input::of(&saved())).unwrap();
         spoil(&mut value, &evil);
-        let saved = Saved::read(&value.to_string()).unwrap();
+        let (saved, members) = Saved::read(&value.to_string()).unwrap();
         let question = crate::diagnosis::plan::Question::of(crate::assign::Assignor::LagBalanced);
-        let report = PlanReport::of(&saved, &question).unwrap();
+        let report = PlanReport::of(&saved, members, &question).unwrap();
         for format in [PlanFormat::Table, PlanFormat::Markdown, PlanFormat::Json, PlanFormat::Properties] {
             let text = report.print(format).unwrap();
             for line in text.lines() {
