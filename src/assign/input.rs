@@ -210,10 +210,6 @@ impl GroupInput {
     }
 }
 
-#[doc(hidden)]
-#[deprecated(note = "use `FormerMember`")]
-pub type Departed = FormerMember;
-
 #[cfg(test)]
 mod tests {
     use super::*;

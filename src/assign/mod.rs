@@ -38,8 +38,3 @@ pub mod what_if;
 pub use assignment::Assignment;
 pub use assignor::{AssignError, Assignor, Protocol};
 pub use input::{FormerMember, GroupInput, MemberInput, TopicInput, TopicPartition};
-
-#[doc(hidden)]
-pub use input::FormerMember as Departed;
-#[doc(hidden)]
-pub use what_if as whatif;

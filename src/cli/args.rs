@@ -9,6 +9,7 @@ use super::config::Provenance;
 use super::parse::{bytes, wait};
 use crate::assign::program::Program;
 use crate::diagnosis::evidence::limits::rule_book::GroupRule;
+use crate::output::report::Format;
 use crate::output::tui::{ColourWish, Profile};
 use common::CLUSTER;
 
@@ -31,18 +32,6 @@ pub use plan::Plan;
 pub use replay::Replay;
 pub use report::{Report, ReportFormat};
 pub use snapshot::{Snapshot, SnapshotFormat};
-
-// Released paths of items that live elsewhere.
-#[doc(hidden)]
-pub use super::parse::{history, interval, keep, longer_than};
-#[doc(hidden)]
-pub use crate::diagnosis::evidence::Reset as AssumeReset;
-#[doc(hidden)]
-pub use crate::model::frame::order::{Isolation, LogMode as CoordinatorLog};
-#[doc(hidden)]
-pub use crate::output::report::Format;
-#[doc(hidden)]
-pub use crate::output::report::plan::PlanFormat;
 
 /// top for Apache Kafka consumer groups: lag, members, and a lag-balanced assignment next to the current one.
 ///

@@ -17,7 +17,7 @@ const SHORTEST: Duration = Duration::from_millis(500);
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
 /// A poll interval.
-pub fn interval(text: &str) -> Result<Duration, String> {
+pub(super) fn interval(text: &str) -> Result<Duration, String> {
     let interval = time(text, "2s, 500ms or 1m")?;
     if interval < SHORTEST {
         return Err("the shortest interval is 500ms".to_owned());
@@ -26,7 +26,7 @@ pub fn interval(text: &str) -> Result<Duration, String> {
 }
 
 /// How far back a history reaches.
-pub fn keep(text: &str) -> Result<Duration, String> {
+pub(super) fn keep(text: &str) -> Result<Duration, String> {
     let keep = time(text, "1h, 30m or 6h")?;
     if !(Duration::from_secs(60)..=DAY).contains(&keep) {
         return Err(with_months_hint("at least 1m, at most 24h", text));
@@ -35,7 +35,7 @@ pub fn keep(text: &str) -> Result<Duration, String> {
 }
 
 /// A threshold.
-pub fn longer_than(text: &str) -> Result<Duration, String> {
+pub(super) fn longer_than(text: &str) -> Result<Duration, String> {
     let threshold = time(text, "30s, 5m or 1h")?;
     if threshold < Duration::from_secs(1) {
         return Err("at least 1s".to_owned());
@@ -146,7 +146,7 @@ pub(super) fn check_servers(servers: &str) -> Result<(), UsageError> {
 }
 
 /// How far back the coordinator log is read.
-pub fn history(text: &str) -> Result<History, String> {
+pub(super) fn history(text: &str) -> Result<History, String> {
     if text == "all" {
         return Ok(History::All);
     }

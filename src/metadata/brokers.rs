@@ -158,9 +158,6 @@ impl Brokers {
     }
 }
 
-#[doc(hidden)]
-pub use BrokerState as Standing;
-
 #[cfg(test)]
 mod tests {
     use uuid::Uuid;

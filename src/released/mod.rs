@@ -11,7 +11,6 @@ pub(crate) mod log_targets;
 pub mod monitor;
 pub(crate) mod names;
 pub mod partition_history;
-pub(crate) mod simulation;
 mod way;
 
 pub use crate::input::{collector, kafka, recording, source};

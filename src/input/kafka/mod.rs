@@ -61,9 +61,3 @@ pub(crate) fn connect(properties: &BTreeMap<String, String>) -> Result<Arc<dyn C
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
-
-#[doc(hidden)]
-pub use OffsetSpec as Spec;
-
-#[allow(deprecated)]
-pub use crate::released::names::{Configs, Protocol, TypedName, is_login};

@@ -40,8 +40,6 @@ use crate::model::frame::order::{Isolation, LogMode};
 use crate::model::frame::{Frame, Order};
 use crate::model::{Name, Problem, Wall, millis};
 
-#[allow(deprecated)]
-pub use crate::released::simulation::Simulation;
 pub use frames::Frames;
 pub use scenes::Scenario;
 
