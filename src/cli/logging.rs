@@ -12,7 +12,6 @@ use tracing_subscriber::{EnvFilter, Layer, fmt};
 
 use super::args::Log;
 use super::error::UsageError;
-use crate::released::log_targets::with_current_module_paths;
 use crate::support::background_writer::BackgroundWriter;
 use crate::support::journal::Journal;
 use crate::support::output_file::{FileKind, standard_stream};
@@ -118,7 +117,7 @@ pub(super) fn log_to_stderr() {
 
 /// What `LAGTOP_LOG` asks for, except the HTTP client's log: it dumps whole requests, with their secrets.
 fn filter(default: &str) -> EnvFilter {
-    let directives = std::env::var("LAGTOP_LOG").map(|directives| with_current_module_paths(&directives));
+    let directives = std::env::var("LAGTOP_LOG");
     let asked = directives.ok().and_then(|directives| EnvFilter::builder().parse(directives).ok());
     let asked = asked.unwrap_or_else(|| EnvFilter::new(default));
     ["ureq=off", "ureq_proto=off"].into_iter().flat_map(str::parse).fold(asked, EnvFilter::add_directive)

@@ -7,7 +7,6 @@ pub(crate) mod commit_signs;
 mod direction;
 mod encodings;
 pub mod health;
-pub(crate) mod log_targets;
 pub mod monitor;
 pub(crate) mod names;
 pub mod partition_history;
