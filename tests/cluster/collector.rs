@@ -155,7 +155,7 @@ fn passwords_work_and_stay_out_of_recordings() {
 
     let scram =
         ["-X", "security.protocol=sasl_plaintext", "-X", "sasl.mechanism=SCRAM-SHA-512", "-X", "sasl.username=sam"];
-    let mut report = command(&["snapshot", "-b", &bootstrap, "--format", "json", "--full"]);
+    let mut report = command(&["snapshot", "-b", &bootstrap, "--format", "json"]);
     report.args(scram).args(["-X", "sasl.password=env:LAGTOP_TEST_SECRET"]);
     let ran = run(report.env("LAGTOP_TEST_SECRET", "a,b\"c;d=e\\7Gq"));
     assert_eq!(group(&ran.json(), "g")["lag"], 0, "{ran:?}");

@@ -117,7 +117,7 @@ fn a_collector_elsewhere() {
     kafka.alter_offsets("d.far", &[("d.far", 0, 4)]);
     let (bootstrap, lagtop) = (kafka.bootstrap(), env!("CARGO_BIN_EXE_lagtop"));
     let through = format!("env -u HOME '{lagtop}'");
-    let args = ["snapshot", "-b", &bootstrap, "-g", "d.far", "--format", "json", "--full", "--collector", &through];
+    let args = ["snapshot", "-b", &bootstrap, "-g", "d.far", "--format", "json", "--collector", &through];
     let out = support::lagtop(&args).output().unwrap();
     let told: serde_json::Value = serde_json::from_slice(&out.stdout).unwrap();
     assert_eq!((&told["complete"], &told["groups"][0]["lag"]), (&true.into(), &5.into()), "{told:#}");

@@ -202,7 +202,7 @@ fn a_coordinator_that_is_gone_leaves_the_list_incomplete() {
         run(command.args(args))
     };
     let told = wait_until("the leader to be missed", DEADLINE, || {
-        let ran = by_polls(&["--format", "json", "--full"]);
+        let ran = by_polls(&["--format", "json"]);
         let told: serde_json::Value = serde_json::from_str(&ran.out).map_err(|error| format!("{error}: {ran:?}"))?;
         let problems = told["problems"].as_array().cloned().unwrap_or_default();
         // At first the other brokers still name the dead one as the leader, and the cause is that it does not answer.
@@ -224,7 +224,7 @@ fn a_coordinator_that_is_gone_leaves_the_list_incomplete() {
     assert!(!ran.err.contains("none of the"), "{ran:?}");
     kafka.start_broker(dead, &[]);
     wait_until("the group to be there", DEADLINE, || {
-        let ran = by_polls(&["-g", &lost, "--format", "json", "--full"]);
+        let ran = by_polls(&["-g", &lost, "--format", "json"]);
         if ran.code == Some(0) && ran.json()["complete"] == true { Ok(()) } else { Err(format!("{ran:?}")) }
     });
     // A deleted group must disappear from the list and from the count at the same time.

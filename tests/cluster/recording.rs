@@ -67,7 +67,7 @@ fn an_incident_is_replayed_with_the_same_causes() {
     // A recording that is still being written can be read, too.
     wait_until("the recording to tell what the cluster tells", DEADLINE, || {
         live = rebalances(&snapshot(&bootstrap, &["-g", "billing"]));
-        played = rebalances(&run(&mut lagtop(&["snapshot", file, "--format", "json", "--full"])).json());
+        played = rebalances(&run(&mut lagtop(&["snapshot", file, "--format", "json"])).json());
         if live == played { Ok(()) } else { Err(format!("{live:#}\n{played:#}")) }
     });
     assert!(live.as_array().unwrap().len() >= 4 && live.to_string().contains("probably crashed"), "{live:#}");

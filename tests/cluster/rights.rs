@@ -61,8 +61,7 @@ type Rows = BTreeMap<String, BTreeMap<&'static str, String>>;
 
 /// The rows, and what would fill their gaps.
 fn rows(kafka: &Cluster, user: &str, log: &str) -> (Rows, String) {
-    let told =
-        run(&mut command(kafka, &["snapshot", "--full", "--coordinator-log", log, "--timeout", "30s"], user)).json();
+    let told = run(&mut command(kafka, &["snapshot", "--coordinator-log", log, "--timeout", "30s"], user)).json();
     let column = |row: &Value, name: &'static str| match &row[name] {
         Value::Array(list) => (name, list.len().to_string()),
         Value::Null => (name, "-".to_owned()),

@@ -322,7 +322,7 @@ fn a_client_id_with_escape_sequences() {
     let spec = GroupSpec::classic("s.escape", "range").topics(&["s.escape"]).client_id(id);
     let _members = kafka.start_group(&spec, 1);
     let bootstrap = kafka.bootstrap();
-    let json = run(&mut command(&["snapshot", "-b", &bootstrap, "-g", "s.escape", "--format", "json", "--full"]));
+    let json = run(&mut command(&["snapshot", "-b", &bootstrap, "-g", "s.escape", "--format", "json"]));
     assert_eq!(member(group(&json.json(), "s.escape"), id)["client_id"], id);
     let table = run(&mut command(&["snapshot", "-b", &bootstrap, "-g", "s.escape", "--format", "table"]));
     assert_eq!(table.code, Some(0), "{table:?}");

@@ -38,7 +38,7 @@ fn print(args: &[&str]) -> String {
 #[ignore = "long: replays whole recordings"]
 fn no_output_has_a_name() {
     let mut originals = BTreeSet::new();
-    let snapshot = print(&["snapshot", "--demo", "--format", "json", "--full"]);
+    let snapshot = print(&["snapshot", "--demo", "--format", "json"]);
     names(&serde_json::from_str(&snapshot).expect("JSON"), &mut originals);
     assert!(originals.len() > 40 && originals.contains("billing") && originals.contains("payments"), "{originals:?}");
     let unnamed = |text: &str, of: &str| {
@@ -58,7 +58,7 @@ fn no_output_has_a_name() {
     record_demo(&hidden, &["--anonymize=k"]);
     for args in [
         &["snapshot", "--demo", "--anonymize", "--format", "table"][..],
-        &["snapshot", "--demo", "--anonymize", "--format", "json", "--full"],
+        &["snapshot", "--demo", "--anonymize", "--format", "json"],
         &["snapshot", "--demo", "--anonymize", "--format", "svg", "--screen", "group:billing"],
         &["report", &hidden],
         &["report", "--demo", "--observe", "0s", "--anonymize"],

@@ -123,7 +123,7 @@ pub(crate) fn record_demo(file: &str, args: &[&str]) -> String {
 /// Runs `lagtop snapshot --format json` with more arguments. It must succeed.
 #[track_caller]
 pub(crate) fn snapshot(bootstrap: &str, args: &[&str]) -> Value {
-    let mut command = lagtop(&["snapshot", "-b", bootstrap, "--format", "json", "--full"]);
+    let mut command = lagtop(&["snapshot", "-b", bootstrap, "--format", "json"]);
     if !args.contains(&"--timeout") {
         command.args(["--timeout", "30s"]);
     }

@@ -37,11 +37,8 @@ pub struct Snapshot {
     /// In the table and in Markdown, list the members, topics and partitions of each group, too. JSON always has them.
     #[arg(long)]
     pub partitions: bool,
-    /// With --format json: every field. This is the default.
-    #[arg(long, hide = true)]
-    pub full: bool,
     /// With --format json: leave out fields that are null, zero or the inner figures of a verdict.
-    #[arg(long, conflicts_with = "full")]
+    #[arg(long)]
     pub brief: bool,
     /// Read and show times in UTC instead of the local time zone.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_value_t = false, default_missing_value = "true")]

@@ -38,7 +38,7 @@ fn observed_for_a_while_as_a_configuration_file_says() {
     );
     std::fs::write(&file, text).expect("a file");
     let file = file.display().to_string();
-    let args = ["snapshot", "--config", &file, "--format", "json", "--full", "--timeout", "30s"];
+    let args = ["snapshot", "--config", &file, "--format", "json", "--timeout", "30s"];
 
     let once = run(&mut command(&args)).json();
     let row = group(&once, "s.watched");
@@ -75,8 +75,7 @@ fn an_observation_that_is_interrupted_is_reported() {
     kafka.commit_standalone("s.interrupted", &[("s.interrupted", 0, 0)]);
     let folder = tempfile::tempdir().expect("a folder");
     let (log, out) = (folder.path().join("log"), folder.path().join("out"));
-    let mut watching =
-        command(&["snapshot", "-b", &kafka.bootstrap(), "-g", "s.interrupted", "--format", "json", "--full"]);
+    let mut watching = command(&["snapshot", "-b", &kafka.bootstrap(), "-g", "s.interrupted", "--format", "json"]);
     watching.args(["--timeout", "30s", "--observe", "1h", "--log-file"]).arg(&log);
     let mut running = Running::start(watching.stdout(std::fs::File::create(&out).expect("a file")));
     wait_until("all to be seen", DEADLINE, || {

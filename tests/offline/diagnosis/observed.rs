@@ -24,7 +24,7 @@ pub(super) fn lacks(remedy: &'static str) -> impl Fn(&GroupView) -> bool {
 
 /// All groups of a recording, at its end or at a time. Shared causes need the other groups.
 pub(super) fn snapshot(recording: &str, time: Option<&str>) -> Value {
-    let mut command = lagtop(&["snapshot", &path(recording), "--format", "json", "--full", "--utc"]);
+    let mut command = lagtop(&["snapshot", &path(recording), "--format", "json", "--utc"]);
     let ran = run(command.args(time.into_iter().flat_map(|time| ["--at", time])));
     serde_json::from_str(&ran.out).expect("JSON")
 }
