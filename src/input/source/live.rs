@@ -75,8 +75,6 @@ enum Death {
     Final(Name),
     /// A new one may work.
     Lost(Name),
-    /// This one has taken its place.
-    Replaced(Box<Process>),
 }
 
 /// Why the exchange with a collector ended.
@@ -87,8 +85,6 @@ enum End {
     Closed(Option<Name>),
     /// The collector has sent nothing, or has taken no order, for this long.
     Silent(Duration),
-    /// This one has answered, with another selection.
-    Replaced(Box<Process>),
 }
 
 /// A collector that has got its first orders.
@@ -119,14 +115,10 @@ impl Keeper {
     }
 
     async fn run(mut self) {
-        let (mut backoff, mut successor) = (Backoff::default(), None);
+        let mut backoff = Backoff::default();
         loop {
             let started = Instant::now();
-            let process = match successor.take() {
-                Some(process) => Ok(process),
-                None => self.start_collector().await,
-            };
-            let death = match process {
+            let death = match self.start_collector().await {
                 Ok(process) => self.attend(process).await,
                 Err(error) => {
                     let program = self.launch.command.first().map(String::as_str).unwrap_or_default();
@@ -137,7 +129,6 @@ impl Keeper {
             self.keyboard.take_back();
             match death {
                 Death::Unwanted => return,
-                Death::Replaced(process) => successor = Some(*process),
                 Death::Final(cause) => {
                     let _ = self.inputs.send(Input::Ended { failure: Some(cause) }).await;
                     return;
@@ -234,7 +225,6 @@ impl Keeper {
         let status = reap(child, if matches!(end, End::Closed(_)) { Duration::from_secs(2) } else { GRACE }).await;
         match end {
             End::Unwanted => return Death::Unwanted,
-            End::Replaced(process) => return Death::Replaced(process),
             End::Closed(Some(cause)) => return Death::Final(cause),
             End::Silent(silence) => {
                 let cause = format!("the collector was silent for {}, so lagtop replaces it", duration(silence));
@@ -301,30 +291,14 @@ impl Keeper {
 
     /// Orders the wanted selection. Returns how the exchange with this collector ends, if it does.
     async fn reselect(&mut self, stdin: &mut ChildStdin, collector_reselects: bool) -> Option<End> {
-        if collector_reselects {
-            self.reselection.expect_hello(&self.launch.settings.groups);
-            let order = Order::Settings(self.launch.settings.clone());
-            return tokio::time::timeout(POLL_TIMEOUT, write(stdin, &order))
-                .await
-                .is_err()
-                .then_some(End::Silent(POLL_TIMEOUT));
+        if !collector_reselects {
+            tracing::warn!("the selection is unchanged: this collector's lagtop is too old to change it; upgrade it");
+            self.launch.settings.groups = self.reselection.watched().to_vec();
+            return None;
         }
-        // An older collector must be replaced. It runs until the next one answers, whose login may need a password.
-        if let Ok(mut successor) = self.start_collector().await {
-            let has_answered = tokio::select! {
-                output = successor.stdout.fill_buf() => output.is_ok_and(|bytes| !bytes.is_empty()),
-                () = tokio::time::sleep(POLL_TIMEOUT) => false,
-                () = self.inputs.closed() => return Some(End::Unwanted),
-            };
-            if has_answered {
-                return Some(End::Replaced(Box::new(successor)));
-            }
-        }
-        tracing::warn!(
-            "the selection is unchanged: this collector's lagtop needs a second login for that, which failed; upgrade it, or use ssh-agent"
-        );
-        self.launch.settings.groups = self.reselection.cancel();
-        None
+        self.reselection.expect_hello(&self.launch.settings.groups);
+        let order = Order::Settings(self.launch.settings.clone());
+        tokio::time::timeout(POLL_TIMEOUT, write(stdin, &order)).await.is_err().then_some(End::Silent(POLL_TIMEOUT))
     }
 
     /// Passes on all complete frames. Returns the cause if one of them says that the collector cannot go on.

@@ -33,10 +33,9 @@ impl Reselection {
         self.ordered = Some(patterns.to_vec());
     }
 
-    /// Gives up the last order. Returns the patterns that stay.
-    pub(super) fn cancel(&mut self) -> Vec<String> {
-        self.ordered = None;
-        self.watched.clone()
+    /// The patterns that the frames are about.
+    pub(super) fn watched(&self) -> &[String] {
+        &self.watched
     }
 
     /// Takes in a frame, and adds the announcement to its problems. Returns a frame that must follow it.

@@ -1,7 +1,11 @@
+use tracing_subscriber::layer::SubscriberExt;
+use tracing_subscriber::util::SubscriberInitExt;
+
 use super::*;
 use crate::input::source::availability::Availability;
 use crate::model::frame::{FORMAT, Hello, encode};
 use crate::model::{Problem, Snapshot};
+use crate::support::journal::Journal;
 
 #[tokio::test]
 async fn a_frozen_collector_is_replaced_and_the_user_is_told() {
@@ -65,22 +69,16 @@ async fn next_snapshot_announces_a_change(source: &mut Source) -> bool {
 }
 
 #[tokio::test]
-async fn an_older_collector_is_replaced_for_another_selection_without_an_interruption() {
+async fn an_older_collector_keeps_its_selection_and_the_user_is_told_to_upgrade() {
+    let journal = Journal::default();
+    let _log = tracing_subscriber::registry().with(journal.clone()).set_default();
     let folder = tempfile::tempdir().unwrap();
-    let mut source = older_collector(r#"head -n 1 >>"$0.settings"; cat "$0"; cat >/dev/null"#, folder.path()).await;
-    assert!(next_snapshot_announces_a_change(&mut source).await);
-    source.end().await;
-    let settings = std::fs::read_to_string(folder.path().join("frames.settings")).unwrap();
-    assert_eq!(settings.lines().map(|line| line.contains(r#""groups":["a*"]"#)).collect::<Vec<_>>(), [false, true]);
-}
-
-#[tokio::test]
-async fn an_older_collector_goes_on_if_the_next_login_fails() {
-    let folder = tempfile::tempdir().unwrap();
-    let script = r#"mkdir "$0.login" || { touch "$0.refused"; exit 255; }; cat "$0"; grep -q poll_now; cat "$0"; cat >/dev/null"#;
+    let script = r#"echo started >>"$0.starts"; cat "$0"; grep -q poll_now; cat "$0"; cat >/dev/null"#;
     let mut source = older_collector(script, folder.path()).await;
     source.orders.send(Order::PollNow).await.unwrap();
     assert!(!next_snapshot_announces_a_change(&mut source).await);
-    assert!(folder.path().join("frames.refused").exists());
     source.end().await;
+    assert_eq!(std::fs::read_to_string(folder.path().join("frames.starts")).unwrap(), "started\n");
+    let warnings = format!("{:?}", journal.news());
+    assert!(warnings.contains("the selection is unchanged") && warnings.contains("upgrade it"), "{warnings}");
 }
