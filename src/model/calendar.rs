@@ -3,7 +3,7 @@
 use jiff::civil::{DateTime, Time};
 use jiff::fmt::temporal::DateTimeParser;
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, Zoned};
+use jiff::{Timestamp, ZonedDateTime};
 
 use crate::model::Wall;
 
@@ -67,7 +67,7 @@ impl Zone {
     }
 
     fn read_civil(&self, text: &str, near: Wall) -> Option<Wall> {
-        let here = |at: DateTime| Some(Wall(at.to_zoned(self.0.clone()).ok()?.timestamp().as_millisecond()));
+        let here = |at: DateTime| Some(Wall(at.to_zoned_datetime(self.0.clone()).ok()?.timestamp().as_millisecond()));
         if let Ok(date) = text.parse::<DateTime>() {
             return here(date);
         }
@@ -122,9 +122,9 @@ impl Zone {
     }
 
     /// Times before 1970 or after the year 9999 become the nearest time that can be written.
-    fn at(&self, wall: Wall) -> Zoned {
+    fn at(&self, wall: Wall) -> ZonedDateTime {
         let last = if wall.0 < 0 { Timestamp::UNIX_EPOCH } else { Timestamp::MAX };
-        timestamp(wall).unwrap_or(last).to_zoned(self.0.clone())
+        timestamp(wall).unwrap_or(last).to_zoned_datetime(self.0.clone())
     }
 }
 
