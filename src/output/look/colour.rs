@@ -1,5 +1,7 @@
 //! The colours that a terminal can show, and the nearest of them for any other colour.
 
+use anstyle::{Ansi256Color, RgbColor};
+use anstyle_lossy::palette::Palette;
 use ratatui::style::Color;
 
 /// How many colours the terminal can show.
@@ -38,7 +40,7 @@ pub(crate) fn fitted(colour: Color, depth: Depth) -> Option<Color> {
         (Depth::None, _) => None,
         (Depth::Ansi256, Color::Rgb(r, g, b)) => Some(Color::Indexed(16 + 36 * level(r) + 6 * level(g) + level(b))),
         (Depth::Ansi16, Color::Rgb(r, g, b)) => Some(nearest([r, g, b])),
-        (Depth::Ansi16, Color::Indexed(index)) => Some(nearest(indexed(index))),
+        (Depth::Ansi16, Color::Indexed(index)) => Some(nearest(rgb_of_index(index))),
         (_, colour) => Some(colour),
     }
 }
@@ -74,18 +76,14 @@ fn level(component: u8) -> u8 {
     }
 }
 
-fn indexed(index: u8) -> [u8; 3] {
-    let component = |level: u8| if level == 0 { 0 } else { 55 + 40 * level };
-    match index {
-        0..16 => ANSI[usize::from(index)].1,
-        16..232 => {
-            let place = index - 16;
-            [component(place / 36), component(place / 6 % 6), component(place % 6)]
-        }
-        _ => [8 + 10 * (index - 232); 3],
-    }
+/// One of the 256 indexed colours as xterm shows it.
+pub(crate) fn rgb_of_index(index: u8) -> [u8; 3] {
+    let palette = Palette(ANSI.map(|(_, [red, green, blue])| RgbColor(red, green, blue)));
+    let RgbColor(red, green, blue) = anstyle_lossy::xterm_to_rgb(Ansi256Color(index), palette);
+    [red, green, blue]
 }
 
+/// `anstyle_lossy` weighs the components differently, and takes the bright green `#5fff5f` for dark grey.
 fn nearest(rgb: [u8; 3]) -> Color {
     let distance =
         |other: &[u8; 3]| -> i32 { rgb.iter().zip(other).map(|(a, b)| (i32::from(*a) - i32::from(*b)).pow(2)).sum() };
@@ -104,6 +102,7 @@ mod tests {
         assert_eq!(fitted(Color::Rgb(250, 10, 10), Depth::Ansi16), Some(Color::LightRed));
         assert_eq!(fitted(Color::Indexed(196), Depth::Ansi16), Some(Color::LightRed));
         assert_eq!(fitted(Color::Red, Depth::None), None);
+        assert_eq!([4, 208, 237].map(rgb_of_index), [[0, 0, 238], [255, 135, 0], [58, 58, 58]]);
         for index in 0..=255 {
             assert!(fitted(Color::Indexed(index), Depth::Ansi16).is_some());
         }

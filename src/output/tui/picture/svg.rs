@@ -6,6 +6,7 @@ use std::fmt::Write;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
 
+use crate::output::look::colour::rgb_of_index;
 use crate::output::look::text;
 use crate::output::look::theme::Theme;
 
@@ -241,6 +242,7 @@ fn shapes(symbol: &str) -> Vec<(f32, f32, f32, f32)> {
 /// The SVG colour, or `None` for the terminal's default.
 fn colour(colour: Color, paper: &Paper) -> Option<String> {
     let named = |place: usize| Some(paper.named[place].to_owned());
+    let hex = |[red, green, blue]: [u8; 3]| Some(format!("#{red:02x}{green:02x}{blue:02x}"));
     match colour {
         Color::Reset => None,
         Color::Black => named(0),
@@ -259,17 +261,9 @@ fn colour(colour: Color, paper: &Paper) -> Option<String> {
         Color::LightMagenta => named(13),
         Color::LightCyan => named(14),
         Color::White => named(15),
-        Color::Rgb(red, green, blue) => Some(format!("#{red:02x}{green:02x}{blue:02x}")),
-        Color::Indexed(place @ 0..16) => named(usize::from(place)),
-        Color::Indexed(place @ 16..232) => {
-            let level = |part: u8| if part == 0 { 0 } else { 55 + 40 * part };
-            let place = place - 16;
-            Some(format!("#{:02x}{:02x}{:02x}", level(place / 36), level(place / 6 % 6), level(place % 6)))
-        }
-        Color::Indexed(place) => {
-            let grey = 8 + 10 * (place - 232);
-            Some(format!("#{grey:02x}{grey:02x}{grey:02x}"))
-        }
+        Color::Rgb(red, green, blue) => hex([red, green, blue]),
+        Color::Indexed(index @ 0..16) => named(usize::from(index)),
+        Color::Indexed(index) => hex(rgb_of_index(index)),
     }
 }
 
