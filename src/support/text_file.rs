@@ -2,24 +2,22 @@
 
 use std::io::{self, Read};
 
+use encoding_rs::UTF_8;
+
 /// The whole text, or an error if it is longer than `longest` bytes.
 pub(crate) fn read(from: impl Read, longest: u64) -> io::Result<String> {
     let bytes = read_bytes(from, longest)?;
-    let text = decode_by_bom(&bytes).or_else(|| String::from_utf8(bytes).ok());
-    text.ok_or_else(|| io::Error::other("it is not UTF-8 text; save it as UTF-8"))
+    // A byte-order mark, as Notepad and PowerShell write it, overrides the encoding.
+    let (text, _, is_malformed) = UTF_8.decode(&bytes);
+    if is_malformed {
+        return Err(io::Error::other("it is not UTF-8 text; save it as UTF-8"));
+    }
+    Ok(text.into_owned())
 }
 
-/// The text of a file that begins with a byte-order mark, as Notepad and PowerShell write it.
-pub(crate) fn decode_by_bom(bytes: &[u8]) -> Option<String> {
-    let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        char::decode_utf16(bytes.as_chunks().0.iter().copied().map(unit)).collect::<Result<String, _>>().ok()
-    };
-    match bytes {
-        [0xef, 0xbb, 0xbf, text @ ..] => String::from_utf8(text.to_vec()).ok(),
-        [0xff, 0xfe, text @ ..] => utf16(text, u16::from_le_bytes),
-        [0xfe, 0xff, text @ ..] => utf16(text, u16::from_be_bytes),
-        _ => None,
-    }
+/// The text in UTF-8, or in the encoding that its byte-order mark names. Malformed bytes become U+FFFD.
+pub(crate) fn decode_lossy(bytes: &[u8]) -> String {
+    UTF_8.decode(bytes).0.into_owned()
 }
 
 /// All bytes, or an error if there are more than `longest`.

@@ -16,7 +16,7 @@ use thiserror::Error;
 use super::pem;
 use crate::cli::input::expand_home;
 use crate::input::kafka::pkcs12_entries;
-use crate::support::text_file::{decode_by_bom, read_bytes};
+use crate::support::text_file::{decode_lossy, read_bytes};
 
 /// A trust store with every public authority has less than 300 KB.
 const MAX_STORE_BYTES: u64 = 16 << 20;
@@ -122,7 +122,7 @@ fn read(path: &str, password: Option<&str>, key_password: Option<&str>) -> Resul
         // A DER sequence.
         [0x30, ..] => read_pkcs12(&bytes, password, key_password.is_none()),
         _ => {
-            let text = decode_by_bom(&bytes).unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
+            let text = decode_lossy(&bytes);
             if text.contains("-----BEGIN ") { Ok(Store::Pem(text)) } else { Err(StoreError::UnknownFormat) }
         }
     }

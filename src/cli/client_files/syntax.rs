@@ -1,11 +1,13 @@
 //! Tells the kinds of client files apart, and reads their entries.
 
+use encoding_rs::Encoding;
+
 use super::java_properties::{self, Entry, Malformed};
 use super::kcat;
 use super::names::java_names;
 use crate::cli::property::is_one_of;
 use crate::cli::property::joined::{JOINED, inner_names};
-use crate::support::text_file::decode_by_bom;
+use crate::support::text_file::decode_lossy;
 
 /// Real files are far shorter, also with certificates in them.
 pub(super) const MAX_FILE_BYTES: u64 = 1 << 20;
@@ -64,13 +66,15 @@ const YAML: &[(&[&str], &str)] = &[
 
 /// The file as text, with line feeds.
 pub(super) fn text(bytes: &[u8]) -> String {
-    let text = decode_by_bom(bytes).unwrap_or_else(|| String::from_utf8_lossy(bytes).into_owned());
-    text.replace("\r\n", "\n").replace('\r', "\n")
+    decode_lossy(bytes).replace("\r\n", "\n").replace('\r', "\n")
 }
 
 /// The entries in the order of the file. `default` is the dialect of a file that both clients could read.
 pub(super) fn read(bytes: &[u8], default: Dialect) -> Result<(Vec<Entry>, Dialect), Malformed> {
-    let decoded = decode_by_bom(bytes);
+    // Java reads ISO 8859-1, so only a byte-order mark can name another encoding.
+    let decoded = Encoding::for_bom(bytes).and_then(|(encoding, mark_length)| {
+        encoding.decode_without_bom_handling_and_without_replacement(&bytes[mark_length..])
+    });
     let java = decoded.as_deref().map_or_else(|| java_properties::read(bytes), java_properties::read_text);
     let text = text(bytes);
     let lines: Vec<&str> = text.lines().map(str::trim).collect();
