@@ -183,24 +183,26 @@ fn tunnel_once(listener: &TcpListener, issuer: &str) -> String {
 }
 
 #[test]
-fn http_proxy_is_used_first_and_the_issuer_is_asked_directly_if_it_fails() {
+fn http_proxy_is_used_unless_no_proxy_names_the_issuer() {
     let issuer = Issuer::start();
     let [.., file] = files(&issuer, &format!("127.0.0.1:{}", closed_port()));
     let address = issuer.url().split('/').nth(2).unwrap().to_owned();
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-    let proxy = listener.local_addr().unwrap().to_string();
-    let gets_token = |proxy: &str| {
-        let token = token_finding(&file, &[("http_proxy", &format!("http://{proxy}"))]);
+    let proxy = format!("http://{}", listener.local_addr().unwrap());
+    let gets_token = |variables: &[(&str, &str)]| {
+        let token = token_finding(&file, variables);
         assert!(token["ok"] == true && issuer.take_requests().len() == 1, "{token}");
     };
     let (requests, tunnelled) = std::sync::mpsc::channel();
     let (accepting, target) = (listener.try_clone().unwrap(), address.clone());
     std::thread::spawn(move || requests.send(tunnel_once(&accepting, &target)));
-    gets_token(&proxy);
+    gets_token(&[("http_proxy", &proxy)]);
     assert_eq!(tunnelled.recv_timeout(DEADLINE).unwrap(), format!("CONNECT {address} HTTP/1.1"));
     // The proxy still listens, but it no longer answers.
-    gets_token(&proxy);
-    gets_token(&format!("127.0.0.1:{}", closed_port()));
+    let (host, _) = address.rsplit_once(':').unwrap();
+    gets_token(&[("http_proxy", &proxy), ("no_proxy", host)]);
+    let token = token_finding(&file, &[("http_proxy", &format!("http://127.0.0.1:{}", closed_port()))]);
+    assert!(token["ok"] == false && issuer.take_requests().is_empty(), "{token}");
 }
 
 #[test]

@@ -51,12 +51,10 @@ impl CommandExecute for Host {
 impl HttpSend for Host {
     async fn http_send(&self, request: Request<Bytes>) -> Result<Response<Bytes>> {
         let timeout = if request.uri().scheme_str() == Some("https") { SERVICE_TIMEOUT } else { LOCAL_TIMEOUT };
-        let response = proxy::send(request.uri(), |route| {
-            let agent =
-                route.agent(RootCerts::PlatformVerifier, timeout).timeout_global(Some(timeout)).build().new_agent();
-            let request = request.clone();
-            if request.method() == "GET" { agent.run(request.map(drop)) } else { agent.run(request.map(Vec::from)) }
-        });
+        let config = proxy::agent(request.uri(), RootCerts::PlatformVerifier, timeout);
+        let agent = config.timeout_global(Some(timeout)).build().new_agent();
+        let response =
+            if request.method() == "GET" { agent.run(request.map(drop)) } else { agent.run(request.map(Vec::from)) };
         let (head, mut body) = response.map_err(failed)?.into_parts();
         Ok(Response::from_parts(head, body.read_to_vec().map_err(failed)?.into()))
     }

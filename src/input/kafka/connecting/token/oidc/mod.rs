@@ -12,7 +12,7 @@ use serde_json::Value;
 use ureq::http::{Request, Uri};
 use ureq::tls::{Certificate, RootCerts};
 
-use super::proxy::{self, Route};
+use super::proxy;
 use crate::input::kafka::connecting::connect_error::ConnectError;
 use crate::input::kafka::connecting::properties::Properties;
 use crate::input::kafka::librdkafka::verification::with_java_rules;
@@ -98,19 +98,19 @@ impl TokenRequest {
     /// The endpoint's response: JSON with `access_token`. Blocks.
     pub(super) fn request(&self) -> Result<String, GrantError> {
         let Proof { header, form, mut secrets } = self.grant.proof()?;
-        let send = |route: Route| {
+        let send = || {
             let request = Request::builder().uri(&self.endpoint).header("Accept", "application/json");
             let request = header.iter().fold(request, |request, (name, value)| request.header(*name, value.as_str()));
             if form.is_empty() {
-                return self.agent(route).run(request.body(())?);
+                return self.agent().run(request.body(())?);
             }
             let body =
                 form_urlencoded::Serializer::new(String::new()).extend_pairs(form.iter().chain(&self.wishes)).finish();
-            self.agent(route)
+            self.agent()
                 .run(request.method("POST").header("Content-Type", "application/x-www-form-urlencoded").body(body)?)
         };
         // The client makes its TLS context on this thread, and so trusts a store as it does for brokers.
-        let mut response = with_java_rules(|| proxy::send(&self.endpoint, send))?;
+        let mut response = with_java_rules(send)?;
         let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec()?;
         let (status, mut json) = (response.status(), serde_json::from_slice::<Value>(&body).unwrap_or_default());
         if !status.is_success() {
@@ -126,13 +126,12 @@ impl TokenRequest {
         if json["access_token"].is_string() { Ok(json.to_string()) } else { Err(GrantError::Malformed) }
     }
 
-    fn agent(&self, route: Route) -> ureq::Agent {
+    fn agent(&self) -> ureq::Agent {
         let roots = match &self.authorities {
             Some(own) => own.iter().map(|der| Certificate::from_der(der).to_owned()).into(),
             None => RootCerts::PlatformVerifier,
         };
-        let config = route
-            .agent(roots, self.connect_timeout)
+        let config = proxy::agent(&self.endpoint, roots, self.connect_timeout)
             .timeout_recv_response(Some(self.read_timeout))
             .timeout_global(Some(self.connect_timeout + self.read_timeout));
         config.build().new_agent()
