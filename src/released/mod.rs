@@ -5,7 +5,6 @@
 pub mod advice;
 pub(crate) mod commit_signs;
 mod direction;
-mod encodings;
 pub mod health;
 pub mod monitor;
 pub(crate) mod names;

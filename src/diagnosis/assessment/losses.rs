@@ -22,7 +22,7 @@ pub(super) fn add_possible_skips(judgement: &mut Judgement, group: &ObservedGrou
     let possible: Vec<(usize, &UnreadRange, u64)> = possible.collect();
     let Some(&(worst, newest, _)) = possible.iter().max_by_key(|(.., records)| *records) else { return };
     let records = possible.iter().map(|(.., records)| u128::from(*records)).sum();
-    let reason = Position::maybe_skipped(records, newest.kind.cause(), now.since(newest.at));
+    let reason = Position::MaybeSkipped { records, cause: newest.kind.cause(), ago: now.since(newest.at) };
     // Most clients start a partition without a commit at its end unless they are told otherwise, so that skip is likely.
     let is_likely = newest.kind.skip_reason() == Some(SkipReason::MissingCommit);
     // A group that works through a backlog has not started at the end. A stop proves nothing, so the warning outlasts it.

@@ -28,7 +28,7 @@ pub(super) fn explain_idle_members(members: &mut [MemberView], group: &ObservedG
             _ => IdleReason::of(&basis.input, index, state),
         };
         let is_waiting = reason == IdleReason::LeftOut && has_new_unassigned_partitions(group, member);
-        let reason = if is_waiting { IdleReason::AWAITS_METADATA_REFRESH } else { reason };
+        let reason = if is_waiting { IdleReason::AwaitsMetadataRefresh } else { reason };
         member.idle = Some(reason);
         member.idle_assumed = are_subscriptions_assumed && reason.needs_subscriptions();
     }

@@ -157,7 +157,7 @@ impl Monitor {
             self.group_memories.get(*id).is_none_or(|memory| memory.incidents.open_incident().is_none())
         });
         for id in by_urgency.into_iter().take(MAX_DESELECTION_EVENTS) {
-            let what = GroupEventKind::unwatched();
+            let what = GroupEventKind::Unwatched;
             self.rebalance_and_event_history.add_cluster_event(GroupEvent { group: id.clone(), wall, log: None, what });
         }
         for id in groups {

@@ -128,11 +128,11 @@ impl fmt::Display for Cause {
         let and_more = |members: usize| and_more(members.saturating_sub(1));
         match &self.kind {
             CauseKind::Joined { first, members } => write!(f, "{first}{} joined", and_more(*members)),
-            CauseKind::Left { first, members: 1, why } if why.was_evicted_at_rebalance_timeout() => {
+            CauseKind::Left { first, members: 1, why } if why.verdict == DepartureCause::MissedRebalance => {
                 write!(f, "{first} was removed at the rebalance timeout")
             }
             CauseKind::Left { first, members: 1, why } => write!(f, "{first} left ({why})"),
-            CauseKind::Left { first, members, why } if why.was_evicted_at_rebalance_timeout() => {
+            CauseKind::Left { first, members, why } if why.verdict == DepartureCause::MissedRebalance => {
                 write!(f, "{first}{} were removed at the rebalance timeout", and_more(*members))
             }
             CauseKind::Left { first, members, .. } => write!(f, "{first}{} left", and_more(*members)),
@@ -212,21 +212,29 @@ pub enum DepartureCause {
     Left,
     /// The member's session expired: its process crashed, was killed, or was cut off from the coordinator.
     Crashed,
-    /// The member did not poll within `max.poll.interval.ms`, or did not join a rebalance within that interval.
+    /// The member did not poll within `max.poll.interval.ms`.
     SlowPoll,
+    /// The coordinator removed the member at the rebalance timeout, although its last commit was too recent for a slow
+    /// poll.
+    MissedRebalance,
     /// The member's session expired, or it exceeded `max.poll.interval.ms`. The time since its last commit fits both
     /// causes.
     CrashedOrSlowPoll,
 }
 
 impl DepartureCause {
+    /// Whether the member was alive, but too busy to stay in its group.
+    pub(crate) fn is_eviction(self) -> bool {
+        matches!(self, Self::SlowPoll | Self::MissedRebalance)
+    }
+
     /// The name of the cause in JSON reports, such as `slow_poll`.
     pub fn name(self) -> &'static str {
         match self {
             Self::CannotTell => "cannot_tell",
             Self::Left => "left",
             Self::Crashed => "crashed",
-            Self::SlowPoll => "slow_poll",
+            Self::SlowPoll | Self::MissedRebalance => "slow_poll",
             Self::CrashedOrSlowPoll => "crashed_or_slow_poll",
         }
     }
@@ -330,7 +338,7 @@ impl DepartureEvidence {
         self.quiet.zip(earliest).is_some_and(|(quiet, earliest)| quiet < earliest)
     }
 
-    /// Records that the member was missing after a rebalance that lasted its whole timeout, and concludes a slow poll
+    /// Records that the member was missing after a rebalance that lasted its whole timeout, and concludes an eviction
     /// where that fits. The coordinator waits that long only for a member that keeps its session but does not rejoin.
     /// If several members are missing, the conclusion applies only to those whose last commit was recent.
     pub(super) fn record_rebalance_timeout(&mut self) {
@@ -338,19 +346,11 @@ impl DepartureEvidence {
         let kept_its_session =
             timeouts.is_some_and(|(session, rebalance)| session + DEPARTURE_DETECTION_MARGIN <= rebalance);
         if self.verdict == DepartureCause::Left || (!self.held_up && kept_its_session) {
-            self.verdict = DepartureCause::SlowPoll;
+            let delays = self.quiet.zip(self.slow_poll_eviction_delay_range());
+            let fits_poll = !self.idle && delays.is_some_and(|(quiet, (earliest, _))| quiet >= earliest);
+            let is_slow_poll = fits_poll || self.rebalance_timeout.is_none();
+            self.verdict = if is_slow_poll { DepartureCause::SlowPoll } else { DepartureCause::MissedRebalance };
         }
-    }
-
-    /// Whether the coordinator removed the member because it did not join a rebalance in time. The released
-    /// [`DepartureCause`] has no variant for this case, so it is stored as a slow poll that the time of the last commit
-    /// does not explain.
-    pub(crate) fn was_evicted_at_rebalance_timeout(&self) -> bool {
-        let fits_poll = self
-            .quiet
-            .zip(self.slow_poll_eviction_delay_range())
-            .is_some_and(|(quiet, (earliest, _))| quiet >= earliest);
-        self.verdict == DepartureCause::SlowPoll && self.rebalance_timeout.is_some() && (self.idle || !fits_poll)
     }
 
     /// The shortest and the longest time from a member's last commit to its eviction for a slow poll. A member makes
@@ -370,7 +370,7 @@ impl DepartureEvidence {
 
     fn update_cause(&mut self) {
         // Only a session timeout that lagtop learns later can cast doubt on an eviction.
-        if self.verdict != DepartureCause::SlowPoll || self.session_default {
+        if !self.verdict.is_eviction() || self.session_default {
             self.verdict = self.infer_cause();
         }
     }
@@ -433,7 +433,7 @@ impl fmt::Display for DepartureEvidence {
             DepartureCause::Left if self.was_away => return f.write_str("did not come back in time"),
             DepartureCause::Left => f.write_str("probably closed by its application")?,
             DepartureCause::Crashed => f.write_str("probably crashed or lost its connection")?,
-            DepartureCause::SlowPoll if self.was_evicted_at_rebalance_timeout() => {
+            DepartureCause::MissedRebalance => {
                 f.write_str("removed at the rebalance timeout")?;
             }
             DepartureCause::SlowPoll => f.write_str("probably exceeded max.poll.interval.ms")?,

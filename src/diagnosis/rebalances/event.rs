@@ -1,5 +1,5 @@
-//! The events of the feed. The history keeps them beside the rebalances. The released [`GroupEventKind`] also has
-//! variants for what later stages find, so this file may name their types.
+//! The events of the feed. The history keeps them beside the rebalances. The feed also has what later stages
+//! find, so this file may name their types.
 
 use std::fmt;
 use std::sync::Arc;
@@ -66,12 +66,20 @@ pub enum GroupEventKind {
         reason: Reason,
         partition: Option<(Name, i32)>,
     },
-    /// Topics, racks or subscriptions changed in a way that may change the assignment (KIP-1101). This variant also
-    /// reports that a cause shared by several groups began or ended, and that a group is no longer watched.
+    /// Topics, racks or subscriptions changed in a way that may change the assignment (KIP-1101).
     Metadata {
         subject: Name,
         text: String,
     },
+    /// A fault that affects several groups at once began or ended. This belongs to no group.
+    SharedCause {
+        /// The kind of fault, as JSON reports name it.
+        name: &'static str,
+        text: String,
+        has_ended: bool,
+    },
+    /// The group has left the selection.
+    Unwatched,
     /// The last member that subscribed to a topic left, or changed its subscription.
     TopicLeft {
         topic: Name,
@@ -83,25 +91,17 @@ pub enum GroupEventKind {
     },
 }
 
-/// An event that reports the start or the end of a problem that affects several groups at once.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct SharedCauseEvent<'a> {
-    /// The name that JSON reports use for the problem that the groups share.
-    pub cause_name: &'a str,
-    pub has_ended: bool,
-}
-
 impl GroupEventKind {
     /// Whether the event concerns the whole cluster, and not one group.
     pub(crate) fn is_cluster_event(&self) -> bool {
-        matches!(self, Self::OtherCluster { .. }) || self.shared_cause().is_some()
+        matches!(self, Self::OtherCluster { .. } | Self::SharedCause { .. })
     }
 
     /// The name of this kind of event in JSON reports, such as `rebalance`.
     pub fn name(&self) -> &'static str {
         match self {
-            _ if self.shared_cause().is_some() => "shared_cause",
-            _ if self.is_unwatched() => "unwatched",
+            Self::SharedCause { .. } => "shared_cause",
+            Self::Unwatched => "unwatched",
             Self::Rebalance(_) => "rebalance",
             Self::Created => "created",
             Self::Deleted => "deleted",
@@ -146,7 +146,9 @@ impl fmt::Display for GroupEventKind {
             Self::Skipped { cause, partitions, records, topic, partition } => {
                 write!(f, "{topic}-{partition}{}: {}", and_more(partitions - 1), cause.describe((*records).into()))
             }
-            Self::Metadata { text, .. } if self.is_cluster_event() || self.is_unwatched() => f.write_str(text),
+            Self::SharedCause { text, has_ended: true, .. } => write!(f, "over: {text}"),
+            Self::SharedCause { text, .. } => f.write_str(text),
+            Self::Unwatched => f.write_str("no longer watched"),
             Self::Metadata { subject, text } => write!(f, "{subject}: {text}"),
             Self::TopicLeft { topic } => write!(f, "no member subscribes to {topic} any more"),
             Self::CommitsBack { partitions, records, topic, partition, from, to } => {

@@ -13,6 +13,8 @@ pub enum IdleReason {
     Rebalancing,
     /// The target assignment gives the member partitions that other members have not revoked yet.
     WaitsForRevocation { partitions: usize },
+    /// A topic has grown, and the leader of the classic group has not refreshed its metadata yet.
+    AwaitsMetadataRefresh,
     /// The member joined after the current assignment was computed.
     JoinedSince,
     /// None of the topics that the member subscribes to exist.
@@ -58,10 +60,6 @@ impl AssignmentState {
 }
 
 impl IdleReason {
-    /// The member is idle because a topic has grown, and the leader of its classic group has not refreshed its metadata
-    /// yet. The released enum cannot get a new variant, so this reason is stored as a wait for zero partitions.
-    pub(crate) const AWAITS_METADATA_REFRESH: Self = Self::WaitsForRevocation { partitions: 0 };
-
     /// Whether the reason depends on what the members subscribe to.
     pub fn needs_subscriptions(self) -> bool {
         matches!(self, Self::NothingSubscribed | Self::MoreMembersThanPartitions { .. } | Self::LeftOut)
@@ -113,7 +111,7 @@ impl fmt::Display for IdleReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Rebalancing => f.write_str("rebalancing"),
-            &Self::AWAITS_METADATA_REFRESH => f.write_str("new partitions await a metadata refresh"),
+            Self::AwaitsMetadataRefresh => f.write_str("new partitions await a metadata refresh"),
             Self::WaitsForRevocation { partitions: 1 } => {
                 f.write_str("waiting for 1 partition that another member still has")
             }

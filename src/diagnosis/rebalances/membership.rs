@@ -38,7 +38,7 @@ pub(crate) fn last_run_began(rebalances: &[Arc<Rebalance>]) -> Option<Wall> {
 }
 
 fn was_evicted_for_slow_poll(member: &DepartedMember) -> bool {
-    member.why.verdict == DepartureCause::SlowPoll
+    member.why.verdict.is_eviction()
 }
 
 /// A partition whose committed offset does not advance although it has unread records.
@@ -77,7 +77,7 @@ pub(crate) fn count_owners_in_crash_loop(
         });
         let left = if rebalance.emptied { rebalance.began } else { rebalance.ended };
         let crashed = match (cause, poll_interval.zip(assigned)) {
-            (DepartureCause::SlowPoll, _) => false,
+            (DepartureCause::SlowPoll | DepartureCause::MissedRebalance, _) => false,
             (_, Some((poll_interval, assigned))) => rebalance.ended.since(assigned.began) < poll_interval,
             (DepartureCause::Left | DepartureCause::Crashed, None) => true,
             (_, None) => {

@@ -49,7 +49,6 @@ pub use cause::{Cause, CauseKind, Certainty, DepartureCause, DepartureEvidence};
 pub(crate) use change::Change;
 pub use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};
 pub(crate) use duration::typical_rebalance_duration;
-pub(crate) use event::SharedCauseEvent;
 pub use event::{GroupEvent, GroupEventKind};
 pub use frequency::{Frequency, SLOTS, Storm};
 pub use history::History;

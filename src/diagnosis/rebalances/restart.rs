@@ -103,6 +103,6 @@ fn may_be_planned_shutdown(gone: &DepartedMember, rebalance: &Rebalance) -> bool
                 || gone.why.quiet.is_none_or(|quiet| quiet <= COMMIT_GRACE)
         }
         DepartureCause::Crashed => gone.why.back_after.is_none(),
-        DepartureCause::SlowPoll | DepartureCause::CrashedOrSlowPoll => false,
+        DepartureCause::SlowPoll | DepartureCause::MissedRebalance | DepartureCause::CrashedOrSlowPoll => false,
     }
 }

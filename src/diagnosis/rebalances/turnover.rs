@@ -34,7 +34,7 @@ impl MemberReplacementCause {
             let is_back = successors.contains(&(&gone.who.client_id, &gone.who.host));
             match gone.why.verdict {
                 DepartureCause::Left => Self::Deliberate,
-                DepartureCause::SlowPoll => Self::Rejoin,
+                DepartureCause::SlowPoll | DepartureCause::MissedRebalance => Self::Rejoin,
                 departure if is_back && follows_outage(departure, rebalance.began) => Self::Rejoin,
                 // A member that was evicted stays away until its batch is done, so it need not be back yet.
                 DepartureCause::CrashedOrSlowPoll => Self::Unexplained,

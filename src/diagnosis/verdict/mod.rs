@@ -45,7 +45,6 @@ pub use rules::readers::Readers;
 pub(crate) use rules::readers::judge_after_last_subscriber_left;
 pub use rules::rebalancing::Rebalancing;
 pub use rules::remarks::Remark;
-pub(crate) use rules::remarks::RemarkContent;
 pub use rules::silence::Silence;
 pub use rules::uncommitted::Uncommitted;
 pub use rules::unread::{Hidden, Unread};

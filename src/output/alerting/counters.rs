@@ -49,7 +49,7 @@ fn cause(rebalance: &Rebalance) -> &'static str {
         Some(CauseKind::Left { why, .. }) => match why.verdict {
             DepartureCause::Left => "left",
             DepartureCause::Crashed => "crashed",
-            DepartureCause::SlowPoll => "slow_poll",
+            DepartureCause::SlowPoll | DepartureCause::MissedRebalance => "slow_poll",
             _ => "gone",
         },
         Some(CauseKind::StaticAway(_) | CauseKind::StaticExpired(_)) => "gone",

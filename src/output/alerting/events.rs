@@ -89,7 +89,7 @@ impl Position {
 }
 
 fn has_no_listed_group(event: &GroupEvent) -> bool {
-    event.what == GroupEventKind::Deleted || event.what.is_unwatched() || event.what.is_cluster_event()
+    event.what == GroupEventKind::Deleted || event.what == GroupEventKind::Unwatched || event.what.is_cluster_event()
 }
 
 fn is_after(rebalance: &Rebalance, last: &Rebalance) -> bool {

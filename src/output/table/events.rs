@@ -49,19 +49,20 @@ impl<'a> EventRow<'a> {
             Event::Rebalance(_, rebalance) if rebalance.causes.iter().any(|cause| is_loss(&cause.kind)) => Role::Warn,
             Event::Rebalance(..) => Role::Text,
             Event::Other(other) => match other.what {
-                _ if other.what.shared_cause().is_some_and(|cause| !cause.has_ended) => Role::Critical,
                 GroupEventKind::Verdict { severity, to: verdict, .. } => ShownVerdict { severity, verdict }.role(),
                 GroupEventKind::Rebalance(_)
                 | GroupEventKind::Created
                 | GroupEventKind::StaticRestarted(_)
                 | GroupEventKind::Metadata { .. }
+                | GroupEventKind::SharedCause { has_ended: true, .. }
+                | GroupEventKind::Unwatched
                 | GroupEventKind::Deleted
                 | GroupEventKind::TypeChanged { .. }
                 | GroupEventKind::StaticAway(_) => Role::Text,
                 GroupEventKind::CommitsBack { .. }
                 | GroupEventKind::Skipped { .. }
                 | GroupEventKind::TopicLeft { .. } => Role::Warn,
-                GroupEventKind::OtherCluster { .. } => Role::Critical,
+                GroupEventKind::OtherCluster { .. } | GroupEventKind::SharedCause { .. } => Role::Critical,
             },
         }
     }

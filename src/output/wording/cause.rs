@@ -81,7 +81,7 @@ fn without_evidence(cause: &Cause) -> String {
         DepartureCause::Left if why.was_away => "did not come back in time",
         DepartureCause::Left => "probably shut down",
         DepartureCause::Crashed => "probably crashed",
-        DepartureCause::SlowPoll if why.was_evicted_at_rebalance_timeout() => "was removed: it rejoined too late",
+        DepartureCause::MissedRebalance => "was removed: it rejoined too late",
         DepartureCause::SlowPoll => "probably polled too late",
         DepartureCause::CrashedOrSlowPoll => "probably crashed or polled late",
         DepartureCause::CannotTell => "left, cause unknown",

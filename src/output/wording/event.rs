@@ -156,7 +156,7 @@ pub(crate) fn kind_of(event: &Event<'_>) -> &'static str {
 /// The kind of the event, in a word or two.
 pub(crate) fn kind(what: &GroupEventKind) -> &'static str {
     match what {
-        _ if what.shared_cause().is_some() => "shared cause",
+        GroupEventKind::SharedCause { .. } => "shared cause",
         GroupEventKind::Rebalance(_) => "rebalance",
         GroupEventKind::Created => "created",
         GroupEventKind::Deleted => "deleted",
@@ -167,7 +167,7 @@ pub(crate) fn kind(what: &GroupEventKind) -> &'static str {
         GroupEventKind::Skipped { .. } => "skipped",
         GroupEventKind::Verdict { .. } => "verdict",
         GroupEventKind::TopicLeft { .. } => "topic left",
-        unwatched if unwatched.is_unwatched() => "unwatched",
+        GroupEventKind::Unwatched => "unwatched",
         GroupEventKind::Metadata { .. } => "topic",
         GroupEventKind::OtherCluster { .. } => "other cluster",
     }

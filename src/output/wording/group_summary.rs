@@ -9,7 +9,7 @@ use crate::diagnosis::evidence::{Drain, TimeLag, TimeLagLimit};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::COMPLETE;
 use crate::diagnosis::verdict::{
-    Distance, Finding, Position, Reason, Remark, RemarkContent, Silence, Unresolved, Unused, rules,
+    Distance, Finding, Position, Reason, Remark, Silence, Unresolved, Unused, rules,
 };
 use crate::diagnosis::view::GroupView;
 use crate::model::{Name, Problem, Tense, Wall};
@@ -411,7 +411,7 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
             group.advice().iter().any(|it| it.is_from_remedy(&NO_INPUT))
         }
         Reason::Rebalancing(_) => past,
-        Reason::Position(Position::Skipped { .. }) => {
+        Reason::Position(Position::Skipped { .. } | Position::MaybeSkipped { .. }) => {
             *reason.rule_definition() == rules::SKIPPED && group.lost_records().is_some()
         }
         // The summary already says how much data the verdict is based on.
@@ -441,11 +441,11 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
 pub(crate) fn reason_with_member(group: &GroupView, reason: &Reason, look: &Look) -> Option<String> {
     let called = |place| member::label_at(group, Some(place)).map(|label| look.name(&label, PART));
     let Reason::Remark(remark) = reason else { return None };
-    match remark.content() {
-        RemarkContent::Uneven { partitions, of, members, member } => {
+    match remark {
+        Remark::Uneven { partitions, of, members, member } => {
             Some(format!("{}, one of {members} members, owns {partitions} of {of} partitions", called(member)?))
         }
-        RemarkContent::QuietMembers { members, first } => {
+        Remark::NothingArrives { members, first } => {
             let owns = if members == 1 { "owns" } else { "own" };
             let more = and_more(members.saturating_sub(1));
             Some(format!("{}{more} {owns} only partitions without new records", called(first)?))

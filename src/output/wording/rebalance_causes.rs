@@ -95,7 +95,7 @@ fn departure(why: &DepartureEvidence) -> &'static str {
     match why.verdict {
         DepartureCause::Left => "probably shut down",
         DepartureCause::Crashed => "probably crashed",
-        DepartureCause::SlowPoll if why.was_evicted_at_rebalance_timeout() => "rejoined too late, and got removed",
+        DepartureCause::MissedRebalance => "rejoined too late, and got removed",
         DepartureCause::SlowPoll => "probably took too long between polls",
         DepartureCause::CrashedOrSlowPoll => "probably crashed, or polled too late",
         DepartureCause::CannotTell => "left, cause unknown",

@@ -35,7 +35,7 @@ pub enum MarkKind {
 impl MarkKind {
     fn of(event: &GroupEvent) -> Self {
         match event.what {
-            _ if event.what.is_cluster_event() || event.what.is_unwatched() => Self::Other,
+            GroupEventKind::OtherCluster { .. } | GroupEventKind::SharedCause { .. } | GroupEventKind::Unwatched => Self::Other,
             GroupEventKind::Rebalance(_) => Self::Rebalance,
             GroupEventKind::Metadata { .. } => Self::Metadata,
             GroupEventKind::Verdict { .. } => Self::Verdict,

@@ -157,7 +157,7 @@ impl Absence<'_> {
             client == Client::Librdkafka && quiet <= limit && limit <= quiet + DEFAULT_COMMIT_INTERVAL
         });
         match why.verdict {
-            DepartureCause::SlowPoll => Some(1),
+            DepartureCause::SlowPoll | DepartureCause::MissedRebalance => Some(1),
             _ if why.idle || why.lag_waiting == Some(false) || !client.limits_poll_interval() => None,
             DepartureCause::CrashedOrSlowPoll => Some(2),
             _ if committed_late => Some(2),

@@ -113,7 +113,7 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
             .with_figure("longest_ms", busy)
     } else if let Some(limit) = limit {
         let (to, now, took) = (duration(value), duration(limit), duration(busy));
-        let (evidence, why) = if gone.why.was_evicted_at_rebalance_timeout() {
+        let (evidence, why) = if gone.why.verdict == DepartureCause::MissedRebalance {
             let why = format!("The broker removed {who}, which took up to {took} to rejoin; limit {now}");
             (format!("the broker removed {who}, which took up to {took} to join a rebalance"), why)
         } else {

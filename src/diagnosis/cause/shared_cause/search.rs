@@ -138,7 +138,7 @@ impl SharedCauseTracker {
         let lost = view.problems.iter().find(|problem| problem.missing == Missing::Connection && !problem.lasting);
         let outage =
             self.broker_history.observe_connection(lost.map(|lost| started.at(lost.since)), started.at(view.now))?;
-        let what = GroupEventKind::of_shared_cause(Outage::EVENT_NAME, &outage.to_string(), outage.is_over);
+        let what = GroupEventKind::SharedCause { name: Outage::EVENT_NAME, text: outage.to_string(), has_ended: outage.is_over };
         let wall = if outage.is_over { outage.ended_or_last_seen_at } else { outage.began };
         Some(GroupEvent { group: Name::default(), wall, log: None, what })
     }
@@ -165,7 +165,7 @@ impl SharedCauseTracker {
     fn report_cause_changes(&mut self, view: &View) -> Vec<GroupEvent> {
         let mut events = Vec::new();
         let mut report = |at: At, cause: &SharedCause, has_ended| {
-            let what = GroupEventKind::of_shared_cause(cause.kind_name(), &cause.to_string(), has_ended);
+            let what = GroupEventKind::SharedCause { name: cause.kind_name(), text: cause.to_string(), has_ended };
             events.extend(view.wall(at).map(|wall| GroupEvent { group: Name::default(), wall, log: None, what }));
         };
         self.tracked_causes.retain_mut(

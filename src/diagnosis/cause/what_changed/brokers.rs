@@ -57,7 +57,7 @@ impl ClusterTroubles {
         match departure {
             DepartureCause::Left => false,
             // A failover takes seconds. Only an outage keeps a member from committing for a whole poll interval.
-            DepartureCause::SlowPoll => follows_outage,
+            DepartureCause::SlowPoll | DepartureCause::MissedRebalance => follows_outage,
             _ => follows_outage || self.broker_troubles.iter().any(is_near),
         }
     }

@@ -216,7 +216,7 @@ impl IncidentFacts<'_> {
     fn eviction_event_since(&self, since: Wall) -> Option<(Wall, TimelineEventKind)> {
         let recent = self.rebalances.list.iter().take_while(|rebalance| rebalance.ended >= since);
         let departures = recent.flat_map(|rebalance| rebalance.gone.list.iter().map(|gone| (rebalance.began, gone)));
-        let evictions: Vec<_> = departures.filter(|(_, gone)| gone.why.verdict == DepartureCause::SlowPoll).collect();
+        let evictions: Vec<_> = departures.filter(|(_, gone)| gone.why.verdict.is_eviction()).collect();
         // A consumer gets a new member id each time that it joins.
         let consumers: BTreeSet<_> =
             evictions.iter().map(|(_, gone)| (&gone.who.instance_id, &gone.who.client_id, &gone.who.host)).collect();

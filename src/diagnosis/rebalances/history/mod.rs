@@ -328,6 +328,9 @@ impl History {
                 GroupEventKind::Verdict { .. } => (6, None),
                 GroupEventKind::TopicLeft { topic } => (7, Some(topic.clone())),
                 GroupEventKind::Metadata { subject, .. } => (8, Some(subject.clone())),
+                GroupEventKind::SharedCause { name, has_ended: true, .. } => (11, Some(Name::new(name))),
+                GroupEventKind::SharedCause { name, .. } => (12, Some(Name::new(name))),
+                GroupEventKind::Unwatched => (13, None),
                 GroupEventKind::OtherCluster { .. } => (9, None),
                 GroupEventKind::Skipped { .. } => (10, None),
             };

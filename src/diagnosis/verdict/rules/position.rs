@@ -49,20 +49,10 @@ pub enum Position {
     /// Exactly one unread offset expired. That offset may have been a transaction marker, or a record that the consumer
     /// read but committed one too low.
     MaybeLost,
-    /// The committed offset jumped over unread records. `ago` is the time since then. If all of the records are doubtful,
-    /// the consumer may also have read them.
+    /// The committed offset jumped over unread records. `ago` is the time since then.
     Skipped { records: Records, cause: SkipCause, ago: Duration },
-}
-
-impl Position {
-    /// A skip that is only possible. The released enum can get no variant for that.
-    pub(crate) fn maybe_skipped(count: u128, cause: SkipCause, ago: Duration) -> Self {
-        Self::Skipped { records: Records { count, doubtful: count }, cause, ago }
-    }
-
-    fn is_maybe_skipped(&self) -> bool {
-        matches!(self, Self::Skipped { records, .. } if records.count > 0 && records.doubtful == records.count)
-    }
+    /// The same, but reading the records would have left the same offsets.
+    MaybeSkipped { records: u128, cause: SkipCause, ago: Duration },
 }
 
 pub(in crate::diagnosis::verdict) fn find_commit_past_log_end(signs: &PartitionSigns) -> Option<Finding> {
@@ -95,11 +85,7 @@ pub(in crate::diagnosis::verdict) fn find_commit_rewind(signs: &PartitionSigns) 
 pub(in crate::diagnosis::verdict) fn find_skipped_records(signs: &PartitionSigns) -> Option<Finding> {
     let Skip { records, cause, at } = signs.commit.skipped?;
     let reason = Position::Skipped { records: records.into(), cause, ago: signs.now.since(at) };
-    // The tracker enters no single offset, but a program that uses the library may pass one.
-    Some(match records {
-        0 | 1 => Finding::new(Severity::Note, Verdict::Ok, reason),
-        _ => Finding::new(Severity::Warn, Verdict::Lagging, reason),
-    })
+    Some(Finding::new(Severity::Warn, Verdict::Lagging, reason))
 }
 
 impl Explains for Position {
@@ -110,7 +96,7 @@ impl Explains for Position {
             Self::MaybeLost => &rules::MAYBE_LOST,
             Self::NearLoss { .. } => &rules::NEAR_LOSS,
             Self::Rewound { .. } => &rules::REWOUND,
-            Self::Skipped { .. } if self.is_maybe_skipped() => &rules::MAYBE_SKIPPED,
+            Self::MaybeSkipped { .. } => &rules::MAYBE_SKIPPED,
             Self::Skipped { .. } => &rules::SKIPPED,
         }
     }
@@ -122,8 +108,8 @@ impl Explains for Position {
             Self::MaybeLost => Value::Null,
             Self::NearLoss { time } => json!({ "time_to_loss_ms": millis(time) }),
             Self::Rewound { from, to, ago } => json!({ "from": from, "to": to, "ago_ms": millis(ago) }),
-            Self::Skipped { records, cause, ago } => {
-                json!({ "records": u128_to_json(records.count), "cause": cause.name(), "ago_ms": millis(ago) })
+            Self::Skipped { records: Records { count: records, .. }, cause, ago } | Self::MaybeSkipped { records, cause, ago } => {
+                json!({ "records": u128_to_json(records), "cause": cause.name(), "ago_ms": millis(ago) })
             }
         }
     }
@@ -135,8 +121,7 @@ impl Explains for Position {
     fn problem_size(&self) -> u128 {
         match self {
             Self::PastEnd { by } => *by,
-            Self::MaybeLost | Self::Lost { .. } | Self::Skipped { .. } => 0,
-
+            Self::MaybeLost | Self::Lost { .. } | Self::Skipped { .. } | Self::MaybeSkipped { .. } => 0,
             Self::NearLoss { time } => u128::from(u64::MAX - millis(*time)),
             Self::Rewound { from, to, .. } => from.abs_diff(*to).into(),
         }
@@ -148,8 +133,8 @@ impl fmt::Display for Position {
         match *self {
             Self::PastEnd { by } => write!(f, "committed offset is {} past the end of the log", count(by)),
             Self::Lost { records } => write!(f, "{records} records were deleted before they were read"),
-            Self::Skipped { records, ago, .. } if self.is_maybe_skipped() => {
-                write!(f, "may have skipped {} records, {} ago", count(records.count), duration(ago))
+            Self::MaybeSkipped { records, ago, .. } => {
+                write!(f, "may have skipped {} records, {} ago", count(records), duration(ago))
             }
             Self::Skipped { records, cause, ago } => {
                 write!(f, "{}, {} ago", cause.describe(records.count), duration(ago))

@@ -42,13 +42,12 @@ pub enum Remark {
         of: usize,
     },
     /// This many members own only partitions without new records. `first` is the index of the first such member.
-    ///
-    /// If `members` is 0, the remark says that the group's topics get no input, and `first` is the number of seconds
-    /// since their last record.
     NothingArrives {
         members: usize,
         first: usize,
     },
+    /// The group's topics have received no record for this long.
+    NoInput(Duration),
     /// One member owns far more than its fair share of the partitions. `member` is its index in the group.
     Uneven {
         partitions: usize,
@@ -62,44 +61,20 @@ pub enum Remark {
     },
 }
 
-/// The meaning of a [`Remark`], for internal use. It has the same variants, except that [`Remark::NothingArrives`],
-/// which encodes two meanings, is split into two. The public enum cannot get another variant without breaking the API.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RemarkContent {
-    OwnersUnknown {
-        members: usize,
-    },
-    Idle {
-        members: usize,
-        of: usize,
-    },
-    /// This many members own only partitions without new records. `first` is the index of the first such member.
-    QuietMembers {
-        members: usize,
-        first: usize,
-    },
-    /// The group's topics have received no record for this long.
-    NoInput(Duration),
-    Uneven {
-        partitions: usize,
-        of: usize,
-        members: usize,
-        member: usize,
-    },
-    Problems {
-        count: usize,
-    },
-}
-
 impl Remark {
+    /// JSON reports the silence in whole seconds.
+    pub(crate) fn no_input(silence: Duration) -> Self {
+        Self::NoInput(Duration::from_secs(silence.as_secs()))
+    }
+
     /// The index of the member that the remark is about; `None` if the remark is not about one member.
     pub(crate) fn member_index(self) -> Option<usize> {
-        match self.content() {
-            RemarkContent::QuietMembers { first: member, .. } | RemarkContent::Uneven { member, .. } => Some(member),
-            RemarkContent::OwnersUnknown { .. }
-            | RemarkContent::Idle { .. }
-            | RemarkContent::NoInput(_)
-            | RemarkContent::Problems { .. } => None,
+        match self {
+            Self::NothingArrives { first: member, .. } | Self::Uneven { member, .. } => Some(member),
+            Self::OwnersUnknown { .. }
+            | Self::Idle { .. }
+            | Self::NoInput(_)
+            | Self::Problems { .. } => None,
         }
     }
 }
@@ -121,51 +96,51 @@ pub(in crate::diagnosis::verdict) fn remarks_on_group(signs: &GroupSigns) -> imp
 
 impl Explains for Remark {
     fn rule(&self) -> &'static Rule {
-        match self.content() {
-            RemarkContent::OwnersUnknown { .. } => &rules::OWNERS_UNKNOWN,
-            RemarkContent::Idle { .. } => &rules::IDLE,
-            RemarkContent::NoInput(_) => &rules::NO_INPUT,
-            RemarkContent::QuietMembers { .. } => &rules::NOTHING_ARRIVES,
-            RemarkContent::Uneven { .. } => &rules::UNEVEN,
-            RemarkContent::Problems { .. } => &rules::PROBLEMS,
+        match *self {
+            Self::OwnersUnknown { .. } => &rules::OWNERS_UNKNOWN,
+            Self::Idle { .. } => &rules::IDLE,
+            Self::NoInput(_) => &rules::NO_INPUT,
+            Self::NothingArrives { .. } => &rules::NOTHING_ARRIVES,
+            Self::Uneven { .. } => &rules::UNEVEN,
+            Self::Problems { .. } => &rules::PROBLEMS,
         }
     }
 
     fn figures(&self) -> Value {
-        match self.content() {
-            RemarkContent::OwnersUnknown { members } | RemarkContent::QuietMembers { members, .. } => {
+        match *self {
+            Self::OwnersUnknown { members } | Self::NothingArrives { members, .. } => {
                 json!({ "members": members })
             }
-            RemarkContent::NoInput(silence) => json!({ "silent_ms": millis(silence) }),
-            RemarkContent::Idle { members, of } => json!({ "members": members, "of": of }),
-            RemarkContent::Uneven { partitions, of, members, .. } => {
+            Self::NoInput(silence) => json!({ "silent_ms": millis(silence) }),
+            Self::Idle { members, of } => json!({ "members": members, "of": of }),
+            Self::Uneven { partitions, of, members, .. } => {
                 json!({ "owned": partitions, "of": of, "members": members })
             }
-            RemarkContent::Problems { count } => json!({ "count": count }),
+            Self::Problems { count } => json!({ "count": count }),
         }
     }
 }
 
 impl fmt::Display for Remark {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.content() {
-            RemarkContent::OwnersUnknown { members } => {
+        match *self {
+            Self::OwnersUnknown { members } => {
                 let members = plural(members, "member");
                 write!(f, "owners unknown: cannot decode the assignment of {members}")
             }
-            RemarkContent::NoInput(silence) => write!(f, "no input for {}", duration(silence)),
-            RemarkContent::Idle { members, of } => write!(f, "{members} of {of} members idle"),
-            RemarkContent::QuietMembers { members: 1, .. } => {
+            Self::NoInput(silence) => write!(f, "no input for {}", duration(silence)),
+            Self::Idle { members, of } => write!(f, "{members} of {of} members idle"),
+            Self::NothingArrives { members: 1, .. } => {
                 f.write_str("1 member owns only partitions without new records")
             }
-            RemarkContent::QuietMembers { members, .. } => {
+            Self::NothingArrives { members, .. } => {
                 write!(f, "{members} members own only partitions without new records")
             }
-            RemarkContent::Uneven { partitions, of, members, .. } => {
+            Self::Uneven { partitions, of, members, .. } => {
                 write!(f, "one of {members} members owns {partitions} of {of} partitions")
             }
-            RemarkContent::Problems { count: 1 } => f.write_str("1 fact unavailable"),
-            RemarkContent::Problems { count } => write!(f, "{count} facts unavailable"),
+            Self::Problems { count: 1 } => f.write_str("1 fact unavailable"),
+            Self::Problems { count } => write!(f, "{count} facts unavailable"),
         }
     }
 }

@@ -100,7 +100,7 @@ fn kind(group: &GroupView, rebalance: &Rebalance) -> Option<&'static str> {
         CauseKind::Left { why, .. } => match why.verdict {
             DepartureCause::Left => "because members left",
             DepartureCause::Crashed => "after crashes",
-            DepartureCause::SlowPoll if why.was_evicted_at_rebalance_timeout() => "because members rejoined too late",
+            DepartureCause::MissedRebalance => "because members rejoined too late",
             DepartureCause::SlowPoll => "after slow polls",
             DepartureCause::CrashedOrSlowPoll => "after crashes or slow polls",
             DepartureCause::CannotTell => "because members left for an unknown reason",

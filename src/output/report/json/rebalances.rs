@@ -466,13 +466,13 @@ pub(super) fn figures(what: &GroupEventKind) -> Map<String, Value> {
         GroupEventKind::StaticAway(gone) => json!({ "who": who(gone) }),
         GroupEventKind::StaticRestarted(back) => json!({ "who": back.as_deref().map(who) }),
         GroupEventKind::TopicLeft { topic } => json!({ "topic": topic }),
-        _ if what.is_unwatched() => Value::Null,
-        GroupEventKind::Metadata { subject, .. } => match what.shared_cause() {
-            Some(cause) => json!({ "cause": cause.cause_name, "ended": cause.has_ended }),
-            None => json!({ "subject": subject }),
-        },
+        GroupEventKind::SharedCause { name, has_ended, .. } => json!({ "cause": name, "ended": has_ended }),
+        GroupEventKind::Metadata { subject, .. } => json!({ "subject": subject }),
         GroupEventKind::OtherCluster { from, to } => json!({ "from": from, "to": to }),
-        GroupEventKind::Rebalance(_) | GroupEventKind::Created | GroupEventKind::Deleted => Value::Null,
+        GroupEventKind::Rebalance(_)
+        | GroupEventKind::Created
+        | GroupEventKind::Deleted
+        | GroupEventKind::Unwatched => Value::Null,
     };
     if let Value::Object(figures) = figures { figures } else { Map::new() }
 }

@@ -16,7 +16,7 @@ use crate::output::tui::state::{Freshness, State, Tab};
 use crate::output::wording::rebalance;
 
 fn has_left_selection(state: &State, id: &Name) -> bool {
-    state.view.events.iter().find(|event| event.group == *id).is_some_and(|newest| newest.what.is_unwatched())
+    state.view.events.iter().find(|event| event.group == *id).is_some_and(|newest| newest.what == GroupEventKind::Unwatched)
 }
 
 /// Draws the screen of the open group.

@@ -52,6 +52,7 @@ impl EventKey {
                 what: GroupEventKind::TopicLeft { topic: what } | GroupEventKind::Metadata { subject: what, .. },
                 ..
             }) => Some(what.clone()),
+            Event::Other(GroupEvent { what: GroupEventKind::SharedCause { name, .. }, .. }) => Some(Name::new(name)),
             _ => None,
         };
         Self { group: group.clone(), wall, log, what, who }
