@@ -11,9 +11,8 @@ use lagtop::assign::{
     Assignor, GroupInput, MemberInput, TopicInput, TopicPartition, cooperative_sticky, lag_balanced, lag_based, range,
     roundrobin, server_range, share_simple, sticky, uniform,
 };
-use lagtop::health::Pace;
-use lagtop::model::Name;
-use lagtop::monitor::plan::{Basis, Question};
+use lagtop::internal::diagnosis::{Basis, Pace, Question};
+use lagtop::internal::model::Name;
 use uuid::Uuid;
 
 const SIZES: [(u32, u32); 4] = [(10, 100), (100, 1_000), (500, 2_000), (1_000, 10_000)];

@@ -6,12 +6,12 @@ use std::time::{Duration, Instant};
 
 use criterion::{Criterion, criterion_group, criterion_main};
 use lagtop::assign::metrics::{Load, Metrics};
-use lagtop::health::verdict::Readers;
-use lagtop::health::{Direction, Finding, Judgement, LagTotals, Reason, Severity, TimeLag, Verdict};
-use lagtop::model::{At, GroupKind, GroupState, Listing, Name, Progress, Zone};
-use lagtop::monitor::plan::LazyPlan;
-use lagtop::monitor::view::{Feed, GroupView, MemberView, PlanView, PlannedMember, View};
-use lagtop::tui::{Action, Charset, Depth, Key, Look, State, Theme, draw, update};
+use lagtop::internal::diagnosis::{
+    Direction, Feed, Finding, GroupView, Judgement, LagTotals, LazyPlan, MemberView, PlanView, PlannedMember, Readers,
+    Reason, Severity, TimeLag, Verdict, View,
+};
+use lagtop::internal::model::{At, GroupKind, GroupState, Listing, Name, Progress, Zone};
+use lagtop::internal::tui::{Action, Charset, Depth, Key, Look, State, Theme, draw, update};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 

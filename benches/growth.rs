@@ -6,7 +6,7 @@ mod facts;
 
 use std::time::{Duration, Instant};
 
-use lagtop::monitor::Monitor;
+use lagtop::internal::diagnosis::Monitor;
 
 /// Polls before the first that is measured, so that there is a history.
 const BEFORE: u64 = 40;

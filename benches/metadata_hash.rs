@@ -10,12 +10,12 @@ use std::io::Write as _;
 use std::time::{Duration, Instant};
 
 use criterion::Criterion;
-use lagtop::metadata::{TopicHashes, TopicInput, group_hash, topic_hash};
-use lagtop::model::{
+use lagtop::internal::diagnosis::{Look, MetadataWatch};
+use lagtop::internal::model::{
     At, Broker, Cluster, Description, Evidence, Group, GroupKind, Member, Name, Partition, Presence, Snapshot,
     TopicPartitions,
 };
-use lagtop::monitor::metadata::{Look, MetadataWatch};
+use lagtop::metadata::{TopicHashes, TopicInput, group_hash, topic_hash};
 use uuid::Uuid;
 
 fn main() -> std::io::Result<()> {
@@ -267,11 +267,11 @@ fn facts() -> Snapshot {
         let replicas: Vec<i32> = (0..3).map(|replica| (number + replica) % 3 + 1).collect();
         Partition { leader: replicas.first().copied(), isr: replicas.clone(), replicas }
     };
-    let topic = lagtop::model::Topic {
+    let topic = lagtop::internal::model::Topic {
         presence: Presence::Present,
         id: Some(Uuid::from_u128(7)),
         partitions: (0..2_000).map(partition).collect(),
-        ..lagtop::model::Topic::default()
+        ..lagtop::internal::model::Topic::default()
     };
     let member = |number: i32| Member {
         id: Name::new(format!("consumer-{number:03}-0123456789abcdef")),

@@ -15,14 +15,13 @@ use std::path::Path;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use lagtop::frame::{FORMAT, Frame, Hello, Stamped};
-use lagtop::model::{
+use lagtop::internal::diagnosis::Monitor;
+use lagtop::internal::frame::{FORMAT, Frame, Hello, Stamped};
+use lagtop::internal::model::{
     At, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, LogProgress, Member, Name,
     Partition, Presence, Progress, Snapshot, Topic, TopicOffsets, Wall,
 };
-use lagtop::monitor::Monitor;
-use lagtop::playback::Player;
-use lagtop::recording::{Encoder, Tape, blocks};
+use lagtop::internal::recording::{Encoder, Player, Tape, blocks};
 
 const GROUPS: usize = 100;
 const PARTITIONS: usize = 20;

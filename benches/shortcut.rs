@@ -7,11 +7,9 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use lagtop::frame::Frame;
-use lagtop::health::Severity;
-use lagtop::monitor::Monitor;
-use lagtop::monitor::view::View;
-use lagtop::recording::Stream;
+use lagtop::internal::diagnosis::{Monitor, Severity, View};
+use lagtop::internal::frame::Frame;
+use lagtop::internal::recording::Stream;
 use serde_json::Value;
 
 #[derive(Debug, Default)]

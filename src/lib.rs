@@ -42,22 +42,18 @@
 // Data flows one way: input → diagnosis → output. Each wing's mod.rs says what goes in and what comes out, and
 // docs/ARCHITECTURE.md has the whole picture.
 pub mod assign;
-#[doc(hidden)]
-pub mod cli;
+mod cli;
 mod diagnosis;
 mod input;
+#[doc(hidden)]
+pub mod internal;
 pub mod metadata;
+// Only `Name` and `GroupKind` are public here, because the signatures of the library name them.
 #[doc(hidden)]
 pub mod model;
 mod output;
-mod released;
 mod session;
 mod support;
-
-#[doc(hidden)]
-pub use released::{
-    clock, collector, frame, health, journal, kafka, monitor, playback, recording, report, source, tui,
-};
 
 // The simulator of tests/offline also drives private parts, and calls the library by its name.
 #[cfg(test)]

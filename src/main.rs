@@ -4,7 +4,7 @@
 use std::io::{self, Write};
 use std::process::ExitCode;
 
-use lagtop::cli::{Args, harden, run};
+use lagtop::internal::cli::{Args, harden, run};
 
 #[cfg(all(target_os = "linux", feature = "jemalloc"))]
 #[path = "input/kafka/librdkafka/allocator.rs"]
@@ -13,7 +13,7 @@ mod allocator;
 fn main() -> ExitCode {
     let words: Vec<_> = std::env::args_os().collect();
     #[cfg(target_os = "linux")]
-    if let Err(error) = lagtop::cli::hide_secrets() {
+    if let Err(error) = lagtop::internal::cli::hide_secrets() {
         let text = "a secret on the command line stays visible to every user (ps); use KEY=prompt";
         let _ = writeln!(io::stderr(), "lagtop: {text}: {error}");
     }

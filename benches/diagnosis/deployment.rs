@@ -6,10 +6,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use lagtop::assign::Assignor;
-use lagtop::health::Drain;
-use lagtop::health::advice::{Advice, Figure};
-use lagtop::monitor::view::GroupView;
-use lagtop::monitor::{Question, what_if};
+use lagtop::internal::diagnosis::{Advice, Drain, Figure, GroupView, Question, what_if};
 use serde::{Deserialize, Serialize};
 
 use crate::now_ms;

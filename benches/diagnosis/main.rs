@@ -22,8 +22,8 @@ use std::{fs, thread};
 
 use clap::Parser;
 use deployment::{Deployment, Outcome};
-use lagtop::model::Wall;
-use lagtop::monitor::view::View;
+use lagtop::internal::diagnosis::View;
+use lagtop::internal::model::Wall;
 use serde::{Deserialize, Serialize};
 use support::{Cluster, ClusterSpec, Running};
 use workloads::Workload;
@@ -79,7 +79,7 @@ fn main() {
         fs::write(&file, serde_json::to_vec(&run(&folder, &workloads)).unwrap()).expect("run.json");
     }
     let run: Run = serde_json::from_slice(&fs::read(&file).expect("run.json of an earlier run")).expect("run.json");
-    let started = lagtop::model::calendar::rfc3339(Wall(run.started_ms)).unwrap_or_default();
+    let started = lagtop::internal::model::rfc3339(Wall(run.started_ms)).unwrap_or_default();
     println!("Second 0 is {started}. The recordings are in {}.\n", folder.display());
     score::print(&folder, &workloads, &run);
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lagtop::monitor::view::{GroupView, MemberView};
+use lagtop::internal::diagnosis::{GroupView, MemberView};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

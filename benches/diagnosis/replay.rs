@@ -4,10 +4,8 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::path::Path;
 
-use lagtop::health::{Drain, Severity, Verdict};
-use lagtop::monitor::view::View;
-use lagtop::monitor::{Monitor, Preferences};
-use lagtop::recording::Stream;
+use lagtop::internal::diagnosis::{Drain, Monitor, Preferences, Severity, Verdict, View};
+use lagtop::internal::recording::Stream;
 
 use crate::planned;
 
@@ -60,7 +58,7 @@ pub(crate) fn samples(recording: &Path, run: &crate::Run) -> BTreeMap<String, Ve
                 remedies: group.advice().iter().map(|advice| advice.remedy).collect(),
                 drain: group.drains.unwrap_or_default().group.drain,
                 predicted_s: imminent.and_then(|treatment| treatment.prediction(group)),
-                rise: group.lag_rise.as_ref().map(lagtop::health::lag_rise::LagRise::cause),
+                rise: group.lag_rise.as_ref().map(lagtop::internal::diagnosis::LagRise::cause),
                 lag: group.totals.behind(),
                 idle: group.idle,
                 has_planned_sets: plan.is_some_and(|(printed, _)| planned::are_owned(&printed.sets(), group)),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lagtop::health::{Drain, Severity, Verdict};
+use lagtop::internal::diagnosis::{Drain, Severity, Verdict};
 
 use crate::deployment::Outcome;
 use crate::replay::{self, Sample};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use lagtop::frame::{Frame, Stamped};
-use lagtop::model::{
+use lagtop::internal::frame::{Frame, Stamped};
+use lagtop::internal::model::{
     At, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, Name, Partition, Presence,
     Snapshot, Topic, TopicOffsets,
 };

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::io::{Read, Seek};
 use std::time::{Duration, Instant};
 
-use lagtop::frame::{Decoder, Frame};
-use lagtop::model::At;
+use lagtop::internal::frame::{Decoder, Frame};
+use lagtop::internal::model::At;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 

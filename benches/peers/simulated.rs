@@ -8,8 +8,8 @@ use std::process::Command;
 use std::thread;
 use std::time::Duration;
 
-use lagtop::frame::{FORMAT, Frame, Hello, Stamped, encode};
-use lagtop::model::{
+use lagtop::internal::frame::{FORMAT, Frame, Hello, Stamped, encode};
+use lagtop::internal::model::{
     At, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, Name, Partition, Presence,
     Progress, Snapshot, Topic, TopicOffsets,
 };

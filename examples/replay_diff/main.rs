@@ -1,5 +1,5 @@
 //! Replays recordings and demo scenes through two builds, and lists the polls at which they differ. Run it with
-//! `tests/replay-diff`, which also compiles it against the other build. So it may only use released items.
+//! `tests/replay-diff`, which also builds the other revision's copy of it. So the form of a trace must stay the same.
 //!
 //! `replay_diff OTHER [INPUT...]` compares this build with the program `OTHER`. `replay_diff --trace INPUT` prints the
 //! JSON snapshot after each poll, one a line. An input is a recording, or `demo:SCENE`.
@@ -14,12 +14,12 @@ use std::process::{Command, ExitCode, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use lagtop::frame::Frame;
-use lagtop::model::Wall;
-use lagtop::monitor::Monitor;
-use lagtop::recording::Stream;
-use lagtop::report::{Outcome, json};
-use lagtop::source::demo::{Frames, Options, Scenario};
+use lagtop::internal::diagnosis::Monitor;
+use lagtop::internal::frame::Frame;
+use lagtop::internal::model::Wall;
+use lagtop::internal::recording::Stream;
+use lagtop::internal::report::{Outcome, json};
+use lagtop::internal::source::{Frames, Options, Scenario};
 use serde_json::Value;
 
 fn main() -> Result<ExitCode> {

@@ -17,7 +17,7 @@ mod input {
 }
 
 use input::kafka::records::consumer_protocol::{
-    Assignment, StickyUserData, Subscription, cooperative_sticky_generation,
+    Assignment, Subscription, cooperative_sticky_generation,
 };
 use input::kafka::records::{Key, Value, peek_group, share_state};
 use libfuzzer_sys::fuzz_target;
@@ -38,7 +38,6 @@ fuzz_target!(|data: &[u8]| {
     if let Ok(subscription) = Subscription::decode(value)
         && let Some(user_data) = subscription.user_data
     {
-        let _ = StickyUserData::decode(&user_data.0);
         let _ = cooperative_sticky_generation(&user_data.0);
     }
     let _ = Assignment::decode(value);

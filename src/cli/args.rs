@@ -23,15 +23,17 @@ mod replay;
 mod report;
 mod snapshot;
 
-pub use anonymize::Anonymize;
-pub use common::{Cluster, Judging, Log, Options, Planning, Recording, Screen, Watch};
-pub use demo::{Demo, Simulation};
-pub use hash::Hash;
-pub use monitoring::{Check, Events, Exporter};
-pub use plan::Plan;
-pub use replay::Replay;
-pub use report::{Report, ReportFormat};
-pub use snapshot::{Snapshot, SnapshotFormat};
+pub(crate) use anonymize::Anonymize;
+pub(crate) use common::{Cluster, Options};
+pub(crate) use common::{Judging, Log, Recording, Screen, Watch};
+pub(crate) use demo::{Demo, Simulation};
+pub(crate) use hash::Hash;
+pub(crate) use monitoring::{Check, Events, Exporter};
+pub(crate) use plan::Plan;
+pub(crate) use replay::Replay;
+pub(crate) use report::{Report, ReportFormat};
+pub(crate) use snapshot::Snapshot;
+pub(crate) use snapshot::SnapshotFormat;
 
 /// top for Apache Kafka consumer groups: lag, members, and a lag-balanced assignment next to the current one.
 ///

@@ -8,8 +8,8 @@
 //! command. `settings` is the result. `commands` has a file for each command; they share `sources`, `recordings`,
 //! `terminal` and `logging`. An error in the input names its remedy, and the exit code is 2.
 
-pub mod args;
-pub mod client_files;
+pub(crate) mod args;
+pub(crate) mod client_files;
 mod clusters;
 mod commands;
 mod config;
@@ -35,7 +35,6 @@ mod sources;
 mod terminal;
 
 pub use args::Args;
-pub use error::UsageError;
 pub use harden::harden;
 #[cfg(target_os = "linux")]
 pub use hide::hide_secrets;

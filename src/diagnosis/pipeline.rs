@@ -149,7 +149,7 @@ impl Pipeline<'_> {
         let poll =
             adapters::poll_for_rebalance_history((id, facts), partitions, memory, self.poll_times, &self.context);
         if let Some(poll) = poll {
-            self.history.apply_poll_with_assignments(&poll, &facts.members_and_assignments);
+            self.history.apply_poll(&poll, &facts.members_and_assignments);
         }
         match previous {
             Some(previous) => self.rebalance_summary(id, facts, &previous.rebalances),

@@ -11,7 +11,7 @@ const fn seconds(seconds: u64) -> Duration {
 
 /// The time after which a commit is overdue if the group's usual commit interval is not known. This is the default of
 /// `max.poll.interval.ms`.
-pub const PATIENCE: Duration = seconds(300);
+pub(crate) const PATIENCE: Duration = seconds(300);
 /// The time after which a consumer's first commit is overdue. A start delay or a checkpoint interval of five minutes is
 /// common, and the first commit comes shortly after it.
 pub(crate) const FIRST_COMMIT_OVERDUE_AFTER: Duration = PATIENCE.saturating_add(COMMIT_GRACE);
@@ -47,11 +47,11 @@ pub(crate) const NEGLIGIBLE_LAG: i64 = 2;
 // Watching
 
 /// The shortest window that a rate is measured over: two default commit intervals.
-pub const SHORTEST: Duration = seconds(10);
+pub(crate) const SHORTEST: Duration = seconds(10);
 /// How long a partition must be watched before its evidence is complete.
-pub const COMPLETE: Duration = seconds(60);
+pub(crate) const COMPLETE: Duration = seconds(60);
 /// How recent the last record must be for records to count as arriving. Some producers write only every few minutes.
-pub const ARRIVES: Duration = PATIENCE;
+pub(crate) const ARRIVES: Duration = PATIENCE;
 /// The window over which a partition's input rate is measured when there are no commits to measure between.
 pub(crate) const INPUT_RATE_WINDOW: Duration = seconds(30);
 /// A group with at least this many rebalances in an hour counts as rebalancing frequently.

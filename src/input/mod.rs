@@ -4,7 +4,7 @@
 //! [`kafka`] sends single requests, and the [`collector`] schedules them as polls. [`recording`] keeps frames in files.
 //! A [`source`] delivers them, from a collector process, a recording or the demo.
 
-pub mod collector;
-pub mod kafka;
-pub mod recording;
-pub mod source;
+pub(crate) mod collector;
+pub(crate) mod kafka;
+pub(crate) mod recording;
+pub(crate) mod source;

@@ -111,7 +111,7 @@ impl Zone {
     }
 
     /// The same in a sentence, always with the offset: `03:12:40 +02`.
-    pub fn time_and_offset(&self, wall: Wall, now: Option<Wall>) -> String {
+    pub(crate) fn time_and_offset(&self, wall: Wall, now: Option<Wall>) -> String {
         format!("{} {}", self.clock(wall, now), self.offset(wall))
     }
 

@@ -39,6 +39,7 @@ pub struct FetchQuota {
 /// because a permission is missing or the broker is older.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
+#[allow(clippy::struct_field_names, reason = "frames store these names")]
 pub struct GroupDefaults {
     /// `group.consumer.session.timeout.ms`.
     pub consumer_session_timeout_ms: Option<i32>,
@@ -63,7 +64,7 @@ impl GroupDefaults {
     }
 
     /// The shortest session timeout that a member may choose for itself in a group of this kind, in milliseconds.
-    pub fn least_session_timeout_ms(&self, kind: &GroupKind) -> Option<i32> {
+    pub(crate) fn least_session_timeout_ms(&self, kind: &GroupKind) -> Option<i32> {
         matches!(kind, GroupKind::Classic | GroupKind::Other(_))
             .then_some(self.classic_least_session_timeout_ms)
             .flatten()

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 /// A count with three digits and a suffix: `999`, `1.84k`, `212k`, `1.1M`.
-pub fn count(value: impl Into<u128>) -> String {
+pub(crate) fn count(value: impl Into<u128>) -> String {
     let value = value.into();
     if value < 1000 {
         return value.to_string();
@@ -29,7 +29,7 @@ pub fn count(value: impl Into<u128>) -> String {
 }
 
 /// A duration such as `0.4s`, `48s`, `2m10s`, `6h05m` or `3d4h`.
-pub fn duration(duration: Duration) -> String {
+pub(crate) fn duration(duration: Duration) -> String {
     let seconds = duration.as_secs();
     match seconds {
         0..10 => format!("{:.1}s", duration.as_millis().saturating_sub(duration.as_millis() % 100) as f64 / 1000.0),
@@ -48,18 +48,18 @@ pub(crate) fn byte_size(bytes: u64) -> String {
 }
 
 /// An amount of data, in megabytes.
-pub fn megabytes(bytes: u64) -> String {
+pub(crate) fn megabytes(bytes: u64) -> String {
     let megabytes = bytes as f64 / 1e6;
     if megabytes < 99.95 { format!("{megabytes:.1} MB") } else { format!("{megabytes:.0} MB") }
 }
 
 /// A count with its noun, such as `1 move` or `2 moves`.
-pub fn plural(count: usize, thing: &str) -> String {
+pub(crate) fn plural(count: usize, thing: &str) -> String {
     format!("{count} {thing}{}", if count == 1 { "" } else { "s" })
 }
 
 /// The end of a shortened list, such as ` and 4 more`, or nothing if the list is complete.
-pub fn and_more(count: usize) -> String {
+pub(crate) fn and_more(count: usize) -> String {
     if count == 0 { String::new() } else { format!(" and {count} more") }
 }
 
@@ -69,7 +69,7 @@ pub(crate) fn times(count: usize) -> String {
 }
 
 /// `word` with a capital first letter.
-pub fn capital(word: &str) -> String {
+pub(crate) fn capital(word: &str) -> String {
     let mut chars = word.chars();
     chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
 }

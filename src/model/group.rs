@@ -12,7 +12,7 @@ use crate::model::{At, Commits, Name, NoRecords, Probes, ShareOffsets, TopicSet}
 pub type TopicPartitions = BTreeMap<Name, Vec<i32>>;
 
 /// Partitions by topic id, for topics without a known name.
-pub type PartitionsById = BTreeMap<Uuid, Vec<i32>>;
+pub(crate) type PartitionsById = BTreeMap<Uuid, Vec<i32>>;
 
 /// A member's partitions in topics whose ids have no known name. Such topics were just created, or are deleted or
 /// hidden. These partitions are kept apart, so that an id is never mistaken for a name.
@@ -154,12 +154,12 @@ pub enum GroupState {
 
 impl GroupState {
     /// Whether the assignment is still being decided, so that a member without partitions means nothing.
-    pub fn is_assigning(self) -> bool {
+    pub(crate) fn is_assigning(self) -> bool {
         matches!(self, Self::PreparingRebalance | Self::CompletingRebalance | Self::Assigning)
     }
 
     /// Whether a classic group is between two generations.
-    pub fn is_between_generations(self) -> bool {
+    pub(crate) fn is_between_generations(self) -> bool {
         matches!(self, Self::PreparingRebalance | Self::CompletingRebalance)
     }
 
@@ -280,7 +280,7 @@ impl Description {
     }
 
     /// Whether the facts come from the log and are the newest.
-    pub fn follows_log(&self) -> bool {
+    pub(crate) fn follows_log(&self) -> bool {
         self.evidence == Evidence::Log && self.log_gap.is_none()
     }
 }

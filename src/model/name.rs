@@ -87,7 +87,7 @@ impl Name {
 
 /// Compares like Java's `String.compareTo`, by UTF-16 code units.
 #[must_use]
-pub fn cmp_utf16(a: &str, b: &str) -> Ordering {
+pub(crate) fn cmp_utf16(a: &str, b: &str) -> Ordering {
     // UTF-8 order equals code point order. UTF-16 order differs only if a surrogate meets U+E000..=U+FFFF.
     let common = common_prefix(a.as_bytes(), b.as_bytes());
     let (Some(&x), Some(&y)) = (a.as_bytes().get(common), b.as_bytes().get(common)) else {
@@ -129,7 +129,7 @@ pub fn java_hash(text: &str) -> i32 {
 
 /// Shows control bytes as visible escapes: `\x1b`, `\n`, `\u{202e}`. The result is borrowed if nothing had to change.
 #[must_use]
-pub fn safe(raw: &str) -> Cow<'_, str> {
+pub(crate) fn safe(raw: &str) -> Cow<'_, str> {
     // Nearly all texts are printable ASCII, which is quick to check.
     if raw.bytes().all(|byte| (b' '..0x7f).contains(&byte)) || !raw.chars().any(is_unsafe) {
         return Cow::Borrowed(raw);
@@ -154,7 +154,7 @@ pub fn safe(raw: &str) -> Cow<'_, str> {
 /// JSON text with the same characters as JSON escapes (`\u202e`), since serde escapes only C0. Line ends stay: outside
 /// of strings there are no other control characters.
 #[must_use]
-pub fn safe_json(text: &str) -> Cow<'_, str> {
+pub(crate) fn safe_json(text: &str) -> Cow<'_, str> {
     let unsafe_here = |c: char| c != '\n' && is_unsafe(c);
     if !text.chars().any(unsafe_here) {
         return Cow::Borrowed(text);

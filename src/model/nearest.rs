@@ -4,7 +4,7 @@
 const ALIKE: f64 = 0.7;
 
 /// The name that is most similar to what the user typed, or `None` if none is similar.
-pub fn nearest<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+pub(crate) fn nearest<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let typed = typed.to_lowercase();
     let alike = names.into_iter().map(|name| (strsim::jaro(&typed, name), name));
     alike.filter(|(how, _)| *how > ALIKE).max_by(|(a, _), (b, _)| a.total_cmp(b)).map(|(_, name)| name)
@@ -20,7 +20,7 @@ pub(crate) fn resembles(typed: &str, name: &str) -> bool {
 }
 
 /// Text to append to an error, such as `; did you mean range?`, or nothing.
-pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> String {
+pub(crate) fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> String {
     nearest(typed, names).map_or_else(String::new, |name| format!("; did you mean {name}?"))
 }
 

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::model::{At, Name, Wall, millis};
 
 /// Log end offsets by topic and partition, oldest first.
-pub type PastEnds = BTreeMap<Name, BTreeMap<i32, Vec<(At, i64)>>>;
+pub(crate) type PastEnds = BTreeMap<Name, BTreeMap<i32, Vec<(At, i64)>>>;
 
 /// Samples of the past. They are facts about earlier times, not about now.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,7 +82,7 @@ impl PastCommit {
     }
 
     /// At most `most` of these commits, which are further apart.
-    pub fn thinned(commits: Vec<Self>, now: At, most: usize) -> Vec<Self> {
+    pub(crate) fn thinned(commits: Vec<Self>, now: At, most: usize) -> Vec<Self> {
         let (mut thinned, mut factor) = (commits, 2_u32);
         while thinned.len() > most && factor < 1 << 16 {
             let mut fewer = Vec::with_capacity(thinned.len());
@@ -180,7 +180,7 @@ impl Past {
 }
 
 /// How far apart samples of the past are that were this long ago.
-pub fn spacing(age: Duration) -> Duration {
+pub(crate) fn spacing(age: Duration) -> Duration {
     Duration::from_millis((millis(age) / 16).max(3000))
 }
 

@@ -229,7 +229,7 @@ impl Problem {
     }
 
     /// Whether an ACL is missing. Anything else is a failure.
-    pub fn is_access_gap(&self) -> bool {
+    pub(crate) fn is_access_gap(&self) -> bool {
         self.remedy.as_deref().is_some_and(|remedy| remedy.starts_with("needs "))
     }
 

@@ -78,7 +78,7 @@ impl From<SystemTime> for Wall {
 
 /// A duration in whole milliseconds, at most `u64::MAX`.
 #[inline]
-pub fn millis(duration: Duration) -> u64 {
+pub(crate) fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 

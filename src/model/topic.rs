@@ -11,12 +11,12 @@ use crate::model::At;
 pub(crate) const OFFSETS_TOPIC: &str = "__consumer_offsets";
 
 /// A topic id as Kafka prints it: base64 for URLs, without padding.
-pub fn print_id(id: Uuid) -> String {
+pub(crate) fn print_id(id: Uuid) -> String {
     URL_SAFE_NO_PAD.encode(id.as_bytes())
 }
 
 /// A topic id as Kafka prints it, or as a UUID in hexadecimal digits.
-pub fn parse_id(text: &str) -> Option<Uuid> {
+pub(crate) fn parse_id(text: &str) -> Option<Uuid> {
     if text.len() != 22 {
         return Uuid::parse_str(text).ok();
     }

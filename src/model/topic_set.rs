@@ -15,7 +15,7 @@ pub struct TopicSet(Arc<[Name]>);
 
 impl TopicSet {
     /// Whether both are the same list in memory. Two lists that are not may still be equal.
-    pub fn is_shared_with(&self, other: &Self) -> bool {
+    pub(crate) fn is_shared_with(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }
 

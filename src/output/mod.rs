@@ -6,7 +6,7 @@
 
 pub(crate) mod alerting;
 pub(crate) mod look;
-pub mod report;
+pub(crate) mod report;
 pub(crate) mod table;
-pub mod tui;
+pub(crate) mod tui;
 pub(crate) mod wording;

@@ -8,7 +8,7 @@ use crate::model::{At, Wall};
 
 /// A clock that counts from its start.
 #[derive(Debug, Clone, Copy)]
-pub struct Clock(Start);
+pub(crate) struct Clock(Start);
 
 #[derive(Debug, Clone, Copy)]
 enum Start {
@@ -18,7 +18,7 @@ enum Start {
 }
 
 impl Clock {
-    pub fn start() -> Self {
+    pub(crate) fn start() -> Self {
         Self(Start::Real(reading()))
     }
 
@@ -28,7 +28,7 @@ impl Clock {
         Self(Start::Simulated(tokio::time::Instant::now(), SystemTime::now().into()))
     }
 
-    pub fn elapsed(self) -> Duration {
+    pub(crate) fn elapsed(self) -> Duration {
         match self.0 {
             Start::Real(start) => reading().saturating_sub(start),
             #[cfg(test)]
@@ -46,7 +46,7 @@ impl Clock {
     }
 
     /// The time since the start, as the time of a stream that began with the clock.
-    pub fn now(self) -> At {
+    pub(crate) fn now(self) -> At {
         At::default().plus(self.elapsed())
     }
 }

@@ -27,7 +27,7 @@ pub struct Logged {
 
 /// The newest warnings. All clones share them.
 #[derive(Debug, Clone, Default)]
-pub struct Journal(Arc<Mutex<Entries>>);
+pub(crate) struct Journal(Arc<Mutex<Entries>>);
 
 #[derive(Debug, Default)]
 struct Entries {
@@ -38,7 +38,7 @@ struct Entries {
 
 impl Journal {
     /// All warnings, oldest first. `None` if there is no new one since the last call.
-    pub fn news(&self) -> Option<Vec<Logged>> {
+    pub(crate) fn news(&self) -> Option<Vec<Logged>> {
         let mut entries = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         std::mem::take(&mut entries.news).then(|| entries.newest.iter().cloned().collect())
     }

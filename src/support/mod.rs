@@ -2,10 +2,10 @@
 //! nothing of Kafka.
 
 pub(crate) mod background_writer;
-pub mod clock;
+pub(crate) mod clock;
 #[cfg(test)]
 pub(crate) mod generated_docs;
-pub mod journal;
+pub(crate) mod journal;
 pub(crate) mod output_file;
 pub(crate) mod set_aside;
 pub(crate) mod text_file;

@@ -4,10 +4,9 @@
 
 use std::time::Duration;
 
-use lagtop::frame::Settings;
-use lagtop::health::{Rules, Thresholds};
-use lagtop::monitor::Preferences;
-use lagtop::report::{Outcome, json};
+use lagtop::internal::diagnosis::{Preferences, Rules, Thresholds};
+use lagtop::internal::frame::Settings;
+use lagtop::internal::report::{Outcome, json};
 use serde_json::Value;
 
 use crate::support::{Collector, DEADLINE, GroupSpec, group, shared, wait_until};

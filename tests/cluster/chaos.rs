@@ -7,8 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use lagtop::health::rebalances::{DepartureCause, MemberIdentity, Rebalance, Took};
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{DepartureCause, GroupView, MemberIdentity, Rebalance, Took};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::support::{

@@ -6,9 +6,9 @@ mod linux;
 
 use std::{fs::File, io::Read, path::Path, process::Stdio};
 
-use lagtop::frame::{Decoder, Frame, Settings};
-use lagtop::model::{At, Name, Snapshot};
-use lagtop::monitor::{Monitor, Preferences, view::View};
+use lagtop::internal::diagnosis::{Monitor, Preferences, View};
+use lagtop::internal::frame::{Decoder, Frame, Settings};
+use lagtop::internal::model::{At, Name, Snapshot};
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::support::{

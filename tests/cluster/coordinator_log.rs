@@ -7,7 +7,7 @@ mod share_and_streams;
 
 use std::time::Duration;
 
-use lagtop::model::{Description, Event, GroupState, Member, MemberEpoch, Name, TopicSet, What};
+use lagtop::internal::model::{Description, Event, GroupState, Member, MemberEpoch, Name, TopicSet, What};
 
 use crate::support::{
     self, Cluster, DEADLINE, Frames, GroupDescription, GroupEventKind, GroupSpec, happened, shared, snapshot, told,

@@ -87,9 +87,9 @@ fn a_recording_plays_from_a_file_and_from_a_pipe() {
         .spawn()
         .unwrap();
     let recorded = || {
-        let mut decoder = lagtop::frame::Decoder::default();
+        let mut decoder = lagtop::internal::frame::Decoder::default();
         decoder.push(&std::fs::read(&file).unwrap());
-        let mut monitor = lagtop::monitor::Monitor::default();
+        let mut monitor = lagtop::internal::diagnosis::Monitor::default();
         while let Ok(Some(frame)) = decoder.next_frame() {
             monitor.fold(frame);
         }

@@ -7,10 +7,8 @@ use std::net::TcpStream;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-use lagtop::health::Verdict;
-use lagtop::health::rebalances::DepartureCause;
-use lagtop::model::{Name, Probe, Scope};
-use lagtop::monitor::view::View;
+use lagtop::internal::diagnosis::{DepartureCause, Verdict, View};
+use lagtop::internal::model::{Name, Probe, Scope};
 use serde_json::{Value, json};
 
 use crate::support::{
@@ -21,7 +19,7 @@ use crate::support::{
 /// The last stable offset and the log end offset of partition 0.
 fn ends(told: &Told, topic: &str) -> Result<(i64, i64), String> {
     let offsets = told.facts.offsets.get(&Name::new(topic)).ok_or("no offsets")?;
-    let of = |column: &Option<lagtop::model::Column>| column.as_ref()?.get(0).map(|(offset, _)| offset);
+    let of = |column: &Option<lagtop::internal::model::Column>| column.as_ref()?.get(0).map(|(offset, _)| offset);
     Ok((of(&offsets.stable).ok_or("no last stable offset")?, of(&offsets.end).ok_or("no end")?))
 }
 
@@ -111,7 +109,7 @@ fn every_commit_in_a_partition_of_many_groups_gets_its_record() {
     let places: Vec<_> = expected.keys().rev().cloned().collect();
     let properties = BTreeMap::from([("bootstrap.servers".to_owned(), kafka.bootstrap())]);
     let check = || {
-        let probed = lagtop::kafka::probe(&properties, &places, false, DEADLINE).unwrap();
+        let probed = lagtop::internal::kafka::probe(&properties, &places, false, DEADLINE).unwrap();
         for (place, record) in &expected {
             let found = probed.get(place).map(|probe| match probe.as_ref().unwrap() {
                 Probe::Record { offset, .. } => Some(*offset),

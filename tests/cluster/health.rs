@@ -5,13 +5,12 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant, SystemTime};
 
-use lagtop::frame::Settings;
-use lagtop::frame::order::Isolation;
-use lagtop::health::{PartitionLag, Rules, Severity, Thresholds, TimeLag, Verdict};
-use lagtop::model::Name;
-use lagtop::monitor::Preferences;
-use lagtop::monitor::view::{GroupView, View};
-use lagtop::report::{Outcome, json};
+use lagtop::internal::diagnosis::{
+    GroupView, PartitionLag, Preferences, Rules, Severity, Thresholds, TimeLag, Verdict, View,
+};
+use lagtop::internal::frame::{Isolation, Settings};
+use lagtop::internal::model::Name;
+use lagtop::internal::report::{Outcome, json};
 use serde_json::{Value, json};
 
 use crate::support::{self, Collector, DEADLINE, GroupSpec, group, partition, shared, snapshot};
@@ -82,7 +81,7 @@ fn a_consumer_that_stands_still_has_stopped_and_catches_up() {
     let write = || _ = kafka.produce(id, 0, 5);
     let patient = |group: &GroupView| {
         let known =
-            |signs: lagtop::monitor::view::CommitSigns| signs.moves && signs.patience == Duration::from_secs(60);
+            |signs: lagtop::internal::diagnosis::CommitSigns| signs.moves && signs.patience == Duration::from_secs(60);
         group.partitions.iter().any(|partition| known(partition.signs))
     };
     let group = until(&mut collector, id, "its rhythm to be known", write, patient);

@@ -3,12 +3,10 @@
 
 use std::{collections::BTreeMap, path::PathBuf};
 
-use lagtop::frame::{Frame, Settings};
-use lagtop::health::{PartitionLag, Verdict};
-use lagtop::model::{At, Name};
-use lagtop::monitor::view::{Feed, GroupView, View};
-use lagtop::monitor::{Monitor, Preferences};
-use lagtop::source::{Input, Source, live};
+use lagtop::internal::diagnosis::{Feed, GroupView, Monitor, PartitionLag, Preferences, Verdict, View};
+use lagtop::internal::frame::{Frame, Settings};
+use lagtop::internal::model::{At, Name};
+use lagtop::internal::source::{Input, Source, live};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 

@@ -1,8 +1,8 @@
 //! A coordinator log that is slow, foreign or absent never changes the figures, and its traffic follows the selection.
 #![allow(clippy::expect_used)]
 
-use lagtop::kafka::records::partition_of;
-use lagtop::model::{Evidence, LogGap};
+use lagtop::internal::kafka::partition_of;
+use lagtop::internal::model::{Evidence, LogGap};
 use rdkafka::producer::{BaseProducer, BaseRecord, Producer};
 use serde_json::json;
 

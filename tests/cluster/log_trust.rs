@@ -2,10 +2,10 @@
 //! dies.
 #![allow(clippy::expect_used, clippy::panic)]
 
-use lagtop::health::PartitionLag;
-use lagtop::health::rebalances::HistoryGap;
-use lagtop::kafka::records::partition_of;
-use lagtop::model::{Evidence, GroupKind, GroupState, LogGap, What};
+use lagtop::internal::diagnosis::HistoryGap;
+use lagtop::internal::diagnosis::PartitionLag;
+use lagtop::internal::kafka::partition_of;
+use lagtop::internal::model::{Evidence, GroupKind, GroupState, LogGap, What};
 use rustix::process::Signal;
 use serde_json::{Value, json};
 
@@ -456,7 +456,7 @@ fn a_collector_that_is_replaced_loses_no_event() {
         let seen = live.frames().told().events(id);
         if told(&seen) == told(&undisturbed) { Ok(seen) } else { Err(format!("{:?}", told(&seen))) }
     });
-    let gone = |events: &[lagtop::model::Event]| {
+    let gone = |events: &[lagtop::internal::model::Event]| {
         events.iter().filter(|event| matches!(event.what, What::MemberGone(_))).count()
     };
     assert_eq!((gone(&seen), live.frames().told().notes), (2, Vec::new()));

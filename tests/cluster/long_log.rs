@@ -1,7 +1,7 @@
 //! A coordinator log that is too long to read whole.
 #![allow(clippy::expect_used, clippy::panic)]
 
-use lagtop::frame::{Settings, order::History};
+use lagtop::internal::frame::{History, Settings};
 use rustix::process::Signal;
 
 use crate::support::{

@@ -2,8 +2,8 @@
 //! share, streams and classic groups, and the computed group hash must equal the stored one after each.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::print_stderr)]
 
-use lagtop::model::Name;
-use lagtop::monitor::view::{Consequence, Effect, GroupView, HashState, View};
+use lagtop::internal::diagnosis::{Consequence, Effect, GroupView, HashState, View};
+use lagtop::internal::model::Name;
 use serde_json::{Value, json};
 
 use crate::support::{Cluster, ClusterSpec, Collector, GroupSpec, group, lagtop, run, snapshot};

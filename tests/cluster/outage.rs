@@ -3,11 +3,9 @@
 
 use std::time::Duration;
 
-use lagtop::frame::Settings;
-use lagtop::frame::order::LogMode;
-use lagtop::health::{PartitionLag, Verdict};
-use lagtop::model::{At, Missing, Name};
-use lagtop::monitor::view::View;
+use lagtop::internal::diagnosis::{PartitionLag, Verdict, View};
+use lagtop::internal::frame::{LogMode, Settings};
+use lagtop::internal::model::{At, Missing, Name};
 
 use crate::support::{Cluster, ClusterSpec, Frames, GroupSpec, Proxy};
 

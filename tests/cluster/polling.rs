@@ -1,8 +1,8 @@
 //! What polls show without the coordinator log, and how many requests they take.
 #![allow(clippy::expect_used)]
 
-use lagtop::frame::Settings;
-use lagtop::frame::order::LogMode;
+use lagtop::internal::frame::LogMode;
+use lagtop::internal::frame::Settings;
 use serde_json::{Value, json};
 
 use crate::support::fake_members::FakeMembers;
@@ -150,7 +150,7 @@ fn the_requests_of_a_poll() {
     let frames = Frames::collect(&proxy.address(), &["-g", "unlisted", LOG_OFF[0], LOG_OFF[1]]);
     frames.until("the list", |told| told.facts.listing.ok_or_else(String::new));
     assert!(frames.told().facts.groups.is_empty());
-    let quota = lagtop::model::FetchQuota { client_id: Some("throttled".into()), bytes_per_second: 2048 };
+    let quota = lagtop::internal::model::FetchQuota { client_id: Some("throttled".into()), bytes_per_second: 2048 };
     frames.until("the quota", |told| {
         equal(&told.facts.cluster.as_ref().and_then(|it| it.fetch_quotas.first()), &Some(&quota))
     });

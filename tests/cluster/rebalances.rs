@@ -1,10 +1,9 @@
 //! The rebalances of real groups, reported by a `lagtop` that was started afterwards.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
-use lagtop::health::Verdict;
-use lagtop::health::rebalances::{Certainty, DepartureCause, GroupEventKind, Rebalance, Took};
-use lagtop::model::{Evidence, GroupState};
-use lagtop::monitor::view::View;
+use lagtop::internal::diagnosis::Verdict;
+use lagtop::internal::diagnosis::{Certainty, DepartureCause, GroupEventKind, Rebalance, Took, View};
+use lagtop::internal::model::{Evidence, GroupState};
 use serde_json::{Value, json};
 use std::sync::Arc;
 use std::time::Duration;

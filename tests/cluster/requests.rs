@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Stdio;
 
-use ::lagtop::frame::Settings;
+use ::lagtop::internal::frame::Settings;
 
 use crate::support::terminal::Terminal;
 use crate::support::{

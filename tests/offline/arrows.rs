@@ -23,7 +23,7 @@ const TUI_ARROWS: &[(&str, &[&str])] = &[
     ("run", &["attention", "options", "worker", "terminal", "picture", "update", "screens", "state", "keymap"]),
 ];
 
-/// The folders of src/, and the other folders that each may use. `cli` and `released` may use all.
+/// The folders of src/, and the other folders that each may use. `cli` may use all.
 const WINGS: &[(&str, &[&str])] = &[
     ("model", &[]),
     ("support", &["model"]),
@@ -114,7 +114,6 @@ pub(crate) fn used(text: &str, root: &str) -> BTreeSet<String> {
     rooms
 }
 
-/// The root of the crate also has the released paths, such as `crate::kafka`. They are no wings, and so fail here.
 #[test]
 fn wings_use_what_their_arrows_name() {
     let mut wrong = Vec::new();
@@ -122,13 +121,10 @@ fn wings_use_what_their_arrows_name() {
         let own = place.split('/').next().unwrap();
         let allowed: Vec<&str> = match WINGS.iter().find(|(wing, _)| *wing == own) {
             Some((_, allowed)) => allowed.to_vec(),
-            None if own == "cli" || own == "released" => {
-                WINGS.iter().map(|(wing, _)| *wing).chain(["cli", "released"]).collect()
-            }
+            None if own == "cli" => WINGS.iter().map(|(wing, _)| *wing).collect(),
             None => panic!("{place} belongs to no wing"),
         };
-        // What has moved leaves a re-export.
-        for other in used(&text.replace("pub use crate::released::", ""), "crate::") {
+        for other in used(&text, "crate::") {
             if other != own && !other.is_empty() && !allowed.contains(&other.as_str()) {
                 wrong.push(format!("{place} uses {other}, which is no arrow of {own}"));
             }

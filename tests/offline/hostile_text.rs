@@ -4,11 +4,11 @@
 
 use std::collections::BTreeSet;
 
-use lagtop::frame::{Frame, Level, Note, Stamped, encode};
-use lagtop::model::{
+use lagtop::internal::frame::{Frame, Level, Note, Stamped, encode};
+use lagtop::internal::model::{
     At, Departure, Event, EventMember, Generation, GroupKind, Name, Problem, Scope, Snapshot, Wall, What,
 };
-use lagtop::source::demo::{Frames, Options};
+use lagtop::internal::source::{Frames, Options};
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
 

@@ -3,11 +3,11 @@
 
 use std::fs::File;
 
-use lagtop::model::Zone;
-use lagtop::monitor::{Monitor, Preferences};
-use lagtop::recording::Stream;
-use lagtop::tui::picture::{self, Shot};
-use lagtop::tui::{Charset, Look, Theme};
+use lagtop::internal::diagnosis::{Monitor, Preferences};
+use lagtop::internal::model::Zone;
+use lagtop::internal::recording::Stream;
+use lagtop::internal::tui::picture::{self, Shot};
+use lagtop::internal::tui::{Charset, Look, Theme};
 use serde_json::{Value, json};
 
 use crate::support::{Ran, group, lagtop, run};

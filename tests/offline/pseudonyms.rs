@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lagtop::frame::{Pseudonyms, encode};
+use lagtop::internal::frame::{Pseudonyms, encode};
 use serde_json::Value;
 
 use crate::support::{lagtop as command, record_demo, run, terminal::Terminal};

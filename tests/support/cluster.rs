@@ -12,7 +12,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use lagtop::kafka::records::partition_of;
+use lagtop::internal::kafka::partition_of;
 use rustix::process::Signal;
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;

@@ -9,8 +9,8 @@ use std::{
     time::Instant,
 };
 
-use ::lagtop::frame::{Decoder, Order, Settings};
-use ::lagtop::monitor::{Monitor, Preferences, view::View};
+use ::lagtop::internal::diagnosis::{Monitor, Preferences, View};
+use ::lagtop::internal::frame::{Decoder, Order, Settings};
 
 use super::{
     lagtop::{Running, lagtop},

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use lagtop::model::{Description, TopicPartitions};
+use lagtop::internal::model::{Description, TopicPartitions};
 
 use super::{describe::GroupDescription, describe::Partition, tool::Tool};
 
@@ -41,7 +41,7 @@ fn flat(partitions: &TopicPartitions) -> Vec<Partition> {
     rows
 }
 
-fn owned(name: Option<&lagtop::model::Name>) -> Option<String> {
+fn owned(name: Option<&lagtop::internal::model::Name>) -> Option<String> {
     name.map(|name| name.raw().to_owned())
 }
 

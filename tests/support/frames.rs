@@ -10,10 +10,10 @@ use std::{
     },
 };
 
-use lagtop::frame::{Decoder, Frame, Settings};
-use lagtop::model::{At, Description, Event, Evidence, Group, Name, Snapshot};
-use lagtop::monitor::{Monitor, view::View};
-use lagtop::source::{Input, live};
+use lagtop::internal::diagnosis::{Monitor, View};
+use lagtop::internal::frame::{Decoder, Frame, Settings};
+use lagtop::internal::model::{At, Description, Event, Evidence, Group, Name, Snapshot};
+use lagtop::internal::source::{Input, live};
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::{

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use lagtop::model::{Event, What};
+use lagtop::internal::model::{Event, What};
 use serde_json::Value;
 
 use super::{apache::LogRecord, cluster::Cluster};

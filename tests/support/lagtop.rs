@@ -166,8 +166,8 @@ pub(crate) fn member<'a>(group: &'a Value, client_id: &str) -> &'a Value {
 }
 
 /// What `snapshot --format json` prints for an outcome. Without `full`, as with `--brief`.
-pub(crate) fn json_report(outcome: &lagtop::report::Outcome, full: bool) -> Value {
+pub(crate) fn json_report(outcome: &lagtop::internal::report::Outcome, full: bool) -> Value {
     let mut bytes = Vec::new();
-    lagtop::report::json::write(&mut bytes, outcome, full).expect("a report");
+    lagtop::internal::report::json::write(&mut bytes, outcome, full).expect("a report");
     serde_json::from_slice(&bytes).expect("JSON")
 }

@@ -4,11 +4,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
-use lagtop::health::advice::Figure;
-use lagtop::health::{Severity, TimeLag, Verdict};
-use lagtop::model::Wall;
-use lagtop::monitor::view::{GroupView, View};
-use lagtop::report::{Outcome, json};
+use lagtop::internal::diagnosis::{Figure, GroupView, Severity, TimeLag, Verdict, View};
+use lagtop::internal::model::Wall;
+use lagtop::internal::report::{Outcome, json};
 
 use super::faults::{Fault, Fix};
 use super::{END_S, FIXED_S, ONSET_S, OPENED_S};

@@ -84,7 +84,7 @@ fn the_file_is_over_the_defaults() {
     let plain = options("", &[], &[]);
     assert_eq!(
         (plain.watch.interval, plain.preferences.keep),
-        (Some(Duration::from_secs(2)), crate::diagnosis::monitor::KEEP)
+        (Some(Duration::from_secs(2)), crate::diagnosis::monitor::Preferences::default().keep)
     );
     let none = plain.preferences;
     assert_eq!(none.thresholds.of(&Name::new("billing")), Thresholds::default());

@@ -14,7 +14,9 @@ const MIN_TIME_SAVED_BY_SECOND_CHANGE: Duration = Duration::from_secs(180);
 impl GroupView {
     pub(super) fn is_behind(&self) -> bool {
         // A skip is LAGGING too, but leaves no backlog.
-        let is_skip = |finding: &Finding| matches!(finding.reason, Reason::Position(Position::Skipped { .. } | Position::MaybeSkipped { .. }));
+        let is_skip = |finding: &Finding| {
+            matches!(finding.reason, Reason::Position(Position::Skipped { .. } | Position::MaybeSkipped { .. }))
+        };
         let has_only_skipped = self.judgement.lead().is_some_and(is_skip)
             && self.judgement.reasons.iter().all(|finding| finding.severity > Severity::Warn || is_skip(finding));
         matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp) && !has_only_skipped

@@ -68,17 +68,19 @@ pub(crate) use inputs::{
     AdviceSettings, CauseContext, CauseInputs, CauseMemory, PreparedCause, has_just_switched_cluster, prepare,
 };
 pub(crate) use order::CauseProvenance;
-pub use planner::Planner;
+#[cfg(test)]
+pub(crate) use order::REMEDIES;
+pub(crate) use planner::Planner;
 pub(crate) use remedies::assignment::SKEWED_LAG;
 pub(crate) use remedies::producers::NO_INPUT;
-pub use remedies::retention::{Limit, Retention};
+pub(crate) use remedies::retention::{Limit, Retention};
 pub(crate) use remedies::shared::SHARED_CAUSE;
 pub(crate) use remedies::unexplained::generic_first_step;
-pub use setting::Setting;
+pub(crate) use setting::Setting;
 
 /// A kind of advice, such as "add members" or "raise the poll interval".
 #[derive(Debug)]
-pub struct Remedy {
+pub(crate) struct Remedy {
     /// The remedy's name in JSON and in docs/reference/advice.md.
     pub name: &'static str,
     /// The KIP or the page of Kafka's documentation that the remedy is based on.
@@ -261,7 +263,7 @@ impl Advice {
     }
 
     /// The text of the advice, with each topic or member name abbreviated by the function `short`.
-    pub fn shortened(&self, short: impl Fn(&Name) -> String) -> String {
+    pub(crate) fn shortened(&self, short: impl Fn(&Name) -> String) -> String {
         self.found.shorten_names_in(&self.found.full_text, &short)
     }
 

@@ -13,6 +13,52 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
 use crate::model::{Name, OrderBy};
 
+/// Every remedy. The order decides nothing.
+#[cfg(test)]
+pub(crate) const REMEDIES: &[Remedy] = &[
+    shared::SHARED_CAUSE,
+    partitions::NO_LEADER,
+    retention::RETENTION,
+    losses::SKIPPED_RECORDS,
+    losses::VANISHED_BACKLOG,
+    producers::NO_INPUT,
+    observed::BROKER_TROUBLE,
+    departures::SLOW_POLL,
+    observed::BLOCKED_REBALANCE,
+    restarted::SHARED_INSTANCE_ID,
+    restarted::RESTORING_STATE_STORES,
+    departures::LONG_BATCH,
+    waiting::PARTITION_HANDOVER,
+    stopped::FETCH_QUOTA,
+    offsets::STUCK_RECORD,
+    offsets::COMMIT_PAST_LOG_END,
+    partitions::OPEN_TRANSACTION,
+    stopped::SILENT_MEMBERS,
+    members::SHARED_GROUP_ID,
+    stopped::NO_CONSUMERS,
+    offsets::PARTITION_LEFT_BEHIND,
+    waiting::WAITS_ON_PURPOSE,
+    waiting::BACKLOG_DRAINING,
+    checking::AWAIT_EFFECT,
+    slowness::SLOW_DEPLOYMENT,
+    slowness::SHARED_BOTTLENECK,
+    slowness::COSTLY_RECORDS,
+    slowness::SLOW_MEMBER,
+    partitions::HOT_PARTITION,
+    assignment::SKEWED_LAG,
+    capacity::MORE_MEMBERS,
+    departures::SESSION_TIMEOUT,
+    departures::RESTARTS,
+    assignment::EAGER_PROTOCOL,
+    assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE,
+    members::SURPLUS_MEMBERS,
+    members::NEW_TOPICS,
+    offsets::COMMITS_NOTHING,
+    offsets::FIRST_COMMIT,
+    offsets::NOT_SUBSCRIBED,
+    unexplained::WHERE_TO_LOOK,
+];
+
 /// How lagtop knows the cause of a group's trouble.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum CauseProvenance {

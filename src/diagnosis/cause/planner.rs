@@ -6,7 +6,7 @@ use crate::assign::Assignor;
 use crate::diagnosis::plan::Needed;
 
 /// Answers questions that need simulated plans. These are costly, so a remedy asks only if the answer matters.
-pub trait Planner {
+pub(crate) trait Planner {
     /// The best built-in assignor for the group, as (setting name, setting value, assignor, largest lag of a member).
     /// `None` if no built-in assignor improves on the current assignment.
     fn nearest(&self) -> Option<(&'static str, &'static str, Assignor, u128)>;

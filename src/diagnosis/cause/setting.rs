@@ -43,7 +43,7 @@ impl Setting {
 
     /// Whether the brokers can reveal the setting's current value. Only the client knows some, such as
     /// `max.poll.records`.
-    pub fn is_seen(&self) -> bool {
+    pub(crate) fn is_seen(&self) -> bool {
         let mut names = Program::all().map(|program| &program.settings);
         !names.any(|names| [names.batch_size, names.auto_commit, Some(names.offset_reset)].contains(&Some(self.name)))
     }

@@ -11,7 +11,7 @@ const MAX_MISSED_POLLS: u32 = 3;
 const SLOW_RESPONSE_ALLOWANCE: Duration = Duration::from_secs(5);
 
 /// The age at which a polled value becomes stale, given the poll interval. A longer gap between two reads is an outage.
-pub fn fresh(interval: Duration) -> Duration {
+pub(crate) fn fresh(interval: Duration) -> Duration {
     interval.saturating_mul(MAX_MISSED_POLLS).saturating_add(SLOW_RESPONSE_ALLOWANCE)
 }
 
@@ -24,7 +24,7 @@ pub(crate) fn freshness_limit_after(poll: Progress) -> Duration {
 /// When and how often lagtop reads a group's commits. In a cluster with many groups, some groups are not read in every
 /// poll.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Looks {
+pub(crate) struct Looks {
     last_read_at: Option<At>,
     /// The usual time between two reads.
     usual_read_interval: Duration,
@@ -33,7 +33,7 @@ pub struct Looks {
 impl Looks {
     /// Records a read of the group's commits at the time `at`. If the gap since the previous read was long enough to be
     /// an outage, returns its length. `fresh` is the age at which polled values become stale; see [`fresh`].
-    pub fn look(&mut self, at: Option<At>, fresh: Duration) -> Option<Duration> {
+    pub(crate) fn look(&mut self, at: Option<At>, fresh: Duration) -> Option<Duration> {
         let gap = at.zip(self.last_read_at).filter(|(at, before)| at > before).map(|(at, before)| at.since(before));
         let longest_normal_gap = self.longest_normal_read_gap(fresh);
         // One long gap is an outage. If gaps stay long, the group is read less often than assumed.
@@ -44,7 +44,7 @@ impl Looks {
 
     /// The time of the last read of the group's commits, if that read is now stale; otherwise `None`. The commits may
     /// have changed since, because log end offsets move on even while the group's coordinator does not answer.
-    pub fn stale_since(&self, now: At, fresh: Duration) -> Option<At> {
+    pub(crate) fn stale_since(&self, now: At, fresh: Duration) -> Option<At> {
         self.last_read_at.filter(|last_read_at| now.since(*last_read_at) > self.longest_normal_read_gap(fresh))
     }
 

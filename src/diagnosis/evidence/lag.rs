@@ -328,7 +328,7 @@ impl LagTotals {
     }
 
     /// Marks this many records of the total lag as possibly not existing, as in a compacted topic.
-    pub fn doubt(&mut self, records: u64) {
+    pub(crate) fn doubt(&mut self, records: u64) {
         self.doubtful += u128::from(records);
     }
 
@@ -348,7 +348,7 @@ impl LagTotals {
     }
 
     /// The sum of the last known lags of the stale partitions, if no partition has a current lag.
-    pub fn was_behind(&self) -> Option<u128> {
+    pub(crate) fn was_behind(&self) -> Option<u128> {
         (self.behind().is_none() && self.stale > 0).then_some(self.last)
     }
 
@@ -359,7 +359,7 @@ impl LagTotals {
 
     /// The number of partitions in each abnormal lag state, such as "expired" or "no leader". Counts of zero are left
     /// out.
-    pub fn exceptions(&self) -> Vec<(&'static str, usize)> {
+    pub(crate) fn exceptions(&self) -> Vec<(&'static str, usize)> {
         [
             ("past end", self.past_end),
             ("expired", self.expired),

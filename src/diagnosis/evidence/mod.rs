@@ -45,20 +45,21 @@ mod time_lag;
 pub(crate) mod tracker;
 pub(crate) mod trend;
 
-pub use drain::{Drain, DrainView, MemberForecast, NoDrain, Outlook};
-pub use lag::{LagTotals, PartitionFacts, PartitionLag};
+pub use drain::{Drain, NoDrain};
+pub(crate) use drain::{DrainView, MemberForecast, Outlook};
+pub(crate) use lag::PartitionFacts;
+pub use lag::{LagTotals, PartitionLag};
 pub use limits::reset::Reset;
 pub use limits::thresholds::{Rule, Rules, Thresholds};
-pub use logs::history::LogHistory;
-pub use rate::Rate;
+pub(crate) use logs::history::LogHistory;
+pub(crate) use rate::Rate;
 pub(crate) use retry_topic::is_retry_topic;
-pub use samples::Samples;
+pub(crate) use samples::Samples;
 pub use time_lag::TimeLag;
-pub use tracker::{
-    AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause,
-};
+pub(crate) use tracker::{AgeTrend, Away, Between, Committed, Dormancy, PartitionRates, Rewound, Skip};
 pub(crate) use tracker::{
     CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, HiddenTopic, MemberProgress, PaceChange, PartitionEvidence,
     PartitionPoll, StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction, recent_produce_rate,
 };
+pub use tracker::{CommitSigns, SkipCause};
 pub use trend::Direction;

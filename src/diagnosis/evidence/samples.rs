@@ -14,14 +14,14 @@ const LINEAR_SEARCH_SAMPLES: usize = 8;
 /// full, each new sample replaces an older one, chosen so that the gaps between samples grow with their age. The oldest
 /// sample stays until it expires, so the ring still knows how long a value has been the same.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Samples {
+pub(crate) struct Samples {
     ring: VecDeque<(At, i64)>,
 }
 
 impl Samples {
     /// Adds a value with the time `at`, replacing any samples from that time on. `keep` is the maximum age of a sample,
     /// and `most` is the maximum number of samples (at least 3).
-    pub fn push(&mut self, at: At, value: i64, keep: Duration, most: usize) {
+    pub(crate) fn push(&mut self, at: At, value: i64, keep: Duration, most: usize) {
         while self.ring.back().is_some_and(|(newest, _)| *newest >= at) {
             self.ring.pop_back();
         }
@@ -97,20 +97,20 @@ impl Samples {
         }
     }
 
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         self.ring.clear();
     }
 
-    pub fn newest(&self) -> Option<(At, i64)> {
+    pub(crate) fn newest(&self) -> Option<(At, i64)> {
         self.ring.back().copied()
     }
 
-    pub fn oldest(&self) -> Option<(At, i64)> {
+    pub(crate) fn oldest(&self) -> Option<(At, i64)> {
         self.ring.front().copied()
     }
 
     /// All samples as pairs of time and value, oldest first.
-    pub fn iter(&self) -> impl DoubleEndedIterator<Item = (At, i64)> + ExactSizeIterator + '_ {
+    pub(crate) fn iter(&self) -> impl DoubleEndedIterator<Item = (At, i64)> + ExactSizeIterator + '_ {
         self.ring.iter().copied()
     }
 

@@ -6,9 +6,6 @@ use serde::{Deserialize, Serialize};
 
 use super::Samples;
 
-/// The time over which the direction of a lag is judged.
-pub const WINDOW: Duration = Duration::from_secs(60);
-
 /// Whether a lag is rising, falling or level.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Direction {
@@ -34,14 +31,14 @@ impl Direction {
 }
 
 /// The time that the samples of a lag cover, but at most `window`.
-pub fn known(lag: &Samples, window: Duration) -> Duration {
+pub(crate) fn known(lag: &Samples, window: Duration) -> Duration {
     let ends = lag.oldest().zip(lag.newest());
     ends.map_or(Duration::ZERO, |((oldest, _), (newest, _))| newest.since(oldest).min(window))
 }
 
 /// The values for a sparkline, oldest first: the lag at evenly spaced times. `cells` is the number of values, and
 /// `window` is the longest period that they may cover.
-pub fn spark(lag: &Samples, window: Duration, cells: u32) -> Vec<u64> {
+pub(crate) fn spark(lag: &Samples, window: Duration, cells: u32) -> Vec<u64> {
     let Some((newest, value)) = lag.newest() else { return Vec::new() };
     let whole = |value: f64| (value + 0.5) as u64;
     let length = known(lag, window);
@@ -74,7 +71,7 @@ pub(crate) mod tests {
         let ring = samples([(0, 0), (10, 100), (40, 100)]);
         assert_eq!(spark(&ring, Duration::from_secs(600), 5), [0, 100, 100, 100, 100]);
         assert_eq!(spark(&ring, Duration::from_secs(36), 4), [40, 100, 100, 100]);
-        assert_eq!(spark(&samples([(5, 7)]), WINDOW, 8), [7]);
-        assert!(spark(&Samples::default(), WINDOW, 8).is_empty());
+        assert_eq!(spark(&samples([(5, 7)]), Duration::from_secs(60), 8), [7]);
+        assert!(spark(&Samples::default(), Duration::from_secs(60), 8).is_empty());
     }
 }

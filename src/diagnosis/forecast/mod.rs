@@ -42,14 +42,16 @@ use crate::diagnosis::view::{MemberView, ObservedGroup};
 use crate::model::{At, FlatGroup, GroupKind, Snapshot};
 use uncertainty::{MAX_RELATIVE_ERROR_TO_SHOW_DRAIN, MIN_RELATIVE_DRAIN_ERROR, likely_drain_range};
 
-pub use basis::{Basis, Facts, rounded};
+pub use basis::Basis;
+pub(crate) use basis::{Facts, rounded};
 pub(crate) use consumers::{ConsumerFacts, ConsumerObservations};
-pub use current::Answered;
+pub(crate) use current::Answered;
 pub(crate) use keeping_up::forecast_if_keeping_up;
 pub(crate) use lag_sum::LagSum;
 pub(crate) use load::{MemberLoad, MemberLoads};
-pub use outlook::AHEAD;
-pub use pace::{Forecast, Pace};
+pub(crate) use outlook::AHEAD;
+pub(crate) use pace::Forecast;
+pub use pace::Pace;
 
 #[derive(Clone, Copy)]
 pub(crate) struct ForecastInput<'a> {

@@ -8,7 +8,7 @@ use crate::assign::{Assignment, GroupInput, TopicPartition};
 use crate::diagnosis::evidence::Outlook;
 
 /// The times for which the lag is projected: 10 minutes and 1 hour from now.
-pub const AHEAD: [Duration; 2] = [Duration::from_secs(600), Duration::from_secs(3600)];
+pub(crate) const AHEAD: [Duration; 2] = [Duration::from_secs(600), Duration::from_secs(3600)];
 
 /// The backlog and the rates from which one member's future lag is projected.
 struct MemberRates {
@@ -22,7 +22,7 @@ struct MemberRates {
 impl Pace {
     /// Projects the members' lags under the assignment `plan` to each time in [`AHEAD`]. `None` if a needed rate is not
     /// known, or if the group has no forecast.
-    pub fn outlook(&self, group: &GroupInput, plan: &Assignment, moves: usize) -> [Option<Outlook>; 2] {
+    pub(crate) fn outlook(&self, group: &GroupInput, plan: &Assignment, moves: usize) -> [Option<Outlook>; 2] {
         let nothing = || self.backlog.iter().flatten().all(|backlog| *backlog == 0);
         match self.none {
             Some(_) => [None; 2],

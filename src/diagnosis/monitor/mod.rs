@@ -25,7 +25,7 @@
 
 mod delta;
 mod hidden_groups;
-pub mod metadata;
+pub(crate) mod metadata;
 mod parallel;
 mod past;
 pub(crate) mod recorded_limits;
@@ -57,7 +57,7 @@ use crate::model::frame::{Extent, Frame, Gap, Level, Note, Stamped};
 use crate::model::{At, Name, NoPast, Past, Snapshot, What};
 use refresh::{RebuiltGroupCallback, RefreshPass};
 
-pub use super::pipeline::preferences::{KEEP, Preferences};
+pub use super::pipeline::preferences::Preferences;
 pub(crate) use resume::SavedState;
 
 /// Turns the collector's stream of frames (snapshots and events) into the [`View`] that screens and reports show.
@@ -316,7 +316,7 @@ impl Monitor {
     }
 
     /// Whether a committed offset is past its log end offset, and another poll is needed to confirm that.
-    pub fn unconfirmed_past_end(&self) -> bool {
+    pub(crate) fn unconfirmed_past_end(&self) -> bool {
         self.group_memories.values().any(|memory| memory.evidence_tracker.may_have_commit_past_log_end)
     }
 

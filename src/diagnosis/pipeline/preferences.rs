@@ -41,4 +41,4 @@ impl Default for Preferences {
 }
 
 /// How far back the history of lags and commits reaches by default.
-pub const KEEP: Duration = Duration::from_secs(3600);
+pub(crate) const KEEP: Duration = Duration::from_secs(3600);

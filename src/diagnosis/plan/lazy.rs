@@ -10,7 +10,7 @@ use super::drain_range::DrainRange;
 use super::options::review::SearchResultWithForecasts;
 use super::{
     Answer, Drawbacks, OptionRatingSettings, OptionSearchResult, Options, PartialRecovery, PlanView, Question,
-    StablePlanInputs, Way,
+    StablePlanInputs,
 };
 use crate::assign::Assignor;
 use crate::diagnosis::assessment::AssessedGroup;
@@ -68,7 +68,6 @@ pub struct LazyPlan {
     /// The changes that could reduce the group's lag, each with its forecast. Computed on first use.
     options_with_forecasts: OnceLock<Option<Arc<SearchResultWithForecasts>>>,
     cached_plan: OnceLock<Option<Box<PlanWithPartitionOwners>>>,
-    closest_built_in_assignor: OnceLock<Option<Box<Way>>>,
     /// The load of each member under the current assignment.
     current_member_loads: OnceLock<Box<MemberLoads>>,
     topic_words: OnceLock<Box<[TopicWord]>>,
@@ -148,13 +147,8 @@ impl LazyPlan {
 
     /// Discards the cached plan. Call this after the group's members, lags or rates have changed.
     pub(crate) fn clear_cached_results(&mut self) {
-        (
-            self.options_with_forecasts,
-            self.cached_plan,
-            self.closest_built_in_assignor,
-            self.current_member_loads,
-            self.topic_words,
-        ) = Default::default();
+        (self.options_with_forecasts, self.cached_plan, self.current_member_loads, self.topic_words) =
+            Default::default();
     }
 
     fn option_search(&self, basis: &Basis) -> Option<&OptionSearchResult> {
@@ -338,15 +332,6 @@ impl GroupView {
         self.planned_loads()?.drain_range(self.plan()?)
     }
 
-    /// The built-in assignor that produces the planned assignment or comes closest to it. `None` if no built-in
-    /// assignor beats the current assignment.
-    pub fn way(&self) -> Option<&Way> {
-        self.lazy_plan
-            .closest_built_in_assignor
-            .get_or_init(|| self.basis.as_ref()?.way(self.plan()?).map(Box::new))
-            .as_deref()
-    }
-
     /// The owner under the plan of the partition at `index` in [`Self::partitions`], as an index into
     /// [`PlanView::members`].
     pub fn planned_owner(&self, index: usize) -> Option<usize> {
@@ -373,16 +358,8 @@ impl GroupView {
         Some(signed_difference(now.largest_lag, plan.metrics.largest_lag))
     }
 
-    /// By how many records the plan lowers the lag of the member at `index`. Negative if the lag rises; `None` without
-    /// a plan.
-    pub fn member_gain(&self, index: usize) -> Option<i128> {
-        let then = self.plan()?.members.get(index)?.lag;
-        let now = self.metrics.as_ref()?.loads.get(index).map_or(0, |load| load.lag);
-        Some(signed_difference(now, then))
-    }
-
     /// Why this kind of group never has a plan, in a few words. `None` for groups that can have one.
-    pub fn no_plan(&self) -> Option<&'static str> {
+    pub(crate) fn no_plan(&self) -> Option<&'static str> {
         let tasks = self.basis.as_ref().is_some_and(|basis| basis.assigns_tasks());
         tasks.then_some("no plan: Kafka Streams assigns whole tasks")
     }

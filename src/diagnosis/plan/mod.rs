@@ -39,6 +39,7 @@ pub(crate) mod pauses;
 mod promise;
 mod solver;
 pub(crate) mod view;
+mod way;
 pub(crate) mod what_if;
 
 use crate::assign::program::Program;
@@ -48,7 +49,7 @@ use crate::diagnosis::evidence::{NoDrain, Reset};
 use crate::diagnosis::forecast::Basis;
 use crate::model::Name;
 
-pub use answer::Answer;
+pub(crate) use answer::Answer;
 pub(crate) use bars::{
     AssignmentBarChart, AssignmentSide, BarQuantity, Holding, ListedPartition, MemberOutlook, short_topic_names,
 };
@@ -60,7 +61,7 @@ pub(crate) use lazy::{PlanSettings, PreparedPlan, prepare};
 pub(crate) use options::change::ChangeObstacle;
 pub(crate) use options::change::PlannedChange;
 pub(crate) use options::cure::{LagGrowthCause, PartialRecovery, RemainingLagForecast};
-pub use options::needed::Needed;
+pub(crate) use options::needed::Needed;
 pub(crate) use options::pools::SubscriptionScaleOut;
 pub(crate) use options::review::{OptionRatingSettings, OptionSearchResult};
 pub(crate) use options::slow_member::{CapacityErrorMargins, SlowMember};
@@ -126,7 +127,7 @@ impl Basis {
     }
 
     /// The name of the group's assignor, if it is a custom one that lagtop cannot simulate.
-    pub fn unknown_assignor(&self) -> Option<&Name> {
+    pub(crate) fn unknown_assignor(&self) -> Option<&Name> {
         let (protocol, name) = (self.protocol?, self.assignor.as_ref()?);
         (!name.is_empty() && Assignor::of_group(protocol, name.raw()).is_none()).then_some(name)
     }
@@ -139,7 +140,7 @@ impl Question {
     }
 
     /// Whether the question changes only the assignor: no members, no partition counts, and no limit on moves.
-    pub fn is_plain(&self) -> bool {
+    pub(crate) fn is_plain(&self) -> bool {
         *self == Self::of(self.assignor)
     }
 }

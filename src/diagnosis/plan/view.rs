@@ -87,7 +87,7 @@ pub enum Fit {
 
 /// A built-in assignor that gives a plan's result or comes close to it, with the client setting that selects it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Way {
+pub(crate) struct Way {
     /// The name of the client property that selects the assignor, such as `partition.assignment.strategy`.
     pub property: &'static str,
     pub value: &'static str,

@@ -14,7 +14,7 @@ use crate::assign::{Assignor, FormerMember, GroupInput, MemberInput, TopicInput,
 use crate::model::{At, GroupKind, Name, PartitionTable, Wall};
 
 /// The assignors that lagtop simulates for each rebalance, to show how many partitions they would have moved.
-pub const COMPARED: [Assignor; 5] =
+pub(crate) const COMPARED: [Assignor; 5] =
     [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky, Assignor::CooperativeSticky, Assignor::Uniform];
 /// The most members plus partitions that a group may have for lagtop to simulate other assignors on it.
 const MAX_GROUP_SIZE_TO_SIMULATE: usize = 5_000;
@@ -23,7 +23,7 @@ const MAX_GROUP_SIZE_TO_SIMULATE: usize = 5_000;
 const MAX_AGE_OF_RATES_FOR_COST: Duration = Duration::from_secs(900);
 
 /// The number of partitions that each simulated assignor would move, in the order of [`COMPARED`].
-pub type Compared = [u32; COMPARED.len()];
+pub(crate) type Compared = [u32; COMPARED.len()];
 
 /// What a rebalance cost: paused partitions and records that were not consumed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -97,7 +97,7 @@ impl HourlyCost {
 
 /// A group's consume rate, produce rate and lag when it was last stable. They serve to estimate what a rebalance cost.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Pace {
+pub(crate) struct Pace {
     pub at: At,
     /// The records that the group read per second.
     pub consumed: f64,
@@ -218,7 +218,7 @@ impl MembersBeforeAndAfter<'_> {
 
 impl Rebalance {
     /// Whether this rebalance only assigned the partitions that the previous cooperative round had revoked.
-    pub fn is_second_round(&self) -> bool {
+    pub(crate) fn is_second_round(&self) -> bool {
         self.causes.iter().any(|cause| cause.kind == CauseKind::SecondRound)
     }
 }

@@ -14,7 +14,7 @@ use crate::model::Wall;
 const FIVE_MINUTES: Duration = Duration::from_secs(300);
 pub(super) const HOUR: Duration = Duration::from_secs(3600);
 /// The number of one-minute slots in [`Frequency::strip`].
-pub const SLOTS: usize = 60;
+pub(crate) const SLOTS: usize = 60;
 const HISTOGRAM_SLOT_MILLIS: i64 = 60_000;
 
 /// The threshold of a rebalance storm: at least `count` rebalances within `window`.

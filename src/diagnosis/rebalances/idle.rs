@@ -61,7 +61,7 @@ impl AssignmentState {
 
 impl IdleReason {
     /// Whether the reason depends on what the members subscribe to.
-    pub fn needs_subscriptions(self) -> bool {
+    pub(crate) fn needs_subscriptions(self) -> bool {
         matches!(self, Self::NothingSubscribed | Self::MoreMembersThanPartitions { .. } | Self::LeftOut)
     }
 
@@ -89,13 +89,13 @@ impl IdleReason {
 
     /// Why a member of a Kafka Streams application on the classic protocol is idle. No record lists the application's
     /// tasks, so `tasks` is an estimate from the assignment.
-    pub fn of_unknown_tasks(members: usize, tasks: usize, at: AssignmentState) -> Self {
+    pub(crate) fn of_unknown_tasks(members: usize, tasks: usize, at: AssignmentState) -> Self {
         Self::of_tasks(&Tasks::default(), members, tasks, at)
     }
 
     /// Why a member of a streams group has no active task. `own` has the member's tasks, `members` and `tasks` count
     /// the members and active tasks of the whole group, and `at` says whether the assignment is final.
-    pub fn of_tasks(own: &Tasks, members: usize, tasks: usize, at: AssignmentState) -> Self {
+    pub(crate) fn of_tasks(own: &Tasks, members: usize, tasks: usize, at: AssignmentState) -> Self {
         let any = |tasks: &TopicPartitions| tasks.values().any(|numbers| !numbers.is_empty());
         let (standby, warmup) = (any(&own.standby), any(&own.warmup));
         match at.idle_reason() {

@@ -45,22 +45,23 @@ mod restart;
 mod tests;
 mod turnover;
 
-pub use cause::{Cause, CauseKind, Certainty, DepartureCause, DepartureEvidence};
+pub(crate) use cause::{Cause, CauseKind, DepartureEvidence};
+pub use cause::{Certainty, DepartureCause};
 pub(crate) use change::Change;
-pub use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};
+pub(crate) use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};
 pub(crate) use duration::typical_rebalance_duration;
-pub use event::{GroupEvent, GroupEventKind};
-pub use frequency::{Frequency, SLOTS, Storm};
-pub use history::History;
+pub(crate) use event::GroupEvent;
+pub use event::GroupEventKind;
+pub(crate) use frequency::{Frequency, Storm};
+pub(crate) use history::History;
 pub(crate) use history::finished::MAX_REBALANCES;
 pub use history::gap::HistoryGap;
-pub use history::group::ReadAt;
-pub use history::polled::Poll;
-pub use history::polled_state::Committed;
-pub use history::summary::{Asked, Reach, Summary};
+pub(crate) use history::group::ReadAt;
+pub(crate) use history::polled::Poll;
+pub(crate) use history::polled_state::Committed;
+pub(crate) use history::summary::{Asked, Reach, Summary};
 pub(crate) use idle::IdleReason;
-pub use rebalance::{
-    DepartedMember, MemberIdentity, Members, Move, Moves, Ongoing, Rebalance, Took, Waiting, in_words, member_label,
-};
-pub use restart::RollingRestart;
+pub(crate) use rebalance::{DepartedMember, Members, Move, Moves, Ongoing, Waiting, in_words};
+pub use rebalance::{MemberIdentity, Rebalance, Took};
+pub(crate) use restart::RollingRestart;
 pub(crate) use turnover::MemberReplacementCause;

@@ -106,7 +106,7 @@ impl Took {
         if let Self::About { took, error } = self { took + error } else { self.known() }
     }
 
-    pub fn is_lower_bound(self) -> bool {
+    pub(crate) fn is_lower_bound(self) -> bool {
         matches!(self, Self::AtLeast(_))
     }
 }
@@ -119,19 +119,6 @@ pub struct MemberIdentity {
     /// The member's `client.id`; empty if only the member id is known.
     pub client_id: Name,
     pub host: Name,
-}
-
-/// The label that distinguishes a member from the others: the instance id of a static member, or else the member id. In
-/// a classic group, the member id starts with the client id. In a KIP-848 group, the member id is only a UUID, so the
-/// label begins with the client id.
-pub fn member_label(id: &Name, instance_id: Option<&Name>, client_id: &Name) -> Name {
-    if let Some(instance) = instance_id {
-        return instance.clone();
-    }
-    if client_id.is_empty() || id.raw().starts_with(client_id.raw()) {
-        return id.clone();
-    }
-    Name::new(format!("{}/{}", client_id.raw(), id.raw()))
 }
 
 impl MemberIdentity {
@@ -272,7 +259,7 @@ pub struct Ongoing {
 
 /// Describes a rebalance in one line: first its causes, and then the events that happened during the rebalance without
 /// triggering it (the argument `beside`).
-pub fn in_words(causes: &[Cause], beside: &[Cause]) -> String {
+pub(crate) fn in_words(causes: &[Cause], beside: &[Cause]) -> String {
     let joined = |causes: &[Cause]| causes.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ");
     match (causes, beside) {
         (causes, []) => joined(causes),

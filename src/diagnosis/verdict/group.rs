@@ -11,7 +11,7 @@ use crate::diagnosis::tuning::MAX_STALE_OFFSETS_TIME;
 
 /// The facts about a whole group that decide its verdict, besides the verdicts on its partitions.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
-pub struct GroupSigns {
+pub(crate) struct GroupSigns {
     /// Whether lagtop has read the group's members and state.
     pub described: bool,
     /// Whether this type of group commits offsets by partition, so that its progress can be known.
@@ -45,17 +45,17 @@ pub struct GroupSigns {
 
 impl GroupSigns {
     /// The facts for judging a single member as if it were a group of one.
-    pub fn of_member() -> Self {
+    pub(crate) fn of_member() -> Self {
         Self { described: true, reads_partitions: true, members: 1, ..Self::default() }
     }
 }
 
 /// A partition's index in its group, its lag, and its verdict.
-pub type Grouped<'a> = (usize, &'a PartitionLag, &'a Judgement);
+pub(crate) type Grouped<'a> = (usize, &'a PartitionLag, &'a Judgement);
 
 /// The verdict on a member, from the partitions that the member owns. `hidden` is set if lagtop lacks DESCRIBE on the
 /// topics of some of those partitions.
-pub fn judge_member<'a>(assigned: impl IntoIterator<Item = Grouped<'a>>, hidden: Option<Hidden>) -> Judgement {
+pub(crate) fn judge_member<'a>(assigned: impl IntoIterator<Item = Grouped<'a>>, hidden: Option<Hidden>) -> Judgement {
     judge_group(&GroupSigns { hidden, ..GroupSigns::of_member() }, assigned)
 }
 
@@ -69,7 +69,7 @@ pub fn judge_member<'a>(assigned: impl IntoIterator<Item = Grouped<'a>>, hidden:
 /// - A partition that is empty, gone or abandoned never decides.
 /// - A remark raises the severity to a note, but does not change the verdict.
 /// - If missing ACLs may hide something, OK and EMPTY become UNKNOWN.
-pub fn judge_group<'a>(signs: &GroupSigns, partitions: impl IntoIterator<Item = Grouped<'a>>) -> Judgement {
+pub(crate) fn judge_group<'a>(signs: &GroupSigns, partitions: impl IntoIterator<Item = Grouped<'a>>) -> Judgement {
     let (mut findings, completeness) = merge_partition_findings(partitions);
     let known = signs.described && signs.reads_partitions && signs.hidden.is_none();
     let completeness = completeness.unwrap_or(if known { 1.0 } else { 0.0 });

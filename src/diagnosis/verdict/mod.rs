@@ -34,24 +34,25 @@ mod tests;
 
 pub(crate) use circumstances::{JudgementContext, Membership, RebalanceDuration};
 pub(crate) use findings::{PartitionFindings, judge_partitions};
-pub use group::{GroupSigns, Grouped, judge_group, judge_member};
+pub(crate) use group::{GroupSigns, Grouped, judge_group, judge_member};
 pub(crate) use incident::{Incident, VerdictSpan};
-pub use partition::judge;
+pub(crate) use partition::judge;
+pub use reason::Reason;
+pub(crate) use reason::Records;
 pub(crate) use reason::u128_to_json;
-pub use reason::{Reason, Records};
 pub use rules::distance::Distance;
-pub use rules::position::Position;
+pub(crate) use rules::position::Position;
 pub use rules::readers::Readers;
 pub(crate) use rules::readers::judge_after_last_subscriber_left;
-pub use rules::rebalancing::Rebalancing;
-pub use rules::remarks::Remark;
-pub use rules::silence::Silence;
-pub use rules::uncommitted::Uncommitted;
-pub use rules::unread::{Hidden, Unread};
-pub use rules::unreadable::Unreadable;
-pub use rules::unresolved::Unresolved;
-pub use rules::unused::Unused;
-pub use signs::{Owner, PartitionSigns, is_quiet};
+pub(crate) use rules::rebalancing::Rebalancing;
+pub(crate) use rules::remarks::Remark;
+pub(crate) use rules::silence::Silence;
+pub(crate) use rules::uncommitted::Uncommitted;
+pub(crate) use rules::unread::{Hidden, Unread};
+pub(crate) use rules::unreadable::Unreadable;
+pub(crate) use rules::unresolved::Unresolved;
+pub(crate) use rules::unused::Unused;
+pub(crate) use signs::{Owner, PartitionSigns, is_quiet};
 
 use crate::diagnosis::rank::{Severity, Verdict};
 

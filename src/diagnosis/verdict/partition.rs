@@ -7,7 +7,7 @@ use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::COMPLETE;
 
 /// Applies the rules to one partition of a group, and returns the partition's verdict.
-pub fn judge(signs: &PartitionSigns) -> Judgement {
+pub(crate) fn judge(signs: &PartitionSigns) -> Judgement {
     let completeness = match signs.lag {
         PartitionLag::Unknown | PartitionLag::Stale { .. } => 0.0,
         _ => (signs.commit.watched.as_secs_f64() / COMPLETE.as_secs_f64()).min(1.0),

@@ -79,12 +79,6 @@ pub(super) trait Explains: fmt::Display {
     fn problem_size(&self) -> u128 {
         0
     }
-
-    /// The text of the reason, shortened for display right after the verdict's name. For example, `rebalancing for 40s`
-    /// becomes `for 40s`, to follow REBALANCING.
-    fn after_verdict(&self) -> String {
-        self.to_string()
-    }
 }
 
 /// Defines [`Reason`] with one variant for each family of rules. Each family has its own file in `rules/`.
@@ -144,12 +138,6 @@ impl Reason {
 
     pub(crate) fn figures(&self) -> Value {
         self.family().figures()
-    }
-
-    /// The text of the reason, shortened for display right after the verdict's name. For example, `rebalancing for 40s`
-    /// becomes `for 40s`, to follow REBALANCING.
-    pub fn after_verdict(&self) -> String {
-        self.family().after_verdict()
     }
 
     pub(crate) fn records(&mut self) -> Option<&mut Records> {

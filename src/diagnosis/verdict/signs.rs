@@ -9,7 +9,7 @@ use crate::model::At;
 
 /// Whether a partition is assigned to a member, and if not, why.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Owner {
+pub(crate) enum Owner {
     /// The partition is assigned to a member.
     Member,
     /// The partition is unassigned although the group is not rebalancing. `subscribed` means that a member subscribes
@@ -24,7 +24,7 @@ pub enum Owner {
 
 /// Everything that decides the verdict on a partition.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct PartitionSigns {
+pub(crate) struct PartitionSigns {
     pub now: At,
     pub lag: PartitionLag,
     pub owner: Owner,
@@ -101,7 +101,7 @@ impl PartitionSigns {
 
 /// Whether a partition is known to have no lag and a produce rate (`written`) of zero, so that its owner has nothing to
 /// do there.
-pub fn is_quiet(lag: PartitionLag, written: Option<Rate>) -> bool {
+pub(crate) fn is_quiet(lag: PartitionLag, written: Option<Rate>) -> bool {
     let read = lag.records() == Some(0) || lag == PartitionLag::NoCommit { held: Some(0) };
     read && written.is_some_and(|rate| rate.per_second <= 0.0)
 }

@@ -124,13 +124,13 @@ pub struct GroupView {
 
 impl GroupView {
     /// The lag in records that lists show and sort by. If the current lag is unknown, this is the last known lag.
-    pub fn shown_lag(&self) -> Option<u128> {
+    pub(crate) fn shown_lag(&self) -> Option<u128> {
         self.totals.behind().or_else(|| self.totals.was_behind())
     }
 
     /// Whether the group's verdict is still OK, although its lag grows and records are produced faster than it can
     /// consume them.
-    pub fn is_falling_behind(&self) -> bool {
+    pub(crate) fn is_falling_behind(&self) -> bool {
         self.judgement.verdict == Verdict::Ok && self.is_overloaded()
     }
 

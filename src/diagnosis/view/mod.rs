@@ -44,23 +44,26 @@ use crate::model::{At, Broker, Evidence, FetchQuota, Listing, LogProgress, Name,
 
 pub(crate) use crate::diagnosis::rebalances::Summary as RebalanceView;
 pub(crate) use breakdown::host_without_leading_slash;
-pub use breakdown::{Breakdown, Slice};
+pub(crate) use breakdown::{Breakdown, Slice};
 pub(crate) use diagnosis::Diagnosis;
-pub use diagnosis::LazyAdvice;
+pub(crate) use diagnosis::LazyAdvice;
 pub use group::GroupView;
-pub use metadata::{
-    Consequence, Explanation, FarMember, GroupMetadata, HashState, MetadataChange, MetadataLine, Noticed, Outcome,
-    TopicMetadata,
+pub(crate) use metadata::Outcome;
+pub use metadata::{Consequence, HashState};
+pub(crate) use metadata::{
+    Explanation, FarMember, GroupMetadata, MetadataChange, MetadataLine, Noticed, TopicMetadata,
 };
 pub(crate) use observed::{ObservedGroup, runs_on_schedule};
-pub use packed::PackedRows;
+pub(crate) use packed::PackedRows;
+pub(crate) use rows::Rates;
 pub(crate) use rows::short_name_among;
-pub use rows::{MemberView, PartitionView, Rates};
+pub use rows::{MemberView, PartitionView};
+pub(crate) use standing::VerdictSince;
 pub(crate) use standing::{DormantBacklogs, DoubtfulLag, GroupHealthCounts, LastKnownHealthCounts};
-pub use standing::{Tally, TallyPart, VerdictSince};
+pub use standing::{Tally, TallyPart};
 
 /// The message that is shown if the brokers list no groups at all.
-pub const NO_GROUPS: &str =
+pub(crate) const NO_GROUPS: &str =
     "There are no consumer groups yet. If the cluster has ACLs, a group is visible only with DESCRIBE on it.";
 
 /// Everything that screens and reports show about a cluster at one moment. A clone is cheap, because views share their

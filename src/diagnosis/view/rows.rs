@@ -88,7 +88,7 @@ impl MemberView {
 
     /// Whether the member is known to have no partitions. A streams member with an active task is not idle, even if
     /// lagtop lacks the topology that names the task's partitions.
-    pub fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         self.others() == 0 && self.partitions.as_ref().is_some_and(Vec::is_empty) && self.active_tasks() == 0
     }
 
@@ -99,7 +99,7 @@ impl MemberView {
     }
 
     /// The number of active tasks of a streams member.
-    pub fn active_tasks(&self) -> usize {
+    pub(crate) fn active_tasks(&self) -> usize {
         let tasks = self.log.iter().filter_map(|log| log.tasks.as_ref());
         tasks.flat_map(|tasks| tasks.active.values()).map(Vec::len).sum()
     }
@@ -113,7 +113,7 @@ impl MemberView {
     }
 
     /// Whether the member's partitions receive no records, while other partitions of the group do.
-    pub fn is_quiet(&self) -> bool {
+    pub(crate) fn is_quiet(&self) -> bool {
         self.judgement
             .reasons
             .iter()
@@ -189,7 +189,7 @@ impl PartitionView {
     }
 
     /// How many records retention can delete before it reaches the committed offset.
-    pub fn to_log_start(&self) -> Option<u64> {
+    pub(crate) fn to_log_start(&self) -> Option<u64> {
         u64::try_from(self.commit?.checked_sub(self.start?)?).ok()
     }
 

@@ -72,7 +72,7 @@ impl VerdictSince {
 
     /// Forgets all verdict start times, except that of the current verdict if it began before the time `at`.
     #[must_use]
-    pub fn held_at(self, at: At) -> Self {
+    pub(crate) fn held_at(self, at: At) -> Self {
         Self { current: self.current.filter(|since| since.at < at), ..Self::default() }
     }
 

@@ -33,8 +33,8 @@ use output::Sink;
 use shared_snapshot::SharedSnapshot;
 use trouble::Trouble;
 
-pub use orders::read as read_orders;
-pub use selection::{PatternError, Selection};
+pub(crate) use orders::read as read_orders;
+pub(crate) use selection::{PatternError, Selection};
 pub(crate) use selection::{glob, leave_out, matchers};
 
 /// The longest time between two full snapshots, so that a reader who joins a recording late catches up.
@@ -51,7 +51,7 @@ const UNWRITTEN: &str = "the stream of frames cannot be written";
 const LATELY: Duration = Duration::from_secs(120);
 
 /// Observes a cluster until the orders end or the reader closes the stream.
-pub async fn run(
+pub(crate) async fn run(
     settings: Settings,
     orders: mpsc::Receiver<Order>,
     out: impl Write + Send + 'static,

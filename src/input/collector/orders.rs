@@ -12,7 +12,7 @@ const LONGEST: u64 = 64 << 20;
 
 /// Reads the settings, then forwards every other order from its own thread. Blocks until the first line arrives. The
 /// channel closes at the end of the input.
-pub fn read(mut input: impl BufRead + Send + 'static) -> anyhow::Result<(Settings, mpsc::Receiver<Order>)> {
+pub(crate) fn read(mut input: impl BufRead + Send + 'static) -> anyhow::Result<(Settings, mpsc::Receiver<Order>)> {
     let line = next_line(&mut input).context("reading the first order")?.unwrap_or_default();
     let settings = match serde_json::from_str(&line) {
         Ok(Order::Settings(settings)) => settings,

@@ -77,20 +77,20 @@ impl Selection {
     }
 
     /// The selected groups that the user named in full.
-    pub fn named_groups(&self) -> impl Iterator<Item = Name> {
+    pub(crate) fn named_groups(&self) -> impl Iterator<Item = Name> {
         self.groups.iter().filter(|it| it.is_literal() && self.group(it.text())).map(|it| Name::new(it.text()))
     }
 
     /// Whether the user named every group in full.
-    pub fn has_only_named_groups(&self) -> bool {
+    pub(crate) fn has_only_named_groups(&self) -> bool {
         !self.groups.is_empty() && self.groups.iter().all(Pattern::is_literal)
     }
 
-    pub fn has_all_groups(&self) -> bool {
+    pub(crate) fn has_all_groups(&self) -> bool {
         self.excluded.is_empty() && (self.groups.is_empty() || self.groups.iter().any(|it| it.text() == "*"))
     }
 
-    pub fn has_all_topics(&self) -> bool {
+    pub(crate) fn has_all_topics(&self) -> bool {
         self.topics.is_empty()
     }
 
@@ -145,7 +145,7 @@ impl Selection {
     }
 
     /// See [`leave_out`].
-    pub fn leave_out(&self, description: &mut Description) {
+    pub(crate) fn leave_out(&self, description: &mut Description) {
         leave_out(description, |topic| self.topic(topic));
     }
 }

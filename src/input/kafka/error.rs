@@ -75,7 +75,7 @@ impl ErrorKind {
     }
 
     /// Whether it causes all other failures.
-    pub fn is_login(self) -> bool {
+    pub(crate) fn is_login(self) -> bool {
         matches!(self, Self::Login | Self::Tls)
     }
 }
@@ -140,12 +140,12 @@ impl CallError {
 
     /// Whether a permission is missing, so that retrying soon is pointless. lagtop repeats such calls slowly, since
     /// brokers log each denial (redpanda-data/kminion#138).
-    pub fn is_denied(&self) -> bool {
+    pub(crate) fn is_denied(&self) -> bool {
         matches!(self.kind(), ErrorKind::TopicDenied | ErrorKind::GroupDenied | ErrorKind::ClusterDenied)
     }
 
     /// Whether the error is a broker's answer.
-    pub fn is_of_broker(&self) -> bool {
+    pub(crate) fn is_of_broker(&self) -> bool {
         matches!(self, Self::Code { code, .. } if *code > 0)
     }
 }

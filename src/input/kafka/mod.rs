@@ -13,7 +13,7 @@ mod connecting;
 mod error;
 mod librdkafka;
 mod native;
-pub mod records;
+pub(crate) mod records;
 mod wire;
 
 use std::collections::BTreeMap;
@@ -23,27 +23,28 @@ pub(crate) use classic_member::generation_of;
 pub(crate) use cluster_client::{
     Batch, ClusterClient, ClusterMetadata, CommittedOffset, Limits, Offsets, SLOW_ANSWER, ShareOffset, Single,
 };
-pub use connecting::address::server_address;
+pub(crate) use connecting::address::server_address;
 pub(crate) use connecting::address::{Address, BrokerMap};
-pub use connecting::client_errors::{Advertised, ClientError, ClientErrors};
-pub use connecting::connect_error::ConnectError;
+pub(crate) use connecting::client_errors::{Advertised, ClientError, ClientErrors};
+pub(crate) use connecting::connect_error::ConnectError;
 pub(crate) use connecting::dial::reach_issuer;
-pub use connecting::dial::{Certificate, Reached, Step, reach};
-pub use connecting::obstacle::Obstacle;
+pub(crate) use connecting::dial::{Certificate, Reached, Step, reach};
+pub(crate) use connecting::obstacle::Obstacle;
 pub(crate) use connecting::properties::Properties;
 pub(crate) use connecting::token::CHECK_IAM_POLICY;
-pub use error::{CallError, ErrorKind};
-pub use librdkafka::admin::Admin;
-pub use librdkafka::client::{Client, library_version};
-pub use librdkafka::configs::{Resource, ResourceConfigs};
-pub use librdkafka::coordinator_log::{Counts, Log, LogReader, Message, Position, Record};
-pub use librdkafka::groups::{ClassicMember, DescribedGroup, GroupList, GroupOffsets, ListedGroup, OldListRow};
-pub use librdkafka::log_offsets::{LogOffsets, OffsetSpec, Timed, TimedRecord, TimedRecords};
+pub(crate) use error::{CallError, ErrorKind};
+pub(crate) use librdkafka::admin::Admin;
+pub(crate) use librdkafka::client::{Client, library_version};
+pub(crate) use librdkafka::configs::{Resource, ResourceConfigs};
+pub(crate) use librdkafka::coordinator_log::{Counts, Log, LogReader, Message, Position, Record};
+pub(crate) use librdkafka::groups::{GroupList, ListedGroup, OldListRow};
+pub(crate) use librdkafka::log_offsets::{OffsetSpec, Timed, TimedRecord};
 pub(crate) use librdkafka::pkcs12::pkcs12_entries;
-pub use librdkafka::probe::{Place, Probed, probe};
+pub use librdkafka::probe::probe;
+pub(crate) use librdkafka::probe::{Place, Probed};
 pub(crate) use librdkafka::property_names::is_known_property;
-pub use librdkafka::topics::{Metadata, TopicAnswer};
-pub use wire::Versions;
+pub(crate) use librdkafka::topics::{Metadata, TopicAnswer};
+pub(crate) use wire::Versions;
 
 /// Creates the native client if it honours all these properties, and librdkafka's otherwise. Does not wait for a broker.
 pub(crate) fn connect(properties: &BTreeMap<String, String>) -> Result<Arc<dyn ClusterClient>, ConnectError> {

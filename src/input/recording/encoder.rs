@@ -144,7 +144,7 @@ impl Encoder {
     }
 
     /// Forgets the block that is being written. The next one says that frames are missing before it.
-    pub fn begin_late(&mut self) {
+    pub(crate) fn begin_late(&mut self) {
         (self.block, self.before, self.begun) = (None, 0, self.begun.max(1));
     }
 

@@ -33,14 +33,18 @@ use crate::model::frame::FrameError;
 use crate::model::{At, Wall};
 
 pub(crate) use encoder::EncodedFrame;
-pub use encoder::{Encoder, Piece};
+pub use encoder::Encoder;
+pub(crate) use encoder::Piece;
 pub(crate) use files::{earlier_part, make_room};
-pub use follow::Follower;
-pub use index::{Block, blocks};
+pub(crate) use follow::Follower;
+pub(crate) use index::Block;
+pub use index::blocks;
 pub(crate) use load::{Loaded, Verify, anonymize, group_ids, load, load_stream};
-pub use recorder::{Recorder, Status, Target};
-pub use stream::{Reached, Stream};
-pub use tape::{Keep, Tape};
+pub(crate) use recorder::{Recorder, Status, Target};
+pub(crate) use stream::Reached;
+pub use stream::Stream;
+pub(crate) use tape::Keep;
+pub use tape::Tape;
 
 /// The version of the format. A reader refuses newer ones.
 const VERSION: u32 = 1;

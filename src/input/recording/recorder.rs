@@ -47,7 +47,7 @@ pub struct Status {
 }
 
 /// A recording that is being written. Dropping it ends the recording.
-pub struct Recorder {
+pub(crate) struct Recorder {
     pieces: Option<SyncSender<Piece>>,
     /// Disconnected when the thread has ended.
     ended: Receiver<()>,
@@ -71,7 +71,7 @@ struct Found {
 
 impl Recorder {
     /// Locks the file and starts the thread. An existing recording is continued, and any other file is refused.
-    pub fn start(target: Target) -> io::Result<Self> {
+    pub(crate) fn start(target: Target) -> io::Result<Self> {
         let mut writer = Writer::new(target)?;
         let (status, found) = (Arc::clone(&writer.status), writer.found.clone());
         let beginning = Arc::clone(&writer.beginning);
@@ -113,7 +113,7 @@ impl Recorder {
         *lock(&self.beginning)
     }
 
-    pub fn status(&self) -> Status {
+    pub(crate) fn status(&self) -> Status {
         let mut status = lock(&self.status).clone();
         status.incomplete |= self.incomplete;
         if let Some(cause) = self.left_out {
@@ -123,7 +123,7 @@ impl Recorder {
     }
 
     /// Writes what an [`Encoder`](super::Encoder) has made, without waiting for the disk.
-    pub fn write(&mut self, piece: Piece) {
+    pub(crate) fn write(&mut self, piece: Piece) {
         let begins = piece.begins.is_some();
         if begins {
             self.left_out = None;
@@ -140,7 +140,7 @@ impl Recorder {
     }
 
     /// Ends the recording, and returns how it went.
-    pub fn finish(mut self) -> Status {
+    pub(crate) fn finish(mut self) -> Status {
         self.end();
         self.status()
     }

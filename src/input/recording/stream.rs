@@ -139,7 +139,7 @@ impl Stream {
 
     /// Puts the frames on the clock of a stream that started earlier.
     #[must_use]
-    pub fn on_clock_of(mut self, started: Wall) -> Self {
+    pub(crate) fn on_clock_of(mut self, started: Wall) -> Self {
         self.clock.started = Some(started);
         self
     }

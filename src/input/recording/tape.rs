@@ -84,7 +84,7 @@ impl Tape {
         self.blocks.iter().filter_map(Block::piece)
     }
 
-    pub fn into_blocks(self) -> impl Iterator<Item = Block> {
+    pub(crate) fn into_blocks(self) -> impl Iterator<Item = Block> {
         self.blocks.into_iter()
     }
 
@@ -139,7 +139,7 @@ impl Tape {
     }
 
     /// The number of the last block that begins at `at` or before, or else of the first one.
-    pub fn block_at(&self, at: At) -> usize {
+    pub(crate) fn block_at(&self, at: At) -> usize {
         let later = self.blocks.partition_point(|block| self.time(block) <= at);
         self.dropped + later.saturating_sub(1)
     }

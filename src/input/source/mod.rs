@@ -3,10 +3,10 @@
 
 pub(crate) mod availability;
 mod backoff;
-pub mod demo;
+pub(crate) mod demo;
 mod keyboard;
 pub mod live;
-pub mod recording;
+pub(crate) mod recording;
 mod reselection;
 mod watchdog;
 

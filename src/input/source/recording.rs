@@ -1,7 +1,7 @@
 //! Plays a stream from a pipe as it arrives.
 
 use std::io::Read;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tokio::sync::mpsc;
 
@@ -10,27 +10,13 @@ use crate::input::recording::{RecordingError, Stream};
 use crate::model::Name;
 use crate::model::frame::Order;
 
-/// How fast frames are passed on.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Pace {
-    /// With the pauses that were between them.
-    Recorded,
-    /// As soon as they are read.
-    Arriving,
-}
-
 /// Starts to read a stream.
-pub fn start(input: impl Read + Send + 'static) -> Source {
-    start_paced(input, Pace::Arriving)
-}
-
-/// Starts to read a stream at a given pace.
-pub fn start_paced(input: impl Read + Send + 'static, pace: Pace) -> Source {
+pub(crate) fn start(input: impl Read + Send + 'static) -> Source {
     let (inputs, receiver) = mpsc::channel(64);
     let (orders, mut ignored) = mpsc::channel(64);
     // This needs a thread, since reading blocks while a pipe is silent.
     std::thread::spawn(move || {
-        let failure = read(input, pace, &inputs).err().map(|error| Name::from(error.to_string()));
+        let failure = read(input, &inputs).err().map(|error| Name::from(error.to_string()));
         if inputs.blocking_send(Input::Ended { failure }).is_ok() {
             // Keep the source open as long as its view is on screen.
             while !inputs.is_closed() {
@@ -42,14 +28,9 @@ pub fn start_paced(input: impl Read + Send + 'static, pace: Pace) -> Source {
     Source { inputs: receiver, orders }
 }
 
-fn read(input: impl Read + Send + 'static, pace: Pace, inputs: &mpsc::Sender<Input>) -> Result<(), RecordingError> {
+fn read(input: impl Read + Send + 'static, inputs: &mpsc::Sender<Input>) -> Result<(), RecordingError> {
     let mut stream = Stream::open(input)?;
-    let mut origin = None;
     while let Some(frame) = stream.next_frame()? {
-        if let (Pace::Recorded, Some(at)) = (pace, frame.at()) {
-            let (began, first) = *origin.get_or_insert((Instant::now(), at));
-            std::thread::sleep(at.since(first).saturating_sub(began.elapsed()));
-        }
         if inputs.blocking_send(Input::Frame(frame)).is_err() {
             break;
         }

@@ -13,7 +13,7 @@ use super::unknown_variant::WithFallback;
 
 /// How much memory a decoded value may take.
 #[derive(Debug)]
-pub struct Budget {
+pub(crate) struct Budget {
     /// How many bytes of memory are left for elements of lists and maps, and for texts.
     left: Cell<usize>,
     total: usize,
@@ -25,12 +25,12 @@ pub struct Budget {
 
 impl Budget {
     /// A budget for a saved input of two million partitions.
-    pub fn of_an_input() -> Self {
+    pub(crate) fn of_an_input() -> Self {
         Self::new(256 << 20, 256 << 10)
     }
 
     /// A budget of `total` bytes of memory, with at most `longest_text` bytes for one text.
-    pub fn new(total: usize, longest_text: usize) -> Self {
+    pub(crate) fn new(total: usize, longest_text: usize) -> Self {
         Self { left: Cell::new(total), total, longest_text, unsupported: None }
     }
 
@@ -45,12 +45,13 @@ impl Budget {
     }
 
     /// How many bytes were used so far.
-    pub fn used(&self) -> usize {
+    #[cfg(test)]
+    pub(crate) fn used(&self) -> usize {
         self.total - self.left.get()
     }
 
     /// Decodes one value.
-    pub fn read<'de, T, D>(&self, from: D) -> Result<T, D::Error>
+    pub(crate) fn read<'de, T, D>(&self, from: D) -> Result<T, D::Error>
     where
         T: serde::Deserialize<'de>,
         D: Deserializer<'de>,
@@ -59,7 +60,7 @@ impl Budget {
     }
 
     /// Decodes a text that contains exactly one JSON value.
-    pub fn json<T: DeserializeOwned>(&self, text: &str) -> serde_json::Result<T> {
+    pub(crate) fn json<T: DeserializeOwned>(&self, text: &str) -> serde_json::Result<T> {
         let mut from = serde_json::Deserializer::from_str(text);
         let value = self.read(&mut from)?;
         from.end()?;

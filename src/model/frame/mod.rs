@@ -8,9 +8,9 @@
 //! of facts, a text over 256 KiB, 200,000 groups, or nesting deeper than 32. The writer never blocks polling: while a
 //! reader is slow, snapshots are merged and up to 100,000 events wait. A note says if any were dropped.
 
-pub mod budget;
+pub(crate) mod budget;
 mod codec;
-pub mod order;
+pub(crate) mod order;
 mod pseudonyms;
 mod unknown_variant;
 
@@ -21,8 +21,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::{At, Event, Name, Past, Snapshot, Wall};
 
+pub(crate) use codec::FrameError;
 pub(crate) use codec::{Attachment, Extent, encode_attachment, encode_collector_hello, encode_snapshot};
-pub use codec::{Decoder, FrameError, encode};
+pub use codec::{Decoder, encode};
 pub use order::{Order, Settings};
 pub use pseudonyms::Pseudonyms;
 

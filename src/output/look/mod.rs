@@ -25,7 +25,7 @@ pub enum Charset {
 
 /// The characters to draw with.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Glyphs {
+pub(crate) struct Glyphs {
     pub ellipsis: &'static str,
     pub at_least: &'static str,
     pub at_most: &'static str,
@@ -99,7 +99,7 @@ impl Look {
         Self { theme: Theme::mono(), charset: Charset::Ascii, zone: Zone::default() }
     }
 
-    pub fn glyphs(&self) -> &'static Glyphs {
+    pub(crate) fn glyphs(&self) -> &'static Glyphs {
         match self.charset {
             Charset::Unicode => &UNICODE,
             Charset::Ascii => &ASCII,

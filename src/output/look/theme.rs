@@ -73,7 +73,7 @@ const EMBEDDED: [Embedded; 6] = [
 ];
 
 /// The name that stands for the theme that fits the terminal's background.
-pub const AUTO: &str = "auto";
+pub(crate) const AUTO: &str = "auto";
 
 /// A style for each role.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -129,7 +129,7 @@ impl Theme {
     }
 
     /// Whether it is made for a light background.
-    pub fn is_light(&self) -> bool {
+    pub(crate) fn is_light(&self) -> bool {
         self.light
     }
 
@@ -141,7 +141,7 @@ impl Theme {
 
     /// The theme that fits the terminal's background, unless the user has chosen one.
     #[must_use]
-    pub fn on_background(&self, background: [u8; 3]) -> Self {
+    pub(crate) fn on_background(&self, background: [u8; 3]) -> Self {
         let mut theme = self.clone();
         if self.name != EMBEDDED[0].name {
             return theme;

@@ -7,13 +7,13 @@ use crate::diagnosis::rank::Severity;
 use crate::model::name::safe;
 
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Document {
+pub(crate) struct Document {
     pub title: String,
     pub parts: Vec<Part>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub enum Part {
+pub(crate) enum Part {
     /// A heading of this level. The title is the only one of level 1.
     Heading(usize, String),
     /// A heading of level 2 that each [`Cell::Link`] with this number leads to.
@@ -28,37 +28,36 @@ pub enum Part {
 
 /// An item of a list. What it is about stands out.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Item {
+pub(crate) struct Item {
     pub about: Option<String>,
     pub text: String,
 }
 
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Table {
+pub(crate) struct Table {
     pub head: Vec<Title>,
     pub rows: Vec<Vec<Cell>>,
 }
 
 /// The title of a column. Figures are aligned to the right.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Title {
+pub(crate) enum Title {
     Text(String),
     Figures(String),
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub enum Cell {
+pub(crate) enum Cell {
     Text(String),
     /// A verdict or a similar word, in the colour of its severity.
     Word(String, Severity),
     /// Leads to a [`Part::Section`].
     Link(String, usize),
-    Figure(Figure),
 }
 
 /// A drawing as SVG whose text is escaped, and the same in words for Markdown.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Figure {
+pub(crate) struct Figure {
     pub svg: String,
     pub words: String,
 }
@@ -100,13 +99,13 @@ impl Title {
 }
 
 /// The text without control characters and without any character that means something to HTML or XML.
-pub fn escape_html(text: &str) -> String {
+pub(crate) fn escape_html(text: &str) -> String {
     let text = safe(text);
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;").replace('\'', "&#39;")
 }
 
 /// The text without control characters, escaped so that Markdown sees no markup, HTML or links in it.
-pub fn escape_markdown(text: &str) -> String {
+pub(crate) fn escape_markdown(text: &str) -> String {
     let ends_word = |c: char| c.is_whitespace() || "\\`[]<>|".contains(c);
     let mut escaped = String::with_capacity(text.len());
     for piece in safe(text).split_inclusive(ends_word) {
@@ -136,7 +135,6 @@ pub(crate) fn words(parts: &[Part]) -> usize {
     };
     let of_cell = |cell: &Cell| match cell {
         Cell::Text(text) | Cell::Word(text, _) | Cell::Link(text, _) => count(text),
-        Cell::Figure(figure) => of_figure(figure),
     };
     let of_part = |part: &Part| match part {
         Part::Heading(_, text) | Part::Section(_, text) | Part::Text(text) => count(text),
@@ -153,7 +151,7 @@ pub(crate) fn words(parts: &[Part]) -> usize {
 
 impl Document {
     /// A page without scripts. It loads nothing, and follows the reader's choice of light or dark.
-    pub fn html(&self) -> String {
+    pub(crate) fn html(&self) -> String {
         let (title, style) = (escape_html(&self.title), include_str!("document.css"));
         let policy = "default-src 'none'; style-src 'unsafe-inline'";
         let mut out = format!(
@@ -168,7 +166,7 @@ impl Document {
     }
 
     /// The same for a ticket or a chat.
-    pub fn markdown(&self) -> String {
+    pub(crate) fn markdown(&self) -> String {
         let mut out = format!("# {}\n\n", escape_markdown(&self.title));
         self.parts.iter().for_each(|part| markdown(&mut out, part));
         out
@@ -220,7 +218,6 @@ fn html_cell(cell: &Cell) -> String {
         Cell::Text(text) => escape_html(text),
         Cell::Word(text, severity) => format!("<b class=\"word {}\">{}</b>", severity.name(), escape_html(text)),
         Cell::Link(text, to) => format!("<a href=\"#s{to}\">{}</a>", escape_html(text)),
-        Cell::Figure(figure) => figure.svg.clone(),
     }
 }
 
@@ -264,7 +261,6 @@ fn markdown(out: &mut String, part: &Part) {
 fn markdown_cell(cell: &Cell) -> String {
     match cell {
         Cell::Text(text) | Cell::Word(text, _) | Cell::Link(text, _) => escape_markdown(text),
-        Cell::Figure(figure) => escape_markdown(&figure.words),
     }
 }
 

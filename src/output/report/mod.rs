@@ -1,12 +1,12 @@
 //! Reports: the view without a terminal. `json` is for programs, `table` for people. `incident` reviews a recording.
 
 pub(crate) mod clusters;
-pub mod document;
+pub(crate) mod document;
 mod grid;
-pub mod hash;
-pub mod incident;
+pub(crate) mod hash;
+pub(crate) mod incident;
 pub mod json;
-pub mod plan;
+pub(crate) mod plan;
 pub(crate) mod progress;
 pub mod table;
 #[cfg(test)]
@@ -92,7 +92,7 @@ pub enum Format {
 
 /// What a snapshot is printed as.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Shape {
+pub(crate) enum Shape {
     Table,
     Markdown,
     /// `full` has every field.
@@ -108,7 +108,7 @@ const REFUSED: Duration = Duration::from_secs(2);
 
 /// How long a report goes on watching once it has seen everything.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Stay {
+pub(crate) struct Stay {
     /// At most this long. Zero means not at all.
     pub time: Duration,
     /// The time between two polls.
@@ -311,7 +311,7 @@ fn connection(view: &View) -> Option<&Problem> {
 
 /// Prints a report to stdout and the reason for a failure to stderr. Returns the exit code: 0 on success, 1 if no group
 /// could be read, 2 if the configuration is at fault.
-pub fn print(outcome: &Outcome, shape: Shape) -> anyhow::Result<ExitCode> {
+pub(crate) fn print(outcome: &Outcome, shape: Shape) -> anyhow::Result<ExitCode> {
     print_with(outcome, shape, Contents::default())
 }
 
@@ -345,7 +345,7 @@ fn terminal_size() -> Option<(usize, usize)> {
 }
 
 /// Prints a text to stdout.
-pub fn print_text(text: impl AsRef<[u8]>) -> std::io::Result<()> {
+pub(crate) fn print_text(text: impl AsRef<[u8]>) -> std::io::Result<()> {
     progress::finish();
     let mut out = std::io::stdout().lock();
     ignore_closed_pipe(out.write_all(text.as_ref()).and_then(|()| out.flush()))
@@ -380,7 +380,7 @@ pub(crate) fn verdict(outcome: &Outcome) -> (u8, Option<String>) {
 }
 
 /// The exit code and the cause if nothing could be read: 2 if the configuration is at fault, else 1.
-pub fn unread(view: &View) -> Option<(u8, String)> {
+pub(crate) fn unread(view: &View) -> Option<(u8, String)> {
     if let Feed::Failed { cause } = &view.feed {
         return Some((2, cause.to_string()));
     }
@@ -396,7 +396,7 @@ pub fn unread(view: &View) -> Option<(u8, String)> {
 }
 
 /// Why the list of groups may be incomplete.
-pub fn gap(view: &View) -> String {
+pub(crate) fn gap(view: &View) -> String {
     let of_cluster = |wanted: &[Missing]| {
         view.problems.iter().find(|problem| problem.scope == Scope::Cluster && wanted.contains(&problem.missing))
     };

@@ -281,7 +281,7 @@ fn cause(group: &GroupView) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::released::advice::REMEDIES;
+    use crate::diagnosis::cause::REMEDIES;
 
     #[test]
     fn each_reason_belongs_to_a_rule_and_fits() {

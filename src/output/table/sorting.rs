@@ -68,7 +68,7 @@ impl<T: Table> Sort<T> {
         &T::COLUMNS[self.by]
     }
 
-    pub fn descending(self) -> bool {
+    pub(crate) fn descending(self) -> bool {
         self.column().descends != self.reversed
     }
 

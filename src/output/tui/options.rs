@@ -17,7 +17,7 @@ use crate::session::state_file::StateFile;
 use crate::support::journal::Journal;
 
 /// How the dashboard looks and behaves.
-pub struct Options {
+pub(crate) struct Options {
     pub theme: Theme,
     /// How long to wait for the terminal's background colour, to switch to a light theme if it is light. Later answers
     /// are ignored: colours must not change for no visible reason.
@@ -53,7 +53,7 @@ pub struct Profile {
 
 /// How the dashboard ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Exit {
+pub(crate) enum Exit {
     /// The user chose another profile: lagtop starts again with these arguments.
     Again(Vec<OsString>),
     /// The user quit.
@@ -67,7 +67,7 @@ pub enum Exit {
 
 impl Exit {
     /// The exit code of the process.
-    pub fn code(&self) -> u8 {
+    pub(crate) fn code(&self) -> u8 {
         match self {
             Self::Quit | Self::Again(_) => 0,
             Self::Signal(signal) => u8::try_from(128 + signal).unwrap_or(u8::MAX),

@@ -8,9 +8,7 @@ use crate::diagnosis::cause::{Advice, CauseProvenance, NO_INPUT, SupportingFactK
 use crate::diagnosis::evidence::{Drain, TimeLag, TimeLagLimit};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::COMPLETE;
-use crate::diagnosis::verdict::{
-    Distance, Finding, Position, Reason, Remark, Silence, Unresolved, Unused, rules,
-};
+use crate::diagnosis::verdict::{Distance, Finding, Position, Reason, Remark, Silence, Unresolved, Unused, rules};
 use crate::diagnosis::view::GroupView;
 use crate::model::{Name, Problem, Tense, Wall};
 use crate::output::look::Look;
@@ -441,7 +439,7 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
 pub(crate) fn reason_with_member(group: &GroupView, reason: &Reason, look: &Look) -> Option<String> {
     let called = |place| member::label_at(group, Some(place)).map(|label| look.name(&label, PART));
     let Reason::Remark(remark) = reason else { return None };
-    match remark {
+    match *remark {
         Remark::Uneven { partitions, of, members, member } => {
             Some(format!("{}, one of {members} members, owns {partitions} of {of} partitions", called(member)?))
         }

@@ -125,7 +125,7 @@ pub struct Moment {
 }
 
 /// A running player. Dropping it ends the thread.
-pub struct Deck {
+pub(crate) struct Deck {
     /// `None` at the end.
     requests: Option<Sender<Request>>,
     answers: UnboundedReceiver<Answer>,
@@ -143,7 +143,7 @@ pub struct Deck {
 
 impl Deck {
     /// Plays a recording from a place on.
-    pub fn play(player: Player, from: Place) -> std::io::Result<Self> {
+    pub(crate) fn play(player: Player, from: Place) -> std::io::Result<Self> {
         Self::start(player, Some(from), None, Duration::ZERO)
     }
 
@@ -180,7 +180,7 @@ impl Deck {
     }
 
     /// Whether the dashboard can go to another time.
-    pub fn has_past(&self) -> bool {
+    pub(crate) fn has_past(&self) -> bool {
         !self.kept.is_zero()
     }
 
@@ -189,7 +189,7 @@ impl Deck {
     }
 
     /// Does what the user wants. A recording begins with what `monitor` knows if nothing else is kept.
-    pub fn control(&mut self, control: Control, monitor: &Monitor) {
+    pub(crate) fn control(&mut self, control: Control, monitor: &Monitor) {
         let starts = matches!(control, Control::Record(Some(_)));
         if matches!(control, Control::Record(_)) {
             self.records = starts;
@@ -201,12 +201,12 @@ impl Deck {
     }
 
     /// The next answer; `None` if the thread has ended.
-    pub async fn answer(&mut self) -> Option<Answer> {
+    pub(crate) async fn answer(&mut self) -> Option<Answer> {
         self.answers.recv().await
     }
 
     /// Keeps a frame of a live source, and records it.
-    pub fn keep(&self, frame: &Frame) {
+    pub(crate) fn keep(&self, frame: &Frame) {
         if self.has_large_view && matches!(frame, Frame::Full(_) | Frame::Partial(_)) {
             let (done, released) = mpsc::channel();
             self.ask(Request::Release(done));
@@ -226,7 +226,7 @@ impl Deck {
     }
 
     /// Takes in the view after a frame that is shown, and sometimes a copy of its monitor.
-    pub fn look(&mut self, monitor: &Monitor) {
+    pub(crate) fn look(&mut self, monitor: &Monitor) {
         if self.kept.is_zero() {
             return;
         }

@@ -32,11 +32,11 @@ use crossing::Crossing;
 use cursor::Cursor;
 
 pub(crate) use background::{BackgroundRecorder, RecordingState};
-pub use deck::{Answer, Control, Deck, Moment, Place, Speed};
+pub(crate) use deck::{Answer, Control, Deck, Moment, Place, Speed};
 pub(crate) use distant_past::STRETCH;
 pub(crate) use moments::{Found, Query};
 pub(crate) use through::{play_between, play_every_poll};
-pub use timeline::{Mark, MarkKind, Span, Timeline};
+pub(crate) use timeline::{MarkKind, Span, Timeline};
 
 /// What a copy of a monitor takes for each partition of a group, in bytes, and what all copies may take.
 const PER_PARTITION: usize = 6 << 10;
@@ -160,7 +160,7 @@ impl Player {
     }
 
     /// Whether the view knows everything that happened before. If not, [`Self::improve`] is on the way to one that does.
-    pub fn is_whole(&self) -> bool {
+    pub(crate) fn is_whole(&self) -> bool {
         self.whole
     }
 
@@ -170,7 +170,7 @@ impl Player {
     }
 
     /// When the next view was made; `None` at the end.
-    pub fn next_at(&mut self) -> Option<At> {
+    pub(crate) fn next_at(&mut self) -> Option<At> {
         if let Some(next) = self.shown.views.get(self.place + 1) {
             return Some(next.now);
         }
@@ -264,7 +264,7 @@ impl Player {
 
     /// Works ahead while nothing else is to do: towards the whole view of the moment, then on the timeline. Returns what
     /// is new, or `None` if there is nothing left to do.
-    pub fn improve(&mut self) -> Option<News> {
+    pub(crate) fn improve(&mut self) -> Option<News> {
         if self.whole || self.is_ahead(self.goal) {
             return self.explore().then_some(News::Timeline);
         }
@@ -327,7 +327,7 @@ impl Player {
     }
 
     /// Whether the timeline is known to the end of the tape.
-    pub fn is_explored(&self) -> bool {
+    pub(crate) fn is_explored(&self) -> bool {
         self.scout.is_none()
     }
 
@@ -387,7 +387,7 @@ impl Player {
 
 /// What [`Player::improve`] has changed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum News {
+pub(crate) enum News {
     Nothing,
     Timeline,
     View,

@@ -35,7 +35,9 @@ pub enum MarkKind {
 impl MarkKind {
     fn of(event: &GroupEvent) -> Self {
         match event.what {
-            GroupEventKind::OtherCluster { .. } | GroupEventKind::SharedCause { .. } | GroupEventKind::Unwatched => Self::Other,
+            GroupEventKind::OtherCluster { .. } | GroupEventKind::SharedCause { .. } | GroupEventKind::Unwatched => {
+                Self::Other
+            }
             GroupEventKind::Rebalance(_) => Self::Rebalance,
             GroupEventKind::Metadata { .. } => Self::Metadata,
             GroupEventKind::Verdict { .. } => Self::Verdict,

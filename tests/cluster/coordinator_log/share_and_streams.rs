@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lagtop::model::{GroupState, Name, TopicSet};
+use lagtop::internal::model::{GroupState, Name, TopicSet};
 
 use super::{agree, history, member, names, watch};
 use crate::support::{self, DEADLINE, Frames, GroupSpec, shared, snapshot, wait_until};

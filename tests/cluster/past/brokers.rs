@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
-use lagtop::health::{PartitionLag, TimeLag};
-use lagtop::model::Name;
-use lagtop::monitor::view::{PartitionView, View};
+use lagtop::internal::diagnosis::{PartitionLag, PartitionView, TimeLag, View};
+use lagtop::internal::model::Name;
 use serde_json::json;
 
 use super::{WRITTEN, now_ms, write};

@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::time::Duration;
 
-use lagtop::frame::Settings;
-use lagtop::health::{Severity, Verdict};
-use lagtop::model::Name;
-use lagtop::monitor::view::View;
+use lagtop::internal::diagnosis::{Severity, Verdict, View};
+use lagtop::internal::frame::Settings;
+use lagtop::internal::model::Name;
 
 use super::{WRITTEN, now_ms};
 use crate::support::{Cluster, ClusterSpec, Frames, Proxy};

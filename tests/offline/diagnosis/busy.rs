@@ -2,8 +2,7 @@
 //! begin minutes into their faults. In most, a proxy has delayed each answer. The groups are called FAULT-CLIENT, after
 //! how they were set up.
 
-use lagtop::health::advice::Advice;
-use lagtop::health::{Drain, TimeLag, Verdict};
+use lagtop::internal::diagnosis::{Advice, Drain, TimeLag, Verdict};
 
 use super::drain;
 use super::invariants::seeds;

@@ -1,6 +1,6 @@
 //! Simulated days: outages that last or recur, jobs, sinks and daily peaks.
 
-use lagtop::health::Severity;
+use lagtop::internal::diagnosis::Severity;
 
 use super::production::is_critical;
 use super::replay::is_calm;

@@ -8,7 +8,7 @@ mod members;
 mod scenario;
 
 use fastrand::Rng;
-use lagtop::health::{Severity, Verdict};
+use lagtop::internal::diagnosis::{Severity, Verdict};
 
 use super::invariants::seeds;
 use super::observed::{lacks, says};

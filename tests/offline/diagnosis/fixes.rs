@@ -1,7 +1,6 @@
 //! What lagtop says after a fix. In `paged-witness`, the groups are called FAULT-CLIENT, and get their fix at 07:55:47.
 
-use lagtop::health::{Severity, Verdict};
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{GroupView, Severity, Verdict};
 
 use super::late_start::is_first_step;
 use super::production::is_critical;

@@ -1,6 +1,6 @@
 //! Real clients on their defaults. In each group, one member reads 25 records a second from four partitions.
 
-use lagtop::health::{Drain, Verdict};
+use lagtop::internal::diagnosis::{Drain, Verdict};
 
 use super::drain;
 use super::production::is_critical;

@@ -1,8 +1,7 @@
 //! Recordings of real clients on Kafka 4.4. The truth is how each workload was set up, or what happened next. The
 //! conditions are model-labelled. A recording whose name ends in `-off` has no `__consumer_offsets`.
 
-use lagtop::health::{Direction, Drain, Severity, Verdict};
-use lagtop::monitor::view::{GroupView, Tally, TallyPart};
+use lagtop::internal::diagnosis::{Direction, Drain, GroupView, Severity, Tally, TallyPart, Verdict};
 
 use super::replay::{END, advises, at, frames, is, is_calm, moments, path, replay, throughout};
 use super::{capacity, describe, drain, remedies, rule};

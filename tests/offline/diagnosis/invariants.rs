@@ -1,10 +1,9 @@
 //! What holds for any workload, however lagtop happens to watch it.
 
 use fastrand::Rng;
-use lagtop::frame::{Frame, Stamped};
-use lagtop::health::{Severity, Verdict};
-use lagtop::model::calendar::Zone;
-use lagtop::monitor::Monitor;
+use lagtop::internal::diagnosis::{Monitor, Severity, Verdict};
+use lagtop::internal::frame::{Frame, Stamped};
+use lagtop::internal::model::Zone;
 
 use super::describe;
 use super::replay::frames;

@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use fastrand::Rng;
-use lagtop::health::{Severity, Verdict};
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{GroupView, Severity, Verdict};
 
 use super::invariants::seeds;
 use super::production::is_critical;

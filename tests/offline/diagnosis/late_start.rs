@@ -1,8 +1,7 @@
 //! lagtop starts minutes into a fault. `paged-describe` begins at 08:09:35 without the coordinator log, and its groups are
 //! called FAULT-CLIENT.
 
-use lagtop::health::Severity;
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{GroupView, Severity};
 
 use super::remedies;
 use super::replay::{at, path, throughout};

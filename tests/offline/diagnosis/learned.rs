@@ -1,8 +1,7 @@
 //! The rules that keep what lagtop learns from hiding a fault, each for seeded workloads.
 
 use fastrand::Rng;
-use lagtop::health::{Severity, TimeLag, Verdict};
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{GroupView, Severity, TimeLag, Verdict};
 
 use super::invariants::seeds;
 use super::observed::says;

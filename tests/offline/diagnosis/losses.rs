@@ -3,9 +3,7 @@
 mod bounds;
 mod simulation;
 
-use lagtop::health::advice::Figure;
-use lagtop::health::{Severity, Verdict};
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{Figure, GroupView, Severity, Verdict};
 
 use super::replay::{END, advises, at, is, is_calm, throughout};
 use crate::support::{lagtop, recordings, run};
@@ -74,7 +72,7 @@ fn a_skip_of_added_partitions_begins_at_their_log_start_whenever_lagtop_started(
 #[test]
 fn a_quick_first_commit_is_a_warning_and_pages_nobody() {
     throughout("opened-new-partitions-left-alone/gate-count", "01:49:20", "01:50:40", |group| {
-        group.judgement.severity == lagtop::health::Severity::Warn && group.skipped == 0
+        group.judgement.severity == lagtop::internal::diagnosis::Severity::Warn && group.skipped == 0
     });
 }
 

@@ -34,8 +34,7 @@ mod turnover;
 mod unproven_load;
 mod workloads;
 
-use lagtop::health::{Drain, Judgement};
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{Drain, GroupView, Judgement};
 
 fn drain(group: &GroupView) -> Drain {
     group.drains.unwrap_or_default().group.drain

@@ -1,8 +1,7 @@
 //! What was seen comes before what is inferred: everyday situations of real clients, a drill on three brokers, and scripted
 //! clusters in which a guess is wrong. The right answers are model-labelled.
 
-use lagtop::health::Verdict;
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{GroupView, Verdict};
 use serde_json::Value;
 
 use super::production::is_critical;

@@ -1,6 +1,6 @@
 //! One hopeless partition does not end the options for the others. The answers for the recordings are model-labelled.
 
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::GroupView;
 use serde_json::Value;
 
 use super::observed::{begins_with, says};

@@ -1,9 +1,7 @@
 //! Recordings of uneven traffic, frameworks and deployments on Kafka 4.4. The truth is how each workload was set up, or
 //! what happened next. The conditions are model-labelled.
 
-use lagtop::health::rebalances::GroupEventKind;
-use lagtop::health::{Drain, Severity, SkipCause, Verdict};
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{Drain, GroupEventKind, GroupView, Severity, SkipCause, Verdict};
 use serde_json::Value;
 
 use super::replay::{END, advises, at, is, is_calm, path, throughout};

@@ -1,6 +1,6 @@
 //! The advice fits the program that runs the group. These are recordings of off-the-shelf programs on Kafka 4.4.
 
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::GroupView;
 
 use super::late_start::is_first_step;
 use super::observed::says;

@@ -1,7 +1,7 @@
 //! A partition can be the limit, and a change is checked against its forecast. The answers are model-labelled.
 
-use lagtop::frame::{Frame, Stamped};
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::GroupView;
+use lagtop::internal::frame::{Frame, Stamped};
 
 use super::clients::{plan, row};
 use super::observed::{begins_with, says};

@@ -1,6 +1,6 @@
 //! Backfills, replays, and the time after a fix: simulated, and recorded on Kafka 4.4. The conditions are model-labelled.
 
-use lagtop::health::{Direction, Verdict};
+use lagtop::internal::diagnosis::{Direction, Verdict};
 
 use super::production::is_critical;
 use super::replay::{END, at, is, is_calm, path, throughout};

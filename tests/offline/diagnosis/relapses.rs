@@ -2,7 +2,7 @@
 //! `stuck-in-recovery` are of scripted clusters, and the others of real clients on Kafka 4.4.
 //! The conditions are model-labelled.
 
-use lagtop::health::{Severity, Verdict};
+use lagtop::internal::diagnosis::{Severity, Verdict};
 
 use super::observed::{lacks, says};
 use super::production::is_critical;

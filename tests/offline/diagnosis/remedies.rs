@@ -1,6 +1,6 @@
 //! Advice on recordings whose truth is known, and on simulated groups that follow it. The conditions are model-labelled.
 
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::GroupView;
 
 use super::production::output;
 use super::replay::{END, advises, at, throughout};
@@ -99,7 +99,7 @@ fn common_situations_get_their_own_advice() {
         throughout(name, from, until, |group| begins_with(group, remedy, words));
     }
     throughout("maxed/maxed", "05:13:39", "05:14:39", |it| {
-        it.judgement.verdict == lagtop::health::Verdict::CatchingUp && !advises(it, "more_members")
+        it.judgement.verdict == lagtop::internal::diagnosis::Verdict::CatchingUp && !advises(it, "more_members")
     });
     // Members fail at a record, and join again every few seconds.
     at("malformed/clickhouse-bids", "05:16:00", |it| begins_with(it, "silent_members", "a record that fails"));

@@ -4,11 +4,9 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::sync::{Arc, Mutex, OnceLock};
 
-use lagtop::frame::{Frame, Stamped};
-use lagtop::health::{Severity, Verdict};
-use lagtop::monitor::Monitor;
-use lagtop::monitor::view::GroupView;
-use lagtop::recording::Stream;
+use lagtop::internal::diagnosis::{GroupView, Monitor, Severity, Verdict};
+use lagtop::internal::frame::{Frame, Stamped};
+use lagtop::internal::recording::Stream;
 
 use super::simulator::score::assert_consistent;
 use super::{describe, remedies};

@@ -1,7 +1,7 @@
 //! What the user's own limit means, and what does not ease an incident. The right answers are model-labelled.
 
 use fastrand::Rng;
-use lagtop::health::{Severity, Verdict};
+use lagtop::internal::diagnosis::{Severity, Verdict};
 
 use super::invariants::seeds;
 use super::production::is_critical;

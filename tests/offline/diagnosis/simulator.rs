@@ -25,7 +25,7 @@ pub(crate) mod witness;
 pub(crate) mod workload;
 
 use fastrand::Rng;
-use lagtop::model::At;
+use lagtop::internal::model::At;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use consumer::{CommitStyle, Consumer};

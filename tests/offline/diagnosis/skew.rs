@@ -1,11 +1,9 @@
 //! Uneven lag gets the cheapest cure that the group's client has. The answers for the recordings are model-labelled.
 
-use lagtop::frame::{Frame, Stamped};
-use lagtop::health::{Drain, NoDrain, PartitionLag};
-use lagtop::model::At;
-use lagtop::monitor::Monitor;
-use lagtop::monitor::view::GroupView;
-use lagtop::recording::Stream;
+use lagtop::internal::diagnosis::{Drain, GroupView, Monitor, NoDrain, PartitionLag};
+use lagtop::internal::frame::{Frame, Stamped};
+use lagtop::internal::model::At;
+use lagtop::internal::recording::Stream;
 
 use super::drain;
 use super::observed::{begins_with, lacks, says};

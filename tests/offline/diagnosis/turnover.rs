@@ -3,8 +3,7 @@
 
 use std::time::Duration;
 
-use lagtop::health::{Change, Verdict};
-use lagtop::monitor::view::{Consequence, GroupView};
+use lagtop::internal::diagnosis::{Change, Consequence, GroupView, Verdict};
 
 use super::observed::{begins_with, group, lacks, says, snapshot};
 use super::production::output;

@@ -1,8 +1,7 @@
 //! Seeded workloads. The seed chooses members, partitions, rates, fetch sizes, commit style, and what lagtop may read.
 
-use lagtop::health::{Direction, Drain, Severity, Verdict};
-use lagtop::model::NoPast;
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{Direction, Drain, GroupView, Severity, Verdict};
+use lagtop::internal::model::NoPast;
 
 use super::simulator::{CommitStyle, Simulation};
 use super::{describe, drain, rule};

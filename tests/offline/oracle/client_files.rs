@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lagtop::cli::client_files::{jaas, java_properties};
+use lagtop::internal::cli::{jaas, java_properties};
 use serde_json::{Value, json};
 
 pub(super) fn properties(case: &Value) -> Result<(), String> {

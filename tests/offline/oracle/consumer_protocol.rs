@@ -1,7 +1,7 @@
 //! Compares ConsumerProtocolSubscription and ConsumerProtocolAssignment, as Java wrote them, with Kafka's own JSON of
 //! them.
 
-use lagtop::kafka::records::consumer_protocol::{Assignment, Subscription};
+use lagtop::internal::kafka::{Assignment, Subscription};
 use serde_json::Value as Json;
 
 use super::coordinator_records::{as_kafka_writes_it, same, unhex};

@@ -3,7 +3,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
-use lagtop::kafka::records::{Key, Value, peek_group};
+use lagtop::internal::kafka::{Key, Value, peek_group};
 use serde_json::Value as Json;
 use uuid::Uuid;
 
@@ -13,7 +13,7 @@ pub(super) fn check(case: &Json) -> Result<(), String> {
     let key_bytes = unhex(&case["key_hex"])?;
     let key = Key::decode(&key_bytes).map_err(|e| format!("key: {e}"))?;
     same("record type", &Json::from(key.record_type()), &case["type_id"])?;
-    same("record name", &Json::from(key.record_name()), &case["type"])?;
+    same("record name", &Json::from(format!("{key:?}").split('(').next()), &case["type"])?;
     same("key", &key_json(&key)?, &case["decoded"]["key"])?;
     let group = key.group_id().ok_or("no group")?;
     if peek_group(&key_bytes).as_deref() != Ok(group.raw()) {

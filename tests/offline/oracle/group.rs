@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use lagtop::assign::{Assignment, GroupInput, MemberInput, TopicInput, TopicPartition};
-use lagtop::model::Name;
+use lagtop::internal::model::Name;
 use serde_json::{Map, Value};
 
 /// The topics and partitions of each member, by member id.

@@ -1,7 +1,7 @@
 //! Vectors of `Utils.computeGroupHash` in Kafka 4.4.
 
+use lagtop::internal::model::Name;
 use lagtop::metadata::group_hash;
-use lagtop::model::Name;
 use serde_json::Value as Json;
 
 /// Checks one line of group_hash.jsonl.

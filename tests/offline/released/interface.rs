@@ -61,7 +61,7 @@ impl Interface {
 #[test]
 fn every_documented_name_of_the_release_exists() {
     let mut current = Interface::default();
-    let mut root = lagtop::cli::Args::command();
+    let mut root = lagtop::internal::cli::Args::command();
     root.build();
     add_command(&mut current, &root, &[]);
     add_other_variables(&mut current);
@@ -180,7 +180,7 @@ fn add_configuration_keys(interface: &mut Interface) {
 }
 
 fn add_dashboard_keys(interface: &mut Interface) {
-    for (keys, binding) in lagtop::tui::Keymap::default().all() {
+    for (keys, binding) in lagtop::internal::tui::Keymap::default().all() {
         interface.add("dashboard commands", binding.name);
         for key in keys {
             interface.add("dashboard keys", &format!("{}={key}", binding.name));

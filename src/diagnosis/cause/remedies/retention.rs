@@ -15,7 +15,7 @@ use crate::model::figures::{capital, count, duration, rate};
 
 /// The topic settings that limit how much data a partition keeps.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Retention {
+pub(crate) struct Retention {
     /// The topic's `retention.ms`, in milliseconds.
     pub time: Limit,
     /// The topic's `retention.bytes`, in bytes for each partition.
@@ -27,7 +27,7 @@ pub struct Retention {
 
 /// The value of a topic's retention setting, in milliseconds or bytes.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Limit {
+pub(crate) enum Limit {
     #[default]
     Unknown,
     Unlimited,
@@ -36,7 +36,7 @@ pub enum Limit {
 
 impl Limit {
     /// Converts a value from a topic's configuration, where −1 means unlimited. `None` becomes [`Self::Unknown`].
-    pub fn of(value: Option<i64>) -> Self {
+    pub(crate) fn of(value: Option<i64>) -> Self {
         value.map_or(Self::Unknown, |value| u64::try_from(value).map_or(Self::Unlimited, Self::At))
     }
 

@@ -138,7 +138,11 @@ impl SharedCauseTracker {
         let lost = view.problems.iter().find(|problem| problem.missing == Missing::Connection && !problem.lasting);
         let outage =
             self.broker_history.observe_connection(lost.map(|lost| started.at(lost.since)), started.at(view.now))?;
-        let what = GroupEventKind::SharedCause { name: Outage::EVENT_NAME, text: outage.to_string(), has_ended: outage.is_over };
+        let what = GroupEventKind::SharedCause {
+            name: Outage::EVENT_NAME,
+            text: outage.to_string(),
+            has_ended: outage.is_over,
+        };
         let wall = if outage.is_over { outage.ended_or_last_seen_at } else { outage.began };
         Some(GroupEvent { group: Name::default(), wall, log: None, what })
     }

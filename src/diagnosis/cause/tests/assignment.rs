@@ -31,7 +31,7 @@ fn a_skewed_lag_needs_another_assignment() {
     assert_eq!(scene.says("skewed_lag").unwrap(), expected);
     let command = "lagtop plan -b b:9092 -g 'my group' --members +1 --format properties";
     assert_eq!(scene.advice()[0].command(), Some(command));
-    scene.context.program = Program::of_library(Client::Unknown);
+    scene.extras.program = Program::of_library(Client::Unknown);
     scene.rows.push(PlanOption { added_members: 10, ..row(plan::PlannedChange::Members(12), seconds(60)) });
     assert!(scene.says("skewed_lag").unwrap().ends_with("Clients other than Java: 12 members (drains in 1m)."));
     scene.judgement.severity = Severity::Note;
@@ -76,15 +76,15 @@ fn several_small_topics_need_an_assignor_over_all() {
 fn an_assignor_is_named_as_the_client_spells_it_and_only_if_it_has_it() {
     let mut scene = Scene::new();
     scene.rebalances.frequency.per_hour = 8;
-    scene.context.program = Program::of_library(Client::Librdkafka);
+    scene.extras.program = Program::of_library(Client::Librdkafka);
     assert_eq!(scene.value("partition.assignment.strategy").as_deref(), Some("cooperative-sticky"));
     assert!(scene.says("eager_protocol").unwrap().contains("Stop all members first"));
-    scene.context.program = Program::of_library(Client::FranzGo);
+    scene.extras.program = Program::of_library(Client::FranzGo);
     assert_eq!(scene.value("kgo.Balancers").as_deref(), Some("kgo.CooperativeStickyBalancer(),kgo.RangeBalancer()"));
-    scene.context.program = Program::of_library(Client::Unknown);
+    scene.extras.program = Program::of_library(Client::Unknown);
     assert_eq!((scene.remedies(), scene.value("partition.assignment.strategy")), (vec!["eager_protocol"], None));
     for client in [Client::KafkaGo, Client::KafkaJs, Client::Aiokafka, Client::KafkaPython { version: (2, 0) }] {
-        scene.context.program = Program::of_library(client);
+        scene.extras.program = Program::of_library(client);
         assert_eq!(scene.advice(), [], "{client:?}");
     }
 }

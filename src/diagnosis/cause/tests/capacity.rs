@@ -9,7 +9,7 @@ fn overloaded() -> Scene {
     let mut scene = Scene::new();
     scene.in_trouble();
     scene.partitions.iter_mut().for_each(|partition| partition.lag = PartitionLag::Known(9000));
-    scene.context.backlogs = vec![Backlog { exists: true, age: seconds(300), ..Backlog::default() }; 2];
+    scene.extras.backlogs = vec![Backlog { exists: true, age: seconds(300), ..Backlog::default() }; 2];
     (scene.drain, scene.needed) = (Drain::Never, Some(Needed { to_fall: Some(8), in_time: Some(8), most: 12 }));
     scene
 }
@@ -52,9 +52,9 @@ fn a_scale_out_is_tried_awaited_and_judged() {
     let mut scene = overloaded();
     let untested = "Scale from 2 to 8 members, to clear the lag within 30m. If the throughput has not risen at 4, stop";
     assert!(scene.says("more_members").unwrap().starts_with(untested));
-    scene.context.changes = vec![change((1, 2), 0, 1000.0, None)];
+    scene.extras.changes = vec![change((1, 2), 0, 1000.0, None)];
     assert_eq!(scene.remedies(), ["await_effect"]);
-    scene.context.changes[0].after = Some(1020.0);
+    scene.extras.changes[0].after = Some(1020.0);
     assert_eq!(scene.remedies(), ["shared_limit"]);
     assert!(
         scene
@@ -66,11 +66,11 @@ fn a_scale_out_is_tried_awaited_and_judged() {
         client_id: id.map(Name::new),
         bytes_per_second,
     };
-    scene.context.fetch_quotas = [quota(None, 5_000_000), quota(Some("pay"), 2000)].into();
+    scene.extras.fetch_quotas = [quota(None, 5_000_000), quota(Some("pay"), 2000)].into();
     assert!(scene.says("shared_limit").unwrap().contains("or the default fetch quota of 5MB/s."));
-    scene.context.identities = vec![MemberIdentity { client_id: "pay".into(), ..MemberIdentity::default() }];
+    scene.extras.identities = vec![MemberIdentity { client_id: "pay".into(), ..MemberIdentity::default() }];
     assert!(scene.says("shared_limit").unwrap().contains("or pay's fetch quota of 2kB/s."));
-    scene.context.changes[0].before = Some(500.0);
+    scene.extras.changes[0].before = Some(500.0);
     assert_eq!(
         scene.says("more_members").unwrap(),
         "Scale from 2 to 8 members, to clear the lag within 30m.".to_owned() + OR_CONCURRENCY
@@ -92,16 +92,16 @@ fn a_group_that_cannot_apply_the_plan_is_told_that_its_load_is_uneven() {
 fn a_deployment_is_blamed_until_its_members_have_been_faster_or_were_rolled_back() {
     let mut scene = overloaded();
     let deployed = change((2, 2), 2, 2000.0, Some(1000.0));
-    scene.context.changes = vec![Change { is_in_open_incident: false, precedes_open_incident: true, ..deployed }];
-    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
+    scene.extras.changes = vec![Change { is_in_open_incident: false, precedes_open_incident: true, ..deployed }];
+    scene.extras.lag_rise = Some(output_fell(NOW - 190_000));
     assert_eq!(scene.remedies(), ["slow_deployment"]);
     assert!(scene.says("slow_deployment").unwrap().contains("with the deployment 3m ago. Roll back"));
-    scene.context.changes[0].member_replacement_cause = MemberReplacementCause::Unexplained;
+    scene.extras.changes[0].member_replacement_cause = MemberReplacementCause::Unexplained;
     assert!(scene.says("slow_deployment").unwrap().contains("all members 3m ago. Check whether that was a deployment"));
-    scene.context.kept_up_with = vec![Some(1000.0); 2];
+    scene.extras.kept_up_with = vec![Some(1000.0); 2];
     assert_eq!(causes(&scene), ["shared_limit", "more_members"]);
-    scene.context.kept_up_with = Vec::new();
-    scene.context.changes.push(Change { began: Wall(NOW - 70_000), ..change((2, 2), 2, 1000.0, Some(1000.0)) });
+    scene.extras.kept_up_with = Vec::new();
+    scene.extras.changes.push(Change { began: Wall(NOW - 70_000), ..change((2, 2), 2, 1000.0, Some(1000.0)) });
     assert_eq!(scene.remedies(), ["shared_limit"]);
 }
 
@@ -109,43 +109,43 @@ fn a_deployment_is_blamed_until_its_members_have_been_faster_or_were_rolled_back
 fn the_cause_follows_from_whose_speed_fell() {
     let mut scene = overloaded();
     let mut causes_with = |kept_up_with: [f64; 2]| {
-        scene.context.kept_up_with = kept_up_with.map(Some).into();
+        scene.extras.kept_up_with = kept_up_with.map(Some).into();
         causes(&scene)
     };
     assert_eq!(causes_with([570.0, 570.0])[0], "where_to_look", "it may be a slowdown or an overload");
     assert_eq!(causes_with([540.0, 540.0])[0], "more_members", "so small a fall may be an error of either figure");
     assert_eq!(causes_with([900.0, 900.0]), ["shared_limit", "more_members"]);
-    scene.context.backlogs[0] = Backlog::default();
+    scene.extras.backlogs[0] = Backlog::default();
     assert_eq!(scene.remedies(), ["where_to_look"], "no peer is known to be faster");
     assert!(scene.says("where_to_look").unwrap().starts_with("b reads 500/s, and has kept up with 900/s before."));
-    scene.context.backlogs[1].costly_speed = Some(20.0);
+    scene.extras.backlogs[1].costly_speed = Some(20.0);
     assert!(scene.says("costly_records").unwrap().starts_with("Records of t-1 probably cost more than others"));
-    (scene.context.backlogs[1].costly_speed, scene.context.backlogs[1].slowest_before) = (None, Some(520.0));
+    (scene.extras.backlogs[1].costly_speed, scene.extras.backlogs[1].slowest_before) = (None, Some(520.0));
     assert_eq!(scene.remedies(), ["costly_records"], "its former owner was as slow");
     // The group reads more than before its lag rose, as at the peak of a wave.
     let (before, during) = (
         ProduceConsumeRates { produce_rate: 50.0, consume_rate: 50.0 },
         ProduceConsumeRates { produce_rate: 200.0, consume_rate: 100.0 },
     );
-    scene.context.lag_rise = Some(LagRise {
+    scene.extras.lag_rise = Some(LagRise {
         cause: RiseCause::InputUp,
         rates_before: Some(before),
         rates_during: during,
         ..output_fell(NOW)
     });
     assert_eq!(scene.remedies(), ["where_to_look"], "more input does not explain that b got slower");
-    scene.context.kept_up_with = vec![Some(570.0); 2];
+    scene.extras.kept_up_with = vec![Some(570.0); 2];
     assert_eq!(scene.remedies(), ["more_members"]);
 }
 
 #[test]
 fn a_steady_age_gets_the_configuration_that_accepts_it() {
     let mut scene = overloaded();
-    scene.context.group = "mail[eu]".into();
+    scene.extras.group = "mail[eu]".into();
     let steady = Distance::Steady { level: seconds(120), threshold: seconds(60) };
     scene.finds(Verdict::Lagging, Severity::Warn, steady, 0);
     assert_eq!(scene.remedies(), ["more_members"], "other partitions of the topic are read at once");
-    scene.context.backlogs[0].may_wait = true;
+    scene.extras.backlogs[0].may_wait = true;
     assert_eq!(scene.remedies(), ["more_members"], "it is slightly too slow");
     scene.drain = Drain::Unknown;
     assert_eq!(scene.remedies(), ["waits_on_purpose"]);
@@ -155,7 +155,7 @@ fn a_steady_age_gets_the_configuration_that_accepts_it() {
         scene.advice()[0].suggested_config_lines(),
         Some("[[thresholds.group]]\nmatch = \"mail[[]eu[]]\"\ntime-lag = \"3m\"")
     );
-    scene.context.changes = vec![change((1, 2), 0, 1000.0, Some(1000.0))];
+    scene.extras.changes = vec![change((1, 2), 0, 1000.0, Some(1000.0))];
     assert!(scene.says("waits_on_purpose").unwrap().starts_with("Going from 1 to 2 members did not cut the delay"));
 }
 
@@ -189,7 +189,7 @@ fn trouble_that_is_carried_is_not_answered_by_a_remark() {
 #[test]
 fn a_group_that_drains_in_time_is_told_to_wait() {
     let mut scene = overloaded();
-    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
+    scene.extras.lag_rise = Some(output_fell(NOW - 190_000));
     scene.plan = Some(Plan { drain: Drain::In(seconds(30)), gains: true, ..Plan::default() });
     (scene.judgement.verdict, scene.drain) = (Verdict::CatchingUp, Drain::In(seconds(60)));
     assert_eq!(scene.remedies(), ["draining"]);
@@ -201,11 +201,11 @@ fn a_group_that_drains_in_time_is_told_to_wait() {
 fn a_scale_out_is_not_advised_again_until_it_has_helped() {
     let mut scene = overloaded();
     let long_ago = Wall(NOW - 400_000);
-    scene.context.changes = vec![Change { ended: long_ago, ..change((1, 2), 0, 1000.0, None) }];
+    scene.extras.changes = vec![Change { ended: long_ago, ..change((1, 2), 0, 1000.0, None) }];
     assert_eq!(scene.remedies(), ["where_to_look"], "its effect is still not measured");
-    scene.context.changes = vec![change((2, 5), 0, 1000.0, None)];
+    scene.extras.changes = vec![change((2, 5), 0, 1000.0, None)];
     assert_eq!(scene.remedies(), ["more_members"], "members without partitions are no change");
-    scene.context.changes = vec![change((1, 2), 0, 1000.0, Some(1000.0)), change((2, 5), 0, 1000.0, Some(1000.0))];
+    scene.extras.changes = vec![change((1, 2), 0, 1000.0, Some(1000.0)), change((2, 5), 0, 1000.0, Some(1000.0))];
     assert_eq!(scene.remedies(), ["shared_limit"]);
 }
 
@@ -213,9 +213,9 @@ fn a_scale_out_is_not_advised_again_until_it_has_helped() {
 fn a_replacement_is_not_replaced_but_another_slow_member_is() {
     let mut scene = overloaded();
     let who = |id: &str| MemberIdentity { id: id.into(), ..MemberIdentity::default() };
-    scene.context.changes = vec![change((2, 2), 1, 1000.0, Some(1000.0))];
+    scene.extras.changes = vec![change((2, 2), 1, 1000.0, Some(1000.0))];
     let joined = Members { count: 1, list: vec![Arc::new(who("b"))] };
-    let rebalance = Rebalance { began: scene.context.changes[0].began, joined, ..Rebalance::default() };
+    let rebalance = Rebalance { began: scene.extras.changes[0].began, joined, ..Rebalance::default() };
     Arc::make_mut(&mut scene.rebalances.list).push(Arc::new(rebalance));
     let is_blamed = [0, 1].map(|member| {
         let slow = SlowMember {
@@ -242,7 +242,7 @@ fn a_silent_member_is_restarted_once() {
         0,
     );
     assert!(scene.says("silent_members").unwrap().contains("then restart it"));
-    scene.context.changes = vec![change((1, 1), 1, 0.0, None)];
+    scene.extras.changes = vec![change((1, 1), 1, 0.0, None)];
     assert_eq!(causes(&scene), ["stuck_record", "costly_records"]);
     assert!(scene.says("silent_members").unwrap().starts_with("a has stopped, although a member was replaced."));
 }
@@ -266,7 +266,7 @@ fn a_new_owner_is_not_blamed_for_the_silence_before_it() {
     let mut scene = overloaded();
     let silent = Silence::Silent { silent: seconds(300), patience: seconds(60) };
     scene.finds(Verdict::Stopped, Severity::Critical, silent, 0);
-    scene.context.backlogs[0].new_owners = 1;
+    scene.extras.backlogs[0].new_owners = 1;
     let first_remedies = [90_000, 130_000].map(|ago| {
         scene.rebalances.list = Arc::new(vec![Arc::new(Rebalance { ended: Wall(NOW - ago), ..Rebalance::default() })]);
         scene.remedies()[0]
@@ -298,15 +298,15 @@ fn without_capacities_the_advice_has_only_a_first_step() {
     assert!(scene.says("more_members").unwrap().starts_with("Scale from 2 to 3 members first"));
 
     scene.partitions.pop();
-    scene.context.backlogs[0] = Backlog::default();
-    scene.context.backlogs[1].silent = seconds(290);
+    scene.extras.backlogs[0] = Backlog::default();
+    scene.extras.backlogs[1].silent = seconds(290);
     assert_eq!(causes(&scene), ["silent_members", "stuck_record"]);
     assert!(scene.says("where_to_look").unwrap().starts_with("b has committed nothing for 4m50s."));
-    scene.context.fetch_quotas = [crate::model::FetchQuota { client_id: None, bytes_per_second: 2000 }].into();
+    scene.extras.fetch_quotas = [crate::model::FetchQuota { client_id: None, bytes_per_second: 2000 }].into();
     assert!(scene.says("where_to_look").unwrap().ends_with("Or the default fetch quota of 2kB/s holds it back."));
-    scene.context.identities = vec![MemberIdentity::default(); 2];
+    scene.extras.identities = vec![MemberIdentity::default(); 2];
     assert!(scene.advice()[0].found.figures.iter().any(|(name, _)| *name == "member"));
-    scene.context.identities.clear();
+    scene.extras.identities.clear();
 
     // The same owner keeps up with its other partition.
     scene.partitions[0].owner = Some(1);
@@ -320,8 +320,8 @@ fn without_capacities_the_advice_has_only_a_first_step() {
 #[test]
 fn a_member_that_slowed_is_not_blamed_while_its_peers_are_as_slow() {
     let mut scene = overloaded();
-    scene.context.kept_up_with = vec![Some(500.0), Some(900.0)];
-    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
+    scene.extras.kept_up_with = vec![Some(500.0), Some(900.0)];
+    scene.extras.lag_rise = Some(output_fell(NOW - 190_000));
     assert_eq!(scene.remedies(), ["where_to_look"]);
     assert_eq!(causes(&scene), ["slow_member", "shared_limit"]);
 }
@@ -334,7 +334,7 @@ fn owner_after_owner_at_one_offset_stays_the_cause_when_the_verdict_changes() {
         let mut scene = overloaded();
         scene.finds(verdict, Severity::Critical, reason, 1);
         assert_eq!(scene.says("left_behind"), None);
-        scene.context.backlogs[1].new_owners = 3;
+        scene.extras.backlogs[1].new_owners = 3;
         assert!(
             scene.advice()[0].text().starts_with("3 new owners have not moved t-1 past offset 1000"),
             "{verdict:?}"
@@ -361,7 +361,7 @@ fn a_forecast_without_a_recovery_is_no_reason_to_wait() {
     let mut scene = overloaded();
     scene.drain = Drain::In(seconds(300));
     assert_eq!(scene.remedies(), ["where_to_look"]);
-    scene.context.kept_up_with = vec![Some(1000.0); 2];
+    scene.extras.kept_up_with = vec![Some(1000.0); 2];
     assert_eq!(scene.remedies(), ["shared_limit"]);
     (scene.judgement.verdict, scene.judgement.severity) = (Verdict::CatchingUp, Severity::Warn);
     assert_eq!(scene.remedies(), ["draining"]);
@@ -370,10 +370,10 @@ fn a_forecast_without_a_recovery_is_no_reason_to_wait() {
 #[test]
 fn a_scale_in_to_a_number_that_was_enough_does_not_explain_less_output() {
     let mut scene = overloaded();
-    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
+    scene.extras.lag_rise = Some(output_fell(NOW - 190_000));
     let mut remedies = |read_by_two| {
         let changes = [change((2, 4), 0, read_by_two, Some(200.0)), change((4, 2), 0, 200.0, Some(120.0))];
-        scene.context.changes = changes.map(|change| Change { is_in_open_incident: false, ..change }).into();
+        scene.extras.changes = changes.map(|change| Change { is_in_open_incident: false, ..change }).into();
         scene.remedies()
     };
     assert_eq!([remedies(120.0), remedies(200.0)], [["more_members"], ["shared_limit"]]);
@@ -382,8 +382,8 @@ fn a_scale_in_to_a_number_that_was_enough_does_not_explain_less_output() {
 #[test]
 fn a_deployment_just_before_it_became_critical_leaves_the_cause_open() {
     let mut scene = overloaded();
-    scene.context.changes = vec![change((2, 2), 2, 1100.0, Some(1000.0))];
+    scene.extras.changes = vec![change((2, 2), 2, 1100.0, Some(1000.0))];
     assert_eq!(scene.remedies(), ["more_members"]);
-    scene.context.changes[0].precedes_open_incident = true;
+    scene.extras.changes[0].precedes_open_incident = true;
     assert_eq!(scene.remedies(), ["where_to_look"]);
 }

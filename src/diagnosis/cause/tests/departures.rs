@@ -35,14 +35,14 @@ fn who_polls_too_late_needs_a_longer_interval_or_fewer_records() {
     assert!(scene.advice().iter().any(hidden), "max.poll.records is named, and its value is not known");
     scene.kind = GroupKind::Consumer;
     assert_eq!(scene.value("max.poll.interval.ms").as_deref(), Some("900000"), "two batches");
-    scene.context.rebalance_timeout = Some(seconds(900));
+    scene.extras.rebalance_timeout = Some(seconds(900));
     assert_eq!(scene.advice(), [], "the advice was followed");
     // A crash fits the times as well.
     let mut scene = Scene::new();
     scene.went("pay-1", DepartureCause::CrashedOrSlowPoll, &slow());
     assert_eq!(scene.says("slow_poll"), None);
     scene.went("pay-1", DepartureCause::CrashedOrSlowPoll, &slow());
-    scene.context.program = Program::of_library(Client::Librdkafka);
+    scene.extras.program = Program::of_library(Client::Librdkafka);
     assert!(!scene.says("slow_poll").unwrap().contains("max.poll.records"), "librdkafka has none");
 }
 
@@ -61,9 +61,9 @@ fn a_short_absence_needs_a_longer_session() {
     let said = scene.says("session_timeout").unwrap();
     assert!(said.starts_with("Raise session.timeout.ms to 1m30s (now 45s): pay-1 lost the session 2 times"), "{said}");
     assert!(said.ends_with("instead. A restarted member also needs a group.instance.id of its own."), "{said}");
-    scene.context.program = "connect".parse().unwrap();
+    scene.extras.program = "connect".parse().unwrap();
     assert!(!scene.advice()[0].text().contains("instance"), "all tasks would get the same id");
-    (scene.context.program, scene.kind) = (Program::JAVA, GroupKind::Consumer);
+    (scene.extras.program, scene.kind) = (Program::JAVA, GroupKind::Consumer);
     assert!(scene.says("session_timeout").unwrap().contains("First raise the brokers'"));
     assert_eq!(scene.value("consumer.session.timeout.ms").as_deref(), Some("90000"));
     assert_eq!(scene.value("group.consumer.max.session.timeout.ms").as_deref(), Some("90000"), "the default is 1m");
@@ -120,13 +120,13 @@ fn a_longer_session_is_one_that_the_client_accepts() {
     let why = DepartureEvidence { rebalance_timeout, session_timeout, ..slow() };
     scene.went("a", DepartureCause::Crashed, &why);
     scene.went_later("a", DepartureCause::Crashed, &why);
-    scene.context.program = Program::of_library(Client::Librdkafka);
+    scene.extras.program = Program::of_library(Client::Librdkafka);
     assert_eq!(scene.value("session.timeout.ms").as_deref(), Some("120000"));
     assert_eq!(scene.value("max.poll.interval.ms").as_deref(), Some("120000"));
-    scene.context.program = Program::of_library(Client::KafkaJs);
+    scene.extras.program = Program::of_library(Client::KafkaJs);
     let said = scene.says("session_timeout").unwrap();
     assert!(said.contains("sessionTimeout") && !said.contains("instance"), "{said}");
-    scene.context.session_timeout = Some(seconds(120));
+    scene.extras.session_timeout = Some(seconds(120));
     assert_eq!(scene.advice(), [], "the advice was followed");
 }
 

@@ -5,13 +5,13 @@ use crate::diagnosis::verdict::{Position, Readers, Records};
 #[test]
 fn connect_has_its_own_settings_and_status() {
     let mut scene = Scene::new();
-    (scene.context.group, scene.context.program) = ("connect-orders".into(), "connect".parse().unwrap());
+    (scene.extras.group, scene.extras.program) = ("connect-orders".into(), "connect".parse().unwrap());
     let nobody = Readers::NoMembers { lag: Records::default(), growing: true };
     scene.finds(Verdict::Stopped, Severity::Critical, nobody, 0);
     assert!(scene.says("no_consumers").unwrap().contains("(GET /connectors/orders/status): a failed task"));
 
     let mut scene = Scene::new();
-    scene.context.program = "connect".parse().unwrap();
+    scene.extras.program = "connect".parse().unwrap();
     scene.in_trouble();
     scene.partitions[0].lag = PartitionLag::Known(9000);
     (scene.drain, scene.needed) = (Drain::Never, Some(Needed { to_fall: Some(3), in_time: Some(3), most: 12 }));
@@ -27,7 +27,7 @@ fn the_setting_of_a_kip_848_group_has_the_prefix_of_its_framework() {
         ("spring", "spring.kafka.consumer.properties.group.remote.assignor"),
     ] {
         let mut scene = Scene::new();
-        (scene.kind, scene.context.program) = (GroupKind::Consumer, program.parse().unwrap());
+        (scene.kind, scene.extras.program) = (GroupKind::Consumer, program.parse().unwrap());
         scene.members[1].idle = Some(crate::diagnosis::rebalances::IdleReason::LeftOut);
         assert_eq!(scene.value(name).as_deref(), Some("uniform"));
     }
@@ -52,14 +52,14 @@ fn retry_topics_wait_and_dead_letter_topics_do_not() {
 fn two_applications_share_a_group_id() {
     let topics = |names: &[&str]| Some(names.iter().map(|name| Name::new(*name)).collect());
     let mut scene = Scene::new();
-    scene.context.identities = ["x", "y"].map(|host| MemberIdentity { host: host.into(), ..Default::default() }).into();
+    scene.extras.identities = ["x", "y"].map(|host| MemberIdentity { host: host.into(), ..Default::default() }).into();
     // A deployment adds a topic.
-    scene.context.subscriptions = vec![topics(&["a"]), topics(&["a", "b"])];
+    scene.extras.subscriptions = vec![topics(&["a"]), topics(&["a", "b"])];
     assert_eq!(scene.advice(), []);
-    scene.context.subscriptions[1] = topics(&["b"]);
+    scene.extras.subscriptions[1] = topics(&["b"]);
     assert!(scene.says("shared_group_id").unwrap().starts_with("Some members subscribe to a, others to b"));
     assert!(scene.says("shared_group_id").unwrap().contains("by default it starts at the end, and skips the backlog"));
-    scene.context.identities = vec![MemberIdentity::default(); 2];
+    scene.extras.identities = vec![MemberIdentity::default(); 2];
     assert_eq!(scene.advice(), [], "one host has a listener for each topic");
 
     let mut scene = Scene::new();

@@ -52,7 +52,7 @@ fn a_slow_member_is_named_instead_of_asking_for_more() {
     scene.in_trouble();
     scene.partitions[0].lag = PartitionLag::Known(1000);
     (scene.drain, scene.needed) = (Drain::Never, Some(Needed { to_fall: Some(6), in_time: Some(12), most: 12 }));
-    scene.context.identities = vec![MemberIdentity { host: "/10.0.0.7".into(), ..MemberIdentity::default() }];
+    scene.extras.identities = vec![MemberIdentity { host: "/10.0.0.7".into(), ..MemberIdentity::default() }];
     let slow =
         SlowMember { capacity: 4.0, median_peer_consume_rate: 8.0, peers_keep_up: true, ..SlowMember::default() };
     scene.slow_member = Some(slow);

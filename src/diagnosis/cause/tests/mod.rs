@@ -7,6 +7,7 @@ mod frameworks;
 mod members;
 mod offsets;
 mod partitions;
+mod rows;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,7 +30,8 @@ use crate::diagnosis::tuning::COMPLETE;
 use crate::diagnosis::verdict::{Finding, Judgement, Reason};
 use crate::diagnosis::view::GroupView;
 use crate::model::{FetchQuota, GroupKind, MemberLog, TopicSet, Wall, millis};
-use crate::released::advice::{Member, Partition, Plan, REMEDIES, Situation, UNSEEN};
+use rows::{Member, Partition, Plan};
+
 const NOW: i64 = 100 * 3_600_000;
 
 fn seconds(seconds: u64) -> Duration {
@@ -50,7 +52,7 @@ struct Scene {
     of_partitions: Judgement,
     rebalances: Summary,
     members: Vec<Member>,
-    partitions: Vec<Partition<'static>>,
+    partitions: Vec<Partition>,
     drain: Drain,
     plan: Option<Plan>,
     nearest: Option<(&'static str, &'static str, Assignor, u128)>,
@@ -58,14 +60,14 @@ struct Scene {
     /// Options besides that of `plan`.
     rows: Vec<PlanOption>,
     slow_member: Option<SlowMember>,
-    context: Context,
+    extras: Extras,
 }
 
 const OR_CONCURRENCY: &str = " With Spring, the listener's concurrency adds members too.";
 
-/// What a scene sets in the view, beyond a [`Situation`]. Lists are in the order of the members or the partitions.
+/// The rarer facts of a scene. Lists are in the order of the members or the partitions.
 #[derive(Default)]
-struct Context {
+struct Extras {
     group: Name,
     program: &'static Program,
     identities: Vec<MemberIdentity>,
@@ -90,7 +92,7 @@ struct Backlog {
     costly_speed: Option<f64>,
 }
 
-impl Context {
+impl Extras {
     fn apply(&self, group: &mut GroupView, context: &mut AdviceContext) {
         (group.id, group.changes, group.lag_rise) = (self.group.clone(), self.changes.clone(), self.lag_rise.clone());
         group.diagnosis_mut().consumers.configured_program =
@@ -158,7 +160,7 @@ impl Scene {
             needed: None,
             rows: Vec::new(),
             slow_member: None,
-            context: Context { group: "my group".into(), program: Program::JAVA, ..Context::default() },
+            extras: Extras { group: "my group".into(), program: Program::JAVA, ..Extras::default() },
         }
     }
 
@@ -191,29 +193,27 @@ impl Scene {
 
     fn advice(&self) -> Vec<Advice> {
         let lags: Vec<PartitionLag> = self.partitions.iter().map(|partition| partition.lag).collect();
-        let totals: LagTotals = lags.iter().collect();
-        let watched =
-            |partition: &Partition<'static>| Partition { judgement: Some(&self.of_partitions), ..partition.clone() };
-        let situation = Situation {
-            kind: &self.kind,
-            assignor: self.assignor.as_ref(),
-            judgement: &self.judgement,
-            totals: &totals,
-            rebalances: &self.rebalances,
+        let mut group = GroupView::default();
+        (group.kind, group.assignor) = (self.kind.clone(), self.assignor.clone());
+        (group.judgement, group.rebalances) = (self.judgement.clone(), self.rebalances.clone());
+        group.totals = lags.iter().collect::<LagTotals>();
+        group.members = self.members.iter().map(Member::to_view).collect();
+        group.partitions = self.partitions.iter().map(Partition::to_view).collect();
+        group.partitions.iter_mut().for_each(|row| row.judgement = self.of_partitions.clone());
+        let limited = self.partitions.iter().filter(|partition| partition.retention != Retention::default());
+        let mut context = AdviceContext {
             now: Wall(NOW),
-            members: self.members.clone(),
-            partitions: self.partitions.iter().map(watched).collect(),
-            drain: self.drain,
-            drain_within: seconds(1800),
-            plan: self.plan.clone(),
-            planner: self,
+            target_drain_time: seconds(1800),
+            retention_by_topic: limited.map(|partition| (partition.topic.clone(), partition.retention)).collect(),
+            ..AdviceContext::default()
         };
-        let (mut group, mut context) = (situation.to_view(), situation.surroundings());
-        self.context.apply(&mut group, &mut context);
-        let options =
-            Options::from_rated_options([situation.rows(), self.rows.clone()].concat(), situation.drain_within);
+        self.extras.apply(&mut group, &mut context);
+        let options = Options::from_rated_options(
+            [rows::options(self.drain, self.plan.as_ref()), self.rows.clone()].concat(),
+            context.target_drain_time,
+        );
         let forecast = LagForecast { drain_time: self.drain, plan_options: &options, slow_member: self.slow_member };
-        let all = Case::new(&group, &context, self.context.program, forecast, self).advise();
+        let all = Case::new(&group, &context, self.extras.program, forecast, self).advise();
         for (_, action) in all.iter().map(|advice| advice.cause_and_action_summary(ToString::to_string)) {
             assert!(!action.contains(". ") && action.len() <= 2 * 74, "not one sentence of two lines: {action}");
         }
@@ -230,7 +230,7 @@ impl Scene {
     fn says(&self, remedy: &str) -> Option<String> {
         let given = self.advice().into_iter().find(|advice| advice.remedy == remedy)?;
         let row = REMEDIES.iter().find(|known| known.name == remedy)?.docs;
-        let settings = if self.context.program == Program::JAVA { &given.found.settings[..] } else { &[] };
+        let settings = if self.extras.program == Program::JAVA { &given.found.settings[..] } else { &[] };
         let named = settings.iter().map(|setting| setting.name);
         for name in given.found.figures.iter().map(|(name, _)| *name).filter(|name| *name != "alternative").chain(named)
         {
@@ -272,7 +272,8 @@ fn the_manual_has_a_section_for_each_remedy() {
 
 #[test]
 fn some_settings_cannot_be_seen() {
-    assert!(UNSEEN.into_iter().all(|setting| !Setting::without_value(setting).is_seen()));
+    let unseen = ["auto.offset.reset", "enable.auto.commit", "max.poll.records"];
+    assert!(unseen.into_iter().all(|setting| !Setting::without_value(setting).is_seen()));
 }
 
 #[test]

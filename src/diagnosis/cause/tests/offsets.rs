@@ -15,7 +15,7 @@ fn a_record_that_nobody_gets_past_is_named() {
     let command = "kafka-consumer-groups.sh --bootstrap-server b:9092 --group 'my group' --reset-offsets --topic t:1 \
                    --to-offset 1001 --execute";
     assert_eq!(scene.advice()[0].command(), Some(command));
-    scene.context.group = "a\x1b[2J".into();
+    scene.extras.group = "a\x1b[2J".into();
     assert_eq!(scene.advice()[0].command(), None, "the escaped name would be another group");
     scene.rebalances.frequency.per_hour = 20;
     scene.plan = Some(Plan { gains: true, ..Plan::default() });

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::lag_rise::{LagRise, Onset, RiseCause};
-use crate::diagnosis::rebalances::{Change, DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Summary};
+use crate::diagnosis::rebalances::{Change, GroupEvent, GroupEventKind, MemberIdentity, Summary};
 use crate::diagnosis::tuning::{LONG_REBALANCE, MAX_CHANGE_TO_INCIDENT_DELAY, RATE_RISE_FACTOR};
 use crate::model::figures::{count, duration, plural, rate};
 use crate::model::input_rise::InputRise;

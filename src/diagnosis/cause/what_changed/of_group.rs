@@ -84,7 +84,8 @@ impl GroupView {
     /// already says so.
     pub(crate) fn describe_additional_data_loss(&self) -> Option<String> {
         let lead = self.judgement.lead().map(|lead| lead.reason);
-        let is_main_reason = matches!(lead, Some(Reason::Position(Position::Skipped { .. } | Position::MaybeSkipped { .. })));
+        let is_main_reason =
+            matches!(lead, Some(Reason::Position(Position::Skipped { .. } | Position::MaybeSkipped { .. })));
         let lost = if is_main_reason { None } else { self.lost_records() };
         let past = lost.map(|records| format!("lost {} records", count(records)));
         let present = self.judgement.secondary_retention_loss_finding().map(|loss| loss.reason.to_string());

@@ -46,7 +46,7 @@ pub struct Rules {
 
 impl Rules {
     /// The `auto.offset.reset` that plans assume for a group, if a rule sets one.
-    pub fn reset_of(&self, group: &Name) -> Option<Reset> {
+    pub(crate) fn reset_of(&self, group: &Name) -> Option<Reset> {
         let mut matching = self.rules.iter().rev().filter(|rule| rule.groups.is_match(group.raw()));
         matching.find_map(|rule| rule.reset)
     }

@@ -302,11 +302,6 @@ impl ConsumerProgress {
         self.capacity.filter(|capacity| now.since(capacity.measured_at) <= CAPACITY_LIFETIME)
     }
 
-    /// Whether the rates rest on so few commits that only a backlog makes them a measurement.
-    pub(crate) fn is_first_estimate(&self) -> bool {
-        self.rate_window.as_ref().is_some_and(|window| window.is_first_estimate(self.series.samples()))
-    }
-
     pub(crate) fn speed_measurement(&self, now: At) -> SpeedMeasurement {
         SpeedMeasurement {
             commits: self.commits_seen,

@@ -202,10 +202,6 @@ impl RateWindow {
         }
     }
 
-    pub(super) fn is_first_estimate(&self, samples: &[CommitSample]) -> bool {
-        !self.consume_rate_samples.is_long_enough_to_measure_rates(samples)
-    }
-
     /// The speeds that fit the window. A commit follows its work by up to one tick of the client's timer, lagtop sees it
     /// up to a poll later, and it may include `records_ahead` that are not processed yet.
     pub(super) fn speed_range(&self, samples: &[CommitSample], records_ahead: f64) -> SpeedRange {

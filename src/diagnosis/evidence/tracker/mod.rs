@@ -53,7 +53,8 @@ mod workload;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause};
+pub(crate) use signs::{AgeTrend, Away, Between, Committed, Dormancy, PartitionRates, Rewound, Skip};
+pub use signs::{CommitSigns, SkipCause};
 
 use super::freshness::Looks;
 use super::learned::{LearnedBehavior, Wait, WaitKind};

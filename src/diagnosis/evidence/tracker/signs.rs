@@ -99,7 +99,7 @@ pub struct CommitSigns {
 
 impl CommitSigns {
     /// Whether the partition has an owner that still commits.
-    pub fn is_alive(&self) -> bool {
+    pub(crate) fn is_alive(&self) -> bool {
         self.repeats || self.owner_moves
     }
 }
@@ -200,7 +200,7 @@ impl PartitionRates {
 
 /// A commit as lagtop saw it.
 #[derive(Debug, Clone, Copy)]
-pub struct Committed {
+pub(crate) struct Committed {
     pub offset: i64,
     /// The timestamp of the commit's record, by the coordinator's clock; `None` if only polls saw the commit.
     pub recorded: Option<Wall>,
@@ -212,7 +212,7 @@ pub struct Committed {
 
 /// A summary of a partition's commits between two replayed moments of the past.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Between {
+pub(crate) struct Between {
     pub count: u32,
     /// The longest time that the commit took to advance.
     pub pause: Duration,

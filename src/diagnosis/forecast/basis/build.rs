@@ -240,6 +240,6 @@ fn lag_for_planning(lag: &PartitionLag) -> u64 {
 }
 
 /// Rounds a rate to three decimals, so that a saved plan has the same figure as the screen.
-pub fn rounded(per_second: f64) -> f64 {
+pub(crate) fn rounded(per_second: f64) -> f64 {
     (per_second * 1000.0).round() / 1000.0
 }

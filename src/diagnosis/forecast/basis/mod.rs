@@ -3,7 +3,7 @@
 
 mod build;
 
-pub use build::{Facts, rounded};
+pub(crate) use build::{Facts, rounded};
 
 use super::Pace;
 use crate::assign::client::Client;
@@ -36,7 +36,7 @@ pub struct Basis {
 impl Basis {
     /// Returns this basis with the lags of uncommitted partitions recomputed for an `auto.offset.reset` of `reset`.
     #[must_use]
-    pub fn with_reset(mut self, reset: Reset) -> Self {
+    pub(crate) fn with_reset(mut self, reset: Reset) -> Self {
         self.reset = reset;
         for (TopicPartition { topic, partition }, retained) in &self.uncommitted {
             let lag = if reset == Reset::Earliest { *retained } else { 0 };
@@ -50,7 +50,7 @@ impl Basis {
 
     /// Whether the assignor assigns tasks, not partitions: Kafka Streams on the classic protocol. Then there is no
     /// plan.
-    pub fn assigns_tasks(&self) -> bool {
+    pub(crate) fn assigns_tasks(&self) -> bool {
         self.protocol == Some(Protocol::Classic) && self.assignor.as_ref().is_some_and(|name| name.raw() == "stream")
     }
 

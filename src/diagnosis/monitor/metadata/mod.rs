@@ -25,11 +25,8 @@ use explain::MismatchCause;
 use group::{GroupHashTracker, SubscriptionChange};
 use topics::KnownTopics;
 
-pub use crate::metadata::edit::{Edit, FORMS, edits};
-pub use crate::metadata::what_if::{EditError, Foreseen, Foresight, Impact, Reader};
-pub use crate::released::monitor::metadata_paths::view;
-pub use topics::describe;
-pub use what_if::{around, examples, readers, what_if};
+pub(crate) use topics::describe;
+pub(crate) use what_if::{around, examples, readers, what_if};
 
 /// The most entries in the list of recent metadata changes.
 const MAX_METADATA_CHANGES_KEPT: usize = 1000;
@@ -66,7 +63,7 @@ pub struct Look<'a> {
 
 impl MetadataWatch {
     /// Sets whether topic names were replaced by pseudonyms, from which no real hash can be computed.
-    pub fn set_pseudonyms(&mut self, pseudonyms: bool) {
+    pub(crate) fn set_pseudonyms(&mut self, pseudonyms: bool) {
         self.topics.are_topic_names_anonymized = pseudonyms;
     }
 
@@ -331,9 +328,3 @@ impl MetadataWatch {
 
 #[cfg(test)]
 mod tests;
-
-#[doc(hidden)]
-pub use crate::metadata::has_hash;
-
-#[allow(deprecated)]
-pub use crate::released::names::Watch;

@@ -206,7 +206,7 @@ impl KnownTopics {
 }
 
 /// Builds the view of an existing topic, with the racks of its replicas. The fields `hash` and `changed` stay empty.
-pub fn describe(name: &Name, state: &TopicState, brokers: &Brokers) -> TopicMetadata {
+pub(crate) fn describe(name: &Name, state: &TopicState, brokers: &Brokers) -> TopicMetadata {
     let certainty = brokers.certainty(state);
     let mut view = TopicMetadata {
         name: name.clone(),

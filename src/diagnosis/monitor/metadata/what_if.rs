@@ -13,19 +13,19 @@ use crate::model::{GroupKind, IntoMap, Name};
 ///
 /// # Errors
 /// If a change makes no sense for its topics and brokers.
-pub fn what_if(view: &View, edits: &[Edit]) -> Result<Foresight, EditError> {
+pub(crate) fn what_if(view: &View, edits: &[Edit]) -> Result<Foresight, EditError> {
     foresee(&view.observed, readers(view), edits)
 }
 
 /// The view's groups that read topics, each in the form that a prediction of metadata changes takes as input.
-pub fn readers(view: &View) -> impl Iterator<Item = Reader> {
+pub(crate) fn readers(view: &View) -> impl Iterator<Item = Reader> {
     let groups = view.groups.iter().filter(|group| !matches!(group.kind, GroupKind::Other(_)));
     groups.map(|group| prediction_input_for_group(group))
 }
 
 /// Collects what is needed to predict how a metadata change affects one group: the state of the brokers and of the
 /// group's topics, and the group's subscription.
-pub fn around(view: &View, group: &GroupView) -> (Observation, Reader) {
+pub(crate) fn around(view: &View, group: &GroupView) -> (Observation, Reader) {
     let reader = prediction_input_for_group(group);
     let topics = view.observed.topics.iter().filter(|(name, _)| reader.topics.contains(*name));
     let topics = topics.map(|(name, state)| (name.clone(), state.clone())).into_map();
@@ -33,7 +33,7 @@ pub fn around(view: &View, group: &GroupView) -> (Observation, Reader) {
 }
 
 /// Typical metadata changes, such as an added partition, each with its predicted impact on this group.
-pub fn examples(view: &View, group: &GroupView) -> Vec<(Edit, Impact)> {
+pub(crate) fn examples(view: &View, group: &GroupView) -> Vec<(Edit, Impact)> {
     let (observed, reader) = around(view, group);
     let answer = |edit: Edit| {
         let mut foresight = foresee(&observed, [reader.clone()], std::slice::from_ref(&edit)).ok()?;

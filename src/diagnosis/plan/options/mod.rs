@@ -175,6 +175,7 @@ fn is_simpler_and_sooner(single: &PlanOption, combined: &PlanOption) -> bool {
 
 impl Options {
     /// Builds the list from options that are already rated. The first option must be to leave the group as it is.
+    #[cfg(test)]
     pub(crate) fn from_rated_options(rows: Vec<PlanOption>, within: Duration) -> Self {
         Self { all_rows: rows, preferred_change: None, caveat: None, drain_within: within }
     }

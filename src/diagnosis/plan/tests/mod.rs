@@ -143,7 +143,7 @@ fn who_could_use_what_and_how() {
         (classic.fit(Assignor::LagBased), consumer.fit(Assignor::LagBased)),
         (Fit::OwnClass, Fit::NotThisProtocol)
     );
-    let way = |basis: &Basis, assignor| basis.way(&basis.answer(&asked(assignor)).unwrap().plan);
+    let way = |basis: &Basis, assignor| basis.way_for(&basis.answer(&asked(assignor)).unwrap().plan, basis.program());
     let exact = way(&classic, Assignor::Range).unwrap();
     assert_eq!((exact.property, exact.exact, exact.moves), ("partition.assignment.strategy", true, 0));
     let exact = way(&consumer, Assignor::ServerRange).unwrap();
@@ -199,14 +199,14 @@ fn a_built_in_assignor_that_gives_the_same_is_named() {
     basis.input.members.iter_mut().for_each(|member| member.owned.clear());
     let plan = basis.answer(&asked(Assignor::LagBalanced)).unwrap().plan;
     assert_eq!((plan.metrics.largest_lag, plan.moves), (1_000_001, 0));
-    let way = basis.way(&plan).unwrap();
+    let way = basis.way_for(&plan, basis.program()).unwrap();
     assert_eq!((way.assignor, way.same, way.exact, way.largest_lag, way.moves), {
         (Assignor::Range, true, false, 1_000_001, 0)
     });
     // An assignor with less even counts or more moves does not do as well.
     let basis = without_rates(Protocol::Classic);
     let plan = basis.answer(&asked(Assignor::LagBalanced)).unwrap().plan;
-    let way = basis.way(&plan).unwrap();
+    let way = basis.way_for(&plan, basis.program()).unwrap();
     assert!(!way.same && way.largest_lag > plan.metrics.largest_lag, "{way:?}");
 }
 

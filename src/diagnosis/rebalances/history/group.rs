@@ -28,7 +28,7 @@ const OFFSET_RESET_MERGE_WINDOW: Duration = Duration::from_secs(5);
 /// When lagtop read an event: `at` is the time since the start of the frame stream, and `wall` is the collector's wall
 /// clock.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct ReadAt {
+pub(crate) struct ReadAt {
     pub at: At,
     pub wall: Option<Wall>,
 }

@@ -46,7 +46,7 @@ type EventSortKey = (Wall, Option<(i32, i64)>, u8, Name, Option<Name>);
 
 /// The rebalances and other events of all groups.
 #[derive(Debug, Clone, Default)]
-pub struct History {
+pub(crate) struct History {
     /// The newest offset that lagtop has read in each partition of `__consumer_offsets`.
     last_read_offset_by_partition: BTreeMap<i32, i64>,
     /// The time and offset of the latest event in each partition of `__consumer_offsets`.
@@ -79,7 +79,7 @@ impl History {
     }
 
     /// Sets the group settings from the brokers' configuration.
-    pub fn set_defaults(&mut self, defaults: GroupDefaults) {
+    pub(crate) fn set_defaults(&mut self, defaults: GroupDefaults) {
         if self.broker_defaults == defaults {
             return;
         }
@@ -97,7 +97,7 @@ impl History {
 
     /// Sets the session timeout from a group's own configuration, in milliseconds. This timeout overrides the brokers'
     /// default.
-    pub fn set_session_timeout(&mut self, group: &Name, own: Option<i32>) {
+    pub(crate) fn set_session_timeout(&mut self, group: &Name, own: Option<i32>) {
         let before = match own {
             Some(own) => self.session_timeout_ms_by_group.insert(group.clone(), own),
             None => self.session_timeout_ms_by_group.remove(group),
@@ -113,7 +113,7 @@ impl History {
 
     /// Adds an event from `__consumer_offsets`. A repeated event is ignored, because a restarted collector sends its
     /// events again.
-    pub fn event(&mut self, event: &Event, seen: ReadAt) {
+    pub(crate) fn event(&mut self, event: &Event, seen: ReadAt) {
         if !self.is_news(event) {
             return;
         }
@@ -148,7 +148,7 @@ impl History {
     }
 
     /// Whether the history has not seen this event yet.
-    pub fn is_news(&self, event: &Event) -> bool {
+    pub(crate) fn is_news(&self, event: &Event) -> bool {
         // Its partition may have been read for other groups while this one was not selected.
         let is_next = |group: &GroupHistory| {
             group.last_event_offset < Some(event.log.1) && group.newest_event_at <= Some(event.wall)
@@ -200,7 +200,7 @@ impl History {
 
     /// Records that a partition of `__consumer_offsets` was truncated at `offset`. The records from there on are lost,
     /// and new records take their offsets.
-    pub fn cut(&mut self, partition: i32, offset: i64) {
+    pub(crate) fn cut(&mut self, partition: i32, offset: i64) {
         let Some(newest) = self.last_read_offset_by_partition.get_mut(&partition) else { return };
         *newest = (*newest).min(offset - 1);
         self.offsets_before_truncation.remove(&partition);
@@ -209,7 +209,7 @@ impl History {
 
     /// Records that events in a partition of `__consumer_offsets` are missing up to `until`, because lagtop did not
     /// continue to read where it had stopped.
-    pub fn skipped(&mut self, partition: i32, until: Wall) {
+    pub(crate) fn skipped(&mut self, partition: i32, until: Wall) {
         self.mark_events_missing(partition, HistoryGap::Skipped, until);
     }
 
@@ -230,7 +230,7 @@ impl History {
     }
 
     /// Records that the collector dropped events of these groups. `newest` is the time of the last dropped event.
-    pub fn dropped(&mut self, groups: &[Name], newest: Wall) {
+    pub(crate) fn dropped(&mut self, groups: &[Name], newest: Wall) {
         for name in groups {
             self.groups.entry(name.clone()).or_default().mark_events_missing(HistoryGap::Dropped, newest);
             self.changed_groups.insert(name.clone());
@@ -238,14 +238,8 @@ impl History {
     }
 
     /// Adds what one poll showed of a group. Polls measure the duration of classic rebalances, and are the only source
-    /// of rebalances if `__consumer_offsets` cannot be read.
-    pub fn poll(&mut self, poll: &Poll<'_>) {
-        self.apply_poll_with_assignments(poll, &Arc::new(FlatGroup::new(poll.kind.clone(), poll.description.clone())));
-    }
-
-    /// Adds what one poll showed of a group, like [`Self::poll`]. The members' assignments come from the argument
-    /// `described`, so the poll itself may omit them.
-    pub(crate) fn apply_poll_with_assignments(&mut self, poll: &Poll<'_>, described: &Arc<FlatGroup>) {
+    /// of rebalances if `__consumer_offsets` cannot be read. The members' assignments come from `described`.
+    pub(crate) fn apply_poll(&mut self, poll: &Poll<'_>, described: &Arc<FlatGroup>) {
         let group = self.groups.entry(poll.group.clone()).or_default();
         group.broker_defaults =
             with_group_session_timeout(self.broker_defaults, self.session_timeout_ms_by_group.get(poll.group));
@@ -255,14 +249,14 @@ impl History {
     }
 
     /// Records how fast a group consumes while it is stable, to estimate the cost of its next rebalance.
-    pub fn pace(&mut self, name: &Name, pace: Pace) {
+    pub(crate) fn pace(&mut self, name: &Name, pace: Pace) {
         if let Some(group) = self.groups.get_mut(name) {
             group.last_stable_rates = Some(pace);
         }
     }
 
     /// Records that the brokers no longer list a group.
-    pub fn gone(&mut self, name: &Name, wall: Option<Wall>) {
+    pub(crate) fn gone(&mut self, name: &Name, wall: Option<Wall>) {
         // A log that covers the group reports its deletion.
         if let Some(wall) = wall
             && self.groups.get(name).is_some_and(|group| group.first_event_at.is_none())
@@ -279,7 +273,7 @@ impl History {
 
     /// Adds an event that lagtop derived itself, such as a new verdict, to the group's history and to the combined
     /// event list of all groups.
-    pub fn add(&mut self, line: GroupEvent) {
+    pub(crate) fn add(&mut self, line: GroupEvent) {
         let group = self.groups.entry(line.group.clone()).or_default();
         let mut out = Vec::new();
         group.push_non_rebalance_event(line, &mut out);
@@ -287,7 +281,7 @@ impl History {
     }
 
     /// Adds an event that says that lagtop reads another cluster from now on.
-    pub fn other_cluster(&mut self, wall: Wall, from: Name, to: Name) {
+    pub(crate) fn other_cluster(&mut self, wall: Wall, from: Name, to: Name) {
         let what = GroupEventKind::OtherCluster { from, to };
         self.add_cluster_event(GroupEvent { group: Name::default(), wall, log: None, what });
     }
@@ -300,7 +294,7 @@ impl History {
 
     /// Limits the histories of deleted groups to the newest 1,000. The closure `there` says whether a group still
     /// exists, in which case its history is always kept.
-    pub fn tidy(&mut self, there: impl Fn(&Name) -> bool) {
+    pub(crate) fn tidy(&mut self, there: impl Fn(&Name) -> bool) {
         let deleted = self.groups.iter().filter(|(name, group)| group.is_deleted() && !there(name));
         let mut deleted: Vec<(Option<Wall>, Name)> =
             deleted.map(|(name, group)| (group.newest_event_at, name.clone())).collect();
@@ -343,7 +337,7 @@ impl History {
     }
 
     /// The events of all groups, newest first, at most 1000.
-    pub fn feed(&mut self) -> Arc<Vec<Arc<GroupEvent>>> {
+    pub(crate) fn feed(&mut self) -> Arc<Vec<Arc<GroupEvent>>> {
         if std::mem::take(&mut self.is_event_cache_stale) {
             self.cached_events_of_all_groups = Arc::new(self.feed.values().rev().cloned().collect());
         }
@@ -351,12 +345,12 @@ impl History {
     }
 
     /// The number of old events that were dropped from the combined event list of all groups to limit its size.
-    pub fn forgotten(&self) -> usize {
+    pub(crate) fn forgotten(&self) -> usize {
         self.dropped_old_event_count
     }
 
     /// Returns the groups whose history changed since the last call.
-    pub fn take_changed(&mut self) -> BTreeSet<Name> {
+    pub(crate) fn take_changed(&mut self) -> BTreeSet<Name> {
         std::mem::take(&mut self.changed_groups)
     }
 }

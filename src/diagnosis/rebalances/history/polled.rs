@@ -28,7 +28,7 @@ use crate::model::{
 
 /// What one poll showed of a group.
 #[derive(Debug, Clone)]
-pub struct Poll<'a> {
+pub(crate) struct Poll<'a> {
     pub group: &'a Name,
     pub kind: &'a GroupKind,
     /// The group's state as screens show it, which may come from the epochs or from the list of groups.

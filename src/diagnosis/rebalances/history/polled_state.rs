@@ -4,7 +4,7 @@ use crate::model::{Name, Wall};
 
 /// The committed offset of one partition, as a poll read it.
 #[derive(Debug, Clone, Copy)]
-pub struct Committed<'a> {
+pub(crate) struct Committed<'a> {
     pub topic: &'a Name,
     pub partition: i32,
     pub offset: i64,

@@ -51,7 +51,7 @@ pub struct Summary {
 
 impl Summary {
     /// Whether the summary changes as time passes, even without new events, and so must be computed again.
-    pub fn moves_on(&self) -> bool {
+    pub(crate) fn moves_on(&self) -> bool {
         self.frequency.per_hour > 0
             || self.frequency.not_stable_share.is_some_and(|share| share > 0.0)
             || self.ongoing.is_some()
@@ -61,7 +61,7 @@ impl Summary {
 
 /// The input of [`History::summary`]: the moment to summarise, and what else is known about the group at that moment.
 #[derive(Debug, Clone, Copy)]
-pub struct Asked {
+pub(crate) struct Asked {
     pub at: At,
     /// lagtop's own wall clock; `None` if not known.
     pub wall: Option<Wall>,
@@ -79,7 +79,7 @@ pub struct Asked {
 
 /// How far back lagtop has read `__consumer_offsets`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Reach {
+pub(crate) enum Reach {
     /// Not known, because lagtop has not reached the end of the topic yet, or the topic was truncated.
     #[default]
     Unknown,
@@ -92,7 +92,7 @@ pub enum Reach {
 impl History {
     /// Summarises a group's rebalance history. `asked` gives the current time and the state of the log reader. `before`
     /// is the previous summary, whose lists are reused if they have not changed.
-    pub fn summary(&self, name: &Name, asked: Asked, before: &Summary) -> Summary {
+    pub(crate) fn summary(&self, name: &Name, asked: Asked, before: &Summary) -> Summary {
         let Some(group) = self.groups.get(name) else { return Summary::default() };
         let by_log = asked.told_by_log || group.first_event_at.is_some();
         let first = group.first_event_at.or(group.polled.first_poll_at);

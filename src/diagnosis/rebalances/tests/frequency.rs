@@ -1,6 +1,7 @@
 use std::time::Duration;
 
 use super::*;
+use crate::diagnosis::rebalances::frequency::SLOTS;
 
 /// A rebalance that began and ended at these times.
 fn from_to(began: i64, ended: i64) -> Rebalance {

@@ -251,14 +251,6 @@ impl Explains for Distance {
             Self::InFlight { .. } | Self::CaughtUp | Self::WatchedShortly { .. } => 0,
         }
     }
-
-    fn after_verdict(&self) -> String {
-        if let Self::CatchingUp { time, estimate } = *self {
-            describe_time_lag(time, estimate)
-        } else {
-            self.to_string()
-        }
-    }
 }
 
 /// Describes a time lag as `12m behind` or `more than 4.0s behind`. `estimate` is the lag divided by the produce rate.
@@ -291,7 +283,7 @@ impl fmt::Display for Distance {
             Self::BehindBy { lag, threshold, growing } => {
                 write!(f, "{lag} records behind, more than {}{}", count(threshold), towards(growing))
             }
-            Self::CatchingUp { .. } => write!(f, "{}, catching up", self.after_verdict()),
+            Self::CatchingUp { time, estimate } => write!(f, "{}, catching up", describe_time_lag(time, estimate)),
             Self::CaughtUp => f.write_str("caught up"),
             Self::InFlight { lag, .. } => write!(f, "{lag} in flight"),
             Self::Within { time: time @ TimeLag::Known { .. }, threshold, .. } => {

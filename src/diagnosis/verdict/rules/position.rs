@@ -108,7 +108,8 @@ impl Explains for Position {
             Self::MaybeLost => Value::Null,
             Self::NearLoss { time } => json!({ "time_to_loss_ms": millis(time) }),
             Self::Rewound { from, to, ago } => json!({ "from": from, "to": to, "ago_ms": millis(ago) }),
-            Self::Skipped { records: Records { count: records, .. }, cause, ago } | Self::MaybeSkipped { records, cause, ago } => {
+            Self::Skipped { records: Records { count: records, .. }, cause, ago }
+            | Self::MaybeSkipped { records, cause, ago } => {
                 json!({ "records": u128_to_json(records), "cause": cause.name(), "ago_ms": millis(ago) })
             }
         }

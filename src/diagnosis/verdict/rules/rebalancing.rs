@@ -89,21 +89,14 @@ impl Explains for Rebalancing {
             Self::Storm { count, window } => json!({ "count": count, "window_ms": millis(window) }),
         }
     }
-
-    fn after_verdict(&self) -> String {
-        match *self {
-            Self::Ongoing { lasting, at_least } => {
-                format!("for {}{}", if at_least { "at least " } else { "" }, duration(lasting))
-            }
-            Self::Storm { .. } => self.to_string(),
-        }
-    }
 }
 
 impl fmt::Display for Rebalancing {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
-            Self::Ongoing { .. } => write!(f, "rebalancing {}", self.after_verdict()),
+            Self::Ongoing { lasting, at_least } => {
+                write!(f, "rebalancing for {}{}", if at_least { "at least " } else { "" }, duration(lasting))
+            }
             Self::Storm { count, window } => write!(f, "{count} rebalances within {}", duration(window)),
         }
     }

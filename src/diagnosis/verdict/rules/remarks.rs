@@ -71,10 +71,7 @@ impl Remark {
     pub(crate) fn member_index(self) -> Option<usize> {
         match self {
             Self::NothingArrives { first: member, .. } | Self::Uneven { member, .. } => Some(member),
-            Self::OwnersUnknown { .. }
-            | Self::Idle { .. }
-            | Self::NoInput(_)
-            | Self::Problems { .. } => None,
+            Self::OwnersUnknown { .. } | Self::Idle { .. } | Self::NoInput(_) | Self::Problems { .. } => None,
         }
     }
 }
@@ -130,9 +127,7 @@ impl fmt::Display for Remark {
             }
             Self::NoInput(silence) => write!(f, "no input for {}", duration(silence)),
             Self::Idle { members, of } => write!(f, "{members} of {of} members idle"),
-            Self::NothingArrives { members: 1, .. } => {
-                f.write_str("1 member owns only partitions without new records")
-            }
+            Self::NothingArrives { members: 1, .. } => f.write_str("1 member owns only partitions without new records"),
             Self::NothingArrives { members, .. } => {
                 write!(f, "{members} members own only partitions without new records")
             }

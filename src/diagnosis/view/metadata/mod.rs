@@ -35,7 +35,7 @@ pub struct GroupMetadata {
 
 impl GroupMetadata {
     /// The most metadata changes that lagtop keeps for one group.
-    pub const KEPT: usize = 100;
+    pub(crate) const KEPT: usize = 100;
 
     /// The sequence number of the newest metadata change that has a consequence for the group, such as a new epoch or a
     /// rebalance.

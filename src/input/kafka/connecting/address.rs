@@ -7,7 +7,7 @@ use std::str::FromStr;
 use crate::model::Name;
 
 /// `HOST:PORT` of a bootstrap server. The port is 9092 if none is given.
-pub fn server_address(server: &str) -> String {
+pub(crate) fn server_address(server: &str) -> String {
     let server = server.trim();
     let server = server.rsplit_once("://").map_or(server, |(_, address)| address);
     let has_port = server.rsplit_once(':').is_some_and(|(host, _)| !host.contains(':') || host.ends_with(']'));

@@ -15,7 +15,7 @@ use crate::model::Name;
 
 /// Errors of the background connections, newest last.
 #[derive(Clone, Default)]
-pub struct ClientErrors {
+pub(crate) struct ClientErrors {
     told: Arc<Mutex<VecDeque<Told>>>,
     /// How many errors there were, including repeated ones.
     count: Arc<AtomicU64>,
@@ -27,7 +27,7 @@ pub struct ClientErrors {
 
 /// An error of a background connection.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ClientError {
+pub(crate) struct ClientError {
     pub kind: ErrorKind,
     /// `HOST:PORT/ID: cause`.
     pub text: Name,
@@ -43,7 +43,7 @@ pub struct ClientError {
 /// The address of a broker from its `advertised.listeners`. The client got it from a broker that it
 /// reached at another address.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Advertised {
+pub(crate) struct Advertised {
     pub broker: i32,
     /// `HOST:PORT`.
     pub address: String,
@@ -51,7 +51,7 @@ pub struct Advertised {
 
 impl ClientError {
     /// The `HOST:PORT` that it is about, or `None` if it is about all brokers.
-    pub fn address(&self) -> Option<&str> {
+    pub(crate) fn address(&self) -> Option<&str> {
         let (who, _) = self.text.raw().split_once(": ")?;
         let who = who.rsplit_once("://").map_or(who, |(_, address)| address);
         let address = who.rsplit_once('/').map_or(who, |(address, _)| address);
@@ -109,12 +109,12 @@ impl ClientErrors {
     }
 
     /// Remembers what a closer look at an error has found out.
-    pub fn explain(&self, error: &ClientError, obstacle: Obstacle) {
+    pub(crate) fn explain(&self, error: &ClientError, obstacle: Obstacle) {
         *self.found.lock().unwrap_or_else(PoisonError::into_inner) = Some((error.text.clone(), obstacle));
     }
 
     /// How many errors there were. After an error, the client may be connected to another broker or cluster.
-    pub fn count(&self) -> u64 {
+    pub(crate) fn count(&self) -> u64 {
         self.count.load(Ordering::Relaxed)
     }
 
@@ -164,7 +164,7 @@ impl ClientErrors {
 
     /// The newest error no older than `age`. A login or TLS failure comes before lost connections, since it causes
     /// them. "All brokers are down" comes last, since it names no cause.
-    pub fn newest(&self, age: Duration) -> Option<ClientError> {
+    pub(crate) fn newest(&self, age: Duration) -> Option<ClientError> {
         let errors = self.told.lock().unwrap_or_else(PoisonError::into_inner);
         let recent = || errors.iter().rev().filter(|told| told.at.elapsed() <= age);
         let login = recent().find(|told| ErrorKind::of(told.code).is_login());

@@ -2,7 +2,7 @@
 
 /// Why a step failed, and what to do.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Obstacle {
+pub(crate) struct Obstacle {
     pub cause: String,
     pub remedy: String,
     /// It stays until a person changes something.

@@ -31,7 +31,7 @@ const UNLIMITED: Duration = Duration::from_secs(3600);
 const DEADLINES_UNTIL_LOST: u32 = 4;
 
 /// The admin calls, made through one client.
-pub struct Admin {
+pub(crate) struct Admin {
     queue: Queue,
     /// The deadline of one call.
     timeout: Duration,
@@ -95,7 +95,7 @@ impl Drop for Options {
 
 impl Admin {
     /// `timeout` is the deadline of each call.
-    pub fn new(client: &Client, timeout: Duration) -> std::io::Result<Self> {
+    pub(crate) fn new(client: &Client, timeout: Duration) -> std::io::Result<Self> {
         let consumer = Arc::clone(&client.consumer);
         // SAFETY: the handle is alive: `consumer` keeps it so for as long as the queue.
         let queue = Queue(unsafe { rd::rd_kafka_queue_new(consumer.client().native_ptr()) });
@@ -115,7 +115,7 @@ impl Admin {
         })
     }
 
-    pub fn timeout(&self) -> Duration {
+    pub(crate) fn timeout(&self) -> Duration {
         self.timeout
     }
 

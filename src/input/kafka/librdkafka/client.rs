@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use rdkafka::client::ClientContext;
 use rdkafka::config::{ClientConfig, RDKafkaLogLevel};
-use rdkafka::consumer::{BaseConsumer, Consumer, ConsumerContext};
+use rdkafka::consumer::{BaseConsumer, ConsumerContext};
 use rdkafka::error::KafkaError;
 
 use super::resolver::Resolver;
@@ -125,7 +125,7 @@ fn configure(properties: &BTreeMap<String, String>, fixed: &[(&str, &str)]) -> R
 
 /// A handle for a cluster. It is cheap to clone.
 #[derive(Clone)]
-pub struct Client {
+pub(crate) struct Client {
     pub(super) consumer: Arc<BaseConsumer<Context>>,
     errors: ClientErrors,
 }
@@ -134,18 +134,18 @@ impl Client {
     /// Creates a handle that can read records and ask coordinators. It connects in the background and reports failures
     /// in [`Client::errors`]. Use it only for clusters that have a group: it asks for the coordinator of its
     /// `group.id`, and a broker then creates `__consumer_offsets` if that does not exist.
-    pub fn connect(properties: &BTreeMap<String, String>) -> Result<Self, ConnectError> {
+    pub(crate) fn connect(properties: &BTreeMap<String, String>) -> Result<Self, ConnectError> {
         Self::with(properties, FIXED, ClientErrors::of(properties))
     }
 
     /// Creates a handle for clusters that may have no group. It has no `group.id`, so that brokers create nothing. It
     /// must not ask for commits.
-    pub fn connect_without_group(properties: &BTreeMap<String, String>) -> Result<Self, ConnectError> {
+    pub(crate) fn connect_without_group(properties: &BTreeMap<String, String>) -> Result<Self, ConnectError> {
         Self::with(properties, &FIXED[1..], ClientErrors::of(properties))
     }
 
     /// Creates a second handle, as [`Self::connect`] does, with the same [`Client::errors`].
-    pub fn with_group(&self, properties: &BTreeMap<String, String>) -> Result<Self, ConnectError> {
+    pub(crate) fn with_group(&self, properties: &BTreeMap<String, String>) -> Result<Self, ConnectError> {
         Self::with(properties, FIXED, self.errors.clone())
     }
 
@@ -186,18 +186,19 @@ impl Client {
     }
 
     /// Recent errors of the background connections. Failed logins and TLS errors appear only here.
-    pub fn errors(&self) -> &ClientErrors {
+    pub(crate) fn errors(&self) -> &ClientErrors {
         &self.errors
     }
 
     /// `cluster.id`, if a broker answers within `timeout`. Blocks.
-    pub fn cluster_id(&self, timeout: Duration) -> Option<Name> {
-        self.consumer.client().fetch_cluster_id(timeout).map(Name::from)
+    #[cfg(test)]
+    pub(crate) fn cluster_id(&self, timeout: Duration) -> Option<Name> {
+        rdkafka::consumer::Consumer::client(&*self.consumer).fetch_cluster_id(timeout).map(Name::from)
     }
 }
 
 /// The version of librdkafka, such as `2.12.1`.
-pub fn library_version() -> String {
+pub(crate) fn library_version() -> String {
     rdkafka::util::get_rdkafka_version().1
 }
 

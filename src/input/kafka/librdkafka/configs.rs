@@ -16,7 +16,7 @@ use crate::model::{IntoMap, Name};
 
 /// What has a configuration (`ConfigResource.Type`).
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Resource {
+pub(crate) enum Resource {
     /// A topic. Needs DESCRIBE_CONFIGS on the topic.
     Topic(Name),
     /// The id of a broker. Needs DESCRIBE_CONFIGS on the cluster.
@@ -40,14 +40,14 @@ impl Resource {
 pub(in crate::input::kafka) type Values = Result<BTreeMap<String, Name>, CallError>;
 
 /// The answer for each resource.
-pub type ResourceConfigs = BTreeMap<Resource, Values>;
+pub(crate) type ResourceConfigs = BTreeMap<Resource, Values>;
 
 impl Admin {
     /// DescribeConfigs for some resources, each with the names of the values that are wanted (none: all of them).
     /// One of the resources must be a broker, which then gets the request. Without it, librdkafka would wait for the
     /// controller. Names that the broker does not know are left out. librdkafka takes time quadratic in the number of
     /// resources, so ask for at most a few hundred in a call.
-    pub async fn describe_configs(&self, wanted: &[(Resource, &[&str])]) -> Result<ResourceConfigs, CallError> {
+    pub(crate) async fn describe_configs(&self, wanted: &[(Resource, &[&str])]) -> Result<ResourceConfigs, CallError> {
         let raw = |names: &[&str]| names.iter().map(|name| c_string(&Name::new(*name))).collect::<Result<Vec<_>, _>>();
         let mut resources = Vec::with_capacity(wanted.len());
         for (resource, names) in wanted {

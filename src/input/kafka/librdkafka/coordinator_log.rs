@@ -57,7 +57,7 @@ const FETCH: [(&str, &str); 5] = [
 
 /// One of the two logs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Log {
+pub(crate) enum Log {
     /// `__consumer_offsets`.
     Groups,
     /// `__share_group_state`.
@@ -65,9 +65,9 @@ pub enum Log {
 }
 
 impl Log {
-    pub const BOTH: [Self; 2] = [Self::Groups, Self::Shares];
+    pub(crate) const BOTH: [Self; 2] = [Self::Groups, Self::Shares];
 
-    pub fn topic(self) -> &'static str {
+    pub(crate) fn topic(self) -> &'static str {
         match self {
             Self::Groups => "__consumer_offsets",
             Self::Shares => "__share_group_state",
@@ -77,14 +77,14 @@ impl Log {
 
 /// A record of a selected group. `value` is `None` for a tombstone, and `Unknown` if it cannot be decoded.
 #[derive(Debug)]
-pub enum Record {
+pub(crate) enum Record {
     Group { at: Position, key: Key, value: Option<Value> },
     Share { at: Position, key: share_state::Key, value: Option<share_state::Value> },
 }
 
 /// Where a record is, and when it was written by its coordinator's clock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Position {
+pub(crate) struct Position {
     pub partition: i32,
     pub offset: i64,
     pub wall: Wall,
@@ -92,7 +92,7 @@ pub struct Position {
 
 /// What the reader sends.
 #[derive(Debug)]
-pub enum Message {
+pub(crate) enum Message {
     /// Records in the order of each partition.
     Records(Vec<Record>),
     /// These partitions were read to the end of their committed records. Each has the next offset to read, if records
@@ -107,7 +107,7 @@ pub enum Message {
 
 /// What the reader counts, so that it skips no record silently.
 #[derive(Debug, Default)]
-pub struct Counts {
+pub(crate) struct Counts {
     pub read: AtomicU64,
     /// Records of groups that were not selected.
     pub dropped: AtomicU64,
@@ -120,7 +120,7 @@ pub struct Counts {
 }
 
 /// A running reader. It ends when dropped.
-pub struct LogReader {
+pub(crate) struct LogReader {
     pub messages: mpsc::Receiver<Message>,
     pub counts: Arc<Counts>,
     log: Log,
@@ -135,20 +135,8 @@ pub struct LogReader {
 pub(super) type Wanted = Box<dyn Fn(&str) -> bool + Send>;
 
 impl LogReader {
-    /// Reads `log` from the given offset of each partition. `follows` is false for a reader that is dropped once it has
-    /// caught up: then brokers answer at once.
-    pub fn start(
-        properties: &BTreeMap<String, String>,
-        log: Log,
-        from: &BTreeMap<i32, i64>,
-        wanted: Wanted,
-        follows: bool,
-    ) -> Result<Self, ConnectError> {
-        Self::with_fetch_wait(properties, log, from, wanted, follows.then_some(MAX_FETCH_WAIT))
-    }
-
-    /// Like [`Self::start`]. Brokers collect records for `fetch_wait`, or answer at once if it is `None`.
-    pub(crate) fn with_fetch_wait(
+    /// Reads `log` from the given offset of each partition. Brokers collect records for `fetch_wait`, or answer at once if it is `None`.
+    pub(crate) fn start(
         properties: &BTreeMap<String, String>,
         log: Log,
         from: &BTreeMap<i32, i64>,
@@ -195,7 +183,7 @@ impl LogReader {
     }
 
     /// Reads more partitions, each from the given offset.
-    pub fn add(&self, from: &BTreeMap<i32, i64>) -> Result<(), ConnectError> {
+    pub(crate) fn add(&self, from: &BTreeMap<i32, i64>) -> Result<(), ConnectError> {
         self.consumer.incremental_assign(&places(self.log, from)?).map_err(ConnectError::client)
     }
 }

@@ -21,11 +21,11 @@ use crate::input::kafka::records::consumer_protocol::Assignment;
 use crate::model::{Commit, Description, Evidence, GroupKind, GroupState, Member, Name, TopicPartitions};
 
 /// A group as DescribeConsumerGroups returns it.
-pub type DescribedGroup = (GroupKind, Description);
+pub(crate) type DescribedGroup = (GroupKind, Description);
 
 /// A row of ListConsumerGroups. It returns classic groups (with protocol type `consumer` or none) and KIP-848 groups.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ListedGroup {
+pub(crate) struct ListedGroup {
     pub id: Name,
     pub kind: GroupKind,
     pub state: GroupState,
@@ -34,14 +34,14 @@ pub struct ListedGroup {
 /// The answer of ListConsumerGroups, which asks every broker: the groups that some brokers listed, and
 /// the errors of the others.
 #[derive(Debug, Default)]
-pub struct GroupList {
+pub(crate) struct GroupList {
     pub groups: Vec<ListedGroup>,
     pub errors: Vec<CallError>,
 }
 
 /// A row of the old group list call.
 #[derive(Debug)]
-pub struct OldListRow {
+pub(crate) struct OldListRow {
     pub id: Name,
     /// `consumer`, `connect`, …; empty for share groups, streams groups and groups without members.
     pub protocol_type: Name,
@@ -55,7 +55,7 @@ pub struct OldListRow {
 
 /// A member of a classic group. In a consumer group, `metadata` has the bytes of its ConsumerProtocolSubscription.
 #[derive(Debug)]
-pub struct ClassicMember {
+pub(crate) struct ClassicMember {
     pub id: Name,
     pub client_id: Name,
     pub host: Name,
@@ -66,7 +66,7 @@ pub struct ClassicMember {
 
 impl Admin {
     /// ListConsumerGroups: every group of type classic or consumer.
-    pub async fn list_groups(&self) -> Result<GroupList, CallError> {
+    pub(crate) async fn list_groups(&self) -> Result<GroupList, CallError> {
         self.call(
             Op::RD_KAFKA_ADMIN_OP_LISTCONSUMERGROUPS,
             // SAFETY: handle, options and queue are alive for the call, which copies what it needs.
@@ -95,7 +95,7 @@ impl Admin {
     /// Describes a group like [`Self::describe_group`]. If one member's assignment cannot be decoded, librdkafka
     /// fails the whole answer as if the connection had been closed. Then the description comes from the old list
     /// call, whose bytes are decoded here.
-    pub async fn describe_any_group(&self, group: &Name) -> Result<DescribedGroup, CallError> {
+    pub(crate) async fn describe_any_group(&self, group: &Name) -> Result<DescribedGroup, CallError> {
         let described = self.describe_group(group).await;
         let Err(CallError::Code { code: DESTROYED, .. }) = &described else { return described };
         let (names, _) = self.old_group_list(Some(group)).await;
@@ -105,7 +105,7 @@ impl Admin {
 
     /// DescribeConsumerGroups for one group. A share or streams group looks like a missing one: Dead, without members.
     /// librdkafka's answer has no subscriptions, epochs and racks.
-    pub async fn describe_group(&self, group: &Name) -> Result<DescribedGroup, CallError> {
+    pub(crate) async fn describe_group(&self, group: &Name) -> Result<DescribedGroup, CallError> {
         let id = c_string(group)?;
         self.call_coordinator(
             Op::RD_KAFKA_ADMIN_OP_DESCRIBECONSUMERGROUPS,
@@ -133,7 +133,7 @@ impl Admin {
 
     /// ListConsumerGroupOffsets for one group: all its commits, by topic and partition, and the partitions whose
     /// commit could not be read.
-    pub async fn group_offsets(&self, group: &Name) -> Result<GroupOffsets, CallError> {
+    pub(crate) async fn group_offsets(&self, group: &Name) -> Result<GroupOffsets, CallError> {
         let id = c_string(group)?;
         self.call_coordinator(
             Op::RD_KAFKA_ADMIN_OP_LISTCONSUMERGROUPOFFSETS,
@@ -164,7 +164,7 @@ impl Admin {
     /// The old group list call (ListGroups and DescribeGroups on every broker), for all groups or for one. It is
     /// expensive, since it describes every group that it lists. If a broker is down, it returns the groups of the
     /// others with the error. Runs on a blocking thread.
-    pub async fn old_group_list(&self, group: Option<&Name>) -> (Vec<OldListRow>, Option<CallError>) {
+    pub(crate) async fn old_group_list(&self, group: Option<&Name>) -> (Vec<OldListRow>, Option<CallError>) {
         let group = match group.map(c_string).transpose() {
             Ok(group) => group,
             Err(error) => return (Vec::new(), Some(error)),
@@ -219,14 +219,14 @@ impl OldListRow {
 
 /// The answer of [`Admin::group_offsets`].
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct GroupOffsets {
+pub(crate) struct GroupOffsets {
     pub commits: BTreeMap<Name, BTreeMap<i32, Commit>>,
     pub failed: Vec<(Name, i32, CallError)>,
 }
 
 impl Client {
     /// The admin calls of this client; see [`Admin`].
-    pub fn admin(&self, timeout: Duration) -> std::io::Result<Admin> {
+    pub(crate) fn admin(&self, timeout: Duration) -> std::io::Result<Admin> {
         Admin::new(self, timeout)
     }
 }

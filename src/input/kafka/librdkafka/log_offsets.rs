@@ -15,7 +15,7 @@ use crate::model::{IntoMap, Name, Wall};
 
 /// Which offset of the log to ask for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub enum OffsetSpec {
+pub(crate) enum OffsetSpec {
     /// Log start offset.
     Earliest,
     /// The last stable offset, where `isolation.level=read_committed` ends.
@@ -25,11 +25,11 @@ pub enum OffsetSpec {
 }
 
 /// The offset or the error of each partition that lagtop asked for.
-pub type LogOffsets = BTreeMap<(Name, i32), Result<i64, CallError>>;
+pub(crate) type LogOffsets = BTreeMap<(Name, i32), Result<i64, CallError>>;
 
 /// Which record to look for by its timestamp.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Timed {
+pub(crate) enum Timed {
     /// The first record that is no older than this.
     Since(Wall),
     /// The record with the newest timestamp. Brokers before 3.0 return the first record instead.
@@ -38,13 +38,13 @@ pub enum Timed {
 
 /// A record that was found by its timestamp.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct TimedRecord {
+pub(crate) struct TimedRecord {
     pub offset: i64,
     pub time: Wall,
 }
 
 /// For each partition, the record or `None` if there is no such record.
-pub type TimedRecords = BTreeMap<(Name, i32), Result<Option<TimedRecord>, CallError>>;
+pub(crate) type TimedRecords = BTreeMap<(Name, i32), Result<Option<TimedRecord>, CallError>>;
 
 /// What a broker said about one partition.
 struct Answer {
@@ -58,7 +58,11 @@ struct Answer {
 impl Admin {
     /// ListOffsets for some partitions. librdkafka takes time quadratic in their number, so ask for at most a few
     /// hundred in a call. If all have the same leader, the call is one request.
-    pub async fn list_offsets(&self, partitions: &[(Name, i32)], spec: OffsetSpec) -> Result<LogOffsets, CallError> {
+    pub(crate) async fn list_offsets(
+        &self,
+        partitions: &[(Name, i32)],
+        spec: OffsetSpec,
+    ) -> Result<LogOffsets, CallError> {
         let offset = match spec {
             OffsetSpec::Earliest => rd::rd_kafka_OffsetSpec_t::RD_KAFKA_OFFSET_SPEC_EARLIEST,
             OffsetSpec::Stable | OffsetSpec::Latest => rd::rd_kafka_OffsetSpec_t::RD_KAFKA_OFFSET_SPEC_LATEST,
@@ -70,7 +74,7 @@ impl Admin {
 
     /// Finds records by their timestamps. The same limits hold as for [`Self::list_offsets`], and a partition may be
     /// asked for only once in a call. The broker looks into the time index of the log, so it reads few records.
-    pub async fn find_records(&self, wanted: &[((Name, i32), Timed)]) -> Result<TimedRecords, CallError> {
+    pub(crate) async fn find_records(&self, wanted: &[((Name, i32), Timed)]) -> Result<TimedRecords, CallError> {
         let asked = wanted.iter().map(|((topic, partition), timed)| {
             let spec = match timed {
                 Timed::Since(wall) => wall.0.max(0),

@@ -19,11 +19,11 @@ use crate::input::kafka::error::CallError;
 use crate::model::{Name, Probe, RecordTime, TimestampType, Wall};
 
 /// Topic, partition, and the lowest offset of the wanted record.
-pub type Place = (Name, i32, i64);
+pub(crate) type Place = (Name, i32, i64);
 
 /// The first data record at or after each place, or why it cannot be read. Places without an
 /// answer in time are missing.
-pub type Probed = BTreeMap<Place, Result<Probe, CallError>>;
+pub(crate) type Probed = BTreeMap<Place, Result<Probe, CallError>>;
 
 /// Properties that make a fetch of one record small. A batch larger than `fetch.message.max.bytes` comes whole only
 /// if it is the first in a response. Otherwise librdkafka asks again for more, which takes a second each time

@@ -17,7 +17,7 @@ use crate::model::{Broker, Cluster, IntoMap, Name, Partition, Presence, Topic};
 
 /// The answer of plain Metadata: all topics that lagtop is allowed to describe.
 #[derive(Debug, Default)]
-pub struct Metadata {
+pub(crate) struct Metadata {
     pub topics: BTreeMap<Name, Vec<Partition>>,
     /// The ids of brokers that are up, with host and port.
     pub brokers: BTreeMap<i32, (Name, u16)>,
@@ -25,7 +25,7 @@ pub struct Metadata {
 
 /// What DescribeTopics adds to plain Metadata.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum TopicAnswer {
+pub(crate) enum TopicAnswer {
     Described(Box<Topic>),
     Gone,
     Denied(CallError),
@@ -34,12 +34,12 @@ pub enum TopicAnswer {
 
 impl Admin {
     /// `cluster.id` from the newest Metadata of any connection. librdkafka asks for it when it connects. Does not wait.
-    pub fn cluster_id(&self) -> Option<Name> {
+    pub(crate) fn cluster_id(&self) -> Option<Name> {
         self.consumer().client().fetch_cluster_id(std::time::Duration::ZERO).map(Name::from)
     }
 
     /// Plain Metadata of all topics. Runs on a blocking thread.
-    pub async fn metadata(&self) -> Result<Metadata, CallError> {
+    pub(crate) async fn metadata(&self) -> Result<Metadata, CallError> {
         let (consumer, timeout) = (self.consumer(), self.timeout());
         let call = move || consumer.client().fetch_metadata(None, timeout);
         let answer = tokio::task::spawn_blocking(call).await.map_err(|_| CallError::Timeout)?;
@@ -72,7 +72,7 @@ impl Admin {
     }
 
     /// DescribeTopics for some topics, with an answer for each.
-    pub async fn describe_topics(&self, topics: &[Name]) -> Result<BTreeMap<Name, TopicAnswer>, CallError> {
+    pub(crate) async fn describe_topics(&self, topics: &[Name]) -> Result<BTreeMap<Name, TopicAnswer>, CallError> {
         let names = topics.iter().map(c_string).collect::<Result<Vec<_>, _>>()?;
         self.call(
             Op::RD_KAFKA_ADMIN_OP_DESCRIBETOPICS,
@@ -100,7 +100,7 @@ impl Admin {
 
     /// DescribeCluster: brokers with racks, the controller and the cluster id. Unlike Metadata
     /// it waits for a controller.
-    pub async fn describe_cluster(&self) -> Result<Cluster, CallError> {
+    pub(crate) async fn describe_cluster(&self) -> Result<Cluster, CallError> {
         self.call(
             Op::RD_KAFKA_ADMIN_OP_DESCRIBECLUSTER,
             // SAFETY: handle, options and queue are alive for the call.

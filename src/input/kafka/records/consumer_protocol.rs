@@ -100,44 +100,14 @@ fn start(bytes: &[u8]) -> Result<(Reader<'_>, i16), DecodeError> {
     Ok((r, version))
 }
 
-/// User data of the `sticky` assignor: the partitions that the member owned (`StickyAssignor`, schemas v0 and v1).
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct StickyUserData {
-    pub owned_partitions: Vec<TopicPartitions>,
-    /// `None` in schema v0.
-    pub generation: Option<i32>,
-}
-
-impl StickyUserData {
-    /// Decodes both schemas. They have no version field, but the bytes of v0 end after the partitions.
-    pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
-        let mut r = Reader::new(bytes);
-        let owned_partitions = Field::read(&mut r)?;
-        let generation = if r.remaining() >= 4 { Field::read(&mut r)? } else { None };
-        Ok(Self { owned_partitions, generation })
-    }
-}
-
 /// The generation in the user data of `cooperative-sticky` (`CooperativeStickyAssignor`, schema v0).
-pub fn cooperative_sticky_generation(user_data: &[u8]) -> Result<Option<i32>, DecodeError> {
+pub(crate) fn cooperative_sticky_generation(user_data: &[u8]) -> Result<Option<i32>, DecodeError> {
     Field::read(&mut Reader::new(user_data))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn sticky_user_data_of_both_schemas() {
-        let v0 = [0, 0, 0, 1, 0, 2, b't', b'1', 0, 0, 0, 1, 0, 0, 0, 7];
-        let owned = vec![TopicPartitions { topic: "t1".into(), partitions: vec![7] }];
-        let read = StickyUserData::decode(&v0);
-        assert_eq!(read, Ok(StickyUserData { owned_partitions: owned.clone(), generation: None }));
-        let v1 = [&v0[..], &[0, 0, 0, 18]].concat();
-        let read = StickyUserData::decode(&v1);
-        assert_eq!(read, Ok(StickyUserData { owned_partitions: owned, generation: Some(18) }));
-        assert!(StickyUserData::decode(&v0[..15]).is_err());
-    }
 
     #[test]
     fn a_subscription_of_kafka_go_ends_after_the_user_data() {

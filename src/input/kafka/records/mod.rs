@@ -9,20 +9,20 @@
 //! Source: `CoordinatorRecordType` and the message specifications of kafka-group-coordinator 4.4.0. There is one file
 //! for each family of records. Structs have the names of the Java classes, and fields those of the schema.
 
-pub mod classic;
-pub mod consumer_group;
-pub mod consumer_protocol;
-pub mod offsets;
+pub(crate) mod classic;
+pub(crate) mod consumer_group;
+pub(crate) mod consumer_protocol;
+pub(crate) mod offsets;
 mod reader;
-pub mod share_group;
-pub mod share_state;
-pub mod streams_group;
+pub(crate) mod share_group;
+pub(crate) mod share_state;
+pub(crate) mod streams_group;
 
 use std::borrow::Cow;
 
 use reader::Field;
 pub(in crate::input::kafka) use reader::Reader;
-pub use reader::{Bytes, DecodeError};
+pub(crate) use reader::{Bytes, DecodeError};
 
 use crate::model::Name;
 use crate::model::name::java_hash;
@@ -133,10 +133,10 @@ impl ReadValue for GroupMetadataValue {
 
 /// Defines `Key`, `Value` and their decoding in one table. Columns: type id, name, key, value, newest value version.
 macro_rules! record_types {
-    ($($id:literal $name:ident $key:ty, $value:ty, $newest:literal;)*) => {
+    ($visibility:vis, $($id:literal $name:ident $key:ty, $value:ty, $newest:literal;)*) => {
         /// The key of a record: its type, and the group or member that it describes.
         #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-        pub enum Key {
+        $visibility enum Key {
             $(#[doc = concat!("Record type ", $id, ".")] $name($key),)*
             /// A record type that this version of lagtop does not know.
             Unknown { record_type: i16 },
@@ -145,7 +145,7 @@ macro_rules! record_types {
         /// The value of a record that is not a tombstone.
         #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
         #[serde(untagged)]
-        pub enum Value {
+        $visibility enum Value {
             $(#[doc = concat!("Of record type ", $id, ", versions 0 to ", $newest, ".")] $name($value),)*
             /// A record type or value version that this version of lagtop does not know.
             Unknown { record_type: i16, version: i16 },
@@ -153,7 +153,7 @@ macro_rules! record_types {
 
         impl Key {
             /// Reads the key of a record.
-            pub fn decode(key: &[u8]) -> Result<Self, $crate::input::kafka::records::DecodeError> {
+            $visibility fn decode(key: &[u8]) -> Result<Self, $crate::input::kafka::records::DecodeError> {
                 let mut r = Reader::new(key);
                 match r.i16()? {
                     $($id => <$key>::read(&mut r).map(Self::$name),)*
@@ -162,23 +162,15 @@ macro_rules! record_types {
             }
 
             /// Kafka's number for the record type: the int16 at the start of the key.
-            pub fn record_type(&self) -> i16 {
+            $visibility fn record_type(&self) -> i16 {
                 match self {
                     $(Self::$name(_) => $id,)*
                     Self::Unknown { record_type } => *record_type,
                 }
             }
 
-            /// Kafka's name for the record type.
-            pub fn record_name(&self) -> &'static str {
-                match self {
-                    $(Self::$name(_) => stringify!($name),)*
-                    Self::Unknown { .. } => "unknown",
-                }
-            }
-
             /// The group that the record belongs to, or `None` if the type is unknown.
-            pub fn group_id(&self) -> Option<&Name> {
+            $visibility fn group_id(&self) -> Option<&Name> {
                 match self {
                     $(Self::$name(key) => Some(&key.group),)*
                     Self::Unknown { .. } => None,
@@ -188,7 +180,7 @@ macro_rules! record_types {
 
         impl Value {
             /// Reads the value of the record with this key. Returns `None` for a tombstone.
-            pub fn decode(
+            $visibility fn decode(
                 key: &Key,
                 value: Option<&[u8]>,
             ) -> Result<Option<$crate::input::kafka::records::Decoded<Self>>, $crate::input::kafka::records::DecodeError> {
@@ -210,6 +202,7 @@ macro_rules! record_types {
 use record_types;
 
 record_types! {
+    pub,
     0 LegacyOffsetCommit OffsetKey, OffsetCommitValue, 0;
     1 OffsetCommit OffsetKey, OffsetCommitValue, 4;
     2 GroupMetadata GroupKey, GroupMetadataValue, 4;

@@ -27,7 +27,7 @@ pub struct OffsetCommitValue {
 impl OffsetCommitValue {
     /// The next offset that the group will read. A client may commit any number, but brokers and Apache's tools treat a
     /// negative one as no commit.
-    pub fn next_offset(&self) -> Option<i64> {
+    pub(crate) fn next_offset(&self) -> Option<i64> {
         Some(self.offset).filter(|offset| *offset >= 0)
     }
 

@@ -300,14 +300,15 @@ impl<T: Field> Field for Option<Vec<T>> {
 ///
 /// Each tagged field has its tag and the value that it takes if the tag is absent.
 macro_rules! message {
-    ($(#[$doc:meta])* pub struct $name:ident {
+    ($(#[$doc:meta])* $visibility:vis struct $name:ident {
         $($(#[$field_doc:meta])* $field:ident: $ty:ty,)*
         $([$($(#[$tag_doc:meta])* $tag:literal $tagged:ident: $tag_ty:ty = $default:expr,)*])?
     }) => {
         $(#[$doc])*
         #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
         #[serde(rename_all = "camelCase")]
-        pub struct $name {
+        #[allow(clippy::struct_field_names, reason = "the fields have the names of Kafka's schemas")]
+        $visibility struct $name {
             $($(#[$field_doc])* pub $field: $ty,)*
             $($($(#[$tag_doc])* pub $tagged: $tag_ty,)*)?
         }

@@ -12,7 +12,7 @@ use crate::model::Name;
 
 /// The key of both record types: one partition of one share group.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub struct SharePartitionKey {
+pub(crate) struct SharePartitionKey {
     pub group: Name,
     pub topic_id: Uuid,
     pub partition: i32,
@@ -26,7 +26,7 @@ impl ReadKey for SharePartitionKey {
 
 message! {
     /// Type 0, `ShareSnapshotValue`: the whole state of one partition.
-    pub struct ShareSnapshotValue {
+    pub(crate) struct ShareSnapshotValue {
         snapshot_epoch: i32,
         state_epoch: i32,
         leader_epoch: i32,
@@ -46,7 +46,7 @@ message! {
 
 message! {
     /// Type 1, `ShareUpdateValue`: what changed since the snapshot of the same snapshot epoch.
-    pub struct ShareUpdateValue {
+    pub(crate) struct ShareUpdateValue {
         snapshot_epoch: i32,
         leader_epoch: i32,
         /// `None` means unchanged.
@@ -61,7 +61,7 @@ message! {
 
 message! {
     /// Consecutive records in the same delivery state.
-    pub struct StateBatch {
+    pub(crate) struct StateBatch {
         first_offset: i64,
         /// Inclusive.
         last_offset: i64,
@@ -73,12 +73,13 @@ message! {
 
 impl StateBatch {
     /// Whether nobody will get these records any more: they are acknowledged or archived.
-    pub fn is_done(&self) -> bool {
+    pub(crate) fn is_done(&self) -> bool {
         matches!(self.delivery_state, 2 | 4)
     }
 }
 
 record_types! {
+    pub(crate),
     0 ShareSnapshot SharePartitionKey, ShareSnapshotValue, 0;
     1 ShareUpdate SharePartitionKey, ShareUpdateValue, 0;
 }

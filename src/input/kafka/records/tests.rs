@@ -69,7 +69,6 @@ proptest! {
         }
         let _ = consumer_protocol::Subscription::decode(&value);
         let _ = consumer_protocol::Assignment::decode(&value);
-        let _ = consumer_protocol::StickyUserData::decode(&value);
         let _ = consumer_protocol::cooperative_sticky_generation(&value);
     }
 
@@ -99,7 +98,7 @@ fn share_state_reads_what_java_wrote() {
         let key_bytes = bytes("key_hex").unwrap();
         let key = share_state::Key::decode(&key_bytes).unwrap();
         let (share_state::Key::ShareSnapshot(id) | share_state::Key::ShareUpdate(id)) = &key else { panic!("{line}") };
-        assert_eq!(key.record_name(), case["type"], "{line}");
+        assert_eq!(format!("{key:?}").split('(').next(), case["type"].as_str(), "{line}");
         assert_eq!(id.group.raw(), case["key"]["groupId"], "{line}");
         assert_eq!(id.topic_id.to_string(), case["topic_id"], "{line}");
         assert_eq!(id.partition, case["key"]["partition"], "{line}");

@@ -10,4 +10,4 @@ mod versions;
 
 pub(super) use request::{Api, Encoded, GroupApi, Request, resource_key};
 pub(super) use transport::{Response, Socket, Transport, WireError};
-pub use versions::Versions;
+pub(crate) use versions::Versions;

@@ -40,7 +40,7 @@ const SINCE: [((i16, i16), &str); 7] = [
 
 /// What a broker can do.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Versions {
+pub(crate) struct Versions {
     /// The oldest and the newest version of each request, by its API key.
     ranges: BTreeMap<i16, (i16, i16)>,
     /// The newest `metadata.version`. Brokers with ZooKeeper, and other implementations, have none.
@@ -49,7 +49,7 @@ pub struct Versions {
 
 impl Versions {
     /// The release of Kafka, such as `4.4`, or `3.1 or later` where only a lower bound is known.
-    pub fn release(&self) -> String {
+    pub(crate) fn release(&self) -> String {
         let of_metadata = |newest: i16| RELEASES.iter().find(|(first, _)| newest >= *first).map(|(_, name)| *name);
         if let Some(release) = self.metadata.and_then(of_metadata) {
             return release.to_owned();

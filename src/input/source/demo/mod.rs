@@ -50,7 +50,7 @@ type Time = i64;
 const TICK: Time = 500;
 
 /// A filter for groups or topics, by name.
-pub type Selected = Arc<dyn Fn(&Name) -> bool + Send + Sync>;
+pub(crate) type Selected = Arc<dyn Fn(&Name) -> bool + Send + Sync>;
 
 #[derive(Clone)]
 pub struct Options {
@@ -113,7 +113,7 @@ impl Default for Options {
 
 /// Starts the simulation in real time, on the current tokio runtime. It ends when [`Source::inputs`] is dropped, or
 /// with [`Order::Stop`].
-pub fn start(options: Options) -> Source {
+pub(crate) fn start(options: Options) -> Source {
     let (to_reader, inputs) = mpsc::channel(16);
     let (orders, received) = mpsc::channel(16);
     tokio::spawn(run(options, to_reader, received));

@@ -30,7 +30,7 @@ pub(super) use what_if::GroupRow;
 
 /// The hashes to print, in the same form from a cluster and from a file.
 #[derive(Debug, Serialize)]
-pub struct Report {
+pub(crate) struct Report {
     schema: u32,
     /// Everything that was asked for was read.
     complete: bool,
@@ -73,7 +73,7 @@ enum Hash {
 
 impl Report {
     /// The hashes for an input file with this text.
-    pub fn of_file(text: &str) -> anyhow::Result<Self> {
+    pub(crate) fn of_file(text: &str) -> anyhow::Result<Self> {
         let (observation, readers) = Input::read(text)?.facts()?;
         let existing = observation.topics.iter().filter_map(|(name, state)| Some((name, state.as_ref()?)));
         let topics = existing.map(|(name, state)| {
@@ -101,7 +101,7 @@ impl Report {
     }
 
     /// The hashes from a cluster. `named` has the topics that the user asked for.
-    pub fn of_cluster(outcome: &Outcome, named: &[Name]) -> Self {
+    pub(crate) fn of_cluster(outcome: &Outcome, named: &[Name]) -> Self {
         let view = &outcome.view;
         let topics: Vec<Topic> = view.topics.values().map(|topic| metadata::topic_row(topic)).collect();
         let read = |name: &Name| view.topics.get(name).is_some_and(|topic| topic.presence != Presence::Unknown);
@@ -124,23 +124,23 @@ impl Report {
     ///
     /// # Errors
     /// If a change makes no sense for these topics and brokers.
-    pub fn ask(&mut self, edits: &[Edit]) -> Result<(), EditError> {
+    pub(crate) fn ask(&mut self, edits: &[Edit]) -> Result<(), EditError> {
         let foresight = foresee(&self.facts.0, self.facts.1.iter().cloned(), edits)?;
         self.what_if = Some(WhatIf::of(edits, &foresight));
         Ok(())
     }
 
     /// Adds what it costs to notice changed metadata.
-    pub fn add_cost(&mut self) {
+    pub(crate) fn add_cost(&mut self) {
         self.cost = Some(Costs::of(&self.facts.0, &self.facts.1));
     }
 
     /// Whether nothing was found.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.topics.is_empty() && self.groups.is_empty()
     }
 
-    pub fn print(&self, format: Format) -> anyhow::Result<String> {
+    pub(crate) fn print(&self, format: Format) -> anyhow::Result<String> {
         Ok(match format {
             Format::Json => crate::model::name::safe_json(&serde_json::to_string_pretty(self)?).into_owned() + "\n",
             Format::Table => {

@@ -317,7 +317,6 @@ impl Count {
 mod tests {
     use super::*;
     use crate::diagnosis::evidence::TimeLag;
-    use crate::diagnosis::monitor::KEEP;
     use crate::diagnosis::verdict::Judgement;
     use crate::diagnosis::verdict::incident::Incidents;
 
@@ -335,7 +334,7 @@ mod tests {
                 &Judgement { verdict, severity, ..Judgement::default() },
                 TimeLag::None,
                 now,
-                KEEP,
+                crate::diagnosis::monitor::Preferences::default().keep,
             );
             episodes.follow(&incidents.list().unwrap_or_default(), now);
         }

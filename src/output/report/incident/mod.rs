@@ -35,7 +35,7 @@ use chart::Range;
 use story::Story;
 
 /// What to review.
-pub struct Scope<'a> {
+pub(crate) struct Scope<'a> {
     /// Where the incident begins; `None`: with the first view. Before that, lagtop only knows what records and commits show.
     pub from: Option<At>,
     /// Whether a group was asked for; `None`: all that were in trouble.
@@ -45,7 +45,7 @@ pub struct Scope<'a> {
 }
 
 /// What happened between two times.
-pub struct Incident {
+pub(crate) struct Incident {
     from: At,
     /// The start that the user asked for. Without one, trouble also counts before the first view.
     chosen_from: Option<At>,
@@ -159,17 +159,17 @@ pub(crate) fn review(
 
 impl Incident {
     /// Whether the time begins after the end of the recording.
-    pub fn is_too_late(&self) -> bool {
+    pub(crate) fn is_too_late(&self) -> bool {
         self.from > self.last.now
     }
 
     /// Whether there is a group to write about.
-    pub fn has_groups(&self) -> bool {
+    pub(crate) fn has_groups(&self) -> bool {
         !self.stories.is_empty()
     }
 
     /// The number of groups at the end.
-    pub fn groups(&self) -> usize {
+    pub(crate) fn groups(&self) -> usize {
         self.last.groups.len()
     }
 

@@ -30,7 +30,7 @@ fn is_report(beginning: &[u8]) -> bool {
 
 impl Incident {
     /// The incident as a document. `notes` say what else is missing from the recording.
-    pub fn document(&self, notes: Vec<String>) -> Document {
+    pub(crate) fn document(&self, notes: Vec<String>) -> Document {
         let mut parts = self.shared_causes();
         parts.extend([Part::Text(self.about()), Part::Text(self.lead())]);
         let (timeline, missing) = (self.overview(), self.missing(notes));

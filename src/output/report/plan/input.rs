@@ -23,7 +23,7 @@ use crate::output::report::hash::Input as Metadata;
 
 /// A group at one moment, with everything that a plan for it needs.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Saved {
+pub(crate) struct Saved {
     pub group: Name,
     /// The group's type, as in a snapshot: `classic`, `consumer`.
     pub kind: String,
@@ -37,7 +37,7 @@ pub struct Saved {
 
 /// Why a text is not a valid input.
 #[derive(Debug, Error)]
-pub enum InputError {
+pub(crate) enum InputError {
     #[error("not the JSON that `lagtop plan --format json` writes: {0}")]
     Json(Name),
     #[error("its schema is {0}, and this lagtop reads schema {SCHEMA}")]
@@ -65,11 +65,11 @@ impl From<serde_json::Error> for InputError {
 
 const SCHEMA: u32 = 1;
 /// More than any cluster has, but few enough to fit into memory.
-pub const MOST_PARTITIONS: usize = 1_000_000;
-pub const MOST_MEMBERS: usize = 100_000;
+pub(crate) const MOST_PARTITIONS: usize = 1_000_000;
+pub(crate) const MOST_MEMBERS: usize = 100_000;
 
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Input {
+pub(crate) struct Input {
     schema: u32,
     group: Name,
     r#type: String,
@@ -231,7 +231,7 @@ impl Input {
         format!("{:016x}", xxhash_rust::xxh3::xxh3_64(&serde_json::to_vec(&figures).unwrap_or_default()))
     }
 
-    pub fn of(saved: &Saved) -> Self {
+    pub(crate) fn of(saved: &Saved) -> Self {
         let Saved { group, kind, taken_at, simulated, basis, metadata } = saved;
         let Basis { input, pace, .. } = basis;
         let owned = |owned: &[TopicPartition]| {

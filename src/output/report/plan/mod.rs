@@ -2,7 +2,7 @@
 //! same from a cluster and from a saved input.
 
 pub(crate) mod describe;
-pub mod input;
+pub(crate) mod input;
 mod json;
 mod names;
 mod settings;
@@ -20,7 +20,7 @@ use crate::metadata::what_if::{Foreseen, foresee};
 use crate::model::{Name, name};
 
 pub(crate) use input::MemberDetails;
-pub use input::{InputError, Saved};
+pub(crate) use input::Saved;
 pub(crate) use names::MemberNames;
 
 /// How a plan is printed. `--help` shows the comments on the variants.
@@ -39,7 +39,7 @@ pub enum PlanFormat {
 
 /// The answer to a question about a saved group.
 #[derive(Debug)]
-pub struct PlanReport<'a> {
+pub(crate) struct PlanReport<'a> {
     saved: &'a Saved,
     members: MemberDetails,
     now: Answered,
@@ -144,7 +144,7 @@ impl<'a> PlanReport<'a> {
     ///
     /// # Errors
     /// If it cannot be written as JSON.
-    pub fn print(&self, format: PlanFormat) -> serde_json::Result<String> {
+    pub(crate) fn print(&self, format: PlanFormat) -> serde_json::Result<String> {
         Ok(match format {
             PlanFormat::Table => text::print(self, false),
             PlanFormat::Markdown => text::print(self, true),

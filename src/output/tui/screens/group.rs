@@ -6,6 +6,7 @@ use ratatui::text::Line;
 use ratatui::widgets::Tabs;
 
 use super::{assignment, changes, chart, group_summary, lanes, moves, options, page, partitions, rebalances};
+use crate::diagnosis::rebalances::GroupEventKind;
 use crate::diagnosis::view::GroupView;
 use crate::model::Name;
 use crate::output::look::text;
@@ -16,7 +17,12 @@ use crate::output::tui::state::{Freshness, State, Tab};
 use crate::output::wording::rebalance;
 
 fn has_left_selection(state: &State, id: &Name) -> bool {
-    state.view.events.iter().find(|event| event.group == *id).is_some_and(|newest| newest.what == GroupEventKind::Unwatched)
+    state
+        .view
+        .events
+        .iter()
+        .find(|event| event.group == *id)
+        .is_some_and(|newest| newest.what == GroupEventKind::Unwatched)
 }
 
 /// Draws the screen of the open group.

@@ -27,7 +27,7 @@ pub(crate) type EventLineKey = (EventKey, usize);
 
 impl EventKey {
     /// Whether this event belongs to a group, not to the whole cluster.
-    pub fn is_of_a_group(&self) -> bool {
+    pub(crate) fn is_of_a_group(&self) -> bool {
         self.what != "other_cluster"
     }
 

@@ -127,7 +127,7 @@ impl Filter {
     }
 
     /// The same filter with another text.
-    pub fn with_text(&self, text: impl Into<String>) -> Self {
+    pub(crate) fn with_text(&self, text: impl Into<String>) -> Self {
         Self { only_trouble: self.only_trouble, only_marked: self.only_marked, ..Self::new(text) }
     }
 

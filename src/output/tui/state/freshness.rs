@@ -18,7 +18,7 @@ const WHOLE: [Missing; 3] = [Missing::Connection, Missing::Metadata, Missing::Gr
 
 /// How fresh the data on screen is.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Freshness {
+pub(crate) enum Freshness {
     /// No data has arrived yet.
     Connecting,
     Live,
@@ -61,7 +61,7 @@ impl State {
     }
 
     /// How fresh the data on screen is. A paused screen does not become stale.
-    pub fn freshness(&self) -> Freshness {
+    pub(crate) fn freshness(&self) -> Freshness {
         match &self.view.feed {
             Feed::Connecting => Freshness::Connecting,
             Feed::Stale { cause, .. } => Freshness::Stale(Some(cause.clone())),
@@ -77,13 +77,13 @@ impl State {
     }
 
     /// Whether verdicts and figures are current. If not, rows are dimmed and verdicts are withdrawn.
-    pub fn is_fresh(&self) -> bool {
+    pub(crate) fn is_fresh(&self) -> bool {
         matches!(self.freshness(), Freshness::Live | Freshness::Ended)
     }
 
     /// Whether one group's data is current. Its coordinator may be loading, or not answering, while other groups are
     /// current.
-    pub fn is_fresh_group(&self, group: &GroupView) -> bool {
+    pub(crate) fn is_fresh_group(&self, group: &GroupView) -> bool {
         let interval = self.view.progress.interval_ms;
         // Groups that are not on screen are polled in turn.
         let fresh =
@@ -95,13 +95,13 @@ impl State {
     }
 
     /// How much of the coordinator log was read, in percent. `None` once it was read to its end.
-    pub fn log_percent(&self) -> Option<u8> {
+    pub(crate) fn log_percent(&self) -> Option<u8> {
         let log = self.view.log.as_ref().filter(|log| log.caught_up < log.partitions && log.left > 0)?;
         u8::try_from((log.to_read - log.left.min(log.to_read)) * 100 / log.to_read.max(1)).ok()
     }
 
     /// The problem that prevents reading the whole cluster.
-    pub fn cluster_problem(&self) -> Option<&Problem> {
+    pub(crate) fn cluster_problem(&self) -> Option<&Problem> {
         let whole = |problem: &&Problem| problem.scope == Scope::Cluster && WHOLE.contains(&problem.missing);
         self.view.problems.iter().find(whole)
     }

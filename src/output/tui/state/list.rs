@@ -28,7 +28,7 @@ pub struct List<K> {
 }
 
 /// The operations that work on a list with any kind of rows.
-pub trait AnyList {
+pub(crate) trait AnyList {
     fn filter(&self) -> &Filter;
     fn filter_mut(&mut self) -> &mut Filter;
     /// The number of rows that the filter shows.
@@ -183,7 +183,7 @@ impl<K: Ord + Clone> List<K> {
     }
 
     /// Selects the row with this identity, or the first row if there is none.
-    pub fn select_key(&mut self, key: &K) {
+    pub(crate) fn select_key(&mut self, key: &K) {
         self.first = false;
         self.select(self.rows.iter().position(|(known, _)| known == key).unwrap_or(0));
     }

@@ -115,7 +115,7 @@ pub enum Pane {
 
 /// The list that receives the keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Focus {
+pub(crate) enum Focus {
     Groups,
     Slices,
     Members,
@@ -333,7 +333,7 @@ impl State {
     }
 
     /// The id of the group on the group screen or the rebalances screen.
-    pub fn open_group_id(&self) -> Option<&Name> {
+    pub(crate) fn open_group_id(&self) -> Option<&Name> {
         match self.screen() {
             Screen::Group(id) | Screen::Rebalances(id) => Some(id),
             Screen::Groups | Screen::By(_) | Screen::Problems | Screen::Events => None,
@@ -341,12 +341,12 @@ impl State {
     }
 
     /// The open group, or `None` if it no longer exists.
-    pub fn open_group(&self) -> Option<&GroupView> {
+    pub(crate) fn open_group(&self) -> Option<&GroupView> {
         self.open_group_id().and_then(|id| self.group(id))
     }
 
     /// Whether the group's metadata changed in a way that matters, and the user has not looked at the change yet.
-    pub fn has_metadata_news(&self, group: &GroupView) -> bool {
+    pub(crate) fn has_metadata_news(&self, group: &GroupView) -> bool {
         group.newest_metadata_change_number() > self.seen_metadata.get(&group.id).copied()
     }
 
@@ -372,7 +372,7 @@ impl State {
     }
 
     /// The list that has the focus.
-    pub fn focused(&self) -> Focus {
+    pub(crate) fn focused(&self) -> Focus {
         match (self.screen(), self.pane) {
             (Screen::Groups, _) => Focus::Groups,
             (Screen::By(_), _) => Focus::Slices,
@@ -384,7 +384,7 @@ impl State {
         }
     }
 
-    pub fn focused_list(&self) -> &dyn AnyList {
+    pub(crate) fn focused_list(&self) -> &dyn AnyList {
         match self.focused() {
             Focus::Groups => &self.groups,
             Focus::Slices => &self.slices.1,
@@ -472,7 +472,7 @@ impl State {
     }
 
     /// The place under the page, if a page is open.
-    pub fn place_below(&self) -> Place {
+    pub(crate) fn place_below(&self) -> Place {
         match self.screen() {
             Screen::Groups => Place::Groups,
             Screen::By(_) => Place::Slices,

@@ -52,7 +52,7 @@ impl Subject {
 
 impl State {
     /// The caption on screen. It is shown only while its subject is.
-    pub fn caption(&self) -> Option<&Caption> {
+    pub(crate) fn caption(&self) -> Option<&Caption> {
         let is_selected = match self.caption_subject()? {
             Subject::List(Some(id)) => self.groups.selected().is_some_and(|(selected, _)| *selected == id),
             _ => true,

@@ -80,13 +80,13 @@ impl Palette {
     }
 
     /// The palette with this text in it.
-    pub fn with_text(state: &State, text: String) -> Self {
+    pub(crate) fn with_text(state: &State, text: String) -> Self {
         let found = find(state, &text);
         Self { selected: 0, text, found }
     }
 
     /// A choice of topics, to list the groups that read one of them.
-    pub fn of_topics(topics: &[Name]) -> Self {
+    pub(crate) fn of_topics(topics: &[Name]) -> Self {
         Self { text: "topic ".to_owned(), found: topics.iter().map(of_topic).collect(), selected: 0 }
     }
 

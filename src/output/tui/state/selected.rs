@@ -7,13 +7,13 @@ use crate::output::tui::state::{Focus, Page, Screen, State};
 
 impl State {
     /// The selected group in the list of groups.
-    pub fn selected_group(&self) -> Option<&GroupView> {
+    pub(crate) fn selected_group(&self) -> Option<&GroupView> {
         let (_, index) = self.groups.selected()?;
         Some(self.with_answer(self.view.groups.get(*index)?.unpacked()))
     }
 
     /// The group whose members and partitions are on screen: the open one, or the selected one on the groups screen.
-    pub fn shown_group(&self) -> Option<&GroupView> {
+    pub(crate) fn shown_group(&self) -> Option<&GroupView> {
         if *self.screen() == Screen::Groups { self.selected_group() } else { self.open_group() }
     }
 
@@ -40,19 +40,19 @@ impl State {
     }
 
     /// The selected row of the open breakdown.
-    pub fn selected_slice(&self) -> Option<&Slice> {
+    pub(crate) fn selected_slice(&self) -> Option<&Slice> {
         self.slices.1.selected().and_then(|(_, place)| self.slices.0.get(*place))
     }
 
     /// The groups of the selected slice, in the order of the groups screen.
-    pub fn slice_groups(&self) -> impl Iterator<Item = &GroupView> {
+    pub(crate) fn slice_groups(&self) -> impl Iterator<Item = &GroupView> {
         let places = self.selected_slice().map(|slice| slice.groups.as_slice()).unwrap_or_default();
         let ordered = self.index.order().iter().filter(|place| places.binary_search(place).is_ok());
         ordered.filter_map(|place| self.view.groups.get(*place)).map(listed)
     }
 
     /// The selected event.
-    pub fn selected_event(&self) -> Option<&EventKey> {
+    pub(crate) fn selected_event(&self) -> Option<&EventKey> {
         match self.focused() {
             Focus::Rebalances => self.rebalances.selected().map(|((key, _), _)| key),
             Focus::Events => self.events.selected().map(|(key, _)| key),
@@ -61,7 +61,7 @@ impl State {
     }
 
     /// The detail page of the selected row.
-    pub fn selected_page(&self) -> Option<Page> {
+    pub(crate) fn selected_page(&self) -> Option<Page> {
         let group = || self.open_group_id().cloned();
         match self.focused() {
             Focus::Groups => self.groups.selected().map(|(id, _)| Page::Group(id.clone())),

@@ -56,7 +56,7 @@ impl Travel {
 
 impl State {
     /// Whether the screen of a live dashboard shows the past.
-    pub fn is_past(&self) -> bool {
+    pub(crate) fn is_past(&self) -> bool {
         self.travel.moment.is_some() && !self.replay
     }
 }

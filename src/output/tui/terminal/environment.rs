@@ -9,7 +9,7 @@ use crate::output::look::theme::AUTO;
 
 /// The facts that the decision is based on.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Environment {
+pub(crate) struct Environment {
     pub stdin_is_terminal: bool,
     pub stdout_is_terminal: bool,
     /// Stdin carries frames, so keys come from /dev/tty.
@@ -34,7 +34,7 @@ pub enum ColourWish {
 
 /// What the terminal supports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct TerminalFacts {
+pub(crate) struct TerminalFacts {
     pub depth: Depth,
     pub charset: Charset,
     /// The theme to use if the user has not chosen one.
@@ -45,7 +45,7 @@ pub struct TerminalFacts {
 
 /// Why the dashboard cannot run here.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Refusal {
+pub(crate) enum Refusal {
     #[error("{0} is not a terminal: `lagtop snapshot` prints the same figures without one (over ssh, try `ssh -t`)")]
     NoTerminal(&'static str),
     #[error("TERM is {0}, which cannot show a full screen: `lagtop snapshot` prints the same figures as text")]
@@ -54,7 +54,7 @@ pub enum Refusal {
 
 impl Environment {
     /// Reads the environment of this process. `keys_from_tty` means that stdin is a stream of frames.
-    pub fn read(keys_from_tty: bool) -> Self {
+    pub(crate) fn read(keys_from_tty: bool) -> Self {
         let variable = |name| std::env::var(name).ok();
         Self {
             stdin_is_terminal: std::io::stdin().is_terminal(),
@@ -77,7 +77,7 @@ impl Environment {
 }
 
 /// Decides whether the dashboard can run here, and with which colours and characters.
-pub fn check_terminal(environment: &Environment, wish: ColourWish) -> Result<TerminalFacts, Refusal> {
+pub(crate) fn check_terminal(environment: &Environment, wish: ColourWish) -> Result<TerminalFacts, Refusal> {
     if !environment.stdout_is_terminal {
         return Err(Refusal::NoTerminal("stdout"));
     }
@@ -100,7 +100,7 @@ fn set(variable: Option<&String>) -> Option<&str> {
 }
 
 /// How many colours to use.
-pub fn depth(environment: &Environment, wish: ColourWish) -> Depth {
+pub(crate) fn depth(environment: &Environment, wish: ColourWish) -> Depth {
     let forced = set(environment.clicolor_force.as_ref()).is_some_and(|value| value != "0");
     match wish {
         ColourWish::Never => return Depth::None,

@@ -1,11 +1,9 @@
 //! No combination of client, start, input and fault gives a false OK or a false forecast, or breaks the fourth
 //! guarantee.
 
-use lagtop::frame::{Frame, Hello};
-use lagtop::health::{Drain, Verdict};
-use lagtop::monitor::view::{GroupView, View};
-use lagtop::monitor::{Monitor, Preferences};
-use lagtop::report::Outcome;
+use lagtop::internal::diagnosis::{Drain, GroupView, Monitor, Preferences, Verdict, View};
+use lagtop::internal::frame::{Frame, Hello};
+use lagtop::internal::report::Outcome;
 
 use super::MINUTE;
 use super::scenario::{Client, Fault, Input, Run, Scenario, Start};

@@ -4,12 +4,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lagtop::frame::{Frame, Hello};
-use lagtop::health::Rule;
-use lagtop::model::{At, Wall, rfc3339};
-use lagtop::monitor::view::View;
-use lagtop::monitor::{Monitor, Preferences};
-use lagtop::report::{Outcome, table};
+use lagtop::internal::diagnosis::{Monitor, Preferences, Rule, View};
+use lagtop::internal::frame::{Frame, Hello};
+use lagtop::internal::model::{At, Wall, rfc3339};
+use lagtop::internal::report::{Outcome, table};
 
 use super::history::{DAY, HOUR, History, Story};
 use crate::diagnosis::describe;

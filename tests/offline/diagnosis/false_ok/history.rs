@@ -1,8 +1,8 @@
 //! Days in the life of one group, in steps of minutes. The simulator is too fine for that, and has only one topic.
 
 use fastrand::Rng;
-use lagtop::frame::Frame;
-use lagtop::model::{At, Description, Member, Name};
+use lagtop::internal::frame::Frame;
+use lagtop::internal::model::{At, Description, Member, Name};
 
 use super::logs::{Log, frame};
 

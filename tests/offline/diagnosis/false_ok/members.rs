@@ -1,11 +1,9 @@
 //! What stops one member says nothing about the others.
 
-use lagtop::frame::{Frame, Hello};
-use lagtop::health::{Drain, Verdict};
-use lagtop::model::{At, Description, Member, Name};
-use lagtop::monitor::view::View;
-use lagtop::monitor::{Monitor, Preferences};
-use lagtop::report::Outcome;
+use lagtop::internal::diagnosis::{Drain, Monitor, Preferences, Verdict, View};
+use lagtop::internal::frame::{Frame, Hello};
+use lagtop::internal::model::{At, Description, Member, Name};
+use lagtop::internal::report::Outcome;
 
 use super::MINUTE;
 use super::logs::{Log, frame};

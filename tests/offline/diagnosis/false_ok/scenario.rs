@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 use std::f64::consts::TAU;
 
 use fastrand::Rng;
-use lagtop::frame::Frame;
-use lagtop::model::{At, Description, Member, Name};
+use lagtop::internal::frame::Frame;
+use lagtop::internal::model::{At, Description, Member, Name};
 
 use super::MINUTE;
 use super::logs::{Log, frame};

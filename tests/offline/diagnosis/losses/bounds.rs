@@ -2,10 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use lagtop::frame::{Frame, Hello};
-use lagtop::health::{Reset, Rule, Rules};
-use lagtop::monitor::view::GroupView;
-use lagtop::monitor::{Monitor, Preferences};
+use lagtop::internal::diagnosis::{GroupView, Monitor, Preferences, Reset, Rule, Rules};
+use lagtop::internal::frame::{Frame, Hello};
 
 use super::super::invariants::seeds;
 use super::figure;

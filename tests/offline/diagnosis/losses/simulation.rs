@@ -5,8 +5,8 @@
 use std::ops::Range;
 
 use fastrand::Rng;
-use lagtop::frame::{Frame, Stamped};
-use lagtop::model::{
+use lagtop::internal::frame::{Frame, Stamped};
+use lagtop::internal::model::{
     At, Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, Name, Partition,
     Presence, Progress, Snapshot, Topic, TopicOffsets,
 };

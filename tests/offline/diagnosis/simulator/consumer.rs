@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use lagtop::model::At;
+use lagtop::internal::model::At;
 use serde::{Deserialize, Serialize};
 
 use super::{Log, Simulation, TICK_MS, TICK_SECONDS};

@@ -1,8 +1,6 @@
 //! An engineer who is paged, follows the advice, waits, and follows the next.
 
-use lagtop::health::Severity;
-use lagtop::health::advice::{Advice, Figure};
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{Advice, Figure, GroupView, Severity};
 
 use super::Observer;
 use super::workload::{Fault, LENGTH, Workload};

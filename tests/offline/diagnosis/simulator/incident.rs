@@ -1,8 +1,7 @@
 //! One whole incident: a fault pages, somebody tries a fix, and lagtop watches until the backlog is gone.
 
 use fastrand::Rng;
-use lagtop::health::{Severity, Verdict};
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{GroupView, Severity, Verdict};
 
 use super::{CommitStyle, Simulation};
 

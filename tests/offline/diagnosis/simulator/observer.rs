@@ -4,14 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lagtop::frame::{Frame, Hello, Stamped};
-use lagtop::health::Rule;
-use lagtop::model::{
+use lagtop::internal::diagnosis::{GroupView, Monitor, Preferences, Rule};
+use lagtop::internal::frame::{Frame, Hello, Stamped};
+use lagtop::internal::model::{
     At, Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupPast, GroupState, Listing, Member, Name,
     Partition, Past, PastCommit, Presence, Progress, Snapshot, Topic, TopicOffsets, Wall,
 };
-use lagtop::monitor::view::GroupView;
-use lagtop::monitor::{Monitor, Preferences};
 
 use super::{CommitStyle, Log, Simulation, TICK_MS};
 

@@ -4,9 +4,7 @@ use std::collections::VecDeque;
 use std::ops::Range;
 
 use fastrand::Rng;
-use lagtop::health::verdict::Distance;
-use lagtop::health::{Direction, Drain, Reason, Severity, TimeLag, Verdict};
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{Direction, Distance, Drain, GroupView, Reason, Severity, TimeLag, Verdict};
 
 use super::Observer;
 use super::workload::{LENGTH, Workload};

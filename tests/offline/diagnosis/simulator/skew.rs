@@ -1,13 +1,11 @@
 //! An engineer who takes the first step that Do names for a skewed group, and nothing else.
 
 use lagtop::assign::Assignor;
-use lagtop::frame::{Frame, Hello, Stamped};
-use lagtop::health::Severity;
-use lagtop::model::{At, Zone};
-use lagtop::monitor::view::{GroupView, View};
-use lagtop::monitor::{DRAIN_WITHIN, Monitor, Question, what_if};
-use lagtop::tui::picture::{self, Shot};
-use lagtop::tui::{Charset, Look, Theme};
+use lagtop::internal::diagnosis::{DRAIN_WITHIN, GroupView, Monitor, Question, Severity, View, what_if};
+use lagtop::internal::frame::{Frame, Hello, Stamped};
+use lagtop::internal::model::{At, Zone};
+use lagtop::internal::tui::picture::{self, Shot};
+use lagtop::internal::tui::{Charset, Look, Theme};
 use serde_json::Value;
 
 use super::Simulation;
@@ -51,8 +49,8 @@ impl FirstStep {
     pub(crate) fn of(seed: u64) -> Self {
         let mut group = SkewedGroup::new(seed);
         let view = watch(&mut group);
-        let outcome = lagtop::report::Outcome::of_past(view.clone());
-        let json = serde_json::to_value(lagtop::report::json::snapshot(&outcome)).expect("JSON");
+        let outcome = lagtop::internal::report::Outcome::of_past(view.clone());
+        let json = serde_json::to_value(lagtop::internal::report::json::snapshot(&outcome)).expect("JSON");
         let (advice, options) = (&json["groups"][0]["advice"][0], &json["groups"][0]["all_options"]);
         let options = options.as_array().map_or(&[][..], Vec::as_slice);
         let (fewest_members, members) = (fewest_members(&group), group.members());

@@ -2,7 +2,7 @@
 
 use fastrand::Rng;
 use lagtop::assign::{Assignor, GroupInput, MemberInput, TopicInput, TopicPartition};
-use lagtop::model::{GroupKind, Name, Snapshot};
+use lagtop::internal::model::{GroupKind, Name, Snapshot};
 use uuid::Uuid;
 
 use super::{CommitStyle, Simulation};

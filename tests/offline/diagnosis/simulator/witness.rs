@@ -4,11 +4,9 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use fastrand::Rng;
-use lagtop::frame::{Frame, Hello, Stamped};
-use lagtop::health::{Severity, Verdict};
-use lagtop::model::{At, Past, Snapshot};
-use lagtop::monitor::Monitor;
-use lagtop::monitor::view::GroupView;
+use lagtop::internal::diagnosis::{GroupView, Monitor, Severity, Verdict};
+use lagtop::internal::frame::{Frame, Hello, Stamped};
+use lagtop::internal::model::{At, Past, Snapshot};
 
 use super::follow::true_causes;
 use super::observer::EPOCH;

@@ -21,7 +21,7 @@ const MIN_TIME_LAG_TO_SAMPLE_GAP_RATIO: u32 = 4;
 
 /// The start, end and last stable offsets of one partition's log over time.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct LogHistory {
+pub(crate) struct LogHistory {
     /// Change old samples only through [`Self::end_offsets_mut`].
     end_offsets: Samples,
     cycle_search: CycleSearch,
@@ -37,14 +37,8 @@ pub struct LogHistory {
 }
 
 impl LogHistory {
-    /// An empty history with the same generation, which is the count of how often the log was recreated.
-    #[must_use]
-    pub fn blank(&self) -> Self {
-        Self { generation: self.generation, ..Self::default() }
-    }
-
     /// The time of the oldest sample of the log end offset.
-    pub fn known_since(&self) -> Option<At> {
+    pub(crate) fn known_since(&self) -> Option<At> {
         self.end_offsets.oldest().map(|(at, _)| at)
     }
 
@@ -54,7 +48,7 @@ impl LogHistory {
     }
 
     /// Where the log ended at a time, interpolated between two samples; `None` before the first.
-    pub fn end_at(&self, at: At) -> Option<i64> {
+    pub(crate) fn end_at(&self, at: At) -> Option<i64> {
         self.end_offsets.interpolate_backwards(at, Duration::ZERO).next().flatten().map(|end| end as i64)
     }
 
@@ -65,7 +59,7 @@ impl LogHistory {
 
     /// Adds the log end offset (high watermark) that was read at `at`. An offset below the previous one means that the
     /// log was replaced, so the history starts over.
-    pub fn end(&mut self, at: At, end: i64, keep: Duration) {
+    pub(crate) fn end(&mut self, at: At, end: i64, keep: Duration) {
         match self.end_offsets.newest() {
             Some((_, last)) if end < last => self.renewed(),
             Some((last, _)) if at <= last => return,
@@ -83,7 +77,7 @@ impl LogHistory {
 
     /// Adds log end offsets from before lagtop started, or from an outage. `past` is oldest first. Offsets that lagtop
     /// has polled take precedence: each past offset is clamped between its polled neighbours.
-    pub fn recall(&mut self, past: &[(At, i64)], keep: Duration) {
+    pub(crate) fn recall(&mut self, past: &[(At, i64)], keep: Duration) {
         let read: Vec<(At, i64)> = std::mem::take(self.end_offsets_mut()).iter().collect();
         let Some((newest, _)) = read.last().copied() else { return };
         let mut all: BTreeMap<At, i64> = past.iter().copied().filter(|(at, _)| *at < newest).collect();
@@ -106,7 +100,7 @@ impl LogHistory {
     }
 
     /// Adds the log start offset that was read at the time `at`. `keep` is how long samples are retained.
-    pub fn start(&mut self, at: At, start: i64, keep: Duration) {
+    pub(crate) fn start(&mut self, at: At, start: i64, keep: Duration) {
         let newest = self.start_offsets.newest();
         if newest.is_none_or(|(last, _)| at > last) {
             self.has_start_moved |= newest.is_some_and(|(_, before)| start != before);
@@ -127,7 +121,7 @@ impl LogHistory {
     /// Adds the last stable offset, which was read just before `end`. If that offset stays the same and below the end
     /// in two polls, an open transaction blocks it. If the offset moves, it trails only by what was written between the
     /// two reads.
-    pub fn stable(&mut self, at: At, stable: i64, end: i64) {
+    pub(crate) fn stable(&mut self, at: At, stable: i64, end: i64) {
         match self.stable {
             Some((last, ..)) if at <= last => {}
             Some((_, before, _)) => self.stable = Some((at, stable, stable == before && stable < end)),
@@ -137,18 +131,18 @@ impl LogHistory {
 
     /// The number of records between the last stable offset and the newest log end, which an open transaction holds
     /// back. It is 0 if the last stable offset is stale, meaning older than the duration `fresh`.
-    pub fn open_transaction(&self, fresh: Duration) -> u64 {
+    pub(crate) fn open_transaction(&self, fresh: Duration) -> u64 {
         let (Some((at, stable, true)), Some((read, end))) = (self.stable, self.end_offsets.newest()) else { return 0 };
         if read.since(at) > fresh { 0 } else { u64::try_from(end.saturating_sub(stable)).unwrap_or(0) }
     }
 
     /// How long the oldest open transaction has been open, which is the age of the record at the last stable offset.
-    pub fn open_for(&self, now: At, interval: Duration) -> TimeLag {
+    pub(crate) fn open_for(&self, now: At, interval: Duration) -> TimeLag {
         self.stable.map_or(TimeLag::Unknown, |(_, stable, _)| self.time_lag(stable, now, interval))
     }
 
     /// Clears the history, because the log was replaced by a new log of the same name.
-    pub fn renewed(&mut self) {
+    pub(crate) fn renewed(&mut self) {
         self.end_offsets_mut().clear();
         self.start_offsets.clear();
         self.has_start_moved = false;
@@ -157,12 +151,12 @@ impl LogHistory {
     }
 
     /// How often the log was replaced by a new log of the same name; each call of [`Self::renewed`] adds one.
-    pub fn life(&self) -> u32 {
+    pub(crate) fn life(&self) -> u32 {
         self.generation
     }
 
     /// Whether the log end offset grew in the period of length `window` that ends at `now`.
-    pub fn grew_within(&self, window: Duration, now: At) -> bool {
+    pub(crate) fn grew_within(&self, window: Duration, now: At) -> bool {
         // Ends ascend, so the first sample with the newest end shows when it last moved.
         let mut samples = self.end_offsets.iter().rev();
         let Some((mut moved, newest)) = samples.next() else { return false };
@@ -176,7 +170,7 @@ impl LogHistory {
     }
 
     /// How fast records are written, over at least `window`; `None` if the history is shorter.
-    pub fn produced(&self, window: Duration) -> Option<Rate> {
+    pub(crate) fn produced(&self, window: Duration) -> Option<Rate> {
         let (now, end) = self.end_offsets.newest()?;
         let from = now.minus(window.max(SHORTEST));
         let (then, before) = self.end_offsets.iter().rev().find(|(at, _)| *at <= from)?;
@@ -190,7 +184,7 @@ impl LogHistory {
     /// The time lag of the offset `commit`: how long ago the log end passed it, interpolated between two samples. This
     /// is a lower bound if the offset is below the oldest sample, or was written during an outage. `interval` is the
     /// longest normal gap between samples.
-    pub fn time_lag(&self, commit: i64, now: At, interval: Duration) -> TimeLag {
+    pub(crate) fn time_lag(&self, commit: i64, now: At, interval: Duration) -> TimeLag {
         match self.end_offsets.newest() {
             Some((_, end)) if end <= commit => TimeLag::None,
             _ => self.write_time_of(commit).map_or(TimeLag::Unknown, |written| written.time_lag(now, interval)),
@@ -236,7 +230,7 @@ impl LogHistory {
     /// How long until retention deletes the record at the group's committed offset, if the log start keeps its speed.
     /// `pace` is the group's consume rate in records per second. `None` if the log start has moved less than twice, is
     /// slower than the group, or has already passed the offset.
-    pub fn time_to_loss(&self, commit: i64, pace: f64) -> Option<Duration> {
+    pub(crate) fn time_to_loss(&self, commit: i64, pace: f64) -> Option<Duration> {
         if !self.has_start_moved {
             return None;
         }

@@ -67,7 +67,8 @@ impl Polls {
             offset: *offset,
             lag_waiting: Some(*waiting),
         };
-        self.history.poll(&Poll {
+        let described = Arc::new(crate::model::FlatGroup::new(self.kind.clone(), description.clone()));
+        let poll = Poll {
             group: &self.group,
             kind: &self.kind,
             state,
@@ -78,7 +79,8 @@ impl Polls {
             unchanged_until: until.map(At),
             alone,
             commits: self.commits.as_ref().map(|commits| commits.iter().enumerate().map(commit).collect()),
-        });
+        };
+        self.history.apply_poll(&poll, &described);
     }
 
     /// Reads a record of the coordinator log `at` this time. The record has an offset and the time of the coordinator.

@@ -28,7 +28,7 @@ pub(crate) fn open_log() -> OpenLog {
         let is_selected = Box::new(move |group: &str| selection.group(group));
         // Each poll waits for a fetch.
         let fetch_wait = (*interval_ms > 0).then(|| Duration::from_millis(interval_ms / 4));
-        Ok(Box::new(LogReader::with_fetch_wait(properties, log, from, is_selected, fetch_wait)?))
+        Ok(Box::new(LogReader::start(properties, log, from, is_selected, fetch_wait)?))
     })
 }
 

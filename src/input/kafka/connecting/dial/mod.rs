@@ -13,8 +13,8 @@ use std::time::{Duration, Instant, SystemTime};
 
 pub(in crate::input::kafka) use sasl::Credentials;
 pub(in crate::input::kafka) use steps::{Attempt, Dialer, Opened};
-pub use steps::{Reached, Step};
-pub use tls::Certificate;
+pub(crate) use steps::{Reached, Step};
+pub(crate) use tls::Certificate;
 pub(in crate::input::kafka) use tls::public_authorities;
 
 use super::connect_error::ConnectError;
@@ -25,7 +25,7 @@ use crate::model::figures::duration;
 
 /// Tries to reach `HOST:PORT` with these properties, and checks that the broker takes the login mechanism. It sends no
 /// credentials. Blocks; each step after the name lookup takes at most `within`.
-pub fn reach(address: &str, properties: &BTreeMap<String, String>, within: Duration) -> Reached {
+pub(crate) fn reach(address: &str, properties: &BTreeMap<String, String>, within: Duration) -> Reached {
     let examine = || {
         let dialer = Dialer::new(Properties(properties))?;
         let address = dialer.map.advertised(address.parse().map_err(ConnectError::client)?);

@@ -31,7 +31,7 @@ const MAX_FAILED_PEERS: usize = 256;
 
 /// A step on the way to a broker.
 #[derive(Debug, Clone)]
-pub struct Step {
+pub(crate) struct Step {
     pub name: &'static str,
     pub found: Result<String, Obstacle>,
     pub took: Duration,
@@ -39,7 +39,7 @@ pub struct Step {
 
 /// How far a connection gets.
 #[derive(Debug, Clone, Default)]
-pub struct Reached {
+pub(crate) struct Reached {
     /// The steps that were tried. Only the last one can have failed.
     pub steps: Vec<Step>,
     /// What the broker showed, its own certificate first.
@@ -48,7 +48,7 @@ pub struct Reached {
 }
 
 impl Reached {
-    pub fn obstacle(&self) -> Option<&Obstacle> {
+    pub(crate) fn obstacle(&self) -> Option<&Obstacle> {
         self.steps.last()?.found.as_ref().err()
     }
 

@@ -20,7 +20,7 @@ use crate::model::Name;
 
 /// A certificate that a broker shows.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Certificate {
+pub(crate) struct Certificate {
     pub subject: String,
     pub issuer: String,
     /// The host names and addresses that it is for.

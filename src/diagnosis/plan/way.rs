@@ -1,10 +1,10 @@
-//! `Basis::way`, and the field `way` in a plan's JSON. The list of options has replaced both.
+//! The field `way` in a plan's JSON: the built-in assignor that gives a plan, or comes closest to it.
 
+use super::{Options, PlanOption, PlanView, PlannedChange, Question, Way};
 use crate::assign::Assignor;
 use crate::assign::metrics::Metrics;
 use crate::assign::program::Program;
 use crate::diagnosis::forecast::Basis;
-use crate::diagnosis::plan::{Options, PlanOption, PlanView, PlannedChange, Question, Way};
 
 impl Basis {
     /// How to get the plan, or come close to it, with a built-in assignor. `None` if none is better than the current
@@ -13,11 +13,7 @@ impl Basis {
     /// The best way is the plan's own assignor. The next best is one that does as well: no more lag for the most loaded
     /// member, the same partition counts, and no more moves. Otherwise it is the one that comes closest. This runs
     /// every built-in assignor, which takes too long to do for every group in every poll.
-    pub fn way(&self, plan: &PlanView) -> Option<Way> {
-        self.way_for(plan, self.program())
-    }
-
-    fn way_for(&self, plan: &PlanView, program: &'static Program) -> Option<Way> {
+    pub(super) fn way_for(&self, plan: &PlanView, program: &'static Program) -> Option<Way> {
         let question = &plan.question;
         let candidates = Assignor::ALL.into_iter().filter(|assignor| assignor.is_built_in());
         let usable = candidates.filter(|assignor| self.protocol.is_some_and(|p| assignor.protocols().contains(&p)));
