@@ -51,9 +51,9 @@ pub mod source {
 pub mod diagnosis {
     pub use crate::diagnosis::cause::lag_rise::LagRise;
     pub use crate::diagnosis::cause::{Advice, Figure};
+    pub use crate::diagnosis::evidence::limits::rule_book::GroupRule;
     pub use crate::diagnosis::evidence::{
-        CommitSigns, Direction, Drain, LagTotals, NoDrain, PartitionLag, Reset, Rule, Rules, SkipCause, Thresholds,
-        TimeLag,
+        CommitSigns, Direction, Drain, LagTotals, NoDrain, PartitionLag, Reset, SkipCause, Thresholds, TimeLag,
     };
     pub use crate::diagnosis::forecast::{Basis, Pace};
     pub use crate::diagnosis::monitor::metadata::{Look, MetadataWatch};

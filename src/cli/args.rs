@@ -70,9 +70,9 @@ pub struct Args {
     /// Where each setting comes from.
     #[arg(skip)]
     pub(super) provenance: Provenance,
-    /// The owners, runbooks, clients and limits of silence from the configuration file.
+    /// The tables `[[thresholds.group]]` of the configuration file.
     #[arg(skip)]
-    pub(super) other_rules: Vec<GroupRule>,
+    pub(super) group_rules: Vec<GroupRule>,
     /// If `-P` selects several profiles: the same command line with each of them, or why it has no meaning there.
     #[arg(skip)]
     pub(super) by_profile: Vec<(String, Result<Self, String>)>,

@@ -34,7 +34,7 @@ impl Settings {
         if let Some(storm) = recorded.storm.as_ref().and_then(|text| text.parse().ok()).filter(|_| is_unset("storm")) {
             preferences.storm = storm;
         }
-        let general = &mut preferences.thresholds.default;
+        let general = &mut preferences.thresholds;
         let abandoned_after = time_for("thresholds.abandoned-after", &recorded.general.abandoned_after);
         general.lag = general.lag.or(recorded.general.lag);
         general.time_lag = time_for(TIME_LAG, &recorded.general.time_lag).unwrap_or(general.time_lag);

@@ -15,8 +15,8 @@ use super::args::{
 use super::config::Provenance;
 use super::error::UsageError;
 use super::named;
+use crate::diagnosis::evidence::Thresholds;
 use crate::diagnosis::evidence::limits::rule_book::{GroupRule, Ownership, RuleBook};
-use crate::diagnosis::evidence::{Rules, Thresholds};
 use crate::diagnosis::monitor::{Monitor, Preferences};
 use crate::input::collector::{glob, matchers};
 use crate::model::frame::order::{LogMode, PastMode};
@@ -53,39 +53,39 @@ pub(super) struct Settings {
 impl Settings {
     pub(super) fn of(args: &mut Args) -> Result<Self, UsageError> {
         let (provenance, state, program) = (args.provenance.clone(), args.state.clone(), args.assume_client);
-        let (owners, mut other_rules) = (std::mem::take(&mut args.owners), std::mem::take(&mut args.other_rules));
+        let (owners, mut group_rules) = (std::mem::take(&mut args.owners), std::mem::take(&mut args.group_rules));
         let is_demo = matches!(args.command, Some(Command::Demo(_)));
         let checks_lag = matches!(&args.command, Some(Command::Check(check)) if check.limits.limits_lag());
         let flags = CommonFlags::of(args);
         let (planning, judging) = (flags.watch.planning, flags.judging.cloned().unwrap_or_default());
-        let default = Thresholds { lag: judging.lag, time_lag: judging.time_lag, ..judging.rules.default };
+        let abandoned_after = judging.abandoned_after.unwrap_or(Thresholds::default().abandoned_after);
         let own_limit = provenance.is_limit_for_groups.then_some(judging.time_lag);
         let mut rules: Vec<GroupRule> = match flags.preferences {
             Some(_) => Vec::new(),
             None => rules_of_named(&flags.watch.groups, own_limit).collect(),
         };
-        let mut preferences = flags.preferences.unwrap_or(Preferences {
+        let preferences = flags.preferences.unwrap_or(Preferences {
             reset: planning.assume_reset,
             assignor: planning.plan_assignor,
             storm: planning.storm,
-            thresholds: Rules { default, rules: judging.rules.rules },
+            thresholds: Thresholds { lag: judging.lag, time_lag: judging.time_lag, abandoned_after },
             keep: judging.keep,
             advice: judging.advice,
             drain_within: judging.drain_within,
         });
         if is_demo {
-            other_rules.splice(0..0, demo_owners());
+            group_rules.splice(0..0, demo_owners());
         }
         if flags.anonymize.is_some_and(Anonymize::is_wanted) {
-            hide_owners(&owners, &mut other_rules)?;
+            hide_owners(&owners, &mut group_rules)?;
         }
-        let owners = selected_owners(&owners, &other_rules)?;
-        rules.extend(std::mem::take(&mut preferences.thresholds.rules).iter().map(GroupRule::from).chain(other_rules));
+        let owners = selected_owners(&owners, &group_rules)?;
+        rules.extend(group_rules);
         // The last rule wins, as a flag does over the file.
         if program.is_some() {
             rules.push(GroupRule { program, ..GroupRule::without_settings(glob("*")?) });
         }
-        let mut rules = RuleBook::new(preferences.thresholds.default, rules, owners);
+        let mut rules = RuleBook::new(preferences.thresholds, rules, owners);
         rules.has_default_auto_offset_reset = provenance.has_reset;
         rules.has_lag_limit_of_check = checks_lag;
         rules.is_abandoned_after_set_globally |= provenance.origin_of("thresholds.abandoned-after").is_some();
@@ -184,7 +184,7 @@ fn hide_owners(selected: &[String], rules: &mut Vec<GroupRule>) -> Result<(), Us
     }
     rules.retain_mut(|rule| {
         rule.ownership = Ownership::default();
-        rule.max_time_without_new_records.is_some() || rule.program.is_some()
+        !rule.sets_only_ownership()
     });
     Ok(())
 }

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use lagtop::internal::diagnosis::{Preferences, Rules, Thresholds};
+use lagtop::internal::diagnosis::{Preferences, Thresholds};
 use lagtop::internal::frame::Settings;
 use lagtop::internal::report::{Outcome, json};
 use serde_json::Value;
@@ -33,7 +33,7 @@ fn an_open_transaction_ends_where_the_advice_says() {
     transaction.produce(id, 0, 5);
     // Nobody waits a minute for a test.
     let default = Thresholds { time_lag: Duration::from_secs(1), ..Thresholds::default() };
-    let preferences = Preferences { thresholds: Rules { default, ..Rules::default() }, ..Preferences::default() };
+    let preferences = Preferences { thresholds: default, ..Preferences::default() };
     let settings = Settings { groups: vec![id.to_owned()], ..Settings::default() };
     let mut collector = Collector::watching(&kafka.bootstrap(), settings, preferences);
     let advice = given(&mut collector, id, "open_transaction");

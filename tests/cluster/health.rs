@@ -5,9 +5,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant, SystemTime};
 
-use lagtop::internal::diagnosis::{
-    GroupView, PartitionLag, Preferences, Rules, Severity, Thresholds, TimeLag, Verdict, View,
-};
+use lagtop::internal::diagnosis::{GroupView, PartitionLag, Preferences, Severity, Thresholds, TimeLag, Verdict, View};
 use lagtop::internal::frame::{Isolation, Settings};
 use lagtop::internal::model::Name;
 use lagtop::internal::report::{Outcome, json};
@@ -322,8 +320,7 @@ fn a_topic_that_the_group_left_is_abandoned() {
     });
     members[0].commit_offsets(&[(left, 0, 40), (kept, 0, 100)]);
     let thresholds = Thresholds { abandoned_after: Duration::from_secs(3), ..Thresholds::default() };
-    let preferences =
-        Preferences { thresholds: Rules { default: thresholds, rules: Vec::new() }, ..Preferences::default() };
+    let preferences = Preferences { thresholds, ..Preferences::default() };
     let mut collector = Collector::watching(&kafka.bootstrap(), settings(id), preferences);
     until(&mut collector, id, "its lag", || {}, |group| group.totals.lag == 60 && group.members.len() == 1);
     members[0].subscribe(&[kept]);

@@ -10,7 +10,7 @@ use ratatui::style::Color;
 use crate::assign::Assignor;
 use crate::cli::parse::{broker_mapping, bytes, colour, history, interval, keep, longer_than, records, wait};
 use crate::cli::property::{ClientFile, ConnectionLayer, KafkaClient};
-use crate::diagnosis::evidence::{Reset, Rules, Thresholds};
+use crate::diagnosis::evidence::{Reset, Thresholds};
 use crate::diagnosis::monitor::Preferences;
 use crate::diagnosis::rebalances::Storm;
 use crate::input::collector::{PatternError, Selection};
@@ -179,16 +179,16 @@ pub struct Judging {
     /// The time within which a lag should be gone. Advice says how many members that takes.
     #[arg(long, value_name = "TIME", default_value = "30m", value_parser = longer_than)]
     pub drain_within: Duration,
-    /// The thresholds from the configuration file. `lag` and `time_lag` above override its defaults.
+    /// Only the configuration file can set this threshold.
     #[arg(skip)]
-    pub rules: Rules,
+    pub abandoned_after: Option<Duration>,
 }
 
 impl Default for Judging {
     fn default() -> Self {
         let Thresholds { lag, time_lag, .. } = Thresholds::default();
         let Preferences { advice, drain_within, keep, .. } = Preferences::default();
-        Self { lag, time_lag, keep, advice, drain_within, rules: Rules::default() }
+        Self { lag, time_lag, keep, advice, drain_within, abandoned_after: None }
     }
 }
 

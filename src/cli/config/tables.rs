@@ -11,7 +11,7 @@ use super::keys::parse_choice;
 use crate::assign::program::Program;
 use crate::cli::parse;
 use crate::diagnosis::evidence::limits::rule_book::{GroupRule, Ownership};
-use crate::diagnosis::evidence::{Reset, Rule, Rules};
+use crate::diagnosis::evidence::{self, Reset};
 use crate::input::collector;
 use crate::model::Name;
 use crate::model::name::safe;
@@ -83,36 +83,28 @@ struct OfGroups {
 }
 
 impl OfGroups {
-    /// Whether it has a key of a released [`Rule`].
-    fn has_thresholds(&self) -> bool {
-        self.lag.is_some() || self.time_lag.is_some() || self.abandoned_after.is_some() || self.assume_reset.is_some()
-    }
-
-    fn has_other_keys(&self) -> bool {
-        self.max_silence.is_some() || self.assume_client.is_some() || self.owner.is_some() || self.runbook.is_some()
+    fn sets_a_key(&self) -> bool {
+        [self.time_lag, self.abandoned_after, self.max_silence].iter().any(Option::is_some)
+            || self.lag.is_some()
+            || self.assume_reset.is_some()
+            || self.assume_client.is_some()
+            || self.owner.is_some()
+            || self.runbook.is_some()
     }
 }
 
 impl Thresholds {
-    /// The thresholds for all groups. `unless` has the defaults for what the file does not set.
-    pub(in crate::cli) fn rules(&self, unless: crate::diagnosis::evidence::Thresholds) -> Rules {
-        let default = crate::diagnosis::evidence::Thresholds {
-            lag: self.lag.or(unless.lag),
-            time_lag: self.time_lag.unwrap_or(unless.time_lag),
-            abandoned_after: self.abandoned_after.unwrap_or(unless.abandoned_after),
-        };
-        let rule = |of: &OfGroups| Rule {
-            groups: of.groups.compile_matcher(),
-            lag: of.lag,
-            time_lag: of.time_lag,
-            abandoned_after: of.abandoned_after,
-            reset: of.assume_reset,
-        };
-        Rules { default, rules: self.groups.iter().filter(|of| of.has_thresholds()).map(rule).collect() }
+    /// The thresholds of the groups for which no rule sets others.
+    pub(in crate::cli) fn general(&self) -> evidence::Thresholds {
+        let default = evidence::Thresholds::default();
+        evidence::Thresholds {
+            lag: self.lag.or(default.lag),
+            time_lag: self.time_lag.unwrap_or(default.time_lag),
+            abandoned_after: self.abandoned_after.unwrap_or(default.abandoned_after),
+        }
     }
 
-    /// Removes the rules, and returns them with all their keys and without compiling their globs.
-    pub(in crate::cli) fn take_lazy_rules(&mut self) -> Vec<GroupRule> {
+    pub(in crate::cli) fn into_group_rules(self) -> Vec<GroupRule> {
         let rule = |of: OfGroups| GroupRule {
             max_lag_records: of.lag,
             max_time_lag: of.time_lag,
@@ -123,18 +115,7 @@ impl Thresholds {
             ownership: Ownership { owner: of.owner, runbook: of.runbook },
             ..GroupRule::without_settings(of.groups)
         };
-        std::mem::take(&mut self.groups).into_iter().map(rule).collect()
-    }
-
-    /// The keys that [`Self::rules`] has no fields for. Each key is decided by itself, so they may be kept apart.
-    pub(in crate::cli) fn other_rules(&self) -> Vec<GroupRule> {
-        let rule = |of: &OfGroups| GroupRule {
-            max_time_without_new_records: of.max_silence,
-            program: of.assume_client,
-            ownership: Ownership { owner: of.owner.clone(), runbook: of.runbook.clone() },
-            ..GroupRule::without_settings(of.groups.clone())
-        };
-        self.groups.iter().filter(|of| of.has_other_keys()).map(rule).collect()
+        self.groups.into_iter().map(rule).collect()
     }
 }
 
@@ -151,7 +132,7 @@ fn of_groups<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<OfGroups>, D::Err
         fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Self::Value, A::Error> {
             let mut tables = Vec::new();
             while let Some(of) = list.next_element::<OfGroups>()? {
-                if !of.has_thresholds() && !of.has_other_keys() {
+                if !of.sets_a_key() {
                     let glob = safe(of.groups.glob()).into_owned();
                     let cause = "has no threshold: write lag, time-lag, abandoned-after, max-silence, assume-reset, \
                                  assume-client, owner or runbook";

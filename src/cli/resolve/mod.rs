@@ -23,7 +23,6 @@ use super::error::UsageError;
 use super::help;
 use super::parse::months_warning;
 use super::settings::CommonFlags;
-use crate::diagnosis::evidence::Thresholds;
 use crate::model::Name;
 use crate::output::tui;
 use command_line::{CommandLine, innermost, is_incomplete};
@@ -121,17 +120,15 @@ fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, R
     profiles::check_several(&line, &names, environment)?;
 
     let mut globs = HashMap::new();
-    let mut with_shared_globs = |mut config: Config| {
-        let mut rules = config.tables.thresholds.take_lazy_rules();
-        for rule in &mut rules {
+    let mut with_shared_globs = |config: Config| {
+        let mut args = complete(line.clone(), config, environment)?;
+        for rule in &mut args.group_rules {
             rule.group_id_glob = Arc::clone(
                 globs.entry(rule.group_id_glob.text().to_owned()).or_insert_with(|| Arc::clone(&rule.group_id_glob)),
             );
         }
-        let mut args = complete(line.clone(), config, environment)?;
         // Only `config show` prints the rules as they are written, and it takes one profile.
         args.provenance.settings.retain(|setting| setting.key != "thresholds.group");
-        args.other_rules = rules;
         Ok::<_, ResolveError>(args)
     };
     // A mistake in one profile must not keep the other clusters from being watched.
@@ -271,7 +268,8 @@ fn record_origins(line: &CommandLine<'_>, matches: &ArgMatches, provenance: &mut
 
 /// Adds what no flag stands for: the layers of the connection, rules for some groups, keys, columns and profiles.
 fn add_tables(args: &mut Args, config: Config, environment: Environment<'_>) -> Result<(), UsageError> {
-    let mut rules = config.tables.thresholds.rules(Thresholds::default());
+    let general = config.tables.thresholds.general();
+    args.group_rules = config.tables.thresholds.into_group_rules();
     let flags = CommonFlags::of(args);
     if let Some(cluster) = flags.cluster {
         cluster.below = [vec![environment::connection(environment)?], config.connections].concat();
@@ -279,7 +277,7 @@ fn add_tables(args: &mut Args, config: Config, environment: Environment<'_>) -> 
         cluster.profile_name.clone_from(&config.provenance.profile);
     }
     if let Some(judging) = flags.judging {
-        judging.rules = rules.clone();
+        judging.abandoned_after = Some(general.abandoned_after);
     }
     if let Some(screen) = flags.screen {
         screen.keymap = config.tables.keys.unwrap_or_default();
@@ -290,10 +288,10 @@ fn add_tables(args: &mut Args, config: Config, environment: Environment<'_>) -> 
         // An explicit reset is about the one group, so it overrides the group's rule and a saved input. A default does not.
         plan.preferences.reset = plan.assume_reset.unwrap_or_default();
         plan.assume_reset = plan.assume_reset.filter(|_| explicit_reset);
-        for rule in rules.rules.iter_mut().filter(|_| explicit_reset) {
-            rule.reset = None;
+        for rule in args.group_rules.iter_mut().filter(|_| explicit_reset) {
+            rule.auto_offset_reset = None;
         }
-        plan.preferences.thresholds = rules;
+        plan.preferences.thresholds = general;
     }
     let file = args.config.as_ref().map(|file| ["--config".into(), file.as_os_str().to_owned()]);
     let profile = |name: &String| tui::Profile {
@@ -301,7 +299,6 @@ fn add_tables(args: &mut Args, config: Config, environment: Environment<'_>) -> 
         arguments: file.iter().flatten().cloned().chain(["--profile".into(), name.into()]).collect(),
     };
     args.dashboard.profiles = config.provenance.profiles.keys().map(profile).collect();
-    args.other_rules = config.tables.thresholds.other_rules();
     args.provenance = config.provenance;
     Ok(())
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::*;
 use crate::assign::Assignor;
-use crate::cli::args::{Cluster, Demo, Plan};
+use crate::cli::args::{Cluster, Demo};
 use crate::cli::connection::Connection;
 use crate::cli::settings::Settings;
 use crate::diagnosis::evidence::Reset;
@@ -87,7 +87,7 @@ fn the_file_is_over_the_defaults() {
         (Some(Duration::from_secs(2)), crate::diagnosis::monitor::Preferences::default().keep)
     );
     let none = plain.preferences;
-    assert_eq!(none.thresholds.of(&Name::new("billing")), Thresholds::default());
+    assert_eq!(none.thresholds, Thresholds::default());
 
     let said = options(ALL, &[], &[]);
     assert_eq!(servers(&cluster(ALL, &[], &[])), "file:1");
@@ -185,9 +185,12 @@ fn each_command_takes_what_it_has_a_flag_for() {
     assert_eq!((replay.judging.keep.as_secs(), replay.screen.theme.as_deref()), (7200, Some("mono")));
     let Command::Plan(plan) = command(&["plan", "-g", "g"]) else { panic!() };
     assert_eq!((&*servers(&plan.cluster), plan.preferences.reset), ("file:1", Reset::Earliest));
-    let of = |plan: &Plan| plan.preferences.thresholds.reset_of(&Name::new("billing"));
-    let Command::Plan(typed) = command(&["plan", "-g", "billing", "--assume-reset", "latest"]) else { panic!() };
-    assert_eq!((of(&plan), of(&typed), typed.preferences.reset), (Some(Reset::None), None, Reset::Latest));
+    let reset_by_rule =
+        |words: &[&str]| options(ALL, words, &[]).rules.settings_for_group(&"billing".into()).auto_offset_reset;
+    let typed = ["plan", "-g", "billing", "--assume-reset", "latest"];
+    assert_eq!((reset_by_rule(&["plan", "-g", "g"]), reset_by_rule(&typed)), (Some(Reset::None), None));
+    let Command::Plan(typed) = command(&typed) else { panic!() };
+    assert_eq!(typed.preferences.reset, Reset::Latest);
     assert_eq!(plan.assignor, Assignor::default(), "what is asked for is not what stands on the screen");
     let Command::Hash(hash) = command(&["hash", "-t", "t"]) else { panic!() };
     assert_eq!((&*servers(&hash.cluster), hash.topics.len()), ("file:1", 1));

@@ -50,7 +50,7 @@ pub(crate) use drain::{DrainView, MemberForecast, Outlook};
 pub(crate) use lag::PartitionFacts;
 pub use lag::{LagTotals, PartitionLag};
 pub use limits::reset::Reset;
-pub use limits::thresholds::{Rule, Rules, Thresholds};
+pub use limits::thresholds::Thresholds;
 pub(crate) use logs::history::LogHistory;
 pub(crate) use rate::Rate;
 pub(crate) use retry_topic::is_retry_topic;

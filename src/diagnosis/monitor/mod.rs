@@ -44,7 +44,7 @@ use crate::diagnosis::cause::lag_rise::ProduceConsumeRates;
 use crate::diagnosis::cause::shared_cause::search::SharedCauseTracker;
 use crate::diagnosis::cause::shared_cause::symptoms;
 use crate::diagnosis::evidence::freshness::freshness_limit_after;
-use crate::diagnosis::evidence::limits::rule_book::RuleBook;
+use crate::diagnosis::evidence::limits::rule_book::{GroupRule, RuleBook};
 use crate::diagnosis::evidence::logs;
 use crate::diagnosis::pipeline::adapters::PollTimes;
 use crate::diagnosis::pipeline::context::GroupBuildContext;
@@ -102,14 +102,17 @@ pub struct Monitor {
 
 impl Monitor {
     pub fn new(preferences: Preferences) -> Self {
-        let rules = Arc::new(RuleBook::from(&preferences.thresholds));
+        Self::with_group_rules(preferences, Vec::new())
+    }
+
+    /// For each key, the last of the `rules` that matches a group and sets the key wins.
+    pub fn with_group_rules(preferences: Preferences, rules: Vec<GroupRule>) -> Self {
+        let rules = Arc::new(RuleBook::new(preferences.thresholds, rules, Vec::new()));
         Self::with_rules(preferences, rules)
     }
 
-    /// Creates a monitor that uses `rules` in place of the per-group rules in `preferences`.
-    pub(crate) fn with_rules(mut preferences: Preferences, rules: Arc<RuleBook>) -> Self {
-        // Playback makes many copies of a monitor.
-        preferences.thresholds.rules = Vec::new();
+    /// Creates a monitor that shares its rules with others.
+    pub(crate) fn with_rules(preferences: Preferences, rules: Arc<RuleBook>) -> Self {
         let view = View { assignor: preferences.assignor, ..View::default() };
         Self { preferences, rules, view, ..Self::default() }
     }

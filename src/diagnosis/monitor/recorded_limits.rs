@@ -43,7 +43,7 @@ impl Monitor {
                 Limits { lag: rule.max_lag_records, time_lag, abandoned_after, max_silence },
             )
         });
-        let general = self.preferences.thresholds.default;
+        let general = self.preferences.thresholds;
         RecordedLimits {
             general: Limits {
                 lag: general.lag,

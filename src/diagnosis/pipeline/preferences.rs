@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::assign::Assignor;
-use crate::diagnosis::evidence::{Reset, Rules};
+use crate::diagnosis::evidence::{Reset, Thresholds};
 use crate::diagnosis::rebalances::Storm;
 use crate::diagnosis::tuning::DRAIN_WITHIN;
 
@@ -16,8 +16,8 @@ pub struct Preferences {
     pub assignor: Assignor,
     /// How many rebalances, within what time, count as a rebalance storm.
     pub storm: Storm,
-    /// The lag thresholds above which a group is reported as lagging.
-    pub thresholds: Rules,
+    /// The lag thresholds of the groups for which no rule sets others.
+    pub thresholds: Thresholds,
     /// How far back the history of lags and commits reaches.
     pub keep: Duration,
     /// Whether screens and reports recommend actions.
@@ -32,7 +32,7 @@ impl Default for Preferences {
             reset: Reset::default(),
             assignor: Assignor::default(),
             storm: Storm::default(),
-            thresholds: Rules::default(),
+            thresholds: Thresholds::default(),
             keep: KEEP,
             advice: true,
             drain_within: DRAIN_WITHIN,

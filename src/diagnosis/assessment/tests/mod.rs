@@ -19,7 +19,7 @@ use std::time::Duration;
 
 use uuid::Uuid;
 
-use crate::diagnosis::evidence::{Direction, PartitionLag, Rules, Thresholds, TimeLag};
+use crate::diagnosis::evidence::{Direction, PartitionLag, Thresholds, TimeLag};
 use crate::diagnosis::monitor::{Monitor, Preferences};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::{Distance, Reason, Records, Remark, Silence};

@@ -177,8 +177,7 @@ fn retention_that_comes_near_is_told_before_it_is_too_late() {
 #[test]
 fn a_topic_that_nobody_subscribes_to_is_abandoned_after_a_while() {
     let thresholds = Thresholds { abandoned_after: Duration::from_secs(60), ..Thresholds::default() };
-    let preferences =
-        Preferences { thresholds: Rules { default: thresholds, rules: Vec::new() }, ..Preferences::default() };
+    let preferences = Preferences { thresholds, ..Preferences::default() };
     let mut scene = Scene::new(&[&[]]);
     scene.monitor = Monitor::new(preferences);
     (scene.commits, scene.subscribed) = (vec![Some(900)], Some(vec!["other"]));

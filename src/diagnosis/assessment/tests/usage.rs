@@ -1,7 +1,7 @@
 //! Groups that are away for long: dormant, overtaken by retention, or expired.
 
 use super::*;
-use crate::diagnosis::evidence::Rule;
+use crate::diagnosis::evidence::limits::rule_book::GroupRule;
 
 /// A group that kept up, and has had no members for this many seconds.
 fn stopped(mut scene: Scene, seconds: u64) -> Scene {
@@ -17,10 +17,8 @@ fn stopped(mut scene: Scene, seconds: u64) -> Scene {
 #[test]
 fn a_group_that_the_user_named_is_never_dormant() {
     let is_dormant = |pattern: &str| {
-        let groups = globset::Glob::new(pattern).unwrap().compile_matcher();
-        let rules = vec![Rule { groups, lag: None, time_lag: None, abandoned_after: None, reset: None }];
-        let monitor =
-            Monitor::new(Preferences { thresholds: Rules { rules, ..Rules::default() }, ..Preferences::default() });
+        let rule = GroupRule::without_settings(globset::Glob::new(pattern).unwrap());
+        let monitor = Monitor::with_group_rules(Preferences::default(), vec![rule]);
         Scene { monitor, commits: vec![Some(10)], committed: vec![Wall(1)], ..Scene::new(&[]) }.look().is_dormant()
     };
     assert_eq!(["other", "*", "g", "g*"].map(is_dormant), [true, true, false, false]);

@@ -8,7 +8,7 @@ use foldhash::HashMap;
 use globset::Glob;
 
 use crate::assign::program::Program;
-use crate::diagnosis::evidence::{Reset, Rule, Rules, Thresholds, TimeLagLimit};
+use crate::diagnosis::evidence::{Reset, Thresholds, TimeLagLimit};
 use crate::model::Name;
 use crate::model::pattern::{LazyGlob, Pattern};
 
@@ -37,23 +37,23 @@ impl Ownership {
     }
 }
 
-/// The settings for the groups that match one glob. It extends [`Rule`] by the other keys of the configuration file.
+/// The settings for the groups that match one glob.
 #[derive(Debug, Clone)]
-pub(crate) struct GroupRule {
+pub struct GroupRule {
     /// The glob for the group ids that the rule applies to. The profiles of one configuration file share the glob.
-    pub group_id_glob: Arc<LazyGlob>,
+    pub(crate) group_id_glob: Arc<LazyGlob>,
     pub max_lag_records: Option<u64>,
     pub max_time_lag: Option<Duration>,
     pub abandoned_after: Option<Duration>,
     pub max_time_without_new_records: Option<Duration>,
     pub auto_offset_reset: Option<Reset>,
-    pub program: Option<&'static Program>,
-    pub ownership: Ownership,
+    pub(crate) program: Option<&'static Program>,
+    pub(crate) ownership: Ownership,
 }
 
 impl GroupRule {
     /// A rule that selects groups but sets nothing for them, as `--group` does.
-    pub(crate) fn without_settings(groups: Glob) -> Self {
+    pub fn without_settings(groups: Glob) -> Self {
         let (lag, time_lag, abandoned_after, max_silence, reset, program, ownership) = Default::default();
         Self {
             group_id_glob: Arc::new(groups.into()),
@@ -75,21 +75,14 @@ impl GroupRule {
         self.group_id_glob.text() != "*" && (self.has_limit() || !sets_something_else)
     }
 
+    /// Whether the rule would do nothing but select its groups if it named no owner and no runbook.
+    pub(crate) fn sets_only_ownership(&self) -> bool {
+        !self.has_limit() && self.auto_offset_reset.is_none() && self.program.is_none()
+    }
+
     fn has_limit(&self) -> bool {
         self.max_lag_records.is_some()
             || [self.max_time_lag, self.abandoned_after, self.max_time_without_new_records].iter().any(Option::is_some)
-    }
-}
-
-impl From<&Rule> for GroupRule {
-    fn from(&Rule { ref groups, lag, time_lag, abandoned_after, reset }: &Rule) -> Self {
-        Self {
-            max_lag_records: lag,
-            max_time_lag: time_lag,
-            abandoned_after,
-            auto_offset_reset: reset,
-            ..Self::without_settings(groups.glob().clone())
-        }
     }
 }
 
@@ -158,15 +151,9 @@ pub(crate) struct RuleBook {
     settings_cache: Mutex<HashMap<Name, GroupSettings>>,
 }
 
-impl From<&Rules> for RuleBook {
-    fn from(rules: &Rules) -> Self {
-        Self::new(rules.default, rules.rules.iter().map(GroupRule::from).collect(), Vec::new())
-    }
-}
-
 impl RuleBook {
     pub(crate) fn new(default: Thresholds, rules: Vec<GroupRule>, owner_patterns: Vec<Pattern>) -> Self {
-        // A program that uses the library can only show its choice by another value.
+        // A recording stores only the value, and not whether its user chose it.
         let has_default_abandoned_after = default.abandoned_after != Thresholds::default().abandoned_after;
         Self {
             default_thresholds: default,

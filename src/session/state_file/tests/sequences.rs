@@ -78,7 +78,7 @@ impl Run {
     fn on(self, path: &Path) -> Option<Severity> {
         let (scope, mut preferences) =
             (scope(self.topics, self.is_live), crate::diagnosis::monitor::Preferences::default());
-        preferences.thresholds.default.time_lag = self.time_lag;
+        preferences.thresholds.time_lag = self.time_lag;
         let (mut file, mut monitor) =
             StateFile::open(path, Monitor::new(preferences), scope, |_| self.selects_group, warn);
         monitor.fold(Frame::Hello(Hello {

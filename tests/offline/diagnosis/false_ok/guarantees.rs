@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lagtop::internal::diagnosis::{Monitor, Preferences, Rule, View};
+use lagtop::internal::diagnosis::{GroupRule, Monitor, Preferences, View};
 use lagtop::internal::frame::{Frame, Hello};
 use lagtop::internal::model::{At, Wall, rfc3339};
 use lagtop::internal::report::{Outcome, table};
@@ -60,15 +60,12 @@ fn is_by_design(history: &History) -> bool {
 }
 
 fn monitor(own_limit: Option<i64>) -> Monitor {
-    let mut preferences = Preferences::default();
-    preferences.thresholds.rules.extend(own_limit.map(|minutes| Rule {
-        groups: globset::Glob::new("shop").expect("a glob").compile_matcher(),
-        time_lag: Some(Duration::from_secs(60 * minutes as u64)),
-        lag: None,
-        abandoned_after: None,
-        reset: None,
-    }));
-    let mut monitor = Monitor::new(preferences);
+    let rule = own_limit.map(|minutes| {
+        let mut rule = GroupRule::without_settings(globset::Glob::new("shop").expect("a glob"));
+        rule.max_time_lag = Some(Duration::from_secs(60 * minutes as u64));
+        rule
+    });
+    let mut monitor = Monitor::with_group_rules(Preferences::default(), Vec::from_iter(rule));
     monitor.fold(Frame::Hello(Hello::default()));
     monitor
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lagtop::internal::diagnosis::{GroupView, Monitor, Preferences, Reset, Rule, Rules};
+use lagtop::internal::diagnosis::{GroupRule, GroupView, Monitor, Preferences, Reset};
 use lagtop::internal::frame::{Frame, Hello};
 
 use super::super::invariants::seeds;
@@ -15,11 +15,9 @@ const TIME_LAG_LIMIT: i64 = 60;
 
 fn monitor_for(scenario: &Scenario) -> Monitor {
     let start = if scenario.starts_at_end { Reset::Latest } else { Reset::Earliest };
-    let groups = globset::Glob::new("*").expect("a glob").compile_matcher();
-    let reset = scenario.is_start_given.then_some(start);
-    let rules = vec![Rule { groups, lag: None, time_lag: None, abandoned_after: None, reset }];
-    let thresholds = Rules { rules, ..Rules::default() };
-    let mut monitor = Monitor::new(Preferences { thresholds, ..Preferences::default() });
+    let mut rule = GroupRule::without_settings(globset::Glob::new("*").expect("a glob"));
+    rule.auto_offset_reset = scenario.is_start_given.then_some(start);
+    let mut monitor = Monitor::with_group_rules(Preferences::default(), vec![rule]);
     monitor.fold(Frame::Hello(Hello { cluster: "broker:9092".into(), ..Hello::default() }));
     monitor
 }

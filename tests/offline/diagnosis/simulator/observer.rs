@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lagtop::internal::diagnosis::{GroupView, Monitor, Preferences, Rule};
+use lagtop::internal::diagnosis::{GroupRule, GroupView, Monitor, Preferences};
 use lagtop::internal::frame::{Frame, Hello, Stamped};
 use lagtop::internal::model::{
     At, Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupPast, GroupState, Listing, Member, Name,
@@ -70,11 +70,9 @@ impl Observer {
 impl Simulation {
     /// Watches from now on as with `--group g --time-lag`.
     pub(crate) fn set_own_limit(&mut self, seconds: u64) {
-        let (groups, mut preferences) =
-            (globset::Glob::new("g").expect("a glob").compile_matcher(), Preferences::default());
-        let time_lag = Some(Duration::from_secs(seconds));
-        preferences.thresholds.rules.push(Rule { groups, time_lag, lag: None, abandoned_after: None, reset: None });
-        self.observer = Observer::with(Monitor::new(preferences));
+        let mut rule = GroupRule::without_settings(globset::Glob::new("g").expect("a glob"));
+        rule.max_time_lag = Some(Duration::from_secs(seconds));
+        self.observer = Observer::with(Monitor::with_group_rules(Preferences::default(), vec![rule]));
     }
 
     /// Polls for this many seconds, and returns the group after each poll.
