@@ -32,7 +32,7 @@ mod tests {
 
     #[test]
     fn the_exact_name_comes_before_the_glob() {
-        let group = |id: &str| Arc::new(GroupView { id: Name::new(id), ..GroupView::default() });
+        let group = |id: &str| Arc::new(GroupView::named(id));
         let mut groups: Vec<_> = ["", "a*", "ab", "ac", "b[", "c"].map(group).into();
         groups.sort_by(|a, b| a.id.cmp(&b.id));
         let view = View { groups, ..View::default() };

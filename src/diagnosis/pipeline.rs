@@ -1,7 +1,7 @@
 //! Takes one group through the stages after a poll. [`Pipeline::diagnose`] is the whole story:
 //!
 //! ```text
-//! rebalances → evidence → forecast → verdict → assessment → plan → cause
+//! rebalances → evidence → verdict → forecast → assessment → plan → cause
 //! ```
 //!
 //! Each stage reads the earlier results and returns its own. It changes only what it remembers: in the group's
@@ -17,14 +17,14 @@
 //! | [`facts`], [`context`], [`preferences`] | the input: a group's newest data, and what all groups share |
 //! | [`memory`] | what the stages remember about a group between polls |
 //! | [`partitions`], [`pairing`], [`adapters`], [`hidden`], [`observe`] | from those facts to the evidence |
-//! | [`fill`], [`events`] | the output: the group's view, and the events that it gives rise to |
+//! | [`display`], [`events`] | the output: the group's view, and the events that it gives rise to |
 //! | [`rest`], [`unpacking`] | the shortcut for a group at rest, and the way back from a packed view |
 
 pub(super) mod adapters;
 pub(super) mod context;
+mod display;
 pub(super) mod events;
 pub(super) mod facts;
-mod fill;
 mod hidden;
 pub(super) mod memory;
 mod observe;
@@ -38,20 +38,19 @@ use std::sync::Arc;
 
 use super::assessment::{self, AssessedGroup};
 use super::cause::shared_cause::search::SharedCauseTracker;
-use super::cause::{self, AdviceSettings, CauseContext, PreparedCause};
-use super::evidence::{GroupEvidence, PartitionPoll};
+use super::cause::{self, AdviceSettings, CauseContext, ExplainedGroup};
+use super::evidence::{GroupEvidence, ObservedGroup, PartitionPoll};
 use super::forecast::{self, ForecastInput, GroupForecast};
-use super::plan::{self, PlanSettings, PreparedPlan};
+use super::plan::{self, PlanSettings, PlannedGroup};
 use super::rank::Verdict;
-use super::rebalances::{GroupEvent, History, Reach};
-use super::verdict;
+use super::rebalances::{GroupEvent, History, Reach, RebalanceSummary};
+use super::verdict::{self, JudgementContext};
 use super::view::packed::{MAX_PACKED_PARTITIONS, UnpackInputs};
-use super::view::{GroupMetadata, GroupView, ObservedGroup, RebalanceView, View};
+use super::view::{GroupMetadata, GroupView, View};
 use crate::model::{Name, Snapshot};
 use adapters::PollTimes;
 use context::GroupBuildContext;
 use facts::GroupFacts;
-use fill::StageResults;
 use memory::GroupMemory;
 use pairing::CommitAndEndOffsetPairing;
 use partitions::PolledPartitions;
@@ -62,6 +61,8 @@ pub(super) struct Pipeline<'a> {
     pub context: GroupBuildContext<'a>,
     /// The new view, without its groups.
     pub view: &'a View,
+    /// The address for the commands that advice suggests.
+    pub bootstrap_address: Option<Name>,
     /// The topics that go into a group's hash (KIP-1101), and their recent changes.
     pub group_metadata: &'a dyn Fn(&Name) -> Arc<GroupMetadata>,
     pub poll_times: PollTimes,
@@ -95,12 +96,12 @@ impl Pipeline<'_> {
         // The new view can then reuse the memory of the old one.
         drop(previous);
         let (observed, evidence) = observe::gather_evidence(id, facts, polled, rebalances, memory, &context);
+        let findings = verdict::judge_partitions(&observed, evidence.job_time, started, now);
         let input = forecast_input(&observed, &evidence, facts, &context);
         let shortcut = self.forecast_if_keeping_up(input, memory);
         let keeps_up = shortcut.is_some();
         let mut forecast =
             shortcut.unwrap_or_else(|| forecast::forecast(input, &mut memory.consumer_observations, now));
-        let findings = verdict::judge_partitions(&observed, evidence.job_time, started, now);
         let conditions = context.assessment_context();
         let mut assessment =
             assessment::assess(&observed, &evidence, &forecast, &findings, &mut memory.for_assessment(), &conditions);
@@ -109,13 +110,11 @@ impl Pipeline<'_> {
             forecast = forecast::repeat_forecast(input, forecast.consumers);
             assessment = assessment.with_members(&observed, &forecast, &findings);
         }
-        let basis = forecast.basis.take();
-        let group =
-            AssessedGroup { observed: &observed, forecast: &forecast, findings: &findings, assessment: &assessment };
-        let plan = plan::prepare(group, basis, &mut memory.stable_plan_inputs, self.plan_settings(), now);
-        let cause = self.prepare_cause(group, &plan, memory);
-
-        self.publish(StageResults { observed, forecast, findings, assessment, plan, cause }, evidence, facts, memory)
+        let judgement_context = findings.context;
+        let assessed = AssessedGroup::new(observed, forecast, findings, assessment);
+        let planned = plan::prepare(assessed, &mut memory.stable_plan_inputs, self.plan_settings(), now);
+        let explained = self.prepare_cause(planned, memory);
+        self.publish(explained, judgement_context, evidence, facts, memory)
     }
 
     /// The shortcut for a group [at rest](rest): updates its view without a new verdict. Returns false for any other.
@@ -142,7 +141,7 @@ impl Pipeline<'_> {
         partitions: Option<&[PartitionPoll<'_>]>,
         previous: Option<&GroupView>,
         memory: &mut GroupMemory,
-    ) -> RebalanceView {
+    ) -> RebalanceSummary {
         if partitions.is_some() {
             self.history.set_session_timeout(id, facts.session_timeout_ms);
         }
@@ -153,12 +152,17 @@ impl Pipeline<'_> {
         }
         match previous {
             Some(previous) => self.rebalance_summary(id, facts, &previous.rebalances),
-            None => self.rebalance_summary(id, facts, &RebalanceView::default()),
+            None => self.rebalance_summary(id, facts, &RebalanceSummary::default()),
         }
     }
 
     /// The group's rebalances so far. The unchanged lists of the `previous` summary are reused.
-    pub(super) fn rebalance_summary(&self, id: &Name, facts: &GroupFacts, previous: &RebalanceView) -> RebalanceView {
+    pub(super) fn rebalance_summary(
+        &self,
+        id: &Name,
+        facts: &GroupFacts,
+        previous: &RebalanceSummary,
+    ) -> RebalanceSummary {
         adapters::rebalance_summary(self.history, (id, facts), previous, self.coordinator_log_coverage, &self.context)
     }
 
@@ -174,15 +178,13 @@ impl Pipeline<'_> {
         PlanSettings { assignor: preferences.assignor, drain_within: preferences.drain_within }
     }
 
-    fn prepare_cause(
-        &mut self,
-        group: AssessedGroup<'_>,
-        plan: &PreparedPlan,
-        memory: &mut GroupMemory,
-    ) -> PreparedCause {
+    fn prepare_cause(&mut self, group: PlannedGroup, memory: &mut GroupMemory) -> ExplainedGroup {
         let GroupBuildContext { preferences, rules, .. } = self.context;
         let context = CauseContext {
-            view: self.view,
+            started: self.view.started,
+            bootstrap_address: self.bootstrap_address.as_ref(),
+            fetch_quotas: &self.view.cluster.fetch_quotas,
+            has_just_switched_cluster: self.view.has_just_switched_cluster(),
             metadata: self.context.cluster_state,
             logs: self.context.partition_offset_histories,
             tracker: &memory.evidence_tracker,
@@ -196,24 +198,24 @@ impl Pipeline<'_> {
             },
             now: self.context.now,
         };
-        cause::prepare(group, plan, &mut memory.cause, self.shared_causes, context)
+        cause::prepare(group, &mut memory.cause, self.shared_causes, context)
     }
 
-    /// Fills the view, notes its events, and packs it if the monitor does that.
+    /// Makes the view, notes its events, and packs it if the monitor does that.
     fn publish(
         &mut self,
-        results: StageResults,
+        group: ExplainedGroup,
+        judgement_context: JudgementContext,
         evidence: GroupEvidence,
         facts: &GroupFacts,
         memory: &mut GroupMemory,
     ) -> Arc<GroupView> {
         let context = &self.context;
         let layout = facts.layout(context.cluster_state);
-        let packing = self.metadata_if_packed(&results.observed).cloned();
-        let judgement_context = results.findings.context;
-        let displayed = fill::displayed_facts(&results.observed, evidence.likely_time_lag, facts, memory, context);
-        let metadata = (self.group_metadata)(&results.observed.id);
-        let mut view = results.into_view(GroupView { metadata, ..displayed });
+        let packing = self.metadata_if_packed(&group).cloned();
+        let metadata = (self.group_metadata)(&group.id);
+        let mut view =
+            GroupView { metadata, ..display::view_of(group, evidence.likely_time_lag, facts, memory, context) };
         if let Some(pace) = adapters::rates_and_lag_if_stable(&view, context.now) {
             self.history.pace(&view.id, pace);
         }
@@ -244,7 +246,7 @@ impl Pipeline<'_> {
 pub(super) fn diagnose_past_moment(
     id: &Name,
     facts: &GroupFacts,
-    rebalances: RebalanceView,
+    rebalances: RebalanceSummary,
     memory: &mut GroupMemory,
     context: &GroupBuildContext<'_>,
 ) -> GroupView {
@@ -257,10 +259,9 @@ pub(super) fn diagnose_past_moment(
     let assessment =
         assessment::assess(&observed, &evidence, &forecast, &findings, &mut memory.for_assessment(), &conditions);
     memory.cause.record_lag(&observed, &memory.evidence_tracker, context.preferences.keep);
-    let displayed = fill::displayed_facts(&observed, evidence.likely_time_lag, facts, memory, context);
-    let plan = PreparedPlan::default();
-    let cause = PreparedCause::default();
-    StageResults { observed, forecast, findings, assessment, plan, cause }.into_view(displayed)
+    let mut group = ExplainedGroup::default();
+    group.assessed = AssessedGroup::new(observed, forecast, findings, assessment);
+    display::view_of(group, evidence.likely_time_lag, facts, memory, context)
 }
 
 fn forecast_input<'a>(

@@ -180,7 +180,7 @@ fn an_open_transaction_is_not_the_consumers_fault() {
     until(&mut reader, id, "all to be read", || {}, |group| group.totals.known == 1 && group.totals.lag == 0);
     let transaction = kafka.begin(id);
     transaction.produce(id, 0, 50);
-    let open = |group: &GroupView| group.partitions[0].open_transaction == 50;
+    let open = |group: &GroupView| group.partitions[0].records_behind_open_transaction == 50;
     let group = until(&mut reader, id, "the transaction", || {}, open);
     assert_eq!((group.totals.lag, group.partitions[0].raw()), (0, Some(50)));
     assert_eq!(judged(&group), (Verdict::Ok, Severity::Ok, "open_transaction"));
@@ -197,12 +197,12 @@ fn an_open_transaction_is_not_the_consumers_fault() {
         id,
         "the stable offset",
         || {},
-        |group| group.partitions.iter().any(|p| p.open_transaction == 50),
+        |group| group.partitions.iter().any(|p| p.records_behind_open_transaction == 50),
     );
     assert_eq!((group.totals.lag, judged(&group)), (50, (Verdict::Ok, Severity::Ok, "open_transaction")));
 
     transaction.commit();
-    let read = |group: &GroupView| group.partitions[0].open_transaction == 0 && group.totals.lag <= 1;
+    let read = |group: &GroupView| group.partitions[0].records_behind_open_transaction == 0 && group.totals.lag <= 1;
     let group = until(&mut reader, id, "the records to be read", || {}, read);
     assert_eq!(group.judgement.verdict, Verdict::Ok, "{:?}", group.judgement);
 }

@@ -41,14 +41,14 @@ const LAYERS: &[(&str, &str)] = &[
     ("input", "kafka recording → collector → source"),
     (
         "diagnosis",
-        "rank tuning → rebalances → evidence → view → forecast → verdict → assessment → plan → cause → pipeline → monitor",
+        "rank tuning → rebalances → evidence → verdict → forecast → assessment → plan → cause → view → pipeline → monitor",
     ),
     ("session", "playback state_file"),
     ("output", "look → wording → table → alerting report tui"),
 ];
 
-/// The released types in these places hold what later stages find, and so may name those stages.
-const HOLD_LATER_STAGES: [&str; 2] = ["diagnosis/view/", "diagnosis/rebalances/event"];
+/// The feed of events is kept beside the rebalances, and also has what later stages find.
+const HOLDS_LATER_STAGES: &str = "diagnosis/rebalances/event";
 
 const STAGES: [&str; 7] = ["rebalances", "evidence", "forecast", "verdict", "assessment", "plan", "cause"];
 
@@ -137,7 +137,7 @@ fn wings_use_what_their_arrows_name() {
 fn a_module_uses_only_earlier_layers_of_its_wing() {
     let mut wrong = Vec::new();
     for (place, text) in &sources() {
-        let holds_later_stages = HOLD_LATER_STAGES.iter().any(|start| place.starts_with(start));
+        let holds_later_stages = place == HOLDS_LATER_STAGES;
         let mut parts = place.split('/');
         let wing = parts.next().unwrap();
         let own = parts.next().unwrap();
@@ -161,13 +161,14 @@ fn a_module_uses_only_earlier_layers_of_its_wing() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// Only the pipeline fills a view. The stages read each other's results, and so cannot overwrite them.
+/// The stages read each other's results, and so cannot overwrite them.
 #[test]
-fn no_stage_gets_a_view_to_change() {
+fn no_stage_gets_an_earlier_result_to_change() {
     for (place, text) in sources() {
         let is_stage = STAGES.iter().any(|stage| place.starts_with(&format!("diagnosis/{stage}/")));
         let code = without_test_modules(&text);
-        assert!(!is_stage || !(code.contains("&mut GroupView") || code.contains("&mut ObservedGroup")), "{place}");
+        let takes = |result: &&str| code.contains(&format!(": &mut {result}"));
+        assert!(!is_stage || !["ObservedGroup", "AssessedGroup", "PlannedGroup"].iter().any(takes), "{place}");
     }
 }
 

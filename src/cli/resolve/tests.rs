@@ -7,7 +7,7 @@ use crate::assign::Assignor;
 use crate::cli::args::{Cluster, Demo};
 use crate::cli::connection::Connection;
 use crate::cli::settings::Settings;
-use crate::diagnosis::evidence::Reset;
+use crate::diagnosis::evidence::{Reset, Thresholds};
 use crate::model::Name;
 use crate::model::frame::order::{History, Isolation, LogMode, PastMode};
 use crate::output::tui::ColourWish;

@@ -3,16 +3,16 @@
 use std::time::Duration;
 
 use super::judged::{JudgedGroup, JudgedRow};
+use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::{
-    Direction, Drain, DrainView, LagTotals, MemberForecast, NoDrain, PartitionLag, Reset, StartPosition,
+    Direction, Drain, DrainView, LagTotals, MemberForecast, NoDrain, PartitionLag, PartitionView, Reset, StartPosition,
 };
-use crate::diagnosis::forecast::GroupForecast;
 use crate::diagnosis::forecast::uncertainty::{
     MAX_RELATIVE_ERROR_TO_SHOW_DRAIN, MIN_RELATIVE_DRAIN_ERROR, likely_drain_range,
 };
+use crate::diagnosis::forecast::{GroupForecast, MemberView};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::Judgement;
-use crate::diagnosis::view::{GroupView, MemberView, PartitionView};
 
 /// The relative error of a drain time that is assumed if the member's capacity is not being measured, but is taken from
 /// another member or from an earlier measurement.
@@ -98,7 +98,7 @@ pub(crate) fn is_overloaded(direction: Direction, drains: Option<DrainView>) -> 
     direction == Direction::Rising && drains.is_some_and(|drains| drains.group.drain == Drain::Never)
 }
 
-impl GroupView {
+impl AssessedGroup {
     /// Counts the assigned partitions that have records but no committed offset. Returns (partitions, records).
     fn uncommitted_partitions_and_records(&self) -> Option<(usize, u128)> {
         let each = self.partitions.iter().filter_map(|row| match row.lag {
@@ -111,7 +111,7 @@ impl GroupView {
     /// The (partitions, records) without a committed offset that forecasts count as backlog, because the group is taken
     /// to start at the earliest offset. The measured lag does not include these records.
     pub(crate) fn backlog_assumed_without_commit(&self) -> Option<(usize, u128)> {
-        if self.diagnosis().start_position.auto_offset_reset() == Reset::Earliest {
+        if self.start_position.auto_offset_reset() == Reset::Earliest {
             self.uncommitted_partitions_and_records()
         } else {
             None
@@ -122,7 +122,7 @@ impl GroupView {
     /// `auto.offset.reset` is unknown.
     pub(crate) fn backlog_if_reset_is_earliest(&self) -> Option<(usize, u128)> {
         let is_withheld = self.basis.as_ref()?.pace.none == Some(NoDrain::NotKnown) && !self.totals.at_least();
-        if is_withheld && self.diagnosis().start_position == StartPosition::Unknown {
+        if is_withheld && self.start_position == StartPosition::Unknown {
             self.uncommitted_partitions_and_records()
         } else {
             None
@@ -135,7 +135,7 @@ impl GroupView {
 fn lag_trend_of_worst_partition<'a>(partitions: impl Iterator<Item = JudgedRow<'a>>) -> Direction {
     let ranked = partitions.filter(|partition| partition.lag.records().is_some()).map(|partition| {
         let judgement = partition.judgement;
-        let direction = partition.signs.owner_trend.unwrap_or(partition.direction);
+        let direction = partition.signs.owner_trend.unwrap_or(partition.lag_trend);
         let severity = if judgement.verdict == Verdict::Ok { Severity::Ok } else { judgement.severity };
         let order = match direction {
             Direction::Rising => 0,

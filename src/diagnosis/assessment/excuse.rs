@@ -13,11 +13,10 @@ use super::lateness::{Lateness, UnreadRecords};
 use crate::diagnosis::evidence::drain_time::drains_within;
 use crate::diagnosis::evidence::learned::RaisedLimit;
 use crate::diagnosis::evidence::{
-    AgeTrend, Dormancy, Drain, PartitionEvidence, PartitionLag, TimeLagLimit, is_blocked_by_transaction,
+    AgeTrend, Dormancy, Drain, ObservedGroup, PartitionLag, PartitionView, TimeLagLimit, is_blocked_by_transaction,
 };
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::tuning::LONG_TRANSACTION;
-use crate::diagnosis::view::{ObservedGroup, PartitionView};
 use crate::model::At;
 use crate::model::figures::{count, duration};
 
@@ -114,16 +113,11 @@ pub(super) struct ExcuseContext {
 }
 
 /// The possible reasons not to warn about a partition's late records, in the order in which they are tried.
-fn candidate_excuses(
-    group: &JudgedGroup<'_>,
-    row: JudgedRow<'_>,
-    evidence: &PartitionEvidence,
-    terms: ExcuseContext,
-) -> Vec<ExcuseWithDeadline> {
+fn candidate_excuses(group: &JudgedGroup<'_>, row: JudgedRow<'_>, terms: ExcuseContext) -> Vec<ExcuseWithDeadline> {
     if let Some(excuse) = excuse_if_abandoned_or_dormant(group, &row) {
         return vec![ExcuseWithDeadline { excuse, deadline: None }];
     }
-    let drains = evidence.recovery.and_then(|share| share.drains_in).is_some_and(|time| time <= terms.drain_within);
+    let drains = row.recovery.and_then(|share| share.drains_in).is_some_and(|time| time <= terms.drain_within);
     // The member's forecast also knows the limits of single partitions.
     let is_held_up = row.owner.and_then(|owner| group.forecast.members.get(owner)).is_some_and(|member| {
         matches!(member.drain.drain, Drain::In(_) | Drain::Never)
@@ -134,28 +128,23 @@ fn candidate_excuses(
     if row.judgement.verdict == Verdict::CatchingUp {
         return drain.into_iter().collect();
     }
-    let mut candidates = excuses_without_forecast(group, &row, evidence, terms.now);
+    let mut candidates = excuses_without_forecast(group, &row, terms.now);
     candidates.extend(drain);
     candidates
 }
 
 /// The possible excuses that rest only on what lagtop has seen.
-pub(super) fn excuses_without_forecast(
-    group: &ObservedGroup,
-    row: &PartitionView,
-    evidence: &PartitionEvidence,
-    now: At,
-) -> Vec<ExcuseWithDeadline> {
-    let (signs, given) = (&evidence.signs, group.thresholds.time_lag);
+pub(super) fn excuses_without_forecast(group: &ObservedGroup, row: &PartitionView, now: At) -> Vec<ExcuseWithDeadline> {
+    let (signs, given) = (&row.signs, group.thresholds.time_lag);
     // A lower bound would put a deadline off by the part of the age that lagtop has not seen.
     let estimate =
-        evidence.lag.records().and_then(|lag| row.time_lag.estimate_from_produce_rate(lag.into(), row.rates.written));
-    let age = evidence.time_lag.at_least().max(estimate).unwrap_or(signs.watched);
+        row.lag.records().and_then(|lag| row.time_lag.estimate_from_produce_rate(lag.into(), row.rates.written));
+    let age = row.time_lag.at_least().max(estimate).unwrap_or(signs.watched);
     // An excuse for something that has lasted `so_far`, and may last `at_most`.
     let lasting = |excuse, so_far, at_most| ExcuseWithDeadline::until(excuse, now.minus(so_far).plus(at_most));
     let mut candidate_excuses = Vec::new();
     if is_blocked_by_open_transaction(row) {
-        let open_for = row.open_for.at_least().unwrap_or_default();
+        let open_for = row.open_transaction_age.at_least().unwrap_or_default();
         candidate_excuses.push(lasting(LatenessExcuse::Transaction, open_for, LONG_TRANSACTION.max(given)));
     }
     if signs.record_found && row.lag.records() == Some(1) && row.owner.is_some() {
@@ -166,21 +155,14 @@ pub(super) fn excuses_without_forecast(
         // A consumer that has not found a partition goes on committing its others. A job or a sink that has not
         // committed since the records became late gets its usual time.
         let has_committed_elsewhere = signs.group_committed && group.last_commit_age + given < age;
-        let at_most = if has_committed_elsewhere {
-            given
-        } else {
-            evidence.time_lag_limit.max_time_lag().max(given + signs.patience)
-        };
+        let at_most =
+            if has_committed_elsewhere { given } else { row.time_lag_limit.max_time_lag().max(given + signs.patience) };
         candidate_excuses.push(lasting(LatenessExcuse::NoCommit, age, at_most));
     }
-    if evidence.rates.in_flight {
-        candidate_excuses.push(lasting(
-            LatenessExcuse::Rhythm,
-            signs.stalled_for,
-            evidence.time_lag_limit.max_time_lag(),
-        ));
+    if row.rates.in_flight {
+        candidate_excuses.push(lasting(LatenessExcuse::Rhythm, signs.stalled_for, row.time_lag_limit.max_time_lag()));
     }
-    if let (TimeLagLimit::Raised(raised), Some(AgeTrend::Usual(_))) = (evidence.time_lag_limit, signs.age_trend) {
+    if let (TimeLagLimit::Raised(raised), Some(AgeTrend::Usual(_))) = (row.time_lag_limit, signs.age_trend) {
         candidate_excuses.push(lasting(LatenessExcuse::UsualWait(raised), age, raised.max_time_lag()));
     }
     if let Some(away) = signs.away {
@@ -227,18 +209,18 @@ pub(crate) struct Excuses {
 }
 
 impl Excuses {
-    pub(super) fn of(group: &JudgedGroup<'_>, evidence: &[PartitionEvidence], terms: ExcuseContext) -> Self {
+    pub(super) fn of(group: &JudgedGroup<'_>, terms: ExcuseContext) -> Self {
         let (mut granted, mut refused) = (Vec::<GrantedExcuse>::new(), None);
-        for (partition, (row, evidence)) in group.rows().zip(evidence).enumerate() {
-            let lateness = Lateness::of(row, evidence, group.thresholds.time_lag, group.thresholds.lag);
+        for (partition, row) in group.rows().enumerate() {
+            let lateness = Lateness::of(row, group.thresholds.time_lag, group.thresholds.lag);
             // In the first poll, the records of an abandoned topic may have no known age, and no lag includes them.
             let is_unseen = lateness == Lateness::Unknown && matches!(row.lag, PartitionLag::Abandoned { .. });
             if lateness < Lateness::Estimated && !is_unseen {
                 continue;
             }
-            let waiting = UnreadRecords::of(evidence);
+            let waiting = UnreadRecords::of(&row);
             let Some(claim) =
-                candidate_excuses(group, row, evidence, terms).into_iter().find(|claim| claim.is_valid_at(terms.now))
+                candidate_excuses(group, row, terms).into_iter().find(|claim| claim.is_valid_at(terms.now))
             else {
                 refused = refused.max(Some((waiting.oldest_record_age.at_least(), partition)));
                 continue;
@@ -291,5 +273,7 @@ fn is_in_abandoned_topic(group: &ObservedGroup, row: &PartitionView) -> bool {
 /// Whether an open transaction keeps the consumer from reading the rest of a partition.
 pub(super) fn is_blocked_by_open_transaction(row: &PartitionView) -> bool {
     let to_end = row.raw().and_then(|raw| u64::try_from(raw).ok());
-    to_end.is_some_and(|to_end| is_blocked_by_transaction(to_end, row.open_transaction, row.without_records))
+    to_end.is_some_and(|to_end| {
+        is_blocked_by_transaction(to_end, row.records_behind_open_transaction, row.without_records)
+    })
 }

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use super::{AssessmentContext, AssessmentMemory};
+use crate::diagnosis::evidence::ObservedGroup;
 use crate::diagnosis::evidence::learned::saved::LastProducedRecord;
 use crate::diagnosis::evidence::logs::inflow::{ProducerActivity, ProducerStop};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::view::ObservedGroup;
 use crate::model::Name;
 
 /// A period in which none of a group's topics received a record. One silent topic does not count, because a retry topic

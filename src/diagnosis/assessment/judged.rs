@@ -3,10 +3,10 @@
 
 use std::ops::Deref;
 
+use crate::diagnosis::evidence::{ObservedGroup, PartitionView};
 use crate::diagnosis::forecast::GroupForecast;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::{Distance, Finding, Judgement, PartitionFindings, Reason, Unresolved};
-use crate::diagnosis::view::{ObservedGroup, PartitionView};
 
 /// The verdicts that differ from what the rules have found.
 #[derive(Debug, Default)]
@@ -41,7 +41,7 @@ impl Deref for JudgedGroup<'_> {
 
 /// A partition with its verdict.
 #[derive(Clone, Copy)]
-pub(crate) struct JudgedRow<'a> {
+pub struct JudgedRow<'a> {
     pub view: &'a PartitionView,
     pub judgement: &'a Judgement,
 }

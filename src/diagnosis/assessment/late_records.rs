@@ -7,19 +7,18 @@ use super::excuse::{
 use super::floor::{BacklogHistory, FLOOR_AGE, FloorFinding};
 use super::judged::{JudgedGroup, JudgedRow};
 use super::lateness::Lateness;
-use crate::diagnosis::evidence::recovery::RecoveryPoll;
+use crate::diagnosis::evidence::recovery::{GroupBacklog, RecoveryPoll};
 use crate::diagnosis::evidence::{
-    AgeTrend, CatchUpForecast, GroupEvidence, PartitionEvidence, PartitionLag, TimeLag, is_retry_topic,
+    AgeTrend, CatchUpForecast, ObservedGroup, PartitionLag, PartitionView, TimeLag, is_retry_topic,
 };
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::NEGLIGIBLE_LAG;
 use crate::diagnosis::verdict::incident::{Incidents, Page, PagePoll};
 use crate::diagnosis::verdict::{Finding, Reason};
-use crate::diagnosis::view::{ObservedGroup, PartitionView};
 use crate::model::At;
 
 /// Whether a partition has unread records that a consumer can read, and that one is surely meant to read.
-fn has_work(group: &ObservedGroup, row: JudgedRow<'_>, evidence: &PartitionEvidence) -> bool {
+fn has_work(group: &ObservedGroup, row: JudgedRow<'_>) -> bool {
     // The rules only warn about records without a consumer if the group may have dropped their topic.
     let may_be_given_up = |finding: &Finding| {
         matches!(finding.reason, Reason::Readers(_))
@@ -27,7 +26,7 @@ fn has_work(group: &ObservedGroup, row: JudgedRow<'_>, evidence: &PartitionEvide
     };
     row.lag.records() > Some(NEGLIGIBLE_LAG.unsigned_abs())
         && !is_blocked_by_open_transaction(&row)
-        && !evidence.awaits_transaction
+        && !row.awaits_transaction
         && !row.judgement.reasons.iter().any(may_be_given_up)
         && excuse_if_abandoned_or_dormant(group, &row).is_none()
 }
@@ -48,39 +47,36 @@ pub(super) struct LateRecords {
 }
 
 impl LateRecords {
-    pub(super) fn of(group: &JudgedGroup<'_>, evidence: &GroupEvidence, page: Page, now: At) -> Self {
-        let is_due = |topic| evidence.was_seen_on_time && !is_retry_topic(topic);
+    pub(super) fn of(group: &JudgedGroup<'_>, was_seen_on_time: bool, page: Page, now: At) -> Self {
+        let is_due = |topic| was_seen_on_time && !is_retry_topic(topic);
         let is_unread = |row: &PartitionView| {
             !row.denied
                 && matches!(row.lag, PartitionLag::Unknown | PartitionLag::Stale { .. } | PartitionLag::NoLeader)
         };
         let is_complete = group.progress_read && !group.partitions.iter().any(is_unread);
         let mut late = Self { partitions: Vec::new(), due_age: None, age: TimeLag::None, records: 0, is_complete };
-        for (index, (row, evidence)) in group.rows().zip(&evidence.partitions).enumerate() {
-            if !has_work(group, row, evidence) {
+        for (index, row) in group.rows().enumerate() {
+            if !has_work(group, row) {
                 continue;
             }
-            late.age = TimeLag::longest([late.age, evidence.time_lag]);
+            late.age = TimeLag::longest([late.age, row.time_lag]);
             late.records = late.records.saturating_add(row.lag.records().unwrap_or(0));
             // A fault that returns at each peak is still a fault. Jobs and rhythms keep their limits.
-            let has_outgrown_usual_backlog = evidence.time_lag_limit.is_usual_backlog()
+            let has_outgrown_usual_backlog = row.time_lag_limit.is_usual_backlog()
                 && is_due(&row.view.topic)
-                && (page != Page::None || evidence.time_lag.at_least() > Some(FLOOR_AGE));
-            let limit = if has_outgrown_usual_backlog {
-                group.thresholds.time_lag
-            } else {
-                evidence.time_lag_limit.max_time_lag()
-            };
+                && (page != Page::None || row.time_lag.at_least() > Some(FLOOR_AGE));
+            let limit =
+                if has_outgrown_usual_backlog { group.thresholds.time_lag } else { row.time_lag_limit.max_time_lag() };
             let is_excused = || {
-                excuses_without_forecast(group, &row, evidence, now).into_iter().any(|claim| {
+                excuses_without_forecast(group, &row, now).into_iter().any(|claim| {
                     let is_usual_wait = matches!(claim.excuse, LatenessExcuse::UsualWait(_));
                     claim.is_valid_at(now) && !(is_usual_wait && has_outgrown_usual_backlog)
                 })
             };
-            if Lateness::of(row, evidence, limit, group.thresholds.lag).is_late() && !is_excused() {
+            if Lateness::of(row, limit, group.thresholds.lag).is_late() && !is_excused() {
                 late.partitions.push(index);
                 if is_due(&row.view.topic) {
-                    late.due_age = Some(TimeLag::longest(late.due_age.into_iter().chain([evidence.time_lag])));
+                    late.due_age = Some(TimeLag::longest(late.due_age.into_iter().chain([row.time_lag])));
                 }
             }
         }
@@ -96,13 +92,13 @@ impl LateRecords {
     pub(super) fn update_page(
         &self,
         group: &ObservedGroup,
-        evidence: &GroupEvidence,
+        backlog: GroupBacklog,
         (incidents, history): (&mut Incidents, &mut BacklogHistory),
         may_still_drain: bool,
         conditions: &AssessmentContext<'_>,
     ) -> Option<PageReason> {
         let now = conditions.now;
-        let late = || self.partitions.iter().map(|index| &evidence.partitions[*index]);
+        let late = || self.partitions.iter().map(|index| &group.partitions[*index]);
         let is_late = !self.partitions.is_empty();
         let has_own_limit = late().any(|partition| partition.time_lag_limit.is_group_specific());
         let must_be_on_time = self.due_age.is_some() || has_own_limit;
@@ -111,10 +107,10 @@ impl LateRecords {
         if self.is_complete {
             let is_steady =
                 is_late && late().all(|partition| matches!(partition.signs.age_trend, Some(AgeTrend::Steady(_))));
-            let is_confirmed = self.is_recovery_confirmed(group, &evidence.partitions, incidents);
+            let is_confirmed = self.is_recovery_confirmed(group, incidents);
             let phase = incidents.phase.next(&RecoveryPoll {
                 now,
-                backlog: evidence.backlog,
+                backlog,
                 is_late,
                 may_wait_on_purpose: is_steady && !must_be_on_time,
                 is_confirmed,
@@ -157,14 +153,9 @@ impl LateRecords {
     }
 
     /// Whether the members' recoveries are confirmed, and cover every late partition that pages.
-    fn is_recovery_confirmed(
-        &self,
-        group: &ObservedGroup,
-        evidence: &[PartitionEvidence],
-        incidents: &Incidents,
-    ) -> bool {
+    fn is_recovery_confirmed(&self, group: &ObservedGroup, incidents: &Incidents) -> bool {
         let late = || self.partitions.iter().copied();
-        let is_confirmed = |index: usize| evidence[index].recovery.is_some_and(|share| share.is_confirmed);
+        let is_confirmed = |index: usize| group.partitions[index].recovery.is_some_and(|share| share.is_confirmed);
         let pages = |index: usize| {
             let row = &group.partitions[index];
             let unrecovered = incidents.unrecovered_verdict_of(&row.topic, row.partition);
@@ -176,7 +167,7 @@ impl LateRecords {
 
 /// Whether a late partition shares in a recovery that will be on time within `--drain-within`. Under a limit of hours,
 /// that is long before the backlog is gone.
-fn drains_in_time(partition: &PartitionEvidence) -> bool {
+fn drains_in_time(partition: &PartitionView) -> bool {
     partition.recovery.is_some_and(|share| share.is_in_time || partition.catch_up_forecast == CatchUpForecast::Surely)
 }
 

@@ -66,12 +66,7 @@ impl Lateness {
 
     /// Classifies a partition as late if its oldest unread record is older than `limit`, or if it has more than
     /// `max_records` unread records (the `--lag` setting).
-    pub(super) fn of(
-        row: JudgedRow<'_>,
-        evidence: &PartitionEvidence,
-        limit: Duration,
-        max_records: Option<u64>,
-    ) -> Self {
+    pub(super) fn of(row: JudgedRow<'_>, limit: Duration, max_records: Option<u64>) -> Self {
         let has_no_record = match row.lag {
             PartitionLag::TopicGone
             | PartitionLag::PartitionGone
@@ -81,8 +76,8 @@ impl Lateness {
             PartitionLag::NoCommit { .. } => row.time_lag == TimeLag::Unknown && row.signs.group_committed,
             lag => lag.behind().is_some_and(|records| records <= row.without_records),
         };
-        let UnreadRecords { records, oldest_record_age: age } = UnreadRecords::of(evidence);
-        if has_no_record || row.control_record {
+        let UnreadRecords { records, oldest_record_age: age } = UnreadRecords::of(&row);
+        if has_no_record || row.lag_may_be_transaction_marker {
             Self::NothingWaits
         } else if age.at_least() > Some(limit) || max_records.is_some_and(|max| records > max.into()) {
             Self::Late(BacklogTrend::of(row))

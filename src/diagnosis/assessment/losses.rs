@@ -2,17 +2,22 @@
 //! that it may have skipped. A certain loss is a finding of its partition instead, by the rules in `verdict`.
 
 use super::SeverityReasoning;
-use crate::diagnosis::evidence::LagTotals;
+use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::ledger::{Ledger, SkipReason, UnreadCounts, UnreadKind, UnreadRange};
+use crate::diagnosis::evidence::{LagTotals, ObservedGroup, PartitionView};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::verdict::{Finding, Judgement, Position};
-use crate::diagnosis::view::{GroupView, ObservedGroup, PartitionView};
+use crate::diagnosis::verdict::{Finding, Position};
 use crate::model::At;
 
-/// Adds a finding to the group's judgement if a recent commit may have skipped records.
-pub(super) fn add_possible_skips(judgement: &mut Judgement, group: &ObservedGroup, ledger: &Ledger, now: At) {
+/// The finding that recent commits may have skipped records, for a group that otherwise has this severity and verdict.
+pub(super) fn find_possible_skips(
+    group: &ObservedGroup,
+    ledger: &Ledger,
+    (severity, verdict): (Severity, Verdict),
+    now: At,
+) -> Option<Finding> {
     if ledger.is_empty() {
-        return;
+        return None;
     }
     let possible = group.partitions.iter().enumerate().filter_map(|(index, row)| {
         let mut ranges = ledger.ranges_of(&row.topic, row.partition).iter().filter(|range| !range.kind.is_lost());
@@ -20,20 +25,18 @@ pub(super) fn add_possible_skips(judgement: &mut Judgement, group: &ObservedGrou
         Some((index, newest, ranges.map(|range| range.records).fold(newest.records, u64::saturating_add)))
     });
     let possible: Vec<(usize, &UnreadRange, u64)> = possible.collect();
-    let Some(&(worst, newest, _)) = possible.iter().max_by_key(|(.., records)| *records) else { return };
+    let &(worst, newest, _) = possible.iter().max_by_key(|(.., records)| *records)?;
     let records = possible.iter().map(|(.., records)| u128::from(*records)).sum();
     let reason = Position::MaybeSkipped { records, cause: newest.kind.cause(), ago: now.since(newest.at) };
     // Most clients start a partition without a commit at its end unless they are told otherwise, so that skip is likely.
     let is_likely = newest.kind.skip_reason() == Some(SkipReason::MissingCommit);
     // A group that works through a backlog has not started at the end. A stop proves nothing, so the warning outlasts it.
-    if is_likely && judgement.severity > Severity::Warn && matches!(judgement.verdict, Verdict::Ok | Verdict::Stopped) {
-        let verdict = if judgement.verdict == Verdict::Ok { Verdict::Lagging } else { judgement.verdict };
-        let finding = Finding::new(Severity::Warn, verdict, reason);
-        (judgement.severity, judgement.verdict) = (finding.severity, finding.verdict);
-        judgement.reasons.insert(0, Finding { partition: Some(worst), count: possible.len(), ..finding });
-    } else {
-        judgement.add_note_about_partitions(reason.into(), Some(worst), possible.len());
-    }
+    let finding = match verdict {
+        Verdict::Ok if is_likely && severity > Severity::Warn => Finding::new(Severity::Warn, Verdict::Lagging, reason),
+        Verdict::Stopped if is_likely && severity > Severity::Warn => Finding::new(Severity::Warn, verdict, reason),
+        _ => Finding::new(Severity::Note, verdict, reason),
+    };
+    Some(Finding { partition: Some(worst), count: possible.len(), ..finding })
 }
 
 impl SeverityReasoning {
@@ -45,7 +48,7 @@ impl SeverityReasoning {
     }
 }
 
-impl GroupView {
+impl AssessedGroup {
     /// The ranges of a partition that the group has passed without reading, oldest first.
     pub(crate) fn unread_ranges(&self, row: &PartitionView) -> &[UnreadRange] {
         let ledger = self.severity_assessment().ledger.as_ref();

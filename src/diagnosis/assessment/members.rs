@@ -4,10 +4,11 @@
 use std::collections::BTreeSet;
 
 use super::judged::JudgedGroup;
+use crate::diagnosis::evidence::{Hidden, ObservedGroup, PartitionView};
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::verdict::{
-    GroupSigns, Grouped, Hidden, Judgement, Reason, Rebalancing, Remark, Unread, is_quiet, judge_group, judge_member,
+    GroupSigns, Grouped, Judgement, Reason, Rebalancing, Remark, Unread, is_quiet, judge_group, judge_member,
 };
-use crate::diagnosis::view::{MemberView, ObservedGroup, PartitionView};
 use crate::model::{GroupKind, Name};
 
 pub(super) struct CombinedFindings {
@@ -49,7 +50,7 @@ fn partition_lag_and_judgement<'a>(group: &'a JudgedGroup<'_>, index: usize) -> 
 
 /// Judges a member by the judgements of its assigned partitions.
 fn member_judgement(group: &JudgedGroup<'_>, member: &MemberView) -> Judgement {
-    let rebalancing = group.findings.context.rebalancing();
+    let rebalancing = group.findings.context.rebalancing;
     match &member.partitions {
         _ if !group.kind.reads_partitions() => Judgement::unknown(Unread::NoOffsets),
         // A member without partitions waits for its assignment.
@@ -72,7 +73,7 @@ fn member_judgement(group: &JudgedGroup<'_>, member: &MemberView) -> Judgement {
 
 /// The facts that decide the verdict on a group. `quiet` has the indexes of members whose partitions receive nothing.
 fn group_facts_for_rules(group: &JudgedGroup<'_>, quiet: &[usize]) -> GroupSigns {
-    let rebalancing = group.findings.context.rebalancing();
+    let rebalancing = group.findings.context.rebalancing;
     GroupSigns {
         described: is_read_enough_to_judge(group),
         reads_partitions: group.kind.reads_partitions(),

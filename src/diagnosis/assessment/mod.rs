@@ -6,7 +6,8 @@
 //! | --- | --- |
 //! | this file | the steps of an assessment, in their order |
 //! | [`severity`] | the group's severity, and the [`SeverityReason`] for it |
-//! | [`result`], [`reasoning`] | the [`Assessment`], and the part of it that explains the severity |
+//! | [`result`], [`reasoning`] | the [`AssessedGroup`], and the part of it that explains the severity |
+//! | [`consumers`], [`verdict_since`] | what it says about its consumers, and how long its verdict has held |
 //! | [`judged`] | which partitions are worse than the rules have found |
 //! | [`members`] | the verdicts on members, and the findings about the whole group |
 //! | [`lateness`] | whether unread records exceed a limit |
@@ -28,6 +29,7 @@
 //! excuse, and the group is a warning on the ground [`SeverityReason::SlowDrain`]. If it has paged for this backlog, and
 //! was on time before, it stays critical instead.
 
+mod consumers;
 mod drain_times;
 mod excuse;
 mod floor;
@@ -45,6 +47,7 @@ mod severity;
 mod tests;
 mod uncommitted;
 mod vanished;
+mod verdict_since;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -53,15 +56,14 @@ use crate::diagnosis::evidence::learned::saved::{LastProducedRecord, SavedIncide
 use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::evidence::limits::rule_book::RuleBook;
 use crate::diagnosis::evidence::logs::LogHistories;
-use crate::diagnosis::evidence::{GroupEvidence, HiddenTopic, PartitionEvidence};
+use crate::diagnosis::evidence::{GroupEvidence, HiddenTopic, ObservedGroup};
 use crate::diagnosis::forecast::GroupForecast;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::incident::{Incidents, JudgedPartition, Timeliness};
 use crate::diagnosis::verdict::{Distance, Judgement, PartitionFindings};
-use crate::diagnosis::view::{ObservedGroup, VerdictSince};
 use crate::model::{At, Wall};
 use drain_times::MemberAssessments;
-pub(crate) use drain_times::is_overloaded;
+use drain_times::is_overloaded;
 use excuse::{ExcuseContext, ExcuseWithDeadline, Excuses, excuse_if_abandoned_or_dormant};
 pub(crate) use excuse::{GrantedExcuse, LatenessExcuse};
 pub(crate) use floor::{BacklogHistory, FloorFinding};
@@ -77,6 +79,7 @@ pub(crate) use result::{AssessedGroup, Assessment};
 use severity::SeverityInputs;
 pub(crate) use severity::SeverityReason;
 pub(crate) use vanished::VanishedBacklogs;
+pub(crate) use verdict_since::VerdictSince;
 
 /// The time at which groups are assessed, and the settings and partition log histories that all groups share.
 #[derive(Clone, Copy)]
@@ -120,7 +123,7 @@ pub(crate) fn assess(
 ) -> Assessment {
     let now = conditions.now;
     let group = JudgedGroup { observed, forecast, findings, raised: RaisedVerdicts::default() };
-    let is_estimate = conditions.is_backfilled_moment && is_late_only_by_interpolated_age(&group, &evidence.partitions);
+    let is_estimate = conditions.is_backfilled_moment && is_late_only_by_interpolated_age(&group);
     let assessment = if is_estimate && memory.incidents.open_incident().is_none() {
         // An estimate opens no incident, so this moment stays UNKNOWN.
         *memory.verdict_since = VerdictSince::default();
@@ -144,44 +147,44 @@ pub(crate) fn assess(
 /// The assessment without the incidents, which must then take in its verdict.
 fn assess_poll(
     mut group: JudgedGroup<'_>,
-    group_evidence: &GroupEvidence,
+    evidence: &GroupEvidence,
     memory: &mut AssessmentMemory<'_>,
     conditions: &AssessmentContext<'_>,
 ) -> Assessment {
     let AssessmentContext { now, drain_within, .. } = *conditions;
-    let evidence = &group_evidence.partitions[..];
+    let partitions = &group.observed.partitions;
     // The state of logs and replicas is known only for the present, and past ages and lags are interpolated.
     let is_present = !conditions.is_backfilled_moment;
 
     // First the limit, and whether records are late. Each partition has its own limit.
     let lateness_of = |index: usize| {
-        let limit = evidence[index].time_lag_limit.max_time_lag();
-        Lateness::of(group.row(index), &evidence[index], limit, group.thresholds.lag)
+        let limit = partitions[index].time_lag_limit.max_time_lag();
+        Lateness::of(group.row(index), limit, group.thresholds.lag)
     };
     let most_late_partition =
-        (0..evidence.len()).max_by_key(|index| (lateness_of(*index), evidence[*index].time_lag.at_least()));
+        (0..partitions.len()).max_by_key(|index| (lateness_of(*index), partitions[*index].time_lag.at_least()));
     let time_lag_limit = most_late_partition.map_or_else(
         || conditions.rules.settings_for_group(&group.id).time_lag_limit(),
-        |index| evidence[index].time_lag_limit,
+        |index| partitions[index].time_lag_limit,
     );
     let lateness = most_late_partition.map(lateness_of).unwrap_or_default();
-    memory.incidents.late_period.record_timeliness(worst_partition_timeliness(&group, evidence), now);
+    memory.incidents.late_period.record_timeliness(worst_partition_timeliness(&group), now);
     let backlog = if memory.hidden_topics.is_empty() { total_backlog_if_complete(&group) } else { None };
     let drain_deadline = memory.incidents.late_period.drain_deadline(backlog, drain_within, now);
     let drain = ExcuseWithDeadline::until(LatenessExcuse::Drain, drain_deadline);
-    let excuses = Excuses::of(&group, evidence, ExcuseContext { now, drain_within, draining_excuse: drain });
+    let excuses = Excuses::of(&group, ExcuseContext { now, drain_within, draining_excuse: drain });
 
     // Then the partitions. A limit that the user set comes first, and makes each late one critical.
-    let own_limit = UserSetLimitStatus::of(&group, evidence, drain, now);
+    let own_limit = UserSetLimitStatus::of(&group, drain, now);
     let drains_to_own_limit = own_limit == UserSetLimitStatus::DrainsInTime;
     let beyond_own_limit = if let UserSetLimitStatus::Missed(late) = own_limit { late } else { Box::default() };
     group.make_critical(&beyond_own_limit);
     // A partition's earlier trouble stays until something shows a recovery, and so does the group's page.
     let is_critical_by_rules = group.rows().any(|row| row.judgement.severity == Severity::Critical);
-    let late = LateRecords::of(&group, group_evidence, memory.incidents.page, now);
+    let late = LateRecords::of(&group, evidence.was_seen_on_time, memory.incidents.page, now);
     let remembered = (&mut *memory.incidents, &mut *memory.backlog_history);
-    let page_reason = late.update_page(&group, group_evidence, remembered, drain.is_valid_at(now), conditions);
-    carry_over_unresolved_problems(&mut group, evidence, page_reason.map(|_| &late), memory, now);
+    let page_reason = late.update_page(&group, evidence.backlog, remembered, drain.is_valid_at(now), conditions);
+    carry_over_unresolved_problems(&mut group, page_reason.map(|_| &late), memory, now);
 
     // Then the members, and the group.
     let CombinedFindings { by_member, of_group: mut findings } = members::combine_findings(&group);
@@ -194,7 +197,6 @@ fn assess_poll(
     let has_readers = group.membership.member_count > 0 || (group.simple && findings.verdict == Verdict::Ok);
     let inputs = SeverityInputs {
         findings: &findings,
-        evidence,
         excuses: &excuses,
         exceeds_user_set_limit: !beyond_own_limit.is_empty(),
         page_reason: if is_critical_by_rules { None } else { page_reason },
@@ -213,12 +215,12 @@ fn assess_poll(
         || (excuses.has_drain_excuse() && severity > Severity::Warn);
     memory.incidents.late_period.update_drain_deadline(backlog, is_promised.then_some(drain_deadline));
 
-    let mut judgement = severity_reason.to_judgement(severity, verdict, findings, &group);
     if severity > Severity::Warn && !excuses.granted.is_empty() {
         // Events and JSON quote the findings, and this one speaks only for the other partitions.
-        judgement.reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
+        findings.reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
     }
-    losses::add_possible_skips(&mut judgement, &group, memory.ledger, now);
+    let possible_skips = losses::find_possible_skips(&group, memory.ledger, (severity, verdict), now);
+    let judgement = severity_reason.to_judgement((severity, verdict), findings, possible_skips, &group);
     if group.totals.stale == 0 || group.totals.has_known() {
         *memory.last_fresh_severity_and_verdict = Some(judgement.rank());
     }
@@ -230,7 +232,7 @@ fn assess_poll(
         missed_drain_deadline: (!drain.is_valid_at(now)).then_some(drain_deadline),
         partitions_over_user_set_limit: beyond_own_limit,
         phase: memory.incidents.phase,
-        records_without_commit: records_without_commit(&group, evidence),
+        records_without_commit: records_without_commit(&group),
         severity_reason,
         no_drain: members.no_drain,
         vanished_backlogs,
@@ -243,18 +245,17 @@ fn assess_poll(
 
 /// Whether all partitions that seem late do so only by an interpolated record age. This applies to moments before
 /// lagtop started, which are reconstructed from historical commits.
-fn is_late_only_by_interpolated_age(group: &JudgedGroup<'_>, evidence: &[PartitionEvidence]) -> bool {
+fn is_late_only_by_interpolated_age(group: &JudgedGroup<'_>) -> bool {
     let is_troubled =
         |judgement: &Judgement| judgement.severity <= Severity::Warn || judgement.verdict == Verdict::CatchingUp;
-    let mut troubled = group.rows().zip(evidence).filter(|(row, _)| is_troubled(row.judgement)).peekable();
-    troubled.peek().is_some() && troubled.all(|(_, evidence)| evidence.is_late_only_by_interpolation)
+    let mut troubled = group.rows().filter(|row| is_troubled(row.judgement)).peekable();
+    troubled.peek().is_some() && troubled.all(|row| row.is_late_only_by_interpolation)
 }
 
 /// Adds to each partition's judgement any earlier problem from which the partition has not yet recovered. The
 /// `paging` records are critical in any case.
 fn carry_over_unresolved_problems(
     group: &mut JudgedGroup<'_>,
-    evidence: &[PartitionEvidence],
     paging: Option<&LateRecords>,
     memory: &mut AssessmentMemory<'_>,
     now: At,
@@ -263,11 +264,11 @@ fn carry_over_unresolved_problems(
     if !group.progress_read {
         return;
     }
-    let judged = group.rows().zip(evidence).enumerate().map(|(index, (row, evidence))| JudgedPartition {
+    let judged = group.rows().enumerate().map(|(index, row)| JudgedPartition {
         topic: &row.view.topic,
         partition: row.partition,
         commit: row.commit,
-        evidence,
+        evidence: &row.view.evidence,
         judgement: row.judgement,
         is_held_by_page: paging.is_some_and(|late| late.contains(index)),
     });
@@ -278,16 +279,16 @@ fn carry_over_unresolved_problems(
 
 /// Rates each partition that is still in use as caught up, on time, unknown or late, and returns the worst rating. That
 /// rating decides when an incident closes.
-fn worst_partition_timeliness(group: &JudgedGroup<'_>, evidence: &[PartitionEvidence]) -> Timeliness {
-    let of_partition = |(row, evidence): (JudgedRow<'_>, &PartitionEvidence)| {
-        let limit = evidence.time_lag_limit.max_time_lag();
+fn worst_partition_timeliness(group: &JudgedGroup<'_>) -> Timeliness {
+    let of_partition = |row: JudgedRow<'_>| {
+        let limit = row.time_lag_limit.max_time_lag();
         let most = group.thresholds.lag;
-        match Lateness::of(row, evidence, limit / 2, most.map(|most| most / 2)) {
+        match Lateness::of(row, limit / 2, most.map(|most| most / 2)) {
             // One commit that is a batch ahead brings even an overloaded consumer close to the end.
-            Lateness::NothingWaits | Lateness::OnTime if evidence.may_hide_late_records => Timeliness::OnTime,
+            Lateness::NothingWaits | Lateness::OnTime if row.may_hide_late_records => Timeliness::OnTime,
             Lateness::NothingWaits | Lateness::OnTime => Timeliness::CaughtUp,
             _ if excuse_if_abandoned_or_dormant(group, &row).is_some() => Timeliness::CaughtUp,
-            _ => match Lateness::of(row, evidence, limit, most) {
+            _ => match Lateness::of(row, limit, most) {
                 Lateness::Late(_) => Timeliness::Late,
                 // After a restart, records that are hours old may only be known to be seconds old.
                 Lateness::Estimated | Lateness::Unknown if row.lag.records().is_some() => Timeliness::Unknown,
@@ -298,7 +299,7 @@ fn worst_partition_timeliness(group: &JudgedGroup<'_>, evidence: &[PartitionEvid
         }
     };
     let at_best = if are_all_offsets_read(group) { Timeliness::CaughtUp } else { Timeliness::Unknown };
-    group.rows().zip(evidence).map(of_partition).fold(at_best, Timeliness::max)
+    group.rows().map(of_partition).fold(at_best, Timeliness::max)
 }
 
 /// Whether the committed offsets and log end offsets of all the group's partitions were read.
@@ -313,10 +314,9 @@ fn total_backlog_if_complete(group: &ObservedGroup) -> Option<u64> {
 }
 
 /// The unread records in partitions without a commit, except in abandoned topics and dormant groups.
-fn records_without_commit(group: &ObservedGroup, evidence: &[PartitionEvidence]) -> Option<UnreadRecords> {
-    let rows = group.partitions.iter().zip(evidence);
-    let counted = rows.filter(|(row, evidence)| {
-        evidence.unread_records_without_commit > 0 && excuse_if_abandoned_or_dormant(group, row).is_none()
-    });
-    counted.map(|(_, evidence)| UnreadRecords::of(evidence)).reduce(UnreadRecords::combine)
+fn records_without_commit(group: &ObservedGroup) -> Option<UnreadRecords> {
+    let rows = group.partitions.iter();
+    let counted = rows
+        .filter(|row| row.unread_records_without_commit > 0 && excuse_if_abandoned_or_dormant(group, row).is_none());
+    counted.map(|row| UnreadRecords::of(row)).reduce(UnreadRecords::combine)
 }

@@ -4,7 +4,7 @@
 use super::excuse::{ExcuseWithDeadline, excuse_if_abandoned_or_dormant, is_blocked_by_open_transaction};
 use super::judged::JudgedGroup;
 use super::lateness::Lateness;
-use crate::diagnosis::evidence::{CatchUpForecast, PartitionEvidence};
+use crate::diagnosis::evidence::CatchUpForecast;
 use crate::diagnosis::rank::Verdict;
 use crate::model::At;
 
@@ -20,19 +20,13 @@ pub(super) enum UserSetLimitStatus {
 }
 
 impl UserSetLimitStatus {
-    pub(super) fn of(
-        group: &JudgedGroup<'_>,
-        evidence: &[PartitionEvidence],
-        drain: ExcuseWithDeadline,
-        now: At,
-    ) -> Self {
+    pub(super) fn of(group: &JudgedGroup<'_>, drain: ExcuseWithDeadline, now: At) -> Self {
         let is_late = |index: &usize| {
             let row = group.row(*index);
-            let evidence = &evidence[*index];
             // Records that a transaction has just released were not readable before.
-            let is_readable = !is_blocked_by_open_transaction(&row) && !evidence.awaits_transaction;
-            evidence.time_lag_limit.is_group_specific()
-                && Lateness::of(row, evidence, evidence.time_lag_limit.max_time_lag(), group.thresholds.lag).is_late()
+            let is_readable = !is_blocked_by_open_transaction(&row) && !row.awaits_transaction;
+            row.time_lag_limit.is_group_specific()
+                && Lateness::of(row, row.time_lag_limit.max_time_lag(), group.thresholds.lag).is_late()
                 && is_readable
                 && excuse_if_abandoned_or_dormant(group, &row).is_none()
         };
@@ -41,9 +35,9 @@ impl UserSetLimitStatus {
             let row = group.row(*index);
             let awaits_first_turn = row.commit.is_none() && row.signs.in_turn;
             (awaits_first_turn || row.judgement.reasons.iter().any(|finding| finding.verdict == Verdict::CatchingUp))
-                && evidence[*index].catch_up_forecast != CatchUpForecast::No
+                && row.catch_up_forecast != CatchUpForecast::No
         };
-        let late: Box<[usize]> = (0..evidence.len()).filter(is_late).collect();
+        let late: Box<[usize]> = (0..group.partitions.len()).filter(is_late).collect();
         if late.is_empty() {
             Self::Met
         } else if drain.is_valid_at(now) && late.iter().all(drains) {

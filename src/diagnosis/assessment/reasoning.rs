@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::excuse::{Excuses, GrantedExcuse};
 use super::input::ProducerSilence;
 use super::{FloorFinding, Lateness, PageReason, SeverityReason, UnreadRecords};
+use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::learned::saved::VanishedBacklog;
 use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::evidence::logs::inflow::ProducerStop;
@@ -13,7 +14,6 @@ use crate::diagnosis::evidence::recovery::GroupPhase;
 use crate::diagnosis::evidence::{NoDrain, TimeLagLimit};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::{Distance, Readers, Reason};
-use crate::diagnosis::view::GroupView;
 use crate::model::At;
 
 /// The reasoning behind a group's severity in one poll.
@@ -55,7 +55,7 @@ impl SeverityReasoning {
     }
 }
 
-impl GroupView {
+impl AssessedGroup {
     /// Whether the group pages because a recovery missed its forecast, and the lost ground is not regained.
     pub(crate) fn has_failed_recovery(&self) -> bool {
         self.judgement.severity == Severity::Critical && self.severity_assessment().phase.failure().is_some()

@@ -5,12 +5,11 @@ use std::time::Duration;
 use super::excuse::Excuses;
 use super::input::ProducerSilence;
 use super::{AssessmentContext, PageReason, uncommitted};
-use crate::diagnosis::evidence::PartitionEvidence;
+use crate::diagnosis::evidence::ObservedGroup;
 use crate::diagnosis::evidence::logs::inflow::ProducerStop;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::incident::Incidents;
 use crate::diagnosis::verdict::{Distance, Finding, Judgement, Reason, Remark, Unresolved};
-use crate::diagnosis::view::ObservedGroup;
 use crate::model::At;
 
 /// The reason that decided a group's severity.
@@ -56,7 +55,6 @@ pub(crate) enum SeverityReason {
 pub(super) struct SeverityInputs<'a> {
     /// The findings of the rules, with the severity and verdict of the most severe finding.
     pub findings: &'a Judgement,
-    pub evidence: &'a [PartitionEvidence],
     pub excuses: &'a Excuses,
     pub exceeds_user_set_limit: bool,
     /// Set if only the page makes the group critical.
@@ -112,7 +110,7 @@ impl SeverityInputs<'_> {
         if let Some(partition) = self.excuses.worst_unexcused_partition {
             return match verdict {
                 Verdict::CatchingUp
-                    if self.evidence[partition].recovery.and_then(|share| share.drains_in).is_some() =>
+                    if group.partitions[partition].recovery.and_then(|share| share.drains_in).is_some() =>
                 {
                     (Severity::Warn, verdict, SeverityReason::SlowDrain(conditions.drain_within))
                 }
@@ -158,9 +156,9 @@ impl SeverityReason {
     /// so that they state this reason for the severity.
     pub(super) fn to_judgement(
         self,
-        severity: Severity,
-        verdict: Verdict,
+        (severity, verdict): (Severity, Verdict),
         findings: Judgement,
+        possible_skips: Option<Finding>,
         group: &ObservedGroup,
     ) -> Judgement {
         let gravest = findings.rank();
@@ -201,6 +199,18 @@ impl SeverityReason {
                 }
             }
         }
+        let (severity, verdict) = match possible_skips {
+            Some(warning) if warning.severity == Severity::Warn => {
+                let verdict = warning.verdict;
+                reasons.insert(0, warning);
+                (Severity::Warn, verdict)
+            }
+            Some(note) => {
+                reasons.push(note);
+                (if severity == Severity::Ok { Severity::Note } else { severity }, verdict)
+            }
+            None => (severity, verdict),
+        };
         Judgement { verdict, severity, completeness, reasons }
     }
 }

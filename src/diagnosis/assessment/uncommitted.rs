@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::diagnosis::evidence::{PartitionLag, StartPosition};
+use crate::diagnosis::evidence::{ObservedGroup, PartitionLag, PartitionView, StartPosition};
 use crate::diagnosis::verdict::{Reason, Uncommitted};
-use crate::diagnosis::view::{ObservedGroup, PartitionView};
 
 /// Whether a partition of a group that is not dormant has records but no committed offset.
 pub(super) fn has_records_without_commit(row: &PartitionView) -> bool {

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 
 use uuid::Uuid;
 
+use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::learned::saved::VanishedBacklog;
 use crate::diagnosis::evidence::ledger::DeletedBacklog;
-use crate::diagnosis::evidence::{PartitionPoll, TimeLag, Tracker};
+use crate::diagnosis::evidence::{ObservedGroup, PartitionPoll, TimeLag, Tracker};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{SKIP_WARNING_DURATION, VANISHED_GROUP_RETENTION};
 use crate::diagnosis::verdict::incident::Incidents;
 use crate::diagnosis::verdict::{Finding, Judgement, Position, Reason, Records, Unresolved};
-use crate::diagnosis::view::{GroupView, ObservedGroup};
 use crate::model::{At, Name, Presence, Topic, Wall};
 
 /// The backlogs that one group has lost with its commits.
@@ -137,7 +137,7 @@ fn deleted_records(backlogs: &[VanishedBacklog]) -> u128 {
         .sum()
 }
 
-impl GroupView {
+impl AssessedGroup {
     /// The unread records that went with a deleted topic.
     pub(crate) fn records_in_deleted_topics(&self) -> u128 {
         deleted_records(&self.severity_assessment().vanished_backlogs)

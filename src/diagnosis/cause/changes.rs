@@ -6,14 +6,14 @@ use std::time::Duration;
 use super::lag_rise::LagAndRateHistory;
 use super::what_changed::ClusterTroubles;
 use crate::diagnosis::assessment::AssessedGroup;
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rank::Severity;
-use crate::diagnosis::rebalances::{CauseKind, Change, MemberReplacementCause, Summary};
+use crate::diagnosis::rebalances::{CauseKind, Change, MemberReplacementCause, RebalanceSummary};
 use crate::diagnosis::tuning::{
     COMMIT_GRACE, COMPLETE, MAX_CHANGE_TO_INCIDENT_DELAY, MAX_DEPLOYMENTS, MAX_GAP_WITHIN_ROLLOUT,
     MAX_WINDOW_BEFORE_CHANGE,
 };
 use crate::diagnosis::verdict::Incident;
-use crate::diagnosis::view::MemberView;
 use crate::model::{At, Wall};
 
 const MAX_CHANGES_PER_GROUP: usize = 16;
@@ -22,7 +22,7 @@ const MAX_CHANGES_PER_GROUP: usize = 16;
 /// and assignor changes.
 pub(crate) struct GroupHistory<'a> {
     pub incidents: &'a [Incident],
-    pub rebalances: &'a Summary,
+    pub rebalances: &'a RebalanceSummary,
     pub cluster_troubles: &'a ClusterTroubles,
     pub rate_history: &'a LagAndRateHistory,
     pub member_count: usize,
@@ -149,7 +149,7 @@ impl GroupHistory<'_> {
 /// Returns the scale-outs, deployments and assignor changes around the group's incidents, oldest first.
 pub(crate) fn membership_changes_of_group(
     flow: &LagAndRateHistory,
-    group: AssessedGroup<'_>,
+    group: &AssessedGroup,
     cluster: &ClusterTroubles,
     started: Wall,
     now: At,
@@ -161,11 +161,11 @@ pub(crate) fn membership_changes_of_group(
             || member.rates.consumed.is_some_and(|rate| rate.per_second > 0.0)
     };
     let throughput = match group.rates.consumed {
-        Some(rate) if group.forecast.members.iter().all(is_measured) => Some(rate.per_second),
+        Some(rate) if group.members.iter().all(is_measured) => Some(rate.per_second),
         _ => None,
     };
     let history = GroupHistory {
-        incidents: group.assessment.incidents.as_ref().map_or(&[], |incidents| incidents),
+        incidents: group.incidents(),
         rebalances: &group.rebalances,
         cluster_troubles: cluster,
         rate_history: flow,

@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
+use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::evidence::{Drain, PaceChange};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::{Finding, Position, Reason};
-use crate::diagnosis::view::GroupView;
 use crate::model::figures::{and_more, rate};
 
 /// After a change that works, another one must save this much. It takes a rollout, and its forecast may be off.
 const MIN_TIME_SAVED_BY_SECOND_CHANGE: Duration = Duration::from_secs(180);
 
-impl GroupView {
+impl ExplainedGroup {
     pub(super) fn is_behind(&self) -> bool {
         // A skip is LAGGING too, but leaves no backlog.
         let is_skip = |finding: &Finding| {

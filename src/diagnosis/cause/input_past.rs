@@ -7,10 +7,11 @@
 use std::time::Duration;
 
 use super::lag_rise::LagRise;
-use crate::diagnosis::evidence::LogHistory;
+use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::evidence::logs::LogHistories;
+use crate::diagnosis::evidence::{LogHistory, ObservedGroup, PartitionView};
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::tuning::{COMMIT_GRACE, COMPLETE, RELATIVE_RATE_NOISE};
-use crate::diagnosis::view::{GroupView, MemberView, ObservedGroup, PartitionView};
 use crate::model::figures::rate;
 use crate::model::input_rise::InputRise;
 use crate::model::{At, Name, Wall};
@@ -191,9 +192,9 @@ impl InputRise {
     }
 }
 
-impl GroupView {
+impl ExplainedGroup {
     pub(crate) fn input_past(&self) -> Option<&InputPast> {
-        self.diagnosis().cause.input_past.as_deref()
+        self.input_past.as_deref()
     }
 
     /// The rise of the input before lagtop started, unless the history of the lag explains the backlog.

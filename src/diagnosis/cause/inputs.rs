@@ -1,6 +1,7 @@
 //! The entry point of this stage. A poll records what the search for a cause will need, such as the rise of the lag and
 //! what changed around it. The search itself is costly, and waits until something shows the advice.
 
+use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,30 +13,24 @@ use super::shared_cause::search::SharedCauseTracker;
 use super::what_changed::{self, BrokerHistory, CoordinatorHistory, IncidentTimeline, TimelineInput};
 use super::{AdviceContext, Disturbance, Limit, Retention, changes};
 use crate::diagnosis::assessment::AssessedGroup;
-use crate::diagnosis::evidence::Tracker;
 use crate::diagnosis::evidence::logs::LogHistories;
+use crate::diagnosis::evidence::{ObservedGroup, Tracker, runs_on_schedule};
 use crate::diagnosis::forecast::partition_limits::may_have_backlog;
-use crate::diagnosis::plan::{ForecastTracker, GroupAfterPoll, MissedForecast, PreparedPlan, StablePlanInputs};
+use crate::diagnosis::plan::{ForecastTracker, GroupAfterPoll, MissedForecast, PlannedGroup, StablePlanInputs};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::COMMIT_GRACE;
-use crate::diagnosis::view::{ObservedGroup, View, runs_on_schedule};
-use crate::model::{At, Name, Snapshot, Topic, Wall};
-
-/// How long lagtop gives no advice after its address starts leading to another cluster. Offsets from the old cluster,
-/// and consumers that have not moved yet, would look like faults.
-const ADVICE_PAUSE_AFTER_CLUSTER_SWITCH: Duration = Duration::from_secs(600);
-
-/// Whether lagtop's address began to lead to another cluster less than [`ADVICE_PAUSE_AFTER_CLUSTER_SWITCH`] ago.
-pub(crate) fn has_just_switched_cluster(view: &View) -> bool {
-    view.switched.as_ref().is_some_and(|switched| view.now.since(switched.at) < ADVICE_PAUSE_AFTER_CLUSTER_SWITCH)
-}
+use crate::model::{At, FetchQuota, Name, Snapshot, Topic, Wall};
 
 /// What this stage reads besides the results of the earlier ones.
 #[derive(Clone, Copy)]
 pub(crate) struct CauseContext<'a> {
-    /// The view of the cluster, without its groups.
-    pub view: &'a View,
+    /// The wall clock at time 0; `None` before the first frame.
+    pub started: Option<Wall>,
+    /// The address for the commands that advice suggests.
+    pub bootstrap_address: Option<&'a Name>,
+    pub fetch_quotas: &'a Arc<[FetchQuota]>,
+    pub has_just_switched_cluster: bool,
     /// The cluster's brokers and topics.
     pub metadata: &'a Snapshot,
     pub logs: &'a LogHistories,
@@ -70,64 +65,102 @@ pub(crate) struct CauseMemory {
     forecast_tracker: Option<Box<ForecastTracker>>,
 }
 
-/// The result of this stage in one poll.
-#[derive(Debug, Default)]
-pub(crate) struct PreparedCause {
-    pub lag_rise: Option<LagRise>,
-    /// The scale-outs, deployments and assignor changes around the group's incidents, oldest first.
-    pub changes: Vec<Change>,
-    pub inputs: CauseInputs,
-}
-
-/// What a group's advice needs besides the released fields of its view, and the advice once it has been computed.
+/// A planned group, to which this dereferences, with what may explain its trouble, and its advice.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct CauseInputs {
+pub struct ExplainedGroup {
+    pub planned: PlannedGroup,
+    /// Why the group's lag rose; `None` without a backlog, and if lagtop has no data from the time of the rise.
+    pub lag_rise: Option<LagRise>,
+    /// The changes, such as deployments, that happened around the group's incidents, oldest first.
+    pub changes: Vec<Change>,
     pub(super) input_past: Option<Arc<InputPast>>,
     pub(super) missed_forecast: Option<Arc<MissedForecast>>,
-    pub shared_cause: Option<Arc<SharedCause>>,
-    pub incident_timeline: Option<Arc<IncidentTimeline>>,
+    pub(super) shared_cause: Option<Arc<SharedCause>>,
+    pub(super) incident_timeline: Option<Arc<IncidentTimeline>>,
     /// `None` if the group gets no advice.
-    pub(super) context: Option<AdviceContext>,
+    pub(super) advice_context: Option<AdviceContext>,
     /// Set by `--advice=false`. lagtop then hides the advice, but still finds the cause.
     pub(super) is_advice_hidden: bool,
     pub(super) cache: AdviceCache,
 }
 
+impl Deref for ExplainedGroup {
+    type Target = PlannedGroup;
+
+    fn deref(&self) -> &PlannedGroup {
+        &self.planned
+    }
+}
+
+impl DerefMut for ExplainedGroup {
+    fn deref_mut(&mut self) -> &mut PlannedGroup {
+        &mut self.planned
+    }
+}
+
+/// Compares the conclusions. The advice itself may not be computed yet: compare [`ExplainedGroup::advice`].
+impl PartialEq for ExplainedGroup {
+    fn eq(&self, other: &Self) -> bool {
+        self.planned == other.planned
+            && self.lag_rise == other.lag_rise
+            && self.changes == other.changes
+            && self.shared_cause == other.shared_cause
+            && self.incident_timeline == other.incident_timeline
+    }
+}
+
 /// Records what may explain the group's trouble, and adds its symptoms to the search for causes that groups share.
 pub(crate) fn prepare(
-    group: AssessedGroup<'_>,
-    plan: &PreparedPlan,
+    planned: PlannedGroup,
     memory: &mut CauseMemory,
     shared_causes: &mut SharedCauseTracker,
     context: CauseContext<'_>,
-) -> PreparedCause {
-    let CauseContext { view, now, .. } = context;
-    memory.record_lag(&group, context.tracker, context.settings.history_retention);
-    let mut cause = memory.recent_history(group, plan, &shared_causes.broker_history, context).unwrap_or_default();
-    cause.inputs.shared_cause = shared_causes.record_group_symptoms(group, cause.lag_rise.as_ref(), now, view.started);
-    let disturbance =
-        Disturbance::currently_blocking(&group.assessment.judgement, cause.inputs.shared_cause.as_deref());
-    memory.last_disturbance = view.wall(view.now).zip(disturbance).or(memory.last_disturbance);
-    if needs_advice(group, view) {
-        cause.inputs.context = Some(advice_context(group, memory, &shared_causes.broker_history, context));
-        cause.inputs.is_advice_hidden = !context.settings.shows_advice;
-    }
-    if let Some(started) = view.started {
+) -> ExplainedGroup {
+    let CauseContext { started, now, .. } = context;
+    let group = &planned.assessed;
+    memory.record_lag(group, context.tracker, context.settings.history_retention);
+    let RecentHistory { input_past, lag_rise, changes, missed_forecast } =
+        memory.recent_history(group, &shared_causes.broker_history, context).unwrap_or_default();
+    let shared_cause = shared_causes.record_group_symptoms(group, lag_rise.as_ref(), now, started);
+    let disturbance = Disturbance::currently_blocking(&group.judgement, shared_cause.as_deref());
+    memory.last_disturbance = started.map(|started| started.at(now)).zip(disturbance).or(memory.last_disturbance);
+    let advice_context = (needs_advice(group) && !context.has_just_switched_cluster)
+        .then(|| advice_context(group, memory, &shared_causes.broker_history, context));
+    let incident_timeline = started.and_then(|started| {
         memory.coordinator_history.observe(group.coordinator, started.at(now));
-        let timeline = what_changed::incident_timeline_of_group(&TimelineInput {
+        what_changed::incident_timeline_of_group(&TimelineInput {
             group,
-            lag_rise: cause.lag_rise.as_ref(),
-            changes: &cause.changes,
-            input_past: cause.inputs.input_past.as_deref(),
+            lag_rise: lag_rise.as_ref(),
+            changes: &changes,
+            input_past: input_past.as_deref(),
             coordinators: memory.coordinator_history,
             shared_causes,
             metadata: context.metadata,
             started,
             now,
-        });
-        cause.inputs.incident_timeline = timeline.map(Arc::new);
+        })
+    });
+    ExplainedGroup {
+        planned,
+        lag_rise,
+        changes,
+        input_past,
+        missed_forecast,
+        shared_cause,
+        incident_timeline: incident_timeline.map(Arc::new),
+        is_advice_hidden: advice_context.is_some() && !context.settings.shows_advice,
+        advice_context,
+        cache: AdviceCache::default(),
     }
-    cause
+}
+
+/// How the lag rose, what was changed, and what came of that.
+#[derive(Default)]
+struct RecentHistory {
+    input_past: Option<Arc<InputPast>>,
+    lag_rise: Option<LagRise>,
+    changes: Vec<Change>,
+    missed_forecast: Option<Arc<MissedForecast>>,
 }
 
 impl CauseMemory {
@@ -137,18 +170,17 @@ impl CauseMemory {
         lag_rise::record_lag_sample(&mut self.lag_history, &group.partitions, unread, keep);
     }
 
-    /// How the lag rose, what was changed, and what came of that. `None` before the wall clock is known.
+    /// `None` before the wall clock is known.
     fn recent_history(
         &mut self,
-        group: AssessedGroup<'_>,
-        plan: &PreparedPlan,
+        group: &AssessedGroup,
         brokers: &BrokerHistory,
         context: CauseContext<'_>,
-    ) -> Option<PreparedCause> {
-        let started = context.view.started?;
+    ) -> Option<RecentHistory> {
+        let started = context.started?;
         let now = context.now;
         if std::mem::take(&mut self.has_new_log_history) {
-            self.input_past = InputPast::of(&group, &group.forecast.members, context.logs, started, now).map(Arc::new);
+            self.input_past = InputPast::of(group, &group.members, context.logs, started, now).map(Arc::new);
         } else if group.time_lag.is_at_most(COMMIT_GRACE) || !group.no_past.is_empty() {
             self.input_past = None;
         }
@@ -158,10 +190,9 @@ impl CauseMemory {
             lag_rise::explain_group_lag_rise(&mut self.lag_history, group, input_past.as_deref(), outages, started);
         let changes = changes::membership_changes_of_group(&self.lag_history, group, &brokers.troubles, started, now);
         let poll =
-            GroupAfterPoll { group, basis: plan.basis.as_ref(), plan_inputs: context.plan_inputs, changes: &changes };
+            GroupAfterPoll { group, basis: group.basis.as_ref(), plan_inputs: context.plan_inputs, changes: &changes };
         let missed_forecast = self.check_last_change_against_forecast(poll, started.at(now));
-        let inputs = CauseInputs { input_past, missed_forecast, ..CauseInputs::default() };
-        Some(PreparedCause { lag_rise, changes, inputs })
+        Some(RecentHistory { input_past, lag_rise, changes, missed_forecast })
     }
 
     fn check_last_change_against_forecast(
@@ -180,27 +211,27 @@ impl CauseMemory {
 }
 
 /// A dormant group gets no advice, and neither does a healthy one, unless it has rebalanced and is no job.
-fn needs_advice(group: AssessedGroup<'_>, view: &View) -> bool {
-    let judgement = &group.assessment.judgement;
+fn needs_advice(group: &AssessedGroup) -> bool {
+    let judgement = &group.judgement;
     let is_calm = judgement.severity == Severity::Ok && group.rebalances.frequency.per_hour == 0;
     let is_healthy_job = judgement.verdict == Verdict::Ok && runs_on_schedule(&group.partitions);
-    !(is_calm || is_healthy_job || judgement.is_dormant() || has_just_switched_cluster(view))
+    !(is_calm || is_healthy_job || judgement.is_dormant())
 }
 
 fn advice_context(
-    group: AssessedGroup<'_>,
+    group: &AssessedGroup,
     memory: &CauseMemory,
     brokers: &BrokerHistory,
     context: CauseContext<'_>,
 ) -> AdviceContext {
-    let CauseContext { view, metadata, logs, tracker, settings, .. } = context;
+    let CauseContext { metadata, logs, tracker, settings, now, .. } = context;
     let topics = group.partitions.chunk_by(|a, b| a.topic == b.topic).map(|rows| &rows[0].topic);
     let log_start_trends = topics.clone().map(|topic| (topic.clone(), logs.log_start_trend(topic)));
     let retention = topics.filter_map(|topic| Some((topic.clone(), retention_limits(metadata.topics.get(topic)?))));
-    let has_unread_records = group.assessment.reasoning.unread_counts(&group.totals).lost_or_possibly_skipped() > 0;
+    let has_unread_records = group.reasoning.unread_counts(&group.totals).lost_or_possibly_skipped() > 0;
     AdviceContext {
-        now: view.wall(view.now).unwrap_or_default(),
-        monotonic_now: view.now,
+        now: context.started.map(|started| started.at(now)).unwrap_or_default(),
+        monotonic_now: now,
         last_disturbance: memory.last_disturbance,
         may_pause_by_design: tracker.may_intentionally_lag_for(group.thresholds.time_lag)
             && !settings.has_group_time_lag_threshold,
@@ -208,27 +239,17 @@ fn advice_context(
             .slow_to_process_partitions()
             .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
             .collect(),
-        was_stuck_before_owner_changed: group.assessment.judgement.verdict == Verdict::Stalled
+        was_stuck_before_owner_changed: group.judgement.verdict == Verdict::Stalled
             && tracker.was_stuck_before_owner_change(),
-        bootstrap_address: bootstrap_address(view),
+        bootstrap_address: context.bootstrap_address.cloned(),
         command_config: settings.command_config.cloned(),
-        fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
+        fetch_quotas: Arc::clone(context.fetch_quotas),
         cluster_troubles: Arc::clone(&brokers.troubles),
         target_drain_time: settings.target_drain_time,
         retention_by_topic: retention.collect(),
         log_start_trends: if has_unread_records { log_start_trends.collect() } else { Box::default() },
         starts_at_oldest_by_default: tracker.starts_at_oldest_by_default,
     }
-}
-
-/// The bootstrap address to put into suggested commands: the address that the user gave, or else that of a broker.
-fn bootstrap_address(view: &View) -> Option<Name> {
-    let cluster = &view.cluster;
-    let is_address = |text: &str| text.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
-    if cluster.name.raw().split(',').all(is_address) {
-        return Some(cluster.name.clone());
-    }
-    cluster.nodes.values().next().map(|broker| Name::new(format!("{}:{}", broker.host.raw(), broker.port)))
 }
 
 fn retention_limits(topic: &Topic) -> Retention {

@@ -12,17 +12,17 @@ use super::shared_cause::SharedCause;
 use super::what_changed::{IncidentTimeline, TimelineEvent};
 use super::{Advice, Case, CauseProvenance, LagForecast, Planner, lagtop_plan_command};
 use crate::assign::Assignor;
+use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::evidence::{Direction, Drain, NoDrain};
 use crate::diagnosis::plan::{
     AssignmentBarChart, Caveat, MissedForecast, Needed, OptionRatingSettings, Options, Outcome, PlanOption,
-    PlannedChange, Question, is_gain_worth_a_rebalance, view_with_recommended_plan,
+    PlannedChange, Question, is_gain_worth_a_rebalance,
 };
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::DepartureCause;
-use crate::diagnosis::view::GroupView;
 use crate::model::{Name, Wall};
 
-/// What has been computed from a group's [`CauseInputs`](super::CauseInputs) so far.
+/// What has been computed from a group's inputs so far.
 #[derive(Debug, Clone, Default)]
 pub(super) struct AdviceCache {
     advice: OnceLock<Vec<Advice>>,
@@ -31,15 +31,12 @@ pub(super) struct AdviceCache {
     simulated_plan_options: OnceLock<Box<Options>>,
     /// Those of the changes that suit the cause of the trouble.
     applicable_plan_options: OnceLock<Box<Options>>,
-    /// A copy of the group's view with the recommended assignment plan, if that differs from the plan that the view
-    /// shows.
-    view_with_recommended_plan: OnceLock<Option<Arc<GroupView>>>,
 }
 
-impl GroupView {
+impl ExplainedGroup {
     /// The forecast that the group's last change of assignor or member count failed to meet, if any.
     pub(crate) fn missed_forecast(&self) -> Option<&MissedForecast> {
-        self.diagnosis().cause.missed_forecast.as_deref()
+        self.missed_forecast.as_deref()
     }
 
     /// Whether the group's last change added members, and the throughput did not rise as forecast.
@@ -49,34 +46,28 @@ impl GroupView {
 
     /// The fault that this group shares with other groups, or the cluster fault that affects it.
     pub(crate) fn shared_cause(&self) -> Option<&Arc<SharedCause>> {
-        self.diagnosis().cause.shared_cause.as_ref()
+        self.shared_cause.as_ref()
     }
 
     /// Replaces the group's shared cause after a search across all groups. The cached advice depends on it.
-    pub(super) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
-        let inputs = &mut self.diagnosis_mut().cause;
-        inputs.shared_cause = shared_cause;
-        inputs.cache = AdviceCache::default();
-        self.packed.iter_mut().for_each(|packed| packed.drop_cached_unpacked_view());
+    pub(crate) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
+        self.shared_cause = shared_cause;
+        self.cache = AdviceCache::default();
     }
 
     /// Whether a broker failure may explain why a member left the group at `time`.
     pub(crate) fn may_broker_fault_explain_departure(&self, departure: DepartureCause, time: Wall) -> bool {
-        self.diagnosis()
-            .cause
-            .context
-            .as_ref()
-            .is_some_and(|basis| basis.cluster_troubles.may_explain_departure(departure, time))
+        self.advice_context.as_ref().is_some_and(|basis| basis.cluster_troubles.may_explain_departure(departure, time))
     }
 
     /// The events that lagtop observed around the group's open incident.
     pub(crate) fn incident_timeline(&self) -> Option<&IncidentTimeline> {
-        self.diagnosis().cause.incident_timeline.as_deref()
+        self.incident_timeline.as_deref()
     }
 
     /// The instruction for applying `change` to this group, if the change needs a client setting.
     pub(crate) fn instruction_to_apply(&self, change: &PlannedChange) -> Option<String> {
-        let bootstrap = self.diagnosis().cause.context.as_ref().and_then(|basis| basis.bootstrap_address.as_ref());
+        let bootstrap = self.advice_context.as_ref().and_then(|basis| basis.bootstrap_address.as_ref());
         change.assignor_switch_instruction(self.consumer_setup(), |more_members| {
             lagtop_plan_command(bootstrap, &self.id, more_members)
         })
@@ -84,7 +75,7 @@ impl GroupView {
 
     /// Whether another assignment or more members could help, given the cause of the group's trouble.
     fn may_benefit_from_scaling(&self) -> bool {
-        !self.diagnosis().cause.is_advice_hidden
+        !self.is_advice_hidden
             && !self.has_cause_outside_consumers()
             && !self.advice().iter().any(Advice::rules_out_scaling)
     }
@@ -105,7 +96,7 @@ impl GroupView {
                 .is_some_and(|(_, load)| load.produce_rate_over_capacity > 1.0)
         };
         is_beside_skew
-            && !self.diagnosis().cause.is_advice_hidden
+            && !self.is_advice_hidden
             && !self.has_cause_outside_consumers()
             && is_overloaded()
             && self.is_unevenly_assigned()
@@ -182,7 +173,7 @@ impl GroupView {
     /// The list is empty if the cause of the trouble invalidates the forecasts.
     pub(crate) fn plan_options(&self) -> &Options {
         let options = || Box::new(self.options_that_fit_advice().with_caveat(self.caveat_about_options()));
-        self.diagnosis().cause.cache.applicable_plan_options.get_or_init(options)
+        self.cache.applicable_plan_options.get_or_init(options)
     }
 
     pub(crate) fn caveat_about_options(&self) -> Option<Caveat> {
@@ -195,7 +186,7 @@ impl GroupView {
     fn has_no_cause_yet(&self) -> bool {
         let says_only_measuring =
             |advice: &Advice| advice.is_from_remedy(&WHERE_TO_LOOK) && self.awaited_commit().is_some();
-        !self.diagnosis().cause.is_advice_hidden && self.root_cause_advice().is_none_or(says_only_measuring)
+        !self.is_advice_hidden && self.root_cause_advice().is_none_or(says_only_measuring)
     }
 
     /// Whether the group is in trouble, and its advice waits for more polls. Once waiting would not help, every such
@@ -210,7 +201,7 @@ impl GroupView {
         let (Some(basis), Some(terms)) = (&self.basis, self.plan_option_constraints()) else {
             return Options::default();
         };
-        if !self.diagnosis().cause.is_advice_hidden
+        if !self.is_advice_hidden
             && !self.has_cause_outside_consumers()
             && let Some(options) = self.options_of_unblocked_pools(terms)
         {
@@ -240,7 +231,7 @@ impl GroupView {
     fn plan_option_constraints(&self) -> Option<OptionRatingSettings> {
         Some(OptionRatingSettings {
             program: self.program(),
-            drain_within: self.diagnosis().cause.context.as_ref()?.target_drain_time,
+            drain_within: self.advice_context.as_ref()?.target_drain_time,
         })
     }
 
@@ -256,7 +247,7 @@ impl GroupView {
     /// How many members would drain the group's lag within `--drain-within`; never fewer than it has. `None` if no
     /// number is known to be enough, as when all members wait for one database.
     pub(crate) fn members_needed(&self) -> Option<usize> {
-        let within = self.diagnosis().cause.context.as_ref()?.target_drain_time;
+        let within = self.advice_context.as_ref()?.target_drain_time;
         if matches!(self.drains?.group.drain, Drain::In(time) if time <= within) {
             return Some(self.members_now());
         }
@@ -270,7 +261,7 @@ impl GroupView {
     }
 
     pub(super) fn simulated_plan_options(&self) -> &Options {
-        self.diagnosis().cause.cache.simulated_plan_options.get_or_init(|| {
+        self.cache.simulated_plan_options.get_or_init(|| {
             let (Some(basis), Some(terms)) = (&self.basis, self.plan_option_constraints()) else {
                 return Box::default();
             };
@@ -310,39 +301,14 @@ impl GroupView {
         self.advised_change()?.question_for_assignor_switch()
     }
 
-    /// The view of this group that shows the recommended plan. This is `self`, unless the advice adds members to the
-    /// plan.
-    pub(crate) fn with_recommended_plan(&self) -> &Self {
-        let other = || {
-            let question = self.advised_reassignment().filter(|advised| advised.assignor == Assignor::LagBalanced)?;
-            if question.is_plain() || self.is_plan_requested() {
-                return None;
-            }
-            view_with_recommended_plan(self, &question).map(Arc::new)
-        };
-        self.diagnosis().cause.cache.view_with_recommended_plan.get_or_init(other).as_deref().unwrap_or(self)
-    }
-
-    /// Computes and caches the plans and the advice now, so that drawing a screen does not have to.
-    pub(crate) fn precompute_plans_and_advice(&self) {
-        self.plan_options();
-        self.precompute_bar_chart();
-        self.with_recommended_plan().plan_options();
-        self.with_recommended_plan().precompute_bar_chart();
-    }
-
     /// The advice for this group, with the root cause first. Empty with `--advice=false`.
     pub fn advice(&self) -> &[Advice] {
-        if self.diagnosis().cause.is_advice_hidden { &[] } else { self.advice_even_if_hidden() }
+        if self.is_advice_hidden { &[] } else { self.advice_even_if_hidden() }
     }
 
     fn advice_even_if_hidden(&self) -> &[Advice] {
         let advise = |context| Case::new(self, context, self.program(), self.lag_forecast(), self).advise();
-        self.diagnosis()
-            .cause
-            .cache
-            .advice
-            .get_or_init(|| self.diagnosis().cause.context.as_ref().map(advise).unwrap_or_default())
+        self.cache.advice.get_or_init(|| self.advice_context.as_ref().map(advise).unwrap_or_default())
     }
 
     fn lag_forecast(&self) -> LagForecast<'_> {
@@ -376,7 +342,7 @@ impl GroupView {
     }
 }
 
-impl Planner for GroupView {
+impl Planner for ExplainedGroup {
     fn nearest(&self) -> Option<(&'static str, &'static str, Assignor, u128)> {
         let (assignor, option) =
             self.simulated_plan_options().helpful_options_best_first().find_map(|option| match option.change {
@@ -388,8 +354,7 @@ impl Planner for GroupView {
     }
 
     fn needed(&self, within: Duration) -> Option<Needed> {
-        let is_cached =
-            self.diagnosis().cause.context.as_ref().is_some_and(|context| context.target_drain_time == within);
+        let is_cached = self.advice_context.as_ref().is_some_and(|context| context.target_drain_time == within);
         match self.cached_option_search() {
             Some(held) if is_cached => held.needed,
             _ => self.basis.as_ref()?.needed(within),
@@ -397,7 +362,7 @@ impl Planner for GroupView {
     }
 }
 
-impl GroupView {
+impl ExplainedGroup {
     /// Whether the next step shown to the user is an assignment plan, because the user asked for one or the advice
     /// recommends it.
     pub(crate) fn is_plan_requested_or_advised(&self) -> bool {

@@ -2,10 +2,11 @@
 
 use std::fmt;
 
+use crate::diagnosis::cause::ExplainedGroup;
+use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::PATIENCE;
 use crate::diagnosis::verdict::Reason;
-use crate::diagnosis::view::{GroupView, PartitionView};
 use crate::model::Name;
 
 /// The late member whose next commit lagtop waits for.
@@ -26,7 +27,7 @@ impl fmt::Display for AwaitedCommit {
     }
 }
 
-impl GroupView {
+impl ExplainedGroup {
     /// The late members, by index.
     pub(super) fn late_members(&self) -> impl Iterator<Item = usize> + Clone {
         (0..self.members.len()).filter(|member| self.is_late_member(*member))

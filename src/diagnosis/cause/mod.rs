@@ -20,7 +20,7 @@
 //! | `remainder` | the extra step for the partitions that the advised option does not cure |
 //! | `planner` | the costly questions that a remedy may ask the plan stage |
 //! | `figure`, `setting` | the numbers and the Kafka settings that advice carries |
-//! | `lazy` | the methods of `GroupView` that compute the advice on first use |
+//! | `lazy` | the methods of [`ExplainedGroup`] that compute the advice on first use |
 //!
 //! # Example
 //!
@@ -64,9 +64,7 @@ use what_changed::TimelineEvent;
 pub(crate) use case::{AdviceContext, Case, LagForecast, lagtop_plan_command};
 pub(crate) use disturbance::Disturbance;
 pub use figure::Figure;
-pub(crate) use inputs::{
-    AdviceSettings, CauseContext, CauseInputs, CauseMemory, PreparedCause, has_just_switched_cluster, prepare,
-};
+pub(crate) use inputs::{AdviceSettings, CauseContext, CauseMemory, ExplainedGroup, prepare};
 pub(crate) use order::CauseProvenance;
 #[cfg(test)]
 pub(crate) use order::REMEDIES;

@@ -11,12 +11,12 @@ use super::lag_rise::RiseCause;
 use super::remedies::unexplained::sole_lagging_member_not_committing;
 use super::{Case, Disturbance};
 use crate::diagnosis::evidence::{Direction, Drain};
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::{COMPLETE, PATIENCE, RATE_RISE_FACTOR};
 use crate::diagnosis::verdict::Distance::{Behind, BehindBy};
 use crate::diagnosis::verdict::{Reason, rules};
-use crate::diagnosis::view::MemberView;
 use crate::model::At;
 
 /// What has changed, so that lagtop waits for a new measurement.

@@ -1,11 +1,11 @@
 //! Whether someone restarted the members of a group, or they only joined again after an outage.
 
+use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::rebalances::{
     CauseKind, DepartedMember, DepartureCause, MemberReplacementCause, Rebalance, RollingRestart,
 };
-use crate::diagnosis::view::GroupView;
 
-impl GroupView {
+impl ExplainedGroup {
     /// The group's latest rebalances as a rolling restart, if there is evidence that someone restarted the members.
     /// Members that merely leave and join in turn do not count.
     pub(crate) fn rolling_restart(&self) -> Option<RollingRestart> {

@@ -4,6 +4,9 @@
 //! | entry | subject |
 //! | --- | --- |
 //! | `tracker` | the entry point: takes in each poll of a group, and returns the evidence for its partitions |
+//! | `observed`, `row` | the result, which all later stages read: a group, and the row of each of its partitions |
+//! | `layout` | which partitions a group has, and who owns and leads them |
+//! | `sums` | the lag, the time lag and the rates of several partitions together |
 //! | `logs` | the log start and end offsets over time, shared by all groups |
 //! | `progress` | a consumer's throughput, capacity and trend, measured from commit to commit |
 //! | `learned` | the waits and commit pauses that are usual for a group, and their stored form |
@@ -32,15 +35,19 @@ mod drain;
 pub(crate) mod drain_time;
 pub(crate) mod freshness;
 pub(crate) mod lag;
+pub(crate) mod layout;
 pub(crate) mod learned;
 pub(crate) mod ledger;
 pub(crate) mod limits;
 pub(crate) mod logs;
+mod observed;
 pub(crate) mod progress;
 mod rate;
 pub(crate) mod recovery;
 mod retry_topic;
+mod row;
 mod samples;
+pub(crate) mod sums;
 mod time_lag;
 pub(crate) mod tracker;
 pub(crate) mod trend;
@@ -52,14 +59,20 @@ pub use lag::{LagTotals, PartitionLag};
 pub use limits::reset::Reset;
 pub use limits::thresholds::Thresholds;
 pub(crate) use logs::history::LogHistory;
+pub(crate) use observed::{Hidden, ObservedGroup};
+pub(crate) use observed::{RebalanceDuration, runs_on_schedule};
 pub(crate) use rate::Rate;
 pub(crate) use retry_topic::is_retry_topic;
+pub use row::PartitionView;
+pub(crate) use row::Rates;
 pub(crate) use samples::Samples;
 pub use time_lag::TimeLag;
-pub(crate) use tracker::{AgeTrend, Away, Between, Committed, Dormancy, PartitionRates, Rewound, Skip};
 pub(crate) use tracker::{
-    CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, HiddenTopic, MemberProgress, PaceChange, PartitionEvidence,
-    PartitionPoll, StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction, recent_produce_rate,
+    AgeTrend, Away, Between, Committed, Dormancy, PartitionEvidence, PartitionRates, Rewound, Skip,
+};
+pub(crate) use tracker::{
+    CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, HiddenTopic, MemberProgress, PaceChange, PartitionPoll,
+    StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction, recent_produce_rate,
 };
 pub use tracker::{CommitSigns, SkipCause};
 pub use trend::Direction;

@@ -4,15 +4,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::Basis;
 use super::partition_limits::{PartitionSpeedLimit, SpeedHistory, may_have_backlog};
-use super::{Basis, GroupForecast};
-use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::program::Program;
-use crate::assign::switch::Setup;
-use crate::diagnosis::evidence::MemberProgress;
-use crate::diagnosis::evidence::progress::SpeedMeasurement;
-use crate::diagnosis::view::{GroupView, MemberView, ObservedGroup, RebalanceView};
+use crate::diagnosis::evidence::{MemberProgress, ObservedGroup};
+use crate::diagnosis::forecast::MemberView;
+use crate::diagnosis::rebalances::RebalanceSummary;
 use crate::model::{At, Name};
 
 /// How often lagtop tries to identify a group's client library from its assignment. Each try is costly, because it runs
@@ -20,7 +18,7 @@ use crate::model::{At, Name};
 const LIBRARY_DETECTION_INTERVAL: Duration = Duration::from_secs(15);
 
 /// What lagtop knows about a group's consumers in one poll: their client library, their speed limits and their progress.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct ConsumerFacts {
     /// The program that the user named.
     pub configured_program: Option<&'static Program>,
@@ -38,7 +36,7 @@ struct ClientNames<'a> {
     group: &'a Name,
     members: &'a [MemberView],
     /// These name the last members of a group that is empty.
-    rebalances: &'a RebalanceView,
+    rebalances: &'a RebalanceSummary,
     assignor: Option<&'a Name>,
 }
 
@@ -52,6 +50,10 @@ impl ConsumerFacts {
     /// The partitions that no member can read faster than a certain rate, sorted.
     pub(crate) fn speed_limits(&self) -> &[PartitionSpeedLimit] {
         self.partition_speed_limits.as_deref().unwrap_or_default()
+    }
+
+    pub(crate) fn program_of(&self, group: &ObservedGroup, members: &[MemberView]) -> &'static Program {
+        self.program(ClientNames::of(group, members))
     }
 
     fn program(&self, names: ClientNames<'_>) -> &'static Program {
@@ -75,12 +77,6 @@ impl ConsumerFacts {
             return by_ids;
         }
         Program::of_group_id(names.group).unwrap_or(by_ids)
-    }
-}
-
-impl GroupForecast {
-    pub(crate) fn program(&self, group: &ObservedGroup) -> &'static Program {
-        self.consumers.program(ClientNames::of(group, &self.members))
     }
 }
 
@@ -134,41 +130,5 @@ impl ConsumerObservations {
         }
         let program = facts.program(names);
         ConsumerFacts { partition_speed_limits: Some(backlog.partition_speeds.observe(group, program)), ..facts }
-    }
-}
-
-impl GroupView {
-    /// The assignor that the group uses, if lagtop implements that assignor.
-    pub(crate) fn current_assignor(&self) -> Option<Assignor> {
-        self.basis.as_ref()?.current_assignor()
-    }
-
-    /// The program of the group's members, or of its last members while the group is empty.
-    pub(crate) fn program(&self) -> &'static Program {
-        // A what-if question may have added members.
-        let members = self.members.get(..self.members_now()).unwrap_or(&self.members);
-        let names =
-            ClientNames { group: &self.id, members, rebalances: &self.rebalances, assignor: self.assignor.as_ref() };
-        self.diagnosis().consumers.program(names)
-    }
-
-    /// The partitions that no member can read faster than a certain rate, sorted.
-    pub(crate) fn partition_speed_limits(&self) -> &[PartitionSpeedLimit] {
-        self.diagnosis().consumers.speed_limits()
-    }
-
-    pub(crate) fn speed_measurement(&self, member: usize) -> SpeedMeasurement {
-        self.member_progress(member).speed
-    }
-
-    pub(crate) fn member_progress(&self, member: usize) -> MemberProgress {
-        self.diagnosis().consumers.member_progress.get(member).copied().unwrap_or_default()
-    }
-
-    /// The group's client library, assignor and kind of membership, which decide the instructions for switching
-    /// assignors.
-    pub(crate) fn consumer_setup(&self) -> Setup {
-        let program = self.program();
-        self.basis.as_ref().map_or(Setup { program, ..Setup::default() }, |basis| basis.consumer_setup(program))
     }
 }

@@ -1,9 +1,10 @@
 //! Why a member has no partitions. That takes the group as an assignor sees it, and so is part of this stage.
 
 use super::Basis;
+use crate::diagnosis::evidence::ObservedGroup;
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rebalances::IdleReason;
 use crate::diagnosis::rebalances::idle::AssignmentState;
-use crate::diagnosis::view::{MemberView, ObservedGroup};
 use crate::model::{GroupKind, GroupState, Name};
 
 /// Whether a member without partitions counts as idle. It does not while assignments are being made.

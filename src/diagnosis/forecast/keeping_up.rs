@@ -4,8 +4,7 @@
 use super::idle::can_have_idle_members;
 use super::{ForecastInput, GroupForecast};
 use crate::assign::metrics::{Load, Metrics};
-use crate::diagnosis::evidence::{Drain, DrainView, MemberForecast, Outlook, PartitionLag};
-use crate::diagnosis::view::PartitionView;
+use crate::diagnosis::evidence::{Drain, DrainView, MemberForecast, Outlook, PartitionLag, PartitionView};
 use crate::model::GroupState;
 
 /// The forecast of a stable group without a backlog, which has no member rows and no basis. `None` for any other group,

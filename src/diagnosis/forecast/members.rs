@@ -3,11 +3,11 @@
 use std::ops::Range;
 
 use super::{ForecastInput, rounded};
-use crate::diagnosis::evidence::Workload;
+use crate::diagnosis::evidence::layout::GroupLayout;
+use crate::diagnosis::evidence::sums::{lag_totals, longest_time_lag, total_rates};
+use crate::diagnosis::evidence::{PartitionView, Workload};
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rebalances::member_name::NameForm;
-use crate::diagnosis::view::packed::layout::GroupLayout;
-use crate::diagnosis::view::sums::{lag_totals, longest_time_lag, total_rates};
-use crate::diagnosis::view::{MemberView, PartitionView};
 use crate::model::{FlatGroup, FlatMember, Name, PartitionTable};
 
 /// Builds a row for each member, with everything but its drain time and its verdict.
@@ -84,7 +84,7 @@ fn set_rates_and_capacities(workloads: &[Workload], partitions: &[PartitionView]
         (member.time_lag, member.rates) = (longest_time_lag(assigned.clone()), total_rates(assigned.clone()));
         // A member that waits on purpose has a backlog, and still does not work at its limit.
         let mut backlogs = assigned.filter(|row| row.signs.age_trend.is_some()).peekable();
-        let may_wait = backlogs.peek().is_some() && backlogs.all(|row| row.may_wait);
+        let may_wait = backlogs.peek().is_some() && backlogs.all(|row| row.may_delay_records_on_purpose);
         member.capacity = if may_wait { None } else { workload.capacity.map(rounded) };
         member.capacity_at_least = if member.capacity.is_none() { workload.throughput.map(rounded) } else { None };
         (member.kept_up_with, member.drain_error) =

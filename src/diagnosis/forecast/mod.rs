@@ -4,7 +4,7 @@
 //! | entry | subject |
 //! | --- | --- |
 //! | this file | the stage's entry points and its result |
-//! | [`members`] | a row for each member, with its partitions, rates and capacity |
+//! | [`member_row`], [`members`] | a row for each member, with its partitions, rates and capacity |
 //! | [`basis`] | the group as an assignor sees it |
 //! | [`consumers`] | the group's client library |
 //! | [`partition_limits`] | partitions that no member can read faster |
@@ -26,6 +26,7 @@ mod idle;
 mod keeping_up;
 mod lag_sum;
 mod load;
+mod member_row;
 mod members;
 mod outlook;
 mod pace;
@@ -35,10 +36,9 @@ pub(crate) mod uncertainty;
 use std::time::Duration;
 
 use crate::assign::metrics::Metrics;
-use crate::diagnosis::evidence::{Drain, DrainView, MemberForecast, NoDrain, StartPosition, Workload};
+use crate::diagnosis::evidence::layout::GroupLayout;
+use crate::diagnosis::evidence::{Drain, DrainView, MemberForecast, NoDrain, ObservedGroup, StartPosition, Workload};
 use crate::diagnosis::rebalances::typical_rebalance_duration;
-use crate::diagnosis::view::packed::layout::GroupLayout;
-use crate::diagnosis::view::{MemberView, ObservedGroup};
 use crate::model::{At, FlatGroup, GroupKind, Snapshot};
 use uncertainty::{MAX_RELATIVE_ERROR_TO_SHOW_DRAIN, MIN_RELATIVE_DRAIN_ERROR, likely_drain_range};
 
@@ -49,6 +49,8 @@ pub(crate) use current::Answered;
 pub(crate) use keeping_up::forecast_if_keeping_up;
 pub(crate) use lag_sum::LagSum;
 pub(crate) use load::{MemberLoad, MemberLoads};
+pub use member_row::MemberView;
+pub(crate) use member_row::short_name_among;
 pub(crate) use outlook::AHEAD;
 pub(crate) use pace::Forecast;
 pub use pace::Pace;
@@ -77,7 +79,7 @@ pub(crate) struct GroupForecast {
     /// The shortest and the longest likely drain time of consumers that are no members.
     pub standalone_drain_range: Option<(Duration, Duration)>,
     pub consumers: ConsumerFacts,
-    /// `None` for a group that can have no plan. The plan stage takes this over, because a copy would be costly.
+    /// `None` for a group that can have no plan.
     pub basis: Option<Basis>,
 }
 

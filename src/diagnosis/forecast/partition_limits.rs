@@ -17,9 +17,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::assign::TopicPartition;
 use crate::assign::program::Program;
-use crate::diagnosis::evidence::PartitionLag;
+use crate::diagnosis::evidence::{ObservedGroup, PartitionLag, PartitionView};
 use crate::diagnosis::tuning::RELATIVE_RATE_NOISE;
-use crate::diagnosis::view::{ObservedGroup, PartitionView};
 use crate::model::{Name, Wall};
 
 /// How long a partition's consume rate must be measured, and how old its unread records must be, before that rate
@@ -201,7 +200,9 @@ pub(crate) fn may_have_backlog(row: &PartitionView) -> bool {
 /// a backlog, the consume rate only mirrors the produce rate.
 fn consume_rate_under_backlog(row: &PartitionView, min_age: Duration) -> Option<f64> {
     let rate = row.rates.consumed?;
-    let is_saturated = row.signs.owner_trend.is_some() && !row.may_wait && row.time_lag.at_least() >= Some(min_age);
+    let is_saturated = row.signs.owner_trend.is_some()
+        && !row.may_delay_records_on_purpose
+        && row.time_lag.at_least() >= Some(min_age);
     (is_saturated && rate.per_second > 0.0 && rate.window >= MIN_SPEED_MEASUREMENT_TIME).then_some(rate.per_second)
 }
 

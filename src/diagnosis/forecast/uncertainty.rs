@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-use crate::diagnosis::evidence::Drain;
-use crate::diagnosis::view::Rates;
+use crate::diagnosis::evidence::{Drain, Rates};
 
 /// The smallest relative error that lagtop assumes for a drain time, however steady the measured rates were.
 pub(crate) const MIN_RELATIVE_DRAIN_ERROR: f64 = 0.05;

@@ -32,6 +32,7 @@ pub(crate) mod recorded_limits;
 mod refresh;
 mod resume;
 mod selection;
+mod shared_causes;
 mod succession;
 mod timestamps;
 
@@ -118,7 +119,8 @@ impl Monitor {
     }
 
     /// Makes the monitor store its groups in [packed](crate::diagnosis::view::packed) form, which saves memory and time.
-    pub(crate) fn with_packed_groups(self) -> Self {
+    #[must_use]
+    pub fn with_packed_groups(self) -> Self {
         Self { metadata_for_packed_groups: Some(Arc::new(brokers_and_topics_of(&self.cluster_state))), ..self }
     }
 
@@ -364,6 +366,7 @@ impl Monitor {
             backfill_step_commits: None,
         };
         let pipeline = Pipeline {
+            bootstrap_address: view.cluster.bootstrap_address(),
             context,
             view,
             group_metadata: &|id| metadata_watch.of(id).cloned().unwrap_or_default(),
@@ -387,10 +390,9 @@ impl Monitor {
         view.groups = refresh.run(previous, group_memories, (touched, &new_metadata), on_group);
         // A one-off read has no interval, and may end with any snapshot.
         if ends_poll || view.progress.interval_ms == 0 {
-            self.shared_causes
-                .find_and_assign_causes(view)
-                .into_iter()
-                .for_each(|event| self.rebalance_and_event_history.add_cluster_event(event));
+            for event in shared_causes::find_and_assign(&mut self.shared_causes, view) {
+                self.rebalance_and_event_history.add_cluster_event(event);
+            }
         }
         if ends_poll {
             self.rebalance_and_event_history.tidy(|name| self.groups.contains_key(name));

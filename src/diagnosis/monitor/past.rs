@@ -17,10 +17,9 @@ use crate::diagnosis::pipeline::context::{CommitsSinceLastBackfillStep, GroupBui
 use crate::diagnosis::pipeline::events::EventReporter;
 use crate::diagnosis::pipeline::facts::GroupFacts;
 use crate::diagnosis::pipeline::memory::GroupMemory;
-use crate::diagnosis::rebalances::{GroupEvent, Rebalance};
+use crate::diagnosis::rebalances::{GroupEvent, Rebalance, RebalanceSummary};
 use crate::diagnosis::tuning::COMPLETE;
 use crate::diagnosis::verdict::incident::Incidents;
-use crate::diagnosis::view::RebalanceView;
 use crate::model::past::spacing;
 use crate::model::{
     At, Column, Commit, Commits, Description, Group, GroupPast, GroupState, Member, Name, NoPast, Past, PastCommit,
@@ -115,7 +114,7 @@ impl Monitor {
             backfill_step_commits: None,
         };
         let with_memory = groups.iter().filter_map(|(id, past)| {
-            let (group, none) = (&**self.groups.get(id)?, RebalanceView::default());
+            let (group, none) = (&**self.groups.get(id)?, RebalanceSummary::default());
             let rebalances = adapters::rebalance_summary(history, (id, group), &none, *log_reach, &context).list;
             let backfill = Backfill {
                 id,
@@ -229,7 +228,7 @@ impl Backfill<'_> {
                 backfill_step_commits: Some(&since),
                 ..self.context
             };
-            let summary = RebalanceView { list: Arc::new(rebalances.to_vec()), ..RebalanceView::default() };
+            let summary = RebalanceSummary { list: Arc::new(rebalances.to_vec()), ..RebalanceSummary::default() };
             let view = pipeline::diagnose_past_moment(self.id, &group, summary, memory, &context);
             if seen.is_none()
                 && let Some(started) = self.context.stream_started_at

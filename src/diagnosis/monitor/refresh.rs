@@ -56,7 +56,7 @@ impl RefreshPass<'_> {
                 let Some(mut view) = before else { continue };
                 if new_metadata.contains(id) {
                     let view = Arc::make_mut(&mut view);
-                    view.packed.iter_mut().for_each(|packed| packed.drop_cached_unpacked_view());
+                    view.drop_derived_views();
                     view.metadata = (self.pipeline.group_metadata)(id);
                 }
                 if (new_history.contains(id) || ageing.binary_search(id).is_ok())

@@ -383,10 +383,10 @@ fn a_streams_member_with_an_active_task_is_not_idle() {
     let member = |active: &[i32]| {
         let tasks = Tasks { active: BTreeMap::from([("0".into(), active.to_vec())]), ..Tasks::default() };
         let log = Some(Box::new(MemberLog { tasks: Some(tasks), ..MemberLog::default() }));
-        crate::diagnosis::view::MemberView {
+        crate::diagnosis::forecast::MemberView {
             partitions: Some(Vec::new()),
             log,
-            ..crate::diagnosis::view::MemberView::default()
+            ..crate::diagnosis::forecast::MemberView::default()
         }
     };
     assert_eq!((member(&[0, 1]).is_idle(), member(&[]).is_idle()), (false, true));

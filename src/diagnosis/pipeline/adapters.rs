@@ -6,10 +6,12 @@ use std::time::Duration;
 use super::context::GroupBuildContext;
 use super::facts::GroupFacts;
 use super::memory::GroupMemory;
-use crate::diagnosis::evidence::{GroupEvidence, GroupPoll, PartitionLag, PartitionPoll};
+use crate::diagnosis::evidence::{
+    GroupEvidence, GroupPoll, PartitionEvidence, PartitionLag, PartitionPoll, PartitionView,
+};
 use crate::diagnosis::rebalances::membership::{has_lost_dedicated_member, has_lost_last_subscriber_for_good};
-use crate::diagnosis::rebalances::{Asked, Committed, GroupEventKind, History, Pace, Poll, Reach};
-use crate::diagnosis::view::{GroupView, PartitionView, RebalanceView, data_last_known_current_at};
+use crate::diagnosis::rebalances::{Asked, Committed, GroupEventKind, History, Pace, Poll, Reach, RebalanceSummary};
+use crate::diagnosis::view::{GroupView, data_last_known_current_at};
 use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, LogProgress, Name, Snapshot, Wall};
 
 /// The times of the last two polls. A change that the latest poll finds must have happened between the two.
@@ -124,10 +126,10 @@ pub(crate) fn rates_and_lag_if_stable(group: &GroupView, at: At) -> Option<Pace>
 pub(crate) fn rebalance_summary(
     history: &History,
     (id, group): (&Name, &GroupFacts),
-    before: &RebalanceView,
+    before: &RebalanceSummary,
     reach: Reach,
     context: &GroupBuildContext<'_>,
-) -> RebalanceView {
+) -> RebalanceSummary {
     let description = group.description();
     let asked = Asked {
         at: context.now,
@@ -167,9 +169,9 @@ pub(crate) fn update_tracker(
     memory: &mut GroupMemory,
     (id, group): (&Name, &GroupFacts),
     partitions: &[PartitionPoll<'_>],
-    rebalances: &RebalanceView,
+    rebalances: &RebalanceSummary,
     context: &GroupBuildContext<'_>,
-) -> GroupEvidence {
+) -> (GroupEvidence, Vec<PartitionEvidence>) {
     let GroupBuildContext {
         cluster_state,
         now,
@@ -241,7 +243,7 @@ pub(crate) fn update_tracker(
 fn update_topics_without_consumer(
     lost: &mut Vec<Name>,
     partitions: &[PartitionPoll<'_>],
-    rebalances: &RebalanceView,
+    rebalances: &RebalanceSummary,
     now: Wall,
 ) {
     let is_dropped = |topic: &Name| {

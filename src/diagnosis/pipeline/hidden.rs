@@ -3,9 +3,8 @@
 
 use super::facts::GroupFacts;
 use super::memory::GroupMemory;
-use crate::diagnosis::evidence::HiddenTopic;
+use crate::diagnosis::evidence::{Hidden, HiddenTopic};
 use crate::diagnosis::tuning::{SHORTEST, VANISHED_GROUP_RETENTION};
-use crate::diagnosis::verdict::Hidden;
 use crate::model::{At, CommitTable, GroupKind, Missing, Name, Presence, Problem, Scope, Snapshot};
 
 /// Updates the list of topics whose commits lagtop has seen and now misses. Kafka drops a denied topic from its answer

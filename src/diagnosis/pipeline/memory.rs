@@ -3,7 +3,7 @@
 use super::events::EventReporter;
 use super::pairing::CommitAndEndOffsetPairing;
 use super::rest::InactiveGroupOffsets;
-use crate::diagnosis::assessment::{AssessmentMemory, BacklogHistory, VanishedBacklogs};
+use crate::diagnosis::assessment::{AssessmentMemory, BacklogHistory, VanishedBacklogs, VerdictSince};
 use crate::diagnosis::cause::CauseMemory;
 use crate::diagnosis::evidence::learned::saved::LastProducedRecord;
 use crate::diagnosis::evidence::{HiddenTopic, Tracker};
@@ -12,7 +12,6 @@ use crate::diagnosis::plan::StablePlanInputs;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::PAGES_AFTER;
 use crate::diagnosis::verdict::incident::Incidents;
-use crate::diagnosis::view::VerdictSince;
 use crate::diagnosis::view::lag_curve::LagCurve;
 use crate::model::{At, Name, Wall};
 

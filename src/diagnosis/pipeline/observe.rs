@@ -10,17 +10,19 @@ use super::memory::GroupMemory;
 use super::partitions::PolledPartitions;
 use super::{adapters, hidden};
 use crate::assign::client::is_cooperative;
-use crate::diagnosis::evidence::{GroupEvidence, PartitionPoll, StartPosition, TimeLag};
+use crate::diagnosis::evidence::{
+    GroupEvidence, Hidden, ObservedGroup, PartitionPoll, PartitionView, RebalanceDuration, StartPosition, TimeLag,
+    runs_on_schedule, sums,
+};
+use crate::diagnosis::rebalances::RebalanceSummary;
 use crate::diagnosis::tuning::MAX_COOPERATIVE_REJOIN_DELAY;
-use crate::diagnosis::verdict::{Hidden, RebalanceDuration};
-use crate::diagnosis::view::{ObservedGroup, PartitionView, RebalanceView, runs_on_schedule, sums};
 use crate::model::{GroupKind, GroupState, Name, NoPast, Problem, Scope, Snapshot, Wall};
 
 pub(super) fn gather_evidence(
     id: &Name,
     facts: &GroupFacts,
     polled: PolledPartitions<'_>,
-    rebalances: RebalanceView,
+    rebalances: RebalanceSummary,
     memory: &mut GroupMemory,
     context: &GroupBuildContext<'_>,
 ) -> (ObservedGroup, GroupEvidence) {
@@ -29,7 +31,8 @@ pub(super) fn gather_evidence(
     let description = &facts.members_and_assignments.outline;
     // This comes first, because the tracker forgets the lag of a log that is gone.
     observe_missing_topics(facts, &polled.partition_polls, memory, context);
-    let evidence = adapters::update_tracker(memory, (id, facts), &polled.partition_polls, &rebalances, context);
+    let (evidence, of_partitions) =
+        adapters::update_tracker(memory, (id, facts), &polled.partition_polls, &rebalances, context);
     let start_position = match (context.configured_reset(id), settings.auto_offset_reset_duration) {
         (Some(reset), _) => StartPosition::Given(reset),
         (None, Some(duration)) => memory.evidence_tracker.start_position.resolve_reset_by_duration(
@@ -39,7 +42,7 @@ pub(super) fn gather_evidence(
         ),
         (None, None) => memory.evidence_tracker.start_position,
     };
-    let partitions = polled.into_rows(&evidence.partitions);
+    let partitions = polled.into_rows(&of_partitions);
     let totals = sums::lag_totals(&partitions);
     let longest_poll_gap = if context.backfill_step_commits.is_some() {
         Duration::MAX
@@ -66,6 +69,7 @@ pub(super) fn gather_evidence(
         assignment_epoch: description.assignment_epoch,
         simple: description.simple,
         described_at: facts.described_at,
+        configs: facts.configs.clone(),
         progress_read: if facts.kind == GroupKind::Share {
             facts.share_group_offsets.is_some()
         } else {
@@ -113,14 +117,14 @@ fn observe_missing_topics(
 }
 
 /// The members of a job come and go by design. Only the evidence shows that a group is one.
-fn without_storm_of_job(mut rebalances: RebalanceView, partitions: &[PartitionView]) -> RebalanceView {
+fn without_storm_of_job(mut rebalances: RebalanceSummary, partitions: &[PartitionView]) -> RebalanceSummary {
     rebalances.frequency.storm.take_if(|_| runs_on_schedule(partitions));
     rebalances
 }
 
 fn time_between_cooperative_rounds(
     facts: &GroupFacts,
-    rebalances: &RebalanceView,
+    rebalances: &RebalanceSummary,
     partitions: &[PartitionView],
     now: Wall,
 ) -> RebalanceDuration {

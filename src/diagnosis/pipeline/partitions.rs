@@ -5,9 +5,7 @@ use super::adapters::commits_confirmed_at;
 use super::context::GroupBuildContext;
 use super::facts::GroupFacts;
 use super::pairing::{self, CommitAndEndOffsetPairing};
-use crate::diagnosis::evidence::{Committed, PartitionEvidence, PartitionFacts, PartitionPoll};
-use crate::diagnosis::verdict::Judgement;
-use crate::diagnosis::view::PartitionView;
+use crate::diagnosis::evidence::{Committed, PartitionEvidence, PartitionFacts, PartitionPoll, PartitionView};
 use crate::model::{Column, GroupKind, Name, NoRecords, Presence, SharePartition};
 
 /// All partitions of a group, with their newest offsets.
@@ -123,7 +121,7 @@ impl<'a> PolledPartitions<'a> {
     }
 
     /// Builds the displayed row of each partition from its offsets and from `evidence`, which holds the rates and
-    /// trends measured across polls. The rows have no verdicts yet.
+    /// trends measured across polls.
     pub(super) fn into_rows(self, evidence: &[PartitionEvidence]) -> Vec<PartitionView> {
         // An atomic increment between two rows would wait until the first one is written to memory.
         let topics: Vec<Name> = self.partition_polls.iter().map(|poll| poll.topic.clone()).collect();
@@ -137,27 +135,16 @@ impl<'a> PolledPartitions<'a> {
             end_at: evidence.delayed_lag_measurement.map(|(at, _)| at).or(poll.facts.end.map(|(_, at)| at)),
             is_unpaired: evidence.delayed_lag_measurement.is_some_and(|(_, is_unpaired)| is_unpaired),
             stable: display.last_stable_offset,
-            open_transaction: evidence.records_behind_open_transaction,
-            open_for: evidence.open_transaction_age,
-            lag: evidence.lag,
-            unread_without_commit: evidence.unread_records_without_commit,
             doubtful: evidence
                 .offsets_possibly_without_records
                 .max(display.possible_lag_overestimate.min(evidence.lag.records().unwrap_or(0))),
             without_records: poll.recordless_offsets_after_commit.unwrap_or(0),
-            control_record: evidence.lag_may_be_transaction_marker,
-            time_lag: evidence.time_lag,
-            direction: evidence.lag_trend,
-            may_wait: evidence.may_delay_records_on_purpose,
-            signs: evidence.signs,
-            judgement: Judgement::default(),
-            unresolved: None,
             share: poll.facts.share,
             owner: poll.owner_member_index,
             denied: poll.facts.presence == Presence::Denied,
             subscribed: poll.facts.subscribed,
             leader: display.leader,
-            rates: evidence.rates,
+            evidence: *evidence,
         });
         rows.collect()
     }

@@ -15,13 +15,13 @@ use super::context::GroupBuildContext;
 use super::facts::GroupFacts;
 use super::memory::GroupMemory;
 use super::pairing;
-use crate::diagnosis::assessment::UnreadRecords;
-use crate::diagnosis::evidence::{PartitionLag, Rate, Tracker, recent_produce_rate};
+use crate::diagnosis::assessment::{JudgedRow, UnreadRecords};
+use crate::diagnosis::evidence::layout::GroupLayout;
+use crate::diagnosis::evidence::{PartitionLag, PartitionView, Rate, Tracker, recent_produce_rate};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::NEAR_LOSS;
-use crate::diagnosis::view::packed::layout::GroupLayout;
+use crate::diagnosis::view::GroupView;
 use crate::diagnosis::view::packed::update::{PartitionRowsUpdate, PolledTopic, add_elapsed_to_time_lag};
-use crate::diagnosis::view::{GroupView, PartitionView};
 use crate::model::{At, GroupState, Name};
 
 /// How often an inactive group (no members, no new commits) is rebuilt with a new verdict. In between, polls only
@@ -102,7 +102,7 @@ impl InactiveGroupOffsets {
             return None;
         }
         let lead = group.judgement.lead()?;
-        let partition = |row: &PartitionView| {
+        let partition = |row: &JudgedRow<'_>| {
             let (waits, is_dormant) = (row.lag.records()? > 0, row.signs.dormancy.is_some());
             // Young records become an incident by waiting.
             let is_old =
@@ -116,7 +116,8 @@ impl InactiveGroupOffsets {
             let is_plain =
                 matches!(row.lag, PartitionLag::Known(_) | PartitionLag::Expired { .. }) && row.doubtful == 0;
             let can_grow_without_rebuild = waits && leads && grows && is_plain && lead.verdict == Verdict::Stopped;
-            let is_settled = (!waits || is_old || is_dormant || row.control_record) && row.open_transaction == 0;
+            let is_settled = (!waits || is_old || is_dormant || row.lag_may_be_transaction_marker)
+                && row.records_behind_open_transaction == 0;
             (is_settled && !row.is_unpaired).then_some(InactivePartitionOffsets {
                 log_start_offset: row.start,
                 log_end_offset: row.end?,
@@ -124,8 +125,9 @@ impl InactiveGroupOffsets {
             })
         };
         let topic =
-            |rows: &[PartitionView]| Some((rows[0].topic.clone(), rows.iter().map(partition).collect::<Option<_>>()?));
-        let topics = group.partitions.chunk_by(|a, b| a.topic == b.topic).map(topic).collect::<Option<_>>()?;
+            |rows: &[JudgedRow<'_>]| Some((rows[0].topic.clone(), rows.iter().map(partition).collect::<Option<_>>()?));
+        let rows: Vec<JudgedRow<'_>> = group.rows().collect();
+        let topics = rows.chunk_by(|a, b| a.topic == b.topic).map(topic).collect::<Option<_>>()?;
         Some(Box::new(Self { last_rebuilt_at: context.now, updated_at: context.now, topics }))
     }
 
@@ -222,7 +224,7 @@ pub(super) fn try_update_inactive_group(
     }
     view.time_lag = add_elapsed_to_time_lag(view.time_lag, update.time_since_rows_built);
     // The excuse of a dormant group is for all of its partitions.
-    if let [granted] = &mut *view.diagnosis_mut().reasoning.excuses.granted {
+    if let [granted] = &mut *view.reasoning.excuses.granted {
         granted.unread_records = UnreadRecords {
             records: granted.unread_records.records + gained,
             oldest_record_age: add_elapsed_to_time_lag(

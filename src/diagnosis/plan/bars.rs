@@ -1,10 +1,11 @@
 //! An assignment as a picture: each member is a meter, and its partitions are a list beside it. The screen and the report
 //! both draw these.
 
-use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::evidence::{Drain, PartitionView};
 use crate::diagnosis::forecast::{LagSum, MemberLoads};
+use crate::diagnosis::plan::PlannedGroup;
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::diagnosis::verdict::Judgement;
 use crate::model::Name;
 
 /// The load at which a bar is cut off (3.0 is 300 %), so that a load of 100 % still fills a third of the width.
@@ -54,7 +55,7 @@ pub(crate) enum Holding {
 /// planned assignment share one scale.
 #[derive(Clone, Copy)]
 pub(crate) struct AssignmentBarChart<'a> {
-    pub group: &'a GroupView,
+    pub group: &'a PlannedGroup,
     /// Whether the plan is drawn beside the current assignment.
     pub shows_plan: bool,
     /// Whether the drawn plan would not cure the cause. Planned loads take the members' speeds as they are, so they
@@ -147,11 +148,12 @@ impl<'a> AssignmentBarChart<'a> {
         };
         let listed = |row: &PartitionView| {
             let topic = words.binary_search_by(|known| known.topic.cmp(&row.topic)).ok();
-            let stays_late = holding == Holding::Owns || self.is_plan_ruled_out || is_stuck(row);
+            let judgement = self.group.judgement_of(row);
+            let stays_late = holding == Holding::Owns || self.is_plan_ruled_out || is_stuck(judgement);
             ListedPartition {
                 topic: topic.and_then(|index| words[index].word.as_ref()),
                 number: row.partition,
-                is_late: stays_late && row.judgement.severity <= Severity::Warn,
+                is_late: stays_late && judgement.severity <= Severity::Warn,
             }
         };
         indexes.iter().filter_map(|index| group.partitions.get(*index)).filter(is_listed).map(listed).collect()
@@ -180,7 +182,9 @@ impl<'a> AssignmentBarChart<'a> {
         };
         let has_stopped = now.judgement.verdict == Verdict::Stopped && now.judgement.severity <= Severity::Warn;
         match (planned.map_or(now.drain, |planned| planned.drain).drain, now.judgement.severity) {
-            _ if has_stopped || owned.iter().filter_map(|index| group.partitions.get(*index)).any(is_stuck) => {
+            _ if has_stopped
+                || owned.iter().filter_map(|index| group.partition_judgements.get(*index)).any(is_stuck) =>
+            {
                 MemberOutlook::FallsBehind
             }
             (Drain::In(_) | Drain::Done, _) => MemberOutlook::KeepsUp,
@@ -193,8 +197,8 @@ impl<'a> AssignmentBarChart<'a> {
     }
 }
 
-fn is_stuck(partition: &PartitionView) -> bool {
-    partition.judgement.verdict == Verdict::Stalled && partition.judgement.severity <= Severity::Warn
+fn is_stuck(partition: &Judgement) -> bool {
+    partition.verdict == Verdict::Stalled && partition.severity <= Severity::Warn
 }
 
 /// `partitions` must be sorted by topic.

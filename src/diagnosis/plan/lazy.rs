@@ -1,7 +1,7 @@
 //! The plan in a group's view. It is computed only when a screen, a report or the advice asks for it, because most
 //! groups of a cluster are never displayed.
 
-use std::borrow::Cow;
+use std::ops::{Deref, DerefMut};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -14,9 +14,8 @@ use super::{
 };
 use crate::assign::Assignor;
 use crate::diagnosis::assessment::AssessedGroup;
-use crate::diagnosis::evidence::{Drain, NoDrain};
-use crate::diagnosis::forecast::{Basis, LagSum, MemberLoads};
-use crate::diagnosis::view::{GroupView, MemberView, PartitionView};
+use crate::diagnosis::evidence::{Drain, NoDrain, PartitionView};
+use crate::diagnosis::forecast::{Basis, LagSum, MemberLoads, MemberView};
 use crate::model::{At, Name};
 
 /// The user's settings that a group's plans depend on.
@@ -26,36 +25,48 @@ pub(crate) struct PlanSettings {
     pub drain_within: Duration,
 }
 
-/// All that a group's plans need, so that they can be computed later.
-#[derive(Debug, Default)]
-pub(crate) struct PreparedPlan {
-    pub basis: Option<Arc<Basis>>,
+/// An assessed group, to which this dereferences, with its plan.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct PlannedGroup {
+    pub assessed: AssessedGroup,
+    /// The proposed assignment, computed on first use. See [`Self::plan`].
     pub lazy_plan: LazyPlan,
+}
+
+impl Deref for PlannedGroup {
+    type Target = AssessedGroup;
+
+    fn deref(&self) -> &AssessedGroup {
+        &self.assessed
+    }
+}
+
+impl DerefMut for PlannedGroup {
+    fn deref_mut(&mut self) -> &mut AssessedGroup {
+        &mut self.assessed
+    }
 }
 
 /// Prepares a group's plans without running an assignor. `held` has the figures that earlier polls have kept for them.
 pub(crate) fn prepare(
-    group: AssessedGroup<'_>,
-    basis: Option<Basis>,
+    group: AssessedGroup,
     held: &mut Option<StablePlanInputs>,
     settings: PlanSettings,
     now: At,
-) -> PreparedPlan {
-    let forecast = group.forecast;
-    let basis = basis.map(|basis| group.assessment.basis_for_plans(basis));
-    let latest = basis.as_ref().filter(|basis| basis.can_plan_by_rates() && !basis.assigns_tasks());
-    let inputs = if let Some(basis) = latest.filter(|_| forecast.metrics.is_some()) {
-        let rating = OptionRatingSettings { program: forecast.program(&group), drain_within: settings.drain_within };
-        let limits = forecast.consumers.partition_speed_limits.clone().unwrap_or_default();
+) -> PlannedGroup {
+    let latest = group.basis.as_ref().filter(|basis| basis.can_plan_by_rates() && !basis.assigns_tasks());
+    let inputs = if let Some(basis) = latest.filter(|_| group.metrics.is_some()) {
+        let rating = OptionRatingSettings { program: group.program(), drain_within: settings.drain_within };
+        let limits = group.consumers.partition_speed_limits.clone().unwrap_or_default();
         *held = Some(StablePlanInputs::keep_or_renew(held.take(), basis, &limits, rating, now));
         held.clone()
     } else {
         held.take_if(|held| held.has_expired(now));
         None
     };
-    let has_assignment = basis.is_some() || forecast.metrics.is_some();
+    let has_assignment = group.basis.is_some() || group.metrics.is_some();
     let question = if has_assignment { Question::of(settings.assignor) } else { Question::default() };
-    PreparedPlan { basis, lazy_plan: LazyPlan::from_stable_inputs(question, inputs) }
+    PlannedGroup { assessed: group, lazy_plan: LazyPlan::from_stable_inputs(question, inputs) }
 }
 
 /// A group's plan, computed on first use and then cached.
@@ -75,18 +86,18 @@ pub struct LazyPlan {
 
 /// What chose the plan in a view: the configuration, a what-if question, or the advice.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum PlanOrigin {
+pub(crate) enum PlanOrigin {
     #[default]
     Configured,
     Asked,
     Recommended,
 }
 
-/// A plan, with its owners mapped to the partition rows of a [`GroupView`].
+/// A plan, with its owners mapped to the partition rows of a [`PlannedGroup`].
 #[derive(Debug, Clone)]
 struct PlanWithPartitionOwners {
     plan: PlanView,
-    /// The planned owner of each partition, in the order of [`GroupView::partitions`].
+    /// The planned owner of each partition, in the order of the group's partitions.
     owner_by_partition: Vec<Option<usize>>,
     /// The partition indexes of each member. Computed only when the plan is drawn.
     partition_indexes_by_member: OnceLock<Vec<Vec<usize>>>,
@@ -161,17 +172,13 @@ impl LazyPlan {
             .as_deref()
     }
 
-    fn compute(&self, group: &GroupView) -> Option<Box<PlanWithPartitionOwners>> {
-        let mut whole = Cow::Borrowed(group);
-        if group.packed.is_some() {
-            whole.to_mut().unpack();
-        }
-        let basis = whole.basis.as_ref().filter(|basis| !basis.current().is_empty())?;
+    fn compute(&self, group: &PlannedGroup) -> Option<Box<PlanWithPartitionOwners>> {
+        let basis = group.basis.as_ref().filter(|basis| !basis.current().is_empty())?;
         let answer = basis
             .answer_reusing_cached_plans(
-                &whole.question_without_stalled_members(&self.question),
+                &group.question_without_stalled_members(&self.question),
                 self.option_search(basis),
-                whole.program(),
+                group.program(),
             )
             .ok()?;
         Some(PlanWithPartitionOwners::new(answer, &group.partitions))
@@ -199,24 +206,14 @@ impl From<PlanView> for LazyPlan {
     }
 }
 
-impl GroupView {
-    /// The input for the group's plans. A group that is stored in compact ("packed") form has none, so a copy of that
-    /// group is unpacked first.
-    pub(crate) fn plan_basis_unpacking_if_needed(&self) -> Option<Arc<Basis>> {
-        if self.packed.is_none() {
-            return self.basis.clone();
-        }
-        let mut whole = self.clone();
-        whole.unpack();
-        whole.basis
-    }
-
+impl PlannedGroup {
     /// The time that the current assignment needs to clear the lag at the present rates. Unlike the displayed drain
     /// time, it is returned even if the observed lag trend does not confirm it yet.
     pub(crate) fn drain_at_present_rates(&self) -> Drain {
         match self.drains.unwrap_or_default().group.drain {
             shown @ Drain::None(NoDrain::Uncertain) => self
-                .plan_basis_unpacking_if_needed()
+                .basis
+                .as_ref()
                 .map_or(shown, |basis| basis.now_with_limits(self.partition_speed_limits()).drains.group.drain),
             shown => shown,
         }
@@ -246,11 +243,9 @@ impl GroupView {
 
     /// The load (produce rate ÷ capacity) of each member under the current assignment.
     pub(crate) fn current_member_loads(&self) -> &MemberLoads {
-        self.lazy_plan.current_member_loads.get_or_init(|| {
-            Box::new(
-                self.plan_basis_unpacking_if_needed().map(|basis| basis.current_member_loads()).unwrap_or_default(),
-            )
-        })
+        self.lazy_plan
+            .current_member_loads
+            .get_or_init(|| Box::new(self.basis.as_ref().map(|basis| basis.current_member_loads()).unwrap_or_default()))
     }
 
     /// The load of each member under the plan, in the order of [`PlanView::members`].
@@ -300,7 +295,7 @@ impl GroupView {
         }
     }
 
-    /// The partitions that the plan gives a member, as indexes into [`Self::partitions`].
+    /// The partitions that the plan gives a member, as indexes into the group's partitions.
     pub(crate) fn planned_partitions(&self, member: usize) -> &[usize] {
         let Some(mapped_plan) = self.plan_with_partition_owners() else { return &[] };
         let by_member = mapped_plan.partition_indexes_by_member.get_or_init(|| {
@@ -332,14 +327,14 @@ impl GroupView {
         self.planned_loads()?.drain_range(self.plan()?)
     }
 
-    /// The owner under the plan of the partition at `index` in [`Self::partitions`], as an index into
+    /// The owner under the plan of the partition at `index` in the group's partitions, as an index into
     /// [`PlanView::members`].
     pub fn planned_owner(&self, index: usize) -> Option<usize> {
         *self.plan_with_partition_owners()?.owner_by_partition.get(index)?
     }
 }
 
-impl GroupView {
+impl PlannedGroup {
     /// The current lag of the member at `index`. If there is a plan, this is the figure that the plan is compared with.
     pub(crate) fn member_lag(&self, index: usize) -> LagSum {
         let totals = self.members.get(index).map(|member| member.totals).unwrap_or_default();

@@ -40,7 +40,7 @@ mod promise;
 mod solver;
 pub(crate) mod view;
 mod way;
-pub(crate) mod what_if;
+mod what_if;
 
 use crate::assign::program::Program;
 use crate::assign::what_if::WhatIfError;
@@ -56,7 +56,7 @@ pub(crate) use bars::{
 pub(crate) use drawbacks::Drawbacks;
 pub(crate) use holding::StablePlanInputs;
 pub use lazy::LazyPlan;
-pub(crate) use lazy::{PlanSettings, PreparedPlan, prepare};
+pub(crate) use lazy::{PlanOrigin, PlanSettings, PlannedGroup, prepare};
 #[cfg(test)]
 pub(crate) use options::change::ChangeObstacle;
 pub(crate) use options::change::PlannedChange;
@@ -68,8 +68,6 @@ pub(crate) use options::slow_member::{CapacityErrorMargins, SlowMember};
 pub(crate) use options::{Caveat, Mark, Options, Outcome, PlanOption, is_gain_worth_a_rebalance};
 pub(crate) use promise::{ForecastTracker, GroupAfterPoll, MissedForecast};
 pub(crate) use view::{Fit, MemberChange, PlanView, PlannedMember, Way};
-pub(crate) use what_if::view_with_recommended_plan;
-pub use what_if::what_if;
 
 /// A question about a group: what would change under another assignor, with other members or with more partitions.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

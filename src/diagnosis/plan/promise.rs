@@ -10,11 +10,10 @@ use super::solver::Solver;
 use super::{Question, StablePlanInputs};
 use crate::assign::{Assignor, TopicPartition};
 use crate::diagnosis::assessment::AssessedGroup;
-use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::evidence::{Drain, ObservedGroup, PartitionView};
 use crate::diagnosis::forecast::Basis;
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::{COMPLETE, MAX_GAP_WITHIN_ROLLOUT, RATE_RISE_FACTOR};
-use crate::diagnosis::view::{ObservedGroup, PartitionView};
 use crate::model::figures::rate;
 use crate::model::{Name, OrderBy, Wall};
 
@@ -37,7 +36,7 @@ pub(crate) struct ForecastTracker {
 /// What one poll has found about a group.
 #[derive(Clone, Copy)]
 pub(crate) struct GroupAfterPoll<'a> {
-    pub group: AssessedGroup<'a>,
+    pub group: &'a AssessedGroup,
     pub basis: Option<&'a Arc<Basis>>,
     /// The rates and backlogs that plans are made from.
     pub plan_inputs: Option<&'a StablePlanInputs>,
@@ -165,7 +164,7 @@ impl ForecastTracker {
             else {
                 continue;
             };
-            match group.assessment.members.by_member.get(owner).map(|member| member.drain.drain).unwrap_or_default() {
+            match group.members.get(owner).map(|member| member.drain.drain).unwrap_or_default() {
                 Drain::Never => late.push((cured, owner)),
                 Drain::In(time) if time > time_left => late.push((cured, owner)),
                 Drain::In(_) | Drain::Done => {}

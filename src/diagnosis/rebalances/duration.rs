@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Summary, Took};
+use super::{RebalanceSummary, Took};
 use crate::model::Member;
 
 /// How long the group's rebalances usually take: the median of the measured durations or, if there are none, of the
@@ -10,7 +10,7 @@ use crate::model::Member;
 ///
 /// The first rebalance of an empty group waits for members to arrive. Nobody waits like that when static members
 /// restart, so such rebalances do not count for a group of static members.
-pub(crate) fn typical_rebalance_duration(rebalances: &Summary, members: &[Member]) -> Option<Duration> {
+pub(crate) fn typical_rebalance_duration(rebalances: &RebalanceSummary, members: &[Member]) -> Option<Duration> {
     let is_static = members.iter().all(|member| member.instance_id.is_some());
     let times = |exact: bool| {
         let took = rebalances.list.iter().filter(|rebalance| !is_static || rebalance.cost.is_some());
@@ -39,7 +39,8 @@ mod tests {
         let pause = |list: &[&Rebalance], instances: [Option<&str>; 2]| {
             let list = list.iter().map(|rebalance| Arc::new(Rebalance::clone(rebalance))).collect::<Vec<_>>().into();
             let members = instances.map(|id| Member { instance_id: id.map(Name::new), ..Member::default() });
-            typical_rebalance_duration(&Summary { list, ..Summary::default() }, &members).map(|pause| pause.as_secs())
+            typical_rebalance_duration(&RebalanceSummary { list, ..RebalanceSummary::default() }, &members)
+                .map(|pause| pause.as_secs())
         };
         assert_eq!(pause(&[&start], [Some("a"), None]), Some(4));
         assert_eq!(pause(&[&start], [Some("a"), Some("b")]), None);

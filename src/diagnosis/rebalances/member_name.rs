@@ -101,6 +101,11 @@ pub(crate) fn shortest_unique_name_forms(members: &[NameParts<'_>]) -> Vec<NameF
     forms
 }
 
+/// A member's host without the leading slash that Kafka reports; `None` if the host is empty.
+pub(crate) fn host_without_leading_slash(raw: &Name) -> Option<Name> {
+    (!raw.is_empty()).then(|| raw.raw().strip_prefix('/').map_or_else(|| raw.clone(), Name::new))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

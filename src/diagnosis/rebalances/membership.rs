@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{DepartedMember, DepartureCause, MAX_REBALANCES, Move, Rebalance, Summary};
+use super::{DepartedMember, DepartureCause, MAX_REBALANCES, Move, Rebalance, RebalanceSummary};
 use crate::assign::program::Program;
 use crate::diagnosis::tuning::{
     MIN_ABSENCE, MIN_CRASH_LOOP_OWNERS, MIN_CRASH_LOOP_STALL, MIN_POLL_INTERVAL, MIN_SERVICE_TIME,
@@ -111,7 +111,7 @@ pub(crate) fn has_changed_owner_within(
 pub(crate) fn departed_last_subscriber<'a>(
     topic: &Name,
     partition: i32,
-    history: &'a Summary,
+    history: &'a RebalanceSummary,
 ) -> Option<&'a DepartedMember> {
     let (departure, listener) = last_owner_if_departed(&history.list, topic, partition)?;
     if departure.emptied {
@@ -136,7 +136,12 @@ pub(crate) fn departed_last_subscriber<'a>(
 
 /// Whether a partition's last owner left and was not replaced, and so long ago that a deployment can no longer be
 /// expected to start a replacement.
-pub(crate) fn has_lost_last_subscriber_for_good(topic: &Name, partition: i32, history: &Summary, now: Wall) -> bool {
+pub(crate) fn has_lost_last_subscriber_for_good(
+    topic: &Name,
+    partition: i32,
+    history: &RebalanceSummary,
+    now: Wall,
+) -> bool {
     !has_changed_owner_within(topic, partition, &history.list, MAX_TIME_BETWEEN_ROLLOUT_STEPS, now)
         && departed_last_subscriber(topic, partition, history).is_some()
 }

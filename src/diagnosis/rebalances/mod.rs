@@ -59,7 +59,7 @@ pub use history::gap::HistoryGap;
 pub(crate) use history::group::ReadAt;
 pub(crate) use history::polled::Poll;
 pub(crate) use history::polled_state::Committed;
-pub(crate) use history::summary::{Asked, Reach, Summary};
+pub(crate) use history::summary::{Asked, Reach, RebalanceSummary};
 pub(crate) use idle::IdleReason;
 pub(crate) use rebalance::{DepartedMember, Members, Move, Moves, Ongoing, Waiting, in_words};
 pub use rebalance::{MemberIdentity, Rebalance, Took};

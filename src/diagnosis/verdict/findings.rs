@@ -3,13 +3,25 @@
 
 use std::time::Duration;
 
-use super::{
-    Judgement, JudgementContext, Owner, PartitionSigns, RebalanceDuration, judge, judge_after_last_subscriber_left,
-};
+use super::{Judgement, Owner, RuleInput, judge};
+use crate::diagnosis::evidence::{ObservedGroup, PartitionView, RebalanceDuration};
 use crate::diagnosis::rebalances::membership::departed_last_subscriber;
 use crate::diagnosis::tuning::COMPLETE;
-use crate::diagnosis::view::{ObservedGroup, PartitionView};
 use crate::model::{At, GroupState, Wall};
+
+/// The time at which a group is judged, and the state of its rebalances then. A packed group keeps this, so that its rows
+/// can be judged again.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(crate) struct JudgementContext {
+    pub now: At,
+    /// This includes the wait for the second round of a cooperative rebalance.
+    pub rebalancing: RebalanceDuration,
+    /// Whether a rebalance storm seems to be over, although the number of recent rebalances is still at the threshold
+    /// of `--storm` or above.
+    pub has_rebalance_storm_subsided: bool,
+    /// Whether the rebalance is younger than the jobs of the group's workers, and so may only wait for one to finish.
+    pub may_rebalance_await_job: bool,
+}
 
 /// What the rules find in a group's partitions in one poll.
 #[derive(Debug)]
@@ -30,12 +42,10 @@ pub(crate) fn judge_partitions(
     let rebalancing = ongoing_rebalance_duration(group);
     let context = JudgementContext {
         now,
-        rebalancing,
+        rebalancing: rebalancing.or(group.wait_for_second_cooperative_round),
         may_rebalance_await_job: rebalancing.is_some_and(|(lasting, _)| lasting < job_time),
-        wait_for_second_cooperative_round: group.wait_for_second_cooperative_round,
         has_rebalance_storm_subsided: group.rebalances.frequency.storm.is_some()
             && wall.is_some_and(|wall| is_stable_without_backlog(group, wall)),
-        membership: group.membership,
     };
     PartitionFindings::in_context(group, context)
 }
@@ -43,42 +53,15 @@ pub(crate) fn judge_partitions(
 impl PartitionFindings {
     pub(crate) fn in_context(group: &ObservedGroup, context: JudgementContext) -> Self {
         let judge_partition = |row: &PartitionView| {
-            let signs = partition_facts_for_rules(group, row, context);
-            let has_lost_listener = signs.owner == (Owner::Nobody { subscribed: false })
-                && row.lag.records() > Some(0)
-                && departed_last_subscriber(&row.topic, row.partition, &group.rebalances).is_some();
-            let judgement = if has_lost_listener { judge_after_last_subscriber_left(&signs) } else { judge(&signs) };
-            if context.may_rebalance_await_job { judgement.with_rebalance_awaiting_job() } else { judgement }
+            judge(&RuleInput {
+                row,
+                ownership: partition_ownership(group, row, context),
+                last_commit_age: group.last_commit_age,
+                thresholds: group.thresholds,
+                context,
+            })
         };
         Self { context, by_partition: group.partitions.iter().map(judge_partition).collect() }
-    }
-}
-
-/// Collects the facts about one partition that the verdict rules read.
-fn partition_facts_for_rules(group: &ObservedGroup, partition: &PartitionView, at: JudgementContext) -> PartitionSigns {
-    let (now, rebalancing) = (at.now, at.rebalancing());
-    PartitionSigns {
-        now,
-        lag: partition.lag,
-        owner: partition_ownership(group, partition, at),
-        control_record: partition.control_record,
-        doubtful: partition.doubtful,
-        without_records: partition.without_records,
-        to_end: partition.raw().and_then(|raw| u64::try_from(raw).ok()).unwrap_or(0),
-        open_transaction: partition.open_transaction,
-        open_for: partition.open_for,
-        time_lag: partition.time_lag,
-        direction: partition.direction,
-        written: partition.rates.written,
-        in_flight: partition
-            .rates
-            .in_flight
-            .then(|| partition.rates.two_steps.max(partition.lag.records()).unwrap_or(0)),
-        commit: partition.signs,
-        group_commits: partition.signs.group_committed,
-        last_commit_age: group.last_commit_age,
-        rebalancing,
-        thresholds: group.thresholds,
     }
 }
 
@@ -86,14 +69,23 @@ fn partition_facts_for_rules(group: &ObservedGroup, partition: &PartitionView, a
 fn partition_ownership(group: &ObservedGroup, partition: &PartitionView, at: JudgementContext) -> Owner {
     match group.state {
         _ if partition.owner.is_some() => Owner::Member,
-        _ if group.described_at.is_none() || at.rebalancing().is_some() => Owner::Unsettled,
+        _ if group.described_at.is_none() || at.rebalancing.is_some() => Owner::Unsettled,
         GroupState::Empty | GroupState::Dead => Owner::NoMembers { ever: !group.simple },
-        _ if at.membership.member_count == 0 => Owner::NoMembers { ever: !group.simple },
+        _ if group.membership.member_count == 0 => Owner::NoMembers { ever: !group.simple },
         // lagtop does not know the full assignment of every member.
-        _ if !at.membership.knows_all_assignments || at.membership.has_topics_known_only_by_id => Owner::Unsettled,
+        _ if !group.membership.knows_all_assignments || group.membership.has_topics_known_only_by_id => {
+            Owner::Unsettled
+        }
+        GroupState::Stable if has_lost_last_subscriber(group, partition) => Owner::LastSubscriberLeft,
         GroupState::Stable => Owner::Nobody { subscribed: partition.subscribed.unwrap_or(true) },
         _ => Owner::Unsettled,
     }
+}
+
+fn has_lost_last_subscriber(group: &ObservedGroup, partition: &PartitionView) -> bool {
+    partition.subscribed == Some(false)
+        && partition.lag.records() > Some(0)
+        && departed_last_subscriber(&partition.topic, partition.partition, &group.rebalances).is_some()
 }
 
 /// How long the group has been rebalancing; `None` if it is not.

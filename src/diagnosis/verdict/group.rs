@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use super::rules::{Rule, rebalancing, remarks, unread};
-use super::{Distance, Finding, Hidden, Judgement, Readers, Reason, Rebalancing, Records, Unread, Unused};
-use crate::diagnosis::evidence::PartitionLag;
+use super::{Distance, Finding, Judgement, Readers, Reason, Rebalancing, Records, Unread, Unused};
+use crate::diagnosis::evidence::{Hidden, PartitionLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::MAX_STALE_OFFSETS_TIME;
 

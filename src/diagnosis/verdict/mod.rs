@@ -4,7 +4,6 @@
 //! | entry | subject |
 //! | --- | --- |
 //! | `findings` | the entry point: applies the rules to each partition of a group |
-//! | `signs`, `circumstances` | the input of the rules: the facts about a partition, and about its group |
 //! | `rules/` | one file for each family of rules: the check, the sentence, the figures and the documentation |
 //! | `reason` | one type for the reasons of all families |
 //! | `partition` | applies the rules to a partition, in order |
@@ -21,38 +20,35 @@
 //! for the group, so an [`Incident`] opens. If the group recovers, and is late again within 5 minutes, the same
 //! incident reopens.
 
-mod circumstances;
 mod findings;
 mod group;
 pub(crate) mod incident;
 mod partition;
 mod reason;
+mod rule_input;
 pub(crate) mod rules;
-mod signs;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use circumstances::{JudgementContext, Membership, RebalanceDuration};
-pub(crate) use findings::{PartitionFindings, judge_partitions};
+pub(crate) use findings::{JudgementContext, PartitionFindings, judge_partitions};
 pub(crate) use group::{GroupSigns, Grouped, judge_group, judge_member};
 pub(crate) use incident::{Incident, VerdictSpan};
 pub(crate) use partition::judge;
 pub use reason::Reason;
 pub(crate) use reason::Records;
 pub(crate) use reason::u128_to_json;
+pub(crate) use rule_input::{Owner, RuleInput, is_quiet};
 pub use rules::distance::Distance;
 pub(crate) use rules::position::Position;
 pub use rules::readers::Readers;
-pub(crate) use rules::readers::judge_after_last_subscriber_left;
 pub(crate) use rules::rebalancing::Rebalancing;
 pub(crate) use rules::remarks::Remark;
 pub(crate) use rules::silence::Silence;
 pub(crate) use rules::uncommitted::Uncommitted;
-pub(crate) use rules::unread::{Hidden, Unread};
+pub(crate) use rules::unread::Unread;
 pub(crate) use rules::unreadable::Unreadable;
 pub(crate) use rules::unresolved::Unresolved;
 pub(crate) use rules::unused::Unused;
-pub(crate) use signs::{Owner, PartitionSigns, is_quiet};
 
 use crate::diagnosis::rank::{Severity, Verdict};
 

@@ -2,10 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use super::sums::may_have_traffic;
-use super::{GroupView, MemberView, PartitionView, Rates, View};
-use crate::diagnosis::evidence::{LagTotals, Rate, TimeLag};
+use super::{GroupView, View};
+use crate::diagnosis::assessment::JudgedRow;
+use crate::diagnosis::evidence::sums::may_have_traffic;
+use crate::diagnosis::evidence::{LagTotals, PartitionView, Rate, Rates, TimeLag};
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::rebalances::member_name::host_without_leading_slash;
 use crate::diagnosis::verdict::Judgement;
 use crate::model::Name;
 
@@ -142,7 +145,7 @@ impl View {
             // Nobody waits for the lag of a dormant group.
             if !group.is_dormant() {
                 builder.add_severity_and_verdict(&group.judgement);
-                group.partition_rows_without_verdicts().iter().for_each(|partition| builder.add_partition(partition));
+                group.partition_rows().iter().for_each(|partition| builder.add_partition(partition));
             }
             builder.row.members += group.member_summaries().count();
             builder.row.idle += group.idle;
@@ -159,7 +162,7 @@ impl View {
                 builder.add_group(index, &group);
                 builder.add_partitions(topic, partitions);
                 for partition in partitions {
-                    builder.add_severity_and_verdict(&partition.judgement);
+                    builder.add_severity_and_verdict(group.judgement_of(partition));
                 }
                 let mut owners: Vec<usize> = partitions.iter().filter_map(|partition| partition.owner).collect();
                 owners.sort_unstable();
@@ -211,12 +214,12 @@ impl View {
                 builder.add_group(index, &group);
                 builder.row.coordinates += 1;
             }
-            for partition in &group.partitions {
+            for JudgedRow { view: partition, judgement } in group.rows() {
                 let Some(leader) = partition.leader.or_else(|| missing_replica(partition)) else { continue };
                 let builder = builders.get_or_insert(leader);
                 builder.add_group(index, &group);
                 builder.add_partition(partition);
-                builder.add_severity_and_verdict(&partition.judgement);
+                builder.add_severity_and_verdict(judgement);
             }
         }
         builders.finish(|id| Name::new(id.to_string()))
@@ -246,28 +249,29 @@ impl<K: Ord> BreakdownRowBuilders<K> {
     }
 }
 
-/// A member's host without the leading slash that Kafka reports; `None` if the host is empty.
-pub(crate) fn host_without_leading_slash(raw: &Name) -> Option<Name> {
-    (!raw.is_empty()).then(|| raw.raw().strip_prefix('/').map_or_else(|| raw.clone(), Name::new))
-}
-
 #[cfg(test)]
 mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::diagnosis::evidence::{PartitionLag, PartitionRates};
+    use crate::diagnosis::evidence::{PartitionEvidence, PartitionLag, PartitionRates};
 
     fn partition(topic: &str, number: i32, lag: u64, leader: i32) -> PartitionView {
         let per_second = |per_second| Some(Rate { per_second, window: crate::diagnosis::tuning::SHORTEST });
         PartitionView {
             topic: Name::new(topic),
             partition: number,
-            lag: PartitionLag::Known(lag),
             leader: Some(leader),
             owner: Some(0),
-            rates: PartitionRates { written: per_second(10.0), consumed: per_second(4.0), ..PartitionRates::default() },
-            judgement: Judgement { verdict: Verdict::Ok, severity: Severity::Ok, ..Judgement::default() },
+            evidence: PartitionEvidence {
+                lag: PartitionLag::Known(lag),
+                rates: PartitionRates {
+                    written: per_second(10.0),
+                    consumed: per_second(4.0),
+                    ..PartitionRates::default()
+                },
+                ..PartitionEvidence::default()
+            },
             ..PartitionView::default()
         }
     }
@@ -281,23 +285,19 @@ mod tests {
             judgement: Judgement { verdict: Verdict::Ok, severity: Severity::Ok, ..Judgement::default() },
             ..MemberView::default()
         };
-        let mut late = partition("refunds", 0, 900, 2);
-        (late.judgement.verdict, late.judgement.severity) = (Verdict::Lagging, Severity::Critical);
-        let first = GroupView {
-            id: Name::new("a"),
-            coordinator: Some(3),
-            members: vec![member("/10.0.0.1", vec![0, 1])],
-            partitions: vec![partition("orders", 0, 5, 1), late],
-            judgement: Judgement { severity: Severity::Critical, ..Judgement::default() },
-            ..GroupView::default()
-        };
-        let second = GroupView {
-            id: Name::new("b"),
-            coordinator: Some(3),
-            members: vec![member("/10.0.0.1", vec![0]), member("/10.0.0.2", Vec::new())],
-            partitions: vec![partition("orders", 0, 7, 1)],
-            ..GroupView::default()
-        };
+        let ok = Judgement { verdict: Verdict::Ok, severity: Severity::Ok, ..Judgement::default() };
+        let late = Judgement { verdict: Verdict::Lagging, severity: Severity::Critical, ..Judgement::default() };
+        let mut first = GroupView::named("a");
+        first.coordinator = Some(3);
+        first.members = vec![member("/10.0.0.1", vec![0, 1])];
+        first.partitions = vec![partition("orders", 0, 5, 1), partition("refunds", 0, 900, 2)];
+        first.partition_judgements = vec![ok.clone(), late];
+        first.judgement = Judgement { severity: Severity::Critical, ..Judgement::default() };
+        let mut second = GroupView::named("b");
+        second.coordinator = Some(3);
+        second.members = vec![member("/10.0.0.1", vec![0]), member("/10.0.0.2", Vec::new())];
+        second.partitions = vec![partition("orders", 0, 7, 1)];
+        second.partition_judgements = vec![ok];
         View { groups: vec![Arc::new(first), Arc::new(second)], ..View::default() }
     }
 

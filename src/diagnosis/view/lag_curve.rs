@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-use super::PartitionView;
-use crate::diagnosis::evidence::{PartitionLag, Samples, trend};
+use crate::diagnosis::evidence::{PartitionLag, PartitionView, Samples, trend};
 use crate::model::At;
 
 /// The number of points in a group's lag chart.

@@ -1,15 +1,13 @@
-//! The types of what the stages find. Every number on a screen or in a report comes from a [`View`]. This is no stage:
-//! the [pipeline](crate::diagnosis::pipeline) fills these types in.
+//! What the stages have found about a cluster. Every number on a screen or in a report comes from a [`View`], which the
+//! [pipeline](crate::diagnosis::pipeline) puts together after the last stage.
 //!
 //! | entry | subject |
 //! | --- | --- |
 //! | `group` | [`GroupView`]: one group, with what all stages find about it |
-//! | `diagnosis` | the private part of those results |
-//! | `observed` | a group before any forecast or verdict, which the stages read |
-//! | `rows` | [`MemberView`] and [`PartitionView`]: the rows of a group |
-//! | `sums` | the time lag and the rates of several partitions together |
+//! | `what_if` | a group with another plan |
+//! | `shared_causes` | the faults that affect several groups |
 //! | `lag_curve` | the total lag of a group over time |
-//! | `standing` | how long a verdict has lasted, and how many groups have each verdict |
+//! | `standing` | how many groups have each verdict |
 //! | `breakdown` | totals of all groups by topic, host, broker or owner |
 //! | `metadata` | topic hashes, metadata changes, and their consequences for groups |
 //! | `replicas` | brokers that are down, and replicas that are out of sync |
@@ -23,16 +21,14 @@
 //! group has no input rate, because 20 records a second would be too low.
 
 mod breakdown;
-mod diagnosis;
 mod group;
 pub(crate) mod lag_curve;
 pub(crate) mod metadata;
-mod observed;
 pub(crate) mod packed;
 mod replicas;
-mod rows;
+mod shared_causes;
 pub(crate) mod standing;
-pub(crate) mod sums;
+mod what_if;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -42,25 +38,17 @@ use crate::diagnosis::rebalances::GroupEvent;
 use crate::metadata::changes::Observation;
 use crate::model::{At, Broker, Evidence, FetchQuota, Listing, LogProgress, Name, Problem, Progress, Wall};
 
-pub(crate) use crate::diagnosis::rebalances::Summary as RebalanceView;
-pub(crate) use breakdown::host_without_leading_slash;
 pub(crate) use breakdown::{Breakdown, Slice};
-pub(crate) use diagnosis::Diagnosis;
-pub(crate) use diagnosis::LazyAdvice;
 pub use group::GroupView;
 pub(crate) use metadata::Outcome;
 pub use metadata::{Consequence, HashState};
 pub(crate) use metadata::{
     Explanation, FarMember, GroupMetadata, MetadataChange, MetadataLine, Noticed, TopicMetadata,
 };
-pub(crate) use observed::{ObservedGroup, runs_on_schedule};
 pub(crate) use packed::PackedRows;
-pub(crate) use rows::Rates;
-pub(crate) use rows::short_name_among;
-pub use rows::{MemberView, PartitionView};
-pub(crate) use standing::VerdictSince;
 pub(crate) use standing::{DormantBacklogs, DoubtfulLag, GroupHealthCounts, LastKnownHealthCounts};
 pub use standing::{Tally, TallyPart};
+pub use what_if::what_if;
 
 /// The message that is shown if the brokers list no groups at all.
 pub(crate) const NO_GROUPS: &str =
@@ -130,6 +118,15 @@ pub struct ClusterView {
 }
 
 impl ClusterView {
+    /// The bootstrap address to put into suggested commands: the address that the user gave, or else that of a broker.
+    pub(crate) fn bootstrap_address(&self) -> Option<Name> {
+        let is_address = |text: &str| text.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+        if self.name.raw().split(',').all(is_address) {
+            return Some(self.name.clone());
+        }
+        self.nodes.values().next().map(|broker| Name::new(format!("{}:{}", broker.host.raw(), broker.port)))
+    }
+
     /// The number of brokers that are up; `None` until lagtop has seen a broker.
     pub fn brokers(&self) -> Option<usize> {
         Some(self.nodes.len()).filter(|brokers| *brokers > 0)

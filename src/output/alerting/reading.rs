@@ -4,10 +4,9 @@ use std::time::Duration;
 
 use crate::diagnosis::assessment::UnreadRecords;
 use crate::diagnosis::evidence::freshness::fresh;
-use crate::diagnosis::evidence::{LagTotals, PartitionLag, Rate, TimeLag};
+use crate::diagnosis::evidence::{Hidden, LagTotals, PartitionLag, PartitionView, Rate, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::verdict::Hidden;
-use crate::diagnosis::view::{Feed, GroupView, PartitionView, View};
+use crate::diagnosis::view::{Feed, GroupView, View};
 use crate::model::figures::duration;
 use crate::model::pattern::Pattern;
 use crate::model::{At, GroupKind, GroupState, Missing, Name, Problem, Scope, Snapshot};
@@ -167,7 +166,7 @@ impl Reading {
     pub(super) fn group<'a>(&self, view: &'a GroupView) -> GroupReading<'a> {
         let is_described = self.is_recent(self.view.described_at(view)) && !lacks(view, &Missing::Members);
         let has_all_partitions = view.hidden.is_none() && has_whole_topics(view);
-        let partitions = view.partition_rows_without_verdicts();
+        let partitions = view.partition_rows();
         let lag = self.sum(&*partitions, view.severity_assessment().records_without_commit, has_all_partitions);
         let has_offsets = !tracks_offsets(view) || (has_all_partitions && lag.unknown == 0);
         let is_complete = is_described && has_offsets;
@@ -191,8 +190,10 @@ impl Reading {
     ) -> Lag {
         let partitions = partitions.into_iter();
         let without_commit = partitions.clone().filter(|row| group.awaits_reader_without_commit(row));
-        let without_commit = without_commit
-            .map(|row| UnreadRecords { records: row.unread_without_commit.into(), oldest_record_age: row.time_lag });
+        let without_commit = without_commit.map(|row| UnreadRecords {
+            records: row.unread_records_without_commit.into(),
+            oldest_record_age: row.time_lag,
+        });
         self.sum(partitions, without_commit, are_all)
     }
 

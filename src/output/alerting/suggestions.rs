@@ -26,7 +26,7 @@ pub(super) struct Suggestions {
 pub(super) struct Suggestion {
     pub remedy: Option<&'static str>,
     pub cause: Option<PagedCause>,
-    /// See [`GroupView::gain`].
+    /// By how many records the plan lowers the largest member lag.
     pub gain: Option<i128>,
     pub members_needed: Option<usize>,
     subject: Subject,
@@ -109,7 +109,7 @@ mod tests {
     #[test]
     fn they_come_in_one_burst_and_then_two_a_second() {
         let lagging = |number: u32| {
-            let mut group = GroupView { id: Name::new(format!("g{number:03}")), ..GroupView::default() };
+            let mut group = GroupView::named(&format!("g{number:03}"));
             (group.judgement.verdict, group.judgement.severity) = (Verdict::Lagging, Severity::Warn);
             group.into()
         };

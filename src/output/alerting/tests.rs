@@ -7,30 +7,28 @@ use super::events::EventCursor;
 use super::metrics::{Extras, Scrape};
 use super::reading::Reading;
 use crate::diagnosis::assessment::UnreadRecords;
-use crate::diagnosis::evidence::{PartitionLag, TimeLag};
+use crate::diagnosis::evidence::{Hidden, PartitionEvidence, PartitionLag, PartitionView, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::Rebalance;
-use crate::diagnosis::verdict::{Hidden, Judgement};
-use crate::diagnosis::view::{Feed, GroupView, PartitionView, View};
+use crate::diagnosis::verdict::Judgement;
+use crate::diagnosis::view::{Feed, GroupView, View};
 use crate::model::{At, GroupState, Listing, Progress, Wall};
 
 /// A healthy group `g` with a lag of 5 in each of the topics `a` and `b`, after `change`.
 fn view(change: impl FnOnce(&mut GroupView)) -> View {
     let partition = |topic: &str| PartitionView {
         topic: topic.into(),
-        lag: PartitionLag::Known(5),
         end_at: Some(At(0)),
+        evidence: PartitionEvidence { lag: PartitionLag::Known(5), ..PartitionEvidence::default() },
         ..PartitionView::default()
     };
-    let mut group = GroupView {
-        id: "g".into(),
-        state: GroupState::Stable,
-        described_at: Some(At(0)),
-        progress_read: true,
-        partitions: vec![partition("a"), partition("b")],
-        judgement: Judgement { verdict: Verdict::Ok, severity: Severity::Ok, ..Judgement::default() },
-        ..GroupView::default()
-    };
+    let mut group = GroupView::named("g");
+    group.state = GroupState::Stable;
+    group.described_at = Some(At(0));
+    group.progress_read = true;
+    group.partitions = vec![partition("a"), partition("b")];
+    group.partition_judgements = vec![Judgement::default(); 2];
+    group.judgement = Judgement { verdict: Verdict::Ok, severity: Severity::Ok, ..Judgement::default() };
     change(&mut group);
     View {
         started: Some(Wall(0)),
@@ -68,15 +66,19 @@ fn with_added_partition() -> Reading {
     let age = TimeLag::MoreThan(std::time::Duration::from_secs(700));
     Reading::from(view(|group| {
         group.partitions.iter_mut().for_each(|partition| partition.time_lag = TimeLag::None);
-        group.partitions.push(PartitionView {
+        let added = PartitionView {
             partition: 1,
-            lag: PartitionLag::NoCommit { held: Some(90) },
-            unread_without_commit: 90,
-            time_lag: age,
+            evidence: PartitionEvidence {
+                lag: PartitionLag::NoCommit { held: Some(90) },
+                unread_records_without_commit: 90,
+                time_lag: age,
+                ..group.partitions[1].evidence
+            },
             ..group.partitions[1].clone()
-        });
-        group.diagnosis_mut().reasoning.records_without_commit =
-            Some(UnreadRecords { records: 90, oldest_record_age: age });
+        };
+        group.partitions.push(added);
+        group.partition_judgements.push(Judgement::default());
+        group.reasoning.records_without_commit = Some(UnreadRecords { records: 90, oldest_record_age: age });
     }))
 }
 

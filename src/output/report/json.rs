@@ -25,7 +25,8 @@ use uuid::Uuid;
 
 use super::{Outcome, VanishedGroup};
 use crate::diagnosis::evidence::LagTotals;
-use crate::diagnosis::view::{Feed, GroupView, MemberView, View};
+use crate::diagnosis::forecast::MemberView;
+use crate::diagnosis::view::{Feed, GroupView, View};
 use crate::model::{
     At, GroupKind, IntoMap, LogProgress, Missing, Name, Problem, Scope, TopicSet, millis, print_id, rfc3339,
 };

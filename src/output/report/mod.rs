@@ -22,9 +22,9 @@ use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use tokio::time::Instant;
 
-use crate::diagnosis::evidence::PartitionLag;
+use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::diagnosis::monitor::Monitor;
-use crate::diagnosis::view::{Feed, GroupView, PartitionView, View};
+use crate::diagnosis::view::{Feed, GroupView, View};
 use crate::input::source::{Input, Source};
 use crate::model::figures::plural;
 use crate::model::frame::budget::Budget;

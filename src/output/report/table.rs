@@ -240,9 +240,9 @@ pub(super) fn part(table: &Printed) -> Part {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagnosis::evidence::{LagTotals, TimeLag};
+    use crate::diagnosis::evidence::{LagTotals, PartitionView, TimeLag};
+    use crate::diagnosis::forecast::MemberView;
     use crate::diagnosis::verdict::{Finding, Judgement, Readers, Reason};
-    use crate::diagnosis::view::{MemberView, PartitionView};
     use crate::model::{At, Listing, Name};
 
     const WHY: &str = "no member owns this partition; backlog 7 (t-1 and 1 more)";
@@ -254,21 +254,19 @@ mod tests {
         let reason = Reason::from(Readers::NoOwner { lag: 7.into() });
         let reasons = vec![Finding { verdict, severity, reason, partition: Some(1), count: 2 }];
         let member = MemberView { id: Name::new("m-1"), client_id: Name::new("m"), ..MemberView::default() };
-        let stopped = GroupView {
-            id: Name::new(id),
-            members: vec![member],
-            partitions: vec![partition(0), partition(1)],
-            totals: LagTotals { lag: 7, known: 2, doubtful: 7, abandoned: 1, ..LagTotals::default() },
-            time_lag: TimeLag::MoreThan(std::time::Duration::from_secs(4)),
-            judgement: Judgement { verdict, severity, completeness: 1.0, reasons },
-            ..GroupView::default()
-        };
-        let ok = |number| GroupView {
-            id: Name::new(format!("ok-{number}")),
-            judgement: Judgement { verdict: Verdict::Ok, severity: Severity::Ok, ..Judgement::default() },
-            described_at: Some(At(0)),
-            progress_read: true,
-            ..GroupView::default()
+        let mut stopped = GroupView::named(id);
+        stopped.members = vec![member];
+        stopped.partitions = vec![partition(0), partition(1)];
+        stopped.partition_judgements = vec![Judgement::default(); 2];
+        stopped.totals = LagTotals { lag: 7, known: 2, doubtful: 7, abandoned: 1, ..LagTotals::default() };
+        stopped.time_lag = TimeLag::MoreThan(std::time::Duration::from_secs(4));
+        stopped.judgement = Judgement { verdict, severity, completeness: 1.0, reasons };
+        let ok = |number| {
+            let mut group = GroupView::named(&format!("ok-{number}"));
+            group.judgement = Judgement { verdict: Verdict::Ok, severity: Severity::Ok, ..Judgement::default() };
+            group.described_at = Some(At(0));
+            group.progress_read = true;
+            group
         };
         Outcome::of_past(View {
             groups: (0..healthy).map(ok).chain([stopped]).map(Arc::new).collect(),

@@ -54,7 +54,7 @@ pub(crate) struct TopicLag {
 impl TopicLag {
     /// `None` if the group reads no other topic.
     pub(crate) fn of(group: &GroupView, topic: &Name) -> Option<Self> {
-        let all = group.partition_rows_without_verdicts();
+        let all = group.partition_rows();
         let own: Vec<_> = all.iter().filter(|partition| partition.topic == *topic).collect();
         if own.len() == all.len() {
             return None;
@@ -162,7 +162,7 @@ impl Table for Groups {
         .shrinks_to(10),
         C::new(PLAN_COLUMN, "BALANCE BY LAG", Optional(0), plan)
             .titled(|_, cx| plan_title(cx).into())
-            .down('y', |it| SortKey::number(it.group.gain())),
+            .down('y', |it| SortKey::number(it.group.listed_gain())),
         C::new("notes", "NOTES", Essential(2), notes::cell)
             .down(' ', |it| {
                 SortKey::count(usize::from(it.group.rebalances.frequency.storm.is_some())).then(Some(it.group.idle))

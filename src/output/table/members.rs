@@ -6,15 +6,15 @@ use ratatui::text::Span;
 use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
 use super::groups::{WITH_WORD, quiet_scale};
-use super::partitions::backlog;
+use super::partitions::{PartitionRow, backlog};
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table};
-use crate::diagnosis::forecast::MemberLoad;
+use crate::diagnosis::forecast::{MemberLoad, MemberView};
 use crate::diagnosis::plan::{
     AssignmentBarChart, AssignmentSide, BarQuantity, Holding, MemberChange, MemberOutlook, PlanView, PlannedMember,
 };
 use crate::diagnosis::rank::Severity;
-use crate::diagnosis::view::{GroupView, MemberView};
+use crate::diagnosis::view::GroupView;
 use crate::model::GroupKind;
 use crate::output::look::Look;
 use crate::output::look::meter::Meter;
@@ -89,8 +89,9 @@ impl<'a> MemberRow<'a> {
 
     /// Its lag without the records in flight.
     fn backlog(self) -> u128 {
-        let partitions = self.member.partitions.iter().flatten().filter_map(|index| self.group.partitions.get(*index));
-        let in_flight = partitions.filter(|it| backlog(it) == Some(0)).filter_map(|it| it.lag.records());
+        let partitions =
+            self.member.partitions.iter().flatten().filter_map(|index| PartitionRow::at(self.group, *index));
+        let in_flight = partitions.filter(|it| backlog(*it) == Some(0)).filter_map(|it| it.partition.lag.records());
         self.lag().saturating_sub(in_flight.map(u128::from).sum())
     }
 

@@ -6,9 +6,10 @@ use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table};
-use crate::diagnosis::evidence::PartitionLag;
+use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::diagnosis::rank::Verdict;
-use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::diagnosis::verdict::Judgement;
+use crate::diagnosis::view::GroupView;
 use crate::model::GroupKind;
 use crate::output::look::theme::Role;
 use crate::output::wording::figures::rate;
@@ -25,13 +26,19 @@ pub struct Partitions;
 pub struct PartitionRow<'a> {
     pub(crate) group: &'a GroupView,
     pub(crate) partition: &'a PartitionView,
+    pub(crate) judgement: &'a Judgement,
     /// Its index in the group.
     pub(crate) index: usize,
 }
 
 impl<'a> PartitionRow<'a> {
     pub(crate) fn at(group: &'a GroupView, index: usize) -> Option<Self> {
-        Some(Self { group, partition: group.partitions.get(index)?, index })
+        Some(Self {
+            group,
+            partition: group.partitions.get(index)?,
+            judgement: group.partition_judgements.get(index)?,
+            index,
+        })
     }
 
     pub(crate) fn all(group: &'a GroupView) -> impl Iterator<Item = Self> + Clone {
@@ -63,11 +70,9 @@ impl Table for Partitions {
     const NAME: &'static str = "partitions";
     const ORDER: &'static str = "lag";
     const COLUMNS: &'static [C] = &[
-        C::new("verdict", "VERDICT", Fixed, |it, cx| {
-            cx.verdict(verdict::shown(&it.partition.judgement, true), WITH_WORD)
-        })
-        .titled(|_, cx| cx.verdict_title(WITH_WORD))
-        .down('v', |it| SortKey::verdict(it.partition.judgement.rank()).then(backlog(it.partition))),
+        C::new("verdict", "VERDICT", Fixed, |it, cx| cx.verdict(verdict::shown(it.judgement, true), WITH_WORD))
+            .titled(|_, cx| cx.verdict_title(WITH_WORD))
+            .down('v', |it| SortKey::verdict(it.judgement.rank()).then(backlog(it))),
         C::new("partition", "PARTITION", RowName, |it, cx| {
             cx.name(&it.partition.topic).then(format!("-{}", it.partition.partition))
         })
@@ -82,7 +87,7 @@ impl Table for Partitions {
         C::new("lag", "LAG", Essential(0), |it, cx| or_dash(verdict::lag(it.partition, cx.look)))
             .titled(|it, _| it.title("BACKLOG", "LAG"))
             .down('l', |it| SortKey::number(it.partition.lag.records()))
-            .initially(|it| SortKey::number(backlog(it.partition)))
+            .initially(|it| SortKey::number(backlog(it)))
             .figures(6),
         C::new("state", "STATE", Essential(1), |it, cx| {
             let words = verdict::unusual_state(it.partition, cx.view.now);
@@ -114,8 +119,8 @@ impl Table for Partitions {
 
 /// The lag, unless it is only what is in flight between two commits. That changes with every poll, so it does not decide
 /// the order of rows.
-pub(super) fn backlog(partition: &PartitionView) -> Option<u64> {
-    let is_in_flight = partition.rates.in_flight && partition.judgement.verdict == Verdict::Ok;
+pub(super) fn backlog(PartitionRow { partition, judgement, .. }: PartitionRow<'_>) -> Option<u64> {
+    let is_in_flight = partition.rates.in_flight && judgement.verdict == Verdict::Ok;
     partition.lag.records().map(|lag| if is_in_flight { 0 } else { lag })
 }
 

@@ -223,7 +223,15 @@ mod tests {
         let outcome = |members| {
             let (before, after) = (Some(20.0), Some(10.0));
             let change = Change { members, before, after, is_in_open_incident: true, ..Change::default() };
-            last_change(&GroupView { changes: vec![change], ..GroupView::default() }, None, &Look::plain())
+            last_change(
+                &{
+                    let mut group = GroupView::named("g");
+                    group.changes = vec![change];
+                    group
+                },
+                None,
+                &Look::plain(),
+            )
         };
         assert!(outcome((2, 4)).is_some_and(|words| words.contains("did not help")));
         assert_eq!(outcome((4, 2)), None);

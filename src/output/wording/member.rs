@@ -1,9 +1,10 @@
 //! Names and figures of members.
 
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rebalances::Move;
 use crate::diagnosis::rebalances::member_name::{MIN_ID_SUFFIX_CHARS, NameForm, NameParts};
 use crate::diagnosis::verdict::Unread;
-use crate::diagnosis::view::{GroupView, MemberView};
+use crate::diagnosis::view::GroupView;
 use crate::model::Name;
 
 /// The old and the new owner of a partition. If both have the same name, the old one gets a suffix.

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::diagnosis::rank::Verdict;
-use crate::diagnosis::rebalances::{Rebalance, Took};
+use crate::diagnosis::rebalances::{Rebalance, RebalanceSummary, Took};
 use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
-use crate::diagnosis::view::{GroupView, RebalanceView};
+use crate::diagnosis::view::GroupView;
 use crate::model::{Evidence, GroupKind, Wall, Zone};
 use crate::output::look::Look;
 use crate::output::wording::cause;
@@ -92,7 +92,7 @@ pub(crate) fn storm(group: &GroupView, look: &Look) -> Option<(String, String)> 
 }
 
 /// How far back the group's history goes, and where it comes from.
-pub(crate) fn since(known: &RebalanceView, now: Option<Wall>, zone: &Zone) -> String {
+pub(crate) fn since(known: &RebalanceSummary, now: Option<Wall>, zone: &Zone) -> String {
     let Some(since) = known.since else { return "no history yet".to_owned() };
     let since = zone.time_and_offset(since, now);
     if let Some(missing) = known.missing {
@@ -106,7 +106,7 @@ pub(crate) fn since(known: &RebalanceView, now: Option<Wall>, zone: &Zone) -> St
 }
 
 /// How often the group rebalances, such as `38 rebalances this hour, 9 in the last 5 min`.
-pub(crate) fn frequency(known: &RebalanceView) -> String {
+pub(crate) fn frequency(known: &RebalanceSummary) -> String {
     let or_more = if known.lower_bound { "At least " } else { "" };
     match (known.frequency.per_hour, known.frequency.per_5min) {
         (0, _) if known.lower_bound => "No rebalance seen this hour".to_owned(),
@@ -117,12 +117,12 @@ pub(crate) fn frequency(known: &RebalanceView) -> String {
 }
 
 /// The rebalances of the last hour, newest first.
-pub(crate) fn of_last_hour(known: &RebalanceView) -> &[Arc<Rebalance>] {
+pub(crate) fn of_last_hour(known: &RebalanceSummary) -> &[Arc<Rebalance>] {
     &known.list[..known.frequency.per_hour.min(known.list.len())]
 }
 
 /// The same without those in which the group's first members joined. Every group begins with them.
-pub(crate) fn since_start(known: &RebalanceView) -> &[Arc<Rebalance>] {
+pub(crate) fn since_start(known: &RebalanceSummary) -> &[Arc<Rebalance>] {
     let hour = of_last_hour(known);
     let from_nothing = |first: &&Arc<Rebalance>| first.moves.as_ref().is_some_and(|moves| moves.taken == moves.of);
     let Some(first) = hour.last().filter(|_| hour.len() == known.list.len()).filter(from_nothing) else { return hour };

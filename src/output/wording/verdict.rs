@@ -1,9 +1,9 @@
 //! Verdicts as the screens show them: a word, and a colour or a mark. The screens use no other words for a verdict.
 
-use crate::diagnosis::evidence::{LagTotals, PartitionLag, TimeLag};
+use crate::diagnosis::evidence::{LagTotals, PartitionLag, PartitionView, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::Judgement;
-use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::diagnosis::view::GroupView;
 use crate::model::{At, GroupKind};
 use crate::output::look::Look;
 use crate::output::look::theme::Role;
@@ -135,8 +135,8 @@ pub(crate) fn lag_words(partition: &PartitionView, now: At) -> String {
         PartitionLag::PastEnd { by } => format!("past end by {by}"),
         PartitionLag::Expired { lost, .. } => format!("expired, {lost} lost"),
         PartitionLag::Stale { since, .. } => format!("stale for {}", duration(now.since(*since))),
-        PartitionLag::Known(_) if partition.open_transaction > 0 => {
-            format!("open txn {} to end", partition.open_transaction)
+        PartitionLag::Known(_) if partition.records_behind_open_transaction > 0 => {
+            format!("open txn {} to end", partition.records_behind_open_transaction)
         }
         PartitionLag::Known(_) | PartitionLag::Backlog(_) if partition.doubtful > 0 => "at most".to_owned(),
         other => other.name().to_owned(),
@@ -145,7 +145,8 @@ pub(crate) fn lag_words(partition: &PartitionView, now: At) -> String {
 
 /// The same, but empty for a partition whose lag is simply known.
 pub(crate) fn unusual_state(partition: &PartitionView, now: At) -> String {
-    let is_usual = lag_role(&partition.lag).is_none() && partition.open_transaction == 0 && partition.doubtful == 0;
+    let is_usual =
+        lag_role(&partition.lag).is_none() && partition.records_behind_open_transaction == 0 && partition.doubtful == 0;
     if is_usual { String::new() } else { lag_words(partition, now) }
 }
 
@@ -169,6 +170,7 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
+    use crate::diagnosis::evidence::PartitionEvidence;
     use crate::model::Zone;
     use crate::output::look::Charset;
     use crate::output::look::colour::Depth;
@@ -223,10 +225,27 @@ mod tests {
             (PartitionLag::Unknown, "unknown"),
         ];
         for (lag, words) in cases {
-            assert_eq!(lag_words(&PartitionView { lag, ..PartitionView::default() }, At(13_000)), words);
+            assert_eq!(
+                lag_words(
+                    &PartitionView {
+                        evidence: PartitionEvidence { lag, ..PartitionEvidence::default() },
+                        ..PartitionView::default()
+                    },
+                    At(13_000)
+                ),
+                words
+            );
         }
-        let known = PartitionView { lag: PartitionLag::Known(1), ..PartitionView::default() };
-        let open = PartitionView { end: Some(1663), stable: Some(200), open_transaction: 1463, ..known.clone() };
+        let known = PartitionView {
+            evidence: PartitionEvidence { lag: PartitionLag::Known(1), ..PartitionEvidence::default() },
+            ..PartitionView::default()
+        };
+        let open = PartitionView {
+            end: Some(1663),
+            stable: Some(200),
+            evidence: PartitionEvidence { records_behind_open_transaction: 1463, ..known.evidence },
+            ..known.clone()
+        };
         assert_eq!(lag_words(&open, At(0)), "open txn 1463 to end");
         let doubtful = PartitionView { doubtful: 1, ..known };
         assert_eq!(lag_words(&doubtful, At(0)), "at most");

@@ -3,7 +3,9 @@
 
 use std::sync::Arc;
 
-use crate::diagnosis::view::{GroupView, MemberView, PartitionView, View};
+use crate::diagnosis::forecast::MemberView;
+use crate::diagnosis::verdict::Judgement;
+use crate::diagnosis::view::{GroupView, View};
 
 /// The members and offsets of a view, without anything that takes a history to know.
 #[allow(clippy::default_trait_access)] // each default means unknown, whatever its type
@@ -13,20 +15,17 @@ pub(super) fn without_history(view: View) -> View {
             Default::default();
         member
     };
-    let partition = |mut row: PartitionView| {
-        (row.judgement, row.rates, row.time_lag, row.signs, row.direction) = Default::default();
-        row
-    };
     let group = |group: &Arc<GroupView>| {
         let mut group = Arc::unwrap_or_clone(group.to_unpacked());
-        let ownership = group.ownership().cloned().map(Arc::new);
-        (group.judgement, group.standing, group.incident_list, group.lazy_advice) = Default::default();
-        (group.trend, group.trend_span, group.lag_rise, group.direction, group.time_lag) = Default::default();
-        (group.rates, group.drains, group.drain_range, group.basis, group.lazy_plan, group.changes) =
-            Default::default();
-        group.diagnosis_mut().ownership = ownership;
-        group.members = group.members.into_iter().map(member).collect();
-        group.partitions = group.partitions.into_iter().map(partition).collect();
+        let assessed = std::mem::take(&mut group.explained).planned.assessed;
+        (group.observed, group.idle, group.metrics) = (assessed.observed, assessed.idle, assessed.metrics);
+        (group.trend, group.trend_span, group.time_lag, group.rates) = Default::default();
+        (group.start_position, group.likely_excess_over_time_lag) = Default::default();
+        group.members = assessed.members.into_iter().map(member).collect();
+        for row in &mut group.partitions {
+            (row.rates, row.time_lag, row.signs, row.lag_trend) = Default::default();
+        }
+        group.partition_judgements = vec![Judgement::default(); group.partitions.len()];
         Arc::new(group)
     };
     View { groups: view.groups.iter().map(group).collect(), events: Arc::default(), ..view }

@@ -67,7 +67,7 @@ fn a_step_that_was_taken_is_not_advised_again() {
     throughout("default-java-batches/scan-ocr", "08:00:40", "08:06:00", |group| {
         !is_critical(group) && !advises(group, "slow_poll")
     });
-    at("six-faults/pay-billing", "07:40:05", GroupView::would_gain);
+    at("six-faults/pay-billing", "07:40:05", |group: &GroupView| group.would_gain());
     throughout("six-faults/pay-billing", "07:44:00", "07:45:00", |group| !group.would_gain());
 }
 

@@ -15,7 +15,7 @@ fn do_names_the_cure_for_the_others_and_then_the_step_for_the_hot_partition() {
     during_skew(&begins_with("hot_partition"));
     during_skew(&says("Apply the lag-balanced plan with lagtop's Java assignor: 7 of 8 late partitions catch up in"));
     during_skew(&says("Then spread the keys of orders-41, which still grows by 12/s."));
-    during_skew(&GroupView::would_gain);
+    during_skew(&|group: &GroupView| group.would_gain());
     // By now the hot partition has a member of its own.
     throughout(name, "08:15:00", "08:16:00", |group| says("Spread its keys over 2")(group) && !group.would_gain());
 }

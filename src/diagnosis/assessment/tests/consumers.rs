@@ -202,7 +202,7 @@ fn retention_does_not_catch_up() {
     let mut scene = Scene::new(&[&[0]]);
     (scene.commits, scene.ends) = (vec![Some(100)], vec![10_000]);
     let group = scene.for_seconds(120, |scene, _| scene.starts[0] += 100);
-    assert_eq!(group.partitions[0].direction, Direction::Flat);
+    assert_eq!(group.partitions[0].lag_trend, Direction::Flat);
     assert!(!rules(&group).contains(&"catching_up"), "{:?}", group.judgement);
 }
 
@@ -239,7 +239,7 @@ fn a_stalled_partition_is_told_from_a_consumer_that_stopped() {
     assert_eq!(verdict(&group), (Verdict::Stalled, Severity::Critical));
     assert_eq!(group.judgement.reasons[0].partition, Some(1));
     assert_eq!(group.members[0].judgement.verdict, Verdict::Stalled);
-    assert_eq!(group.partitions[0].judgement.verdict, Verdict::Ok);
+    assert_eq!(group.partition_judgements[0].verdict, Verdict::Ok);
     let group = scene.for_seconds(100, |scene, _| scene.write(10));
     assert_eq!(group.judgement.verdict, Verdict::Stopped, "now nothing moves");
 }

@@ -41,14 +41,14 @@ fn time_in_which_nobody_looked_counts_for_nobody() {
 fn a_commit_that_moves_back_begins_a_new_trend() {
     let mut scene = with_backlog(10_000);
     let group = scene.look();
-    assert_eq!((group.direction, group.partitions[0].direction), (Direction::Falling, Direction::Falling));
+    assert_eq!((group.direction, group.partitions[0].lag_trend), (Direction::Falling, Direction::Falling));
     scene.commits[0] = scene.commits[0].map(|commit| commit - 1500);
     for _ in 0..4 {
         let group = scene.look();
-        assert_eq!((group.direction, group.partitions[0].direction), (Direction::Unknown, Direction::Unknown));
+        assert_eq!((group.direction, group.partitions[0].lag_trend), (Direction::Unknown, Direction::Unknown));
     }
     let group = scene.for_seconds(20, catches_up);
-    assert_eq!((group.direction, group.partitions[0].direction), (Direction::Falling, Direction::Falling));
+    assert_eq!((group.direction, group.partitions[0].lag_trend), (Direction::Falling, Direction::Falling));
 }
 
 #[test]
@@ -67,7 +67,7 @@ fn other_partitions_and_a_gap_begin_a_new_trend() {
     scene.ends[0] += 5000;
     let group = scene.look();
     let partition = &group.partitions[0];
-    assert_eq!((group.direction, partition.direction), (Direction::Unknown, Direction::Unknown));
+    assert_eq!((group.direction, partition.lag_trend), (Direction::Unknown, Direction::Unknown));
     // The curve has 60 s before the gap of 200 s.
     assert_eq!((group.trend.len(), group.trend_gaps.trailing_zeros(), group.trend_gaps.count_ones()), (60, 14, 45));
 }
@@ -89,7 +89,7 @@ fn there_is_no_time_to_drain_without_ground() {
     assert_eq!((verdict(&group).0, drains(&group)), (Verdict::Stopped, Drain::None(NoDrain::Stopped)));
     assert_eq!(group.drains.unwrap().why(|_| String::new()).as_deref(), Some("no consumer commits"));
     let question = crate::diagnosis::plan::Question { members: 1, ..crate::diagnosis::plan::Question::default() };
-    let asked = crate::diagnosis::plan::what_if(&group, &question).unwrap();
+    let asked = crate::diagnosis::view::what_if(&group, &question).unwrap();
     assert_eq!(asked.plan().unwrap().drains.group.drain, Drain::None(NoDrain::Stopped));
 
     // The commit moves back. The rate is known again after three steps and 10 s.

@@ -25,7 +25,7 @@ fn verdicts(script: &[Act], begins: i64, scale: i64) -> Vec<Vec<(Verdict, Severi
             _ => commit - 50 * scale,
         });
         let group = scene.look();
-        let judged = group.partitions.iter().map(|partition| &partition.judgement).chain([&group.judgement]);
+        let judged = group.partition_judgements.iter().chain([&group.judgement]);
         seen.push(judged.map(|judgement| (judgement.verdict, judgement.severity)).collect());
     }
     seen

@@ -94,7 +94,7 @@ fn owners_of_empty_partitions_are_named_and_say_so_themselves() {
     let reason = group.judgement.reasons.iter().map(|finding| finding.reason);
     let named = Reason::from(Remark::NothingArrives { members: 2, first: 1 });
     assert_eq!(reason.filter(|reason| *reason == named).count(), 1, "{:?}", group.judgement);
-    let quiet: Vec<bool> = group.members.iter().map(crate::diagnosis::view::MemberView::is_quiet).collect();
+    let quiet: Vec<bool> = group.members.iter().map(crate::diagnosis::forecast::MemberView::is_quiet).collect();
     assert_eq!(quiet, [false, true, true]);
     let own = &group.members[2].judgement;
     assert_eq!((own.verdict, own.severity), (Verdict::Ok, Severity::Note), "{own:?}");
@@ -108,7 +108,7 @@ fn owners_of_empty_partitions_are_named_and_say_so_themselves() {
         scene.write(10);
         scene.read_all();
     });
-    assert!(!group.members.iter().any(crate::diagnosis::view::MemberView::is_quiet), "{:?}", group.judgement);
+    assert!(!group.members.iter().any(crate::diagnosis::forecast::MemberView::is_quiet), "{:?}", group.judgement);
 }
 
 #[test]

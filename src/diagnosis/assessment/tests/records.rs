@@ -108,7 +108,7 @@ fn an_open_transaction_is_not_the_consumers_fault() {
     };
     let group = open(true);
     assert_eq!(
-        (group.totals.lag, group.partitions[0].raw(), group.partitions[0].open_transaction),
+        (group.totals.lag, group.partitions[0].raw(), group.partitions[0].records_behind_open_transaction),
         (0, Some(1463), 1463)
     );
     // A transaction that is open for so long is a warning.

@@ -5,10 +5,10 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use crate::assign::client::Client;
+use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::rebalances::{CauseKind, DepartedMember, DepartureCause, Rebalance};
 use crate::diagnosis::tuning::DEFAULT_COMMIT_INTERVAL;
 use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::GroupView;
 use crate::model::{Name, OrderBy, Wall};
 
 pub(in crate::diagnosis::cause) const HOUR: Duration = Duration::from_secs(3600);
@@ -44,16 +44,15 @@ pub(in crate::diagnosis::cause) struct Absence<'a> {
 
 /// Returns the absences of the group's members in the last hour, oldest first.
 pub(in crate::diagnosis::cause) fn member_absences_in_last_hour(
-    group: &GroupView,
+    group: &ExplainedGroup,
     client: Client,
     now: Wall,
 ) -> Vec<Absence<'_>> {
     let (mut absences, still_away) = match_departures_with_returns(group, now);
     // Rebalances leave no rates. But a partition is only stuck beside others that are committed.
-    let stands_still = group
-        .partitions
-        .iter()
-        .all(|partition| partition.consume_rate().unwrap_or(0.0) <= 0.0 && !partition.has_finding(&rules::STUCK));
+    let stands_still = group.partitions.iter().all(|partition| {
+        partition.consume_rate().unwrap_or(0.0) <= 0.0 && !group.has_finding(partition, &rules::STUCK)
+    });
     let needed =
         |absence: &Absence<'_>| absence.min_absences_to_blame_slow_poll(client, stands_still, group.members.len());
     // An evicted member is away until its batch is done. Once one has come back, the next need not be waited for.
@@ -74,7 +73,10 @@ pub(in crate::diagnosis::cause) fn member_absences_in_last_hour(
 
 /// Returns the host and the number of the members that left in the last 5 min, if there are several, they all ran on
 /// that host, and each stayed only for seconds.
-pub(in crate::diagnosis::cause) fn host_of_short_lived_members(group: &GroupView, now: Wall) -> Option<(&Name, usize)> {
+pub(in crate::diagnosis::cause) fn host_of_short_lived_members(
+    group: &ExplainedGroup,
+    now: Wall,
+) -> Option<(&Name, usize)> {
     let (returned, still_away) = match_departures_with_returns(group, now);
     let recent: Vec<_> = returned
         .iter()
@@ -88,7 +90,7 @@ pub(in crate::diagnosis::cause) fn host_of_short_lived_members(group: &GroupView
 
 /// Matches each departure with the next arrival of the same member id, or else of the same client id on the same host.
 /// Returns the members that came back, and the members that may still come back.
-fn match_departures_with_returns<'a>(group: &'a GroupView, now: Wall) -> (Vec<Absence<'a>>, Vec<Absence<'a>>) {
+fn match_departures_with_returns<'a>(group: &'a ExplainedGroup, now: Wall) -> (Vec<Absence<'a>>, Vec<Absence<'a>>) {
     let mut departures: Vec<(Absence<'a>, Option<Duration>)> = Vec::new();
     let mut joined: HashMap<&Name, Wall> = HashMap::new();
     let mut away: HashMap<(&Name, &Name), Vec<usize>> = HashMap::new();

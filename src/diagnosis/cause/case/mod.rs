@@ -17,15 +17,17 @@ use super::{Disturbance, Found, Planner, Retention, Setting};
 use crate::assign::client::Client;
 use crate::assign::program::Program;
 use crate::assign::{Assignor, Protocol};
+use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::evidence::logs::LogStartTrend;
-use crate::diagnosis::evidence::{Drain, Reset, StartPosition};
+use crate::diagnosis::evidence::{Drain, PartitionView, Reset, StartPosition};
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::plan::{Options, PlanOption, SlowMember};
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::rebalances::Change;
+use crate::diagnosis::rebalances::member_name::host_without_leading_slash;
 use crate::diagnosis::tuning::{COMPLETE, MAX_ASSUMED_COMMIT_INTERVAL, MAX_GAP_WITHIN_ROLLOUT};
 use crate::diagnosis::verdict::rules::{self, Rule};
 use crate::diagnosis::verdict::{Finding, Reason};
-use crate::diagnosis::view::{self, GroupView, MemberView, PartitionView};
 use crate::model::figures::count;
 use crate::model::{At, FetchQuota, GroupKind, MemberLog, Name, Wall};
 use absences::Absence;
@@ -76,7 +78,7 @@ pub(crate) struct LagForecast<'a> {
 
 /// Everything that lagtop may inspect about one group to choose its advice. It dereferences to the group's view.
 pub(crate) struct Case<'a> {
-    group: &'a GroupView,
+    group: &'a ExplainedGroup,
     pub(super) context: &'a AdviceContext,
     pub(super) now: Wall,
     pub(super) program: &'static Program,
@@ -95,16 +97,16 @@ pub(crate) struct Case<'a> {
 }
 
 impl Deref for Case<'_> {
-    type Target = GroupView;
+    type Target = ExplainedGroup;
 
-    fn deref(&self) -> &GroupView {
+    fn deref(&self) -> &ExplainedGroup {
         self.group
     }
 }
 
 impl<'a> Case<'a> {
     pub(crate) fn new(
-        group: &'a GroupView,
+        group: &'a ExplainedGroup,
         context: &'a AdviceContext,
         program: &'static Program,
         forecast: LagForecast<'a>,
@@ -112,10 +114,8 @@ impl<'a> Case<'a> {
     ) -> Self {
         let (now, speeds) = (context.now, MemberSpeeds::default());
         let absences = absences::member_absences_in_last_hour(group, program.library, now);
-        let is_watched_long_enough = group
-            .partitions
-            .iter()
-            .all(|partition| partition.lag.records().is_none() || partition.judgement.completeness >= 1.0);
+        let is_watched_long_enough =
+            group.rows().all(|partition| partition.lag.records().is_none() || partition.judgement.completeness >= 1.0);
         let case = Self {
             group,
             context,
@@ -229,7 +229,7 @@ impl<'a> Case<'a> {
 
     /// Whether the consumer may be delaying this partition's records on purpose, because their age is steady.
     pub(super) fn may_delay_on_purpose(&self, row: &PartitionView) -> bool {
-        row.may_wait && !self.kept_up_before_lag_rose()
+        row.may_delay_records_on_purpose && !self.kept_up_before_lag_rose()
     }
 
     /// Whether the partition has a backlog that is older than half of the `--time-lag` threshold. A steady delay that
@@ -334,7 +334,7 @@ impl<'a> Case<'a> {
     }
 
     pub(super) fn member_host(&self, member: usize) -> Option<Name> {
-        view::host_without_leading_slash(&self.members.get(member)?.host)
+        host_without_leading_slash(&self.members.get(member)?.host)
     }
 
     /// A phrase for the fetch quota that applies to the members, or just "a fetch quota" if none is known.
@@ -420,7 +420,7 @@ impl<'a> Case<'a> {
 
     /// The `auto.offset.reset` that the user gave for this group.
     pub(super) fn given_offset_reset(&self) -> Option<Reset> {
-        if let StartPosition::Given(reset) = self.diagnosis().start_position { Some(reset) } else { None }
+        if let StartPosition::Given(reset) = self.start_position { Some(reset) } else { None }
     }
 
     /// Whether the group goes on at the log start without a valid commit: by the user's word, or else by default.
@@ -432,7 +432,7 @@ impl<'a> Case<'a> {
     /// commit without joining the group. So does a plain client that assigns itself, which only the user can tell.
     pub(super) fn may_ignore_its_commits(&self) -> bool {
         (self.commits_without_members() || (self.members.is_empty() && self.simple))
-            && self.diagnosis().consumers.configured_program.is_none_or(|program| program.keeps_own_position)
+            && self.consumers.configured_program.is_none_or(|program| program.keeps_own_position)
     }
 
     /// Whether its consumers assign themselves their partitions, so that lagtop cannot count them.
@@ -450,12 +450,14 @@ impl<'a> Case<'a> {
     }
 }
 
-impl PartitionView {
-    /// Whether this partition has a finding for the health rule.
-    pub(super) fn has_finding(&self, rule: &Rule) -> bool {
-        self.judgement.reasons.iter().any(|finding| finding.reason.rule_definition() == rule)
+impl ExplainedGroup {
+    /// Whether a partition has a finding for the health rule.
+    pub(super) fn has_finding(&self, row: &PartitionView, rule: &Rule) -> bool {
+        self.judgement_of(row).reasons.iter().any(|finding| finding.reason.rule_definition() == rule)
     }
+}
 
+impl PartitionView {
     /// The partition's name in Kafka's usual form, such as `payments-3`.
     pub(crate) fn name(&self) -> String {
         format!("{}-{}", self.topic, self.partition)

@@ -5,13 +5,12 @@ use std::time::Duration;
 use crate::assign::program::reading::CommitBatch;
 use crate::diagnosis::cause::Case;
 use crate::diagnosis::cause::lag_rise::RiseCause;
-use crate::diagnosis::evidence::{Direction, Drain};
+use crate::diagnosis::evidence::{Direction, Drain, PartitionView};
 use crate::diagnosis::plan::{PlannedChange, SlowMember};
 use crate::diagnosis::tuning::{
     DEFAULT_MAX_POLL_RECORDS, MIN_BACKLOG_FOR_CAPACITY, PATIENCE, RATE_RISE_FACTOR, SLOW_MEMBER_SPEED_RATIO,
 };
 use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::PartitionView;
 use crate::model::GroupKind;
 
 /// An earlier rate and the current rate, in records per second.

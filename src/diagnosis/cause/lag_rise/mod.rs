@@ -7,7 +7,7 @@ mod tests;
 use std::time::Duration;
 
 use super::what_changed::{MAX_GROUP_RECOVERY_AFTER_OUTAGE, Outage};
-use crate::diagnosis::rebalances::{GroupEventKind, MemberIdentity, Summary};
+use crate::diagnosis::rebalances::{GroupEventKind, MemberIdentity, RebalanceSummary};
 use crate::model::calendar::Zone;
 use crate::model::figures::{capital, count, duration, rate};
 use crate::model::input_rise::InputRise;
@@ -283,7 +283,7 @@ impl LagAndRateHistory {
     pub(crate) fn explain_lag_rise(
         &self,
         started: Wall,
-        history: &Summary,
+        history: &RebalanceSummary,
         outages: &[Outage],
         name: MemberNamer<'_>,
     ) -> Option<LagRise> {
@@ -397,7 +397,7 @@ impl LagAndRateHistory {
 /// The time and the description of the rebalance or metadata change nearest to the start of a rise. If the throughput
 /// fell, the event may come later, because a crashed member is only noticed when its session ends.
 fn event_nearest_lag_rise_start(
-    history: &Summary,
+    history: &RebalanceSummary,
     began: Wall,
     output_fell: bool,
     name: MemberNamer<'_>,

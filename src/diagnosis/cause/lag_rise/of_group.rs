@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use super::{LagAndRateHistory, LagRise, Onset, RiseCause};
-use crate::diagnosis::assessment::{AssessedGroup, Assessment};
+use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::cause::input_past::InputPast;
 use crate::diagnosis::cause::what_changed::Outage;
-use crate::diagnosis::evidence::{Drain, PartitionLag};
+use crate::diagnosis::evidence::{Drain, PartitionLag, PartitionView};
+use crate::diagnosis::forecast::short_name_among;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::MAX_CHANGE_TO_INCIDENT_DELAY;
-use crate::diagnosis::view::{PartitionView, short_name_among};
 use crate::model::Wall;
 use crate::model::input_rise::InputRise;
 
@@ -46,7 +46,7 @@ pub(crate) fn record_lag_sample(
 /// explanation.
 pub(crate) fn explain_group_lag_rise(
     history: &mut LagAndRateHistory,
-    group: AssessedGroup<'_>,
+    group: &AssessedGroup,
     input_past: Option<&InputPast>,
     outages: &[Outage],
     started: Wall,
@@ -54,19 +54,19 @@ pub(crate) fn explain_group_lag_rise(
     for outage in outages {
         history.drop_samples_between(started.when(outage.began), started.when(outage.producers_caught_up_at()));
     }
-    let Assessment { judgement, members, .. } = group.assessment;
+    let judgement = &group.judgement;
     let has_backlog = match judgement.verdict {
         Verdict::Lagging | Verdict::CatchingUp | Verdict::Stalled | Verdict::Stopped => true,
         Verdict::Unknown => judgement.severity <= Severity::Warn,
         Verdict::Rebalancing if judgement.severity == Severity::Critical => true,
         Verdict::Empty => false,
-        _ => members.drains.is_some_and(|drains| !matches!(drains.group.drain, Drain::Done | Drain::Unknown)),
+        _ => group.drains.is_some_and(|drains| !matches!(drains.group.drain, Drain::Done | Drain::Unknown)),
     };
     if !has_backlog {
         return None;
     }
-    let rise = history
-        .explain_lag_rise(started, &group.rebalances, outages, &|who| short_name_among(&group.forecast.members, who))?;
+    let rise =
+        history.explain_lag_rise(started, &group.rebalances, outages, &|who| short_name_among(&group.members, who))?;
     if rise.began < started {
         return Some(with_onset_from_timestamps(rise, input_past));
     }

@@ -26,7 +26,7 @@ fn each_cause_is_found_with_its_time_and_rates() {
         [((200, 120), RiseCause::InputUp), ((100, 40), RiseCause::OutputDown), ((150, 50), RiseCause::Both)]
     {
         let history = watch(|second| if second < 600 { (100, 120) } else { after });
-        let rise = history.explain_lag_rise(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).unwrap();
+        let rise = history.explain_lag_rise(Wall(0), &RebalanceSummary::default(), &[], &|who| who.id.clone()).unwrap();
         assert_eq!(rise.cause, cause);
         assert!(rise.began.0.abs_diff(600_000) <= 15_000, "{rise:?}");
         assert!((rise.rates_during.produce_rate - after.0 as f64).abs() < 3.0, "{rise:?}");
@@ -37,14 +37,16 @@ fn each_cause_is_found_with_its_time_and_rates() {
 #[test]
 fn an_old_burst_keeps_its_time_beside_a_slow_rise() {
     let history = watch(|second| (if second == 301 { 8000 } else { 11 }, 10));
-    let rise = history.explain_lag_rise(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).unwrap();
+    let rise = history.explain_lag_rise(Wall(0), &RebalanceSummary::default(), &[], &|who| who.id.clone()).unwrap();
     assert_eq!((rise.cause, rise.began, rise.lag_increase_records / 100), (RiseCause::Burst, Wall(300_000), 80));
 }
 
 #[test]
 fn no_change_is_claimed_that_was_not_seen() {
     let cause = |history: LagAndRateHistory| {
-        history.explain_lag_rise(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).map(|rise| rise.cause)
+        history
+            .explain_lag_rise(Wall(0), &RebalanceSummary::default(), &[], &|who| who.id.clone())
+            .map(|rise| rise.cause)
     };
     let hiccup = |second| if second < 600 || (1000..1004).contains(&second) { 5 } else { 90 };
     assert_eq!(cause(watch(|second| (hiccup(second), 50))), Some(RiseCause::InputUp));
@@ -63,7 +65,9 @@ fn what_producers_held_back_during_an_outage_is_no_burst() {
     });
     let outage = Outage { began: Wall(1_100_000), ended_or_last_seen_at: Wall(1_144_000), is_over: true };
     let cause = |history: &LagAndRateHistory| {
-        history.explain_lag_rise(Wall(0), &Summary::default(), &[outage], &|who| who.id.clone()).map(|rise| rise.cause)
+        history
+            .explain_lag_rise(Wall(0), &RebalanceSummary::default(), &[outage], &|who| who.id.clone())
+            .map(|rise| rise.cause)
     };
     assert_eq!(cause(&history), Some(RiseCause::Burst));
     history.drop_samples_between(At(outage.began.0), At(outage.producers_caught_up_at().0));
@@ -76,7 +80,7 @@ fn only_an_event_at_that_time_is_named() {
     let said = |at: i64| {
         let what = GroupEventKind::Metadata { subject: "t".into(), text: "6 partitions".into() };
         let event = GroupEvent { group: "g".into(), wall: Wall(at * 1000), log: None, what };
-        let summary = Summary { side: Arc::new(vec![Arc::new(event)]), ..Summary::default() };
+        let summary = RebalanceSummary { side: Arc::new(vec![Arc::new(event)]), ..RebalanceSummary::default() };
         history
             .explain_lag_rise(Wall(0), &summary, &[], &|who| who.id.clone())
             .unwrap()
@@ -92,7 +96,9 @@ fn only_a_commit_that_moved_back_is_a_rewind() {
     history.record_sample(At(1_200_000), [(120_100, 50_000)].into_iter(), 0, Duration::MAX);
     let cause = |rewound_at| {
         let history = LagAndRateHistory { rewound_at, ..history.clone() };
-        history.explain_lag_rise(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).map(|rise| rise.cause)
+        history
+            .explain_lag_rise(Wall(0), &RebalanceSummary::default(), &[], &|who| who.id.clone())
+            .map(|rise| rise.cause)
     };
     assert_eq!([None, Some(At(5000)), Some(At(1_200_000))].map(cause), [None, None, Some(RiseCause::Rewind)]);
 }

@@ -13,12 +13,12 @@ use crate::diagnosis::cause::{
     AddressedRules, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind, lagtop_plan_command,
 };
 use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::plan::{PlannedChange, SubscriptionScaleOut};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{IdleReason, Rebalance};
 use crate::diagnosis::tuning::{FREQUENT_REBALANCES_PER_HOUR, MAX_GAP_WITHIN_ROLLOUT};
 use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::MemberView;
 use crate::model::figures::plural;
 use crate::model::{GroupKind, Name};
 

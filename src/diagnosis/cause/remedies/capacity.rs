@@ -12,10 +12,9 @@ use crate::diagnosis::cause::{
     AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, CauseProvenance, Found, Remedy, RequiredData, Setting,
     SupportingFactKind,
 };
-use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::evidence::{Drain, PartitionView};
 use crate::diagnosis::plan::{Needed, Outcome, PlanOption, PlannedChange, SubscriptionScaleOut};
 use crate::diagnosis::rank::Severity;
-use crate::diagnosis::view::PartitionView;
 use crate::model::figures::{duration, plural};
 
 const SHARED_BOTTLENECK_HINT: &str = "If the throughput does not rise, look for a slow database or a quota.";

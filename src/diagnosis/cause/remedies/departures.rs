@@ -6,10 +6,10 @@ use crate::assign::client::Client;
 use crate::diagnosis::cause::case::absences::{Absence, HOUR, MAX_TIME_AWAY_TO_COUNT_AS_REJOIN};
 use crate::diagnosis::cause::setting::timeout_with_margin;
 use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind};
+use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{DepartedMember, DepartureCause};
 use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::PartitionView;
 use crate::model::figures::{and_more, capital, duration, times};
 use crate::model::{GroupKind, Name, millis};
 

@@ -8,9 +8,9 @@ use super::slowness::{SHARED_BOTTLENECK, SLOW_MEMBER};
 use super::stopped::SILENT_MEMBERS;
 use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange};
 use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy};
+use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::{AGE_MARGIN, RATE_RISE_FACTOR, SHORTEST};
-use crate::diagnosis::view::PartitionView;
 use crate::model::figures::{and_more, duration, rate};
 
 /// The first record after a stop may arrive much later in a partition with fewer unread records than this.

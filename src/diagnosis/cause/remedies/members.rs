@@ -6,10 +6,10 @@ use std::time::Duration;
 use crate::diagnosis::cause::{
     AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind,
 };
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rebalances::{CauseKind, GroupEventKind, IdleReason, Rebalance};
 use crate::diagnosis::tuning::MIN_COMMIT_OVERDUE_TIME;
 use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::MemberView;
 use crate::model::figures::{and_more, capital, duration, plural};
 use crate::model::{GroupKind, Name};
 

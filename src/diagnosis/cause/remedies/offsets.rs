@@ -13,12 +13,11 @@ use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
 use crate::diagnosis::cause::{
     AddressedRules, CONSUMER_CONFIGS_DOC_TITLE, Case, Found, MANAGING_GROUPS_DOC_TITLE, Remedy, RequiredData, Setting,
 };
-use crate::diagnosis::evidence::PartitionLag;
+use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::MIN_CRASH_LOOP_OWNERS;
 use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::PartitionView;
 use crate::model::Name;
 use crate::model::figures::{and_more, capital, count, duration};
 
@@ -70,11 +69,11 @@ pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found
             partition.signs.new_owners > 0 && case.was_in_incident_time_ago(partition.signs.silent)
         };
         let again = case.owners_of_matching_partitions(|partition| {
-            partition.has_finding(&rules::SILENT) && (is_second_owner(partition) || was_replaced)
+            case.has_finding(partition, &rules::SILENT) && (is_second_owner(partition) || was_replaced)
         });
         again.len() == 1
             && again.first().copied() == worst.owner
-            && case.owners_of_matching_partitions(|partition| partition.has_finding(&rules::SILENT)) == again
+            && case.owners_of_matching_partitions(|partition| case.has_finding(partition, &rules::SILENT)) == again
             && case.owners_of_matching_partitions(|_| true).len() > 1
     });
     let found = crashes
@@ -118,7 +117,7 @@ pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found
     };
     if count > 1 {
         // A consumer that dies at one record also stops its other partitions, so each of them may have that record.
-        let others = case.partitions.iter().filter(|other| other.has_finding(rule) && other.name() != name);
+        let others = case.partitions.iter().filter(|other| case.has_finding(other, rule) && other.name() != name);
         let others = others.filter_map(|other| Some(format!("offset {} of {}", other.commit?, other.name())));
         let others: Vec<String> = others.take(2).collect();
         let found =

@@ -5,10 +5,10 @@ use std::time::Duration;
 use super::assignment::skewed_lag;
 use super::capacity::more_members;
 use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting};
+use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::{HOT_LAG_SHARE, HOT_PARTITION_INPUT_FACTOR};
 use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::PartitionView;
 use crate::model::figures::rate;
 
 /// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer may hang. That is
@@ -116,7 +116,7 @@ pub(crate) const OPEN_TRANSACTION: Remedy = Remedy {
 
 pub(in crate::diagnosis::cause) fn open_transaction(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding_and_worst_partition(&rules::OPEN_TRANSACTION)?;
-    let (open_for, offset) = (partition.open_for.at_least()?, partition.stable?);
+    let (open_for, offset) = (partition.open_transaction_age.at_least()?, partition.stable?);
     if finding.severity == Severity::Ok {
         return None;
     }
@@ -140,8 +140,10 @@ pub(in crate::diagnosis::cause) fn open_transaction(case: &Case<'_>) -> Option<F
         .map_or_else(|| format!("{text}{caution}."), |command| format!("{text}{caution}: {command}"));
     let (check_command, command) =
         if may_hang { (first_command, tool(&["abort"], &["--start-offset", &start])) } else { (None, first_command) };
-    let why =
-        Some(format!("A transaction has been open at offset {offset} of {name} {}", partition.open_for.lasting()?));
+    let why = Some(format!(
+        "A transaction has been open at offset {offset} of {name} {}",
+        partition.open_transaction_age.lasting()?
+    ));
     let found = Found {
         is_secondary: finding.severity > Severity::Warn,
         cause_summary: why,

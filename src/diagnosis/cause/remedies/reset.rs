@@ -3,9 +3,8 @@
 
 use crate::diagnosis::cause::case::shell_quoted_command;
 use crate::diagnosis::cause::{Case, Found};
-use crate::diagnosis::evidence::PartitionLag;
 use crate::diagnosis::evidence::ledger::{SkipReason, UnreadRange};
-use crate::diagnosis::view::PartitionView;
+use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::model::figures::count;
 
 /// The file from which Apache's tool takes a different offset for each partition.

@@ -7,10 +7,9 @@ use super::reset::{WHY_NO_RESET, with_reset};
 use crate::diagnosis::cause::setting::timeout_with_margin;
 use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting};
 use crate::diagnosis::evidence::logs::LogStartTrend;
-use crate::diagnosis::evidence::{Drain, TimeLag};
+use crate::diagnosis::evidence::{Drain, PartitionView, TimeLag};
 use crate::diagnosis::tuning::NEAR_LOSS;
 use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::PartitionView;
 use crate::model::figures::{capital, count, duration, rate};
 
 /// The topic settings that limit how much data a partition keeps.
@@ -65,7 +64,7 @@ pub(in crate::diagnosis::cause) fn retention(case: &Case<'_>) -> Option<Found> {
     let raise = raise_retention(case);
     // One expired offset may be no record, but it puts the commit out of range like any other number.
     let is_expired = |row: &&PartitionView| {
-        row.has_finding(&rules::LOST) || (row.has_finding(&rules::MAYBE_LOST) && row.owner.is_none())
+        case.has_finding(row, &rules::LOST) || (case.has_finding(row, &rules::MAYBE_LOST) && row.owner.is_none())
     };
     let expired: Vec<&PartitionView> = case.partitions.iter().filter(is_expired).collect();
     let readable: u128 = expired.iter().filter_map(|row| retained_record_count(row)).sum();

@@ -6,11 +6,11 @@ use super::offsets::STUCK_RECORD;
 use super::slowness::{SHARED_BOTTLENECK, SLOW_DEPLOYMENT, roll_back_step};
 use super::stopped::SILENT_MEMBERS;
 use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy};
+use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::{COMMIT_GRACE, PATIENCE};
 use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::PartitionView;
 use crate::model::figures::{duration, plural};
 
 /// [`SILENT_MEMBERS`] for members that go on polling, and commit the same offsets again.
@@ -25,7 +25,7 @@ fn datable_partitions<'a>(case: &'a Case<'_>) -> impl Iterator<Item = &'a Partit
 /// One record can stop one member. It cannot stop all partitions of several members within seconds.
 pub(in crate::diagnosis::cause) fn all_stopped_at_once(case: &Case<'_>) -> Option<Found> {
     case.finding_and_worst_partition(&rules::REPEATS)?;
-    let members = case.owners_of_matching_partitions(|row| row.has_finding(&rules::REPEATS)).len();
+    let members = case.owners_of_matching_partitions(|row| case.has_finding(row, &rules::REPEATS)).len();
     let is_read = |row: &PartitionView| row.signs.moves && row.has_backlog();
     if members < 2 || members < case.owners_of_matching_partitions(PartitionView::has_backlog).len() {
         return None;
@@ -89,7 +89,7 @@ pub(super) fn stopped_again_under_new_owners(case: &Case<'_>, worst: &PartitionV
 pub(in crate::diagnosis::cause) fn wait_for_turn_after_fix(case: &Case<'_>) -> Option<Found> {
     let fix = case.changes_during_incident().next().filter(|last| last.replaces_all_members())?;
     let ago = case.now.since(fix.ended);
-    let waiting = case.owners_of_matching_partitions(|row| row.has_finding(&rules::STUCK));
+    let waiting = case.owners_of_matching_partitions(|row| case.has_finding(row, &rules::STUCK));
     let draining = case.owners_of_matching_partitions(|row| {
         row.signs.moves && row.signs.stalled_for < ago && row.least_record_age() > case.thresholds.time_lag
     });

@@ -9,11 +9,11 @@ use super::stop_timing::{commits_ended_with_deployment, stopped_again_under_new_
 use crate::diagnosis::cause::{
     AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind,
 };
+use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::membership::departed_last_subscriber;
 use crate::diagnosis::tuning::{MIN_CRASH_LOOP_OWNERS, MIN_OVERTAKING_LEAD};
 use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::PartitionView;
 use crate::model::GroupKind;
 use crate::model::figures::{and_more, capital, count, duration};
 
@@ -45,7 +45,7 @@ pub(in crate::diagnosis::cause) fn fetch_quota(case: &Case<'_>) -> Option<Found>
     let stands_still = |partition: &PartitionView| {
         partition.signs.stalled_for >= MIN_OVERTAKING_LEAD
             && partition.owner.is_some()
-            && !partition.has_finding(&rules::SILENT)
+            && !case.has_finding(partition, &rules::SILENT)
     };
     let going_on = case.owners_of_matching_partitions(|partition| {
         !stands_still(partition) && partition.consume_rate().is_some_and(|rate| rate > 0.0)
@@ -99,7 +99,7 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
 pub(in crate::diagnosis::cause) fn no_commits_during_rebalance_storm(case: &Case<'_>) -> Option<Found> {
     let (_, worst) = case.rebalance_count_in_storm().and(case.finding_and_worst_partition(&rules::SILENT))?;
     let (silent, where_to_check) = (
-        case.owners_of_matching_partitions(|partition| partition.has_finding(&rules::SILENT)).len(),
+        case.owners_of_matching_partitions(|partition| case.has_finding(partition, &rules::SILENT)).len(),
         case.where_to_check_status_or("their logs"),
     );
     let why = match silent {
@@ -126,7 +126,7 @@ pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Fou
     let (_, worst) = case.finding_and_worst_partition(&rules::SILENT)?;
     let (member, silent) = (
         worst.owner?,
-        case.owners_of_matching_partitions(|partition| partition.has_finding(&rules::SILENT)).len().max(1),
+        case.owners_of_matching_partitions(|partition| case.has_finding(partition, &rules::SILENT)).len().max(1),
     );
     let (label, who) =
         (case.member_name(Some(member)), format!("{}{}", case.member_name_with_host(member), and_more(silent - 1)));
@@ -281,7 +281,8 @@ fn describe_how_to_force_rebalance(case: &Case<'_>, restart: &'static str) -> &'
 /// Creates the advice for partitions that have neither an owner nor a commit, and so are probably new. Their first
 /// owner starts where `auto.offset.reset` says, which by default skips their records.
 fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Found> {
-    let is_new = |partition: &&PartitionView| partition.has_finding(&rules::NO_OWNER) && partition.commit.is_none();
+    let is_new =
+        |partition: &&PartitionView| case.has_finding(partition, &rules::NO_OWNER) && partition.commit.is_none();
     let new: Vec<&PartitionView> = case.partitions.iter().filter(is_new).collect();
     let (first, reset) = (new.first()?, case.program.settings.offset_reset);
     let records: u128 = new.iter().filter_map(|partition| retained_record_count(partition)).sum();

@@ -8,9 +8,9 @@ use crate::diagnosis::cause::case::absences::host_of_short_lived_members;
 use crate::diagnosis::cause::case::speeds::{RateChange, is_overloaded};
 use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
 use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::rebalances::member_name::host_without_leading_slash;
 use crate::diagnosis::rebalances::{CauseKind, Rebalance};
 use crate::diagnosis::tuning::STOPPED_MEMBER_SILENCE_SHARE;
-use crate::diagnosis::view;
 use crate::model::GroupKind;
 use crate::model::figures::{count, duration, plural, rate};
 
@@ -85,7 +85,7 @@ fn specific_first_step(case: &Case<'_>) -> Option<String> {
         return None;
     }
     if let Some((host, members)) = host_of_short_lived_members(case, case.now) {
-        let host = view::host_without_leading_slash(host)?;
+        let host = host_without_leading_slash(host)?;
         return Some(format!(
             "Look for a health check or a crash loop on {host}: {members} members from there stayed for seconds"
         ));

@@ -9,13 +9,12 @@ use crate::assign::program::reading::CommitBatch;
 use crate::diagnosis::cause::case::expected_delay::ExpectedDelay;
 use crate::diagnosis::cause::lag_rise::RiseCause;
 use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
-use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::evidence::{Drain, PartitionView};
 use crate::diagnosis::plan;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::{AGE_MARGIN, MIN_COMMIT_OVERDUE_TIME};
 use crate::diagnosis::verdict::{Distance, Reason, rules};
-use crate::diagnosis::view::PartitionView;
 use crate::model::GroupKind;
 use crate::model::figures::{capital, duration, plural, rate};
 

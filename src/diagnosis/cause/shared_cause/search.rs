@@ -1,24 +1,17 @@
-//! Runs the search for shared causes after a poll, gives each group its cause, and reports when one begins and ends.
-//!
-//! A view has no field for the causes. Its groups carry theirs, and it shows what Metadata says about the replicas.
+//! Keeps the symptoms of all groups for the search for shared causes, and reports when such a cause begins and ends.
 
-use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{
-    BrokerOrHost, CommitProgress, CommonFactor, Fault, HealthyPeers, ReplicaFault, SharedCause, Symptoms, symptoms,
-};
+use super::{CommitProgress, HealthyPeers, ReplicaFault, SharedCause, Symptoms, symptoms};
 use crate::diagnosis::assessment::AssessedGroup;
-use crate::diagnosis::cause::has_just_switched_cluster;
 use crate::diagnosis::cause::lag_rise::LagRise;
 use crate::diagnosis::cause::what_changed::{BrokerHistory, BrokerState, Outage};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{GroupEvent, GroupEventKind};
 use crate::diagnosis::tuning::EVENT_DEBOUNCE_TIME;
-use crate::diagnosis::view::{self, GroupView, View};
-use crate::model::{At, Missing, Name, OrderBy, Problem, ReplicaProblem, Wall};
+use crate::model::{At, Broker, Missing, Name, OrderBy, Problem, Wall};
 
 /// Two groups count as getting into trouble "in the same minute" if their trouble began at most this far apart.
 const SAME_MINUTE_TOLERANCE: Duration = Duration::from_secs(30);
@@ -33,6 +26,17 @@ pub(crate) struct SharedCauseTracker {
     pub broker_history: BrokerHistory,
     /// When the trouble of each group began, with the group id, as of the last search. Sorted by time.
     group_trouble_start_times: Vec<(At, Name)>,
+}
+
+/// What the search needs to know about the cluster after a poll.
+pub(crate) struct ClusterPoll<'a> {
+    pub now: At,
+    /// The wall clock at time 0; `None` before the first frame.
+    pub started: Option<Wall>,
+    pub poll_interval: Duration,
+    /// The brokers that are up, by id.
+    pub brokers: &'a BTreeMap<i32, Broker>,
+    pub problems: &'a [Problem],
 }
 
 /// A shared cause that is active, or that ended too recently to be reported as over.
@@ -54,12 +58,12 @@ impl SharedCauseTracker {
     /// search. A troubled group keeps its old symptoms while its verdict is unknown.
     pub(crate) fn record_group_symptoms(
         &mut self,
-        group: AssessedGroup<'_>,
+        group: &AssessedGroup,
         lag_rise: Option<&LagRise>,
         now: At,
         started: Option<Wall>,
     ) -> Option<Arc<SharedCause>> {
-        let judgement = &group.assessment.judgement;
+        let judgement = &group.judgement;
         match symptoms::symptoms_of_group(group, lag_rise, now, started) {
             Some(mut symptoms) => {
                 let has_stopped = |candidate: &Symptoms| candidate.commit_progress == CommitProgress::StandStill;
@@ -96,48 +100,66 @@ impl SharedCauseTracker {
         Some((1 + others.count(), *first))
     }
 
-    /// Searches for shared causes, and sets each group's cause in the view. Returns an event for each cause or outage
-    /// that began or ended.
-    pub(crate) fn find_and_assign_causes(&mut self, view: &mut View) -> Vec<GroupEvent> {
-        let index = |view: &View, id: &Name| view.groups.binary_search_by(|group| group.id.cmp(id)).ok();
-        self.symptoms_by_group.retain(|id, _| index(view, id).is_some());
-        let replicas = self.observe_brokers(view);
+    /// Readies a search after a poll, and returns what is wrong with the replicas.
+    pub(crate) fn begin_search(
+        &mut self,
+        cluster: &ClusterPoll<'_>,
+        replicas: ReplicaFault,
+        is_watched: impl Fn(&Name) -> bool,
+    ) -> ReplicaFault {
+        self.symptoms_by_group.retain(|id, _| is_watched(id));
         let in_trouble = self.symptoms_by_group.iter().filter(|(_, symptoms)| symptoms.is_in_trouble);
         self.group_trouble_start_times =
             in_trouble.filter_map(|(id, symptoms)| Some((symptoms.trouble_began_at?, id.clone()))).collect();
         self.group_trouble_start_times.order_by_key(|(at, _)| *at);
+        self.observe_brokers(cluster, replicas)
+    }
+
+    pub(crate) fn has_symptoms(&self, group: &Name) -> bool {
+        self.symptoms_by_group.contains_key(group)
+    }
+
+    /// The causes that groups share now, each with the ids of its groups.
+    pub(crate) fn search(
+        &self,
+        replicas: ReplicaFault,
+        peers: &impl HealthyPeers,
+        now: At,
+    ) -> Vec<(SharedCause, Vec<Name>)> {
         let (ids, symptoms): (Vec<&Name>, Vec<&Symptoms>) = self.symptoms_by_group.iter().unzip();
-        let peers = HealthyGroups {
-            view,
-            symptoms_of_troubled_groups: &self.symptoms_by_group,
-            groups: OnceCell::new(),
-            cached_counts_by_location: Default::default(),
-        };
-        let found = super::find_shared_causes(replicas, &symptoms, &peers, view.now);
+        let found = super::find_shared_causes(replicas, &symptoms, peers, now).into_iter();
+        found.map(|(cause, groups)| (cause, groups.into_iter().map(|group| ids[group].clone()).collect())).collect()
+    }
+
+    /// Takes in the result of a search, and calls `assign` for each group that has or had a cause. Returns an event for
+    /// each cause or outage that began or ended.
+    pub(crate) fn end_search(
+        &mut self,
+        found: Vec<(SharedCause, Vec<Name>)>,
+        cluster: &ClusterPoll<'_>,
+        mut assign: impl FnMut(&Name, Option<&Arc<SharedCause>>),
+    ) -> Vec<GroupEvent> {
         let before = std::mem::take(&mut self.cause_by_group);
         for tracked in &mut self.tracked_causes {
-            tracked.missing_since.get_or_insert(view.now);
+            tracked.missing_since.get_or_insert(cluster.now);
         }
         for (cause, groups) in found {
-            let cause = track_cause(&mut self.tracked_causes, cause, view.now);
-            self.cause_by_group.extend(groups.into_iter().map(|group| (ids[group].clone(), Arc::clone(&cause))));
+            let cause = track_cause(&mut self.tracked_causes, cause, cluster.now);
+            self.cause_by_group.extend(groups.into_iter().map(|id| (id, Arc::clone(&cause))));
         }
         for id in before.keys().chain(self.cause_by_group.keys()) {
-            let cause = self.cause_by_group.get(id);
-            if let Some(index) = index(view, id).filter(|index| view.groups[*index].shared_cause() != cause) {
-                Arc::make_mut(&mut view.groups[index]).set_shared_cause(cause.cloned());
-            }
+            assign(id, self.cause_by_group.get(id));
         }
-        self.observe_connection(view).into_iter().chain(self.report_cause_changes(view)).collect()
+        self.observe_connection(cluster).into_iter().chain(self.report_cause_changes(cluster)).collect()
     }
 
     /// Records whether the cluster answers lagtop. Returns an event if an outage has just begun or ended.
-    fn observe_connection(&mut self, view: &View) -> Option<GroupEvent> {
-        let started = view.started?;
+    fn observe_connection(&mut self, cluster: &ClusterPoll<'_>) -> Option<GroupEvent> {
+        let started = cluster.started?;
         // A broker that refuses the login is up.
-        let lost = view.problems.iter().find(|problem| problem.missing == Missing::Connection && !problem.lasting);
+        let lost = cluster.problems.iter().find(|problem| problem.missing == Missing::Connection && !problem.lasting);
         let outage =
-            self.broker_history.observe_connection(lost.map(|lost| started.at(lost.since)), started.at(view.now))?;
+            self.broker_history.observe_connection(lost.map(|lost| started.at(lost.since)), started.at(cluster.now))?;
         let what = GroupEventKind::SharedCause {
             name: Outage::EVENT_NAME,
             text: outage.to_string(),
@@ -148,16 +170,15 @@ impl SharedCauseTracker {
     }
 
     /// Adds the brokers that are lost or slow to their history. Returns what is wrong with the replicas.
-    fn observe_brokers(&mut self, view: &View) -> ReplicaFault {
-        let fault = view.replica_fault();
-        let Some(started) = view.started else { return fault };
-        let slow = view.problems.iter().filter_map(Problem::slow_broker).map(|id| (id, BrokerState::Slow));
+    fn observe_brokers(&mut self, cluster: &ClusterPoll<'_>, fault: ReplicaFault) -> ReplicaFault {
+        let Some(started) = cluster.started else { return fault };
+        let slow = cluster.problems.iter().filter_map(Problem::slow_broker).map(|id| (id, BrokerState::Slow));
         let lost = fault.down_broker_ids.iter().map(|id| (*id, BrokerState::Lost));
         self.broker_history.record_broker_states(
-            view.cluster.nodes.keys().copied(),
+            cluster.brokers.keys().copied(),
             lost.chain(slow),
-            Duration::from_millis(view.progress.interval_ms),
-            started.at(view.now),
+            cluster.poll_interval,
+            started.at(cluster.now),
         );
         // `None` is the least, so one loss without a time leaves the time of all unknown.
         let first_loss = fault.down_broker_ids.iter().map(|id| self.broker_history.lost_at(*id)).min().flatten();
@@ -166,22 +187,27 @@ impl SharedCauseTracker {
 
     /// Returns an event for each shared cause that has lasted for [`EVENT_DEBOUNCE_TIME`], has changed its kind, or has
     /// been gone for that long.
-    fn report_cause_changes(&mut self, view: &View) -> Vec<GroupEvent> {
+    fn report_cause_changes(&mut self, cluster: &ClusterPoll<'_>) -> Vec<GroupEvent> {
         let mut events = Vec::new();
         let mut report = |at: At, cause: &SharedCause, has_ended| {
             let what = GroupEventKind::SharedCause { name: cause.kind_name(), text: cause.to_string(), has_ended };
-            events.extend(view.wall(at).map(|wall| GroupEvent { group: Name::default(), wall, log: None, what }));
+            events.extend(cluster.started.map(|started| GroupEvent {
+                group: Name::default(),
+                wall: started.at(at),
+                log: None,
+                what,
+            }));
         };
         self.tracked_causes.retain_mut(
             |TrackedCause { cause, first_seen, missing_since, last_reported_kind_name: reported_name, .. }| {
-                let has_held = |since: &At| view.now.since(*since) >= EVENT_DEBOUNCE_TIME;
+                let has_held = |since: &At| cluster.now.since(*since) >= EVENT_DEBOUNCE_TIME;
                 let ended = missing_since.filter(has_held);
                 if let Some(at) = ended
                     && reported_name.is_some()
                 {
                     report(at, cause, true);
                 } else if missing_since.is_none() && has_held(first_seen) && *reported_name != Some(cause.kind_name()) {
-                    report(if reported_name.is_some() { view.now } else { *first_seen }, cause, false);
+                    report(if reported_name.is_some() { cluster.now } else { *first_seen }, cause, false);
                     *reported_name = Some(cause.kind_name());
                 }
                 ended.is_none()
@@ -211,94 +237,6 @@ fn track_cause(tracked: &mut Vec<TrackedCause>, mut cause: SharedCause, now: At)
         last_reported_kind_name: None,
     });
     cause
-}
-
-struct HealthyGroups<'a> {
-    view: &'a View,
-    symptoms_of_troubled_groups: &'a BTreeMap<Name, Symptoms>,
-    groups: OnceCell<Vec<&'a GroupView>>,
-    /// The cached counts of healthy partitions, groups or members for each broker or host, indexed by [`CommonFactor`].
-    cached_counts_by_location: [OnceCell<BTreeMap<BrokerOrHost, usize>>; 3],
-}
-
-impl<'a> HealthyGroups<'a> {
-    fn healthy_groups(&self) -> &[&'a GroupView] {
-        let consumes = |group: &&GroupView| symptoms::is_being_consumed(group.rates.consumed, group.time_lag);
-        let groups = self.view.groups.iter().map(Arc::as_ref).filter(consumes);
-        self.groups
-            .get_or_init(|| groups.filter(|group| !self.symptoms_of_troubled_groups.contains_key(&group.id)).collect())
-    }
-}
-
-impl HealthyPeers for HealthyGroups<'_> {
-    fn group_count(&self) -> usize {
-        self.healthy_groups().len()
-    }
-
-    fn counts_by_location(&self, factor: CommonFactor) -> &BTreeMap<BrokerOrHost, usize> {
-        self.cached_counts_by_location[factor as usize].get_or_init(|| {
-            let mut locations = BTreeMap::new();
-            let mut count = |location: BrokerOrHost| *locations.entry(location).or_default() += 1;
-            for group in self.healthy_groups() {
-                match factor {
-                    CommonFactor::Leader => group.partition_leaders().map(BrokerOrHost::Broker).for_each(&mut count),
-                    CommonFactor::Coordinator => {
-                        group.coordinator.into_iter().map(BrokerOrHost::Broker).for_each(&mut count);
-                    }
-                    CommonFactor::Host => {
-                        let hosts =
-                            group.member_summaries().filter_map(|member| view::host_without_leading_slash(member.host));
-                        hosts.map(BrokerOrHost::Host).for_each(&mut count);
-                    }
-                }
-            }
-            locations
-        })
-    }
-}
-
-impl View {
-    /// The faults that affect several groups or the whole cluster, the most serious first.
-    pub(crate) fn shared_causes(&self) -> Vec<Arc<SharedCause>> {
-        let mut causes: Vec<Arc<SharedCause>> = Vec::new();
-        for cause in self.groups.iter().filter_map(|group| group.shared_cause()) {
-            if !causes.iter().any(|tracked| Arc::ptr_eq(tracked, cause) || cause.is_same_fault_as(tracked)) {
-                causes.push(Arc::clone(cause));
-            }
-        }
-        let has_replicas = causes.iter().any(|cause| matches!(cause.fault, Fault::Replicas(_)));
-        let replicas = (!has_replicas).then(|| self.replica_fault()).filter(ReplicaFault::is_worth_reporting);
-        let switched = if has_just_switched_cluster(self) { self.switched.as_ref() } else { None };
-        let another = switched.map(|switch| Fault::AnotherCluster { from: switch.from.clone(), to: switch.to.clone() });
-        causes.extend(
-            replicas
-                .map(Fault::Replicas)
-                .into_iter()
-                .chain(another)
-                .map(SharedCause::without_affected_groups)
-                .map(Arc::new),
-        );
-        causes.order_by_key(|cause| {
-            (cause.affected_group_count == 0, !cause.is_broker_fault(), std::cmp::Reverse(cause.affected_group_count))
-        });
-        causes
-    }
-
-    fn replica_fault(&self) -> ReplicaFault {
-        ReplicaFault {
-            down_broker_ids: self.offline_brokers_with_replicas().into_iter().collect(),
-            out_of_sync_broker_ids: self
-                .out_of_sync_brokers()
-                .filter(|id| self.cluster.nodes.contains_key(id))
-                .collect(),
-            topics_under_min_isr: self.problems.iter().filter_map(Problem::starved_topic).cloned().collect(),
-            offsets_topic_meets_min_isr: self
-                .scopes_with_replica_problem(ReplicaProblem::SpareOutOfSync)
-                .next()
-                .is_some(),
-            ..ReplicaFault::default()
-        }
-    }
 }
 
 impl SharedCauseTracker {

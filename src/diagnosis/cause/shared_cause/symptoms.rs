@@ -3,24 +3,24 @@
 use std::collections::BTreeSet;
 
 use super::{AffectedPartition, CommitProgress, Symptoms};
-use crate::diagnosis::assessment::{AssessedGroup, Assessment, JudgedRow, SeverityReason};
+use crate::diagnosis::assessment::{AssessedGroup, JudgedRow, SeverityReason};
 use crate::diagnosis::cause::lag_rise::{LagRise, RiseCause};
-use crate::diagnosis::evidence::{PartitionLag, Rate, TimeLag};
+use crate::diagnosis::evidence::{PartitionLag, PartitionView, Rate, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::rebalances::member_name::host_without_leading_slash;
 use crate::diagnosis::tuning::MIN_OVERTAKING_LEAD;
 use crate::diagnosis::verdict::rules;
-use crate::diagnosis::view::{GroupView, PartitionView, host_without_leading_slash};
 use crate::model::{At, Name, Wall};
 
 /// Returns the group's symptoms, or `None` if the group is healthy. `started` is the wall-clock time at which
 /// monitoring began.
 pub(crate) fn symptoms_of_group(
-    group: AssessedGroup<'_>,
+    group: &AssessedGroup,
     lag_rise: Option<&LagRise>,
     now: At,
     started: Option<Wall>,
 ) -> Option<Symptoms> {
-    let Assessment { judgement, reasoning, .. } = group.assessment;
+    let AssessedGroup { judgement, reasoning, .. } = group;
     if reasoning.severity_reason == SeverityReason::Starved {
         return Some(Symptoms { reads_topic_under_min_isr: true, ..Symptoms::default() });
     }
@@ -33,7 +33,7 @@ pub(crate) fn symptoms_of_group(
     let is_in_trouble = judgement.severity <= Severity::Warn;
     let has_provably_stopped =
         is_in_trouble && matches!(judgement.verdict, Verdict::Stopped | Verdict::Stalled | Verdict::Rebalancing);
-    let opened = group.assessment.open_incident().map(|incident| incident.began);
+    let opened = group.incident().map(|incident| incident.began);
     // A group that was late before it stood still may only be in a long batch.
     let stopped = affected.iter().filter_map(|partition| commit_stalled_since(partition, now)).min();
     let stopped = stopped.filter(|at| has_provably_stopped || opened.is_none_or(|opened| opened >= *at));
@@ -58,7 +58,7 @@ pub(crate) fn symptoms_of_group(
             .or_else(|| Some(started?.when(rise.filter(|rise| rise.rates_before.is_some())?.began))),
         commit_progress: commits,
         // A consumer that assigns itself is no member, and depends on the brokers like one.
-        has_members: !group.forecast.members.is_empty() || group.simple,
+        has_members: !group.members.is_empty() || group.simple,
         has_produce_rate_risen: rise.is_some_and(|rise| matches!(rise.cause, RiseCause::InputUp | RiseCause::Burst)),
         coordinator: group.coordinator,
         affected_partitions: partitions.collect(),
@@ -74,7 +74,7 @@ pub(crate) fn symptoms_of_group(
 
 /// Whether a group that lagtop has only sampled briefly might show symptoms if it were watched for longer: it has old
 /// unread records, a partly unknown lag, or a topic under `min.insync.replicas`.
-pub(crate) fn may_have_symptoms(group: &GroupView) -> bool {
+pub(crate) fn may_have_symptoms(group: &AssessedGroup) -> bool {
     group.time_lag.at_least() >= Some(MIN_OVERTAKING_LEAD)
         || group.totals.at_least()
         || group.severity_assessment().severity_reason == SeverityReason::Starved
@@ -116,8 +116,8 @@ fn commit_stalled_since(partition: &PartitionView, now: At) -> Option<At> {
 
 /// Returns the hosts of the members with an affected partition, and the hosts of the other active members. For an empty
 /// group, the members that left last count as affected.
-fn affected_and_healthy_hosts(group: AssessedGroup<'_>, affected: &[JudgedRow<'_>]) -> (Vec<Name>, Vec<Name>) {
-    if group.forecast.members.is_empty() {
+fn affected_and_healthy_hosts(group: &AssessedGroup, affected: &[JudgedRow<'_>]) -> (Vec<Name>, Vec<Name>) {
+    if group.members.is_empty() {
         let last = group.rebalances.list.iter().find(|rebalance| rebalance.gone.count > 0);
         return (
             last.iter()
@@ -129,7 +129,7 @@ fn affected_and_healthy_hosts(group: AssessedGroup<'_>, affected: &[JudgedRow<'_
     }
     let owners: BTreeSet<usize> = affected.iter().filter_map(|partition| partition.owner).collect();
     let of = |is_affected: bool| {
-        let members = group.forecast.members.iter().enumerate().filter(|(_, member)| !member.is_idle());
+        let members = group.members.iter().enumerate().filter(|(_, member)| !member.is_idle());
         members
             .filter(|(index, _)| owners.contains(index) == is_affected)
             .filter_map(|(_, member)| host_without_leading_slash(&member.host))

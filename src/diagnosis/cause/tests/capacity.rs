@@ -350,7 +350,8 @@ fn idle_members_are_the_cause_only_of_an_overload_that_has_settled() {
     let rebalance = Rebalance { began: Wall(NOW - 12_000), ended: Wall(NOW - 10_000), ..Rebalance::default() };
     scene.rebalances.list = Arc::new(vec![Arc::new(rebalance)]);
     assert_eq!(scene.remedies(), ["await_effect", "small_topics"]);
-    (scene.rebalances, scene.drain) = (Summary::default(), Drain::None(crate::diagnosis::evidence::NoDrain::Uncertain));
+    (scene.rebalances, scene.drain) =
+        (RebalanceSummary::default(), Drain::None(crate::diagnosis::evidence::NoDrain::Uncertain));
     scene.members.iter_mut().for_each(|member| member.capacity = Some(100.0));
     assert_eq!(scene.remedies(), ["where_to_look", "small_topics"]);
 }

@@ -24,7 +24,7 @@ use crate::diagnosis::evidence::{Direction, Drain, LagTotals, PartitionLag, Time
 use crate::diagnosis::plan::{self, Needed, Options, Outcome, PlanOption, SlowMember};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{
-    Change, DepartedMember, DepartureCause, DepartureEvidence, MemberIdentity, Members, Rebalance, Summary,
+    Change, DepartedMember, DepartureCause, DepartureEvidence, MemberIdentity, Members, Rebalance, RebalanceSummary,
 };
 use crate::diagnosis::tuning::COMPLETE;
 use crate::diagnosis::verdict::{Finding, Judgement, Reason};
@@ -50,7 +50,7 @@ struct Scene {
     assignor: Option<Name>,
     judgement: Judgement,
     of_partitions: Judgement,
-    rebalances: Summary,
+    rebalances: RebalanceSummary,
     members: Vec<Member>,
     partitions: Vec<Partition>,
     drain: Drain,
@@ -95,7 +95,7 @@ struct Backlog {
 impl Extras {
     fn apply(&self, group: &mut GroupView, context: &mut AdviceContext) {
         (group.id, group.changes, group.lag_rise) = (self.group.clone(), self.changes.clone(), self.lag_rise.clone());
-        group.diagnosis_mut().consumers.configured_program =
+        group.consumers.configured_program =
             Some(self.program).filter(|program| program.is_known() && **program != *Program::JAVA);
         (context.bootstrap_address, context.fetch_quotas) = (Some("b:9092".into()), Arc::clone(&self.fetch_quotas));
         let [rebalance_timeout_ms, session_timeout_ms] =
@@ -110,7 +110,7 @@ impl Extras {
         }
         for (row, backlog) in group.partitions.iter_mut().zip(&self.backlogs) {
             row.signs.owner_trend = backlog.exists.then_some(Direction::Unknown);
-            (row.time_lag, row.may_wait) = (TimeLag::MoreThan(backlog.age), backlog.may_wait);
+            (row.time_lag, row.may_delay_records_on_purpose) = (TimeLag::MoreThan(backlog.age), backlog.may_wait);
             (row.signs.silent, row.signs.new_owners) = (backlog.silent, backlog.new_owners);
             row.rates.slowest_before = backlog.slowest_before;
             if let Some(speed) = backlog.costly_speed {
@@ -151,7 +151,7 @@ impl Scene {
             assignor: Some("range".into()),
             judgement: fine.clone(),
             of_partitions: fine,
-            rebalances: Summary::default(),
+            rebalances: RebalanceSummary::default(),
             members: vec![member("a"), member("b")],
             partitions: vec![partition(0), partition(1)],
             drain: Drain::Done,
@@ -199,7 +199,7 @@ impl Scene {
         group.totals = lags.iter().collect::<LagTotals>();
         group.members = self.members.iter().map(Member::to_view).collect();
         group.partitions = self.partitions.iter().map(Partition::to_view).collect();
-        group.partitions.iter_mut().for_each(|row| row.judgement = self.of_partitions.clone());
+        group.partition_judgements = vec![self.of_partitions.clone(); self.partitions.len()];
         let limited = self.partitions.iter().filter(|partition| partition.retention != Retention::default());
         let mut context = AdviceContext {
             now: Wall(NOW),
@@ -324,7 +324,7 @@ fn a_measured_skew_keeps_its_options_while_its_coordinator_is_away() {
     let trouble =
         BrokerTrouble { broker: 1, state: BrokerState::Lost, began, last_seen: now, observed_duration: seconds(10) };
     let what = TimelineEventKind::Broker { trouble, role: Some(BrokerRole::Coordinator) };
-    group.diagnosis_mut().cause.incident_timeline = Some(Arc::new(IncidentTimeline {
+    group.incident_timeline = Some(Arc::new(IncidentTimeline {
         events: vec![TimelineEvent { at: began, kind: what, could_explain_trouble: true }],
     }));
     assert_eq!(group.advice()[0].remedy, "broker_trouble");

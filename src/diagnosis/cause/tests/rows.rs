@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use crate::assign::Assignor;
 use crate::diagnosis::cause::Retention;
-use crate::diagnosis::evidence::{CommitSigns, Drain, MemberForecast, PartitionLag, PartitionRates, Rate, TimeLag};
-use crate::diagnosis::forecast::LagSum;
+use crate::diagnosis::evidence::{
+    CommitSigns, Drain, MemberForecast, PartitionEvidence, PartitionLag, PartitionRates, PartitionView, Rate, TimeLag,
+};
+use crate::diagnosis::forecast::{LagSum, MemberView};
 use crate::diagnosis::plan::{Outcome, PlanOption, PlannedChange};
 use crate::diagnosis::rebalances::IdleReason;
-use crate::diagnosis::view::{MemberView, PartitionView};
 use crate::model::Name;
 
 /// The best other assignment that the group can have.
@@ -71,15 +72,18 @@ impl Partition {
         PartitionView {
             topic: self.topic.clone(),
             partition,
-            lag,
             owner,
             commit,
             start,
             end,
             stable,
-            open_for,
-            signs: CommitSigns { time_to_loss, ..CommitSigns::default() },
-            rates: PartitionRates { written, consumed, ..PartitionRates::default() },
+            evidence: PartitionEvidence {
+                lag,
+                open_transaction_age: open_for,
+                signs: CommitSigns { time_to_loss, ..CommitSigns::default() },
+                rates: PartitionRates { written, consumed, ..PartitionRates::default() },
+                ..PartitionEvidence::default()
+            },
             ..PartitionView::default()
         }
     }

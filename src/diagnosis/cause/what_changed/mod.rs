@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::lag_rise::{LagRise, Onset, RiseCause};
-use crate::diagnosis::rebalances::{Change, GroupEvent, GroupEventKind, MemberIdentity, Summary};
+use crate::diagnosis::rebalances::{Change, GroupEvent, GroupEventKind, MemberIdentity, RebalanceSummary};
 use crate::diagnosis::tuning::{LONG_REBALANCE, MAX_CHANGE_TO_INCIDENT_DELAY, RATE_RISE_FACTOR};
 use crate::model::figures::{count, duration, plural, rate};
 use crate::model::input_rise::InputRise;
@@ -112,7 +112,7 @@ pub(crate) struct IncidentFacts<'a> {
     pub member_count: usize,
     pub has_static_members: bool,
     pub is_rebalancing_verdict: bool,
-    pub rebalances: &'a Summary,
+    pub rebalances: &'a RebalanceSummary,
     pub changes: &'a [Change],
     pub lag_rise: Option<&'a LagRise>,
     pub input_rise_before_start: Option<InputRise>,

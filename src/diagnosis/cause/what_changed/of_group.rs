@@ -2,20 +2,22 @@
 
 use super::{CoordinatorHistory, IncidentFacts, IncidentTimeline};
 use crate::diagnosis::assessment::AssessedGroup;
+use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::cause::input_past::InputPast;
 use crate::diagnosis::cause::lag_rise::LagRise;
 use crate::diagnosis::cause::shared_cause::search::SharedCauseTracker;
+use crate::diagnosis::evidence::ObservedGroup;
+use crate::diagnosis::forecast::short_name_among;
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::verdict::{Position, Reason};
-use crate::diagnosis::view::{GroupView, ObservedGroup, short_name_among};
 use crate::model::figures::count;
 use crate::model::{At, Snapshot, Wall};
 
 /// What a group's timeline is made from.
 #[derive(Clone, Copy)]
 pub(crate) struct TimelineInput<'a> {
-    pub group: AssessedGroup<'a>,
+    pub group: &'a AssessedGroup,
     pub lag_rise: Option<&'a LagRise>,
     pub changes: &'a [Change],
     pub input_past: Option<&'a InputPast>,
@@ -33,8 +35,8 @@ pub(crate) struct TimelineInput<'a> {
 pub(crate) fn incident_timeline_of_group(input: &TimelineInput<'_>) -> Option<IncidentTimeline> {
     let TimelineInput { group, lag_rise, changes, coordinators, shared_causes: shared, metadata, started, now, .. } =
         *input;
-    let incident = group.assessment.open_incident()?;
-    let members = &group.forecast.members;
+    let incident = group.incident()?;
+    let members = &group.members;
     // An incident that has opened again may have another cause now.
     let latest_stretch = incident.verdicts.rsplit(|span| span.ends_incident()).next().unwrap_or_default();
     let opened = started.at(latest_stretch.first().map_or(incident.began, |span| span.at));
@@ -46,7 +48,7 @@ pub(crate) fn incident_timeline_of_group(input: &TimelineInput<'_>) -> Option<In
         now: started.at(now),
         member_count: members.len(),
         has_static_members: members.iter().any(|member| member.instance_id.is_some()),
-        is_rebalancing_verdict: group.assessment.judgement.verdict == Verdict::Rebalancing,
+        is_rebalancing_verdict: group.judgement.verdict == Verdict::Rebalancing,
         rebalances: &group.rebalances,
         changes,
         lag_rise,
@@ -55,9 +57,8 @@ pub(crate) fn incident_timeline_of_group(input: &TimelineInput<'_>) -> Option<In
             .and_then(|past| past.rise_unless_explained(lag_rise, group.lived_since)),
         cluster_troubles: &shared.broker_history.troubles,
         coordinators,
-        is_broker_a_partition_leader: &|broker| is_current_or_preferred_leader(broker, &group, metadata),
+        is_broker_a_partition_leader: &|broker| is_current_or_preferred_leader(broker, group, metadata),
         produce_stop_time_and_prior_rate: group
-            .assessment
             .reasoning
             .producer_stop
             .as_ref()
@@ -79,7 +80,7 @@ fn is_current_or_preferred_leader(broker: i32, group: &ObservedGroup, metadata: 
     group.partitions.iter().filter_map(|row| row.leader).chain(preferred).any(|leader| leader == broker)
 }
 
-impl GroupView {
+impl ExplainedGroup {
     /// Describes the records that the group has lost or is about to lose, unless the main reason for its verdict
     /// already says so.
     pub(crate) fn describe_additional_data_loss(&self) -> Option<String> {

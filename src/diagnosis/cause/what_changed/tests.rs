@@ -42,7 +42,7 @@ impl Scene {
             member_count: 2,
             has_static_members: false,
             is_rebalancing_verdict: false,
-            rebalances: &Summary::default(),
+            rebalances: &RebalanceSummary::default(),
             changes: &self.changes,
             lag_rise: Some(&rise),
             input_rise_before_start: None,

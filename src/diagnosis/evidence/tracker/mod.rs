@@ -165,7 +165,11 @@ struct PollContext<'a> {
 
 impl Tracker {
     /// Updates the tracker with one poll of its group, and returns the evidence for the group and each partition.
-    pub(crate) fn observe(&mut self, poll: &GroupPoll<'_>, partitions: &[PartitionPoll<'_>]) -> GroupEvidence {
+    pub(crate) fn observe(
+        &mut self,
+        poll: &GroupPoll<'_>,
+        partitions: &[PartitionPoll<'_>],
+    ) -> (GroupEvidence, Vec<PartitionEvidence>) {
         let context = self.begin_poll(poll, partitions);
         self.forget_missing_topics(poll, partitions);
         // A skip can be what opens an incident, and so comes a little before it.
@@ -287,8 +291,7 @@ impl Tracker {
             &mut evidence,
             self.observe_usage(poll, has_reader, last_commit_age, context.newest_commit_timestamp),
         );
-        GroupEvidence {
-            partitions: evidence,
+        let of_group = GroupEvidence {
             workloads: self.complete_workloads(workloads, poll),
             standalone_workload,
             backlog,
@@ -297,7 +300,8 @@ impl Tracker {
             likely_time_lag,
             job_time: context.job_time,
             rebalanced_at: context.rebalanced_at,
-        }
+        };
+        (of_group, evidence)
     }
 
     fn begin_poll<'a>(&mut self, poll: &'a GroupPoll<'a>, partitions: &[PartitionPoll<'_>]) -> PollContext<'a> {

@@ -113,10 +113,10 @@ pub(crate) struct PartitionPoll<'a> {
     pub retention: Option<Duration>,
 }
 
-/// What the polls so far show about a partition. The `view` stage shows most of these fields in its `PartitionView`.
-#[derive(Debug, Clone, Copy, Default)]
+/// What the polls so far show about a partition.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
 #[allow(clippy::struct_excessive_bools)] // independent facts
-pub(crate) struct PartitionEvidence {
+pub struct PartitionEvidence {
     pub lag: PartitionLag,
     /// Set if a slow request delayed the measurement: the time at which the lag was valid, and whether it was computed
     /// from an older commit than the newest.
@@ -135,17 +135,18 @@ pub(crate) struct PartitionEvidence {
     pub open_transaction_age: TimeLag,
     /// Whether an open transaction blocks the commit, or did so recently enough that the next commit is not overdue.
     pub awaits_transaction: bool,
+    /// Whether the partition's lag has recently risen or fallen.
     pub lag_trend: Direction,
     /// Whether the consumer may delay records on purpose: their age is steady, and no partition of the topic keeps up.
     pub may_delay_records_on_purpose: bool,
     pub rates: PartitionRates,
     pub signs: CommitSigns,
     /// Set if the partition shares in its owner's recovery.
-    pub recovery: Option<RecoveryShare>,
+    pub(crate) recovery: Option<RecoveryShare>,
     /// Whether it shared in one, and has stood still since while its owner read newer records.
     pub is_left_behind: bool,
-    pub catch_up_forecast: CatchUpForecast,
-    pub time_lag_limit: TimeLagLimit,
+    pub(crate) catch_up_forecast: CatchUpForecast,
+    pub(crate) time_lag_limit: TimeLagLimit,
     /// Whether, in a replay of history, the time lag exceeds the limit only by an unreliable interpolation between two
     /// samples of the log end that are far apart.
     pub is_late_only_by_interpolation: bool,
@@ -154,8 +155,6 @@ pub(crate) struct PartitionEvidence {
 /// What the polls so far show about a group.
 #[derive(Debug, Default)]
 pub(crate) struct GroupEvidence {
-    /// The evidence for each partition, in the order of the poll.
-    pub partitions: Vec<PartitionEvidence>,
     /// In the order of the members.
     pub workloads: Vec<Workload>,
     /// The combined workload of the consumers that assign partitions themselves, without joining the group.

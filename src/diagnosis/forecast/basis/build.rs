@@ -6,9 +6,8 @@ use std::time::Duration;
 
 use super::Basis;
 use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
-use crate::diagnosis::evidence::{PartitionLag, Reset, Workload};
+use crate::diagnosis::evidence::{PartitionLag, PartitionView, Reset, Workload};
 use crate::diagnosis::forecast::Pace;
-use crate::diagnosis::view::PartitionView;
 use crate::model::{
     Cluster, Description, FlatGroup, FlatMember, GroupKind, Name, PartitionTable, Snapshot, Topic, TopicSet,
 };

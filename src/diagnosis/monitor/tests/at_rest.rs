@@ -1,8 +1,9 @@
 //! Which groups rest, and what ends that.
 
-use crate::diagnosis::evidence::TimeLag;
+use crate::diagnosis::assessment::{AssessedGroup, JudgedRow};
+use crate::diagnosis::evidence::{ObservedGroup, TimeLag};
 use crate::diagnosis::monitor::Monitor;
-use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::diagnosis::view::GroupView;
 use crate::model::frame::{Frame, Hello, Stamped};
 use crate::model::{
     At, Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, Name, Partition,
@@ -64,11 +65,12 @@ fn frame(second: i64, facts: Facts, before: Option<Facts>) -> Frame {
 
 fn figures(group: &GroupView) -> String {
     let seconds = |age: TimeLag| age.at_least().map(|age| age.as_secs());
-    let row = |row: &PartitionView| {
+    let row = |row: JudgedRow<'_>| {
         (row.lag, row.end, row.end_at, seconds(row.time_lag), row.rates.written, row.judgement.rank())
     };
-    let rows: Vec<_> = group.partitions.iter().map(row).collect();
-    let GroupView { totals, trend, judgement, rates, last_commit_age, standing, commits_at, .. } = group;
+    let rows: Vec<_> = group.rows().map(row).collect();
+    let (GroupView { trend, commits_at, .. }, AssessedGroup { judgement, standing, .. }) = (group, &group.assessed);
+    let ObservedGroup { totals, rates, last_commit_age, .. } = &group.observed;
     let reasons: Vec<_> = judgement.reasons.iter().map(|finding| finding.reason.to_string()).collect();
     let of_group = (totals, trend, judgement.rank(), reasons, rates.written, last_commit_age, standing, commits_at);
     format!("{of_group:?} {:?} {:?} {rows:?}", seconds(group.time_lag), group.rebalances.list)

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use crate::diagnosis::evidence::layout::GroupLayout;
 use crate::diagnosis::monitor::Monitor;
-use crate::diagnosis::view::packed::layout::GroupLayout;
 use crate::input::source::demo::{Frames, Options, Scenario};
 use crate::model::Snapshot;
 use crate::model::frame::{Frame, Stamped};

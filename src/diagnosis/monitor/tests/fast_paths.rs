@@ -4,10 +4,10 @@
 use std::fs::File;
 use std::sync::Arc;
 
+use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::monitor::Monitor;
-use crate::diagnosis::verdict::Judgement;
+use crate::diagnosis::view::GroupView;
 use crate::diagnosis::view::packed::row::{PackedPartitions, PackedRow};
-use crate::diagnosis::view::{GroupView, PartitionView};
 use crate::input::recording::Stream;
 use crate::model::frame::{Frame, Hello, Stamped};
 use crate::model::{At, Group, Name};
@@ -29,13 +29,7 @@ fn compare(subject: &str, frames: impl Iterator<Item = Frame>) -> usize {
             assert_eq!(conclusions(group), conclusions(expected), "{subject}: {} at {:?}", group.id, fast.now());
             if let Some(packed) = &group.packed {
                 let unpacked = PackedPartitions::of(&expected.partitions).unpack(&packed.unpack_inputs.layout);
-                let without_judgement =
-                    |row: &PartitionView| PartitionView { judgement: Judgement::default(), ..row.clone() };
-                assert_eq!(
-                    unpacked,
-                    expected.partitions.iter().map(without_judgement).collect::<Vec<_>>(),
-                    "{subject}"
-                );
+                assert_eq!(unpacked, expected.partitions, "{subject}");
             }
             rests += usize::from(fast.group_memories[&group.id].inactive_group_offsets.is_some());
         }

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::GroupFacts;
+use crate::diagnosis::evidence::layout::Membership;
+use crate::diagnosis::evidence::layout::{GroupLayout, PartitionLayout, TopicLayout};
 use crate::diagnosis::rebalances::member_name::{NameParts, shortest_unique_name_forms};
-use crate::diagnosis::verdict::Membership;
-use crate::diagnosis::view::packed::layout::{GroupLayout, PartitionLayout, TopicLayout};
 use crate::model::{CommitTable, Name, PartitionTable, Presence, Topic, TopicSet};
 
 impl GroupLayout {

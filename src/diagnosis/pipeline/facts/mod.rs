@@ -5,7 +5,7 @@ mod layout;
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-use crate::diagnosis::view::packed::layout::GroupLayout;
+use crate::diagnosis::evidence::layout::GroupLayout;
 use crate::model::{
     At, CommitTable, Description, FlatGroup, FlatMember, Group, GroupKind, GroupState, Member, Name, NoRecords, Probes,
     ShareOffsets, Snapshot,

@@ -10,10 +10,10 @@ use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::evidence::drain_time::{drains_within, longest_drain};
 use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::plan::PlannedGroup;
 use crate::diagnosis::plan::solver::join_order::assignments_by_join_order;
 use crate::diagnosis::plan::solver::{Solution, Solver};
-use crate::diagnosis::view::GroupView;
-use crate::model::{GroupKind, Name};
+use crate::model::{GroupKind, Name, TopicSet};
 
 /// How many members a group needs under its current assignor.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -127,7 +127,7 @@ impl Basis {
     }
 }
 
-impl GroupView {
+impl PlannedGroup {
     /// Whether some number of members would make the lag fall, if the members are as fast as the errors of their
     /// measured capacities allow. False for a group with partition speed limits, which no capacity lifts.
     pub(crate) fn may_keep_up_with_more_members(&self, within: Duration) -> bool {
@@ -144,22 +144,28 @@ impl GroupView {
     /// The largest number of members that can each get a partition. `None` for share groups and Kafka Streams, and for
     /// a group with several topics whose assignor is unknown.
     pub(crate) fn max_useful_members(&self) -> Option<usize> {
+        let topics = self.partitions.chunk_by(|a, b| a.topic == b.topic).map(|rows| (&rows[0].topic, rows.len()));
+        self.max_useful_members_for(self.members.iter().map(|member| member.subscription.as_ref()), topics)
+    }
+
+    /// The same for members with these `subscriptions`, and for `topics` with their partition counts.
+    pub(crate) fn max_useful_members_for<'a>(
+        &self,
+        subscriptions: impl Iterator<Item = Option<&'a TopicSet>>,
+        topics: impl Iterator<Item = (&'a Name, usize)> + Clone,
+    ) -> Option<usize> {
         let name = self.assignor.as_ref().map(Name::raw);
         let protocol = match self.kind {
             GroupKind::Classic if name != Some("stream") => Protocol::Classic,
             GroupKind::Consumer => Protocol::Consumer,
             _ => return None,
         };
-        let mut subscriptions: Vec<_> = self.member_summaries().map(|member| member.subscription).collect();
+        let mut subscriptions: Vec<_> = subscriptions.collect();
         subscriptions.dedup();
         let is_read = |topic: &Name| {
             subscriptions.iter().any(|subscription| subscription.is_none_or(|topics| topics.contains(topic)))
         };
-        let topics = self.topic_summaries();
-        let sizes = topics
-            .iter()
-            .filter(|topic| subscriptions.is_empty() || is_read(&topic.name))
-            .map(|topic| topic.partition_count);
+        let sizes = topics.filter(|(topic, _)| subscriptions.is_empty() || is_read(topic)).map(|(_, size)| size);
         // A group that is scaled to zero shows no assignor, and the sum would allow idle pods under range.
         if name.is_none_or(str::is_empty) && sizes.clone().count() > 1 {
             return None;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::assign::MemberInput;
-use crate::diagnosis::forecast::{Basis, rounded};
+use crate::diagnosis::forecast::{Basis, MemberView, rounded};
+use crate::diagnosis::plan::PlannedGroup;
 use crate::diagnosis::tuning::SLOW_MEMBER_SPEED_RATIO;
-use crate::diagnosis::view::{GroupView, MemberView};
 use crate::model::{Name, OrderBy};
 
 /// A member that is much slower than those that read the same topics. Rates are records per second.
@@ -34,7 +34,7 @@ const SLOW_SPEED_RATIO_WITH_ERROR_MARGINS: f64 = 0.9;
 /// commits, so a short measurement can make any member look slow.
 pub(crate) type CapacityErrorMargins = BTreeMap<Name, f64>;
 
-impl GroupView {
+impl PlannedGroup {
     pub(crate) fn capacity_error_margins(&self) -> CapacityErrorMargins {
         let of_member = |(index, member): (usize, &MemberView)| {
             let error = match member.capacity {

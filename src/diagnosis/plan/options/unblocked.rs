@@ -5,21 +5,21 @@ use std::collections::BTreeSet;
 
 use super::Options;
 use super::cure::{LagGrowthCause, PartialRecovery, PartitionsStayingBehind, RemainingLagForecast};
-use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::assessment::JudgedRow;
 use crate::diagnosis::evidence::drain_time::drains_within;
+use crate::diagnosis::evidence::{Drain, PartitionView};
 use crate::diagnosis::forecast::Basis;
-use crate::diagnosis::plan::OptionRatingSettings;
+use crate::diagnosis::plan::{OptionRatingSettings, PlannedGroup};
 use crate::diagnosis::rank::Verdict;
-use crate::diagnosis::view::{GroupView, PartitionView};
 
-impl GroupView {
+impl PlannedGroup {
     /// The options for the pools that are behind and not blocked; `None` unless the group has both kinds. No option
     /// drains the whole group, so each says what it cures and what stays behind.
     pub(crate) fn options_of_unblocked_pools(&self, terms: OptionRatingSettings) -> Option<Options> {
         let basis =
             self.basis.as_deref().filter(|basis| basis.has_blocked_consumer() && basis.input.has_several_pools())?;
-        let is_blocked = |row: &&PartitionView| matches!(row.judgement.verdict, Verdict::Stopped | Verdict::Stalled);
-        let blocked: Vec<&PartitionView> = self.partitions.iter().filter(is_blocked).collect();
+        let is_blocked = |row: &JudgedRow<'_>| matches!(row.judgement.verdict, Verdict::Stopped | Verdict::Stalled);
+        let blocked: Vec<&PartitionView> = self.rows().filter(is_blocked).map(|row| row.view).collect();
         let worst = blocked.iter().max_by_key(|row| row.lag.records())?;
         let silent = self.members.iter().enumerate().filter(|(_, member)| member.is_silent(&self.partitions));
         let owners = blocked.iter().filter_map(|row| row.owner).chain(silent.map(|(index, _)| index));

@@ -42,7 +42,10 @@ fn held(polls: impl Iterator<Item = Basis>) -> Vec<OptionSearchResult> {
         figures =
             Some(StablePlanInputs::keep_or_renew(figures.take(), &basis, &Arc::default(), terms(Program::JAVA), at));
         let lazy_plan = LazyPlan::from_stable_inputs(Question::default(), figures.clone());
-        let group = GroupView { metrics, basis: Some(basis), lazy_plan, ..GroupView::default() };
+        let mut group = GroupView::named("g");
+        group.metrics = metrics;
+        group.basis = Some(basis);
+        group.lazy_plan = lazy_plan;
         group.cached_option_search().unwrap().clone()
     };
     (0..).zip(polls).map(after).collect()

@@ -18,7 +18,7 @@ const MIN_REPORTED_CLOCK_SKEW: Duration = Duration::from_secs(1);
 
 /// A group's rebalance history at one moment, in the form that screens and reports need.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Summary {
+pub struct RebalanceSummary {
     /// Whether the history comes from polls ([`Evidence::Admin`]) or from `__consumer_offsets`.
     pub evidence: Evidence,
     pub frequency: Frequency,
@@ -49,7 +49,7 @@ pub struct Summary {
     pub side: Arc<Vec<Arc<GroupEvent>>>,
 }
 
-impl Summary {
+impl RebalanceSummary {
     /// Whether the summary changes as time passes, even without new events, and so must be computed again.
     pub(crate) fn moves_on(&self) -> bool {
         self.frequency.per_hour > 0
@@ -92,8 +92,8 @@ pub(crate) enum Reach {
 impl History {
     /// Summarises a group's rebalance history. `asked` gives the current time and the state of the log reader. `before`
     /// is the previous summary, whose lists are reused if they have not changed.
-    pub(crate) fn summary(&self, name: &Name, asked: Asked, before: &Summary) -> Summary {
-        let Some(group) = self.groups.get(name) else { return Summary::default() };
+    pub(crate) fn summary(&self, name: &Name, asked: Asked, before: &RebalanceSummary) -> RebalanceSummary {
+        let Some(group) = self.groups.get(name) else { return RebalanceSummary::default() };
         let by_log = asked.told_by_log || group.first_event_at.is_some();
         let first = group.first_event_at.or(group.polled.first_poll_at);
         let since = match asked.reach {
@@ -120,7 +120,7 @@ impl History {
         let missing_lately = missing.is_some_and(|(_, until)| now.since(until) < HOUR);
         let overflown =
             list.len() == MAX_REBALANCES && list.front().is_some_and(|oldest| now.since(oldest.began) < HOUR);
-        Summary {
+        RebalanceSummary {
             evidence: if by_log { Evidence::Log } else { Evidence::Admin },
             frequency,
             cost: HourlyCost::sum_over_last_hour(list.iter().map(|rebalance| &**rebalance), now),

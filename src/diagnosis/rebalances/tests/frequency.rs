@@ -83,7 +83,7 @@ fn the_coordinators_clock_may_be_set_back() {
 }
 
 /// Three members that hold a partition each. In each step one closes and then another one joins.
-fn restarting(steps: &[(&str, &str)]) -> Summary {
+fn restarting(steps: &[(&str, &str)]) -> RebalanceSummary {
     let mut log = Log::new();
     log.at(0, [created()]);
     let mut members = vec!["a", "b", "c"];

@@ -24,7 +24,7 @@ fn dropped_events_make_lower_bounds_and_say_why() {
     // Lost: joins("c"), epoch(2), assigned(2).
     log.history.dropped(&["g".into()], Wall(3000));
     assert_eq!(bounds(&log, 4000), (true, true, Some(HistoryGap::Dropped)));
-    let other = log.history.summary(&"other".into(), asked(4000), &Summary::default());
+    let other = log.history.summary(&"other".into(), asked(4000), &RebalanceSummary::default());
     assert_eq!((other.lower_bound, other.missing), (false, None));
     // The rest of a cut rebalance counts neither as a rebalance nor as a creation.
     log.at(5000, [at_epoch("a", 2, &[0])]);
@@ -57,7 +57,7 @@ fn a_log_that_went_back_is_counted_on_and_says_so() {
     let mut log = two();
     log.history.cut(0, 3);
     assert_eq!(bounds(&log, 3000), (true, true, Some(HistoryGap::Cut)));
-    let other = log.history.summary(&"other".into(), asked(3000), &Summary::default());
+    let other = log.history.summary(&"other".into(), asked(3000), &RebalanceSummary::default());
     assert_eq!(other.missing, Some(HistoryGap::Cut), "the partition is its own, too");
     log.offset = 0;
     log.at(1000, [joins("a"), epoch(1)]);

@@ -113,8 +113,8 @@ impl Log {
         each.collect()
     }
 
-    fn summary(&self, wall: i64) -> Summary {
-        self.history.summary(&self.group, asked(wall), &Summary::default())
+    fn summary(&self, wall: i64) -> RebalanceSummary {
+        self.history.summary(&self.group, asked(wall), &RebalanceSummary::default())
     }
 
     /// The rebalances, oldest first.

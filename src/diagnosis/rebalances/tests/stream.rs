@@ -39,8 +39,8 @@ fn life(steps: &[Step]) -> Vec<Event> {
     steps.iter().enumerate().map(|(place, step)| event(place, step)).collect()
 }
 
-fn told(history: &mut History) -> (Vec<Summary>, Vec<GroupEvent>) {
-    let summary = |group: &str| history.summary(&group.into(), asked(100_000), &Summary::default());
+fn told(history: &mut History) -> (Vec<RebalanceSummary>, Vec<GroupEvent>) {
+    let summary = |group: &str| history.summary(&group.into(), asked(100_000), &RebalanceSummary::default());
     let summaries = vec![summary("classic"), summary("consumer")];
     (summaries, history.feed().iter().map(|line| (**line).clone()).collect())
 }
@@ -92,7 +92,7 @@ proptest! {
             history.event(event, ReadAt::default());
         }
         for group in ["classic", "consumer"] {
-            let summary = history.summary(&group.into(), asked(now), &Summary::default());
+            let summary = history.summary(&group.into(), asked(now), &RebalanceSummary::default());
             prop_assert!(summary.frequency.not_stable_share.is_none_or(|share| (0.0..=1.0).contains(&share)));
             prop_assert!(summary.frequency.per_5min <= summary.frequency.per_hour);
             for rebalance in summary.list.iter() {
@@ -167,7 +167,7 @@ fn deleted_groups_of_long_ago_are_forgotten() {
     }
     history.tidy(|name| name.raw() == "console-3");
     let known = |number: i32| {
-        let summary = history.summary(&format!("console-{number}").into(), asked(0), &Summary::default());
+        let summary = history.summary(&format!("console-{number}").into(), asked(0), &RebalanceSummary::default());
         summary.since.is_some()
     };
     assert!(!known(0) && known(3) && !known(499) && known(1499));

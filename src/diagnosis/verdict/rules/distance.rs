@@ -10,7 +10,7 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{AGE_MARGIN, SHORTEST};
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
-use crate::diagnosis::verdict::{Finding, PartitionSigns, Records, u128_to_json};
+use crate::diagnosis::verdict::{Finding, Records, RuleInput, u128_to_json};
 use crate::model::figures::{count, duration};
 use crate::model::millis;
 
@@ -111,31 +111,34 @@ pub(in crate::diagnosis::verdict) fn caught_up_finding() -> Finding {
 }
 
 /// Judges the age and size of the backlog of a partition that has a consumer and a lag.
-pub(in crate::diagnosis::verdict) fn judge_partition_lag(signs: &PartitionSigns) -> Finding {
-    let Thresholds { lag: most, time_lag: longest, .. } = signs.thresholds;
-    let (lag, time, direction) = (signs.unread_records(), signs.time_lag, signs.owner_or_partition_lag_trend());
+pub(in crate::diagnosis::verdict) fn judge_partition_lag(partition: &RuleInput<'_>) -> Finding {
+    let Thresholds { lag: most, time_lag: longest, .. } = partition.thresholds;
+    let (lag, time, direction) =
+        (partition.unread_records(), partition.time_lag, partition.owner_or_partition_lag_trend());
     let rising = direction == Direction::Rising;
-    let has_grown = signs.commit.age_trend.map_or(rising, |trend| trend == AgeTrend::Growing);
-    let (growing, estimate) = (has_grown && rising, signs.time_lag_estimated_from_produce_rate());
-    let severity = if has_grown && signs.exceeds_lag_or_time_lag_limit() { Severity::Critical } else { Severity::Warn };
+    let has_grown = partition.signs.age_trend.map_or(rising, |trend| trend == AgeTrend::Growing);
+    let (growing, estimate) = (has_grown && rising, partition.time_lag_estimated_from_produce_rate());
+    let severity =
+        if has_grown && partition.exceeds_lag_or_time_lag_limit() { Severity::Critical } else { Severity::Warn };
     // Retention alone also makes a lag fall, so the commit must move. A share group may finish records while its start
     // stays.
-    let goes_on = signs.commit.moves || signs.commit.owner_moves || matches!(signs.lag, PartitionLag::Backlog(_));
+    let goes_on =
+        partition.signs.moves || partition.signs.owner_moves || matches!(partition.lag, PartitionLag::Backlog(_));
     let falling = direction == Direction::Falling && goes_on && !has_grown;
     let catching_up = || Finding::new(Severity::Note, Verdict::CatchingUp, Distance::CatchingUp { time, estimate });
     if let Some(threshold) = most.map(u128::from).filter(|most| lag.count > *most) {
         let reason = Distance::BehindBy { lag, threshold, growing };
         return if falling { catching_up() } else { Finding::new(severity, Verdict::Lagging, reason) };
     }
-    if let Some(threshold) = signs.in_flight {
+    if let Some(threshold) = partition.in_flight_limit() {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::InFlight { lag, threshold: threshold.into() });
     }
-    if signs.exceeds_time_lag_limit() || estimate > Some(longest) {
+    if partition.exceeds_time_lag_limit() || estimate > Some(longest) {
         // No consumer could commit during an outage. Only the time since then shows whether this one lags.
         let seen = |away: &Away| time.at_least().map(|time| time.saturating_sub(away.time)).max(estimate);
-        let excused = signs.commit.away.filter(|away| seen(away) <= Some(longest));
-        let awaits_trend = signs.commit.owner_trend == Some(Direction::Unknown);
-        return match (signs.commit.age_trend, excused) {
+        let excused = partition.signs.away.filter(|away| seen(away) <= Some(longest));
+        let awaits_trend = partition.signs.owner_trend == Some(Direction::Unknown);
+        return match (partition.signs.age_trend, excused) {
             (Some(AgeTrend::Steady(level)), _) => {
                 Finding::new(Severity::Warn, Verdict::Lagging, Distance::Steady { level, threshold: longest })
             }
@@ -143,14 +146,14 @@ pub(in crate::diagnosis::verdict) fn judge_partition_lag(signs: &PartitionSigns)
             (Some(AgeTrend::Usual(peak)), _)
                 if !TimeLagLimit::is_normal_gap_between_job_runs(peak, estimate.unwrap_or_default()) =>
             {
-                watched_too_briefly_finding(signs.commit.watched)
+                watched_too_briefly_finding(partition.signs.watched)
             }
             (Some(AgeTrend::Usual(peak)), _) => {
                 Finding::new(Severity::Note, Verdict::Ok, Distance::UsualPeak { time, peak })
             }
             _ if falling => catching_up(),
             (_, Some(away)) => watched_too_briefly_finding(away.since),
-            _ if signs.commit.watched < SHORTEST || awaits_trend => unknown_lag_trend_finding(signs),
+            _ if partition.signs.watched < SHORTEST || awaits_trend => unknown_lag_trend_finding(partition),
             (_, None) => {
                 let reason = Distance::Behind { time, estimate, threshold: longest, growing };
                 Finding::new(severity, Verdict::Lagging, reason)
@@ -159,18 +162,18 @@ pub(in crate::diagnosis::verdict) fn judge_partition_lag(signs: &PartitionSigns)
     }
     // A lower bound on the age shows nothing, so OK needs the age itself or an estimate. That estimate assumes that the
     // consumer has kept pace with the input. It says little until the commit has moved, and nothing while the lag rises.
-    let has_seen_progress = signs.commit.watched >= SHORTEST && signs.commit.moves && !rising;
+    let has_seen_progress = partition.signs.watched >= SHORTEST && partition.signs.moves && !rising;
     // It also assumes that the input was as high before the start. One burst in the first 10 s can make the records of
     // three minutes look like those of 30 s, so lagtop must have seen at least half of the time that it estimates.
-    let is_mostly_watched = estimate.is_some_and(|estimate| estimate / 2 <= signs.commit.watched);
+    let is_mostly_watched = estimate.is_some_and(|estimate| estimate / 2 <= partition.signs.watched);
     if matches!(time, TimeLag::Known { .. }) || (is_mostly_watched && has_seen_progress) {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::Within { time, estimate, threshold: longest });
     }
-    watched_too_briefly_finding(signs.commit.watched)
+    watched_too_briefly_finding(partition.signs.watched)
 }
 
-pub(super) fn unknown_lag_trend_finding(signs: &PartitionSigns) -> Finding {
-    let (time, threshold, watched) = (signs.time_lag, signs.thresholds.time_lag, signs.commit.watched);
+pub(super) fn unknown_lag_trend_finding(partition: &RuleInput<'_>) -> Finding {
+    let (time, threshold, watched) = (partition.time_lag, partition.thresholds.time_lag, partition.signs.watched);
     Finding::new(Severity::Warn, Verdict::Unknown, Distance::NoTrend { time, threshold, watched })
 }
 

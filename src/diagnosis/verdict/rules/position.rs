@@ -10,7 +10,7 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::NEAR_LOSS;
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
-use crate::diagnosis::verdict::{Finding, PartitionSigns, Records, u128_to_json};
+use crate::diagnosis::verdict::{Finding, Records, RuleInput, u128_to_json};
 use crate::model::figures::{count, duration};
 use crate::model::millis;
 
@@ -55,36 +55,38 @@ pub enum Position {
     MaybeSkipped { records: u128, cause: SkipCause, ago: Duration },
 }
 
-pub(in crate::diagnosis::verdict) fn find_commit_past_log_end(signs: &PartitionSigns) -> Option<Finding> {
-    let PartitionLag::PastEnd { by } = signs.lag else { return None };
+pub(in crate::diagnosis::verdict) fn find_commit_past_log_end(partition: &RuleInput<'_>) -> Option<Finding> {
+    let PartitionLag::PastEnd { by } = partition.lag else { return None };
     Some(Finding::new(Severity::Warn, Verdict::Stalled, Position::PastEnd { by: by.into() }))
 }
 
-pub(in crate::diagnosis::verdict) fn find_lost_records(signs: &PartitionSigns) -> Option<Finding> {
-    let PartitionLag::Expired { lost, .. } = signs.lag else { return None };
+pub(in crate::diagnosis::verdict) fn find_lost_records(partition: &RuleInput<'_>) -> Option<Finding> {
+    let PartitionLag::Expired { lost, .. } = partition.lag else { return None };
     if lost == 1 {
         return Some(Finding::new(Severity::Note, Verdict::Ok, Position::MaybeLost));
     }
     Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::Lost { records: lost.into() }))
 }
 
-pub(in crate::diagnosis::verdict) fn find_imminent_retention_loss(signs: &PartitionSigns) -> Option<Finding> {
-    let time = signs.commit.time_to_loss.filter(|time| *time < NEAR_LOSS)?;
-    if signs.control_record || u128::from(signs.without_records) >= signs.unread_records().count {
+pub(in crate::diagnosis::verdict) fn find_imminent_retention_loss(partition: &RuleInput<'_>) -> Option<Finding> {
+    let time = partition.signs.time_to_loss.filter(|time| *time < NEAR_LOSS)?;
+    if partition.lag_may_be_transaction_marker
+        || u128::from(partition.without_records) >= partition.unread_records().count
+    {
         return None;
     }
     Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::NearLoss { time }))
 }
 
-pub(in crate::diagnosis::verdict) fn find_commit_rewind(signs: &PartitionSigns) -> Option<Finding> {
-    let Rewound { from, to, at } = signs.commit.rewound?;
-    let reason = Position::Rewound { from, to, ago: signs.now.since(at) };
+pub(in crate::diagnosis::verdict) fn find_commit_rewind(partition: &RuleInput<'_>) -> Option<Finding> {
+    let Rewound { from, to, at } = partition.signs.rewound?;
+    let reason = Position::Rewound { from, to, ago: partition.context.now.since(at) };
     Some(Finding::new(Severity::Warn, Verdict::Rewound, reason))
 }
 
-pub(in crate::diagnosis::verdict) fn find_skipped_records(signs: &PartitionSigns) -> Option<Finding> {
-    let Skip { records, cause, at } = signs.commit.skipped?;
-    let reason = Position::Skipped { records: records.into(), cause, ago: signs.now.since(at) };
+pub(in crate::diagnosis::verdict) fn find_skipped_records(partition: &RuleInput<'_>) -> Option<Finding> {
+    let Skip { records, cause, at } = partition.signs.skipped?;
+    let reason = Position::Skipped { records: records.into(), cause, ago: partition.context.now.since(at) };
     Some(Finding::new(Severity::Warn, Verdict::Lagging, reason))
 }
 

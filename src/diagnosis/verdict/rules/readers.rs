@@ -11,7 +11,7 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::MAX_ASSUMED_COMMIT_INTERVAL;
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
-use crate::diagnosis::verdict::{Finding, Judgement, Owner, PartitionSigns, Reason, Records, judge};
+use crate::diagnosis::verdict::{Finding, Owner, Reason, Records, RuleInput};
 use crate::model::figures::duration;
 use crate::model::millis;
 
@@ -58,49 +58,51 @@ pub enum Readers {
 }
 
 /// Reports a group that is a scheduled job and has no members between two runs; `None` for any other group.
-pub(in crate::diagnosis::verdict) fn find_scheduled_job_between_runs(signs: &PartitionSigns) -> Option<Finding> {
-    if !matches!(signs.owner, Owner::NoMembers { .. }) {
+pub(in crate::diagnosis::verdict) fn find_scheduled_job_between_runs(partition: &RuleInput<'_>) -> Option<Finding> {
+    if !matches!(partition.ownership, Owner::NoMembers { .. }) {
         return None;
     }
-    let period = signs.commit.run_period?;
+    let period = partition.signs.run_period?;
     Some(Finding::new(Severity::Note, Verdict::Ok, Readers::BetweenRuns { period }))
 }
 
 /// Reports unread records in a group that has long been unused; `None` if the group is in use.
-pub(in crate::diagnosis::verdict) fn find_dormant_group(signs: &PartitionSigns) -> Option<Finding> {
-    let (severity, unused_for) = match signs.commit.dormancy? {
+pub(in crate::diagnosis::verdict) fn find_dormant_group(partition: &RuleInput<'_>) -> Option<Finding> {
+    let (severity, unused_for) = match partition.signs.dormancy? {
         // Only its owner can tell a retired group from a service that died unnoticed.
         Dormancy::Unused(time) => (Severity::Warn, Some(time)),
         Dormancy::Throwaway => (Severity::Note, None),
     };
-    Some(Finding::new(severity, Verdict::Stopped, Readers::Dormant { lag: signs.unread_records(), unused_for }))
+    Some(Finding::new(severity, Verdict::Stopped, Readers::Dormant { lag: partition.unread_records(), unused_for }))
 }
 
 /// Reports unread records that no consumer is there to read; `None` if the partition has or may have a consumer. The
 /// severity depends on `symptom`, which is the finding about the records' age.
 pub(in crate::diagnosis::verdict) fn find_missing_consumer(
-    signs: &PartitionSigns,
+    partition: &RuleInput<'_>,
     lag: Records,
     symptom: &Finding,
 ) -> Option<Finding> {
-    let commit = &signs.commit;
+    let commit = &partition.signs;
     if commit.unheld {
         return None;
     }
     let severity = match symptom.reason {
         Reason::Distance(Distance::Within { .. } | Distance::InFlight { .. }) => Severity::Note,
         Reason::Distance(Distance::WatchedShortly { .. }) => Severity::Warn,
-        _ if signs.exceeds_lag_or_time_lag_limit() => Severity::Critical,
+        _ if partition.exceeds_lag_or_time_lag_limit() => Severity::Critical,
         _ => Severity::Warn,
     };
     // A consumer that assigns itself shows only by its commits, and those may be rare.
-    let may_still_commit = commit.watched <= commit.patience && signs.last_commit_age <= MAX_ASSUMED_COMMIT_INTERVAL;
-    let (severity, reason) = match signs.owner {
+    let may_still_commit =
+        commit.watched <= commit.patience && partition.last_commit_age <= MAX_ASSUMED_COMMIT_INTERVAL;
+    let (severity, reason) = match partition.ownership {
         Owner::NoMembers { ever: false } if may_still_commit => {
             return Some(distance::watched_too_briefly_finding(commit.watched));
         }
         Owner::NoMembers { .. } => (severity, Readers::NoMembers { lag, growing: commit.arrives }),
         Owner::Nobody { subscribed: true } => (severity, Readers::NoOwner { lag }),
+        Owner::LastSubscriberLeft => (severity, Readers::NotSubscribed { lag }),
         // The subscription may have been changed on purpose.
         Owner::Nobody { subscribed: false } => (severity.max(Severity::Warn), Readers::NotSubscribed { lag }),
         Owner::Member | Owner::Unsettled => return None,
@@ -108,28 +110,16 @@ pub(in crate::diagnosis::verdict) fn find_missing_consumer(
     Some(Finding::new(severity, Verdict::Stopped, reason))
 }
 
-/// The verdict on a partition whose only subscriber has left while the other members stayed. This is as severe as a
-/// stop of the whole group, unlike a changed subscription. The function is separate from [`judge`] because the released
-/// [`PartitionSigns`] cannot get another field.
-pub(crate) fn judge_after_last_subscriber_left(signs: &PartitionSigns) -> Judgement {
-    let mut judgement = judge(&PartitionSigns { owner: Owner::Nobody { subscribed: true }, ..*signs });
-    for finding in &mut judgement.reasons {
-        if let Reason::Readers(Readers::NoOwner { lag }) = finding.reason {
-            finding.reason = Readers::NotSubscribed { lag }.into();
-        }
-    }
-    judgement
-}
-
 /// Reports a partition of a subscribed topic that has no lag, but also no owner that would read new records.
-pub(in crate::diagnosis::verdict) fn find_unassigned_without_lag(signs: &PartitionSigns) -> Option<Finding> {
+pub(in crate::diagnosis::verdict) fn find_unassigned_without_lag(partition: &RuleInput<'_>) -> Option<Finding> {
     let reason = Readers::NoOwner { lag: Records::default() };
-    (signs.owner == (Owner::Nobody { subscribed: true })).then(|| Finding::new(Severity::Note, Verdict::Ok, reason))
+    (partition.ownership == (Owner::Nobody { subscribed: true }))
+        .then(|| Finding::new(Severity::Note, Verdict::Ok, reason))
 }
 
 /// The finding for a standalone consumer, which commits for the group without being a member.
-pub(in crate::diagnosis::verdict) fn find_standalone_consumer(signs: &PartitionSigns) -> Option<Finding> {
-    let alone = matches!(signs.owner, Owner::NoMembers { .. });
+pub(in crate::diagnosis::verdict) fn find_standalone_consumer(partition: &RuleInput<'_>) -> Option<Finding> {
+    let alone = matches!(partition.ownership, Owner::NoMembers { .. });
     alone.then(|| Finding::new(Severity::Ok, Verdict::Ok, Readers::Standalone))
 }
 

@@ -9,7 +9,7 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{LONG_REBALANCE, SHORTEST};
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
-use crate::diagnosis::verdict::{Finding, GroupSigns, Judgement, PartitionSigns, Reason};
+use crate::diagnosis::verdict::{Finding, GroupSigns, RuleInput};
 use crate::model::figures::duration;
 use crate::model::millis;
 
@@ -35,33 +35,20 @@ pub enum Rebalancing {
     Storm { count: usize, window: Duration },
 }
 
-pub(in crate::diagnosis::verdict) fn find_long_rebalance(signs: &PartitionSigns) -> Option<Finding> {
-    let (lasting, at_least) = signs.rebalancing?;
+pub(in crate::diagnosis::verdict) fn find_long_rebalance(partition: &RuleInput<'_>) -> Option<Finding> {
+    let (lasting, at_least) = partition.context.rebalancing?;
     // A rebalance that was under way at the first poll may be much older than lagtop has seen. A routine one is over
     // within seconds, so the time for which the commit has stood still shows its age.
-    let is_older = at_least && lasting >= SHORTEST && signs.exceeds_time_lag_limit() && !signs.commit.moves;
+    let is_older = at_least && lasting >= SHORTEST && partition.exceeds_time_lag_limit() && !partition.signs.moves;
     if lasting <= LONG_REBALANCE && !is_older {
         return None;
     }
-    let blocked_for = if is_older { lasting.max(signs.commit.silent) } else { lasting };
-    let severity = if blocked_for > signs.thresholds.time_lag && signs.exceeds_time_lag_limit() {
-        Severity::Critical
-    } else {
-        Severity::Warn
-    };
+    let blocked_for = if is_older { lasting.max(partition.signs.silent) } else { lasting };
+    let is_late = blocked_for > partition.thresholds.time_lag && partition.exceeds_time_lag_limit();
+    // A wait for a worker to finish its job is no reason to page.
+    let severity =
+        if is_late && !partition.context.may_rebalance_await_job { Severity::Critical } else { Severity::Warn };
     Some(Finding::new(severity, Verdict::Rebalancing, Rebalancing::Ongoing { lasting, at_least }))
-}
-
-impl Judgement {
-    /// The judgement of a partition whose group's rebalance may only wait for a worker to finish its job. That is no reason
-    /// to page. The released [`PartitionSigns`] cannot get a field for it.
-    pub(crate) fn with_rebalance_awaiting_job(self) -> Self {
-        let Self { mut reasons, completeness, .. } = self;
-        for finding in reasons.iter_mut().filter(|finding| matches!(finding.reason, Reason::Rebalancing(_))) {
-            finding.severity = Severity::Warn;
-        }
-        Self::from_findings(reasons, completeness)
-    }
 }
 
 pub(in crate::diagnosis::verdict) fn find_ongoing_rebalance_and_storm(

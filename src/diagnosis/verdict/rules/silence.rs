@@ -10,7 +10,7 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::COMMIT_GRACE;
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
-use crate::diagnosis::verdict::{Finding, Owner, PartitionSigns};
+use crate::diagnosis::verdict::{Finding, Owner, RuleInput};
 use crate::model::figures::duration;
 use crate::model::millis;
 
@@ -51,46 +51,46 @@ pub enum Silence {
 
 /// Whether a partition's commit is overdue: records have waited for longer than a commit may take, and the commit has
 /// stood still for nearly all of that time.
-pub(super) fn is_commit_overdue(signs: &PartitionSigns) -> bool {
-    let commit = &signs.commit;
-    let age_counts = signs.in_flight.is_none() && commit.away.is_none();
-    let waited = match signs.time_lag.at_least() {
+pub(super) fn is_commit_overdue(partition: &RuleInput<'_>) -> bool {
+    let commit = &partition.signs;
+    let age_counts = partition.in_flight_limit().is_none() && commit.away.is_none();
+    let waited = match partition.time_lag.at_least() {
         Some(age) if age <= commit.silent + COMMIT_GRACE && age_counts => age,
         _ => Duration::ZERO,
     };
     commit.silent.max(waited) > commit.patience && !commit.in_turn
 }
 
-pub(in crate::diagnosis::verdict) fn find_crash_loop(signs: &PartitionSigns) -> Option<Finding> {
-    let reason = Silence::CrashLoop { silent: signs.commit.stalled_for, owners: signs.commit.crash_loop? };
-    Some(Finding::new(signs.severity_of_stalled_commit(signs.commit.stalled_for), Verdict::Stalled, reason))
+pub(in crate::diagnosis::verdict) fn find_crash_loop(partition: &RuleInput<'_>) -> Option<Finding> {
+    let reason = Silence::CrashLoop { silent: partition.signs.stalled_for, owners: partition.signs.crash_loop? };
+    Some(Finding::new(partition.severity_of_stalled_commit(partition.signs.stalled_for), Verdict::Stalled, reason))
 }
 
-pub(in crate::diagnosis::verdict) fn find_unread_last_record(signs: &PartitionSigns) -> Option<Finding> {
-    let commit = &signs.commit;
-    let unread = commit.record_found && signs.unread_records().count == 1 && signs.in_flight.is_none();
+pub(in crate::diagnosis::verdict) fn find_unread_last_record(partition: &RuleInput<'_>) -> Option<Finding> {
+    let commit = &partition.signs;
+    let unread = commit.record_found && partition.unread_records().count == 1 && partition.in_flight_limit().is_none();
     let (severity, verdict) =
-        if is_commit_overdue(signs) { (Severity::Warn, Verdict::Stalled) } else { (Severity::Note, Verdict::Ok) };
+        if is_commit_overdue(partition) { (Severity::Warn, Verdict::Stalled) } else { (Severity::Note, Verdict::Ok) };
     let reason = Silence::LastRecord { silent: commit.silent };
-    (unread && signs.owner == Owner::Member).then(|| Finding::new(severity, verdict, reason))
+    (unread && partition.ownership == Owner::Member).then(|| Finding::new(severity, verdict, reason))
 }
 
-pub(in crate::diagnosis::verdict) fn find_overdue_commit(signs: &PartitionSigns) -> Option<Finding> {
-    let (silent, patience) = (signs.commit.silent, signs.commit.patience);
+pub(in crate::diagnosis::verdict) fn find_overdue_commit(partition: &RuleInput<'_>) -> Option<Finding> {
+    let (silent, patience) = (partition.signs.silent, partition.signs.patience);
     // During a rebalance, only a commit that was passed over shows anything.
-    if !is_commit_overdue(signs) || (signs.rebalancing.is_some() && !signs.commit.owner_moves) {
+    if !is_commit_overdue(partition) || (partition.context.rebalancing.is_some() && !partition.signs.owner_moves) {
         return None;
     }
-    let (verdict, reason) = if signs.commit.owner_moves {
+    let (verdict, reason) = if partition.signs.owner_moves {
         (Verdict::Stalled, Silence::Stuck { silent, patience })
-    } else if signs.commit.repeats {
+    } else if partition.signs.repeats {
         (Verdict::Stalled, Silence::Repeats { silent, patience })
     } else {
         (Verdict::Stopped, Silence::Silent { silent, patience })
     };
-    let severity = match signs.severity_of_stalled_commit(silent) {
+    let severity = match partition.severity_of_stalled_commit(silent) {
         // A sink connector that flushes rarely looks the same.
-        Severity::Warn if verdict == Verdict::Stopped && matches!(signs.time_lag, TimeLag::Known { .. }) => {
+        Severity::Warn if verdict == Verdict::Stopped && matches!(partition.time_lag, TimeLag::Known { .. }) => {
             Severity::Note
         }
         severity => severity,

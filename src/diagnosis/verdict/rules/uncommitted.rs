@@ -9,7 +9,7 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::COMPLETE;
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare, distance, readers, silence};
-use crate::diagnosis::verdict::{Finding, Owner, PartitionSigns, Records, u128_to_json};
+use crate::diagnosis::verdict::{Finding, Owner, Records, RuleInput, u128_to_json};
 
 declare! {
     NEVER_CONSUMED = "never_consumed", "STALLED, critical",
@@ -43,39 +43,40 @@ pub enum Uncommitted {
     },
 }
 
-pub(in crate::diagnosis::verdict) fn find_missing_commit(signs: &PartitionSigns) -> Option<Finding> {
-    Some(match signs.lag {
+pub(in crate::diagnosis::verdict) fn find_missing_commit(partition: &RuleInput<'_>) -> Option<Finding> {
+    Some(match partition.lag {
         PartitionLag::NotInitialised { held } => {
             let reason = Uncommitted::NotInitialised { held: held.map(Into::into) };
             Finding::new(Severity::Note, Verdict::Unknown, reason)
         }
-        PartitionLag::NoCommit { held } => judge_without_commit(signs, held.map(Into::into)),
+        PartitionLag::NoCommit { held } => judge_without_commit(partition, held.map(Into::into)),
         _ => return None,
     })
 }
 
-fn judge_without_commit(signs: &PartitionSigns, held: Option<Records>) -> Finding {
-    let (commit, threshold) = (&signs.commit, signs.thresholds.time_lag);
-    if let (Owner::Nobody { subscribed: true }, Some(held)) = (signs.owner, held)
-        && let Some(finding) = readers::find_missing_consumer(signs, held, &distance::judge_partition_lag(signs))
+fn judge_without_commit(partition: &RuleInput<'_>, held: Option<Records>) -> Finding {
+    let (commit, threshold) = (&partition.signs, partition.thresholds.time_lag);
+    if let (Owner::Nobody { subscribed: true }, Some(held)) = (partition.ownership, held)
+        && let Some(finding) =
+            readers::find_missing_consumer(partition, held, &distance::judge_partition_lag(partition))
     {
         return finding;
     }
-    if !signs.group_commits {
+    if !partition.signs.group_committed {
         return Finding::new(Severity::Unknown, Verdict::Unknown, Uncommitted::CommitsNothing);
     }
-    let is_old = signs.time_lag.at_least().is_some_and(|time| time > threshold);
-    match (signs.owner, held) {
-        (Owner::Member, Some(held)) if is_old && silence::is_commit_overdue(signs) => {
+    let is_old = partition.time_lag.at_least().is_some_and(|time| time > threshold);
+    match (partition.ownership, held) {
+        (Owner::Member, Some(held)) if is_old && silence::is_commit_overdue(partition) => {
             Finding::new(Severity::Critical, Verdict::Stalled, Uncommitted::NeverConsumed { held })
         }
         // The owner's other partitions show how a partition is doing that waits its turn.
-        (Owner::Member, _) if is_old && !commit.in_turn => distance::unknown_lag_trend_finding(signs),
+        (Owner::Member, _) if is_old && !commit.in_turn => distance::unknown_lag_trend_finding(partition),
         (Owner::Member, _) if commit.arrives && commit.watched < COMPLETE && !commit.in_turn => {
             distance::watched_too_briefly_finding(commit.watched)
         }
         (Owner::NoMembers { .. }, Some(held)) if is_old && commit.dormancy.is_none() && commit.run_period.is_none() => {
-            let nobody = readers::find_missing_consumer(signs, held, &distance::judge_partition_lag(signs));
+            let nobody = readers::find_missing_consumer(partition, held, &distance::judge_partition_lag(partition));
             nobody.unwrap_or(Finding::new(Severity::Note, Verdict::Unknown, Uncommitted::NoCommit { held: Some(held) }))
         }
         _ => Finding::new(Severity::Note, Verdict::Unknown, Uncommitted::NoCommit { held }),

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::diagnosis::evidence::PartitionLag;
+use crate::diagnosis::evidence::{Hidden, PartitionLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
-use crate::diagnosis::verdict::{Finding, GroupSigns, PartitionSigns};
+use crate::diagnosis::verdict::{Finding, GroupSigns, RuleInput};
 use crate::model::figures::{duration, plural};
 use crate::model::millis;
 
@@ -53,28 +53,12 @@ pub enum Unread {
     Hidden(Hidden),
 }
 
-/// The part of a group that missing ACLs may hide. Brokers silently leave out the topics on which the principal lacks
-/// DESCRIBE.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Hidden {
-    /// The broker returned no commits at all for the group. It may have left them out for lack of DESCRIBE on their
-    /// topics.
-    Commits,
-    /// The group is known to read this many topics on which lagtop lacks DESCRIBE.
-    Topics(usize),
-    /// lagtop lacks the permission to read the group's members or commits.
-    Group,
-    /// A share group's progress in some topics is not known, because lagtop cannot read the topics' names or some of
-    /// the group's records.
-    Shares,
-    /// Some commits are visible, but the principal lacks DESCRIBE on some topics, so the group may have more commits.
-    More,
-}
-
-pub(in crate::diagnosis::verdict) fn find_unavailable_offsets(signs: &PartitionSigns) -> Option<Finding> {
-    let (severity, reason) = match signs.lag {
+pub(in crate::diagnosis::verdict) fn find_unavailable_offsets(partition: &RuleInput<'_>) -> Option<Finding> {
+    let (severity, reason) = match partition.lag {
         PartitionLag::Unknown => (Severity::Unknown, Unread::NotRead),
-        PartitionLag::Stale { since, .. } => (Severity::Unknown, Unread::Stale { since: signs.now.since(since) }),
+        PartitionLag::Stale { since, .. } => {
+            (Severity::Unknown, Unread::Stale { since: partition.context.now.since(since) })
+        }
         PartitionLag::NoLeader => (Severity::Critical, Unread::NoLeader),
         _ => return None,
     };

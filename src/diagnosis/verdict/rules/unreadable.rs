@@ -9,7 +9,7 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{HANGING_TRANSACTION, LONG_TRANSACTION};
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
-use crate::diagnosis::verdict::{Finding, PartitionSigns, Records, u128_to_json};
+use crate::diagnosis::verdict::{Finding, Records, RuleInput, u128_to_json};
 use crate::model::figures::count;
 
 declare! {
@@ -39,17 +39,21 @@ pub enum Unreadable {
 
 /// Reports a lag that may contain no record that a consumer could read, because it consists of transaction markers,
 /// aborted records or an open transaction.
-pub(in crate::diagnosis::verdict) fn find_lag_without_readable_records(signs: &PartitionSigns) -> Option<Finding> {
-    if signs.control_record {
+pub(in crate::diagnosis::verdict) fn find_lag_without_readable_records(partition: &RuleInput<'_>) -> Option<Finding> {
+    if partition.lag_may_be_transaction_marker {
         return Some(Finding::new(Severity::Ok, Verdict::Ok, Unreadable::ControlRecord));
     }
-    let lag = signs.unread_records();
-    if u128::from(signs.without_records) >= lag.count {
+    let lag = partition.unread_records();
+    if u128::from(partition.without_records) >= lag.count {
         return Some(Finding::new(Severity::Ok, Verdict::Ok, Unreadable::NoRecords { lag }));
     }
     // No API shows a group's isolation level. But one whose commit is beyond the open transaction does not wait for it.
-    if is_blocked_by_transaction(signs.to_end, signs.open_transaction, signs.without_records) {
-        find_open_transaction(signs)
+    if is_blocked_by_transaction(
+        partition.records_to_log_end(),
+        partition.records_behind_open_transaction,
+        partition.without_records,
+    ) {
+        find_open_transaction(partition)
     } else {
         None
     }
@@ -57,16 +61,16 @@ pub(in crate::diagnosis::verdict) fn find_lag_without_readable_records(signs: &P
 
 /// Reports an open transaction that keeps `read_committed` consumers from reading records. A long transaction is not
 /// the consumer's fault, but it blocks the consumer.
-pub(in crate::diagnosis::verdict) fn find_open_transaction(signs: &PartitionSigns) -> Option<Finding> {
-    let (to_end, open_for) = (signs.open_transaction, signs.open_for);
-    let long = open_for.at_least().is_some_and(|time| time > signs.thresholds.time_lag);
+pub(in crate::diagnosis::verdict) fn find_open_transaction(partition: &RuleInput<'_>) -> Option<Finding> {
+    let (to_end, open_for) = (partition.records_behind_open_transaction, partition.open_transaction_age);
+    let long = open_for.at_least().is_some_and(|time| time > partition.thresholds.time_lag);
     // The reader of a producer that always commits rarely has learned a limit for that.
-    let is_usual = signs.unread_records().count > 0
-        && (signs.in_flight.is_some() || matches!(signs.commit.age_trend, Some(AgeTrend::Usual(_))));
-    let blocks = signs.to_end >= to_end
+    let is_usual = partition.unread_records().count > 0
+        && (partition.in_flight_limit().is_some() || matches!(partition.signs.age_trend, Some(AgeTrend::Usual(_))));
+    let blocks = partition.records_to_log_end() >= to_end
         && open_for.at_least() > Some(LONG_TRANSACTION)
         && !is_usual
-        && signs.commit.dormancy.is_none();
+        && partition.signs.dormancy.is_none();
     let (severity, verdict) = match (long, blocks) {
         (true, true) if open_for.at_least() > Some(HANGING_TRANSACTION) => (Severity::Critical, Verdict::Stalled),
         (true, true) => (Severity::Warn, Verdict::Stalled),

@@ -6,7 +6,7 @@ use crate::diagnosis::evidence::PartitionLag;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
-use crate::diagnosis::verdict::{Finding, PartitionSigns};
+use crate::diagnosis::verdict::{Finding, RuleInput};
 
 declare! {
     NOTHING = "nothing", "EMPTY",
@@ -30,8 +30,8 @@ pub enum Unused {
     Abandoned,
 }
 
-pub(in crate::diagnosis::verdict) fn find_unused_partition(signs: &PartitionSigns) -> Option<Finding> {
-    let (severity, reason) = match signs.lag {
+pub(in crate::diagnosis::verdict) fn find_unused_partition(partition: &RuleInput<'_>) -> Option<Finding> {
+    let (severity, reason) = match partition.lag {
         PartitionLag::NoCommit { held: Some(0) } | PartitionLag::NotInitialised { held: Some(0) } => {
             (Severity::Ok, Unused::Nothing)
         }

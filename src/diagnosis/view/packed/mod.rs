@@ -1,28 +1,28 @@
 //! Packed groups. A packed [`GroupView`] has its totals and its verdict, but stores its partitions in one compact
 //! array, and builds its members and its plan input only on demand.
 //!
-//! Only a monitor made with [`crate::diagnosis::monitor::Monitor::with_packed_groups`] packs groups. The fields
-//! `members`,
-//! `partitions` and `basis` are then empty, and [`GroupView::unpacked`] and [`super::View::group`] return the complete
+//! Only a monitor made with [`crate::diagnosis::monitor::Monitor::with_packed_groups`] packs groups. Their members,
+//! partitions and plans are then missing, and [`GroupView::unpacked`] and [`super::View::group`] return the complete
 //! view.
 //!
 //! With thousands of groups, most time goes into reading and allocating memory, which packing avoids. A packed group
-//! has the same type as a complete one, because `State::view` and `GroupView::packed` are released items.
+//! has the same type as a complete one, because lists and metrics read both alike.
 
 mod compact;
-pub(crate) mod layout;
 pub(crate) mod row;
 pub(crate) mod update;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
-use super::{GroupView, PartitionView};
+use super::GroupView;
+use super::group::Cached;
+use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::evidence::Workload;
+use crate::diagnosis::evidence::layout::GroupLayout;
 use crate::diagnosis::verdict::JudgementContext;
 use crate::model::{At, FlatGroup, Name, Snapshot, TopicSet};
-use layout::GroupLayout;
 use row::PackedPartitions;
 use update::PartitionRowsUpdate;
 
@@ -40,8 +40,9 @@ pub struct PackedRows {
     topics: Box<[TopicSummary]>,
     end_offsets_read_at: Option<At>,
     pub(crate) unpack_inputs: UnpackInputs,
-    /// The complete view of the group, cached on first use.
-    pub(crate) cached_unpacked_view: OnceLock<Arc<GroupView>>,
+    pub(crate) unpacked_view: Cached<Arc<GroupView>>,
+    /// Sorting the list by gain must not keep every group unpacked.
+    pub(crate) gain: Cached<Option<i128>>,
 }
 
 /// The data, besides the packed rows, that is needed to rebuild the complete view of a group.
@@ -79,11 +80,6 @@ impl PackedRows {
         self.update_since_packing.iter().for_each(|update| update.apply(&mut partitions));
         partitions
     }
-
-    /// Drops the cached complete view. Call this whenever another field of the group changes.
-    pub(crate) fn drop_cached_unpacked_view(&mut self) {
-        self.cached_unpacked_view.take();
-    }
 }
 
 impl GroupView {
@@ -96,9 +92,10 @@ impl GroupView {
             topics: self.topic_summaries().into(),
             end_offsets_read_at: self.end_offsets_read_at(),
             unpack_inputs,
-            cached_unpacked_view: OnceLock::new(),
+            unpacked_view: Cached::default(),
+            gain: Cached::default(),
         }));
-        (self.members, self.partitions, self.basis) = Default::default();
+        (self.members, self.partitions, self.partition_judgements, self.basis) = Default::default();
     }
 
     /// Stores newer offsets for the rows of a packed group. Does nothing if the group is not packed.
@@ -108,11 +105,11 @@ impl GroupView {
         update.time_since_rows_built +=
             packed.update_since_packing.as_ref().map(|earlier| earlier.time_since_rows_built).unwrap_or_default();
         packed.update_since_packing = Some(update);
-        packed.drop_cached_unpacked_view();
+        self.drop_derived_views();
     }
 
-    /// The group's partition rows. If the group is stored in compact (packed) form, the rows lack their verdicts.
-    pub(crate) fn partition_rows_without_verdicts(&self) -> Cow<'_, [PartitionView]> {
+    /// The group's partition rows, whether or not it is packed.
+    pub(crate) fn partition_rows(&self) -> Cow<'_, [PartitionView]> {
         self.packed.as_ref().map_or(Cow::Borrowed(&self.partitions), |packed| packed.unpack_partitions().into())
     }
 
@@ -138,10 +135,7 @@ impl GroupView {
     /// Whether the assignment of every member is known.
     pub(crate) fn knows_assignments(&self) -> bool {
         self.members.iter().all(|member| member.partitions.is_some())
-            && self
-                .packed
-                .as_ref()
-                .is_none_or(|packed| packed.unpack_inputs.judgement_context.membership.knows_all_assignments)
+            && (self.packed.is_none() || self.membership.knows_all_assignments)
     }
 
     /// The group's topics with their partition counts, sorted by name.
@@ -154,6 +148,15 @@ impl GroupView {
             .chunk_by(|a, b| a.topic == b.topic)
             .map(|rows| TopicSummary { name: rows[0].topic.clone(), partition_count: rows.len() });
         summaries.collect()
+    }
+
+    /// The most members that would each get a partition, whether or not the group is packed.
+    pub(crate) fn listed_max_useful_members(&self) -> Option<usize> {
+        let topics = self.topic_summaries();
+        self.max_useful_members_for(
+            self.member_summaries().map(|member| member.subscription),
+            topics.iter().map(|topic| (&topic.name, topic.partition_count)),
+        )
     }
 
     pub(crate) fn partition_count(&self) -> usize {

@@ -1,11 +1,13 @@
-//! A compact form of a [`PartitionView`], at most a quarter of its size. The form leaves out only the judgement, and
+//! A compact form of a [`PartitionView`], at most a quarter of its size. The form leaves out only
 //! the fields that the group's layout stores.
 
 use super::compact::{Compact, PackedCount, PackedMillis, PackedNanos, PackedOption, PackedRate, PackedTimeLag};
-use super::layout::GroupLayout;
-use crate::diagnosis::evidence::{AgeTrend, CommitSigns, Direction, Dormancy, PartitionLag, TimeLag};
-use crate::diagnosis::verdict::Judgement;
-use crate::diagnosis::view::PartitionView;
+use crate::diagnosis::evidence::layout::GroupLayout;
+use crate::diagnosis::evidence::recovery::RecoveryShare;
+use crate::diagnosis::evidence::{
+    AgeTrend, CatchUpForecast, CommitSigns, Direction, Dormancy, PartitionEvidence, PartitionLag, PartitionView,
+    TimeLag, TimeLagLimit,
+};
 use crate::model::At;
 
 /// The rows of a group. What only some rows need is in lists of its own, in the order of the rows. Each poll replaces
@@ -15,6 +17,8 @@ pub(crate) struct PackedPartitions {
     rows: Box<[PackedRow]>,
     backlogs: Box<[BacklogFields]>,
     whole_rows: Box<[PartitionView]>,
+    /// The limit of all packed rows. Only a learned limit can differ between the partitions of a group.
+    time_lag_limit: TimeLagLimit,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -57,9 +61,10 @@ packed!(
         start: PackedOption<PackedCount>,
         end: PackedOption<PackedCount>,
         stable: PackedOption<PackedCount>,
-        control_record: bool,
+        lag_may_be_transaction_marker: bool,
+        may_hide_late_records: bool,
         time_lag: PackedTimeLag,
-        direction: Direction,
+        lag_trend: Direction,
         written in rates: PackedOption<PackedRate>,
         consumed in rates: PackedOption<PackedRate>,
         in_flight in rates: bool,
@@ -88,7 +93,11 @@ packed!(
     #[derive(Default)]
     BacklogFields {
         doubtful: u64,
-        may_wait: bool,
+        offsets_possibly_without_records: u64,
+        delayed_lag_measurement: Option<(At, bool)>,
+        may_delay_records_on_purpose: bool,
+        recovery: Option<RecoveryShare>,
+        catch_up_forecast: CatchUpForecast,
         owner_trend in signs: Option<Direction>,
         age_trend in signs: Option<AgeTrend>,
         dormancy in signs: Option<Dormancy>,
@@ -102,9 +111,11 @@ packed!(
 impl PackedPartitions {
     pub(crate) fn of(partitions: &[PartitionView]) -> Self {
         let (mut backlogs, mut whole_rows) = (Vec::new(), Vec::new());
+        let time_lag_limit = partitions.first().map(|row| row.time_lag_limit).unwrap_or_default();
         let rows = partitions.iter().enumerate().map(|(index, partition)| {
-            let Some((row, backlog)) = PackedRow::try_pack(partition) else {
-                whole_rows.push(PartitionView { judgement: Judgement::default(), ..partition.clone() });
+            let packed = PackedRow::try_pack(partition).filter(|_| partition.time_lag_limit == time_lag_limit);
+            let Some((row, backlog)) = packed else {
+                whole_rows.push(partition.clone());
                 return PackedRow::Whole;
             };
             if matches!(row, PackedRow::Packed { has_backlog_fields: true, .. }) {
@@ -114,14 +125,14 @@ impl PackedPartitions {
             }
             row
         });
-        Self { rows: rows.collect(), backlogs: backlogs.into(), whole_rows: whole_rows.into() }
+        Self { rows: rows.collect(), backlogs: backlogs.into(), whole_rows: whole_rows.into(), time_lag_limit }
     }
 
     pub(super) fn len(&self) -> usize {
         self.rows.len()
     }
 
-    /// The rows without their judgements. `layout` is the layout that the group had when they were packed.
+    /// `layout` is the layout that the group had when they were packed.
     pub(crate) fn unpack(&self, layout: &GroupLayout) -> Vec<PartitionView> {
         let (mut backlogs, mut whole_rows) = (self.backlogs.iter(), self.whole_rows.iter());
         let mut partitions = Vec::with_capacity(self.rows.len());
@@ -133,9 +144,13 @@ impl PackedPartitions {
             let mut row = PartitionView {
                 topic: topic.name.clone(),
                 partition: partition.number,
-                lag: PartitionLag::Known(lag),
                 end_at: Some(end_at),
-                open_for: TimeLag::None,
+                evidence: PartitionEvidence {
+                    lag: PartitionLag::Known(lag),
+                    open_transaction_age: TimeLag::None,
+                    time_lag_limit: self.time_lag_limit,
+                    ..PartitionEvidence::default()
+                },
                 owner: partition.owner(),
                 subscribed: topic.has_subscriber,
                 leader: partition.leader,
@@ -156,16 +171,24 @@ impl PackedRow {
     /// that every field without compact storage has its usual value.
     fn try_pack(row: &PartitionView) -> Option<(Self, BacklogFields)> {
         let PartitionView {
-            lag: PartitionLag::Known(lag),
-            unread_without_commit: 0,
             end_at: Some(end_at),
             is_unpaired: false,
-            open_transaction: 0,
-            open_for: TimeLag::None,
             without_records: 0,
-            unresolved: None,
             share: None,
             denied: false,
+            ..
+        } = *row
+        else {
+            return None;
+        };
+        let PartitionEvidence {
+            lag: PartitionLag::Known(lag),
+            unread_records_without_commit: 0,
+            records_behind_open_transaction: 0,
+            open_transaction_age: TimeLag::None,
+            awaits_transaction: false,
+            is_left_behind: false,
+            is_late_only_by_interpolation: false,
             signs:
                 CommitSigns {
                     crash_loop: None,
@@ -177,7 +200,7 @@ impl PackedRow {
                     ..
                 },
             ..
-        } = *row
+        } = row.evidence
         else {
             return None;
         };

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::diagnosis::evidence::{PartitionLag, Rate, TimeLag};
-use crate::diagnosis::view::PartitionView;
+use crate::diagnosis::evidence::{PartitionLag, PartitionView, Rate, TimeLag};
 use crate::model::At;
 
 /// The offsets and write rates of a topic's partitions in one poll. Each list is indexed by partition number.
@@ -31,7 +30,9 @@ impl PartitionRowsUpdate {
     pub(crate) fn apply(&self, rows: &mut [PartitionView]) {
         for (rows, logs) in rows.chunk_by_mut(|a, b| a.topic == b.topic).zip(&self.topics) {
             for (row, (end, written)) in rows.iter_mut().zip(logs.end_offsets.iter().zip(&logs.produce_rates)) {
-                if let PartitionLag::Known(records) | PartitionLag::Expired { readable: records, .. } = &mut row.lag {
+                if let PartitionLag::Known(records) | PartitionLag::Expired { readable: records, .. } =
+                    &mut row.evidence.lag
+                {
                     *records += row.end.map_or(0, |before| end.abs_diff(before));
                 }
                 (row.end, row.end_at, row.rates.written) = (Some(*end), Some(logs.read_at), *written);

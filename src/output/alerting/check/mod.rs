@@ -10,12 +10,13 @@ use tokio::time::{Instant, timeout_at};
 
 use super::reading::{GroupReading, Reading, has_lag, tracks_offsets};
 use super::watcher::{SourceEnded, Watcher};
+use crate::diagnosis::assessment::JudgedRow;
 use crate::diagnosis::evidence::TimeLag;
 use crate::diagnosis::evidence::limits::rule_book::Ownership;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{COMPLETE, DORMANT_AFTER};
 use crate::diagnosis::verdict::{Distance, Reason, rules};
-use crate::diagnosis::view::{GroupView, PartitionView, View};
+use crate::diagnosis::view::{GroupView, View};
 use crate::model::figures::{and_more, duration, plural};
 use crate::model::pattern::Pattern;
 use crate::model::{At, GroupState, Problem};
@@ -232,12 +233,12 @@ fn why_not_ready(group: &GroupView) -> Option<String> {
     if group.state != GroupState::Stable && !is_standalone {
         return Some(format!("the group is {}, not Stable", group.state.name()));
     }
-    let behind = group.partitions.iter().find(|partition| has_lag(partition) && !is_caught_up(partition))?;
+    let behind = group.rows().find(|partition| has_lag(partition) && !is_caught_up(partition))?;
     Some(format!("{}-{} has not caught up", behind.topic, behind.partition))
 }
 
 /// An OK verdict is not enough: it allows a backlog of up to `--time-lag`.
-fn is_caught_up(partition: &PartitionView) -> bool {
+fn is_caught_up(partition: &JudgedRow<'_>) -> bool {
     let has_no_backlog = partition.judgement.reasons.iter().any(|finding| {
         matches!(
             finding.reason,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::family::{Families, LabelValue, Labels};
-use crate::diagnosis::view::PartitionView;
+use crate::diagnosis::evidence::PartitionView;
 use crate::model::name::safe;
 use crate::model::{Evidence, Name};
 use crate::output::alerting::reading::{GroupReading, Lag, Reading, has_whole_topics};
@@ -50,7 +50,7 @@ const GAUGES: [GroupGauge; 17] = [
     }),
     ("lagtop_group_members", "Members.", members),
     ("lagtop_group_max_members", "The most members that can get a partition.", |group| {
-        group.view.max_useful_members().filter(|_| group.is_complete).map(|most| most as f64)
+        group.view.listed_max_useful_members().filter(|_| group.is_complete).map(|most| most as f64)
     }),
     ("lagtop_group_idle_members", "Members without partitions.", |group| group.idle_members()),
     ("lagtop_group_written_records_per_second", "Input of its partitions.", |group| group.written),

@@ -6,8 +6,7 @@ use std::fmt;
 
 use super::family::{Families, LabelValue};
 use super::groups::{members, partitions, topics};
-use crate::diagnosis::evidence::PartitionLag;
-use crate::diagnosis::view::PartitionView;
+use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::model::{Column, Name, Partition, Presence, TopicOffsets};
 use crate::output::alerting::reading::{GroupReading, Lag, Reading, has_whole_topics};
 

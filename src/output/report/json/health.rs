@@ -6,9 +6,9 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use crate::diagnosis::assessment::GrantedExcuse;
-use crate::diagnosis::evidence::{Direction, Thresholds, TimeLag};
+use crate::diagnosis::evidence::{Direction, PartitionView, Thresholds, TimeLag};
 use crate::diagnosis::verdict::{Finding, Incident, Judgement, Reason, u128_to_json};
-use crate::diagnosis::view::{GroupView, PartitionView, View};
+use crate::diagnosis::view::{GroupView, View};
 use crate::model::{At, Name, NoPast, millis, rfc3339};
 
 #[derive(Debug, Serialize)]
@@ -285,7 +285,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::diagnosis::evidence::{CommitSigns, PartitionRates};
+    use crate::diagnosis::evidence::{CommitSigns, PartitionEvidence, PartitionRates};
     use crate::diagnosis::rebalances::Storm;
 
     #[test]
@@ -294,7 +294,11 @@ mod tests {
             let commit = CommitSigns { in_turn, arrives, ..CommitSigns::default() };
             let rates = PartitionRates { two_steps, ..PartitionRates::default() };
             let told = json!(super::signs(
-                &PartitionView { signs: commit, subscribed, rates, ..PartitionView::default() },
+                &PartitionView {
+                    subscribed,
+                    evidence: PartitionEvidence { signs: commit, rates, ..PartitionEvidence::default() },
+                    ..PartitionView::default()
+                },
                 At(0)
             ));
             ["in_turn", "arrives", "subscribed", "two_steps"].map(|name| told[name].clone())
@@ -302,7 +306,11 @@ mod tests {
         assert_eq!(signs(true, false, Some(false), Some(7)), [json!(true), json!(false), json!(false), json!(7)]);
         assert_eq!(signs(false, true, None, None), [json!(false), json!(true), Value::Null, Value::Null]);
         let storm = Storm { count: 3, window: Duration::from_secs(60) };
-        let told = json!(thresholds(&GroupView { storm, ..GroupView::default() }));
+        let told = json!(thresholds(&{
+            let mut group = GroupView::named("g");
+            group.storm = storm;
+            group
+        }));
         assert_eq!((&told["storm_count"], &told["storm_window_ms"]), (&json!(3), &json!(60_000)));
     }
 }

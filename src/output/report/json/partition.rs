@@ -4,8 +4,8 @@ use serde::Serialize;
 
 use super::probe::{self, ProbeRow};
 use super::{health, plans};
-use crate::diagnosis::evidence::PartitionLag;
-use crate::diagnosis::view::{GroupView, Rates};
+use crate::diagnosis::evidence::{PartitionLag, Rates};
+use crate::diagnosis::view::GroupView;
 use crate::model::{At, Name};
 
 #[derive(Debug, Serialize)]
@@ -73,8 +73,8 @@ pub(super) fn row(group: &GroupView, place: usize, now: At) -> PartitionRow {
         state: partition.lag.name(),
         lag: partition.lag.readable(),
         doubtful: partition.doubtful,
-        open_transaction: partition.open_transaction,
-        open_for: health::time_lag(partition.open_for),
+        open_transaction: partition.records_behind_open_transaction,
+        open_for: health::time_lag(partition.open_transaction_age),
         lost,
         past_end,
         held,
@@ -86,8 +86,8 @@ pub(super) fn row(group: &GroupView, place: usize, now: At) -> PartitionRow {
         rates: plans::rates(Rates { written: partition.rates.written, consumed: partition.rates.consumed }),
         in_flight: partition.rates.in_flight,
         time_lag: health::time_lag(partition.time_lag),
-        trend: health::direction(partition.direction),
-        health: health::verdict(&partition.judgement, group),
+        trend: health::direction(partition.lag_trend),
+        health: health::verdict(group.judgement_of(partition), group),
         signs: health::signs(partition, now),
         probe: group.probes.as_ref().and_then(|probes| {
             let found = probes.get(&partition.topic, partition.partition)?;

@@ -4,10 +4,9 @@ use serde::Serialize;
 
 use crate::assign::metrics::Metrics;
 use crate::assign::switch::Setup;
-use crate::diagnosis::evidence::{Drain, DrainView, MemberForecast, Outlook, Rate};
+use crate::diagnosis::evidence::{Drain, DrainView, MemberForecast, Outlook, Rate, Rates};
 use crate::diagnosis::forecast::{AHEAD, LagSum};
 use crate::diagnosis::plan::{Fit, MemberChange, PlanView, Way};
-use crate::diagnosis::view::Rates;
 use crate::model::{Name, millis};
 
 /// Records per second.

@@ -8,9 +8,9 @@ use serde_json::{Map, Value, json};
 
 use crate::diagnosis::rebalances::{
     COMPARED, Cause, CauseKind, Certainty, Compared, Cost, DepartedMember, DepartureEvidence, GroupEvent,
-    GroupEventKind, HourlyCost, MemberIdentity, Members, Moves, Ongoing, Rebalance, Took, Waiting,
+    GroupEventKind, HourlyCost, MemberIdentity, Members, Moves, Ongoing, Rebalance, RebalanceSummary, Took, Waiting,
 };
-use crate::diagnosis::view::{GroupView, RebalanceView};
+use crate::diagnosis::view::GroupView;
 use crate::model::{Evidence, MemberEpoch, MemberLog, Name, Tasks, TopicPartitions, millis, rfc3339};
 
 /// The most rebalances and events that are listed for a group.
@@ -253,7 +253,7 @@ pub(super) fn rows(group: &GroupView) -> Rebalances {
     }
 }
 
-pub(super) fn events(view: &RebalanceView) -> Vec<EventRow> {
+pub(super) fn events(view: &RebalanceSummary) -> Vec<EventRow> {
     view.side.iter().take(LISTED).map(|happening| event(happening)).collect()
 }
 

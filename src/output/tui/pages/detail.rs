@@ -1,7 +1,8 @@
 //! Detail pages of members, partitions and problems: keys and values, with full names and full figures.
 
-use crate::diagnosis::evidence::PartitionRates;
-use crate::diagnosis::view::{GroupView, MemberView, PartitionView, Rates};
+use crate::diagnosis::evidence::{PartitionRates, PartitionView, Rates};
+use crate::diagnosis::forecast::MemberView;
+use crate::diagnosis::view::GroupView;
 use crate::model::{GroupKind, Name};
 use crate::output::look::Look;
 use crate::output::tui::pages::{
@@ -207,7 +208,12 @@ fn of_partition(state: &State, group: &GroupView, place: usize, look: &Look) -> 
     if let Some(plan) = group.plan() {
         entries.push(Entry::new(format!("under {}", plan.assignor), member(group.planned_owner(place))));
     }
-    entries.extend(detail_verdict::of_judgement(group, &partition.judgement, state.is_fresh_group(group), look));
+    entries.extend(detail_verdict::of_judgement(
+        group,
+        group.judgement_of(partition),
+        state.is_fresh_group(group),
+        look,
+    ));
     entries.push(detail_verdict::of_thresholds(group));
     entries.push(detail_verdict::of_time_lag(partition.time_lag));
     entries.extend(detail_verdict::of_signs(partition, state.view.now));

@@ -2,9 +2,9 @@
 
 use crate::diagnosis::assessment::{BacklogTrend, FloorFinding, Lateness, PageReason, SeverityReason};
 use crate::diagnosis::cause::CauseProvenance;
-use crate::diagnosis::evidence::TimeLagLimit;
+use crate::diagnosis::evidence::{PartitionView, TimeLagLimit};
 use crate::diagnosis::tuning::RECOVERS_AFTER;
-use crate::diagnosis::view::{GroupView, PartitionView, View};
+use crate::diagnosis::view::{GroupView, View};
 use crate::model::At;
 use crate::output::look::Look;
 use crate::output::tui::pages::Entry;

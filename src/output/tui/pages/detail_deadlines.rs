@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use crate::assign::client::Client;
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::verdict::{Reason, Silence};
-use crate::diagnosis::view::{GroupView, MemberView};
+use crate::diagnosis::view::GroupView;
 use crate::model::{Name, Wall};
 use crate::output::tui::pages::Entry;
 use crate::output::tui::state::State;

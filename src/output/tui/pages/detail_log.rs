@@ -3,7 +3,8 @@
 
 use std::time::Duration;
 
-use crate::diagnosis::view::{GroupView, MemberView, View};
+use crate::diagnosis::forecast::MemberView;
+use crate::diagnosis::view::{GroupView, View};
 use crate::model::{Evidence, GroupKind, LogGap, LogProgress, MemberEpoch, MemberLog, Scope, TopicPartitions};
 use crate::output::tui::pages::Entry;
 use crate::output::tui::state::State;

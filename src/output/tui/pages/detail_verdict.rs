@@ -1,10 +1,10 @@
 //! Details of a verdict: every finding with its rule, how complete the evidence is, and the figures behind the verdict.
 
-use crate::diagnosis::evidence::{Rewound, TimeLag};
+use crate::diagnosis::evidence::{PartitionView, Rewound, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{ARRIVES, COMPLETE};
 use crate::diagnosis::verdict::{Finding, Incident, Judgement};
-use crate::diagnosis::view::{GroupView, PartitionView};
+use crate::diagnosis::view::GroupView;
 use crate::model::{At, Name, NoPast};
 use crate::output::look::Look;
 use crate::output::tui::pages::Entry;
@@ -176,8 +176,9 @@ pub(super) fn of_signs(partition: &PartitionView, now: At) -> Vec<Entry> {
         entries.push(Entry::new("to log start", format!("{}; {loss}", plural_records(distance))));
     }
     if let Some(stable) = partition.stable {
-        let open = partition.open_transaction;
-        let open_for = partition.open_for.lasting().map_or_else(String::new, |lasting| format!(", {lasting}"));
+        let open = partition.records_behind_open_transaction;
+        let open_for =
+            partition.open_transaction_age.lasting().map_or_else(String::new, |lasting| format!(", {lasting}"));
         let held = if open > 0 {
             format!("{stable}: an open transaction holds {}{open_for}", plural_records(open))
         } else {

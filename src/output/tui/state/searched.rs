@@ -83,7 +83,7 @@ impl Searched for PartitionRow<'_> {
         match field {
             Field::Topic => is(&partition.topic.safe()),
             Field::Words => is(&format!("{}-{}", partition.topic, partition.partition)),
-            Field::Verdict => is(partition.judgement.verdict.word()),
+            Field::Verdict => is(self.judgement.verdict.word()),
             Field::State => is(partition.lag.name()),
             Field::Broker => partition.leader.is_some_and(|id| is(&id.to_string())),
             _ => owner.is_some_and(|owner| owner.has(field, is)),
@@ -91,7 +91,7 @@ impl Searched for PartitionRow<'_> {
     }
 
     fn is_in_trouble(&self) -> bool {
-        self.partition.judgement.severity <= Severity::Warn
+        self.judgement.severity <= Severity::Warn
     }
 }
 

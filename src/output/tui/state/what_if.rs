@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::assign::Assignor;
-use crate::diagnosis::plan::{self, Fit, PlanOption, PlanView, Question, QuestionError, what_if};
-use crate::diagnosis::view::GroupView;
+use crate::diagnosis::plan::{self, Fit, PlanOption, PlanView, Question, QuestionError};
+use crate::diagnosis::view::{GroupView, what_if};
 use crate::model::{Name, OrderBy};
 use crate::output::tui::keymap::Change;
 use crate::output::tui::state::breakdown::Summing;

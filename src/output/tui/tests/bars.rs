@@ -118,8 +118,7 @@ fn at_every_size_one_scale_fits_all_meters_of_both_halves() {
 fn each_partition_is_in_one_list_of_each_half_and_only_the_stuck_one_is_late() {
     let view = with_real_names(LEDGER, (80, 24)).state.view;
     let group = view.groups.iter().find(|group| group.judgement.verdict == Verdict::Stalled).unwrap().unpacked();
-    let stuck =
-        group.partitions.iter().filter(|row| row.judgement.verdict == Verdict::Stalled).map(|row| row.partition);
+    let stuck = group.rows().filter(|row| row.judgement.verdict == Verdict::Stalled).map(|row| row.partition);
     let stuck: Vec<i32> = stuck.collect();
     for holdings in [&[Holding::Owns][..], &[Holding::Keeps, Holding::Gets]] {
         let of_member =

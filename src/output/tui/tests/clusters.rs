@@ -71,7 +71,7 @@ fn no_size_key_or_click_breaks_the_overview() {
 fn owners_can_be_filtered_and_added_up() {
     let mut view = incident::view();
     for group in view.groups.iter_mut().filter(|group| ["billing", "audit"].contains(&group.id.raw())) {
-        Arc::make_mut(group).diagnosis_mut().ownership =
+        Arc::make_mut(group).ownership =
             Some(Arc::new(Ownership { owner: Some(Name::new("pay team")), runbook: None }));
     }
     let mut bench = Bench::with(view, (120, 40));

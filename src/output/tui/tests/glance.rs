@@ -57,10 +57,14 @@ fn lag_in_flight_does_not_reorder_rows() {
         let view = changed("billing", |group| {
             group.metrics = None;
             group.members.iter_mut().for_each(|member| member.totals.lag = 0);
-            for (index, partition) in group.partitions.iter_mut().enumerate() {
+            let group = &mut group.assessed;
+            group.partition_judgements.fill(Judgement {
+                verdict: Verdict::Ok,
+                severity: Severity::Ok,
+                ..Judgement::default()
+            });
+            for (index, partition) in group.observed.partitions.iter_mut().enumerate() {
                 (partition.lag, partition.rates.in_flight) = (PartitionLag::Known(lag_of(index)), in_flight);
-                partition.judgement =
-                    Judgement { verdict: Verdict::Ok, severity: Severity::Ok, ..Judgement::default() };
                 group.members[partition.owner.unwrap()].totals.lag += u128::from(lag_of(index));
             }
         });

@@ -5,7 +5,6 @@ use std::time::Duration;
 use super::*;
 use crate::diagnosis::monitor::Monitor;
 use crate::diagnosis::monitor::metadata::readers;
-use crate::diagnosis::view::GroupView;
 use crate::input::recording::Stream;
 use crate::input::source::demo::{Frames, Options, Scenario};
 use crate::model::frame::Frame;
@@ -70,13 +69,11 @@ fn every_poll_of_a_recording_has_the_same_figures_and_rows() {
             fold(&mut monitors, &frame);
             let [plain, packed] = monitors.each_ref().map(Monitor::view);
             for (plain, packed) in plain.groups.iter().zip(&packed.groups).filter(|(_, it)| it.packed.is_some()) {
-                let (members, partitions, basis) =
-                    (plain.members.clone(), plain.partitions.clone(), plain.basis.clone());
-                assert_eq!(
-                    GroupView { members, partitions, basis, packed: None, ..(**packed).clone() },
-                    **plain,
-                    "{name}"
-                );
+                let mut with_rows = (**packed).clone();
+                (with_rows.members, with_rows.basis) = (plain.members.clone(), plain.basis.clone());
+                (with_rows.partitions, with_rows.packed) = (plain.partitions.clone(), None);
+                with_rows.partition_judgements.clone_from(&plain.partition_judgements);
+                assert_eq!(with_rows, **plain, "{name}");
                 assert_eq!(packed.unpacked(), plain, "{name}");
                 compared += 1;
             }

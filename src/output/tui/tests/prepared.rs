@@ -69,7 +69,9 @@ fn drawing_a_group_that_keeps_up_leaves_nothing_to_make() {
 fn sorting_by_gain_makes_plans_elsewhere() {
     let view = || {
         let mut view = view_of(8, 15);
-        view.groups.insert(0, Arc::new(GroupView { id: "even".into(), ..(*view_of(8, 10).groups[0]).clone() }));
+        let mut even = GroupView::clone(&view_of(8, 10).groups[0]);
+        even.id = "even".into();
+        view.groups.insert(0, Arc::new(even));
         view
     };
     let first = |bench: &Bench| bench.state.groups.visible().next().unwrap().0.to_string();

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use super::*;
-use crate::diagnosis::view::GroupView;
+use crate::diagnosis::assessment::AssessedGroup;
+use crate::diagnosis::evidence::ObservedGroup;
 use crate::output::tui::tests::fixtures::coordinator_log;
 
 /// The keys that lead to each screen and page.
@@ -17,7 +18,8 @@ fn strange(mut view: View) -> View {
     let long = "很长".repeat(40);
     let strange = |name: &Name| Name::new(format!("\x1b]0;x\x07👩‍👩‍👧🦀\u{202e}{}{long}", name.raw()));
     for group in &mut view.groups {
-        let GroupView { id, members, partitions, assignor, .. } = Arc::make_mut(group);
+        let AssessedGroup { members, observed: ObservedGroup { id, partitions, assignor, .. }, .. } =
+            &mut Arc::make_mut(group).assessed;
         *id = strange(id);
         *assignor = assignor.as_ref().map(strange);
         for member in members {

@@ -10,7 +10,11 @@ use crate::output::tui::state::breakdown::Summing;
 fn fleet(groups: usize, shift: usize) -> View {
     let view = incident::view();
     let renamed = |(number, group): (usize, &Arc<GroupView>)| {
-        Arc::new(GroupView { id: format!("g{number:04}").into(), ..(**group).clone() })
+        Arc::new({
+            let mut view = (**group).clone();
+            view.id = format!("g{number:04}").into();
+            view
+        })
     };
     View { groups: view.groups.iter().cycle().skip(shift).take(groups).enumerate().map(renamed).collect(), ..view }
 }

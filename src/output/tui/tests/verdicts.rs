@@ -101,7 +101,10 @@ fn judged(verdict: Verdict, severity: Severity, completeness: f64, reasons: Vec<
     let view = incident::view();
     let group = view.group(&Name::new("billing")).unwrap();
     let judgement = Judgement { verdict, severity, completeness, reasons };
-    GroupView { judgement, direction: Direction::Flat, ..(**group).clone() }
+    let mut view = (**group).clone();
+    view.judgement = judgement;
+    view.direction = Direction::Flat;
+    view
 }
 
 pub(super) fn finding(
@@ -304,8 +307,8 @@ fn the_detail_of_a_partition_tells_all_that_it_was_judged_by() {
     group.thresholds.lag = Some(5000);
     let partition = &mut group.partitions[0];
     partition.stable = partition.end.map(|end| end - 1463);
-    partition.open_transaction = 1463;
-    partition.open_for = TimeLag::MoreThan(40 * MINUTE);
+    partition.records_behind_open_transaction = 1463;
+    partition.open_transaction_age = TimeLag::MoreThan(40 * MINUTE);
     partition.subscribed = Some(false);
     partition.rates.two_steps = Some(90);
     (partition.signs.arrives, partition.signs.in_turn) = (true, true);

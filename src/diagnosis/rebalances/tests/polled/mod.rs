@@ -89,9 +89,9 @@ impl Polls {
         self.history.event(&event, ReadAt { at: At(at), wall: Some(Wall(at)) });
     }
 
-    fn summary(&self, wall: i64) -> Summary {
+    fn summary(&self, wall: i64) -> RebalanceSummary {
         let asked = Asked { told_by_log: false, ..asked(wall) };
-        self.history.summary(&self.group, asked, &Summary::default())
+        self.history.summary(&self.group, asked, &RebalanceSummary::default())
     }
 
     fn list(&self) -> Vec<Arc<Rebalance>> {

@@ -74,8 +74,13 @@ fn a_rebalance_has_all_its_fields() {
         moves: Some(Moves { dropped: 1, of: 1, list, ..Moves::default() }),
         ..Rebalance::default()
     };
-    let view = RebalanceView { list: Arc::new(vec![Arc::new(rebalance)]), total: 8, ..RebalanceView::default() };
-    let rows = serde_json::to_value(rows(&GroupView { rebalances: view.clone(), ..GroupView::default() })).unwrap();
+    let view = RebalanceSummary { list: Arc::new(vec![Arc::new(rebalance)]), total: 8, ..RebalanceSummary::default() };
+    let rows = serde_json::to_value(rows(&{
+        let mut group = GroupView::named("g");
+        group.rebalances = view.clone();
+        group
+    }))
+    .unwrap();
     assert_eq!(rows["not_listed"], json!(7));
     let row = &rows["newest"][0];
     assert_eq!((&row["log"], &row["evidence"]), (&json!([3, 9]), &json!("log")));

@@ -25,7 +25,7 @@ pub(crate) fn total_rates<'a>(partitions: impl IntoIterator<Item = &'a Partition
 }
 
 /// Whether the partition may have traffic, so that a sum of rates would be too low without the partition's rate.
-pub(super) fn may_have_traffic(partition: &PartitionView) -> bool {
+pub(crate) fn may_have_traffic(partition: &PartitionView) -> bool {
     let is_quiet =
         partition.time_lag == TimeLag::None && partition.rates.written.is_none_or(|rate| rate.per_second <= 0.0);
     matches!(partition.lag, PartitionLag::Unknown | PartitionLag::Stale { .. })

@@ -1,11 +1,11 @@
 //! What decides the verdict on a partition: current facts, and the history of its commit and of its log.
 
+use std::ops::Deref;
 use std::time::Duration;
 
-use super::Records;
-use crate::diagnosis::evidence::{CommitSigns, Direction, PartitionLag, Rate, Thresholds, TimeLag};
+use super::{JudgementContext, Records};
+use crate::diagnosis::evidence::{Direction, PartitionLag, PartitionView, Rate, Thresholds};
 use crate::diagnosis::rank::Severity;
-use crate::model::At;
 
 /// Whether a partition is assigned to a member, and if not, why.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -15,6 +15,9 @@ pub(crate) enum Owner {
     /// The partition is unassigned although the group is not rebalancing. `subscribed` means that a member subscribes
     /// to the topic, or that not all subscriptions are known.
     Nobody { subscribed: bool },
+    /// The only member that subscribed to the topic has left, while the others stayed. Unlike a changed subscription,
+    /// that is as severe as a stop of the whole group.
+    LastSubscriberLeft,
     /// The group has no members. `ever` means that the group has had members before.
     NoMembers { ever: bool },
     /// The group is rebalancing, or the owner cannot be known.
@@ -22,42 +25,38 @@ pub(crate) enum Owner {
     Unsettled,
 }
 
-/// Everything that decides the verdict on a partition.
-#[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct PartitionSigns {
-    pub now: At,
-    pub lag: PartitionLag,
-    pub owner: Owner,
-    /// Whether the lag is a single record that may be a transaction marker.
-    pub control_record: bool,
-    /// How many records of the lag may not exist, because the topic is compacted or they may be transaction markers.
-    pub doubtful: u64,
-    /// How many offsets after the commit have no committed record. lagtop finds this out by fetching at the commit.
-    pub without_records: u64,
-    /// The number of records between the commit and the log end offset, even if the lag is measured only up to the last
-    /// stable offset.
-    pub to_end: u64,
-    /// Records between the last stable offset and the end, which an open transaction holds back.
-    pub open_transaction: u64,
-    /// How long the oldest record of the open transaction has been waiting.
-    pub open_for: TimeLag,
-    pub time_lag: TimeLag,
-    pub direction: Direction,
-    pub written: Option<Rate>,
-    /// The largest lag that is normal between two commits of a consumer that keeps up; `None` if the current lag is
-    /// larger than that.
-    pub in_flight: Option<u64>,
-    pub commit: CommitSigns,
-    /// Whether any partition of the group has a commit.
-    pub group_commits: bool,
+/// A partition's row, to which this dereferences, with the facts about its group that the rules need.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct RuleInput<'a> {
+    pub row: &'a PartitionView,
+    pub ownership: Owner,
     /// A lower bound on the time since the group last committed in any partition.
     pub last_commit_age: Duration,
-    /// How long the group has been rebalancing, and whether that duration is only a lower bound.
-    pub rebalancing: Option<(Duration, bool)>,
     pub thresholds: Thresholds,
+    pub context: JudgementContext,
 }
 
-impl PartitionSigns {
+impl Deref for RuleInput<'_> {
+    type Target = PartitionView;
+
+    fn deref(&self) -> &PartitionView {
+        self.row
+    }
+}
+
+impl RuleInput<'_> {
+    /// The number of records between the commit and the log end offset, even if the lag is measured only up to the last
+    /// stable offset.
+    pub(super) fn records_to_log_end(&self) -> u64 {
+        self.raw().and_then(|raw| u64::try_from(raw).ok()).unwrap_or(0)
+    }
+
+    /// The largest lag that is normal between two commits of a consumer that keeps up; `None` if the current lag is
+    /// larger than that.
+    pub(super) fn in_flight_limit(&self) -> Option<u64> {
+        self.rates.in_flight.then(|| self.rates.two_steps.max(self.lag.records()).unwrap_or(0))
+    }
+
     /// The partition's lag: the records that the group has not read.
     pub(super) fn unread_records(&self) -> Records {
         Records { count: self.lag.records().unwrap_or(0).into(), doubtful: self.doubtful.into() }
@@ -72,7 +71,7 @@ impl PartitionSigns {
     /// is known. The estimate can be far too high after a burst of records, so it keeps a group from being OK, but
     /// never makes it critical.
     pub(super) fn time_lag_estimated_from_produce_rate(&self) -> Option<Duration> {
-        self.time_lag.estimate_from_produce_rate(self.unread_records().count, self.written)
+        self.time_lag.estimate_from_produce_rate(self.unread_records().count, self.rates.written)
     }
 
     /// Whether the partition is known to exceed `--time-lag` or `--lag`. Below these limits, only a loss of records is
@@ -95,7 +94,7 @@ impl PartitionSigns {
     /// Whether the lag rises or falls. The trend of the owner's total lag counts if it is known, because a consumer
     /// reads its partitions in turns, which makes the lag of each swing.
     pub(super) fn owner_or_partition_lag_trend(&self) -> Direction {
-        self.commit.owner_trend.unwrap_or(self.direction)
+        self.signs.owner_trend.unwrap_or(self.lag_trend)
     }
 }
 

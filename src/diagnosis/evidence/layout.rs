@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::diagnosis::rebalances::member_name::NameForm;
-use crate::diagnosis::verdict::Membership;
-use crate::model::{Name, Presence, TopicSet};
+use crate::model::{FlatGroup, FlatMember, GroupKind, Name, PartitionTable, Presence, TopicSet};
 
 /// A group's topics and partitions, with the owner and the leader of each partition.
 #[derive(Debug, PartialEq)]
@@ -65,5 +64,46 @@ impl GroupLayout {
 
     pub(crate) fn has_any_topic(&self, topics: &BTreeSet<&Name>) -> bool {
         self.topics.iter().any(|topic| topics.contains(&topic.name))
+    }
+}
+
+/// The figures about a group's members that its verdict depends on.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Membership {
+    pub member_count: usize,
+    /// The most partitions that one member owns.
+    pub max_partitions_per_member: usize,
+    /// The index of the member that owns the most partitions. In a tie, the first such member counts.
+    pub member_index_with_most_partitions: usize,
+    /// The number of partitions that all members own together.
+    pub assigned_partition_count: usize,
+    /// The number of members without partitions.
+    pub idle_member_count: usize,
+    /// The number of members whose assignment cannot be decoded.
+    pub undecodable_assignment_count: usize,
+    /// Whether the assignment of every member is known.
+    pub knows_all_assignments: bool,
+    /// Whether some member owns partitions of a topic of which only the id is known.
+    pub has_topics_known_only_by_id: bool,
+}
+
+impl Membership {
+    pub(crate) fn from_group(kind: &GroupKind, group: &FlatGroup) -> Self {
+        let mut all = Self { member_count: group.members().len(), knows_all_assignments: true, ..Self::default() };
+        for (index, FlatMember { outline: member, assignment, .. }) in group.members().enumerate() {
+            let in_assignment =
+                if kind.reads_partitions() { assignment.map_or(0, PartitionTable::partition_count) } else { 0 };
+            let owned = member.others() + in_assignment;
+            // In a share group, several members can have the same partition.
+            if owned > all.max_partitions_per_member && *kind != GroupKind::Share {
+                (all.max_partitions_per_member, all.member_index_with_most_partitions) = (owned, index);
+            }
+            all.assigned_partition_count += owned;
+            all.idle_member_count += usize::from(owned == 0);
+            all.undecodable_assignment_count += usize::from(member.undecodable.is_some());
+            all.knows_all_assignments &= assignment.is_some();
+            all.has_topics_known_only_by_id |= member.unnamed.is_some();
+        }
+        all
     }
 }
