@@ -1,7 +1,7 @@
 //! Checks which parts of src/ use which: the wings, the modules in each wing, and so the order of the stages.
 #![allow(clippy::unwrap_used, clippy::panic)]
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -170,6 +170,19 @@ fn no_stage_gets_an_earlier_result_to_change() {
         let takes = |result: &&str| code.contains(&format!(": &mut {result}"));
         assert!(!is_stage || !["ObservedGroup", "AssessedGroup", "PlannedGroup"].iter().any(takes), "{place}");
     }
+}
+
+#[test]
+fn no_family_of_remedies_depends_on_itself() {
+    let family = |(place, text): (String, String)| {
+        Some((place.strip_prefix("diagnosis/cause/remedies/")?.to_owned(), used(&text, "super::")))
+    };
+    let mut families: BTreeMap<String, BTreeSet<String>> = sources().into_iter().filter_map(family).collect();
+    assert!(families.values().any(|uses| !uses.is_empty()));
+    while let Some(lowest) = families.iter().find(|(_, uses)| uses.iter().all(|other| !families.contains_key(other))) {
+        families.remove(&lowest.0.clone());
+    }
+    assert!(families.is_empty(), "{families:?}");
 }
 
 #[test]

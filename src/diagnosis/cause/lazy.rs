@@ -4,15 +4,14 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::remedies::checking::AWAIT_EFFECT;
-use super::remedies::observed::BROKER_TROUBLE;
-use super::remedies::unexplained::{WHERE_TO_LOOK, generic_first_step};
+use super::remedies::unexplained::generic_first_step;
 use super::remedies::unproven_load::Doubt;
 use super::shared_cause::SharedCause;
 use super::what_changed::{IncidentTimeline, TimelineEvent};
 use super::{Advice, Case, CauseProvenance, LagForecast, Planner, lagtop_plan_command};
 use crate::assign::Assignor;
 use crate::diagnosis::cause::ExplainedGroup;
+use crate::diagnosis::cause::catalog::{AWAIT_EFFECT, BROKER_TROUBLE, WHERE_TO_LOOK};
 use crate::diagnosis::evidence::{Direction, Drain, NoDrain};
 use crate::diagnosis::plan::{
     AssignmentBarChart, Caveat, MissedForecast, Needed, OptionRatingSettings, Options, Outcome, PlanOption,

@@ -15,6 +15,7 @@
 //! | `what_changed` | the timeline of observed events around an open incident |
 //! | `shared_cause` | faults that affect several groups, such as a lost broker |
 //! | `case` | [`Case`], the input of every remedy: the group's view, its members' speeds and their absences |
+//! | `catalog` | every remedy, with its section of the manual |
 //! | `remedies` | one file for each family of remedies: when each applies, and what it says |
 //! | `order` | the order in which the remedies are tried |
 //! | `remainder` | the extra step for the partitions that the advised option does not cure |
@@ -33,6 +34,7 @@
 //! advice is "Spread its keys over 3 partitions: no member can read it alone".
 
 mod case;
+pub(crate) mod catalog;
 pub(crate) mod changes;
 mod disturbance;
 mod effect;
@@ -58,7 +60,6 @@ use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::verdict::rules::{self, Rule};
 use crate::model::Name;
 use remedies::unproven_load::Doubt;
-use remedies::{assignment, capacity, checking, partitions, slowness, waiting};
 use what_changed::TimelineEvent;
 
 pub(crate) use case::{AdviceContext, Case, LagForecast, lagtop_plan_command};
@@ -66,13 +67,8 @@ pub(crate) use disturbance::Disturbance;
 pub use figure::Figure;
 pub(crate) use inputs::{AdviceSettings, CauseContext, CauseMemory, ExplainedGroup, prepare};
 pub(crate) use order::CauseProvenance;
-#[cfg(test)]
-pub(crate) use order::REMEDIES;
 pub(crate) use planner::Planner;
-pub(crate) use remedies::assignment::SKEWED_LAG;
-pub(crate) use remedies::producers::NO_INPUT;
 pub(crate) use remedies::retention::{Limit, Retention};
-pub(crate) use remedies::shared::SHARED_CAUSE;
 pub(crate) use remedies::unexplained::generic_first_step;
 pub(crate) use setting::Setting;
 
@@ -105,10 +101,6 @@ enum RequiredData {
     /// [`crate::diagnosis::tuning::COMPLETE`].
     Rates,
 }
-
-const CONSUMER_CONFIGS_DOC_TITLE: &str = "Kafka documentation, Consumer Configs";
-const CONSUMER_GROUPS_DOC_TITLE: &str = "Kafka documentation, Consumer Groups";
-const MANAGING_GROUPS_DOC_TITLE: &str = "Kafka documentation, Managing Consumer Groups";
 
 /// The set of health rules that a remedy addresses.
 #[derive(Debug, Clone, Copy)]
@@ -234,12 +226,12 @@ impl Advice {
     /// Whether the advice names a cause other than those that more members or another assignor may cure.
     pub(crate) fn rules_out_scaling(&self) -> bool {
         let compatible_with_scaling = [
-            waiting::BACKLOG_DRAINING,
-            slowness::SLOW_MEMBER,
-            SKEWED_LAG,
-            assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE,
-            capacity::MORE_MEMBERS,
-            partitions::HOT_PARTITION,
+            catalog::BACKLOG_DRAINING,
+            catalog::SLOW_MEMBER,
+            catalog::SKEWED_LAG,
+            catalog::SMALL_TOPICS_LEAVE_MEMBERS_IDLE,
+            catalog::MORE_MEMBERS,
+            catalog::HOT_PARTITION,
         ];
         let is_own_cause = self.cause_provenance().is_some_and(|provenance| provenance != CauseProvenance::Shared);
         is_own_cause
@@ -251,7 +243,7 @@ impl Advice {
     /// cause do not rule out a plan.
     fn rules_out_reassignment(&self) -> bool {
         self.rules_out_scaling()
-            && !self.is_from_remedy(&checking::AWAIT_EFFECT)
+            && !self.is_from_remedy(&catalog::AWAIT_EFFECT)
             && self.cause_provenance() != Some(CauseProvenance::Unknown)
     }
 

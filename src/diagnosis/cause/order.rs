@@ -7,57 +7,11 @@ use super::remedies::{
     assignment, capacity, checking, departures, late_start, losses, members, observed, offsets, own_limit, partitions,
     producers, restarted, retention, shared, slowness, stop_timing, stopped, unexplained, unproven_load, waiting,
 };
-use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind};
+use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind, catalog};
 use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
 use crate::model::{Name, OrderBy};
-
-/// Every remedy. The order decides nothing.
-#[cfg(test)]
-pub(crate) const REMEDIES: &[Remedy] = &[
-    shared::SHARED_CAUSE,
-    partitions::NO_LEADER,
-    retention::RETENTION,
-    losses::SKIPPED_RECORDS,
-    losses::VANISHED_BACKLOG,
-    producers::NO_INPUT,
-    observed::BROKER_TROUBLE,
-    departures::SLOW_POLL,
-    observed::BLOCKED_REBALANCE,
-    restarted::SHARED_INSTANCE_ID,
-    restarted::RESTORING_STATE_STORES,
-    departures::LONG_BATCH,
-    waiting::PARTITION_HANDOVER,
-    stopped::FETCH_QUOTA,
-    offsets::STUCK_RECORD,
-    offsets::COMMIT_PAST_LOG_END,
-    partitions::OPEN_TRANSACTION,
-    stopped::SILENT_MEMBERS,
-    members::SHARED_GROUP_ID,
-    stopped::NO_CONSUMERS,
-    offsets::PARTITION_LEFT_BEHIND,
-    waiting::WAITS_ON_PURPOSE,
-    waiting::BACKLOG_DRAINING,
-    checking::AWAIT_EFFECT,
-    slowness::SLOW_DEPLOYMENT,
-    slowness::SHARED_BOTTLENECK,
-    slowness::COSTLY_RECORDS,
-    slowness::SLOW_MEMBER,
-    partitions::HOT_PARTITION,
-    assignment::SKEWED_LAG,
-    capacity::MORE_MEMBERS,
-    departures::SESSION_TIMEOUT,
-    departures::RESTARTS,
-    assignment::EAGER_PROTOCOL,
-    assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE,
-    members::SURPLUS_MEMBERS,
-    members::NEW_TOPICS,
-    offsets::COMMITS_NOTHING,
-    offsets::FIRST_COMMIT,
-    offsets::NOT_SUBSCRIBED,
-    unexplained::WHERE_TO_LOOK,
-];
 
 /// How lagtop knows the cause of a group's trouble.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,120 +28,120 @@ type RemedyWithDetector = (&'static Remedy, fn(&Case<'_>) -> Option<Found>);
 /// Remedies for records that are lost or unreadable. Their advice is listed before the cause of the group's other
 /// trouble.
 const DATA_LOSS_REMEDIES: &[RemedyWithDetector] = &[
-    (&partitions::NO_LEADER, partitions::no_leader),
-    (&losses::VANISHED_BACKLOG, losses::vanished_backlog),
-    (&retention::RETENTION, retention::retention),
-    (&losses::SKIPPED_RECORDS, losses::skipped_records),
+    (&catalog::NO_LEADER, partitions::no_leader),
+    (&catalog::VANISHED_BACKLOG, losses::vanished_backlog),
+    (&catalog::RETENTION, retention::retention),
+    (&catalog::SKIPPED_RECORDS, losses::skipped_records),
 ];
 
 /// Causes that lagtop saw directly or repeatedly. The order matters, because an earlier cause can produce the symptoms
 /// of a later one: an evicted member cannot commit, so its partitions seem stuck.
 const OBSERVED_CAUSES: &[RemedyWithDetector] = &[
-    (&producers::NO_INPUT, producers::no_input),
-    (&partitions::OPEN_TRANSACTION, partitions::open_transaction),
-    (&observed::BROKER_TROUBLE, observed::wait_after_outage),
-    (&observed::BROKER_TROUBLE, observed::broker_trouble),
-    (&departures::SLOW_POLL, departures::slow_poll),
-    (&observed::BLOCKED_REBALANCE, observed::blocked_rebalance),
-    (&restarted::SHARED_INSTANCE_ID, restarted::shared_instance_id),
-    (&restarted::RESTORING_STATE_STORES, restarted::wait_for_state_restore),
-    (&departures::LONG_BATCH, departures::wait_for_long_batch),
-    (&waiting::PARTITION_HANDOVER, waiting::wait_for_handover),
-    (&checking::AWAIT_EFFECT, stop_timing::wait_for_turn_after_fix),
-    (&offsets::STUCK_RECORD, offsets::stuck_record_despite_disturbance),
-    (&stopped::SILENT_MEMBERS, stopped::no_commits_during_rebalance_storm),
-    (&offsets::COMMIT_PAST_LOG_END, offsets::commit_past_log_end),
-    (&members::SHARED_GROUP_ID, members::shared_group_id),
-    (&stopped::NO_CONSUMERS, stopped::no_consumers),
-    (&members::SURPLUS_MEMBERS, members::blame_rebalances_on_surplus_members),
-    (&members::NEW_TOPICS, members::blame_rebalances_on_topic_changes),
-    (&offsets::PARTITION_LEFT_BEHIND, offsets::commit_stuck_across_owners),
+    (&catalog::NO_INPUT, producers::no_input),
+    (&catalog::OPEN_TRANSACTION, partitions::open_transaction),
+    (&catalog::BROKER_TROUBLE, observed::wait_after_outage),
+    (&catalog::BROKER_TROUBLE, observed::broker_trouble),
+    (&catalog::SLOW_POLL, departures::slow_poll),
+    (&catalog::BLOCKED_REBALANCE, observed::blocked_rebalance),
+    (&catalog::SHARED_INSTANCE_ID, restarted::shared_instance_id),
+    (&catalog::RESTORING_STATE_STORES, restarted::wait_for_state_restore),
+    (&catalog::LONG_BATCH, departures::wait_for_long_batch),
+    (&catalog::PARTITION_HANDOVER, waiting::wait_for_handover),
+    (&catalog::AWAIT_EFFECT, stop_timing::wait_for_turn_after_fix),
+    (&catalog::STUCK_RECORD, offsets::stuck_record_despite_disturbance),
+    (&catalog::SILENT_MEMBERS, stopped::no_commits_during_rebalance_storm),
+    (&catalog::COMMIT_PAST_LOG_END, offsets::commit_past_log_end),
+    (&catalog::SHARED_GROUP_ID, members::shared_group_id),
+    (&catalog::NO_CONSUMERS, stopped::no_consumers),
+    (&catalog::SURPLUS_MEMBERS, members::blame_rebalances_on_surplus_members),
+    (&catalog::NEW_TOPICS, members::blame_rebalances_on_topic_changes),
+    (&catalog::PARTITION_LEFT_BEHIND, offsets::commit_stuck_across_owners),
 ];
 
 /// Causes that lagtop infers from offsets and rates. They are tried if no observed cause applies.
 const INFERRED_CAUSES: &[RemedyWithDetector] = &[
-    (&stopped::FETCH_QUOTA, stopped::fetch_quota),
-    (&stop_timing::REPEATING_MEMBERS, stop_timing::all_stopped_at_once),
-    (&offsets::STUCK_RECORD, offsets::stuck_record),
-    (&stopped::SILENT_MEMBERS, stopped::silent_members),
-    (&offsets::PARTITION_LEFT_BEHIND, offsets::partition_left_behind),
+    (&catalog::FETCH_QUOTA, stopped::fetch_quota),
+    (&catalog::REPEATING_MEMBERS, stop_timing::all_stopped_at_once),
+    (&catalog::STUCK_RECORD, offsets::stuck_record),
+    (&catalog::SILENT_MEMBERS, stopped::silent_members),
+    (&catalog::PARTITION_LEFT_BEHIND, offsets::partition_left_behind),
     // What needs no action comes next, because a needless restart or rebalance slows a group down.
-    (&departures::LONG_BATCH, waiting::wait_for_fetched_batch),
-    (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
-    (&waiting::BACKLOG_DRAINING, waiting::wait_for_drain),
-    (&checking::AWAIT_EFFECT, checking::await_effect),
-    (&unexplained::WHERE_TO_LOOK, unexplained::rare_commits_at_log_end),
-    (&late_start::SILENT_SINCE_START, late_start::silent_since_start),
-    (&unexplained::WHERE_TO_LOOK, unexplained::sole_lagging_member_not_committing),
+    (&catalog::LONG_BATCH, waiting::wait_for_fetched_batch),
+    (&catalog::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
+    (&catalog::BACKLOG_DRAINING, waiting::wait_for_drain),
+    (&catalog::AWAIT_EFFECT, checking::await_effect),
+    (&catalog::WHERE_TO_LOOK, unexplained::rare_commits_at_log_end),
+    (&catalog::SILENT_SINCE_START, late_start::silent_since_start),
+    (&catalog::WHERE_TO_LOOK, unexplained::sole_lagging_member_not_committing),
 ];
 
 /// Causes for members that have become slower or fewer. They are tried after [`INFERRED_CAUSES`].
 const SLOWDOWN_CAUSES: &[RemedyWithDetector] = &[
     // First what more members would not cure, unless members were seen to go.
-    (&slowness::SHARED_BOTTLENECK, slowness::advise_on_ineffective_scale_out),
-    (&capacity::MORE_MEMBERS, capacity::advise_restoring_lost_members),
-    (&slowness::COSTLY_RECORDS, slowness::topic_with_slow_records),
-    (&slowness::SLOW_DEPLOYMENT, slowness::slow_deployment),
-    (&slowness::COSTLY_RECORDS, slowness::partition_with_slow_records),
-    (&unexplained::WHERE_TO_LOOK, slowness::ambiguous_slow_member),
-    (&slowness::SLOW_MEMBER, slowness::slow_member),
-    (&slowness::SHARED_BOTTLENECK, slowness::all_members_slowed),
-    (&slowness::SHARED_BOTTLENECK, late_start::group_reads_less),
-    (&unexplained::WHERE_TO_LOOK, late_start::member_reads_less),
-    (&unexplained::WHERE_TO_LOOK, unexplained::overload_or_slowdown),
+    (&catalog::SHARED_BOTTLENECK, slowness::advise_on_ineffective_scale_out),
+    (&catalog::MORE_MEMBERS, capacity::advise_restoring_lost_members),
+    (&catalog::COSTLY_RECORDS, slowness::topic_with_slow_records),
+    (&catalog::SLOW_DEPLOYMENT, slowness::slow_deployment),
+    (&catalog::COSTLY_RECORDS, slowness::partition_with_slow_records),
+    (&catalog::WHERE_TO_LOOK, slowness::ambiguous_slow_member),
+    (&catalog::SLOW_MEMBER, slowness::slow_member),
+    (&catalog::SHARED_BOTTLENECK, slowness::all_members_slowed),
+    (&catalog::SHARED_BOTTLENECK, late_start::group_reads_less),
+    (&catalog::WHERE_TO_LOOK, late_start::member_reads_less),
+    (&catalog::WHERE_TO_LOOK, unexplained::overload_or_slowdown),
 ];
 
 /// Causes for members that receive more than they can read. They are tried after [`SLOWDOWN_CAUSES`].
 const OVERLOAD_CAUSES: &[RemedyWithDetector] = &[
-    (&partitions::HOT_PARTITION, own_limit::partition_at_its_throughput_limit),
-    (&partitions::HOT_PARTITION, partitions::hot_partition),
-    (&unexplained::WHERE_TO_LOOK, unexplained::advise_on_unknown_reset_policy),
+    (&catalog::HOT_PARTITION, own_limit::partition_at_its_throughput_limit),
+    (&catalog::HOT_PARTITION, partitions::hot_partition),
+    (&catalog::WHERE_TO_LOOK, unexplained::advise_on_unknown_reset_policy),
     // The cheapest cure comes first.
-    (&assignment::SKEWED_LAG, assignment::skewed_lag),
-    (&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members_in_overload),
-    (&assignment::SKEWED_LAG, capacity::more_members_against_skew),
-    (&capacity::MORE_MEMBERS, capacity::more_members),
+    (&catalog::SKEWED_LAG, assignment::skewed_lag),
+    (&catalog::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members_in_overload),
+    (&catalog::SKEWED_LAG, capacity::more_members_against_skew),
+    (&catalog::MORE_MEMBERS, capacity::more_members),
 ];
 
 /// The remedies that lagtop tries after a disturbance such as a rebalance, until the members have committed again.
 /// They avoid the speeds of single members, which are unreliable until then.
 const REMEDIES_SOON_AFTER_DISTURBANCE: &[RemedyWithDetector] = &[
-    (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
-    (&waiting::BACKLOG_DRAINING, waiting::wait_for_drain),
-    (&slowness::SHARED_BOTTLENECK, slowness::advise_on_ineffective_scale_out),
-    (&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_added_members),
-    (&checking::AWAIT_EFFECT, checking::await_effect),
+    (&catalog::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
+    (&catalog::BACKLOG_DRAINING, waiting::wait_for_drain),
+    (&catalog::SHARED_BOTTLENECK, slowness::advise_on_ineffective_scale_out),
+    (&catalog::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_added_members),
+    (&catalog::AWAIT_EFFECT, checking::await_effect),
 ];
 
 /// Remedies that make rebalances rarer or cheaper. They are left out if a cause was found, so as not to distract from
 /// it.
 const REBALANCE_TUNING_REMEDIES: &[RemedyWithDetector] = &[
-    (&departures::SLOW_POLL, departures::slow_poll),
-    (&departures::SESSION_TIMEOUT, departures::advise_graceful_shutdown),
-    (&departures::SESSION_TIMEOUT, departures::session_timeout),
-    (&checking::AWAIT_EFFECT, departures::advise_wait_after_timeout_raised),
-    (&departures::RESTARTS, departures::advise_static_membership),
-    (&assignment::EAGER_PROTOCOL, assignment::eager_protocol),
+    (&catalog::SLOW_POLL, departures::slow_poll),
+    (&catalog::SESSION_TIMEOUT, departures::advise_graceful_shutdown),
+    (&catalog::SESSION_TIMEOUT, departures::session_timeout),
+    (&catalog::AWAIT_EFFECT, departures::advise_wait_after_timeout_raised),
+    (&catalog::RESTARTS, departures::advise_static_membership),
+    (&catalog::EAGER_PROTOCOL, assignment::eager_protocol),
 ];
 
 /// Remedies that are worth following whether or not the group is in trouble.
 const HOUSEKEEPING_REMEDIES: &[RemedyWithDetector] = &[
-    (&producers::NO_INPUT, producers::no_input),
-    (&offsets::COMMIT_PAST_LOG_END, offsets::commit_past_log_end),
-    (&partitions::OPEN_TRANSACTION, partitions::open_transaction),
-    (&members::SHARED_GROUP_ID, members::shared_group_id),
-    (&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members),
-    (&members::SURPLUS_MEMBERS, members::surplus_members),
-    (&offsets::COMMITS_NOTHING, offsets::commits_nothing),
-    (&offsets::FIRST_COMMIT, offsets::partitions_without_commit),
-    (&offsets::NOT_SUBSCRIBED, offsets::abandoned_topic),
+    (&catalog::NO_INPUT, producers::no_input),
+    (&catalog::COMMIT_PAST_LOG_END, offsets::commit_past_log_end),
+    (&catalog::OPEN_TRANSACTION, partitions::open_transaction),
+    (&catalog::SHARED_GROUP_ID, members::shared_group_id),
+    (&catalog::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members),
+    (&catalog::SURPLUS_MEMBERS, members::surplus_members),
+    (&catalog::COMMITS_NOTHING, offsets::commits_nothing),
+    (&catalog::FIRST_COMMIT, offsets::partitions_without_commit),
+    (&catalog::NOT_SUBSCRIBED, offsets::abandoned_topic),
 ];
 
 impl Case<'_> {
     /// Returns all advice for the group, with the cause of its trouble first.
     pub(crate) fn advise(&self) -> Vec<Advice> {
         let shared =
-            self.first_applicable_cause(&[(&shared::SHARED_CAUSE, shared::shared_cause)], CauseProvenance::Shared);
+            self.first_applicable_cause(&[(&catalog::SHARED_CAUSE, shared::shared_cause)], CauseProvenance::Shared);
         let own =
             self.first_applicable_cause(OBSERVED_CAUSES, CauseProvenance::Observed).or_else(|| self.inferred_cause());
         let has_cause = shared.is_some() || own.is_some();
@@ -211,7 +165,7 @@ impl Case<'_> {
             || self.judgement.verdict == Verdict::Unknown;
         if given.iter().all(Advice::is_secondary) && !(may_still_show && given.is_empty()) {
             given.extend(self.first_applicable_cause(
-                &[(&unexplained::WHERE_TO_LOOK, unexplained::where_to_look)],
+                &[(&catalog::WHERE_TO_LOOK, unexplained::where_to_look)],
                 CauseProvenance::Unknown,
             ));
         }
@@ -222,7 +176,7 @@ impl Case<'_> {
                 std::mem::take(&mut first.found).with_appended_sentence(&format!("The last change {broken}."));
         }
         if let Some((first, assignor)) = given.first_mut().zip(self.assignor_that_outlasted_deployment())
-            && first.is_from_remedy(&assignment::SKEWED_LAG)
+            && first.is_from_remedy(&catalog::SKEWED_LAG)
         {
             first.found = std::mem::take(&mut first.found).with_appended_sentence(&format!(
                 "All members were replaced, and the assignor is still {assignor}. If you had set another, the \
@@ -257,7 +211,7 @@ impl Case<'_> {
             Some(_) => infer(REMEDIES_SOON_AFTER_DISTURBANCE)?,
             None => infer(INFERRED_CAUSES).or_else(|| self.cause_of_slowness())?,
         };
-        if !step.is_from_remedy(&checking::AWAIT_EFFECT)
+        if !step.is_from_remedy(&catalog::AWAIT_EFFECT)
             || self.member_with_new_pace().is_some()
             || !did_bottleneck_join_before_rebalance(self)
         {
@@ -265,8 +219,7 @@ impl Case<'_> {
         }
         // These follow from input rates, the assignment and capacities. The others compare the group's output with its
         // past, and that includes the pause of the rebalance.
-        let lasting =
-            [assignment::SKEWED_LAG, capacity::MORE_MEMBERS, partitions::HOT_PARTITION, slowness::SLOW_MEMBER];
+        let lasting = [catalog::SKEWED_LAG, catalog::MORE_MEMBERS, catalog::HOT_PARTITION, catalog::SLOW_MEMBER];
         let Some(cause) =
             self.cause_of_slowness().filter(|cause| lasting.iter().any(|remedy| cause.is_from_remedy(remedy)))
         else {
@@ -284,7 +237,7 @@ impl Case<'_> {
         let infer = |candidates| self.first_applicable_cause(candidates, CauseProvenance::Inferred);
         infer(SLOWDOWN_CAUSES).or_else(|| {
             let cause = infer(OVERLOAD_CAUSES)?;
-            let is_costly = [partitions::HOT_PARTITION, assignment::SKEWED_LAG, capacity::MORE_MEMBERS]
+            let is_costly = [catalog::HOT_PARTITION, catalog::SKEWED_LAG, catalog::MORE_MEMBERS]
                 .iter()
                 .any(|remedy| cause.is_from_remedy(remedy));
             Some(if is_costly { unproven_load::check_before_cure(self, cause) } else { cause })
@@ -294,7 +247,7 @@ impl Case<'_> {
     fn first_applicable_cause(&self, candidates: &[RemedyWithDetector], provenance: CauseProvenance) -> Option<Advice> {
         let mut cause = self.applicable_advice(candidates).find(|advice| !advice.is_secondary())?;
         let provenance =
-            if cause.is_from_remedy(&unexplained::WHERE_TO_LOOK) { CauseProvenance::Unknown } else { provenance };
+            if cause.is_from_remedy(&catalog::WHERE_TO_LOOK) { CauseProvenance::Unknown } else { provenance };
         cause.found.cause_provenance.get_or_insert(provenance);
         Some(cause)
     }
@@ -321,9 +274,9 @@ impl Case<'_> {
 /// and tuning rebalances or commits does not end evictions.
 fn makes_redundant(earlier: &Advice, later: &Advice) -> bool {
     earlier.remedy == later.remedy
-        || (earlier.is_from_remedy(&departures::SLOW_POLL)
+        || (earlier.is_from_remedy(&catalog::SLOW_POLL)
             && (later.supporting_fact_kind() == SupportingFactKind::Rebalances
-                || later.is_from_remedy(&offsets::COMMITS_NOTHING)))
+                || later.is_from_remedy(&catalog::COMMITS_NOTHING)))
         || (matches!(earlier.advised_option(), Some(PlannedChange::Assignor(..)))
-            && later.is_from_remedy(&assignment::SMALL_TOPICS_LEAVE_MEMBERS_IDLE))
+            && later.is_from_remedy(&catalog::SMALL_TOPICS_LEAVE_MEMBERS_IDLE))
 }

@@ -74,7 +74,7 @@ mod tests {
     #[test]
     fn each_cause_belongs_to_a_remedy() {
         for (name, _) in super::CAUSES {
-            assert!(crate::diagnosis::cause::REMEDIES.iter().any(|remedy| remedy.name == *name), "{name}");
+            assert!(crate::diagnosis::cause::catalog::REMEDIES.iter().any(|remedy| remedy.name == *name), "{name}");
         }
     }
 }

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use super::Outcome;
 use super::document::{self, Document, Item, Part, Title};
-use crate::diagnosis::cause::{Advice, SHARED_CAUSE};
+use crate::diagnosis::cause::Advice;
+use crate::diagnosis::cause::catalog::SHARED_CAUSE;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::{Distance, Reason};
 use crate::diagnosis::view::{DormantBacklogs, GroupView, NO_GROUPS, View};

@@ -7,9 +7,8 @@ use ratatui::style::Style;
 use super::groups::GroupRow;
 use super::{Cell, Context};
 use crate::diagnosis::assessment::{GrantedExcuse, LatenessExcuse};
-use crate::diagnosis::cause::remedies::capacity::MORE_MEMBERS;
-use crate::diagnosis::cause::remedies::departures::LONG_BATCH;
-use crate::diagnosis::cause::{Figure, SKEWED_LAG, SupportingFactKind};
+use crate::diagnosis::cause::catalog::{LONG_BATCH, MORE_MEMBERS, SKEWED_LAG};
+use crate::diagnosis::cause::{Figure, SupportingFactKind};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::GroupView;
 use crate::model::Problem;
@@ -281,7 +280,7 @@ fn cause(group: &GroupView) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagnosis::cause::REMEDIES;
+    use crate::diagnosis::cause::catalog::REMEDIES;
 
     #[test]
     fn each_reason_belongs_to_a_rule_and_fits() {

@@ -4,7 +4,8 @@
 use std::fmt::Write as _;
 
 use crate::diagnosis::assessment::{FloorFinding, PageReason, SeverityReason};
-use crate::diagnosis::cause::{Advice, CauseProvenance, NO_INPUT, SupportingFactKind, generic_first_step};
+use crate::diagnosis::cause::catalog::NO_INPUT;
+use crate::diagnosis::cause::{Advice, CauseProvenance, SupportingFactKind, generic_first_step};
 use crate::diagnosis::evidence::{Drain, TimeLag, TimeLagLimit};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::COMPLETE;

@@ -9,16 +9,13 @@ use crate::diagnosis::cause::case::absences::HOUR;
 use crate::diagnosis::cause::case::speeds::{is_overloaded, lacks_capacity};
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
 use crate::diagnosis::cause::remainder::with_note_on_partitions_still_late;
-use crate::diagnosis::cause::{
-    AddressedRules, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind, lagtop_plan_command,
-};
+use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind, lagtop_plan_command};
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::plan::{PlannedChange, SubscriptionScaleOut};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{IdleReason, Rebalance};
 use crate::diagnosis::tuning::{FREQUENT_REBALANCES_PER_HOUR, MAX_GAP_WITHIN_ROLLOUT};
-use crate::diagnosis::verdict::rules;
 use crate::model::figures::plural;
 use crate::model::{GroupKind, Name};
 
@@ -67,19 +64,6 @@ fn with_assignor_setting(case: &Case<'_>, found: Found, to: Assignor) -> Found {
 
 /// If the group cannot use the assignment that would cure it, the step and its figures are those of `more_members`.
 /// lagtop advises no further members until the last scale-out is measured.
-pub(crate) const SKEWED_LAG: Remedy = Remedy {
-    name: "skewed_lag",
-    source: "KAFKA-5337",
-    required_data: RequiredData::Speeds,
-    addressed_rules: AddressedRules::Slowness(&[]),
-    #[cfg(test)]
-    docs: "Some members receive more than they can read, while others have capacity to spare. Apply the recommended \
-           [option](#options), which is usually another assignor. Figures: `assignor`, `moves`, `more_members`, \
-           `largest_lag`, `planned_largest_lag`, `nearest_largest_lag` (under the best built-in assignor), `cured` \
-           and `late` (partitions, if it cures a part). Settings: `partition.assignment.strategy`, \
-           `group.remote.assignor`.",
-};
-
 pub(in crate::diagnosis::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     let row = case.recommended_reassignment_option()?;
     let PlannedChange::Assignor(assignor, adds) = row.change else { return None };
@@ -145,17 +129,6 @@ pub(in crate::diagnosis::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> 
 /// as one. One rolling restart adds the
 /// cooperative assignor to the list, and a second removes the old one. Java clients since 3.0 list both by default and
 /// need only the second. librdkafka and kafka-python cannot list both, so all their members must stop first.
-pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
-    name: "eager_protocol",
-    source: "KIP-429",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::REBALANCING]),
-    #[cfg(test)]
-    docs: "The group rebalances often, and its assignor pauses all partitions each time. Switch to the \
-           cooperative-sticky assignor, with the steps that lagtop gives for your client. Figures: `assignor`, \
-           `rebalances`, `members`, `paused`, `cooperative_paused`. Settings: `partition.assignment.strategy`.",
-};
-
 pub(in crate::diagnosis::cause) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
     let eager = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky];
     case.assignor().filter(|own| case.kind == GroupKind::Classic && eager.contains(own))?;
@@ -202,17 +175,6 @@ pub(in crate::diagnosis::cause) fn eager_protocol(case: &Case<'_>) -> Option<Fou
     // `group.protocol=consumer` helps too, but clients refuse it beside this setting.
     Some(with_assignor_setting(case, found, Assignor::CooperativeSticky))
 }
-
-pub(crate) const SMALL_TOPICS_LEAVE_MEMBERS_IDLE: Remedy = Remedy {
-    name: "small_topics",
-    source: "Kafka documentation, RangeAssignor",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Slowness(&[]),
-    #[cfg(test)]
-    docs: "The range assignor leaves members idle that another assignor would use. Switch the assignor, unless the \
-           application joins topics by partition number. Figures: `assignor`, `idle`, `members`, `partitions`. \
-           Settings: `partition.assignment.strategy`, `group.remote.assignor`.",
-};
 
 /// Advises an assignor that uses the idle members of an overloaded group. That is cheaper than adding members, and
 /// safer than adding partitions, which cannot be removed again.

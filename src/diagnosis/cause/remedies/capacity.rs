@@ -1,17 +1,13 @@
 //! Remedies for groups whose members are as fast as ever, but too few.
 
-use super::partitions::HOT_PARTITION;
-use super::slowness::SHARED_BOTTLENECK;
 use crate::assign::program::{Program, Scaling};
 use crate::diagnosis::cause::case::speeds::{
     OwnerRates, handled_load_with_as_few_members, is_overloaded, lacks_capacity,
 };
+use crate::diagnosis::cause::catalog::{HOT_PARTITION, SHARED_BOTTLENECK};
 use crate::diagnosis::cause::remainder::with_note_on_partitions_still_late;
 use crate::diagnosis::cause::what_changed::TimelineEventKind;
-use crate::diagnosis::cause::{
-    AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, CauseProvenance, Found, Remedy, RequiredData, Setting,
-    SupportingFactKind,
-};
+use crate::diagnosis::cause::{Case, CauseProvenance, Found, Setting, SupportingFactKind};
 use crate::diagnosis::evidence::{Drain, PartitionView};
 use crate::diagnosis::plan::{Needed, Outcome, PlanOption, PlannedChange, SubscriptionScaleOut};
 use crate::diagnosis::rank::Severity;
@@ -25,20 +21,6 @@ const SHARED_BOTTLENECK_HINT: &str = "If the throughput does not rise, look for 
 /// measured yet, or did not help, or if another assignor would use idle members. If members left when the lag began,
 /// lagtop advises bringing them back, unless the group has kept up with equally few members before. A job that commits
 /// without members is told to raise its parallelism.
-pub(crate) const MORE_MEMBERS: Remedy = Remedy {
-    name: "more_members",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Speeds,
-    addressed_rules: AddressedRules::Slowness(&[]),
-    #[cfg(test)]
-    docs: "The members receive more than they can read, and no cheaper [option](#options) clears the lag in time. \
-           Scale to the advised number of members. Figures: `members`, `most`, `drain_within_ms`, `to_fall` and \
-           `in_time` (the members that shrink the lag, and that clear it in time), `first_step` (the number at which \
-           the throughput must have risen), `target` (the number that Do names), `topic` (of the pool), `cured` and \
-           `late` (partitions, if it cures a part). Settings: those that add members to the [program](programs.md), \
-           such as `tasks.max`.",
-};
-
 pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found> {
     let are_all_busy =
         case.owners_of_matching_partitions(PartitionView::has_backlog) == case.owners_of_matching_partitions(|_| true);

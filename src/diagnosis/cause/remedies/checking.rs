@@ -3,9 +3,7 @@
 use std::time::Duration;
 
 use crate::diagnosis::cause::phase::Check;
-use crate::diagnosis::cause::{
-    AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, CauseProvenance, Disturbance, Found, Remedy, RequiredData,
-};
+use crate::diagnosis::cause::{Case, CauseProvenance, Disturbance, Found};
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::COMMIT_GRACE;
 use crate::model::figures::{duration, plural};
@@ -15,17 +13,6 @@ const WAIT_FOR_COMMITS: &str = "Wait for the members' next commits before you ch
 /// A group also gets this remedy if it is still in a rebalance storm, but the timeout that its members had missed was
 /// raised, and none has left since. So does a stalled group for 5 min after a deployment, while the owners of its stuck
 /// partitions drain their other ones.
-pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
-    name: "await_effect",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Any,
-    #[cfg(test)]
-    docs: "The members, their speed or the assignment have just changed, and lagtop has not measured the effect yet. \
-           Make no further change for the moment. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the \
-           change).",
-};
-
 pub(in crate::diagnosis::cause) fn await_effect(case: &Case<'_>) -> Option<Found> {
     Some(match case.pending_check()? {
         Check::Change(change) => advice_after_change(case, change),

@@ -5,11 +5,10 @@ use std::time::Duration;
 use crate::assign::client::Client;
 use crate::diagnosis::cause::case::absences::{Absence, HOUR, MAX_TIME_AWAY_TO_COUNT_AS_REJOIN};
 use crate::diagnosis::cause::setting::timeout_with_margin;
-use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind};
+use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{DepartedMember, DepartureCause};
-use crate::diagnosis::verdict::rules;
 use crate::model::figures::{and_more, capital, duration, times};
 use crate::model::{GroupKind, Name, millis};
 
@@ -40,30 +39,6 @@ fn was_timeout_raised(then: Option<Duration>, now: Option<Duration>) -> bool {
 /// if it could be a crash, or if the group has recovered. For a KIP-848 group, the advised interval allows for two
 /// batches. If all members left at once and the input did not rise, something blocked them, so lagtop advises no
 /// setting.
-pub(crate) const SLOW_POLL: Remedy = Remedy {
-    name: "slow_poll",
-    source: "KIP-62",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Slowness(&[
-        &rules::STORM,
-        &rules::REBALANCING,
-        &rules::SILENT,
-        &rules::STUCK,
-        &rules::REPEATS,
-        &rules::CRASH_LOOP,
-        &rules::NO_MEMBERS,
-        &rules::NO_OWNER,
-        &rules::NOT_SUBSCRIBED,
-        &rules::NEVER_CONSUMED,
-        &rules::COMMITS_NOTHING,
-        &rules::UNRESOLVED,
-    ]),
-    #[cfg(test)]
-    docs: "Members were removed from the group because they took too long between two polls. Lower \
-           `max.poll.records`, or raise `max.poll.interval.ms` to the advised value. Figures: `removed`, \
-           `longest_ms`, `limit_ms`. Settings: `max.poll.interval.ms`, `max.poll.records`.",
-};
-
 pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     let client = case.program.library;
     // aiokafka's rebalance timeout is not its poll interval.
@@ -157,22 +132,6 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
 /// Members were evicted for slow polls, their poll interval was raised, and the new interval has not yet passed since
 /// the last commit or rebalance. Or the client commits only after a whole fetch, as franz-go and KafkaJS do, and a
 /// burst explains why it has not committed for over a minute.
-pub(crate) const LONG_BATCH: Remedy = Remedy {
-    name: "long_batch",
-    source: "KIP-62",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[
-        &rules::SILENT,
-        &rules::STUCK,
-        &rules::REPEATS,
-        &rules::UNRESOLVED,
-        &rules::NO_TREND,
-    ]),
-    #[cfg(test)]
-    docs: "The members have not committed for a while, but may still be working on one large batch. Wait, because a \
-           restart would repeat that batch. Figures: `longest_ms`, `limit_ms`.",
-};
-
 pub(in crate::diagnosis::cause) fn wait_for_long_batch(case: &Case<'_>) -> Option<Found> {
     let limit = case.rebalance_timeout()?;
     let cured = case.member_absences.iter().filter(|absence| {
@@ -241,20 +200,6 @@ fn absences_fixable_by_longer_session<'a>(
 /// Members lost their session in at least two rebalances of the last hour, and were back within 5 min. Until a silent
 /// member's session ends, nobody reads its partitions. A session that was lost with a broker does not count. If three
 /// members in a row lost their session while their successors joined, the application does not close its consumer.
-pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
-    name: "session_timeout",
-    source: "KIP-345",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
-    #[cfg(test)]
-    docs: "Members have repeatedly lost their sessions and come back. Check whether they crashed, and otherwise raise \
-           the session timeout as advised. Figures: `expired`, `longest_ms`, `session_ms`. Settings: \
-           `session.timeout.ms` and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other protocols \
-           have `consumer.session.timeout.ms`, `share.session.timeout.ms` or `streams.session.timeout.ms`, which need \
-           more than 1 min in `group.consumer.max.session.timeout.ms`, `group.share.max.session.timeout.ms` or \
-           `group.streams.max.session.timeout.ms`.",
-};
-
 pub(in crate::diagnosis::cause) fn session_timeout(case: &Case<'_>) -> Option<Found> {
     let mut expired = absences_fixable_by_longer_session(case, DepartureCause::Crashed);
     expired.retain(|(absence, _)| {
@@ -390,17 +335,6 @@ fn with_longer_session_timeout(case: &Case<'_>, found: Found, gone: &DepartedMem
 /// At least two members shut down in the last hour, and were back within 5 min. The remedy does not apply to a single
 /// stop of the whole group, a job that had finished, a crash loop, restarts during a backlog, a group that is scaled
 /// down in steps, or Kafka Connect.
-pub(crate) const RESTARTS: Remedy = Remedy {
-    name: "restarts",
-    source: "KIP-345",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
-    #[cfg(test)]
-    docs: "Restarts of members have caused rebalances. Give each member a `group.instance.id`, so that it keeps its \
-           partitions through a quick restart. Figures: `restarts`, `longest_ms`. Settings: `group.instance.id`, \
-           `session.timeout.ms`, `consumer.session.timeout.ms`.",
-};
-
 pub(in crate::diagnosis::cause) fn advise_static_membership(case: &Case<'_>) -> Option<Found> {
     if !case.kind.is_consumer() {
         return None;

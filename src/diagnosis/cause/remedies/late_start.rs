@@ -2,12 +2,9 @@
 
 use std::time::Duration;
 
-use super::capacity::MORE_MEMBERS;
-use super::departures::LONG_BATCH;
-use super::slowness::{SHARED_BOTTLENECK, SLOW_MEMBER};
-use super::stopped::SILENT_MEMBERS;
 use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange};
-use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy};
+use crate::diagnosis::cause::catalog::{LONG_BATCH, MORE_MEMBERS, SHARED_BOTTLENECK, SLOW_MEMBER};
+use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::{AGE_MARGIN, RATE_RISE_FACTOR, SHORTEST};
@@ -17,10 +14,6 @@ use crate::model::figures::{and_more, duration, rate};
 pub(super) const MIN_LAG_TO_DATE_A_STOP: u64 = 30;
 /// Under a level input, a proven earlier throughput needs little margin: it is a lower bound, and no rise competes.
 const MIN_FALL_UNDER_LEVEL_INPUT: f64 = 1.05;
-
-/// [`SILENT_MEMBERS`] before any commit is overdue, while the verdict rests on the age of the records.
-pub(in crate::diagnosis::cause) const SILENT_SINCE_START: Remedy =
-    Remedy { addressed_rules: AddressedRules::Slowness(&[]), ..SILENT_MEMBERS };
 
 /// Whether a commit has stood still since lagtop's first poll, at a record from before it.
 pub(super) fn stands_still_since_start(row: &PartitionView) -> bool {

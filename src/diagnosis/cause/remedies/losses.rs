@@ -3,27 +3,13 @@
 
 use super::reset::{WHY_NO_RESET, with_reset};
 use super::retention::may_delete_more;
-use crate::diagnosis::cause::{AddressedRules, Case, Found, MANAGING_GROUPS_DOC_TITLE, Remedy, RequiredData, Setting};
+use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::ledger::{SkipReason, UnreadCounts, UnreadKind};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::verdict::rules;
 use crate::model::figures::{and_more, count};
 
 const TELL_OWNERS: &str = "Tell the owners of the data: only its producers can send it again";
-
-pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
-    name: "skipped_records",
-    source: MANAGING_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    // The reset needs a stopped group, and its command must stay on screen then.
-    addressed_rules: AddressedRules::Only(&[&rules::SKIPPED, &rules::MAYBE_SKIPPED, &rules::NO_MEMBERS]),
-    #[cfg(test)]
-    docs: "A commit has [passed unread records](health-rules.md#lost-records) in the last 5 min, or may have. If the skip \
-           is only possible, make the given check first. To read the skipped records that are still in the log, stop \
-           the group and run the given reset. Figures: `topic`, `partition`, `records`, how many of those are `gone`, \
-           `readable` and only `possibly_skipped`, and how many later records the reset makes the group read again \
-           (`repeated`). Settings: `retention.ms`, `auto.offset.reset`.",
-};
 
 /// The ranges of a group's ledger, summed up.
 struct Skips {
@@ -145,17 +131,6 @@ fn when_to_reset(kind: UnreadKind) -> &'static str {
         UnreadKind::Gone | UnreadKind::Skipped(_) => "It then reads those that are left.",
     }
 }
-
-pub(crate) const VANISHED_BACKLOG: Remedy = Remedy {
-    name: "vanished_backlog",
-    source: MANAGING_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Any,
-    #[cfg(test)]
-    docs: "A topic or its offsets were deleted during an incident, so the group [never read its \
-           backlog](health-rules.md#incidents). Find out whether those records must be sent again. Figures: `topic`, \
-           `records`.",
-};
 
 pub(in crate::diagnosis::cause) fn vanished_backlog(case: &Case<'_>) -> Option<Found> {
     let all = &case.severity_assessment().vanished_backlogs;

@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::diagnosis::cause::{
-    AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind,
-};
+use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rebalances::{CauseKind, GroupEventKind, IdleReason, Rebalance};
 use crate::diagnosis::tuning::MIN_COMMIT_OVERDUE_TIME;
@@ -23,16 +21,6 @@ const REWIND_COUNT_WINDOW: Duration = Duration::from_secs(600);
 /// subscriptions differ, the advice counts one pool and names its topics; it is not given for listeners of retry
 /// topics, or while the group is behind. Kafka cannot remove partitions, and adding some moves keys. If a group keeps
 /// rebalancing and only members without partitions leave, lagtop names the surplus as the cause.
-pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
-    name: "surplus_members",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::IDLE, &rules::STORM]),
-    #[cfg(test)]
-    docs: "The group has more members than partitions or tasks. Remove the idle members, unless you keep them to take \
-           over after a failure. Figures: `surplus`, `members`, `most`. Settings: `partitions`.",
-};
-
 pub(in crate::diagnosis::cause) fn surplus_members(case: &Case<'_>) -> Option<Found> {
     if case.program.has_standby_tasks && case.kind != GroupKind::Streams {
         return None;
@@ -117,16 +105,6 @@ pub(in crate::diagnosis::cause) fn blame_rebalances_on_surplus_members(case: &Ca
 
 /// Most rebalances of a storm follow a change of the group's topics, as under a pattern subscription, and no member has
 /// left.
-pub(crate) const NEW_TOPICS: Remedy = Remedy {
-    name: "new_topics",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::STORM]),
-    #[cfg(test)]
-    docs: "The group keeps rebalancing because the set of its topics changes. Check which topics its subscription \
-           pattern matches. Figures: `rebalances`.",
-};
-
 pub(in crate::diagnosis::cause) fn blame_rebalances_on_topic_changes(case: &Case<'_>) -> Option<Found> {
     use CauseKind::{Metadata, Partitions, Subscription};
     if case.rebalance_count_in_storm().is_none()
@@ -165,16 +143,6 @@ impl Case<'_> {
 /// Two members subscribe to no common topic, and run on different hosts or leave partitions without an owner: one
 /// application may have a listener for each topic. Or commits moved back three times in 10 min, away from any
 /// rebalance.
-pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
-    name: "shared_group_id",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::NO_OWNER, &rules::NOT_SUBSCRIBED, &rules::REWOUND, &rules::STORM]),
-    #[cfg(test)]
-    docs: "Two applications seem to use the same group id. Give each application its own id. Figures: `topic`, \
-           `other_topic`, `rewinds`.",
-};
-
 pub(in crate::diagnosis::cause) fn shared_group_id(case: &Case<'_>) -> Option<Found> {
     let separating = |why| {
         Found::from_cause_and_action(why, "Give each application its own group id, and copy its offsets there first")

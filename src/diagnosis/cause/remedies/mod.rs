@@ -1,5 +1,5 @@
-//! One file for each family of remedies. A `Remedy` constant declares a remedy and holds its section of the manual. A
-//! function that takes a `Case` returns the remedy's advice, or `None` if the remedy does not apply.
+//! One file for each family of remedies. A function that takes a `Case` returns the advice of a remedy from the
+//! catalog, or `None` if that remedy does not apply.
 
 pub(crate) mod assignment;
 pub(crate) mod capacity;

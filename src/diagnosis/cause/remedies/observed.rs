@@ -1,32 +1,13 @@
 //! Trouble that an observed change explains: an outage, a broker, or a rebalance that does not end. These come before
 //! any cause that is inferred from speeds, because speeds mean little while one lasts.
 
-use super::slowness::SHARED_BOTTLENECK;
+use crate::diagnosis::cause::catalog::SHARED_BOTTLENECK;
 use crate::diagnosis::cause::disturbance::pending_disturbance;
 use crate::diagnosis::cause::what_changed::{BrokerState, MAX_GROUP_RECOVERY_AFTER_OUTAGE, TimelineEventKind};
-use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
+use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::verdict::rules;
 use crate::model::GroupKind;
 use crate::model::figures::{capital, duration};
-
-/// The health rules that broker trouble or a blocked rebalance can explain. The rules for stopped consumption are left
-/// out, because a member may hang or meet a bad record while a broker happens to be down.
-const SLOWNESS_AND_REBALANCE_RULES: AddressedRules =
-    AddressedRules::Slowness(&[&rules::REBALANCING, &rules::UNRESOLVED]);
-
-/// The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its
-/// throughput fell while its coordinator or a leader of its partitions took seconds to answer lagtop. Or it stopped or
-/// rebalanced while the whole cluster was unreachable, less than 3 min ago, and its members have not committed since.
-pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
-    name: "broker_trouble",
-    source: "Kafka documentation, Operations",
-    required_data: RequiredData::Facts,
-    addressed_rules: SLOWNESS_AND_REBALANCE_RULES,
-    #[cfg(test)]
-    docs: "The group fell behind or rebalanced while one of its brokers was slow or unreachable. Check that broker \
-           before you change the consumers. Figures: `broker`, `outage_ms`.",
-};
 
 /// Advises waiting after the cluster was unreachable. Once the members have committed again, their rates show whether
 /// the backlog needs more than time.
@@ -57,6 +38,9 @@ fn is_still_in_trouble(case: &Case<'_>) -> bool {
         || (judgement.severity == Severity::Warn && judgement.verdict != Verdict::CatchingUp)
 }
 
+/// The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its
+/// throughput fell while its coordinator or a leader of its partitions took seconds to answer lagtop. Or it stopped or
+/// rebalanced while the whole cluster was unreachable, less than 3 min ago, and its members have not committed since.
 pub(in crate::diagnosis::cause) fn broker_trouble(case: &Case<'_>) -> Option<Found> {
     let seen = case.latest_possible_cause_event(|what| matches!(what, TimelineEventKind::Broker { .. }));
     let what @ TimelineEventKind::Broker { trouble, .. } = &seen?.kind else { return None };
@@ -81,16 +65,6 @@ pub(in crate::diagnosis::cause) fn broker_trouble(case: &Case<'_>) -> Option<Fou
 
 /// The coordinator waits for every member to join again, and a member does that only when it polls. No API shows which
 /// one is missing.
-pub(crate) const BLOCKED_REBALANCE: Remedy = Remedy {
-    name: "blocked_rebalance",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: SLOWNESS_AND_REBALANCE_RULES,
-    #[cfg(test)]
-    docs: "A classic group has been rebalancing for over 30 s, because a member has not polled. Wait while that \
-           member may still be in an ordinary batch, and then look for a consumer that hangs. Figures: `lasting_ms`.",
-};
-
 pub(in crate::diagnosis::cause) fn blocked_rebalance(case: &Case<'_>) -> Option<Found> {
     let seen = case.latest_possible_cause_event(|what| matches!(what, TimelineEventKind::Rebalancing { .. }));
     let what @ TimelineEventKind::Rebalancing { lasting, .. } = &seen?.kind else { return None };

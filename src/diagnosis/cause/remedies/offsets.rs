@@ -4,15 +4,11 @@
 
 use std::time::Duration;
 
-use super::departures::RESTARTS;
 use super::late_start::stands_still_since_start;
-use super::slowness::COSTLY_RECORDS;
 use super::stop_timing::replacement_that_ended_commits;
-use super::stopped::SILENT_MEMBERS;
+use crate::diagnosis::cause::catalog::{COSTLY_RECORDS, RESTARTS, SILENT_MEMBERS, STUCK_RECORD};
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
-use crate::diagnosis::cause::{
-    AddressedRules, CONSUMER_CONFIGS_DOC_TITLE, Case, Found, MANAGING_GROUPS_DOC_TITLE, Remedy, RequiredData, Setting,
-};
+use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::Change;
@@ -23,20 +19,6 @@ use crate::model::figures::{and_more, capital, count, duration};
 
 /// How long a new group may take for its first commit.
 const FIRST_COMMIT_GRACE: Duration = Duration::from_secs(180);
-
-/// If several partitions stand still, up to three are named. No reset is offered for several partitions, or if the
-/// member may hang. A quiet partition of a Connect sink may be buffering instead, and a consumer that assigns itself
-/// may be gone; the advice then names that possibility first.
-pub(crate) const STUCK_RECORD: Remedy = Remedy {
-    name: "stuck_record",
-    source: MANAGING_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::CRASH_LOOP, &rules::REPEATS, &rules::STUCK, &rules::SILENT]),
-    #[cfg(test)]
-    docs: "A running consumer does not get past an offset. Find the failing record in the consumer's log before you \
-           skip anything, because the commit only shows where the failing batch begins. Figures: `topic`, \
-           `partition`, `offset`, `partitions`.",
-};
 
 /// The partition that the open incident found to be stuck, if its committed offset has not moved since.
 fn still_stuck_partition<'a>(case: &'a Case<'_>) -> Option<&'a PartitionView> {
@@ -58,6 +40,9 @@ pub(in crate::diagnosis::cause) fn stuck_record_despite_disturbance(case: &Case<
     if was_proven || case.finding_and_worst_partition(&rules::CRASH_LOOP).is_some() { stuck_record(case) } else { None }
 }
 
+/// If several partitions stand still, up to three are named. No reset is offered for several partitions, or if the
+/// member may hang. A quiet partition of a Connect sink may be buffering instead, and a consumer that assigns itself
+/// may be gone; the advice then names that possibility first.
 pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found> {
     let crashes = case.finding_and_worst_partition(&rules::CRASH_LOOP);
     // The next owner of a silent member's partitions has stopped there too, while other members go on.
@@ -165,21 +150,6 @@ fn cause_other_than_bad_record(case: &Case<'_>, stopped: &PartitionView) -> Opti
     })
 }
 
-/// The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its owner's
-/// other partitions. That owner has time to spare, and could read all its input. The remedy also applies if three new
-/// owners have not moved the commit. A stuck record is only suspected, so no reset is offered. If it has not moved
-/// since lagtop started, its owner's second commit is enough.
-pub(crate) const PARTITION_LEFT_BEHIND: Remedy = Remedy {
-    name: "left_behind",
-    source: MANAGING_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    // Owners that keep failing soon make a storm, and their commit becomes overdue. The cause is still the same.
-    addressed_rules: AddressedRules::Slowness(&[&rules::SILENT, &rules::STORM, &rules::UNRESOLVED]),
-    #[cfg(test)]
-    docs: "One partition stands still, although its owner keeps up with its other partitions. Look in the owner's log \
-           for a failing record or a paused partition. Figures: `cause`, `topic`, `partition`, `offset`.",
-};
-
 /// Reports a committed offset that several new owners in a row have not moved, even if the commit is not overdue yet.
 pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -> Option<Found> {
     let late = case.partitions.iter().filter(|partition| partition.least_record_age() > case.thresholds.time_lag);
@@ -203,6 +173,10 @@ pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -
     )
 }
 
+/// The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its owner's
+/// other partitions. That owner has time to spare, and could read all its input. The remedy also applies if three new
+/// owners have not moved the commit. A stuck record is only suspected, so no reset is offered. If it has not moved
+/// since lagtop started, its owner's second commit is enough.
 pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>) -> Option<Found> {
     let is_trouble = case.is_behind() && case.judgement.severity <= Severity::Warn;
     let partition = case.partitions.iter().max_by_key(|partition| partition.least_record_age())?;
@@ -252,16 +226,6 @@ fn reset_offsets_command(case: &Case<'_>, partition: &PartitionView, target: &[&
     case.consumer_groups_command(&[&["--reset-offsets", "--topic", &topic], target, &["--execute"]].concat())
 }
 
-pub(crate) const COMMIT_PAST_LOG_END: Remedy = Remedy {
-    name: "past_end",
-    source: CONSUMER_CONFIGS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::PAST_END]),
-    #[cfg(test)]
-    docs: "A commit is past the end of its log. Stop the group, and reset that offset. Figures: `partitions`, `held` \
-           (the records in the log). Settings: `auto.offset.reset`.",
-};
-
 pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding_and_worst_partition(&rules::PAST_END)?;
     let retained = retained_record_count(partition)?;
@@ -298,16 +262,6 @@ fn is_new_group(case: &Case<'_>) -> bool {
 
 /// Records arrive, and the group has members but no commit, although lagtop has known it for 3 min. A console consumer
 /// without `--group` gets this at once.
-pub(crate) const COMMITS_NOTHING: Remedy = Remedy {
-    name: "commits_nothing",
-    source: CONSUMER_CONFIGS_DOC_TITLE,
-    required_data: RequiredData::Rates,
-    addressed_rules: AddressedRules::Only(&[&rules::COMMITS_NOTHING]),
-    #[cfg(test)]
-    docs: "The group has members and receives records, but has never committed, so its lag is unknown. Check whether \
-           its consumers are meant to commit. Figures: `partitions`. Settings: `enable.auto.commit`.",
-};
-
 pub(in crate::diagnosis::cause) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
     let (finding, _) = case.finding_and_worst_partition(&rules::COMMITS_NOTHING)?;
     // kafka-console-consumer.sh turns auto-commit off when it makes up the group id.
@@ -330,16 +284,6 @@ pub(in crate::diagnosis::cause) fn commits_nothing(case: &Case<'_>) -> Option<Fo
 }
 
 /// Some partitions with records and an owner have no commit, although lagtop has known the group for 3 min.
-pub(crate) const FIRST_COMMIT: Remedy = Remedy {
-    name: "first_commit",
-    source: CONSUMER_CONFIGS_DOC_TITLE,
-    required_data: RequiredData::Rates,
-    addressed_rules: AddressedRules::Only(&[&rules::NO_COMMIT]),
-    #[cfg(test)]
-    docs: "Some partitions have records and an owner, but no commit. Check `auto.offset.reset`, which decides whether \
-           the group reads those records. Figures: `partitions`, `held`. Settings: `auto.offset.reset`.",
-};
-
 pub(in crate::diagnosis::cause) fn partitions_without_commit(case: &Case<'_>) -> Option<Found> {
     // A group that starts at the oldest record skips nothing. But a member without other work would have reached those
     // records, so then the assumption is in doubt.
@@ -369,16 +313,6 @@ pub(in crate::diagnosis::cause) fn partitions_without_commit(case: &Case<'_>) ->
         .with_figure("held", records);
     Some(found.with_setting(Setting::without_value(reset)))
 }
-
-pub(crate) const NOT_SUBSCRIBED: Remedy = Remedy {
-    name: "not_subscribed",
-    source: "KIP-496",
-    required_data: RequiredData::Rates,
-    addressed_rules: AddressedRules::Only(&[&rules::ABANDONED]),
-    #[cfg(test)]
-    docs: "The group has offsets in a topic that it no longer reads. Delete those offsets if nobody needs the unread \
-           records. Figures: `partitions`, and the unread `records`.",
-};
 
 pub(in crate::diagnosis::cause) fn abandoned_topic(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding_and_worst_partition(&rules::ABANDONED)?;

@@ -1,11 +1,9 @@
 //! The remedy for a partition that lags because of [a throughput limit of its
 //! own](crate::diagnosis::forecast::partition_limits), and not because its member is at capacity.
 
-use super::assignment::SKEWED_LAG;
-use super::capacity::MORE_MEMBERS;
 use super::partitions::TARGET_UTILIZATION_AFTER_REKEYING;
-use super::slowness::SHARED_BOTTLENECK;
 use crate::diagnosis::cause::case::speeds::{drains_too_late, is_overloaded};
+use crate::diagnosis::cause::catalog::{MORE_MEMBERS, SHARED_BOTTLENECK, SKEWED_LAG};
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::drain_time::Demand;
 use crate::diagnosis::forecast::partition_limits::PartitionSpeedLimit;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::assignment::skewed_lag;
 use super::capacity::more_members;
-use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting};
+use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::{HOT_LAG_SHARE, HOT_PARTITION_INPUT_FACTOR};
@@ -20,16 +20,6 @@ pub(super) const TARGET_UTILIZATION_AFTER_REKEYING: f64 = 0.85;
 const TRANSACTION_ABORT_WARNING: &str =
     ". Flink's may last an hour, and an abort loses their records. Abort it only if this lists it";
 
-pub(crate) const NO_LEADER: Remedy = Remedy {
-    name: "no_leader",
-    source: "Kafka documentation, Unclean leader election",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::NO_LEADER]),
-    #[cfg(test)]
-    docs: "A partition has no leader, so no consumer can read it. Bring back a broker that has a replica of that \
-           partition. Figures: `partitions`.",
-};
-
 pub(in crate::diagnosis::cause) fn no_leader(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding_and_worst_partition(&rules::NO_LEADER)?;
     let found = Found::new(format!("Bring back a broker with an in-sync replica of {}.", partition.name()));
@@ -40,17 +30,6 @@ pub(in crate::diagnosis::cause) fn no_leader(case: &Case<'_>) -> Option<Found> {
 /// One partition has at least a fifth of the lag, and receives more than any member can read. Its input is also more
 /// than 1.5 times the mean of the topic's other partitions. If an option cures other late partitions, that is the first
 /// step, with the figures and settings of `skewed_lag` or `more_members`.
-pub(crate) const HOT_PARTITION: Remedy = Remedy {
-    name: "hot_partition",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Speeds,
-    addressed_rules: AddressedRules::Slowness(&[]),
-    #[cfg(test)]
-    docs: "One partition receives more than any member can read, so neither another assignment nor more members will \
-           cure it. Spread its keys over more partitions. Figures: `topic`, `partition`, `share_of_lag`, `written`, \
-           `capacity`, `spread_over` (the partitions that its keys need).",
-};
-
 pub(in crate::diagnosis::cause) fn hot_partition(case: &Case<'_>) -> Option<Found> {
     // If some member could keep up with a partition alone, another assignment may help. A member without a backlog has
     // no measured speed, but reads at least what it reads now.
@@ -102,18 +81,6 @@ pub(in crate::diagnosis::cause) fn hot_partition(case: &Case<'_>) -> Option<Foun
 
 /// The coordinator ends a transaction after the producer's timeout, by default 15 min at most. Until then, the advised
 /// command only shows the producer.
-pub(crate) const OPEN_TRANSACTION: Remedy = Remedy {
-    name: "open_transaction",
-    source: "KIP-664",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::OPEN_TRANSACTION]),
-    #[cfg(test)]
-    docs: "A transaction has held records back for longer than `--time-lag`, so look at its producer. After 15 min, \
-           lagtop offers a command that aborts the transaction and loses its records; run it only if \
-           `kafka-transactions.sh find-hanging` lists the transaction. Figures: `topic`, `partition`, `open_ms`, \
-           `start_offset`. Settings: `transaction.timeout.ms`.",
-};
-
 pub(in crate::diagnosis::cause) fn open_transaction(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding_and_worst_partition(&rules::OPEN_TRANSACTION)?;
     let (open_for, offset) = (partition.open_transaction_age.at_least()?, partition.stable?);

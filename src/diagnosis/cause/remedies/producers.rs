@@ -1,20 +1,8 @@
 //! The remedy for a group that receives no records, which points to the producers.
 
-use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
+use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::verdict::rules;
 use crate::model::figures::{duration, rate};
-
-pub(crate) const NO_INPUT: Remedy = Remedy {
-    name: "no_input",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::NO_INPUT]),
-    #[cfg(test)]
-    docs: "A busy topic has stopped receiving records, or the group has had no input for longer than its \
-           `max-silence`. Check the producers. Figures: `topic`, `before` (records per second), if lagtop saw the \
-           input stop.",
-};
 
 pub(in crate::diagnosis::cause) fn no_input(case: &Case<'_>) -> Option<Found> {
     let silence = duration(case.severity_assessment().reported_time_without_new_records()?);

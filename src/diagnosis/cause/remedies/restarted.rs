@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use super::offsets::STUCK_RECORD;
-use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting};
+use crate::diagnosis::cause::catalog::STUCK_RECORD;
+use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{GroupEventKind, IdleReason};
 use crate::diagnosis::tuning::{COMMIT_GRACE, MIN_COMMIT_OVERDUE_TIME, MIN_CRASH_LOOP_OWNERS};
@@ -21,16 +21,6 @@ const STATIC_MEMBER_RESTART_WINDOW: Duration = Duration::from_secs(900);
 /// A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. The
 /// remedy does not apply if three owners have stopped at the same offset, or if the commit was already stuck before the
 /// member started.
-pub(crate) const RESTORING_STATE_STORES: Remedy = Remedy {
-    name: "restoring",
-    source: "KIP-441",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Any,
-    #[cfg(test)]
-    docs: "A new Kafka Streams member may be restoring its state stores. Wait, because a restart could make the \
-           restoration start over. Figures: `partitions`.",
-};
-
 pub(in crate::diagnosis::cause) fn wait_for_state_restore(case: &Case<'_>) -> Option<Found> {
     let is_behind = case.is_behind() || case.has_stopped();
     if !(case.program.has_standby_tasks || case.kind == GroupKind::Streams)
@@ -80,16 +70,6 @@ pub(in crate::diagnosis::cause) fn wait_for_state_restore(case: &Case<'_>) -> Op
 
 /// One static member was replaced four times in 15 min, and is still being replaced. The remedy does not apply if a
 /// commit has stood still since the first replacement, because that points to a bad record.
-pub(crate) const SHARED_INSTANCE_ID: Remedy = Remedy {
-    name: "shared_instance_id",
-    source: "KIP-345",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Any,
-    #[cfg(test)]
-    docs: "Two processes probably have the same `group.instance.id`, and keep replacing each other. Give each process \
-           its own id. Figures: `instance_id`, `restarts`. Settings: `group.instance.id`.",
-};
-
 pub(in crate::diagnosis::cause) fn shared_instance_id(case: &Case<'_>) -> Option<Found> {
     let (least, window) = (MIN_RESTARTS_TO_SUSPECT_FENCING, STATIC_MEMBER_RESTART_WINDOW);
     let restarts = case.rebalances.side.iter().filter_map(|event| match &event.what {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::offsets::retained_record_count;
 use super::reset::{WHY_NO_RESET, with_reset};
 use crate::diagnosis::cause::setting::timeout_with_margin;
-use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting};
+use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::logs::LogStartTrend;
 use crate::diagnosis::evidence::{Drain, PartitionView, TimeLag};
 use crate::diagnosis::tuning::NEAR_LOSS;
@@ -47,19 +47,6 @@ impl Limit {
 /// This advice comes first, whatever the verdict. lagtop advises more retention until you have raised it. A consumer
 /// whose commit is below the log start also skips the rest of the log by default, so reset its offsets with the given
 /// command before it starts.
-pub(crate) const RETENTION: Remedy = Remedy {
-    name: "retention",
-    source: "Kafka documentation, Topic Configs",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Any,
-    #[cfg(test)]
-    docs: "Retention has deleted unread records, or will delete some within 15 min. Raise the topic's retention, and \
-           if records are already gone, run the given offset reset before the consumers start. Figures: `topic`, \
-           `partition`, `consumed`, `needed` (the records per second that would save them), `time_to_loss_ms`, \
-           `gone`, `readable`, `repeated`. Settings: `auto.offset.reset`; `retention.ms` and `retention.bytes`, if \
-           they have a limit, with values that keep everything until the lag is gone.",
-};
-
 pub(in crate::diagnosis::cause) fn retention(case: &Case<'_>) -> Option<Found> {
     let raise = raise_retention(case);
     // One expired offset may be no record, but it puts the commit out of range like any other number.

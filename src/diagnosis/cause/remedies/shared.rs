@@ -1,27 +1,13 @@
 //! The remedy for a fault that affects several groups or the whole cluster.
 
-use super::losses::{SKIPPED_RECORDS, VANISHED_BACKLOG};
-use super::offsets::{COMMIT_PAST_LOG_END, STUCK_RECORD};
-use super::partitions::NO_LEADER;
-use super::retention::RETENTION;
-use super::stopped::{NO_CONSUMERS, SILENT_MEMBERS};
+use crate::diagnosis::cause::catalog::{
+    COMMIT_PAST_LOG_END, NO_CONSUMERS, NO_LEADER, RETENTION, SHARED_CAUSE, SILENT_MEMBERS, SKIPPED_RECORDS,
+    STUCK_RECORD, VANISHED_BACKLOG,
+};
 use crate::diagnosis::cause::shared_cause::Fault;
-use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy, RequiredData};
+use crate::diagnosis::cause::{Case, Found, Remedy};
 use crate::model::Name;
 use crate::model::figures::capital;
-
-/// This remedy comes first, whatever the verdict. If brokers are at fault or many groups have stopped, no change to the
-/// consumers is advised. If the shared cause is only inferred, lagtop also names the member or offset that stands
-/// still, but offers no restart or reset.
-pub(crate) const SHARED_CAUSE: Remedy = Remedy {
-    name: "shared_cause",
-    source: "Kafka documentation, Operations",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Any,
-    #[cfg(test)]
-    docs: "[One fault affects several groups](shared-causes.md) at once. Look at the broker, host or topic \
-           that lagtop names before you change this group's consumers. Figures: `shared_cause`, `subject`, `groups`.",
-};
 
 /// Drops or qualifies advice about a group's consumers if a fault that the group shares with others, such as a lost
 /// broker, is the likelier cause.
@@ -45,6 +31,9 @@ pub(in crate::diagnosis::cause) fn adjust_for_shared_cause(
     .then_some(found)
 }
 
+/// This remedy comes first, whatever the verdict. If brokers are at fault or many groups have stopped, no change to the
+/// consumers is advised. If the shared cause is only inferred, lagtop also names the member or offset that stands
+/// still, but offers no restart or reset.
 pub(in crate::diagnosis::cause) fn shared_cause(case: &Case<'_>) -> Option<Found> {
     let shared = case.shared_cause()?;
     let subject = Some(shared.culprit_name()).filter(|subject| !subject.is_empty());

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use super::capacity::MORE_MEMBERS;
-use super::partitions::HOT_PARTITION;
 use crate::assign::program::Scaling;
 use crate::diagnosis::cause::case::speeds::{RateChange, Slowdown, SlownessEvidence, lacks_capacity};
-use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting};
+use crate::diagnosis::cause::catalog::{COSTLY_RECORDS, HOT_PARTITION, MORE_MEMBERS, SHARED_BOTTLENECK, SLOW_MEMBER};
+use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::plan;
 use crate::diagnosis::rebalances::Change;
@@ -27,20 +26,6 @@ fn with_throughput_figures(found: Found, output: Option<RateChange>) -> Found {
     ])
 }
 
-/// All members were replaced within 15 min before the incident, or they were replaced while the lag was growing and the
-/// throughput then fell clearly. The remedy does not apply if the new members have been faster at some time, or if the
-/// throughput rose with the input. If nothing shows that the replacement was a deployment, lagtop asks you to check
-/// that first.
-pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
-    name: "slow_deployment",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Speeds,
-    addressed_rules: AddressedRules::Slowness(&[]),
-    #[cfg(test)]
-    docs: "The group fell behind after all its members were replaced. Check what was deployed, and roll it back if \
-           the throughput fell. Figures: `ago_ms`, `output_before`, `output`.",
-};
-
 /// The step that undoes a change of all members.
 pub(super) fn roll_back_step(change: &Change) -> &'static str {
     if change.is_deployment() {
@@ -50,6 +35,10 @@ pub(super) fn roll_back_step(change: &Change) -> &'static str {
     }
 }
 
+/// All members were replaced within 15 min before the incident, or they were replaced while the lag was growing and the
+/// throughput then fell clearly. The remedy does not apply if the new members have been faster at some time, or if the
+/// throughput rose with the input. If nothing shows that the replacement was a deployment, lagtop asks you to check
+/// that first.
 pub(in crate::diagnosis::cause) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     let speeds = &case.member_speeds;
     if !speeds.is_group_behind {
@@ -94,21 +83,6 @@ pub(in crate::diagnosis::cause) fn slow_deployment(case: &Case<'_>) -> Option<Fo
     };
     Some(with_throughput_figures(found.with_figure("ago_ms", ago), output))
 }
-
-/// Several members got slower together, or a new member is as slow as the one that it replaced. The remedy also applies
-/// if the number of members grew by a third or more, but the throughput grew by less than a third as much despite a
-/// backlog. For example, twice the members read only 20 % more. After a late start, it applies if the timestamps of
-/// records prove that the group once read faster.
-pub(crate) const SHARED_BOTTLENECK: Remedy = Remedy {
-    name: "shared_limit",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Speeds,
-    addressed_rules: AddressedRules::Slowness(&[]),
-    #[cfg(test)]
-    docs: "The members became slower together, or more members hardly raised the throughput. Look at what they share, \
-           such as a database, before you add members. Figures: `members_before`, `members`, `output_before`, \
-           `output`.",
-};
 
 fn shared_bottleneck_advice(case: &Case<'_>, evidence: &str, output: Option<RateChange>) -> Found {
     let action = format!("Check the database or API behind the group, or {}", case.describe_fetch_quota());
@@ -180,19 +154,6 @@ pub(in crate::diagnosis::cause) fn all_members_slowed(case: &Case<'_>) -> Option
     )
 }
 
-/// A member is slow because of one partition. Either its commits show that this partition's records take twice as long
-/// as the others, or the partition's former owner was just as slow. The remedy also applies if the owners of one topic
-/// are all behind and slow, and the other members keep up.
-pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
-    name: "costly_records",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Speeds,
-    addressed_rules: AddressedRules::Slowness(&[]),
-    #[cfg(test)]
-    docs: "The records of one partition or topic take much longer to process than the others. Find out what is \
-           different about those records. Figures: `topic`, `partition`, `capacity`.",
-};
-
 /// Blames a topic's records if the slow members are exactly the owners of that topic, which is unlikely to be chance.
 pub(in crate::diagnosis::cause) fn topic_with_slow_records(case: &Case<'_>) -> Option<Found> {
     let late = case.owners_of_matching_partitions(|partition| {
@@ -240,16 +201,6 @@ pub(in crate::diagnosis::cause) fn partition_with_slow_records(case: &Case<'_>) 
         .with_alternative_cause(&SLOW_MEMBER);
     Some(found.with_figure("partition", row.partition).with_figure("topic", &row.topic).with_figure("capacity", speed))
 }
-
-pub(crate) const SLOW_MEMBER: Remedy = Remedy {
-    name: "slow_member",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Speeds,
-    addressed_rules: AddressedRules::Slowness(&[]),
-    #[cfg(test)]
-    docs: "One member is much slower than the others. Look at its host and replace it, or stop it if the others have \
-           capacity to spare. Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
-};
 
 fn describe_slowness_evidence(reference: SlownessEvidence) -> String {
     match reference {

@@ -2,20 +2,15 @@
 //! under new owners.
 
 use super::late_start::{MIN_LAG_TO_DATE_A_STOP, common_record_age};
-use super::offsets::STUCK_RECORD;
-use super::slowness::{SHARED_BOTTLENECK, SLOW_DEPLOYMENT, roll_back_step};
-use super::stopped::SILENT_MEMBERS;
-use crate::diagnosis::cause::{AddressedRules, Case, Found, Remedy};
+use super::slowness::roll_back_step;
+use crate::diagnosis::cause::catalog::{SHARED_BOTTLENECK, SLOW_DEPLOYMENT, STUCK_RECORD};
+use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::{COMMIT_GRACE, PATIENCE};
 use crate::diagnosis::verdict::rules;
 use crate::model::figures::{duration, plural};
-
-/// [`SILENT_MEMBERS`] for members that go on polling, and commit the same offsets again.
-pub(in crate::diagnosis::cause) const REPEATING_MEMBERS: Remedy =
-    Remedy { addressed_rules: AddressedRules::Only(&[&rules::REPEATS]), ..SILENT_MEMBERS };
 
 /// The partitions whose oldest unread record tells when their consumer stopped.
 fn datable_partitions<'a>(case: &'a Case<'_>) -> impl Iterator<Item = &'a PartitionView> + Clone {

@@ -2,13 +2,10 @@
 
 use std::time::Duration;
 
-use super::departures::LONG_BATCH;
-use super::offsets::{STUCK_RECORD, retained_record_count, unread_records_in_topic};
-use super::slowness::{COSTLY_RECORDS, SHARED_BOTTLENECK};
+use super::offsets::{retained_record_count, unread_records_in_topic};
 use super::stop_timing::{commits_ended_with_deployment, stopped_again_under_new_owners};
-use crate::diagnosis::cause::{
-    AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData, Setting, SupportingFactKind,
-};
+use crate::diagnosis::cause::catalog::{COSTLY_RECORDS, LONG_BATCH, NO_READER_RULES, SHARED_BOTTLENECK, STUCK_RECORD};
+use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::membership::departed_last_subscriber;
@@ -28,16 +25,6 @@ const QUOTA_SUSPECTED_IF_ONE_STALLED_IN: usize = 3;
 /// At least three partitions, and a third of all, stand still although their owners are alive and other partitions
 /// advance. No single member explains the pattern. A broker that throttles a client serves only some fetches. No reset
 /// is offered.
-pub(crate) const FETCH_QUOTA: Remedy = Remedy {
-    name: "fetch_quota",
-    source: "Kafka documentation, Quotas",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::STUCK, &rules::REPEATS]),
-    #[cfg(test)]
-    docs: "Many partitions stand still while others advance, as when a broker throttles the consumers. Check the \
-           client metric `fetch-throttle-time-max`. Figures: `partitions`, `topic`, `partition`, `offset`.",
-};
-
 pub(in crate::diagnosis::cause) fn fetch_quota(case: &Case<'_>) -> Option<Found> {
     let (_, first) = case
         .finding_and_worst_partition(&rules::STUCK)
@@ -77,23 +64,6 @@ pub(in crate::diagnosis::cause) fn fetch_quota(case: &Case<'_>) -> Option<Found>
     Some(found.with_check_command(case.list_quotas_command()))
 }
 
-/// A single silent member either hangs or is stuck at a record. Several silent members probably wait for the same
-/// dependency. If the commits ended with a deployment, the step is to roll it back. If the members keep rejoining, or
-/// their partitions stopped at different times and again under new owners, they probably fail at a record. Members that
-/// repeat their commits get this remedy if all their partitions stopped at one moment. A restart is advised once, and not in the first
-/// minute of a new owner. After a late start, it is enough that all partitions of the late members stop at one moment;
-/// the step is then only a check.
-pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
-    name: "silent_members",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::SILENT]),
-    #[cfg(test)]
-    docs: "Members stay in the group, but commit nothing although records wait. Find out what they are waiting for, \
-           and restart them only if the `Do` line says so. Figures: `cause`, `members`, `member`, `host`. Settings: \
-           `time-lag`, if it may be a sink.",
-};
-
 /// Reports members that commit nothing during a rebalance storm. lagtop usually waits for commits after a rebalance,
 /// but offsets that stand still through so many rebalances are evidence enough.
 pub(in crate::diagnosis::cause) fn no_commits_during_rebalance_storm(case: &Case<'_>) -> Option<Found> {
@@ -119,6 +89,12 @@ pub(in crate::diagnosis::cause) fn no_commits_during_rebalance_storm(case: &Case
     Some(found.with_figure("members", silent))
 }
 
+/// A single silent member either hangs or is stuck at a record. Several silent members probably wait for the same
+/// dependency. If the commits ended with a deployment, the step is to roll it back. If the members keep rejoining, or
+/// their partitions stopped at different times and again under new owners, they probably fail at a record. Members that
+/// repeat their commits get this remedy if all their partitions stopped at one moment. A restart is advised once, and not in the first
+/// minute of a new owner. After a late start, it is enough that all partitions of the late members stop at one moment;
+/// the step is then only a check.
 pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Found> {
     if case.judgement.severity > Severity::Warn {
         return None;
@@ -193,23 +169,9 @@ fn static_member_hint(case: &Case<'_>, member: usize) -> Option<String> {
     Some(format!("It is static: if it was stopped, it keeps its partitions until its session{timeout} ends."))
 }
 
-/// The health rules for records that no member reads.
-const NO_READER_RULES: &[&rules::Rule] = &[&rules::NO_MEMBERS, &rules::NO_OWNER, &rules::NOT_SUBSCRIBED];
-
 /// If the partitions have no commit, the advice warns that their first owner may skip records. If the members have not
 /// discovered the partitions after 5 min, the advice is to make them rejoin; kafka-go members get that advice at once.
 /// A quick restart does not make a static member rejoin.
-pub(crate) const NO_CONSUMERS: Remedy = Remedy {
-    name: "no_consumers",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(NO_READER_RULES),
-    #[cfg(test)]
-    docs: "Records are waiting in partitions that no member owns. Start the missing consumers, or make the running \
-           ones rejoin if they have not found new partitions. Figures: `partitions`, `topic`, `held`. Settings: \
-           `auto.offset.reset`, or `time-lag` if it may be a job.",
-};
-
 pub(in crate::diagnosis::cause) fn no_consumers(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = NO_READER_RULES.iter().find_map(|rule| {
         case.finding_and_worst_partition(rule).filter(|(finding, _)| finding.severity <= Severity::Warn)

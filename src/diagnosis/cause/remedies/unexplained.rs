@@ -2,11 +2,10 @@
 
 use std::sync::Arc;
 
-use super::offsets::STUCK_RECORD;
-use super::stopped::SILENT_MEMBERS;
 use crate::diagnosis::cause::case::absences::host_of_short_lived_members;
 use crate::diagnosis::cause::case::speeds::{RateChange, is_overloaded};
-use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
+use crate::diagnosis::cause::catalog::{SILENT_MEMBERS, STUCK_RECORD};
+use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::member_name::host_without_leading_slash;
 use crate::diagnosis::rebalances::{CauseKind, Rebalance};
@@ -26,16 +25,6 @@ pub(crate) fn generic_first_step(verdict: Verdict) -> Option<&'static str> {
         Verdict::Empty | Verdict::Ok => return None,
     })
 }
-
-pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
-    name: "where_to_look",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Any,
-    #[cfg(test)]
-    docs: "The group is in trouble, and nothing points to one cause. The advice says what lagtop saw, and what to \
-           check next. Figures: `cause`, `member`.",
-};
 
 pub(in crate::diagnosis::cause) fn where_to_look(case: &Case<'_>) -> Option<Found> {
     let judgement = &case.judgement;

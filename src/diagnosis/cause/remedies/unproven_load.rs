@@ -6,10 +6,8 @@
 
 use std::time::Duration;
 
-use super::assignment::SKEWED_LAG;
-use super::slowness::SHARED_BOTTLENECK;
-use super::unexplained::WHERE_TO_LOOK;
 use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange};
+use crate::diagnosis::cause::catalog::{SHARED_BOTTLENECK, SKEWED_LAG, WHERE_TO_LOOK};
 use crate::diagnosis::cause::input_past::MemberPast;
 use crate::diagnosis::cause::what_changed::TimelineEvent;
 use crate::diagnosis::cause::{Advice, Case, CauseProvenance, Found};

@@ -2,13 +2,12 @@
 
 use std::time::Duration;
 
-use super::capacity::MORE_MEMBERS;
-use super::stopped::SILENT_MEMBERS;
 use super::unexplained::ask_for_auto_offset_reset_value;
 use crate::assign::program::reading::CommitBatch;
 use crate::diagnosis::cause::case::expected_delay::ExpectedDelay;
+use crate::diagnosis::cause::catalog::{MORE_MEMBERS, PARTITION_HANDOVER, SILENT_MEMBERS, WAITS_ON_PURPOSE};
 use crate::diagnosis::cause::lag_rise::RiseCause;
-use crate::diagnosis::cause::{AddressedRules, CONSUMER_GROUPS_DOC_TITLE, Case, Found, Remedy, RequiredData};
+use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::{Drain, PartitionView};
 use crate::diagnosis::plan;
 use crate::diagnosis::rank::Severity;
@@ -22,16 +21,6 @@ use crate::model::figures::{capital, duration, plural, rate};
 /// does not count if the group was fine until its lag rose, or if it reads less than it receives. A group that reads
 /// exactly as much as it receives looks the same. If you add members and the age stays the same, the delay is probably
 /// intended.
-pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
-    name: "waits_on_purpose",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Slowness(&[]),
-    #[cfg(test)]
-    docs: "The group reads its records after a constant delay, as the consumer of a retry topic does. If the delay is \
-           intended, copy the given limit into lagtop's configuration. Figures: `level_ms`. Settings: `time-lag`.",
-};
-
 pub(in crate::diagnosis::cause) fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
     let level = case.judgement.reasons.iter().find_map(|finding| match finding.reason {
         Reason::Distance(Distance::Steady { level, .. })
@@ -87,16 +76,6 @@ fn advice_for_commits_without_members(case: &Case<'_>, level: Option<Duration>) 
 }
 
 /// An owner gives up a partition between two batches, and its successor commits a batch later.
-pub(crate) const PARTITION_HANDOVER: Remedy = Remedy {
-    name: "handover",
-    source: "KIP-848",
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Slowness(&[&rules::STUCK]),
-    #[cfg(test)]
-    docs: "New members of a KIP-848 group are waiting for their partitions. Wait until the present owners have \
-           finished their batches. Figures: `joined`, `lasting_ms`.",
-};
-
 pub(in crate::diagnosis::cause) fn wait_for_handover(case: &Case<'_>) -> Option<Found> {
     let ongoing = case.rebalances.ongoing.as_ref().filter(|ongoing| ongoing.joined.count > ongoing.gone.count)?;
     let is_handover = case.kind == GroupKind::Consumer && case.finding_and_worst_partition(&rules::SILENT).is_none();
@@ -130,15 +109,6 @@ pub(in crate::diagnosis::cause) fn wait_for_fetched_batch(case: &Case<'_>) -> Op
 }
 
 /// While a member is still slow, this remedy applies only if the verdict is CATCHING UP.
-pub(crate) const BACKLOG_DRAINING: Remedy = Remedy {
-    name: "draining",
-    source: CONSUMER_GROUPS_DOC_TITLE,
-    required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Slowness(&[]),
-    #[cfg(test)]
-    docs: "The group is still a warning or critical, but its backlog has begun to drain. Wait. Figures: `drain_ms`.",
-};
-
 pub(in crate::diagnosis::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Found> {
     if !case.is_recovering() {
         return None;

@@ -4,8 +4,7 @@
 use std::sync::OnceLock;
 
 use super::story::Moment;
-use crate::diagnosis::cause::remedies::checking::AWAIT_EFFECT;
-use crate::diagnosis::cause::remedies::waiting::{BACKLOG_DRAINING, PARTITION_HANDOVER};
+use crate::diagnosis::cause::catalog::{AWAIT_EFFECT, BACKLOG_DRAINING, PARTITION_HANDOVER};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::view::GroupView;
 use crate::model::{At, OrderBy};
