@@ -9,7 +9,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 use super::brokers::{BrokerState, Brokers, Rack};
-use crate::model::{Name, OrderBy};
+use crate::model::Name;
 
 /// A topic as observed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -334,7 +334,7 @@ impl<'a> Multiset<'a> {
                 (Rack::Unknown, Rack::Unknown) => unknown.push(id),
             }
         }
-        racks.order_by(|a, b| a.cmp_utf16(b));
+        racks.sort_by(|a, b| a.cmp_utf16(b));
         unknown.sort_unstable();
         Self { racks, unknown }
     }

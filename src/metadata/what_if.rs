@@ -11,7 +11,7 @@ use super::changes::{Change, Effect, Observation, PartitionState, RackCause, Top
 use super::edit::{Count, Edit, Replicas, partition};
 use super::{group_hash, has_hash, topic_hash};
 use crate::model::figures::{count, plural};
-use crate::model::{GroupKind, Name, OrderBy};
+use crate::model::{GroupKind, Name};
 
 /// What a metadata change needs to know about a group.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -142,7 +142,7 @@ pub fn foresee(
             (others, by_regex) = (others + 1, by_regex + usize::from(unseen));
         }
     }
-    groups.order_by(|a, b| {
+    groups.sort_by(|a, b| {
         let key = |one: &Foreseen| (one.impact.order(), std::cmp::Reverse(one.reader.lag));
         key(a).cmp(&key(b)).then_with(|| a.reader.group.cmp(&b.reader.group))
     });

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 
-use super::{IntoMap, Name};
+use super::Name;
 
 #[derive(Deserialize)]
 #[serde(untagged)]
@@ -32,5 +32,5 @@ pub(super) fn by_partition<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
 ) -> Result<BTreeMap<Name, BTreeMap<i32, T>>, D::Error> {
     let known = |(partition, value): (i32, Value<T>)| Some((partition, value.known()?));
     let topics = BTreeMap::<Name, BTreeMap<i32, Value<T>>>::deserialize(from)?;
-    Ok(topics.into_iter().map(|(topic, values)| (topic, values.into_iter().filter_map(known).into_map())).into_map())
+    Ok(topics.into_iter().map(|(topic, values)| (topic, values.into_iter().filter_map(known).collect())).collect())
 }

@@ -16,7 +16,6 @@ mod interner;
 pub(crate) mod name;
 pub(crate) mod nearest;
 pub(crate) mod offsets;
-mod ordering;
 pub(crate) mod past;
 pub(crate) mod pattern;
 pub(crate) mod probe;
@@ -39,7 +38,6 @@ pub(crate) use group::{
 };
 pub use name::Name;
 pub(crate) use offsets::{Column, Commit, Commits, ShareOffsets, SharePartition, TopicOffsets};
-pub(crate) use ordering::{IntoMap, OrderBy};
 pub(crate) use past::{GroupPast, NoPast, Past, PastCommit, PastEnds};
 pub(crate) use probe::{NoRecords, Probe, Probes, RecordTime, TimestampType};
 pub(crate) use problem::{BrokerDelay, ReplicaProblem};

@@ -14,7 +14,6 @@ use super::{java_assertion, pem, stores};
 use crate::cli::error::UsageError;
 use crate::cli::input::locate_property;
 use crate::cli::property::Property;
-use crate::model::IntoMap;
 
 const HANDLER: &str = "sasl.login.callback.handler.class";
 const STRIMZI_HANDLER: &str = "io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler";
@@ -79,7 +78,7 @@ pub(super) fn module(file: &mut Translation<'_>, login: &Login, entry: &Entry) -
         ));
     }
     let mut properties: BTreeMap<&str, String> =
-        names.iter().filter_map(|(name, key)| Some((*key, option(name)?))).into_map();
+        names.iter().filter_map(|(name, key)| Some((*key, option(name)?))).collect();
     properties.extend(unsecured_token(login).map(|token| (TOKEN, token)));
     if let Some(certificates) = option("ssl.truststore.certificates") {
         properties.insert("https.ca.pem", pem::certificates(&certificates));

@@ -9,7 +9,6 @@ use thiserror::Error;
 
 use super::java_properties::{self, Entry};
 use super::syntax::{MAX_FILE_BYTES, Variables, replace_placeholders};
-use crate::model::IntoMap;
 use crate::support::text_file;
 
 #[derive(Debug, Error)]
@@ -34,7 +33,7 @@ impl<'a> Providers<'a> {
     /// Takes the providers' own properties out of `entries`.
     pub(super) fn extract(entries: &mut Vec<Entry>, variables: Variables<'a>) -> Self {
         let own = entries.extract_if(.., |entry| entry.key.starts_with("config.providers"));
-        Self { settings: own.map(|entry| (entry.key, entry.value.trim().to_owned())).into_map(), variables }
+        Self { settings: own.map(|entry| (entry.key, entry.value.trim().to_owned())).collect(), variables }
     }
 
     /// Replaces the references to declared providers. Anything else is text.

@@ -14,7 +14,6 @@ use crate::cli::error::UsageError;
 use crate::cli::property::joined::{JOINED, may_hide_line};
 use crate::cli::property::{Property, PropertyValue};
 use crate::diagnosis::evidence::limits::rule_book::PropertiesFileGroup;
-use crate::model::IntoMap;
 use crate::model::name::safe;
 
 /// How a file says to connect. Of two properties with one name, the later one counts.
@@ -66,7 +65,7 @@ pub(super) struct Translation<'a> {
 impl<'a> Translation<'a> {
     pub(super) fn new(mut entries: Vec<Entry>, file: &'a str, folder: &'a Path, variables: Variables<'a>) -> Self {
         let providers = Providers::extract(&mut entries, variables);
-        let entries = entries.into_iter().map(|entry| (entry.key.clone(), entry)).into_map();
+        let entries = entries.into_iter().map(|entry| (entry.key.clone(), entry)).collect::<BTreeMap<_, _>>();
         Self { file, folder, providers, variables, entries, origins: BTreeMap::new(), client: Client::default() }
     }
 

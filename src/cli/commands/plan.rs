@@ -22,7 +22,7 @@ use crate::diagnosis::plan::{Question, QuestionError};
 use crate::diagnosis::verdict::Unread;
 use crate::diagnosis::view::{Feed, GroupView, View};
 use crate::model::figures::{and_more, plural};
-use crate::model::{IntoMap, Name, Problem, rfc3339};
+use crate::model::{Name, Problem, rfc3339};
 use crate::output::report::plan::{MemberDetails, MemberNames, PlanFormat, PlanReport, Saved, describe, input};
 use crate::output::report::{self, Outcome, Stay};
 
@@ -212,7 +212,7 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
         simulated: view.cluster.simulated,
         basis: (**basis).clone(),
     };
-    let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).into_map());
+    let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).collect());
     let options = (!group.advice().is_empty()).then(|| group.plan_options().clone());
     let (held, program) = (group.cached_option_search().cloned(), Some(group.program()));
     let (capacity_errors, is_start_unknown) =

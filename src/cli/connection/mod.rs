@@ -23,7 +23,6 @@ use super::property::{
     is_property_name, is_secret,
 };
 use crate::input::kafka::Properties;
-use crate::model::IntoMap;
 use crate::model::name::safe;
 use crate::support::text_file;
 use sources::Chosen;
@@ -94,7 +93,7 @@ impl Connection {
 
     /// The properties with their secrets, for the Kafka client alone.
     pub(super) fn expose_properties(&self) -> BTreeMap<String, String> {
-        self.properties.iter().map(|(key, setting)| (key.clone(), setting.value.expose_secret().to_owned())).into_map()
+        self.properties.iter().map(|(key, setting)| (key.clone(), setting.value.expose_secret().to_owned())).collect()
     }
 
     /// Key, value and origin of each property that has no key of its own in the configuration file, without secrets.

@@ -10,8 +10,6 @@ use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Command};
 
-use crate::model::IntoMap;
-
 #[derive(Clone)]
 pub(super) struct CommandLine<'a> {
     pub root: &'a Command,
@@ -31,7 +29,7 @@ impl<'a> CommandLine<'a> {
         let is_typed = |arg: &&Arg| typed.value_source(arg.get_id().as_str()) == Some(ValueSource::CommandLine);
         let present: Vec<_> = command.get_arguments().filter(is_typed).collect();
         let origins = present.iter().filter_map(|&arg| Some((arg.get_id().as_str(), format!("--{}", arg.get_long()?))));
-        Self { root, command, words, origins: origins.into_map(), present }
+        Self { root, command, words, origins: origins.collect(), present }
     }
 
     pub(super) fn flag(&self, name: &str) -> Option<&'a Arg> {

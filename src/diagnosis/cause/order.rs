@@ -11,7 +11,7 @@ use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind, catal
 use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
-use crate::model::{Name, OrderBy};
+use crate::model::Name;
 
 /// How lagtop knows the cause of a group's trouble.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -169,7 +169,7 @@ impl Case<'_> {
                 CauseProvenance::Unknown,
             ));
         }
-        given.order_by_key(|advice| (advice.is_tuning_tip(), advice.is_secondary()));
+        given.sort_by_key(|advice| (advice.is_tuning_tip(), advice.is_secondary()));
         // A user who followed the last advice needs to know that it failed before following the next.
         if let Some((first, broken)) = given.first_mut().zip(self.missed_forecast()) {
             first.found =

@@ -20,7 +20,7 @@ use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::{COMPLETE, LEARNED_WAIT_RETENTION, PAGES_AFTER, VANISHED_GROUP_RETENTION};
 use crate::diagnosis::verdict::incident::Incidents;
 use crate::model::group_id::is_throwaway;
-use crate::model::{At, IntoMap, Name, OrderBy, Wall};
+use crate::model::{At, Name, Wall};
 
 /// The most partitions of one group that are saved for the next run of lagtop, worst first. The limit is exceeded if
 /// that is needed to save one partition of each topic that has a problem.
@@ -263,7 +263,7 @@ impl Monitor {
         let watched = lasting.filter_map(|(id, memory)| Some((id.clone(), self.save_group(memory, started)?)));
         Some(SavedState {
             cluster_id,
-            groups: watched.chain(self.unlisted_groups.vanished_critical_groups.clone()).into_map(),
+            groups: watched.chain(self.unlisted_groups.vanished_critical_groups.clone()).collect(),
         })
     }
 
@@ -300,7 +300,7 @@ impl Monitor {
             })
         });
         let mut partitions: Vec<SavedPartition> = partitions.collect();
-        partitions.order_by_key(|partition| {
+        partitions.sort_by_key(|partition| {
             (partition.trouble.is_none(), partition.trouble, Reverse(partition.written.map(|(wall, _)| Reverse(wall))))
         });
         // The next run may read only one of the topics, so the worst partition of each is always kept.

@@ -8,7 +8,7 @@ use super::Monitor;
 use crate::diagnosis::pipeline::memory::GroupMemory;
 use crate::diagnosis::rebalances::{GroupEvent, GroupEventKind, Reach};
 use crate::model::frame::Extent;
-use crate::model::{At, Missing, Name, OrderBy, Problem, Scope, Snapshot, Wall};
+use crate::model::{At, Missing, Name, Problem, Scope, Snapshot, Wall};
 
 /// When the user stops watching many groups at once, at most this many get an event. Thousands of events would push all
 /// others out of the list of recent events.
@@ -153,7 +153,7 @@ impl Monitor {
         self.selection.deselected.extend(groups.iter().map(|id| (id.clone(), wall)));
         self.shared_causes.forget_causes_of(groups);
         let mut by_urgency: Vec<&Name> = groups.iter().collect();
-        by_urgency.order_by_key(|id| {
+        by_urgency.sort_by_key(|id| {
             self.group_memories.get(*id).is_none_or(|memory| memory.incidents.open_incident().is_none())
         });
         for id in by_urgency.into_iter().take(MAX_DESELECTION_EVENTS) {

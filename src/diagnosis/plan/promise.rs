@@ -15,7 +15,7 @@ use crate::diagnosis::forecast::Basis;
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::{COMPLETE, MAX_GAP_WITHIN_ROLLOUT, RATE_RISE_FACTOR};
 use crate::model::figures::rate;
-use crate::model::{Name, OrderBy, Wall};
+use crate::model::{Name, Wall};
 
 /// A forecast counts as missed if clearing the lag takes more than this multiple of the forecast time. At a load of
 /// 90 %, a capacity that is only 5 % lower already doubles the time.
@@ -226,7 +226,7 @@ impl GroupBeforeChange {
                 ));
             }
         }
-        cured.order_by(|(a, _), (b, _)| b.total_cmp(a));
+        cured.sort_by(|(a, _), (b, _)| b.total_cmp(a));
         let cured: Vec<RecoveringPartition> = cured.into_iter().map(|(_, cured)| cured).collect();
         (!cured.is_empty()).then(|| ChangeForecast {
             assignor,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::View;
 use crate::diagnosis::cause::shared_cause::{Fault, ReplicaFault, SharedCause};
-use crate::model::{OrderBy, Problem, ReplicaProblem};
+use crate::model::{Problem, ReplicaProblem};
 
 /// How long lagtop gives no advice after its address starts leading to another cluster. Offsets from the old cluster,
 /// and consumers that have not moved yet, would look like faults.
@@ -32,7 +32,7 @@ impl View {
                 .map(SharedCause::without_affected_groups)
                 .map(Arc::new),
         );
-        causes.order_by_key(|cause| {
+        causes.sort_by_key(|cause| {
             (cause.affected_group_count == 0, !cause.is_broker_fault(), std::cmp::Reverse(cause.affected_group_count))
         });
         causes

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::{Block, Piece};
 use crate::model::frame::Frame;
-use crate::model::{At, OrderBy, Wall};
+use crate::model::{At, Wall};
 
 /// How much a dashboard keeps.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -36,7 +36,7 @@ impl Tape {
             }
         }
         // A dashboard that records to one file twice repeats what it has kept. The longest copy stays.
-        blocks.order_by_key(|block| (block.started.at(block.at), block.number, Reverse(block.size())));
+        blocks.sort_by_key(|block| (block.started.at(block.at), block.number, Reverse(block.size())));
         blocks.dedup_by(|later, earlier| later.is_same(earlier));
         let started = blocks.first().map(|block| block.started).unwrap_or_default();
         Self { blocks: blocks.into(), dropped: 0, started }

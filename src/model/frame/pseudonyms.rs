@@ -16,8 +16,8 @@ use uuid::Uuid;
 use super::{Frame, Gap, Hello, Note};
 use crate::model::{
     Broker, Cluster, Departure, Description, Event, EventMember, FetchQuota, Generation, Group, GroupKind, GroupPast,
-    IntoMap, Member, MemberLog, Missing, Name, OrderBy, PartitionsById, Past, Problem, ReplicaProblem, Scope, Snapshot,
-    Tasks, Topic, TopicSet, Unnamed, What,
+    Member, MemberLog, Missing, Name, PartitionsById, Past, Problem, ReplicaProblem, Scope, Snapshot, Tasks, Topic,
+    TopicSet, Unnamed, What,
 };
 
 /// The letters of a code, without those that look alike.
@@ -115,7 +115,7 @@ impl Pseudonyms {
         self.known.insert(name.to_owned(), code.to_owned());
         if name.contains(' ') {
             self.spaced.push((name.to_owned(), code.to_owned()));
-            self.spaced.order_by_key(|(name, _)| Reverse(name.len()));
+            self.spaced.sort_by_key(|(name, _)| Reverse(name.len()));
         }
     }
 
@@ -151,7 +151,7 @@ impl Pseudonyms {
             self.name(kind, &mut name);
             (name, value)
         });
-        *map = renamed.into_map();
+        *map = renamed.collect();
     }
 
     fn by_id(&self, partitions: &mut PartitionsById) {
@@ -159,7 +159,7 @@ impl Pseudonyms {
             self.id(&mut id);
             (id, numbers)
         });
-        *partitions = renamed.into_map();
+        *partitions = renamed.collect();
     }
 
     fn topics(&mut self, topics: &mut TopicSet) {

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use crate::diagnosis::rebalances::{GroupEvent, GroupEventKind, Rebalance};
 use crate::diagnosis::view::{GroupView, View};
-use crate::model::{At, Name, OrderBy, Wall};
+use crate::model::{At, Name, Wall};
 
 /// How long a group that is no longer listed keeps its position and its counters.
 const RETENTION: Duration = Duration::from_secs(300);
@@ -61,7 +61,7 @@ impl EventCursor {
                 !is_expired
             });
         }
-        events.order_by_key(|event| (event.wall, event.log, event.what != GroupEventKind::Created));
+        events.sort_by_key(|event| (event.wall, event.log, event.what != GroupEventKind::Created));
         events
     }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::page::PagedCause;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{GroupView, View};
-use crate::model::{At, Name, OrderBy};
+use crate::model::{At, Name};
 
 /// How long a group's suggestion is kept at least, while its causes stay the same.
 const KEPT_FOR: Duration = Duration::from_secs(10);
@@ -83,7 +83,7 @@ impl Suggestions {
             due.extend(made.is_none_or(|at| view.now.since(at) >= KEPT_FOR).then_some((made, subject, group)));
             self.by_group.extend(kept.map(|kept| (group.id.clone(), kept)));
         }
-        due.order_by_key(|(made, subject, _)| (*made, !subject.is_critical));
+        due.sort_by_key(|(made, subject, _)| (*made, !subject.is_critical));
         due.truncate(most);
         for &(_, subject, group) in &due {
             let group = group.unpacked();

@@ -27,9 +27,7 @@ use super::{Outcome, VanishedGroup};
 use crate::diagnosis::evidence::LagTotals;
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::view::{Feed, GroupView, View};
-use crate::model::{
-    At, GroupKind, IntoMap, LogProgress, Missing, Name, Problem, Scope, TopicSet, millis, print_id, rfc3339,
-};
+use crate::model::{At, GroupKind, LogProgress, Missing, Name, Problem, Scope, TopicSet, millis, print_id, rfc3339};
 pub use stream::write;
 pub(crate) use stream::write_clusters;
 use stream::{Form, Rows};
@@ -433,7 +431,7 @@ fn member_row(member: &MemberView, group: &GroupView) -> Member {
         undecodable_bytes: member.undecodable,
         awaits: member.awaits.as_ref().map(held),
         elsewhere: member.elsewhere,
-        unnamed: member.unnamed.iter().flat_map(|unnamed| &unnamed.held).map(by_id).into_map(),
+        unnamed: member.unnamed.iter().flat_map(|unnamed| &unnamed.held).map(by_id).collect(),
         totals: totals(&member.totals, rows.any(|row| group.awaits_reader_without_commit(row))),
         health: health::verdict(&member.judgement, group),
         time_lag: health::time_lag(member.time_lag),

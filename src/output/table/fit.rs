@@ -1,7 +1,6 @@
 //! Chooses the columns that fit into a width, and places them.
 
 use super::Priority;
-use crate::model::OrderBy;
 
 /// A column, and the room that it asks for.
 #[derive(Debug, Clone, Copy)]
@@ -46,7 +45,7 @@ pub(crate) struct Placed {
 /// The columns that fit, from left to right, with `gap` cells between them. Each `page` after the first has the next
 /// columns that did not fit, and after the last comes the first again.
 pub(crate) fn fit(mut offers: Vec<Offer>, width: usize, gap: usize, page: usize) -> Vec<Placed> {
-    offers.order_by_key(|offer| offer.priority);
+    offers.sort_by_key(|offer| offer.priority);
     let (fixed, mut rest) = offers.split_at(offers.partition_point(|offer| offer.priority <= Priority::Name));
     let mut pages = Vec::new();
     while pages.is_empty() || (page > 0 && !rest.is_empty()) {
@@ -63,7 +62,7 @@ pub(crate) fn fit(mut offers: Vec<Offer>, width: usize, gap: usize, page: usize)
 /// The fixed columns and the first of the others. The first that does not fit ends the table.
 fn take(fixed: &[Offer], rest: &[Offer], width: usize, gap: usize, is_first_page: bool) -> Vec<Offer> {
     let mut shown = fixed.to_vec();
-    shown.order_by_key(|offer| offer.position);
+    shown.sort_by_key(|offer| offer.position);
     for offer in rest {
         // On later pages, the user has asked for the other columns.
         let reserved: usize =

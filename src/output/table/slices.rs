@@ -10,7 +10,6 @@ use super::sorting::SortKey;
 use super::{Cell, Column, Context, Table};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{Breakdown, GroupView, Slice, View};
-use crate::model::OrderBy;
 use crate::output::look::text;
 use crate::output::look::theme::Role;
 use crate::output::wording::breakdown::noun;
@@ -79,7 +78,7 @@ pub(crate) fn topics_of(group: &Arc<GroupView>) -> Vec<Slice> {
     let mut topics = View { groups: vec![Arc::clone(group)], ..View::default() }.by(Breakdown::Topics);
     // The order does not follow what is in flight.
     let is_quiet = crate::output::wording::verdict::is_quiet(group);
-    topics.order_by_key(|topic| Reverse(topic.totals.behind().filter(|_| !is_quiet)));
+    topics.sort_by_key(|topic| Reverse(topic.totals.behind().filter(|_| !is_quiet)));
     topics
 }
 

@@ -2,7 +2,7 @@
 
 use crate::diagnosis::rebalances::GroupEventKind;
 use crate::diagnosis::view::GroupView;
-use crate::model::{OrderBy, Wall};
+use crate::model::Wall;
 use crate::output::look::Look;
 use crate::output::wording::{advice, cause, rebalance};
 
@@ -40,8 +40,8 @@ pub(crate) fn recent(group: &GroupView, limit: usize, now: Wall, look: &Look) ->
             all.map(|(at, words)| RecentChange { at, words, explains: false }).collect()
         }
     };
-    changes.order_by_key(|change| std::cmp::Reverse((change.explains, change.at)));
+    changes.sort_by_key(|change| std::cmp::Reverse((change.explains, change.at)));
     changes.truncate(limit);
-    changes.order_by_key(|change| change.at);
+    changes.sort_by_key(|change| change.at);
     changes
 }

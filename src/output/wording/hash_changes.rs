@@ -13,7 +13,7 @@ use crate::metadata::changes::{BrokerChange, Change, Effect, RackCause, TopicCha
 use crate::metadata::edit::Edit;
 use crate::metadata::has_hash;
 use crate::metadata::what_if::Impact;
-use crate::model::{Name, OrderBy, Wall};
+use crate::model::{Name, Wall};
 use crate::output::look::Look;
 use crate::output::wording::figures::{and_more, capital, plural};
 use crate::output::wording::metadata::has_rebalanced;
@@ -108,7 +108,7 @@ pub(crate) fn changes(view: &View, group: Option<&GroupView>, look: &Look) -> Ha
         hashes: Vec::new(),
     });
     let mut list: Vec<_> = watched.chain(earlier).chain(deleted).collect();
-    list.order_by_key(|change| std::cmp::Reverse(change.time));
+    list.sort_by_key(|change| std::cmp::Reverse(change.time));
     HashChanges { list, harmless: harmless_words(&harmless) }
 }
 

@@ -11,9 +11,9 @@ use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::diagnosis::forecast::Basis;
 use crate::diagnosis::plan::{MemberChange, PartialRecovery, PlanView};
 use crate::diagnosis::view::GroupView;
+use crate::model::Name;
 use crate::model::figures::{capital, plural};
 use crate::model::name::safe;
-use crate::model::{Name, OrderBy};
 use crate::output::wording::figures::likely_time;
 use crate::output::wording::plan;
 
@@ -128,7 +128,7 @@ fn sets(Planned { basis, plan, owners, .. }: &Planned<'_>) -> Vec<Vec<TopicParti
     }
     let input = |tp: &TopicPartition| basis.pace.written(*tp).unwrap_or(0.0);
     for set in &mut sets {
-        set.order_by(|a, b| input(b).total_cmp(&input(a)).then(basis.pace.backlog(*b).cmp(&basis.pace.backlog(*a))));
+        set.sort_by(|a, b| input(b).total_cmp(&input(a)).then(basis.pace.backlog(*b).cmp(&basis.pace.backlog(*a))));
     }
     sets
 }

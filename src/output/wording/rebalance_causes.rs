@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::diagnosis::rebalances::{CauseKind, DepartureCause, DepartureEvidence, MemberIdentity, Rebalance};
 use crate::diagnosis::view::GroupView;
-use crate::model::{GroupKind, Name, OrderBy};
+use crate::model::{GroupKind, Name};
 use crate::output::look::Look;
 use crate::output::wording::cause::REJOINED;
 use crate::output::wording::figures::{duration, plural};
@@ -40,7 +40,7 @@ pub(crate) fn by_cause(group: &GroupView, look: &Look) -> Vec<(usize, String)> {
     });
     let restart = restart.map(|it| (of_restart, format!("a rolling restart of {}", plural(it.members, "member"))));
     let mut all: Vec<_> = restart.into_iter().filter(|(count, _)| *count > 0).chain(worded).collect();
-    all.order_by_key(|(count, _)| std::cmp::Reverse(*count));
+    all.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
     all
 }
 

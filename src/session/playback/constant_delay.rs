@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use crate::diagnosis::evidence::TimeLag;
 use crate::diagnosis::monitor::Monitor;
-use crate::model::{At, IntoMap, Name};
+use crate::model::{At, Name};
 
 /// The snapshots show an age only to within the five minutes between them, and they are not exactly on time.
 const AGE_ERROR: Duration = Duration::from_secs(6 * 60);
@@ -48,7 +48,9 @@ impl ConstantDelays {
     pub(super) fn among_late_groups(monitor: &Monitor, tape_began: At) -> Self {
         let view = monitor.view();
         let late = view.groups.iter().filter(|group| !group.time_lag.is_at_most(group.thresholds.time_lag));
-        let groups = late.map(|group| (group.id.clone(), Delay { lag: group.totals.lag, ages: None })).into_map();
+        let groups = late
+            .map(|group| (group.id.clone(), Delay { lag: group.totals.lag, ages: None }))
+            .collect::<BTreeMap<_, _>>();
         Self { tape_began, groups }
     }
 

@@ -24,7 +24,7 @@ use crate::diagnosis::view::{GroupView, View};
 use crate::input::recording::{Block, Tape};
 use crate::model::frame::{Attachment, Frame};
 use crate::model::group_id::is_throwaway;
-use crate::model::{At, GroupState, IntoMap, Name};
+use crate::model::{At, GroupState, Name};
 
 /// Every poll of this time before a moment is judged. Rates, capacities and storms need less.
 pub(crate) const STRETCH: Duration = Duration::from_secs(30 * 60);
@@ -106,7 +106,7 @@ impl<'a> Shortcut<'a> {
             let needed_from = [must_learn.then(|| tape.range().0), self.trouble(group, saved), wait];
             Some((group.id.clone(), needed_from.into_iter().flatten().min()?))
         });
-        let unfinished = unfinished.into_map();
+        let unfinished = unfinished.collect::<BTreeMap<_, _>>();
         cursor.monitor.restart_groups_from_saved_state(state);
         if let Some(at) = self.beginning(blocks[1]) {
             cursor.monitor.schedule_saved_state(at, at_moment);

@@ -8,7 +8,7 @@ use crate::diagnosis::monitor::Monitor;
 use crate::diagnosis::view::{GroupView, View};
 use crate::input::recording::Tape;
 use crate::model::frame::Frame;
-use crate::model::{At, IntoMap, Name};
+use crate::model::{At, Name};
 
 /// What to find on a tape.
 pub(crate) struct Query<'a> {
@@ -55,7 +55,7 @@ impl Query<'_> {
         };
         let first = self.moments.iter().copied().min().unwrap_or_default();
         let mut cursor = distant_past::cross(self.tape, &blank, first, small, adjust);
-        let mut views: BTreeMap<At, View> = self.moments.iter().map(|at| (*at, View::default())).into_map();
+        let mut views: BTreeMap<At, View> = self.moments.iter().map(|at| (*at, View::default())).collect();
         for (at, view) in &mut views {
             cursor.play_until(self.tape, *at, adjust);
             *view = cursor.monitor.view();

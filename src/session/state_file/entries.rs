@@ -9,8 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::format::Section;
 use crate::diagnosis::evidence::learned::saved::SavedGroup;
 use crate::diagnosis::monitor::SavedState;
+use crate::model::Name;
 use crate::model::pattern::{Pattern, split};
-use crate::model::{Name, OrderBy};
 
 /// What a run looks at.
 #[derive(Debug, Clone, Default)]
@@ -61,7 +61,7 @@ impl Entries {
         let mut clusters: BTreeMap<Option<Name>, BTreeMap<Name, SavedGroup>> = BTreeMap::new();
         for ((cluster_id, id), mut entries) in entries {
             // What was learned comes from the first.
-            entries.order_by_key(|(read_as_much, group)| Reverse((*read_as_much, group.seen)));
+            entries.sort_by_key(|(read_as_much, group)| Reverse((*read_as_much, group.seen)));
             let in_scope = entries.into_iter().map(|(_, group)| {
                 let mut group = group.clone();
                 group.retain_topics(|topic| self.scope.reads(topic));

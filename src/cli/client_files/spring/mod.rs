@@ -27,7 +27,6 @@ use super::Overrides;
 use super::java_properties::Entry;
 use super::names::is_java;
 use super::syntax::{self, Dialect, Variables};
-use crate::model::IntoMap;
 
 const ACTIVE: &str = "spring.profiles.active";
 
@@ -214,7 +213,7 @@ fn agreed_profile<'a>(
         let bound = binding::bind(&environment).into_iter().filter(|(key, _)| is_connection(key) && is_java(key));
         // The variables of another profile need not be set.
         let connection: BTreeMap<_, _> =
-            bound.map(|(key, it)| (key, environment.resolve(&it).unwrap_or(it).value)).into_map();
+            bound.map(|(key, it)| (key, environment.resolve(&it).unwrap_or(it).value)).collect();
         if connection.is_empty() {
             continue;
         }

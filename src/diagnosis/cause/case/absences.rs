@@ -9,7 +9,7 @@ use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::rebalances::{CauseKind, DepartedMember, DepartureCause, Rebalance};
 use crate::diagnosis::tuning::DEFAULT_COMMIT_INTERVAL;
 use crate::diagnosis::verdict::rules;
-use crate::model::{Name, OrderBy, Wall};
+use crate::model::{Name, Wall};
 
 pub(in crate::diagnosis::cause) const HOUR: Duration = Duration::from_secs(3600);
 /// A member that rejoins its group within this time counts as having returned. A later return counts only if the
@@ -61,7 +61,7 @@ pub(in crate::diagnosis::cause) fn member_absences_in_last_hour(
         .any(|absence| needed(absence).is_some() && now.since(absence.left_at) <= MAX_TIME_AWAY_TO_COUNT_AS_REJOIN)
     {
         absences.extend(still_away.into_iter().filter(|absence| needed(absence).is_some()));
-        absences.order_by_key(|absence| absence.left_at);
+        absences.sort_by_key(|absence| absence.left_at);
     }
     let suspects = absences.iter().filter_map(needed).count();
     for absence in &mut absences {

@@ -11,7 +11,7 @@ use crate::diagnosis::cause::what_changed::{BrokerHistory, BrokerState, Outage};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{GroupEvent, GroupEventKind};
 use crate::diagnosis::tuning::EVENT_DEBOUNCE_TIME;
-use crate::model::{At, Broker, Missing, Name, OrderBy, Problem, Wall};
+use crate::model::{At, Broker, Missing, Name, Problem, Wall};
 
 /// Two groups count as getting into trouble "in the same minute" if their trouble began at most this far apart.
 const SAME_MINUTE_TOLERANCE: Duration = Duration::from_secs(30);
@@ -111,7 +111,7 @@ impl SharedCauseTracker {
         let in_trouble = self.symptoms_by_group.iter().filter(|(_, symptoms)| symptoms.is_in_trouble);
         self.group_trouble_start_times =
             in_trouble.filter_map(|(id, symptoms)| Some((symptoms.trouble_began_at?, id.clone()))).collect();
-        self.group_trouble_start_times.order_by_key(|(at, _)| *at);
+        self.group_trouble_start_times.sort_by_key(|(at, _)| *at);
         self.observe_brokers(cluster, replicas)
     }
 

@@ -14,7 +14,7 @@ use super::{LearnedBehavior, UsualCommitPause, Wait, WaitHistory, WaitKind};
 use crate::diagnosis::evidence::recovery::DrainForecast;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{LEARNED_WAIT_RETENTION, MIN_RARE_COMMIT_INTERVAL, PAGES_AFTER};
-use crate::model::{Name, OrderBy, Wall};
+use crate::model::{Name, Wall};
 
 /// The maximum number of members whose consume rate is saved. A few are enough to show whether all have slowed down.
 const MAX_SAVED_MEMBER_SPEEDS: usize = 8;
@@ -295,7 +295,7 @@ impl SavedGroup {
         other.vanished_backlogs.retain(|new| self.vanished_backlogs.iter().all(|own| own.topic != new.topic));
         self.vanished_backlogs.append(&mut other.vanished_backlogs);
         self.partitions.append(&mut other.partitions);
-        self.partitions.order_by_key(|partition| (partition.trouble.is_none(), partition.trouble));
+        self.partitions.sort_by_key(|partition| (partition.trouble.is_none(), partition.trouble));
         self
     }
 

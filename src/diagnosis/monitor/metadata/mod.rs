@@ -20,7 +20,7 @@ use std::sync::Arc;
 use crate::diagnosis::pipeline::facts::{GroupFacts, GroupsById};
 use crate::diagnosis::view::{GroupMetadata, MetadataChange, MetadataLine, Noticed, TopicMetadata};
 use crate::metadata::changes::{Change, Effect, Observation};
-use crate::model::{At, Event, IntoMap, Name, Snapshot, Wall, What};
+use crate::model::{At, Event, Name, Snapshot, Wall, What};
 use explain::MismatchCause;
 use group::{GroupHashTracker, SubscriptionChange};
 use topics::KnownTopics;
@@ -96,7 +96,7 @@ impl MetadataWatch {
     pub fn look(&mut self, facts: &Snapshot, look: Look<'_>) -> BTreeSet<Name> {
         self.groups.retain(|name, _| facts.groups.contains_key(name));
         let groups = facts.groups.iter().map(|(name, group)| (name.clone(), Box::new(GroupFacts::from(group.clone()))));
-        self.update(facts, &groups.into_map(), look)
+        self.update(facts, &groups.collect(), look)
     }
 
     /// Compares the topics and brokers in `facts`, and the `groups`, with the last known metadata. Returns the groups

@@ -1,12 +1,12 @@
 //! Predicts what a change of topics or brokers would do to the groups of a view.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::diagnosis::view::{GroupView, HashState, View};
 use crate::metadata::changes::Observation;
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{EditError, Foresight, Impact, Reader, foresee};
-use crate::model::{GroupKind, IntoMap, Name};
+use crate::model::{GroupKind, Name};
 
 /// Predicts how hypothetical changes of topics or brokers (`edits`) would affect the groups in the view, for example by
 /// bumping their epochs.
@@ -28,7 +28,7 @@ pub(crate) fn readers(view: &View) -> impl Iterator<Item = Reader> {
 pub(crate) fn around(view: &View, group: &GroupView) -> (Observation, Reader) {
     let reader = prediction_input_for_group(group);
     let topics = view.observed.topics.iter().filter(|(name, _)| reader.topics.contains(*name));
-    let topics = topics.map(|(name, state)| (name.clone(), state.clone())).into_map();
+    let topics = topics.map(|(name, state)| (name.clone(), state.clone())).collect::<BTreeMap<_, _>>();
     (Observation { topics, brokers: view.observed.brokers.clone() }, reader)
 }
 

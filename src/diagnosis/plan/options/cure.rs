@@ -16,8 +16,8 @@ use crate::diagnosis::evidence::{Drain, MemberForecast};
 use crate::diagnosis::forecast::Pace;
 use crate::diagnosis::plan::solver::{Solution, Solver};
 use crate::diagnosis::tuning::HOT_PARTITION_INPUT_FACTOR;
+use crate::model::Name;
 use crate::model::figures::{and_more, plural, rate};
-use crate::model::{Name, OrderBy};
 
 /// A partition that drains too slowly counts as hot (in need of a member of its own) only if its drain time is at least
 /// this multiple of the next slowest partition's.
@@ -102,7 +102,7 @@ pub(in crate::diagnosis::plan) fn hot_partitions(
             }
         }
     }
-    alone.order_by(|a, b| b.seconds.total_cmp(&a.seconds));
+    alone.sort_by(|a, b| b.seconds.total_cmp(&a.seconds));
     let hopeless = alone.partition_point(|hot| hot.seconds.is_infinite());
     let ends_hot_ones = |count: &usize| {
         let (last, next) = (alone[count - 1].seconds, alone.get(*count).map_or(0.0, |next| next.seconds));
@@ -111,7 +111,7 @@ pub(in crate::diagnosis::plan) fn hot_partitions(
     // Each hot partition needs a member of its own, and the other partitions need at least one member too.
     let most = alone.len().min(group.members.len().saturating_sub(1));
     alone.truncate((hopeless + 1..=most).rfind(ends_hot_ones).unwrap_or(hopeless));
-    alone.order_by_key(|hot| hot.partition);
+    alone.sort_by_key(|hot| hot.partition);
     alone
 }
 

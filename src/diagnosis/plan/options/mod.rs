@@ -22,7 +22,6 @@ use crate::assign::{Assignor, Protocol};
 use crate::diagnosis::evidence::drain_time::drains_within;
 use crate::diagnosis::evidence::{Drain, MemberForecast};
 use crate::diagnosis::forecast::{Basis, LagSum};
-use crate::model::OrderBy;
 use change::{AssignorAndScaleOut, ChangeObstacle, PlannedChange};
 use cure::RecoveryForecast;
 use slow_member::SlowMember;
@@ -150,7 +149,7 @@ fn rank_helpful_options<'a>(rows: impl Iterator<Item = &'a PlanOption>, within: 
     let times: Vec<(Outcome, Duration)> =
         rows.iter().filter_map(|row| Some((row.outcome, row.catch_up_time()?))).collect();
     let all = rows.clone();
-    rows.order_by_key(|row| {
+    rows.sort_by_key(|row| {
         let quickest = times.iter().filter(|(outcome, _)| *outcome == row.outcome).map(|(_, time)| *time).min();
         let acceptable = quickest.unwrap_or_default().saturating_mul(MAX_SLOWDOWN_OF_CHEAPER_OPTION).max(within);
         let is_beaten = all.iter().any(|other| is_simpler_and_sooner(other, row));
@@ -208,7 +207,7 @@ impl Options {
     pub(crate) fn helpful_options_best_first(&self) -> impl Iterator<Item = &PlanOption> {
         let mut helpful =
             rank_helpful_options(self.all_rows.iter().filter(|row| row.obstacle.is_none()), self.drain_within);
-        helpful.order_by_key(|row| Some(&row.change) != self.preferred_change.as_ref());
+        helpful.sort_by_key(|row| Some(&row.change) != self.preferred_change.as_ref());
         helpful.into_iter()
     }
 

@@ -16,7 +16,6 @@ use crate::diagnosis::forecast::Basis;
 use crate::diagnosis::forecast::partition_limits::PartitionSpeedLimit;
 use crate::diagnosis::plan::solver::{Solution, Solver};
 use crate::diagnosis::plan::{Options, PlanOption, Question, SubscriptionScaleOut};
-use crate::model::OrderBy;
 
 /// A switch of the assignor together with a scale-out is offered only if it needs at least this many members fewer than
 /// a scale-out alone.
@@ -89,7 +88,7 @@ impl OptionSearchResult {
     pub(super) fn scale_outs(&self) -> Vec<AssignorAndScaleOut> {
         let mut all = if self.scale_outs.is_empty() { self.choices.clone() } else { self.scale_outs.clone() };
         all.retain(|choice| choice.more_members > 0);
-        all.order_by_key(|choice| choice.effort_sort_key());
+        all.sort_by_key(|choice| choice.effort_sort_key());
         all
     }
 

@@ -6,7 +6,7 @@ use crate::assign::MemberInput;
 use crate::diagnosis::forecast::{Basis, MemberView, rounded};
 use crate::diagnosis::plan::PlannedGroup;
 use crate::diagnosis::tuning::SLOW_MEMBER_SPEED_RATIO;
-use crate::model::{Name, OrderBy};
+use crate::model::Name;
 
 /// A member that is much slower than those that read the same topics. Rates are records per second.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
@@ -115,7 +115,7 @@ impl Basis {
 
 /// The slowest member with a backlog among `peers`, if it is clearly slower than their median.
 fn find_slow_member(mut peers: Vec<MemberSpeed>) -> Option<SlowMember> {
-    peers.order_by(|a, b| a.consume_rate.total_cmp(&b.consume_rate));
+    peers.sort_by(|a, b| a.consume_rate.total_cmp(&b.consume_rate));
     let slow = peers.remove(peers.iter().position(|speed| speed.has_backlog)?);
     // A peer with little input says nothing about how fast members can be.
     peers.retain(|peer| peer.is_measured_under_backlog || peer.consume_rate > slow.consume_rate);

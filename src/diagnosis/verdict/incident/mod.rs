@@ -13,7 +13,7 @@ use crate::diagnosis::evidence::recovery::{FailedRecovery, GroupPhase};
 use crate::diagnosis::evidence::{HiddenTopic, PartitionEvidence, PartitionLag, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER};
-use crate::model::{At, Name, OrderBy, Wall};
+use crate::model::{At, Name, Wall};
 pub(crate) use page::{Page, PagePoll};
 pub(crate) use spell::Timeliness;
 use spell::{BacklogDrainDeadline, OverTimeLagLimitPeriod};
@@ -158,7 +158,7 @@ impl Incidents {
             })
         });
         let mut partitions: Vec<TroubledPartition> = troubled.collect();
-        partitions.order_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
+        partitions.sort_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
         let verdicts = vec![VerdictSpan { at: started.when(since), verdict, severity }];
         let incident = Incident { began, or_earlier, ended: None, severity: worst, verdicts, stuck: Vec::new() };
         let mut spell = OverTimeLagLimitPeriod::default();
@@ -298,7 +298,7 @@ impl Incidents {
         }
         if !hidden.is_empty() {
             self.unrecovered_partitions.extend(before.into_iter().filter(|open| is_hidden(&open.topic, hidden)));
-            self.unrecovered_partitions.order_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
+            self.unrecovered_partitions.sort_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
         }
         self.unrecovered_partitions.shrink_to_fit();
         carried

@@ -7,7 +7,7 @@ use super::membership::{Classic, ClassicMember};
 use crate::input::kafka::generation_of;
 use crate::input::kafka::records::classic::{GroupMetadataValue, MemberMetadata};
 use crate::input::kafka::records::consumer_protocol::{Assignment, Subscription};
-use crate::model::{Departure, EventMember, Generation, GroupKind, IntoMap, Name, Wall, What};
+use crate::model::{Departure, EventMember, Generation, GroupKind, Name, Wall, What};
 
 impl LogGroup {
     /// Applies a generation that has synced.
@@ -15,7 +15,7 @@ impl LogGroup {
         let consumers = matches!(value.protocol_type.raw(), "consumer" | "");
         self.kind = if consumers { GroupKind::Classic } else { GroupKind::Other(value.protocol_type.clone()) };
         let before = self.classic.take().unwrap_or_default();
-        let mut previous: BTreeMap<&Name, &ClassicMember> = before.members.iter().map(|it| (&it.who.id, it)).into_map();
+        let mut previous: BTreeMap<&Name, &ClassicMember> = before.members.iter().map(|it| (&it.who.id, it)).collect();
         let mut members = Vec::with_capacity(value.members.len());
         let mut kept = Vec::with_capacity(value.members.len());
         for member in value.members {

@@ -8,7 +8,7 @@ use crate::input::kafka::records::consumer_group::{
 };
 use crate::input::kafka::records::streams_group::{AssignedTaskIds, TaskIds};
 use crate::input::kafka::records::{Key, Value};
-use crate::model::{EventMember, GroupKind, IntoMap, MemberEpoch, Name, Tasks, TopicPartitions, What};
+use crate::model::{EventMember, GroupKind, MemberEpoch, Name, Tasks, TopicPartitions, What};
 
 impl LogGroup {
     /// Applies records about one member of a KIP-848, share or streams group.
@@ -209,17 +209,17 @@ impl LogGroup {
 }
 
 fn by_id(topics: &[ById]) -> Held {
-    topics.iter().map(|topic| (TopicRef::Id(topic.topic_id), topic.partitions.clone())).into_map()
+    topics.iter().map(|topic| (TopicRef::Id(topic.topic_id), topic.partitions.clone())).collect()
 }
 
 fn assigned(topics: &[AssignedTopicPartitions]) -> Held {
-    topics.iter().map(|topic| (TopicRef::Id(topic.topic_id), topic.partitions.clone())).into_map()
+    topics.iter().map(|topic| (TopicRef::Id(topic.topic_id), topic.partitions.clone())).collect()
 }
 
 fn tasks(tasks: &[TaskIds]) -> TopicPartitions {
-    tasks.iter().map(|task| (task.subtopology_id.clone(), task.partitions.clone())).into_map()
+    tasks.iter().map(|task| (task.subtopology_id.clone(), task.partitions.clone())).collect()
 }
 
 fn assigned_tasks(tasks: &[AssignedTaskIds]) -> TopicPartitions {
-    tasks.iter().map(|task| (task.subtopology_id.clone(), task.partitions.clone())).into_map()
+    tasks.iter().map(|task| (task.subtopology_id.clone(), task.partitions.clone())).collect()
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::input::kafka::records::{Key, Value};
-use crate::model::{At, CommitTable, IntoMap, Name, PastCommit, Wall, millis};
+use crate::model::{At, CommitTable, Name, PastCommit, Wall, millis};
 
 /// Older commits are not kept, except for the last of them.
 const KEPT: Duration = Duration::from_secs(3600);
@@ -103,9 +103,9 @@ impl PastCommits {
         let topics = self.groups.remove(group).unwrap_or_default();
         self.partitions -= topics.values().map(BTreeMap::len).sum::<usize>();
         let commits = |partitions: BTreeMap<i32, Commits>| {
-            partitions.into_iter().map(|(partition, commits)| (partition, commits.kept)).into_map()
+            partitions.into_iter().map(|(partition, commits)| (partition, commits.kept)).collect()
         };
-        topics.into_iter().map(|(topic, partitions)| (topic, commits(partitions))).into_map()
+        topics.into_iter().map(|(topic, partitions)| (topic, commits(partitions))).collect()
     }
 }
 

@@ -6,8 +6,8 @@ use super::group::LogGroup;
 use super::membership::{ClassicMember, LogMember, MemberState};
 use super::topics::TopicNames;
 use crate::model::{
-    Description, EventMember, Evidence, GroupKind, GroupState, Member, MemberEpoch, MemberLog, Name, OrderBy, Tasks,
-    TopicSet, Unnamed,
+    Description, EventMember, Evidence, GroupKind, GroupState, Member, MemberEpoch, MemberLog, Name, Tasks, TopicSet,
+    Unnamed,
 };
 
 /// What a group's records do not contain.
@@ -45,7 +45,7 @@ impl LogGroup {
             description.assignor = self.assignor();
             description.state = self.state(known.listed_state);
         }
-        description.members.order_by(|a, b| a.id.cmp(&b.id));
+        description.members.sort_by(|a, b| a.id.cmp(&b.id));
         TopicSet::share(description.members.iter_mut().filter_map(|member| member.subscription.as_mut()));
         description
     }

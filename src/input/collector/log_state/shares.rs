@@ -9,7 +9,7 @@ use super::topics::TopicNames;
 use super::trust::Trust;
 use crate::input::kafka::Position;
 use crate::input::kafka::records::share_state::{Key, StateBatch, Value};
-use crate::model::{At, IntoMap, Name, ShareOffsets, SharePartition};
+use crate::model::{At, Name, ShareOffsets, SharePartition};
 
 /// By topic id and partition, with the partition of the log that has the record.
 type States = BTreeMap<(Uuid, i32), (i32, SharePartition)>;
@@ -64,7 +64,7 @@ impl ShareLog {
     /// Notes which partitions cannot be read. `heard` is when all the others were last read.
     pub(super) fn follow_lost(&mut self, heard: At) {
         let since = |partition: i32| (partition, self.lost.get(&partition).copied().unwrap_or(heard));
-        self.lost = self.trust.unreadable().map(|(partition, _)| since(partition)).into_map();
+        self.lost = self.trust.unreadable().map(|(partition, _)| since(partition)).collect();
     }
 
     /// How far a group has read, or `None` until the log was read to its end. `incomplete` means that some

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use crate::model::Wall;
 use crate::model::frame::order::History;
-use crate::model::{IntoMap, OrderBy, Wall};
 
 /// How much history is downloaded unless the user asks for a time. A log of this size is read whole in any case.
 const BUDGET_BYTES: i64 = 20_000_000;
@@ -155,19 +155,19 @@ pub(crate) fn plan(
     // All counts are of offsets before the end.
     let counts = |first: &dyn Fn(&i32) -> Option<i64>| -> BTreeMap<i32, i64> {
         let count = |partition, (start, end): (i64, i64)| end - first(partition).unwrap_or(end).clamp(start, end);
-        bounds.iter().map(|(partition, bounds)| (*partition, count(partition, *bounds))).into_map()
+        bounds.iter().map(|(partition, bounds)| (*partition, count(partition, *bounds))).collect()
     };
     let wanted = counts(&|partition| if is_whole { Some(0) } else { since.get(partition).copied() });
     let history = share(&wanted, if is_whole { i64::MAX } else { limits.max_offsets() }, &limits.favoured);
     let unread = share(&counts(&|partition| resume.get(partition).copied()), LONGEST, &limits.favoured);
     let read = |partition: &i32| history[partition].max(unread[partition]);
-    let from: BTreeMap<i32, i64> = bounds.iter().map(|(number, (_, end))| (*number, end - read(number))).into_map();
+    let from: BTreeMap<i32, i64> = bounds.iter().map(|(number, (_, end))| (*number, end - read(number))).collect();
     let limited = wanted.iter().filter(|(number, count)| read(number) < **count).map(|(number, _)| *number).collect();
     let skipped = from.iter().map(|(partition, first)| first - bounds[partition].0).sum();
     let missed =
         |(partition, next): (&i32, &i64)| from.get(partition).is_some_and(|first| first > next).then_some(*partition);
     let missed = resume.iter().filter_map(missed).collect();
-    let until = bounds.iter().map(|(partition, (_, end))| (*partition, *end)).into_map();
+    let until = bounds.iter().map(|(partition, (_, end))| (*partition, *end)).collect::<BTreeMap<_, _>>();
     Plan { from, until, limited, whole: skipped == 0, skipped, missed, ..Plan::default() }
 }
 
@@ -177,7 +177,7 @@ fn share(wanted: &BTreeMap<i32, i64>, mut total: i64, favoured: &BTreeSet<i32>) 
     let extra = (wanted.len() / FAVOURED) as i64;
     let weight = |partition: &i32| 1 + if favoured.contains(partition) { extra } else { 0 };
     let mut order: Vec<_> = wanted.iter().collect();
-    order.order_by_key(|(partition, count)| *count / weight(partition));
+    order.sort_by_key(|(partition, count)| *count / weight(partition));
     let mut weights: i64 = wanted.keys().map(weight).sum();
     let all_fit = wanted.values().sum::<i64>() <= total;
     let take = |(partition, count): (&i32, &i64)| {
@@ -185,7 +185,7 @@ fn share(wanted: &BTreeMap<i32, i64>, mut total: i64, favoured: &BTreeSet<i32>) 
         (total, weights) = (total - granted, weights - weight(partition));
         (*partition, granted)
     };
-    if all_fit { wanted.clone() } else { order.into_iter().map(take).into_map() }
+    if all_fit { wanted.clone() } else { order.into_iter().map(take).collect() }
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::start::Plan;
-use crate::model::{IntoMap, LogGap};
+use crate::model::LogGap;
 
 /// How long a reader may stand still before readable records until it counts as stalled.
 const STALL_TIMEOUT: Duration = Duration::from_secs(60);
@@ -255,7 +255,7 @@ impl Trust {
     /// The next offset to read in each partition.
     pub(crate) fn positions(&self) -> BTreeMap<i32, i64> {
         let assigned = self.partitions.iter().filter(|(_, state)| state.fetch != Fetch::Unassigned);
-        assigned.map(|(number, state)| (*number, state.position)).into_map()
+        assigned.map(|(number, state)| (*number, state.position)).collect()
     }
 
     pub(super) fn leader(&self, partition: i32) -> Option<i32> {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::group::{LogGroup, Sequence};
 use super::membership::{Classic, ClassicMember, Current, LogMember};
 use super::topics::{TopicNames, TopicRef};
-use crate::model::{CommitTable, Description, EventMember, Evidence, GroupKind, GroupState, IntoMap, Member, Name};
+use crate::model::{CommitTable, Description, EventMember, Evidence, GroupKind, GroupState, Member, Name};
 
 impl LogGroup {
     /// Whether the records that were read describe every member. One record describes a whole classic group.
@@ -113,7 +113,7 @@ fn backfill_member(logged: &mut LogMember, polled: &Member) {
     }
     if let (None, Some(assignment)) = (&logged.current, &polled.assignment) {
         let held: BTreeMap<_, _> =
-            assignment.iter().map(|(topic, numbers)| (TopicRef::Named(topic.clone()), numbers.clone())).into_map();
+            assignment.iter().map(|(topic, numbers)| (TopicRef::Named(topic.clone()), numbers.clone())).collect();
         logged.current = Some(Current { held, ..Current::default() });
     }
 }

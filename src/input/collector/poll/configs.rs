@@ -15,7 +15,7 @@ use crate::input::collector::causes::Cause;
 use crate::input::collector::permissions::Permission;
 use crate::input::kafka::{CallError, Resource, ResourceConfigs};
 use crate::model::figures::and_more;
-use crate::model::{CommitTable, FetchQuota, GroupDefaults, GroupKind, IntoMap, Missing, Name, OFFSETS_TOPIC, Scope};
+use crate::model::{CommitTable, FetchQuota, GroupDefaults, GroupKind, Missing, Name, OFFSETS_TOPIC, Scope};
 
 /// Resources per call. librdkafka's DescribeConfigs takes quadratic time.
 const CHUNK: usize = 250;
@@ -205,7 +205,7 @@ impl Configs {
                 // A group has the values of every protocol.
                 let own = format!("{}.", state.groups.kind(&group));
                 let values = values.into_iter().filter(|(key, _)| key.starts_with(&own));
-                let configs = values.map(|(key, value)| (Name::from(key), value)).into_map();
+                let configs = values.map(|(key, value)| (Name::from(key), value)).collect::<BTreeMap<_, _>>();
                 state.groups.update(&group, |delta| delta.configs = Some(configs));
             }
             Resource::Group(_) | Resource::Broker(_) => {}

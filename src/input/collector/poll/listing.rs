@@ -12,7 +12,7 @@ use crate::input::collector::LATELY;
 use crate::input::collector::causes::{self, Cause};
 use crate::input::kafka::{CallError, GroupList, Log};
 use crate::model::figures::{and_more, plural};
-use crate::model::{self, At, GroupKind, IntoMap, Missing, Name, Partition, Problem, Scope};
+use crate::model::{self, At, GroupKind, Missing, Name, Partition, Problem, Scope};
 
 /// The most groups in a cluster whose list is so short that lagtop asks for it often.
 const SMALL_CLUSTER_GROUPS: usize = 200;
@@ -128,7 +128,7 @@ struct Leaderless(BTreeMap<i32, Vec<i32>>);
 impl Leaderless {
     fn of(partitions: &[Partition]) -> Self {
         let without = (0..).zip(partitions).filter(|(_, partition)| partition.leader.is_none());
-        Self(without.map(|(number, partition)| (number, partition.replicas.clone())).into_map())
+        Self(without.map(|(number, partition)| (number, partition.replicas.clone())).collect())
     }
 
     /// Returns `None` if every partition has a leader.

@@ -13,8 +13,8 @@ use crate::input::collector::causes::{self, Cause, Problems};
 use crate::input::collector::log_state::{LogState, Partitioner, Sequence};
 use crate::input::kafka::{CallError, CommittedOffset, Offsets, ShareOffset};
 use crate::model::{
-    At, Commit, CommitTable, Description, Evidence, FlatGroup, GroupKind, GroupState, IntoMap, LogGap, Missing, Name,
-    Scope, ShareOffsets, SharePartition,
+    At, Commit, CommitTable, Description, Evidence, FlatGroup, GroupKind, GroupState, LogGap, Missing, Name, Scope,
+    ShareOffsets, SharePartition,
 };
 
 /// Marks the groups that the log has changed, and adds those that no list has shown yet. Returns their names.
@@ -122,8 +122,8 @@ fn share_offsets(at: At, offsets: &Offsets<ShareOffset>, end: impl Fn(&Name, i32
         (partition, SharePartition { start, done, unread_from, until: None })
     };
     let topics = offsets.topics.iter();
-    let topics = topics.map(|(topic, rows)| (topic.clone(), rows.iter().map(|row| partition(topic, row)).into_map()));
-    ShareOffsets { at, topics: topics.into_map(), incomplete: !offsets.failed.is_empty() }
+    let topics = topics.map(|(topic, rows)| (topic.clone(), rows.iter().map(|row| partition(topic, row)).collect()));
+    ShareOffsets { at, topics: topics.collect(), incomplete: !offsets.failed.is_empty() }
 }
 
 fn commit_table(offsets: Offsets<CommittedOffset>) -> CommitTable {

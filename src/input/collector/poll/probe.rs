@@ -10,7 +10,7 @@ use crate::input::collector::permissions::Permission;
 use crate::input::collector::wall_now;
 use crate::input::kafka::{self, CallError, Place, Probed};
 use crate::model::frame::order::Isolation;
-use crate::model::{IntoMap, Missing, Name, Probes, Scope, Wall};
+use crate::model::{Missing, Name, Probes, Scope, Wall};
 
 /// The most partitions of groups that are read.
 const MOST: usize = 2000;
@@ -72,7 +72,7 @@ impl Probe {
             Err(failure) => (Probed::new(), Some(failure)),
         };
         let mut probes: BTreeMap<Name, Probes> =
-            state.groups.names().map(|group| (group.clone(), Probes { at, ..Probes::default() })).into_map();
+            state.groups.names().map(|group| (group.clone(), Probes { at, ..Probes::default() })).collect();
         let mut failed = BTreeMap::new();
         let mut late = BTreeSet::new();
         for (place, groups) in groups {

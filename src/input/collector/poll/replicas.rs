@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use super::state::{ClusterState, TopicConfigs};
 use crate::input::collector::causes::Cause;
-use crate::model::{IntoMap, Name, OFFSETS_TOPIC, Partition, ReplicaProblem, Scope};
+use crate::model::{Name, OFFSETS_TOPIC, Partition, ReplicaProblem, Scope};
 
 pub(super) fn publish(configs: &BTreeMap<Name, TopicConfigs>, state: &mut ClusterState) {
     let under_minimum = state.partitions.iter().filter_map(|(topic, partitions)| {
@@ -17,7 +17,7 @@ pub(super) fn publish(configs: &BTreeMap<Name, TopicConfigs>, state: &mut Cluste
             || format!("{count} of {} partitions are under the minimum of{setting} in-sync replicas", partitions.len());
         (count > 0).then(|| (Scope::Topic(topic.clone()), text()))
     });
-    let under_minimum: BTreeMap<Scope, String> = under_minimum.into_map();
+    let under_minimum: BTreeMap<Scope, String> = under_minimum.collect();
     let offsets_topic = Name::new(OFFSETS_TOPIC);
     let is_minimum_met = configs.get(&offsets_topic).is_some_and(|it| it.min_insync_replicas.is_some())
         && !under_minimum.contains_key(&Scope::Topic(offsets_topic));
@@ -36,7 +36,7 @@ pub(super) fn publish(configs: &BTreeMap<Name, TopicConfigs>, state: &mut Cluste
             format!("its replica is out of sync in {count} of {} partitions of {OFFSETS_TOPIC}", offsets.len()),
         )
     });
-    let out_of_sync = out_of_sync.into_map();
+    let out_of_sync = out_of_sync.collect::<BTreeMap<_, _>>();
     replace(ReplicaProblem::UnderMinIsr, under_minimum, state);
     let (spare, needed) = if is_minimum_met { (out_of_sync, BTreeMap::new()) } else { (BTreeMap::new(), out_of_sync) };
     replace(ReplicaProblem::OutOfSync, needed, state);

@@ -7,7 +7,7 @@ use super::calls::{Call, Calls, SlowCall};
 use super::state::ClusterState;
 use crate::input::collector::causes::Cause;
 use crate::input::kafka::OffsetSpec;
-use crate::model::{BrokerDelay, IntoMap, Missing, Name, OrderBy, Scope};
+use crate::model::{BrokerDelay, Missing, Name, Scope};
 
 /// A call that takes this long shows a slow broker at once. A shorter delay must happen twice in a row.
 const CLEARLY_SLOW: Duration = Duration::from_secs(3);
@@ -48,12 +48,12 @@ fn subject(call: &Call, state: &ClusterState) -> Option<(Scope, &'static str)> {
 /// Reports the brokers that are slow, or that throttle lagtop.
 pub(super) fn publish(calls: &Calls, state: &mut ClusterState) {
     let mut slow: Vec<_> = calls.slow().filter(|slow| slow.is_repeated || slow.takes >= CLEARLY_SLOW).collect();
-    slow.order_by_key(|slow| slow.takes);
+    slow.sort_by_key(|slow| slow.takes);
     let causes =
         slow.iter().filter_map(|slow| subject(slow.call, state).map(|(scope, request)| of_slow(scope, request, slow)));
     let throttles = calls.throttles().into_iter().map(|(broker, pause)| of_throttle(broker, pause));
     // The last cause of a broker stays: its throttle, or else its slowest call, or else its usual time.
-    let mut causes: BTreeMap<Scope, Cause> = still_slow(calls, state).chain(causes).chain(throttles).into_map();
+    let mut causes: BTreeMap<Scope, Cause> = still_slow(calls, state).chain(causes).chain(throttles).collect();
     if causes.len() > 1 {
         // One slow broker delays the calls that go to all.
         causes.remove(&Scope::Cluster);

@@ -13,7 +13,7 @@ use super::calls::{Answer, Call, Calls};
 use super::schedule;
 use super::state::{ClusterState, Lagging, TopicConfigs};
 use crate::input::kafka::{self, CallError, ClusterClient, Place, Probed};
-use crate::model::{IntoMap, Name, NoRecords, Probe};
+use crate::model::{Name, NoRecords, Probe};
 
 /// The shortest time between two checks of all commits.
 const EVERY: Duration = Duration::from_secs(10);
@@ -198,7 +198,7 @@ impl Standstill {
                     has_lag = true;
                     Some((it.partition, stands?.no_records(it.partition, it.next)?))
                 };
-                let partitions: BTreeMap<i32, NoRecords> = commits.filter_map(found).into_map();
+                let partitions: BTreeMap<i32, NoRecords> = commits.filter_map(found).collect();
                 told.extend((!partitions.is_empty()).then(|| (topic.clone(), partitions)));
             }
             if has_lag && known.map_or(!told.is_empty(), |known| *known != told) {
@@ -216,7 +216,7 @@ async fn on_local_disk(client: &dyn ClusterClient, leader: i32, places: Vec<(Pla
     let mut partitions: Vec<(Name, i32)> = places.iter().map(|(place, _)| (place.0.clone(), place.1)).collect();
     partitions.dedup();
     let starts = client.local_log_starts(leader, &partitions).await;
-    let starts: BTreeMap<_, _> = partitions.into_iter().zip(starts).into_map();
+    let starts: BTreeMap<_, _> = partitions.into_iter().zip(starts).collect();
     let local = places.into_iter().filter(|((topic, partition, offset), is_tiered)| {
         starts.get(&(topic.clone(), *partition)).is_some_and(|start| is_local(*offset, start, *is_tiered))
     });

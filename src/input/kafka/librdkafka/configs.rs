@@ -12,7 +12,7 @@ use super::admin::{Admin, slice};
 use super::c_values::name;
 use super::groups::c_string;
 use crate::input::kafka::error::CallError;
-use crate::model::{IntoMap, Name};
+use crate::model::Name;
 
 /// What has a configuration (`ConfigResource.Type`).
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -72,7 +72,7 @@ impl Admin {
                     let result = rd::rd_kafka_event_DescribeConfigs_result(event.raw());
                     let mut count = 0;
                     let rows = rd::rd_kafka_DescribeConfigs_result_resources(result, &raw mut count);
-                    Ok(slice(rows.cast_const(), count).iter().filter_map(|row| values(*row)).into_map())
+                    Ok(slice(rows.cast_const(), count).iter().filter_map(|row| values(*row)).collect())
                 }
             },
         )
@@ -125,6 +125,6 @@ unsafe fn values(row: *const rd::rd_kafka_ConfigResource_t) -> Option<(Resource,
             let key = name(rd::rd_kafka_ConfigEntry_name(*entry))?;
             Some((key.raw().to_owned(), name(rd::rd_kafka_ConfigEntry_value(*entry))?))
         };
-        Some((resource, Ok(slice(entries.cast_const(), count).iter().filter_map(value).into_map())))
+        Some((resource, Ok(slice(entries.cast_const(), count).iter().filter_map(value).collect())))
     }
 }

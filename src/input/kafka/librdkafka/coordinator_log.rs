@@ -25,7 +25,7 @@ use super::client::{Client, Context};
 use crate::input::kafka::connecting::connect_error::ConnectError;
 use crate::input::kafka::error::CallError;
 use crate::input::kafka::records::{self, Key, Value, share_state};
-use crate::model::{IntoMap, Name, Wall};
+use crate::model::{Name, Wall};
 
 /// The usual size of a record without its key and value, with its share of the batch header.
 const RECORD_OVERHEAD_BYTES: usize = 16;
@@ -302,7 +302,7 @@ impl Reader {
         let (ended, positions) = (std::mem::take(&mut self.ended), self.positions());
         if !ended.is_empty() {
             let next = |partition: i32| positions.get(&partition).and_then(|(next, _)| *next);
-            self.tell(Message::CaughtUp(ended.into_iter().map(|partition| (partition, next(partition))).into_map()))?;
+            self.tell(Message::CaughtUp(ended.into_iter().map(|partition| (partition, next(partition))).collect()))?;
         }
         // A poll may be waiting for the position, which also moves over records that are not sent.
         if positions == self.sent {
@@ -334,7 +334,7 @@ impl Reader {
             (CallError::from_code(code).is_none() && high >= 0).then_some((partition, (next, high)))
         };
         let assigned = positions.elements();
-        assigned.iter().filter_map(|place| known(place.partition(), place.offset())).into_map()
+        assigned.iter().filter_map(|place| known(place.partition(), place.offset())).collect()
     }
 }
 

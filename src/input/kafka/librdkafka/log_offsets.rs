@@ -11,7 +11,7 @@ use super::admin::{Admin, slice};
 use super::c_values::name;
 use super::groups::c_string;
 use crate::input::kafka::error::CallError;
-use crate::model::{IntoMap, Name, Wall};
+use crate::model::{Name, Wall};
 
 /// Which offset of the log to ask for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -69,7 +69,7 @@ impl Admin {
         };
         let asked = partitions.iter().map(|(topic, partition)| Ok((c_string(topic)?, *partition, offset as i64)));
         let answers = self.ask_offsets(asked.collect::<Result<_, CallError>>()?, spec == OffsetSpec::Stable).await?;
-        Ok(answers.into_iter().map(|answer| (answer.partition, told(answer.offset, answer.error))).into_map())
+        Ok(answers.into_iter().map(|answer| (answer.partition, told(answer.offset, answer.error))).collect())
     }
 
     /// Finds records by their timestamps. The same limits hold as for [`Self::list_offsets`], and a partition may be
@@ -83,7 +83,7 @@ impl Admin {
             Ok((c_string(topic)?, *partition, spec))
         });
         let answers = self.ask_offsets(asked.collect::<Result<_, CallError>>()?, false).await?;
-        Ok(answers.into_iter().map(|answer| (answer.partition.clone(), found(answer))).into_map())
+        Ok(answers.into_iter().map(|answer| (answer.partition.clone(), found(answer))).collect())
     }
 
     /// ListOffsets for topics and partitions, each with the protocol's own number for what to ask for.

@@ -13,7 +13,7 @@ use super::admin::{Admin, slice};
 use super::c_values::{call_error, name};
 use super::groups::c_string;
 use crate::input::kafka::error::{CallError, ErrorKind};
-use crate::model::{Broker, Cluster, IntoMap, Name, Partition, Presence, Topic};
+use crate::model::{Broker, Cluster, Name, Partition, Presence, Topic};
 
 /// The answer of plain Metadata: all topics that lagtop is allowed to describe.
 #[derive(Debug, Default)]
@@ -91,7 +91,7 @@ impl Admin {
                     let result = rd::rd_kafka_event_DescribeTopics_result(event.raw());
                     let mut count = 0;
                     let rows = rd::rd_kafka_DescribeTopics_result_topics(result, &raw mut count);
-                    Ok(slice(rows.cast_const(), count).iter().filter_map(|row| topic(*row)).into_map())
+                    Ok(slice(rows.cast_const(), count).iter().filter_map(|row| topic(*row)).collect())
                 }
             },
         )
@@ -120,7 +120,7 @@ impl Admin {
                         };
                         (rd::rd_kafka_Node_id(*node), broker)
                     });
-                    let brokers = brokers.into_map();
+                    let brokers = brokers.collect::<BTreeMap<_, _>>();
                     let controller = rd::rd_kafka_DescribeCluster_result_controller(result);
                     Ok(Cluster {
                         id: name(rd::rd_kafka_DescribeCluster_result_cluster_id(result)),

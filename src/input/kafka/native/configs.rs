@@ -9,7 +9,7 @@ use super::pool::Pool;
 use crate::input::kafka::error::CallError;
 use crate::input::kafka::librdkafka::configs::{Resource, ResourceConfigs};
 use crate::input::kafka::wire::{Request, resource_key};
-use crate::model::{IntoMap, Name};
+use crate::model::Name;
 
 const RESOURCES_PER_REQUEST: usize = 500;
 
@@ -35,7 +35,7 @@ async fn describe_at(connection: Connection, wanted: Wanted<'_>) -> Result<Resou
     let results = results.await;
     match results.first() {
         Some(Err(error)) if !error.is_of_broker() && results.iter().all(Result::is_err) => Err(error.clone()),
-        _ => Ok(wanted.iter().map(|(resource, _)| resource.clone()).zip(results).into_map()),
+        _ => Ok(wanted.iter().map(|(resource, _)| resource.clone()).zip(results).collect()),
     }
 }
 
@@ -43,7 +43,7 @@ fn values(asked: Wanted<'_>, body: DescribeConfigsResponse) -> Results<std::coll
     let answers = body.results.into_iter().map(|result| {
         let entries = result.configs.iter();
         let values = entries.filter_map(|entry| Some((entry.name.to_string(), Name::new(entry.value.as_deref()?))));
-        let values = CallError::check(result.error_code).map(|()| values.into_map());
+        let values = CallError::check(result.error_code).map(|()| values.collect());
         ((result.resource_type, result.resource_name), values)
     });
     align(asked.iter().map(|(resource, _)| resource_key(resource)), answers)

@@ -11,7 +11,7 @@ use crate::input::kafka::records::consumer_protocol::Assignment;
 use crate::input::kafka::wire::messages::streams_group;
 use crate::input::kafka::wire::{GroupApi, Response, WireError};
 use crate::model::{
-    Description, GroupKind, GroupState, Member, MemberEpoch, MemberLog, Name, OrderBy, TopicPartitions, TopicSet,
+    Description, GroupKind, GroupState, Member, MemberEpoch, MemberLog, Name, TopicPartitions, TopicSet,
 };
 
 /// `MemberType` of a member of a KIP-848 group that still uses the classic protocol.
@@ -27,7 +27,7 @@ pub(super) fn decode(api: GroupApi, coordinator: i32, response: &mut Response) -
         GroupApi::Streams => (GroupKind::Streams, response.read(|reader| streams_group::decode(reader, version))?),
     };
     description.coordinator = Some(coordinator);
-    description.members.order_by(|a, b| a.id.cmp(&b.id));
+    description.members.sort_by(|a, b| a.id.cmp(&b.id));
     TopicSet::share(description.members.iter_mut().filter_map(|member| member.subscription.as_mut()));
     for member in &mut description.members {
         drop_nameless_topic(member);

@@ -10,7 +10,7 @@ use crate::input::kafka::connecting::address::Address;
 use crate::input::kafka::error::{CallError, code};
 use crate::input::kafka::librdkafka::topics::TopicAnswer;
 use crate::input::kafka::wire::{Response, WireError};
-use crate::model::{Broker, IntoMap, Name, Partition, Presence, Topic};
+use crate::model::{Broker, Name, Partition, Presence, Topic};
 
 /// The cluster as the newest response described it.
 #[derive(Debug, Default)]
@@ -25,7 +25,7 @@ impl Directory {
         if !metadata.brokers.is_empty() {
             self.cluster_id.clone_from(&metadata.cluster_id);
             let brokers = metadata.brokers.iter();
-            self.brokers = brokers.map(|(id, broker)| (*id, Address::new(broker.host.raw(), broker.port))).into_map();
+            self.brokers = brokers.map(|(id, broker)| (*id, Address::new(broker.host.raw(), broker.port))).collect();
         }
     }
 }
@@ -40,7 +40,7 @@ pub(super) fn decode(mut response: Response) -> Result<ClusterMetadata, WireErro
         cluster_id: metadata.cluster_id.as_deref().map(Name::new),
         controller: known(metadata.controller_id),
         brokers: brokers.collect::<Option<_>>().ok_or_else(|| response.undecodable())?,
-        topics: metadata.topics.into_iter().filter_map(named_answer).into_map(),
+        topics: metadata.topics.into_iter().filter_map(named_answer).collect(),
     })
 }
 

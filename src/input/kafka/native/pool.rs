@@ -18,7 +18,7 @@ use crate::input::kafka::connecting::address::Address;
 use crate::input::kafka::error::{CallError, code};
 use crate::input::kafka::lock;
 use crate::input::kafka::wire::Request;
-use crate::model::{IntoMap, Name};
+use crate::model::Name;
 
 /// How long a request that any broker can answer waits, beside the round trips, before it also goes to the next one.
 const HEDGE_DELAY: Duration = Duration::from_millis(750);
@@ -66,7 +66,7 @@ impl Pool {
     pub(super) fn by_broker(&self, measure: fn(&Lanes) -> Option<Duration>) -> BTreeMap<i32, Duration> {
         let brokers = lock(&self.context.directory).brokers.clone();
         let lanes = lock(&self.lanes);
-        brokers.iter().filter_map(|(id, address)| Some((*id, measure(lanes.get(address)?)?))).into_map()
+        brokers.iter().filter_map(|(id, address)| Some((*id, measure(lanes.get(address)?)?))).collect()
     }
 
     /// Runs `ask` on one broker after another until it succeeds. It does not wait long for a silent one.

@@ -7,7 +7,6 @@ use kafka_protocol::messages::ApiVersionsResponse;
 
 use super::request::{Api, Encoded, Request};
 use super::transport::{Transport, WireError};
-use crate::model::IntoMap;
 
 /// The releases by the newest `metadata.version` that their brokers support (`MetadataVersion`).
 const RELEASES: [(i16, &str); 14] = [
@@ -72,7 +71,7 @@ impl Versions {
             let ApiVersionsResponse { api_keys, supported_features, .. } = response.decode()?;
             let metadata = supported_features.iter().find(|feature| &*feature.name == "metadata.version");
             return Ok(Self {
-                ranges: api_keys.iter().map(|api| (api.api_key, (api.min_version, api.max_version))).into_map(),
+                ranges: api_keys.iter().map(|api| (api.api_key, (api.min_version, api.max_version))).collect(),
                 metadata: metadata.map(|feature| feature.max_version),
             });
         }

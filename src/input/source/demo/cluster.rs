@@ -6,7 +6,7 @@ use super::cast::{RACKS, TOPICS};
 use super::random::Random;
 use super::topic::Topic;
 use crate::metadata::{TopicInput, group_hash, topic_hash};
-use crate::model::{IntoMap, Name};
+use crate::model::Name;
 
 pub(super) struct Cluster {
     pub brokers: BTreeMap<i32, Broker>,
@@ -25,7 +25,7 @@ pub(super) struct Broker {
 
 impl Cluster {
     pub(super) fn new(random: &mut Random) -> Self {
-        let brokers = (1..).zip(RACKS).map(|(id, rack)| (id, Broker { rack, is_up: true })).into_map();
+        let brokers = (1..).zip(RACKS).map(|(id, rack)| (id, Broker { rack, is_up: true })).collect::<BTreeMap<_, _>>();
         let topics = TOPICS.iter().enumerate().map(|(place, role)| Topic::new(role, place, random)).collect();
         Self { brokers, topics, version: 1, hung: None }
     }

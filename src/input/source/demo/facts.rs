@@ -10,8 +10,8 @@ use super::group::Group;
 use super::log::CoordinatorLog;
 use super::topic::{SEGMENTS, Topic};
 use crate::model::{
-    self, At, Broker, Column, Description, Evidence, GroupDefaults, GroupKind, GroupState, IntoMap, LogProgress,
-    Missing, Name, Partition, Presence, Problem, Scope, TopicOffsets,
+    self, At, Broker, Column, Description, Evidence, GroupDefaults, GroupKind, GroupState, LogProgress, Missing, Name,
+    Partition, Presence, Problem, Scope, TopicOffsets,
 };
 
 pub(super) fn cluster(cluster: &Cluster, at: At) -> model::Cluster {
@@ -24,7 +24,7 @@ pub(super) fn cluster(cluster: &Cluster, at: At) -> model::Cluster {
         observed_at: at,
         id: Some(Name::new(CLUSTER_ID)),
         controller: cluster.up().map(|(id, _)| *id).next(),
-        brokers: cluster.up().map(broker).into_map(),
+        brokers: cluster.up().map(broker).collect(),
         group_defaults: GroupDefaults {
             consumer_session_timeout_ms: session,
             share_session_timeout_ms: session,

@@ -11,7 +11,7 @@ use crate::input::collector::leave_out;
 use crate::model::frame::order::{Isolation, LogMode};
 use crate::model::frame::{FORMAT, Frame, Hello, Level, Note, Stamped};
 use crate::model::{
-    At, Cluster, Column, Group, IntoMap, Listing, Name, Progress, Scope, Snapshot, Topic, TopicOffsets, Wall, millis,
+    At, Cluster, Column, Group, Listing, Name, Progress, Scope, Snapshot, Topic, TopicOffsets, Wall, millis,
 };
 
 /// The same intervals as in the live collector.
@@ -220,9 +220,9 @@ fn news(known: &Snapshot, seen: Snapshot) -> Snapshot {
         cluster: seen.cluster.filter(is_cluster_new),
         listing: seen.listing.filter(|_| is_listing_due),
         log: seen.log,
-        topics: seen.topics.into_iter().filter(|(name, topic)| is_topic_new(name, topic)).into_map(),
-        offsets: seen.offsets.into_iter().map(offsets).into_map(),
-        groups: seen.groups.into_iter().map(group).into_map(),
+        topics: seen.topics.into_iter().filter(|(name, topic)| is_topic_new(name, topic)).collect(),
+        offsets: seen.offsets.into_iter().map(offsets).collect(),
+        groups: seen.groups.into_iter().map(group).collect(),
         problems: seen.problems.filter(|now| known.problems.as_ref() != Some(now)),
         ..Snapshot::default()
     }

@@ -9,7 +9,7 @@ use crate::input::collector::log_state::LogState;
 use crate::input::collector::log_state::start::Plan;
 use crate::input::kafka::records::{Key, Value, partition_of, share_state};
 use crate::input::kafka::{Log, Message, Position, Record};
-use crate::model::{At, Event, IntoMap, Name, Wall};
+use crate::model::{At, Event, Name, Wall};
 
 /// The partitions of both topics, as Kafka creates them by default.
 pub(super) const PARTITIONS: i32 = 50;
@@ -30,13 +30,13 @@ pub(super) struct CoordinatorLog {
 
 impl CoordinatorLog {
     pub(super) fn new(zero: Wall) -> Self {
-        let empty: BTreeMap<i32, i64> = (0..PARTITIONS).map(|partition| (partition, 0)).into_map();
+        let empty: BTreeMap<i32, i64> = (0..PARTITIONS).map(|partition| (partition, 0)).collect();
         let plan = Plan { from: empty.clone(), until: empty.clone(), whole: true, ..Plan::default() };
         let mut state = LogState::default();
         state.begin(&plan);
         state.begin_shares(&plan);
         for log in Log::BOTH {
-            let ended = empty.keys().map(|partition| (*partition, None)).into_map();
+            let ended = empty.keys().map(|partition| (*partition, None)).collect::<BTreeMap<_, _>>();
             state.take(log, Message::CaughtUp(ended), &|_, _| None);
         }
         let next = vec![0; PARTITIONS as usize];

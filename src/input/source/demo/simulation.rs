@@ -12,7 +12,7 @@ use super::scenes::{ClientEvent, Happening, PartitionEvent, Scenario, Scheduled}
 use super::{TICK, Time};
 use crate::input::kafka::records::offsets::OffsetCommitValue;
 use crate::input::kafka::records::{Key, OffsetKey, Value};
-use crate::model::{IntoMap, Name, Wall};
+use crate::model::{Name, Wall};
 
 /// When the simulation starts, in milliseconds: long enough before the history that all groups commit by then.
 pub(super) const START: Time = -3_660_000;
@@ -45,7 +45,7 @@ impl Simulation {
         let groups = GROUPS.iter().map(|role| Group::new(role, &cluster)).collect();
         let script = scenario.happenings().into_iter().enumerate();
         let script = script.map(|(place, happening)| ((happening.at.max(START), place), happening));
-        let mut simulation = Self { random, cluster, groups, log, script: script.into_map(), now: START };
+        let mut simulation = Self { random, cluster, groups, log, script: script.collect(), now: START };
         simulation.found();
         simulation
     }

@@ -9,8 +9,8 @@ use crate::metadata::changes::Observation;
 use crate::metadata::cost::{Cost, WAYS, costs};
 use crate::metadata::what_if::Reader;
 use crate::metadata::{TopicInput, has_hash};
+use crate::model::Name;
 use crate::model::figures::{count, plural};
-use crate::model::{IntoMap, Name};
 use crate::output::report::grid::Column::{Figures, Text};
 use crate::output::report::grid::Grid;
 
@@ -38,7 +38,7 @@ impl Costs {
             .topics
             .iter()
             .filter_map(|(name, state)| Some((name, observation.brokers.input(name, state.as_ref()?))))
-            .into_map();
+            .collect();
         let hashed = readers.iter().filter(|reader| has_hash(&reader.kind) == Some(true) && !reader.topics.is_empty());
         let groups: Vec<Vec<&TopicInput>> =
             hashed.map(|reader| reader.topics.iter().filter_map(|topic| inputs.get(topic)).collect()).collect();

@@ -14,7 +14,7 @@ use crate::metadata::Brokers;
 use crate::metadata::brokers::{Broker, BrokerState};
 use crate::metadata::changes::{Observation, PartitionState, TopicState};
 use crate::metadata::what_if::Reader;
-use crate::model::{GroupKind, IntoMap, Name, parse_id, print_id};
+use crate::model::{GroupKind, Name, parse_id, print_id};
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -132,10 +132,10 @@ impl Input {
         };
         let named = readers.iter().flat_map(|reader| &reader.topics);
         Self {
-            brokers: observation.brokers.iter().map(|(id, broker)| (id, rack(broker))).into_map(),
+            brokers: observation.brokers.iter().map(|(id, broker)| (id, rack(broker))).collect(),
             topics: observation.topics.iter().filter_map(topic).collect(),
             unread: named.filter(|topic| !observation.topics.contains_key(*topic)).cloned().collect(),
-            groups: readers.iter().map(group).into_map(),
+            groups: readers.iter().map(group).collect(),
         }
     }
 

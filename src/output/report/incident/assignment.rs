@@ -11,8 +11,8 @@ use super::story::{Moment, Story};
 use crate::diagnosis::forecast::LagSum;
 use crate::diagnosis::plan::{PlanOption, PlannedMember};
 use crate::diagnosis::view::GroupView;
+use crate::model::Name;
 use crate::model::figures::{and_more, plural};
-use crate::model::{IntoMap, Name, OrderBy};
 use crate::output::report::document::{Cell, Part, Table, Title};
 use crate::output::wording::plan_effect::shown_plan;
 use crate::output::wording::{member, plan};
@@ -37,12 +37,12 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
     moments.retain(|moment| moment.at == worst.at || differs(moment, worst));
     moments.dedup_by_key(|moment| moment.at);
     // A name depends on who else is in the group. A member keeps one row all the same.
-    let names: BTreeMap<&Name, Name> = worst.group.members.iter().map(|member| (&member.id, member.name())).into_map();
+    let names: BTreeMap<&Name, Name> = worst.group.members.iter().map(|member| (&member.id, member.name())).collect();
     let places = |moment: &&Moment| -> BTreeMap<Name, usize> {
         let members = moment.group.members.iter().enumerate();
         members
             .map(|(place, member)| (names.get(&member.id).cloned().unwrap_or_else(|| member.name()), place))
-            .into_map()
+            .collect()
     };
     let places: Vec<BTreeMap<Name, usize>> = moments.iter().map(places).collect();
     let labels: BTreeSet<&Name> = places.iter().flat_map(BTreeMap::keys).collect();
@@ -73,9 +73,9 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
         cells
     };
     // Those with the most lag are listed.
-    let lags: BTreeMap<Name, u128> = worst.group.members.iter().map(|it| (it.name(), it.totals.lag)).into_map();
+    let lags: BTreeMap<Name, u128> = worst.group.members.iter().map(|it| (it.name(), it.totals.lag)).collect();
     let mut listed: Vec<&Name> = labels.iter().copied().collect();
-    listed.order_by_key(|label| Reverse(lags.get(*label)));
+    listed.sort_by_key(|label| Reverse(lags.get(*label)));
     listed.truncate(MAX_MEMBERS);
     listed.sort();
     let part = if labels.len() > MAX_MEMBERS { format!("{MAX_MEMBERS} of ") } else { String::new() };

@@ -4,7 +4,6 @@ use std::fmt::Write;
 
 use crate::diagnosis::plan::{AssignmentBarChart, AssignmentSide, BarQuantity, Holding, MemberOutlook};
 use crate::diagnosis::view::GroupView;
-use crate::model::OrderBy;
 use crate::model::figures::count;
 use crate::output::look::Look;
 use crate::output::report::document::{Figure, escape_html};
@@ -30,11 +29,11 @@ pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figur
     let is_unchanged =
         |member: usize| plan.members.get(member).is_none_or(|planned| planned.gained + planned.lost == 0);
     let mut members: Vec<usize> = (0..group.members.len()).collect();
-    members.order_by(|a, b| {
+    members.sort_by(|a, b| {
         bars.member_load_or_lag(*b, AssignmentSide::Current)
             .total_cmp(&bars.member_load_or_lag(*a, AssignmentSide::Current))
     });
-    members.order_by_key(|member| is_unchanged(*member));
+    members.sort_by_key(|member| is_unchanged(*member));
     members.truncate(MAX_MEMBERS);
 
     let [outcome, _] = plan::outcome_then(group, plan);

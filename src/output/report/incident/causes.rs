@@ -10,7 +10,7 @@ use crate::diagnosis::cause::what_changed::Outage;
 use crate::diagnosis::monitor::Monitor;
 use crate::diagnosis::view::View;
 use crate::model::figures::{capital, plural};
-use crate::model::{At, OrderBy, Tense};
+use crate::model::{At, Tense};
 use crate::output::report::document::Part;
 
 const MAX_LISTED: usize = 10;
@@ -52,9 +52,9 @@ impl Incident {
     pub(super) fn shared_causes(&self) -> Vec<Part> {
         let mut outages: Vec<&Outage> =
             self.outages.iter().filter(|it| it.ended_or_last_seen_at >= self.wall(self.from)).collect();
-        outages.order_by_key(|outage| Reverse(outage.lasted()));
+        outages.sort_by_key(|outage| Reverse(outage.lasted()));
         let mut spans: Vec<&CauseSpan> = self.causes.iter().collect();
-        spans.order_by_key(|span| Reverse(span.cause.affected_group_count));
+        spans.sort_by_key(|span| Reverse(span.cause.affected_group_count));
         let left_out = [(outages.len(), "shorter outage"), (spans.len(), "smaller shared cause")];
 
         let started = self.last.started.unwrap_or_default();
@@ -65,7 +65,7 @@ impl Incident {
         let spans = spans.iter().take(MAX_LISTED);
         let spans = spans.map(|span| (span.began(), span.until, "Shared cause", span.cause.describe(Tense::Past)));
         let mut all: Vec<_> = outages.chain(spans).collect();
-        all.order_by_key(|(began, ..)| *began);
+        all.sort_by_key(|(began, ..)| *began);
         let item = |(began, until, kind, words): (At, At, &str, String)| {
             let until = if until == self.last.now { "the end".to_owned() } else { self.time(until) };
             labelled(&format!("{kind}, {} to {until}", self.time(began)), &capital(&words))

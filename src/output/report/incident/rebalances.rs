@@ -5,8 +5,8 @@ use super::episode::Episode;
 use super::story::Story;
 use crate::diagnosis::rebalances::{CauseKind, DepartureCause, Rebalance};
 use crate::diagnosis::view::GroupView;
+use crate::model::At;
 use crate::model::figures::{and_more, capital, plural};
-use crate::model::{At, OrderBy};
 use crate::output::report::document::{Part, Table, Title};
 use crate::output::wording::{cause, cost, rebalance};
 
@@ -87,7 +87,7 @@ fn kinds(story: &Story, rebalances: &[&Rebalance]) -> String {
             None => kinds.push((1, kind)),
         }
     }
-    kinds.order_by_key(|(count, _)| std::cmp::Reverse(*count));
+    kinds.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
     let more = and_more(kinds.len().saturating_sub(4));
     let kinds: Vec<String> = kinds.iter().take(4).map(|(count, kind)| format!("{count} {kind}")).collect();
     kinds.join(", ") + &more

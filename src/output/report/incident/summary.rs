@@ -5,7 +5,7 @@ use super::table::keep_links;
 use super::{Incident, chart, group};
 use crate::diagnosis::tuning::PAGES_AFTER;
 use crate::model::figures::{and_more, duration, plural};
-use crate::model::{At, OrderBy, Tense};
+use crate::model::{At, Tense};
 use crate::output::report::document::{Document, Figure, Item, Part, words};
 use crate::support::output_file::FileKind;
 
@@ -82,7 +82,7 @@ impl Incident {
             return Vec::new();
         }
         let more = and_more(lanes.split_off(lanes.len().min(MAX_LANES)).len());
-        lanes.order_by_key(|(began, _)| *began);
+        lanes.sort_by_key(|(began, _)| *began);
         let onsets: Vec<String> =
             lanes.iter().map(|(began, story)| format!("{} at {}", story.id, self.time(*began))).collect();
         let names = self.look.names(lanes.iter().map(|(_, story)| &story.id), chart::LANE_NAME_WIDTH);

@@ -7,7 +7,7 @@ use super::story::Moment;
 use crate::diagnosis::cause::catalog::{AWAIT_EFFECT, BACKLOG_DRAINING, PARTITION_HANDOVER};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::view::GroupView;
-use crate::model::{At, OrderBy};
+use crate::model::At;
 
 /// Each sample keeps a view of the group, and its advice takes several plans to compute.
 const MAX_SAMPLES: usize = 16;
@@ -79,7 +79,7 @@ impl Trouble {
 
     fn find_typical(&self) -> Option<&Moment> {
         let mut moments: Vec<&Moment> = self.samples.iter().chain(&self.worst).collect();
-        moments.order_by_key(|moment| moment.at);
+        moments.sort_by_key(|moment| moment.at);
         // Advice may take seconds to plan. So in a stretch in which nothing happens, one moment speaks for all.
         let stretches = moments.chunk_by(|a, b| is_same_situation(&a.group, &b.group));
         let speakers: Vec<(&Moment, usize)> = stretches

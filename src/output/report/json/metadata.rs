@@ -11,7 +11,7 @@ use crate::diagnosis::view::{
     Consequence, Explanation, GroupMetadata, HashState, MetadataChange, Outcome, TopicMetadata, View,
 };
 use crate::metadata::changes::Effect;
-use crate::model::{At, GroupKind, IntoMap, Name, Presence, millis, print_id, rfc3339};
+use crate::model::{At, GroupKind, Name, Presence, millis, print_id, rfc3339};
 
 /// The most changes in a report, the newest first.
 const CHANGES: usize = 20;
@@ -138,7 +138,7 @@ pub fn topic_row(topic: &TopicMetadata) -> Topic {
         id: topic.id.map(print_id),
         partitions: topic.partitions,
         hash: topic.hash.map(|hash| hash.to_string()),
-        racks: topic.racks.iter().map(|(rack, replicas)| (rack.clone().unwrap_or_default(), *replicas)).into_map(),
+        racks: topic.racks.iter().map(|(rack, replicas)| (rack.clone().unwrap_or_default(), *replicas)).collect(),
         one_rack: topic.one_rack.clone(),
         last_seen_brokers: topic.last_seen.iter().copied().collect(),
         unknown_brokers: topic.unknown.iter().copied().collect(),

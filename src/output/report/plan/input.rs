@@ -18,7 +18,7 @@ use crate::diagnosis::forecast::{Basis, Pace};
 use crate::diagnosis::plan::{CapacityErrorMargins, Caveat, OptionSearchResult, Options};
 use crate::metadata::changes::Observation;
 use crate::metadata::what_if::Reader;
-use crate::model::{IntoMap, Name, millis};
+use crate::model::{Name, millis};
 use crate::output::report::hash::Input as Metadata;
 
 /// A group at one moment, with everything that a plan for it needs.
@@ -307,7 +307,8 @@ impl Saved {
         let input: Input = crate::output::report::saved(text)?;
         let rows = input.members.iter();
         let names: Option<_> = rows.clone().map(|row| Some((row.member.clone(), row.name.clone()?))).collect();
-        let capacity_errors = rows.filter_map(|row| Some((row.member.clone(), row.capacity_error?))).into_map();
+        let capacity_errors =
+            rows.filter_map(|row| Some((row.member.clone(), row.capacity_error?))).collect::<BTreeMap<_, _>>();
         let held = input.held.as_ref().filter(|held| held.figures == input.digest());
         let held = held.and_then(|held| OptionSearchResult::deserialize(&held.choice).ok());
         let is_start_unknown = input.start_unknown;

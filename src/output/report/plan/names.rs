@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::assign::MemberInput;
 use crate::assign::client::without_uuid;
 use crate::diagnosis::rebalances::member_name::{NameParts, shortest_unique_name_forms};
-use crate::model::{IntoMap, Name};
+use crate::model::Name;
 
 /// Names by member id.
 #[derive(Debug, Clone, Default)]
@@ -21,7 +21,7 @@ impl MemberNames {
         let parts: Vec<_> =
             parts.map(|(it, client)| NameParts::new(&it.id, it.instance_id.as_ref(), client, &host)).collect();
         let names = parts.iter().zip(shortest_unique_name_forms(&parts)).map(|(parts, form)| parts.display_name(form));
-        Self(members.iter().map(|member| member.id.clone()).zip(names).into_map())
+        Self(members.iter().map(|member| member.id.clone()).zip(names).collect())
     }
 
     /// A member's name, or else its id.

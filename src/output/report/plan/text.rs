@@ -15,9 +15,9 @@ use crate::diagnosis::plan::{
     Fit, ListedPartition, MemberChange, PlanOption, PlannedChange, PlannedMember, Question, short_topic_names,
 };
 use crate::metadata::what_if::Foreseen;
+use crate::model::Name;
 use crate::model::figures::{count, duration, plural};
 use crate::model::name::safe;
-use crate::model::{Name, OrderBy};
 use crate::output::look::{Charset, Look};
 use crate::output::report::document::escape_markdown;
 use crate::output::report::grid::Column::{self, Figures, Text};
@@ -251,7 +251,7 @@ fn members(page: &mut Page, report: &PlanReport<'_>) {
         now.members.get(*place).is_some_and(|now| planned.is_unaffected_by_plan(*now))
     };
     let mut members: Vec<(usize, &PlannedMember)> = report.plan().members.iter().enumerate().collect();
-    members.order_by_key(|member| (!member.1.moves_backlog, is_bystander(member)));
+    members.sort_by_key(|member| (!member.1.moves_backlog, is_bystander(member)));
     let others = report.plan().collapsed_member_count(members.iter().filter(|member| is_bystander(member)).count());
     let folds = others > 0 && !report.with_statistics;
     let mut rows: Vec<Vec<String>> = members.into_iter().filter(|it| !(folds && is_bystander(it))).map(row).collect();
@@ -301,7 +301,7 @@ fn moves(page: &mut Page, report: &PlanReport<'_>) {
     let rates = &report.saved.basis.pace;
     let input = |moved: &Moved<'_>| rates.written(moved.id);
     let mut moves = report.moves();
-    moves.order_by(|a, b| {
+    moves.sort_by(|a, b| {
         rates.backlog(b.id).cmp(&rates.backlog(a.id)).then(input(b).unwrap_or(0.0).total_cmp(&input(a).unwrap_or(0.0)))
     });
     let plan = report.plan();

@@ -8,7 +8,6 @@ use ratatui::text::Line;
 use ratatui::widgets::{Row, Table};
 
 use crate::diagnosis::view::GroupView;
-use crate::model::OrderBy;
 use crate::output::look::theme::Role;
 use crate::output::look::{names, text};
 use crate::output::tui::canvas::{Canvas, Label, Panel};
@@ -30,7 +29,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     let all = group.partitions.iter().enumerate().map(|(index, partition)| (partition, group.planned_owner(index)));
     let mut moves: Vec<_> = all.filter(|(partition, to)| to.is_some() && *to != partition.owner).collect();
     // What is in flight changes with every poll, and must not change the order.
-    moves.order_by_key(|(partition, _)| Reverse(partition.lag.records().filter(|_| !partition.rates.in_flight)));
+    moves.sort_by_key(|(partition, _)| Reverse(partition.lag.records().filter(|_| !partition.rates.in_flight)));
     let hidden = moves.split_off(moves.len().min(inner.height.into())).len();
     Panel {
         top_right: Label(plan::caveat(group, plan).unwrap_or_default().to_owned(), muted),

@@ -9,7 +9,6 @@ use ratatui::widgets::{Row, Table};
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::plan::{Outcome, PlanOption, PlannedChange};
 use crate::diagnosis::view::GroupView;
-use crate::model::OrderBy;
 use crate::output::look::text;
 use crate::output::look::theme::Role;
 use crate::output::tui::canvas::{BOLD, Canvas, Label, Panel};
@@ -82,11 +81,11 @@ fn with_limited_moves(option: &PlanOption, group: &GroupView) -> Option<PlanOpti
 /// The options that get a row, in their order. The marked one and the plan's are the last to go.
 fn fitting<'a>(all: &[&'a PlanOption], marked: Option<&PlanOption>, rows: usize) -> Vec<&'a PlanOption> {
     let mut kept: Vec<(usize, &PlanOption)> = all.iter().copied().enumerate().collect();
-    kept.order_by_key(|(_, option)| {
+    kept.sort_by_key(|(_, option)| {
         (Some(*option) != marked, !option.change.needs_custom_java_assignor(), !option.is_advisable())
     });
     kept.truncate(rows);
-    kept.order_by_key(|(index, _)| *index);
+    kept.sort_by_key(|(index, _)| *index);
     kept.into_iter().map(|(_, option)| option).collect()
 }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::diagnosis::view::{GroupView, View};
-use crate::model::{OrderBy, Problem};
+use crate::model::Problem;
 use crate::output::table::slices::SliceRow;
 use crate::output::tui::state::filter::Filter;
 use crate::output::tui::state::list::List;
@@ -88,7 +88,7 @@ impl State {
                 let rows = self.view.problems.iter().enumerate().filter(|(_, it)| self.problems.filter.accepts(*it));
                 let mut rows: Vec<_> =
                     rows.map(|(index, it)| (((it.scope.clone(), it.missing.clone()), index), it)).collect();
-                rows.order_by(|(a, _), (b, _)| a.cmp(b));
+                rows.sort_by(|(a, _), (b, _)| a.cmp(b));
                 self.problems.replace(self.problem_sort.sorted(rows.into_iter()), false);
             }
             Some(Screen::Events) => {

@@ -11,7 +11,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use regex::Regex;
 
-use crate::model::OrderBy;
 use crate::model::pattern::looks_like_regex;
 
 /// What a term can search.
@@ -222,7 +221,7 @@ impl Filter {
                 parts.filter_map(|part| found.get(part)).map(|part| part.range()).filter(|part| !part.is_empty()),
             );
         }
-        marks.order_by_key(|mark| (mark.start, mark.end));
+        marks.sort_by_key(|mark| (mark.start, mark.end));
         marks.dedup_by(|next, before| {
             let joined = next.start <= before.end;
             if joined {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use globset::{Glob, GlobMatcher};
 
 use crate::diagnosis::view::{GroupView, View};
-use crate::model::{Name, OrderBy};
+use crate::model::Name;
 use crate::output::tui::state::State;
 
 #[derive(Debug, Default)]
@@ -54,7 +54,7 @@ impl State {
     fn apply_hidden(&mut self) {
         let mut view = self.view.clone();
         view.groups.append(&mut self.hidden.groups);
-        view.groups.order_by(|a, b| a.id.cmp(&b.id));
+        view.groups.sort_by(|a, b| a.id.cmp(&b.id));
         self.replace_view(view);
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use crate::diagnosis::rebalances::DepartureCause;
 use crate::diagnosis::view::GroupView;
-use crate::model::{IntoMap, Name, OrderBy, Wall};
+use crate::model::{Name, Wall};
 use crate::output::wording::rebalance::of_last_hour;
 
 #[derive(Default)]
@@ -21,7 +21,7 @@ pub(in crate::output::tui) struct Lane {
 pub(in crate::output::tui) fn lanes(group: &GroupView, from: Wall, now: Wall) -> Vec<(Name, Lane)> {
     let current = group.members.iter().take(group.members_now());
     let mut lanes: BTreeMap<Name, Lane> =
-        current.map(|member| (member.name(), Lane { until: Some(now), ..Lane::default() })).into_map();
+        current.map(|member| (member.name(), Lane { until: Some(now), ..Lane::default() })).collect();
     // A member comes back with a new id. It is taken to be the next one that joined with its client id on its host.
     let mut successors: BTreeMap<(&Name, &Name), Vec<Name>> = BTreeMap::new();
     let mut lane_by_id: BTreeMap<&Name, Name> = BTreeMap::new();
@@ -50,6 +50,6 @@ pub(in crate::output::tui) fn lanes(group: &GroupView, from: Wall, now: Wall) ->
         lane.memberships.extend(lane.until.take().map(|until| (from, until)));
     }
     let mut lanes: Vec<_> = lanes.into_iter().collect();
-    lanes.order_by_key(|(_, lane)| Reverse((lane.departures.len(), lane.departures.first().copied())));
+    lanes.sort_by_key(|(_, lane)| Reverse((lane.departures.len(), lane.departures.first().copied())));
     lanes
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use crate::assign::Assignor;
 use crate::metadata::edit::{FORMS, edits};
 use crate::model::pattern::split;
-use crate::model::{At, Name, OrderBy, millis};
+use crate::model::{At, Name, millis};
 use crate::output::look::theme::Theme;
 use crate::output::tui::keymap::{Command, Place};
 use crate::output::tui::state::State;
@@ -123,7 +123,7 @@ fn find(state: &State, text: &str) -> Vec<Entry> {
         found.extend(asked(text));
     }
     found.extend(other_groups(state, text, &wanted));
-    found.order_by_key(|(fits, _)| std::cmp::Reverse(*fits));
+    found.sort_by_key(|(fits, _)| std::cmp::Reverse(*fits));
     found.truncate(LISTED);
     found.into_iter().map(|(_, entry)| entry).collect()
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::assign::Assignor;
 use crate::diagnosis::plan::{self, Fit, PlanOption, PlanView, Question, QuestionError};
 use crate::diagnosis::view::{GroupView, what_if};
-use crate::model::{Name, OrderBy};
+use crate::model::Name;
 use crate::output::tui::keymap::Change;
 use crate::output::tui::state::breakdown::Summing;
 use crate::output::tui::state::{Screen, State, Tab};
@@ -100,7 +100,7 @@ impl State {
         };
         // A plan that is drawn without being asked for ends the round, so nothing may come after it.
         let usual = self.offered_plan(group).map(|plan| &plan.question);
-        questions.order_by_key(|question| Some(question) == usual);
+        questions.sort_by_key(|question| Some(question) == usual);
         let position = questions.iter().position(|question| question == drawn)?;
         Some(questions.swap_remove((position + 1) % questions.len()))
     }

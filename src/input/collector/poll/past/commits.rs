@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::input::collector::log_state::GroupTrail;
-use crate::model::{At, GroupPast, IntoMap, Name, PastCommit, Wall};
+use crate::model::{At, GroupPast, Name, PastCommit, Wall};
 
 /// The most commits in the first report. Each takes about 18 bytes. Later groups are better off, and get fewer.
 const MOST: usize = 60_000;
@@ -34,15 +34,17 @@ pub(super) fn on_stream_clock(
         empty: trail.empty.map(at),
     };
     let zero = Wall(wall.0.saturating_sub(now.0));
-    (trails.into_iter().map(|(group, trail)| (group, past(trail))).into_map(), zero)
+    (trails.into_iter().map(|(group, trail)| (group, past(trail))).collect(), zero)
 }
 
 fn by_partition<T, U>(
     topics: BTreeMap<Name, BTreeMap<i32, T>>,
     of: impl Fn(T) -> U,
 ) -> BTreeMap<Name, BTreeMap<i32, U>> {
-    let each = |partitions: BTreeMap<i32, T>| partitions.into_iter().map(|(number, it)| (number, of(it))).into_map();
-    topics.into_iter().map(|(topic, partitions)| (topic, each(partitions))).into_map()
+    let each = |partitions: BTreeMap<i32, T>| {
+        partitions.into_iter().map(|(number, it)| (number, of(it))).collect::<BTreeMap<_, _>>()
+    };
+    topics.into_iter().map(|(topic, partitions)| (topic, each(partitions))).collect()
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ use super::{BATCH, Configs, Log, OffsetSpec, Searches, begin_search, rounds, som
 use crate::input::collector::poll::calls::{Answer, Call, Calls};
 use crate::input::collector::poll::schedule;
 use crate::input::collector::poll::state::ClusterState;
-use crate::model::{IntoMap, Name, Wall};
+use crate::model::{Name, Wall};
 
 /// The most logs that are searched within [`schedule::DATING`].
 const LOGS_AT_A_TIME: usize = 60;
@@ -119,7 +119,7 @@ impl Dating {
     /// Fills the turn with the other logs of the chosen topics, once each. A topic's input is the sum of them all.
     fn add_siblings(&mut self, chosen: &mut BTreeMap<Log, Vec<Backlog>>, most_logs: usize, state: &ClusterState) {
         let topics: BTreeMap<Name, Wall> =
-            chosen.keys().filter_map(|log| Some((log.0.clone(), self.logs.get(log)?.watched_since))).into_map();
+            chosen.keys().filter_map(|log| Some((log.0.clone(), self.logs.get(log)?.watched_since))).collect();
         for (topic, watched_since) in topics {
             let ends = state.offsets(&topic, OffsetSpec::Latest).into_iter().flat_map(|ends| &ends.values);
             for (partition, _) in (0..).zip(ends) {

@@ -8,18 +8,17 @@ use super::search::{Narrowing, ROUNDS, Search};
 use super::{Log, Searches};
 use crate::input::collector::poll::calls::PastEnds;
 use crate::input::kafka::{CallError, ClusterClient, SLOW_ANSWER, Timed};
-use crate::model::IntoMap;
 
 /// Searches the logs of one leader, all at the same time.
 pub(super) async fn search(client: &dyn ClusterClient, leader: i32, mut logs: Searches) -> Result<PastEnds, CallError> {
-    let first = logs.iter().map(|(log, search)| (log.clone(), search.first())).into_map();
+    let first = logs.iter().map(|(log, search)| (log.clone(), search.first())).collect::<BTreeMap<_, _>>();
     ask(client, leader, &mut logs, first).await?;
     let mut is_down = false;
     for _ in 0..ROUNDS {
         let is_slow = client.answer_times().get(&leader).is_some_and(|time| *time > SLOW_ANSWER);
         let narrowing = if is_slow { Narrowing::FewRounds } else { Narrowing::FewLookups };
         let next: BTreeMap<Log, Vec<Timed>> =
-            logs.iter().map(|(log, search)| (log.clone(), search.next(narrowing))).into_map();
+            logs.iter().map(|(log, search)| (log.clone(), search.next(narrowing))).collect();
         // If the leader goes down meanwhile, the ages of the commits stay less exact.
         let is_over = is_down && logs.values().all(Search::is_answered);
         if is_over || next.values().all(Vec::is_empty) {
@@ -27,7 +26,7 @@ pub(super) async fn search(client: &dyn ClusterClient, leader: i32, mut logs: Se
         }
         is_down = ask(client, leader, &mut logs, next).await.is_err();
     }
-    Ok(logs.into_iter().map(|(log, search)| (log, search.flaw().map_or_else(|| Ok(search.ends()), Err))).into_map())
+    Ok(logs.into_iter().map(|(log, search)| (log, search.flaw().map_or_else(|| Ok(search.ends()), Err))).collect())
 }
 
 /// Asks for several times of each log. It is an error if no call was answered.

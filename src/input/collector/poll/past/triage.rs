@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use super::backlog::Backlog;
 use super::search::Search;
 use super::{BATCH, Log, Rank, Searches, some_of};
-use crate::model::{At, IntoMap, Name, Wall};
+use crate::model::{At, Name, Wall};
 
 /// The groups whose records are being dated, and those that have passed.
 #[derive(Default)]
@@ -65,7 +65,7 @@ impl Triage {
             let Recent::Wanted(commits, seen) = self.logs.get(log)? else { return None };
             Some((log.clone(), search(log, some_of(commits.clone()))?.only_just_before(*seen)))
         });
-        let searches = searches.into_map();
+        let searches = searches.collect::<BTreeMap<_, _>>();
         self.in_flight.insert(leader, batch);
         searches
     }

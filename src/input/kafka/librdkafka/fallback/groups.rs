@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use crate::input::kafka::classic_member::add_subscription;
 use crate::input::kafka::{Admin, CallError, CommittedOffset, GroupList, ListedGroup, Offsets, OldListRow, lock};
-use crate::model::{Description, FlatGroup, GroupKind, GroupState, Member, Name, OrderBy, TopicSet};
+use crate::model::{Description, FlatGroup, GroupKind, GroupState, Member, Name, TopicSet};
 
 const FULL_LIST_INTERVAL: Duration = Duration::from_secs(60);
 /// The shortest time between two old list calls for one group.
@@ -48,7 +48,7 @@ impl Row {
             member
         });
         let mut members: Vec<Member> = members.collect();
-        members.order_by(|a, b| a.id.cmp(&b.id));
+        members.sort_by(|a, b| a.id.cmp(&b.id));
         TopicSet::share(members.iter_mut().filter_map(|member| member.subscription.as_mut()));
         let (assignor, coordinator) = (Some(row.protocol).filter(|name| !name.is_empty()), Some(row.coordinator));
         let description = Description { state, assignor, coordinator, members, ..Description::default() };
@@ -134,7 +134,7 @@ impl GroupDetails {
             }
             _ => admin.describe_any_group(group).await?,
         };
-        description.members.order_by(|a, b| a.id.cmp(&b.id));
+        description.members.sort_by(|a, b| a.id.cmp(&b.id));
         if kind == GroupKind::Classic {
             let mut row = self.row(group);
             let is_new = |member: &Member| row.as_ref().is_none_or(|row| row.subscriber(&member.id).is_none());

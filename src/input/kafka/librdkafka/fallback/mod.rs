@@ -21,7 +21,7 @@ use crate::input::kafka::{
     Admin, CallError, Client, ClientErrors, ConnectError, GroupList, Metadata, OffsetSpec, Properties, Resource,
     ResourceConfigs, Timed, TimedRecord, TopicAnswer, lock,
 };
-use crate::model::{Broker, FlatGroup, GroupKind, IntoMap, Name, Presence, Topic};
+use crate::model::{Broker, FlatGroup, GroupKind, Name, Presence, Topic};
 use groups::GroupDetails;
 
 const MAX_GROUPS_PER_POLL: usize = 200;
@@ -126,7 +126,7 @@ async fn metadata(admin: Arc<Admin>, topics: Option<&[Name]>) -> Result<ClusterM
     let calls: Vec<_> = names.chunks(ITEMS_PER_CALL).map(|chunk| admin.describe_topics(chunk)).collect();
     let (cluster, described) = tokio::join!(admin.describe_cluster(), join_all(calls));
     let cluster = cluster.unwrap_or_default();
-    let mut described: BTreeMap<Name, TopicAnswer> = described.into_iter().flatten().flatten().into_map();
+    let mut described: BTreeMap<Name, TopicAnswer> = described.into_iter().flatten().flatten().collect();
     let topics = names.into_iter().map(|name| {
         let answer = match (partitions.remove(&name), described.remove(&name)) {
             (Some(partitions), answer) => {
@@ -141,7 +141,7 @@ async fn metadata(admin: Arc<Admin>, topics: Option<&[Name]>) -> Result<ClusterM
     let brokers = brokers.into_iter().map(|(id, (host, port))| {
         (id, cluster.brokers.get(&id).cloned().unwrap_or(Broker { host, port, rack: None, rack_pending: true }))
     });
-    let (brokers, topics) = (brokers.into_map(), topics.into_map());
+    let (brokers, topics) = (brokers.collect(), topics.collect());
     Ok(ClusterMetadata { cluster_id: admin.cluster_id(), controller: cluster.controller, brokers, topics })
 }
 

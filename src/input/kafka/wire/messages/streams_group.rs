@@ -4,9 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{Result, name, nullable_name, structure, structures};
 use crate::input::kafka::records::{DecodeError, Reader};
-use crate::model::{
-    Description, GroupState, IntoMap, Member, MemberEpoch, MemberLog, Name, Tasks, TopicPartitions, TopicSet,
-};
+use crate::model::{Description, GroupState, Member, MemberEpoch, MemberLog, Name, Tasks, TopicPartitions, TopicSet};
 
 #[derive(Default)]
 struct Topology {
@@ -71,7 +69,7 @@ fn topology(reader: &mut Reader<'_>) -> Result<Topology> {
         Ok((id, sources))
     })?;
     let topics = (!sources.is_empty()).then(|| sources.iter().flat_map(|(_, topics)| topics).cloned().collect());
-    Ok(Topology { epoch, sources: sources.into_iter().into_map(), topics })
+    Ok(Topology { epoch, sources: sources.into_iter().collect(), topics })
 }
 
 fn internal_topic(reader: &mut Reader<'_>) -> Result<Name> {

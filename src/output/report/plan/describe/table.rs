@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::DescribeError;
 use crate::assign::client::without_uuid;
-use crate::model::{IntoMap, Name};
+use crate::model::Name;
 
 /// The titles that a table can begin with.
 const FIRST_TITLES: [&str; 4] = ["GROUP", "TOPIC", MEMBER, "COORDINATOR"];
@@ -201,7 +201,7 @@ impl<'a> Table<'a> {
             if let Some(cells) = self.cells(&text) {
                 let cells = self.titles.iter().cloned().zip(cells);
                 let cells = cells.filter(|(_, cell)| !["", "-"].contains(&cell.as_str()));
-                let row = Row { line: first.number, cells: cells.into_map() };
+                let row = Row { line: first.number, cells: cells.collect() };
                 if self.wrap.is_some() && !adds_up(&row) {
                     return Err(error(first.number));
                 }

@@ -18,7 +18,7 @@ use serde_json::{Map, Value};
 use crate::input::kafka::connecting::connect_error::ConnectError;
 use crate::input::kafka::connecting::properties::Properties;
 use crate::input::kafka::connecting::token::MAX_FILE_BYTES;
-use crate::model::{IntoMap, Name};
+use crate::model::Name;
 use crate::support::text_file;
 
 const PREFIX: &str = "sasl.oauthbearer.assertion.";
@@ -76,7 +76,7 @@ impl Assertion {
         let own =
             properties.0.iter().filter_map(|(key, value)| Some((key.strip_prefix(PREFIX)?.into(), value.clone())));
         Ok(Self {
-            settings: own.into_map(),
+            settings: own.collect(),
             algorithm,
             valid_after: properties.number(&name("claim.exp.seconds"))?.unwrap_or(VALID_AFTER),
             valid_before: properties.number(&name("claim.nbf.seconds"))?.unwrap_or(VALID_BEFORE),
