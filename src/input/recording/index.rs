@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use xxhash_rust::xxh3::{Xxh3Default, xxh3_64};
 
-use super::parts::heads;
+use super::parts::block_head_offsets;
 use super::zstd::is_whole;
 use super::{
     Head, LONGEST_HEAD, Piece, Reached, RecordingError, SIGNATURE_BYTES, Stream, VERSION, is_recording, unreadable,
@@ -214,7 +214,8 @@ pub fn blocks(file: File) -> Result<Option<Vec<Block>>, RecordingError> {
 
 /// The blocks of a recording in memory, oldest first.
 pub(super) fn split(bytes: &[u8]) -> Result<Vec<Block>, RecordingError> {
-    let mut starts: Vec<usize> = heads(bytes).filter(|start| Head::read(&bytes[*start..]).is_some()).collect();
+    let mut starts: Vec<usize> =
+        block_head_offsets(bytes).filter(|start| Head::read(&bytes[*start..]).is_some()).collect();
     if starts.is_empty() {
         return Err(unreadable(bytes));
     }
@@ -236,7 +237,7 @@ fn last_head(file: &File, mut end: u64) -> io::Result<Option<(u64, Head)>> {
         // A head that begins just before `end` ends behind it.
         let mut bytes = vec![0; (end - from) as usize + SIGNATURE_BYTES];
         let length = file.read_at(&mut bytes, from)?;
-        let places = heads(&bytes[..length]).map(|place| from + place as u64).filter(|place| *place < end);
+        let places = block_head_offsets(&bytes[..length]).map(|place| from + place as u64).filter(|place| *place < end);
         if let Some(found) = places.rev().find_map(|place| Some((place, head_at(file, place)?))) {
             return Ok(Some(found));
         }

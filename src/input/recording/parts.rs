@@ -26,7 +26,7 @@ impl Parts {
     pub(super) fn next_head(&mut self) -> io::Result<Option<Head>> {
         self.skipped = false;
         loop {
-            let place = heads(&self.buffer).next().unwrap_or(self.buffer.len());
+            let place = block_head_offsets(&self.buffer).next().unwrap_or(self.buffer.len());
             self.skipped |= place > 0;
             self.buffer.drain(..place);
             if let Some((head, length)) = Head::read(&self.buffer) {
@@ -63,7 +63,7 @@ impl Parts {
 impl Read for Parts {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         loop {
-            let mut end = heads(&self.buffer).next().unwrap_or(self.buffer.len());
+            let mut end = block_head_offsets(&self.buffer).next().unwrap_or(self.buffer.len());
             if end == 0 {
                 if self.buffer.len() >= SIGNATURE_BYTES {
                     return Ok(0);
@@ -83,7 +83,7 @@ impl Read for Parts {
 }
 
 /// The places where a head begins, or may begin with the last bytes.
-pub(super) fn heads(bytes: &[u8]) -> impl DoubleEndedIterator<Item = usize> {
+pub(super) fn block_head_offsets(bytes: &[u8]) -> impl DoubleEndedIterator<Item = usize> {
     let magic = SKIPPABLE.to_le_bytes();
     (0..bytes.len()).filter(move |place| {
         let rest = &bytes[*place..];

@@ -78,7 +78,7 @@ fn table(clusters: &[Cluster<'_>], has_fine_groups: bool) -> Printed {
 }
 
 /// What stands above the table.
-fn heads(clusters: &[Cluster<'_>]) -> Vec<String> {
+fn cluster_head_lines(clusters: &[Cluster<'_>]) -> Vec<String> {
     let causes = read(clusters).flat_map(|(name, it)| it.shared_causes().map(move |cause| format!("{name}: {cause}")));
     causes.chain(read(clusters).map(|(name, it)| format!("{name}  {}", it.head_line()))).collect()
 }
@@ -99,7 +99,7 @@ fn problems(clusters: &[Cluster<'_>]) -> Vec<Item> {
 /// On a terminal, the groups that are fine give way if the trouble would scroll away.
 fn text(clusters: &[Cluster<'_>], terminal: Option<(usize, usize)>) -> String {
     let width = terminal.map(|(width, _)| width);
-    let head: String = heads(clusters).iter().map(|line| paragraph(line, width)).collect();
+    let head: String = cluster_head_lines(clusters).iter().map(|line| paragraph(line, width)).collect();
     // A line of advice may have a command, which must stay whole.
     let lines = |label: &str, items: Vec<Item>| -> String {
         items
@@ -121,8 +121,10 @@ fn text(clusters: &[Cluster<'_>], terminal: Option<(usize, usize)>) -> String {
 }
 
 fn document(clusters: &[Cluster<'_>]) -> Document {
-    let mut parts =
-        vec![Part::List(heads(clusters).into_iter().map(Item::from).collect()), part(&table(clusters, true))];
+    let mut parts = vec![
+        Part::List(cluster_head_lines(clusters).into_iter().map(Item::from).collect()),
+        part(&table(clusters, true)),
+    ];
     for (title, items) in [("Advice", advice(clusters)), ("Problems", problems(clusters))] {
         if !items.is_empty() {
             parts.extend([Part::Heading(2, title.to_owned()), Part::List(items)]);

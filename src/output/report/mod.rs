@@ -267,11 +267,11 @@ fn seen(view: &View) -> Completeness {
     if !view.progress.all_seen || !view.listing.is_some_and(|listing| listing.complete) {
         return Completeness::Waiting;
     }
-    view.groups.iter().map(|group| seen_of(group)).min().unwrap_or(Completeness::All)
+    view.groups.iter().map(|group| completeness_of(group)).min().unwrap_or(Completeness::All)
 }
 
 /// How much was seen of a group: its members, its commits, and the log ends of what it reads.
-fn seen_of(group: &GroupView) -> Completeness {
+fn completeness_of(group: &GroupView) -> Completeness {
     // With librdkafka, only the log describes share and streams groups.
     let is_unavailable = group.problems.is_empty() && !group.kind.is_consumer();
     let lasts = |missing: &Missing| group.problems.iter().any(|problem| problem.lasting && problem.missing == *missing);

@@ -14,7 +14,7 @@ use crate::output::wording::verdict::{self, ShownVerdict, WORD};
 
 /// What a cell depends on, apart from its row.
 #[derive(Clone, Copy)]
-pub(crate) struct Context<'a> {
+pub(crate) struct CellContext<'a> {
     pub(crate) look: &'a Look,
     pub(crate) view: &'a View,
     /// The stream's time, which moves on between two views.
@@ -87,7 +87,7 @@ pub(super) fn shorten(cells: &mut [Cell], room: usize, ellipsis: &str) {
     }
 }
 
-impl<'a> Context<'a> {
+impl<'a> CellContext<'a> {
     pub(crate) fn new(look: &'a Look, view: &'a View, now: At, width: usize) -> Self {
         Self { look, view, now, width, is_print: false, is_fresh: true, room: usize::MAX }
     }

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::when;
 use super::sorting::SortKey;
-use super::{Cell, Column, Context, Table};
+use super::{Cell, CellContext, Column, Table};
 use crate::diagnosis::rebalances::{CauseKind, GroupEventKind, Rebalance};
 use crate::model::Name;
 use crate::output::look::theme::Role;
@@ -116,13 +116,13 @@ impl Table for Rebalances {
     ];
 }
 
-fn time(row: EventRow<'_>, cx: &Context<'_>) -> Cell {
+fn time(row: EventRow<'_>, cx: &CellContext<'_>) -> Cell {
     let now = || cx.paint(Role::Warn, "now");
     row.event.wall().map_or_else(now, |wall| cx.look.zone.time(wall, cx.view.wall(cx.now)).into())
 }
 
 /// The title with the current UTC offset, such as `TIME +02` or `TIME UTC`.
-fn time_title(_: EventRow<'_>, cx: &Context<'_>) -> Cow<'static, str> {
+fn time_title(_: EventRow<'_>, cx: &CellContext<'_>) -> Cow<'static, str> {
     crate::output::wording::time::title(cx.look, cx.view.wall(cx.now)).into()
 }
 
@@ -134,7 +134,7 @@ fn by_what(row: EventRow<'_>) -> SortKey {
     SortKey::text(&Name::new(event::what(&row.event)))
 }
 
-fn took(row: EventRow<'_>, cx: &Context<'_>) -> Cell {
+fn took(row: EventRow<'_>, cx: &CellContext<'_>) -> Cell {
     match row.event {
         Event::Rebalance(_, rebalance) => rebalance::took(rebalance.took, cx.look).into(),
         Event::Ongoing(_, ongoing) => {
@@ -146,7 +146,7 @@ fn took(row: EventRow<'_>, cx: &Context<'_>) -> Cell {
 }
 
 /// What happened, with members named as in their table.
-fn what(row: EventRow<'_>, cx: &Context<'_>) -> Cell {
+fn what(row: EventRow<'_>, cx: &CellContext<'_>) -> Cell {
     let words = match (row.event, cx.view.group(row.event.group())) {
         (Event::Rebalance(_, it), Some(group)) => cause::of_finished(group, it, cx.room, cx.look),
         (Event::Ongoing(_, ongoing), Some(group)) => {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
 use super::sorting::SortKey;
-use super::{Cell, Column, Context, Medium, Table, notes};
+use super::{Cell, CellContext, Column, Medium, Table, notes};
 use crate::diagnosis::evidence::{Drain, LagTotals, TimeLag};
 use crate::diagnosis::forecast::LagSum;
 use crate::diagnosis::plan::Question;
@@ -194,13 +194,13 @@ fn by_verdict(group: &GroupView) -> SortKey {
     })
 }
 
-fn name(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn name(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let name = cx.name(&row.group.id);
     if row.is_marked { cx.paint(Role::Accent, Cell::from("+").then(name)) } else { name }
 }
 
 /// The time since which the verdict holds, such as `03:04`, with `≤` if it may have held for longer.
-fn since(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn since(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let since = row.group.standing.since().and_then(|(at, or_earlier)| Some((cx.view.wall(at)?, or_earlier)));
     since.map_or_else(Cell::default, |(wall, or_earlier)| {
         let bound = if or_earlier { cx.look.glyphs().at_most } else { "" };
@@ -209,7 +209,7 @@ fn since(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
 }
 
 /// Kafka's name of the state. The two long ones lose their `Rebalance`.
-fn state(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn state(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     match row.group.state {
         _ if row.gone_for.is_some() => "gone".into(),
         GroupState::Stable => "Stable".into(),
@@ -219,7 +219,7 @@ fn state(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     }
 }
 
-fn lag(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn lag(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     if let Some(TopicLag { totals, .. }) = in_topic {
         return cx.lag(&totals, totals.behind());
     }
@@ -230,7 +230,7 @@ fn lag(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell
     cx.lag(&group.totals, group.totals.behind())
 }
 
-fn trend(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn trend(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let (glyphs, lags) = (cx.look.glyphs(), group.lag_chart_points().collect::<Vec<_>>());
     let line = |top| spark(&lags, top, cx.room, glyphs);
     if is_quiet(group) {
@@ -247,7 +247,7 @@ pub(crate) fn quiet_scale(group: &GroupView) -> u64 {
 }
 
 /// How long the group is behind. This is exact if lagtop read the records at the commits.
-fn behind(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn behind(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     if let Some(TopicLag { totals, time_lag }) = in_topic {
         return cx.behind(time_lag, totals.behind().is_some());
     }
@@ -267,7 +267,7 @@ fn behind(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &Context<'_>) -> C
     }))
 }
 
-fn not_in_lag(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn not_in_lag(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let totals = in_topic.map_or(group.totals, |in_topic| in_topic.totals);
     let lost = (totals.lost > 0).then(|| format!("{} records lost", cx.count(totals.lost)));
     let parts = totals.exceptions().into_iter().map(|(state, count)| format!("{count} {state}"));
@@ -278,7 +278,7 @@ fn not_in_lag(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &Context<'_>) 
 }
 
 /// The time until the lag is gone at the current rates.
-fn drains(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn drains(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let Some(drains) = group.drains else {
         return if group.judgement.verdict == Verdict::Stopped {
             cx.paint(verdict::shape_role(group), "stopped")
@@ -301,12 +301,12 @@ fn drains(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     cx.paint(role, drain(drains.group))
 }
 
-fn members(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn members(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let is_known = group.described_at.is_some() && verdict::needs(&group.kind).is_none();
     if is_known { group.member_summaries().count().to_string().into() } else { cx.muted("?") }
 }
 
-fn rebalances(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn rebalances(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let count = rebalance::per_hour(group, cx.look);
     match group.rebalances.frequency.per_hour {
         0 => cx.muted(count),
@@ -316,7 +316,7 @@ fn rebalances(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     }
 }
 
-fn largest(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn largest(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let bound = verdict::bound(&group.totals, cx.look);
     or_dash(group.largest_member_lag().and_then(LagSum::figure).map(|lag| format!("{bound}{}", cx.count(lag))))
 }
@@ -327,13 +327,13 @@ pub(crate) fn listed(group: &Arc<GroupView>) -> &GroupView {
 }
 
 /// On screen, the title of lagtop's own assignor says what it does.
-fn plan_title(cx: &Context<'_>) -> &'static str {
+fn plan_title(cx: &CellContext<'_>) -> &'static str {
     let assignor = cx.view.assignor;
     if cx.is_print || assignor != Question::default().assignor { assignor.column() } else { "BALANCE BY LAG" }
 }
 
 /// The effect of the group's plan.
-fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     if !has_lag_to_balance(group) {
         return cx.muted("-");
     }
@@ -358,7 +358,7 @@ fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     (condition + &effect.words(cx.look)).into()
 }
 
-fn why(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+fn why(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let gone = row.gone_for.map(|time| format!("gone for up to {}; before that: ", duration(time)));
     let reason = group_summary::reason(row.group, cx.look);
     when(gone.is_some() || reason.is_some(), || cx.text(&(gone.unwrap_or_default() + reason.as_deref().unwrap_or("-"))))

@@ -8,7 +8,7 @@ use super::cell::{or_dash, when};
 use super::groups::{WITH_WORD, quiet_scale};
 use super::partitions::{PartitionRow, backlog};
 use super::sorting::SortKey;
-use super::{Cell, Column, Context, Medium, Table};
+use super::{Cell, CellContext, Column, Medium, Table};
 use crate::diagnosis::forecast::{MemberLoad, MemberView};
 use crate::diagnosis::plan::{
     AssignmentBarChart, AssignmentSide, BarQuantity, Holding, MemberChange, MemberOutlook, PlanView, PlannedMember,
@@ -114,7 +114,7 @@ impl<'a> MemberRow<'a> {
     }
 
     /// On a narrow screen, the bars leave their room to the figures of the plan.
-    fn has_bars(self, cx: &Context<'_>) -> bool {
+    fn has_bars(self, cx: &CellContext<'_>) -> bool {
         cx.width >= WITH_WORD || self.planned().is_none()
     }
 
@@ -164,7 +164,7 @@ impl<'a> MemberRow<'a> {
         }
     }
 
-    fn bar(self, side: AssignmentSide, cx: &Context<'_>) -> Cell {
+    fn bar(self, side: AssignmentSide, cx: &CellContext<'_>) -> Cell {
         let style = cx.look.style(match self.bars().outlook(self.index, side) {
             MemberOutlook::KeepsUp => Role::Ok,
             MemberOutlook::FallsBehind => Role::Critical,
@@ -174,12 +174,12 @@ impl<'a> MemberRow<'a> {
     }
 
     /// The title of a meter labels the end of its track.
-    fn bar_title(self, cx: &Context<'_>) -> String {
+    fn bar_title(self, cx: &CellContext<'_>) -> String {
         let mark = self.meter(AssignmentSide::Current).mark(cx.room.min(BAR.0));
         mark.map_or_else(String::new, |mark| format!("{:>1$}", "100%", mark + 1))
     }
 
-    fn partitions(self, holding: Holding, cx: &Context<'_>) -> Cell {
+    fn partitions(self, holding: Holding, cx: &CellContext<'_>) -> Cell {
         let partitions = self.bars().partitions(self.index, holding);
         // Without a plan, one list has the room of both halves.
         let most = list_width(if self.plan.is_some() { cx.width } else { 2 * cx.width });
@@ -192,11 +192,11 @@ impl<'a> MemberRow<'a> {
     }
 
     /// It ends with a space, or its numbers and those of GETS would read as one list.
-    fn keeps(self, cx: &Context<'_>) -> Cell {
+    fn keeps(self, cx: &CellContext<'_>) -> Cell {
         self.partitions(Holding::Keeps, &cx.with_room(cx.room.saturating_sub(1))).then(" ")
     }
 
-    fn owns(self, cx: &Context<'_>) -> Cell {
+    fn owns(self, cx: &CellContext<'_>) -> Cell {
         const NO_WRITES: &str = " (no writes)";
         if self.folded > 0 {
             return cx.muted("unchanged");
@@ -348,7 +348,7 @@ fn by_relevance(row: MemberRow<'_>) -> SortKey {
 }
 
 /// Beside a plan, the bars show who is in trouble, and the room is theirs.
-fn state(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
+fn state(row: MemberRow<'_>, cx: &CellContext<'_>) -> Cell {
     let shown = verdict::shown(&row.member.judgement, true);
     row.now(|| match row.member.idle {
         _ if row.is_new() || (row.planned().is_some() && !cx.is_print) => Cell::default(),
@@ -357,11 +357,11 @@ fn state(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
     })
 }
 
-fn name(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
+fn name(row: MemberRow<'_>, cx: &CellContext<'_>) -> Cell {
     if row.folded > 0 { format!("{} others", row.folded).into() } else { cx.name(&row.member.name()) }
 }
 
-fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &Context<'_>) -> Cell {
+fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &CellContext<'_>) -> Cell {
     if row.bars().highest_load() < MIN_SHOWN_LOAD {
         return Cell::default();
     }
@@ -371,7 +371,7 @@ fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &Context<'_>) -> Cell 
 }
 
 /// The number of partitions that the plan takes from a member and gives to it.
-fn moves(row: MemberRow<'_>, _: &Context<'_>) -> Cell {
+fn moves(row: MemberRow<'_>, _: &CellContext<'_>) -> Cell {
     row.planned().map_or_else(Cell::default, |PlannedMember { gained, lost, presence, .. }| {
         if *presence == MemberChange::Leaves {
             return "leaves".into();

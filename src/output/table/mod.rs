@@ -17,7 +17,7 @@ use std::borrow::Cow;
 use std::fmt::Debug;
 
 use crate::output::look::text;
-pub(crate) use cell::{Cell, Context};
+pub(crate) use cell::{Cell, CellContext};
 use fit::Offer;
 use sorting::SortKey;
 
@@ -54,10 +54,10 @@ pub(crate) enum Priority {
     Optional(u8),
 }
 
-type CellOf<T> = for<'a> fn(<T as Table>::Row<'a>, &Context<'_>) -> Cell;
+type CellOf<T> = for<'a> fn(<T as Table>::Row<'a>, &CellContext<'_>) -> Cell;
 type KeyOf<T> = for<'a> fn(<T as Table>::Row<'a>) -> SortKey;
-type WidthOf<T> = for<'a> fn(<T as Table>::Row<'a>, &Context<'_>) -> usize;
-type TitleOf<T> = for<'a> fn(<T as Table>::Row<'a>, &Context<'_>) -> Cow<'static, str>;
+type WidthOf<T> = for<'a> fn(<T as Table>::Row<'a>, &CellContext<'_>) -> usize;
+type TitleOf<T> = for<'a> fn(<T as Table>::Row<'a>, &CellContext<'_>) -> Cow<'static, str>;
 
 /// A column. It is left out while all of its cells are empty.
 pub struct Column<T: Table> {
@@ -165,17 +165,17 @@ impl<T: Table> Column<T> {
         self.key.is_some()
     }
 
-    pub(crate) fn title(&self, rows: &[Shown<'_, T>], context: &Context<'_>) -> Cow<'static, str> {
+    pub(crate) fn title(&self, rows: &[Shown<'_, T>], context: &CellContext<'_>) -> Cow<'static, str> {
         self.title_of.zip(rows.first()).map_or(self.title.into(), |(title, first)| title(first.row, context))
     }
 
     /// The widths that the cells of these rows need on screen.
-    pub(crate) fn needed(&self, rows: &[Shown<'_, T>], context: &Context<'_>) -> NeededWidth {
+    pub(crate) fn needed(&self, rows: &[Shown<'_, T>], context: &CellContext<'_>) -> NeededWidth {
         let (least, most) = self.widths;
         let mut widths = rows.iter().map(|shown| self.cell_of(shown, context, most).width()).filter(|width| *width > 0);
         let widest = if least == most { widths.next() } else { widths.max() };
         let highlight_width = |shown: &Shown<'_, T>| {
-            Some(self.highlight_width_of?(shown.row, &Context { is_fresh: shown.is_fresh, ..*context }))
+            Some(self.highlight_width_of?(shown.row, &CellContext { is_fresh: shown.is_fresh, ..*context }))
         };
         NeededWidth {
             full: widest.map_or(0, |widest| widest.clamp(least, most)),
@@ -184,7 +184,7 @@ impl<T: Table> Column<T> {
     }
 
     /// What the column at `index` asks for, given what its cells and its title need.
-    pub(crate) fn offer(&self, index: usize, needed: NeededWidth, context: &Context<'_>) -> Offer {
+    pub(crate) fn offer(&self, index: usize, needed: NeededWidth, context: &CellContext<'_>) -> Offer {
         let width = needed.full;
         let share = context.width / if self.priority == Priority::Name { 3 } else { 2 };
         let least = self.shrinks_to.map_or(width, |least| least.min(share).min(width));
@@ -203,14 +203,14 @@ impl<T: Table> Column<T> {
     }
 
     /// The cells of these rows, each in at most `room` terminal cells.
-    pub(crate) fn cells(&self, rows: &[Shown<'_, T>], context: &Context<'_>, room: usize) -> Vec<Cell> {
+    pub(crate) fn cells(&self, rows: &[Shown<'_, T>], context: &CellContext<'_>, room: usize) -> Vec<Cell> {
         let mut cells: Vec<Cell> = rows.iter().map(|shown| self.cell_of(shown, context, room)).collect();
         cell::shorten(&mut cells, room, context.look.glyphs().ellipsis);
         cells
     }
 
-    fn cell_of(&self, shown: &Shown<'_, T>, context: &Context<'_>, room: usize) -> Cell {
-        (self.cell)(shown.row, &Context { is_fresh: shown.is_fresh, room, ..*context })
+    fn cell_of(&self, shown: &Shown<'_, T>, context: &CellContext<'_>, room: usize) -> Cell {
+        (self.cell)(shown.row, &CellContext { is_fresh: shown.is_fresh, room, ..*context })
     }
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ratatui::style::Style;
 
 use super::groups::GroupRow;
-use super::{Cell, Context};
+use super::{Cell, CellContext};
 use crate::diagnosis::assessment::{GrantedExcuse, LatenessExcuse};
 use crate::diagnosis::cause::catalog::{LONG_BATCH, MORE_MEMBERS, SKEWED_LAG};
 use crate::diagnosis::cause::{Figure, SupportingFactKind};
@@ -98,7 +98,7 @@ impl Note {
 }
 
 /// As many whole notes as fit, in their short forms if that saves one.
-pub(super) fn cell(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+pub(super) fn cell(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let notes = notes(row, cx);
     let showing = |count: usize| {
         let (shown, hidden) = notes.split_at(count);
@@ -119,7 +119,7 @@ pub(super) fn cell(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
 }
 
 /// The width at which the row shows its highlights, and the notes before them.
-pub(super) fn width_for_highlights(row: GroupRow<'_>, cx: &Context<'_>) -> usize {
+pub(super) fn width_for_highlights(row: GroupRow<'_>, cx: &CellContext<'_>) -> usize {
     let notes = notes(row, cx);
     let highlights = (0..notes.len()).filter(|index| notes[*index].style == cx.look.style(Role::Highlight));
     let widths = highlights.map(|last| joined_width(notes[..=last].iter().filter_map(|note| note.wordings.last())));
@@ -150,7 +150,7 @@ fn within(notes: &[Note], room: usize, wordings: usize) -> Option<Cell> {
 }
 
 /// The most important first. A narrow column has room for one or two.
-fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'_>) -> Vec<Note> {
+fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note> {
     let (plain, highlight) = (cx.look.style(Role::Text), cx.look.style(Role::Highlight));
     let lost = lost(group).filter(|_| !cx.is_print);
     let lost = lost.map(|lost| Note::new(cx.look.style(Role::Critical), format!("lost {}", count(lost))));
@@ -244,7 +244,7 @@ fn lost(group: &GroupView) -> Option<u64> {
     Some(group.unread_counts().lost()).filter(|lost| *lost > 1)
 }
 
-fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {
+fn hash_note(group: &GroupView, cx: &CellContext<'_>) -> Note {
     let what = metadata::HASH_CHANGED;
     let time = metadata::last_change_time(group).filter(|_| !cx.is_print);
     let time = time.map(|wall| format!(" {}", cx.look.zone.minute(wall, cx.view.wall(cx.now)))).unwrap_or_default();

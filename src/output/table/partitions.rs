@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
 use super::sorting::SortKey;
-use super::{Cell, Column, Context, Medium, Table};
+use super::{Cell, CellContext, Column, Medium, Table};
 use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::verdict::Judgement;
@@ -124,7 +124,7 @@ pub(super) fn backlog(PartitionRow { partition, judgement, .. }: PartitionRow<'_
     partition.lag.records().map(|lag| if is_in_flight { 0 } else { lag })
 }
 
-fn owner(row: PartitionRow<'_>, cx: &Context<'_>) -> Cell {
+fn owner(row: PartitionRow<'_>, cx: &CellContext<'_>) -> Cell {
     if !row.is_shared() {
         return member::label_at(row.group, row.partition.owner).map_or_else(|| "-".into(), |name| cx.name(&name));
     }
@@ -135,7 +135,7 @@ fn owner(row: PartitionRow<'_>, cx: &Context<'_>) -> Cell {
     cx.name(&first.name()).then(when(more > 0, || format!(" +{more}")))
 }
 
-fn planned(row: PartitionRow<'_>, cx: &Context<'_>) -> Cell {
+fn planned(row: PartitionRow<'_>, cx: &CellContext<'_>) -> Cell {
     when(shown_plan(row.group).is_some(), || match row.group.planned_owner(row.index) {
         owner if owner == row.partition.owner => cx.muted("="),
         owner => {

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use super::fit::{Placed, fit};
-use super::{Cell, Column, Context, Medium, Priority, SENTENCE_WIDTH, Shown, Table};
+use super::{Cell, CellContext, Column, Medium, Priority, SENTENCE_WIDTH, Shown, Table};
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::view::View;
 use crate::model::Name;
@@ -77,7 +77,7 @@ impl Printed {
 
     fn with_empty_columns<'a, T: Table>(rows: impl IntoIterator<Item = T::Row<'a>>, view: &View, look: &Look) -> Self {
         let rows: Vec<Shown<'a, T>> = rows.into_iter().map(|row| Shown { row, is_fresh: true }).collect();
-        let context = Context { is_print: true, ..Context::new(look, view, view.now, usize::MAX) };
+        let context = CellContext { is_print: true, ..CellContext::new(look, view, view.now, usize::MAX) };
         let printed = |column: &Column<T>| PrintedColumn {
             title: column.title(&rows, &context).into_owned(),
             is_right: column.is_right,

@@ -7,7 +7,7 @@ use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::when;
 use super::groups::WITH_WORD;
 use super::sorting::SortKey;
-use super::{Cell, Column, Context, Table};
+use super::{Cell, CellContext, Column, Table};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{Breakdown, GroupView, Slice, View};
 use crate::output::look::text;
@@ -136,7 +136,7 @@ impl Table for Slices {
     ];
 }
 
-fn groups(slice: &Slice, cx: &Context<'_>) -> Cell {
+fn groups(slice: &Slice, cx: &CellContext<'_>) -> Cell {
     match (slice.groups.len(), slice.in_trouble) {
         (all, 0) => all.to_string().into(),
         (all, trouble) => {

@@ -181,7 +181,7 @@ impl GroupHistory {
     ) {
         self.fill_in_member_identities(poll.description);
         self.polled.first_poll_at.get_or_insert(poll.wall);
-        let commits = self.polled.update_commits(poll);
+        let commits = self.polled.track_commits(poll);
         if let Some(stable) = &mut self.polled.last_stable {
             stable.update_absent_static_members(&poll.description.members);
         }
@@ -332,7 +332,7 @@ impl PollHistory {
         !self.may_have_missed_rebalances && self.last_stable.as_ref().is_some_and(|stable| stable.epoch.is_some())
     }
 
-    fn update_commits(&mut self, poll: &Poll<'_>) -> Option<Arc<PolledCommits>> {
+    fn track_commits(&mut self, poll: &Poll<'_>) -> Option<Arc<PolledCommits>> {
         // The log has the commits from now on.
         if !poll.alone {
             self.commits = None;

@@ -37,7 +37,7 @@ impl LogGroup {
     }
 
     /// The commits in a poll without a response: those of the log, and the `previous` ones that are older than it.
-    pub(crate) fn update_commits(&self, previous: Option<&CommitTable>) -> CommitTable {
+    pub(crate) fn merged_commits(&self, previous: Option<&CommitTable>) -> CommitTable {
         let mut commits = CommitTable::default();
         let older =
             previous.into_iter().flat_map(CommitTable::iter).filter(|(.., commit)| commit.committed_at.is_none());

@@ -345,7 +345,7 @@ impl<'a> Merger<'a> {
         }
         let commits = match polled.commits {
             None if logged.complete => logged.commits.clone(),
-            None => logged.update_commits(group.commits()),
+            None => logged.merged_commits(group.commits()),
             Some(mut commits) => {
                 logged.annotate_commits(&mut commits, polled.log_sequence);
                 commits

@@ -8,7 +8,7 @@ use crate::output::look::text;
 use crate::output::look::theme::Role;
 use crate::output::table::fit::{Offer, Placed, fit};
 use crate::output::table::sorting::Sort;
-use crate::output::table::{Cell, Context, Medium, NeededWidth, Priority, Shown, Table, title_width};
+use crate::output::table::{Cell, CellContext, Medium, NeededWidth, Priority, Shown, Table, title_width};
 use crate::output::tui::canvas::{Canvas, Label, Panel};
 use crate::output::tui::keymap::Command;
 use crate::output::tui::state::filter::Field;
@@ -80,8 +80,8 @@ impl<'a, T: Table> Listed<'a, T> {
         Self { widths: Some(self.measure().widths), ..self }
     }
 
-    fn context(&self) -> Context<'a> {
-        Context::new(&self.state.look, &self.state.view, self.state.stream_now(), usize::from(self.state.size.0))
+    fn context(&self) -> CellContext<'a> {
+        CellContext::new(&self.state.look, &self.state.view, self.state.stream_now(), usize::from(self.state.size.0))
     }
 
     fn offers(&self) -> Vec<Offer> {
