@@ -27,7 +27,7 @@ fn main() {
 
 /// The fastest of several polls: what else the machine does can only add to it.
 fn fastest(groups: usize, members: usize, partitions: usize) -> Duration {
-    let mut monitor = Monitor::default();
+    let mut monitor = Monitor::default().with_packed_groups();
     (0..BEFORE).for_each(|number| monitor.fold(facts::poll(number, groups, members, partitions)));
     let polls = (BEFORE..BEFORE + MEASURED).map(|number| {
         let frame = facts::poll(number, groups, members, partitions);
@@ -41,7 +41,7 @@ fn fastest(groups: usize, members: usize, partitions: usize) -> Duration {
 /// A day of polls, one every 2 s, as fast as they can be folded.
 fn soak() {
     println!("| hours of polls | resident MB |\n| --- | --- |");
-    let mut monitor = Monitor::default();
+    let mut monitor = Monitor::default().with_packed_groups();
     for hour in 1..=24u64 {
         for number in (hour - 1) * 1800..hour * 1800 {
             monitor.fold(facts::poll(number, 10, 4, 12));

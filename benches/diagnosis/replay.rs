@@ -31,12 +31,12 @@ pub(crate) struct Sample {
 /// Calls `on_view` with each view, also between polls. The recorder may still be writing, so the file may end anywhere.
 pub(crate) fn play(recording: &Path, mut on_view: impl FnMut(View)) {
     let mut stream = Stream::open(File::open(recording).expect("a recording")).expect("a recording");
-    let mut monitor = Monitor::new(Preferences::default());
+    let mut monitor = Monitor::new(Preferences::default()).with_packed_groups();
     while let Ok(Some(frame)) = stream.next_frame() {
         let is_shown = frame.is_shown();
         monitor.fold(frame);
         if is_shown {
-            on_view(monitor.view());
+            on_view(monitor.view().unpacked());
         }
     }
 }

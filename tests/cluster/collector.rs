@@ -23,7 +23,8 @@ fn signal(process: &Running, signal: Signal) {
 
 /// Folds every complete frame in the bytes into a view. Checks that the times never go back.
 fn view_of(bytes: &[u8]) -> View {
-    let (mut decoder, mut monitor, mut last) = (Decoder::default(), Monitor::new(Preferences::default()), At(0));
+    let (mut decoder, mut monitor, mut last) =
+        (Decoder::default(), Monitor::new(Preferences::default()).with_packed_groups(), At(0));
     decoder.push(bytes);
     while let Some(frame) = decoder.next_frame().expect("a frame of ours") {
         if let Some(at) = frame.at() {
@@ -32,7 +33,7 @@ fn view_of(bytes: &[u8]) -> View {
         }
         monitor.fold(frame);
     }
-    monitor.view()
+    monitor.view().unpacked()
 }
 
 #[test]

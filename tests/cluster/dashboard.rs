@@ -89,11 +89,11 @@ fn a_recording_plays_from_a_file_and_from_a_pipe() {
     let recorded = || {
         let mut decoder = lagtop::internal::frame::Decoder::default();
         decoder.push(&std::fs::read(&file).unwrap());
-        let mut monitor = lagtop::internal::diagnosis::Monitor::default();
+        let mut monitor = lagtop::internal::diagnosis::Monitor::default().with_packed_groups();
         while let Ok(Some(frame)) = decoder.next_frame() {
             monitor.fold(frame);
         }
-        monitor.view().groups.first().map(|group| group.totals.lag)
+        monitor.view().unpacked().groups.first().map(|group| group.totals.lag)
     };
     wait_until("a recording with the lag", DEADLINE, || match recorded() {
         Some(7) => Ok(()),

@@ -39,7 +39,7 @@ impl Watch {
         };
         let runtime = tokio::runtime::Runtime::new().expect("a runtime");
         let source = runtime.block_on(async { live::start(launch) });
-        let monitor = Monitor::new(Preferences::default());
+        let monitor = Monitor::new(Preferences::default()).with_packed_groups();
         Self { runtime, source, monitor, last: At(0), interrupted: Vec::new(), pids }
     }
 
@@ -48,7 +48,7 @@ impl Watch {
     fn until<T>(&mut self, what: &str, mut wanted: impl FnMut(&View) -> Option<T>) -> T {
         let deadline = std::time::Instant::now() + crate::support::scaled(DEADLINE);
         loop {
-            let view = self.monitor.view();
+            let view = self.monitor.view().unpacked();
             if let Some(found) = wanted(&view) {
                 return found;
             }

@@ -138,7 +138,7 @@ struct Watched {
 impl Watched {
     /// It has watched for an hour.
     fn new(options: Options) -> Self {
-        let mut monitor = Monitor::new(Preferences::default());
+        let mut monitor = Monitor::new(Preferences::default()).with_packed_groups();
         let started = Wall(1_700_000_000_000);
         monitor.fold(Frames::hello(started));
         let mut frames = Frames::new(Options { started, ..options });
@@ -154,7 +154,7 @@ impl Watched {
         for frame in polled {
             self.monitor.fold(frame);
         }
-        self.monitor.view()
+        self.monitor.view().unpacked()
     }
 }
 
@@ -196,12 +196,12 @@ fn every_scene_ends_as_its_lesson_says() {
 #[test]
 #[ignore = "long: plays whole scenes"]
 fn a_job_that_commits_regularly_is_never_stopped_while_its_rhythm_is_learned() {
-    let (mut monitor, started) = (Monitor::new(Preferences::default()), Wall(1_700_000_000_000));
+    let (mut monitor, started) = (Monitor::new(Preferences::default()).with_packed_groups(), Wall(1_700_000_000_000));
     monitor.fold(Frames::hello(started));
     let mut verdicts = Vec::new();
     for frame in Frames::new(Options { started, ..Options::default() }).history().flatten() {
         monitor.fold(frame);
-        let view = monitor.view();
+        let view = monitor.view().unpacked();
         verdicts.extend(view.groups.iter().find(|group| group.id.raw() == "mirror").map(|it| it.judgement.verdict));
     }
     // The job is no member, so its first poll cannot show that it runs. The second has its first commit.

@@ -81,12 +81,12 @@ fn a_kip_848_group_gets_the_downgrade_only_as_comments() {
 #[test]
 fn on_a_real_group_the_plan_and_the_advice_hold_still() {
     let mut stream = Stream::open(File::open(ZIPF).unwrap()).unwrap();
-    let mut monitor = Monitor::new(Preferences::default());
+    let mut monitor = Monitor::new(Preferences::default()).with_packed_groups();
     let (mut polls, mut plans, mut remedies) = (0, Vec::new(), Vec::new());
     while let Some(frame) = stream.next_frame().unwrap() {
         let is_shown = frame.is_shown();
         monitor.fold(frame);
-        let view = monitor.view();
+        let view = monitor.view().unpacked();
         // From 05:24:00 to 05:32:20 UTC.
         let second = view.wall(view.now).map_or(0, |wall| wall.0 / 1000 % 86_400);
         if let Some(group) = view.groups.first().filter(|_| is_shown && (19_440..19_940).contains(&second)) {
@@ -140,13 +140,14 @@ fn in_the_demo_lag_alone_picks_a_wrong_move() {
 fn the_right_half_shows_lag_balanced_and_who_receives_the_backlog() {
     let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/many-groups/real-names.lagtop");
     let mut stream = Stream::open(File::open(recording).unwrap()).unwrap();
-    let (mut monitor, group) = (Monitor::new(Preferences::default()), "prod.payments.ledger-writer.v2");
-    while monitor.view().group(&group.into()).is_none_or(|group| group.advice().is_empty()) {
+    let (mut monitor, group) =
+        (Monitor::new(Preferences::default()).with_packed_groups(), "prod.payments.ledger-writer.v2");
+    while monitor.view().unpacked().group(&group.into()).is_none_or(|group| group.advice().is_empty()) {
         monitor.fold(stream.next_frame().unwrap().unwrap());
     }
     let look = Look { theme: Theme::mono(), charset: Charset::Ascii, zone: Zone::default() };
     let shot = Shot { screen: format!("group:{group}").parse().ok(), timeline: None, size: (80, 24), look };
-    let svg = picture::shoot(vec![monitor.view()], &shot).unwrap();
+    let svg = picture::shoot(vec![monitor.view().unpacked()], &shot).unwrap();
     let text = crate::demo::words(&svg);
     for words in [
         "Switch to the roundrobin assignor",

@@ -53,7 +53,12 @@ impl Collector {
                 }
             }
         });
-        Self { process, bytes, decoder: Decoder::default(), monitor: Monitor::new(Preferences::default()) }
+        Self {
+            process,
+            bytes,
+            decoder: Decoder::default(),
+            monitor: Monitor::new(Preferences::default()).with_packed_groups(),
+        }
     }
 
     /// Starts a collector that polls one group every 500 ms, and waits until it has seen everything.
@@ -79,7 +84,7 @@ impl Collector {
     /// Starts a collector that polls every 500 ms. The view uses these preferences.
     pub(crate) fn watching(bootstrap: &str, settings: Settings, preferences: Preferences) -> Self {
         let mut this = Self::start(lagtop(&["collect", "--orders"]).stdin(Stdio::piped()));
-        this.monitor = Monitor::new(preferences);
+        this.monitor = Monitor::new(preferences).with_packed_groups();
         let properties = BTreeMap::from([("bootstrap.servers".to_owned(), bootstrap.to_owned())]);
         this.order(&Order::Settings(Settings { properties, interval_ms: 500, ..settings }));
         this
@@ -92,7 +97,7 @@ impl Collector {
 
     /// The view after the last frame that was read.
     pub(crate) fn view(&self) -> View {
-        self.monitor.view()
+        self.monitor.view().unpacked()
     }
 
     /// Orders a poll and waits until it is done.

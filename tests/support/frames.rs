@@ -96,7 +96,7 @@ impl Folded {
                 self.monitor.fold(frame.clone());
                 self.told.take(frame);
                 if let Some(views) = self.views.as_mut().filter(|_| shown) {
-                    views.push(self.monitor.view());
+                    views.push(self.monitor.view().unpacked());
                 }
             }
             Input::Ended { .. } => {}
@@ -128,7 +128,7 @@ impl Frames {
 
     /// The view that a dashboard would show.
     pub(crate) fn view(&self) -> View {
-        lock(&self.folded).monitor.view()
+        lock(&self.folded).monitor.view().unpacked()
     }
 
     /// Keeps every view from now on.

@@ -66,6 +66,12 @@ impl GroupView {
 }
 
 impl View {
+    /// The same view with the complete views of all its groups.
+    #[must_use]
+    pub fn unpacked(self) -> Self {
+        Self { groups: self.groups.iter().map(GroupView::to_unpacked).collect(), ..self }
+    }
+
     /// The complete view of the group with this id, including members and partitions.
     pub fn group(&self, id: &Name) -> Option<&Arc<GroupView>> {
         let index = self.groups.binary_search_by(|group| group.id.cmp(id)).ok()?;

@@ -69,7 +69,7 @@ fn a_scale_out_rests_on_sound_figures() {
 fn members_that_die_after_a_burst_explain_the_trouble() {
     let mut simulation = Simulation::of(Rng::with_seed(1), vec![20.0; 2], 4, 10.0);
     let explaining = |simulation: &Simulation| {
-        let outcome = lagtop::internal::report::Outcome::of_past(simulation.observer.monitor.view());
+        let outcome = lagtop::internal::report::Outcome::of_past(simulation.observer.monitor.view().unpacked());
         let json = serde_json::to_value(lagtop::internal::report::json::snapshot(&outcome)).expect("JSON");
         let changes = json["groups"][0]["what_changed"].as_array().expect("an incident").iter();
         changes.filter(|change| change["explains"] == true).map(|change| change["kind"].clone()).collect::<Vec<_>>()

@@ -263,12 +263,13 @@ fn a_worse_view_of_a_recording_never_makes_trouble_look_fine() {
     let cases =
         [("crash-abandoned", "backend"), ("hole", "hole"), ("outage", "outage"), ("hot", "hot"), ("night", "zcrash")];
     for (seed, (recording, id)) in (0..).zip(cases) {
-        let (mut whole, mut worse, mut rng) = (Monitor::default(), Monitor::default(), Rng::with_seed(seed));
+        let (mut whole, mut worse, mut rng) =
+            (Monitor::default().with_packed_groups(), Monitor::default().with_packed_groups(), Rng::with_seed(seed));
         let (mut critical_polls, mut checked) = (0, 0);
         for frame in frames(recording, Some(id)) {
             let is_poll = matches!(frame, Frame::Full(_) | Frame::Partial(_));
             whole.fold(frame);
-            let rank = whole.view().groups.first().map(|group| group.judgement.rank());
+            let rank = whole.view().unpacked().groups.first().map(|group| group.judgement.rank());
             let is_critical =
                 rank.is_some_and(|(severity, verdict)| severity == Severity::Critical && verdict != Verdict::Unknown);
             critical_polls = if is_critical { critical_polls + usize::from(is_poll) } else { 0 };
@@ -280,7 +281,7 @@ fn a_worse_view_of_a_recording_never_makes_trouble_look_fine() {
                 body.groups.values_mut().flat_map(|group| &mut group.commits).flat_map(|it| it.topics.values_mut());
             commits.flat_map(|commits| commits.values_mut()).for_each(|commit| commit.committed_at = None);
             worse.fold(Frame::Full(Stamped { at, body }));
-            if let Some(group) = worse.view().groups.first().filter(|_| critical_polls >= 60) {
+            if let Some(group) = worse.view().unpacked().groups.first().filter(|_| critical_polls >= 60) {
                 assert!(!looks_fine(group), "{recording} at {at:?}: {}", describe(group));
                 checked += 1;
             }

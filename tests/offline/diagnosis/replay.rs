@@ -31,11 +31,11 @@ pub(super) fn frames(recording: &str, id: Option<&str>) -> impl Iterator<Item = 
 
 /// Folds frames, and checks what holds for every group at every moment.
 pub(super) fn replay(frames: impl Iterator<Item = Frame>) -> Moments {
-    let (mut monitor, mut moments) = (Monitor::default(), Moments::new());
+    let (mut monitor, mut moments) = (Monitor::default().with_packed_groups(), Moments::new());
     for frame in frames {
         let is_poll = matches!(frame, Frame::Full(_) | Frame::Partial(_));
         monitor.fold(frame);
-        let view = monitor.view();
+        let view = monitor.view().unpacked();
         let time = view.wall(view.now).expect("a clock").0 % 86_400_000;
         moments.extend(view.groups.into_iter().filter(|_| is_poll).map(|group| (time, group)));
     }

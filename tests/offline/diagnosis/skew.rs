@@ -45,7 +45,7 @@ fn a_first_look_that_cannot_tell_the_start_gives_no_drain_time() {
     let mut simulation = Simulation::of(fastrand::Rng::with_seed(1), vec![5.0; 2], 6, 0.0);
     (simulation.style, simulation.fetch_records) = (CommitStyle::Advanced(5), 10_000);
     (simulation.logs[0].end, simulation.logs[1].end) = (4000, 8000);
-    let mut monitor = Monitor::default();
+    let mut monitor = Monitor::default().with_packed_groups();
     simulation.run(60);
     for poll in 1..60 {
         simulation.run(2);
@@ -55,7 +55,7 @@ fn a_first_look_that_cannot_tell_the_start_gives_no_drain_time() {
         }
         monitor.fold(Frame::Full(Stamped { at: At(1000 * simulation.seconds()), body }));
     }
-    let group = &monitor.view().groups[0];
+    let group = &monitor.view().unpacked().groups[0];
     assert_eq!(drain(group), Drain::None(NoDrain::NotKnown));
     assert!(
         says("8k records in 1 partition")(group) && says("--assume-reset")(group),

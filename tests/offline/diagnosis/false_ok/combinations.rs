@@ -19,13 +19,13 @@ const TIME_TO_NOTICE: i64 = 15 * MINUTE;
 /// The view after each poll of an hour.
 fn each_poll(scenario: Scenario, mut inspect: impl FnMut(&Run, View)) {
     let mut run = Run::new(scenario);
-    let mut monitor = Monitor::new(Preferences::default());
+    let mut monitor = Monitor::new(Preferences::default()).with_packed_groups();
     monitor.fold(Frame::Hello(Hello::default()));
     while run.now < 60 * MINUTE {
         let frame = run.next_frame();
         if run.now >= scenario.watched_from {
             monitor.fold(frame);
-            inspect(&run, monitor.view());
+            inspect(&run, monitor.view().unpacked());
         }
     }
 }

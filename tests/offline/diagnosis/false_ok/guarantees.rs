@@ -65,7 +65,7 @@ fn monitor(own_limit: Option<i64>) -> Monitor {
         rule.max_time_lag = Some(Duration::from_secs(60 * minutes as u64));
         rule
     });
-    let mut monitor = Monitor::with_group_rules(Preferences::default(), Vec::from_iter(rule));
+    let mut monitor = Monitor::with_group_rules(Preferences::default(), Vec::from_iter(rule)).with_packed_groups();
     monitor.fold(Frame::Hello(Hello::default()));
     monitor
 }
@@ -105,7 +105,7 @@ fn a_limit_is_arithmetic_and_every_excuse_is_visible_and_runs_out() {
             history.advance();
             let [unnamed, limited] = monitors.each_mut().map(|monitor| {
                 monitor.fold(history.frame());
-                monitor.view()
+                monitor.view().unpacked()
             });
             let age = history.age();
             let context = format!("seed {seed}, {:?}, minute {}, {age} min behind", history.story, history.now);

@@ -27,7 +27,7 @@ fn watch(minutes: i64, reads: impl Fn(i64, &str, i32) -> i64) -> View {
         ..Member::default()
     });
     let description = Description { members: members.into(), assignor: Some("range".into()), ..Description::default() };
-    let mut monitor = Monitor::new(Preferences::default());
+    let mut monitor = Monitor::new(Preferences::default()).with_packed_groups();
     monitor.fold(Frame::Hello(Hello::default()));
     for now in (1..=minutes * MINUTE / POLL_INTERVAL).map(|poll| poll * POLL_INTERVAL) {
         for (log, partition) in logs.iter_mut().zip((0..PARTITIONS).cycle()) {
@@ -38,7 +38,7 @@ fn watch(minutes: i64, reads: impl Fn(i64, &str, i32) -> i64) -> View {
         monitor.fold(frame(At(1000 * now), 1000 * POLL_INTERVAL as u64, &logs, description.clone()));
         monitor.view();
     }
-    monitor.view()
+    monitor.view().unpacked()
 }
 
 #[test]

@@ -17,7 +17,7 @@ fn monitor_for(scenario: &Scenario) -> Monitor {
     let start = if scenario.starts_at_end { Reset::Latest } else { Reset::Earliest };
     let mut rule = GroupRule::without_settings(globset::Glob::new("*").expect("a glob"));
     rule.auto_offset_reset = scenario.is_start_given.then_some(start);
-    let mut monitor = Monitor::with_group_rules(Preferences::default(), vec![rule]);
+    let mut monitor = Monitor::with_group_rules(Preferences::default(), vec![rule]).with_packed_groups();
     monitor.fold(Frame::Hello(Hello { cluster: "broker:9092".into(), ..Hello::default() }));
     monitor
 }
@@ -116,7 +116,7 @@ fn check(scenario: &Scenario) -> Result<bool, String> {
             run.begin_at_log_starts();
         }
         monitor.fold(run.frame());
-        let view = monitor.view();
+        let view = monitor.view().unpacked();
         let group = &view.groups[0];
         let noted = figure(group, "skipped_records", "possibly_skipped");
         possibly_skipped += (noted - std::mem::replace(&mut in_note, noted)).max(0);

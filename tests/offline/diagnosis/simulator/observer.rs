@@ -16,7 +16,7 @@ use super::{CommitStyle, Log, Simulation, TICK_MS};
 pub(crate) const EPOCH: Wall = Wall(1_800_000_000_000);
 
 /// One run of lagtop.
-#[derive(Clone, Default)]
+#[derive(Clone)]
 pub(crate) struct Observer {
     pub monitor: Monitor,
     /// The polls of its collector.
@@ -27,9 +27,15 @@ pub(crate) struct Observer {
     pub lacks_history: bool,
 }
 
+impl Default for Observer {
+    fn default() -> Self {
+        Self::with(Monitor::default())
+    }
+}
+
 impl Observer {
     pub(crate) fn with(monitor: Monitor) -> Self {
-        Self { monitor, ..Self::default() }
+        Self { monitor: monitor.with_packed_groups(), polls: 0, copies: 0, lacks_history: false }
     }
 
     fn begin_poll(&mut self, simulation: &Simulation, reads_log: bool) {
@@ -56,7 +62,7 @@ impl Observer {
         let group = body.groups[&Name::new("g")].clone();
         body.groups.extend((0..self.copies).map(|copy| (Name::new(format!("g{copy}")), group.clone())));
         self.monitor.fold(Frame::Full(Stamped { at, body }));
-        self.monitor.view().groups.remove(0)
+        self.monitor.view().unpacked().groups.remove(0)
     }
 
     /// Replaces the collector. The new one knows no groups at first.
@@ -104,18 +110,21 @@ impl Simulation {
             let [mut body, added] = [&*self, &*other].map(|it| it.snapshot(self.reads_log, self.observer.polls));
             body.topics.insert(topic.clone(), added.topics[&simulated].clone());
             body.offsets.insert(topic.clone(), added.offsets[&simulated].clone());
-            let (group, added) = (body.groups.values_mut().next().unwrap(), added.groups.into_values().next().unwrap());
-            let commits = added.commits.unwrap().topics[&simulated].clone();
-            group.commits.as_mut().unwrap().topics.insert(topic.clone(), commits);
-            let members = added.description.unwrap().members.into_iter().map(|member| Member {
+            let (group, added) = (
+                body.groups.values_mut().next().expect("a group"),
+                added.groups.into_values().next().expect("a group"),
+            );
+            let commits = added.commits.expect("commits").topics[&simulated].clone();
+            group.commits.as_mut().expect("commits").topics.insert(topic.clone(), commits);
+            let members = added.description.expect("members").members.into_iter().map(|member| Member {
                 id: Name::new(format!("other-{}", member.id)),
                 subscription: Some([topic.clone()].into_iter().collect()),
                 assignment: member.assignment.map(|own| [(topic.clone(), own[&simulated].clone())].into()),
                 ..member
             });
-            group.description.as_mut().unwrap().members.extend(members);
+            group.description.as_mut().expect("members").members.extend(members);
             self.observer.monitor.fold(Frame::Full(Stamped { at: At(self.now_ms), body }));
-            self.observer.monitor.view().groups.remove(0)
+            self.observer.monitor.view().unpacked().groups.remove(0)
         };
         (0..seconds / poll_seconds).map(poll).collect()
     }

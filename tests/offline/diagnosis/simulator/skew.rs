@@ -76,7 +76,7 @@ impl FirstStep {
 
 /// Polls until the group has been in trouble for a while, and Do says more than to wait for a measurement.
 fn watch(group: &mut SkewedGroup) -> View {
-    let mut monitor = Monitor::default();
+    let mut monitor = Monitor::default().with_packed_groups();
     monitor.fold(Frame::Hello(Hello { started: EPOCH, cluster: "broker:9092".into(), ..Hello::default() }));
     let (interval, onset) = (group.pools[0].poll_seconds, if group.shape.is_new { 0 } else { HEALTHY_FOR });
     let mut fine_at = 0;
@@ -86,7 +86,7 @@ fn watch(group: &mut SkewedGroup) -> View {
             group.skew();
         }
         monitor.fold(Frame::Full(Stamped { at: At(1000 * now), body: group.snapshot(poll as u64 + 1) }));
-        let seen = monitor.view().groups.remove(0);
+        let seen = monitor.view().unpacked().groups.remove(0);
         if seen.judgement.severity > Severity::Warn {
             fine_at = now;
         }
@@ -95,7 +95,7 @@ fn watch(group: &mut SkewedGroup) -> View {
         }
         group.pools.iter_mut().for_each(|pool| pool.run(interval));
     }
-    monitor.view()
+    monitor.view().unpacked()
 }
 
 fn number(value: &Value) -> usize {

@@ -90,7 +90,8 @@ impl Comparison {
                 continue;
             }
             second.finish_poll(simulation, commits, handicaps);
-            let (group, witnessed) = (&second.monitor.view().groups[0], &witness.monitor.view().groups[0]);
+            let (group, witnessed) =
+                (&second.monitor.view().unpacked().groups[0], &witness.monitor.view().unpacked().groups[0]);
             costly_steps.extend(costly_step(group));
             let is_clearly_late = witnessed.judgement.severity == Severity::Critical
                 && simulation.age() > 2 * witnessed.thresholds.time_lag.as_secs() as i64;
