@@ -5,8 +5,6 @@
 
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
-
 use crate::model::{At, Presence, SharePartition};
 
 /// Everything that decides the lag of one partition.
@@ -116,7 +114,7 @@ impl PartitionFacts {
 }
 
 /// The lag of one partition, in records.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum PartitionLag {
     /// The log end offset minus the committed offset. A commit past the log end gives 0 in the first poll that sees it,
     /// because the log end may have been read before the commit.
@@ -266,7 +264,7 @@ fn records_between(from: i64, to: i64) -> u64 {
 
 /// The total lag of a group, a member or a topic: the sum of the known lags and of the readable part of expired lags.
 /// Each `usize` field counts the partitions in one state.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct LagTotals {
     /// The total lag in records. The type is wider than that of a single lag, so that the sum cannot overflow.
     pub lag: u128,

@@ -48,7 +48,7 @@ impl UnreadKind {
         }
     }
 
-    /// The released name of the cause. `auto.offset.reset` without a commit counts as a reset.
+    /// The cause as JSON names it. `auto.offset.reset` without a commit counts as a reset.
     pub(crate) fn cause(self) -> SkipCause {
         match self.skip_reason() {
             None | Some(SkipReason::ExpiredCommit | SkipReason::Unobserved) => SkipCause::Retention,

@@ -3,13 +3,11 @@
 use std::fmt;
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
-
 use crate::model::figures::duration;
 use crate::model::millis;
 
 /// A lag in time: the age of the oldest record that the group has not committed yet.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum TimeLag {
     /// The time lag is zero, because no record waits.
     None,

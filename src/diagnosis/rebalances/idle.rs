@@ -7,7 +7,7 @@ use crate::model::figures::plural;
 use crate::model::{Tasks, TopicPartitions};
 
 /// Why a member has no partitions. If several reasons apply, the first variant counts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum IdleReason {
     /// The group is rebalancing, so the member may still get partitions.
     Rebalancing,

@@ -9,7 +9,7 @@ use crate::model::Name;
 pub(crate) const MIN_ID_SUFFIX_CHARS: usize = 4;
 
 /// Which parts a member's display name needs in order to be unique in its group.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum NameForm {
     /// The instance id or client id alone, such as `fraud-3`.
     #[default]

@@ -5,6 +5,7 @@
 //! | --- | --- |
 //! | `findings` | the entry point: applies the rules to each partition of a group |
 //! | `rules/` | one file for each family of rules: the check, the sentence, the figures and the documentation |
+//! | `rule_input` | what a rule reads about a partition |
 //! | `reason` | one type for the reasons of all families |
 //! | `partition` | applies the rules to a partition, in order |
 //! | `group` | combines the partitions' findings into a verdict on a member or a group |

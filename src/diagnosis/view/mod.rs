@@ -46,7 +46,7 @@ pub(crate) use metadata::{
     Explanation, FarMember, GroupMetadata, MetadataChange, MetadataLine, Noticed, TopicMetadata,
 };
 pub(crate) use packed::PackedRows;
-pub(crate) use standing::{DormantBacklogs, DoubtfulLag, GroupHealthCounts, LastKnownHealthCounts};
+pub(crate) use standing::{DormantBacklogs, GroupHealthCounts, LastKnownHealthCounts};
 pub use standing::{Tally, TallyPart};
 pub use what_if::what_if;
 

@@ -17,6 +17,8 @@ pub struct Tally {
     pub lag: Option<u128>,
     /// Whether `lag` is only a lower bound, because the lag of some groups or partitions is unknown.
     pub at_least: bool,
+    /// The records of `lag` that may not exist.
+    doubtful: u128,
     /// The write and consume rates of all groups. Both count a record once for each group that reads the record.
     pub rates: Rates,
     /// The number of dormant groups, with or without a generated id. The other fields leave these groups out.
@@ -107,23 +109,6 @@ impl DormantBacklogs {
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct LastKnownHealthCounts(pub GroupHealthCounts);
 
-/// How many records of the lag of all groups may not exist. It stands beside [`Tally`], because a new field there would
-/// break programs that construct one.
-#[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct DoubtfulLag(u128);
-
-impl DoubtfulLag {
-    pub(crate) fn makes_upper_bound_of(self, lag: u128) -> bool {
-        is_only_upper_bound(self.0, lag)
-    }
-}
-
-impl<'a> FromIterator<&'a TallyPart> for DoubtfulLag {
-    fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
-        Self(parts.into_iter().map(|part| part.doubtful_lag).sum())
-    }
-}
-
 impl<'a> FromIterator<&'a TallyPart> for GroupHealthCounts {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
         Self::count_by_severity(parts, |part| part.severity_and_verdict)
@@ -202,6 +187,13 @@ impl TallyPart {
     }
 }
 
+impl Tally {
+    /// Whether so much of `lag` may not exist that it is only an upper bound.
+    pub(crate) fn at_most(&self) -> bool {
+        is_only_upper_bound(self.doubtful, self.lag.unwrap_or(0))
+    }
+}
+
 impl<'a> FromIterator<&'a TallyPart> for Tally {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
         let mut tally = Self::default();
@@ -210,6 +202,7 @@ impl<'a> FromIterator<&'a TallyPart> for Tally {
             severity_and_verdict: (severity, verdict),
             lag,
             is_lag_lower_bound,
+            doubtful_lag,
             is_dormant,
             produce_and_consume_rates: rates,
             has_traffic_of_unknown_rate: lacks_rates,
@@ -227,6 +220,7 @@ impl<'a> FromIterator<&'a TallyPart> for Tally {
                 *tally.lag.get_or_insert(0) += lag;
             }
             tally.at_least |= is_lag_lower_bound;
+            tally.doubtful += doubtful_lag;
             let (written, consumed) = rates.unzip();
             tally.rates.written = Rate::sum([tally.rates.written, written]);
             tally.rates.consumed = Rate::sum([tally.rates.consumed, consumed]);

@@ -30,14 +30,12 @@
 
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
-
 use crate::diagnosis::evidence::{Direction, Rate};
 use crate::model::figures::count;
 use crate::model::{At, Wall};
 
 /// What the commits of a partition show about its consumer.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub struct CommitSigns {
     /// How long lagtop has watched both the commit and the log end offset.
@@ -105,7 +103,7 @@ impl CommitSigns {
 }
 
 /// How the age of a partition's oldest record develops.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AgeTrend {
     /// The age rose while the owner's backlog grew, and has neither fallen nor levelled off since.
     Growing,
@@ -118,7 +116,7 @@ pub enum AgeTrend {
 }
 
 /// Why a group counts as no longer used.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Dormancy {
     /// The group has had no members or commits for this long.
     Unused(Duration),
@@ -127,7 +125,7 @@ pub enum Dormancy {
 }
 
 /// A commit that leapt over records that no consumer read.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Skip {
     pub records: u64,
     pub cause: SkipCause,
@@ -136,7 +134,7 @@ pub struct Skip {
 }
 
 /// Why a commit skipped records.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SkipCause {
     /// Retention deleted the records before the consumer read them.
     Retention,
@@ -170,7 +168,7 @@ impl SkipCause {
 }
 
 /// The rates of one partition.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct PartitionRates {
     pub written: Option<Rate>,
     pub consumed: Option<Rate>,
@@ -219,7 +217,7 @@ pub(crate) struct Between {
 }
 
 /// A commit that moved back, so that the group reads the records in between again.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rewound {
     pub from: i64,
     pub to: i64,
@@ -228,7 +226,7 @@ pub struct Rewound {
 }
 
 /// An outage: a time in which lagtop could not read the group's commits. `since` is how long ago it ended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Away {
     pub time: Duration,
     pub since: Duration,

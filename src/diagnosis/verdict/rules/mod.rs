@@ -27,7 +27,7 @@ pub(crate) use unused::declared::*;
 /// A rule and its documentation.
 #[derive(Debug)]
 pub(crate) struct Rule {
-    /// The rule's name in JSON, such as `in_flight`. A released name keeps its meaning.
+    /// The rule's name in JSON, such as `in_flight`. Scripts rely on it, so a name keeps its meaning.
     pub name: &'static str,
     /// Two Markdown cells for the manual: the verdict and severity that the rule leads to, and when the rule applies.
     #[cfg(test)]

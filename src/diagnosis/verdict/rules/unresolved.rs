@@ -3,7 +3,6 @@
 use std::fmt;
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::diagnosis::evidence::TimeLag;
@@ -22,7 +21,7 @@ declare! {
 
 /// The verdict and severity that remain from earlier trouble, because nothing shows a recovery. `lasting` is how long
 /// the trouble has lasted, and `time` is the current time lag.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Unresolved {
     pub verdict: Verdict,
     pub severity: Severity,

@@ -77,7 +77,7 @@ fn notes(state: &State, is_short: bool) -> Vec<(String, Style)> {
 pub(super) fn totals(state: &State) -> String {
     let (look, tally) = (&state.look, &state.tally);
     let lag = tally.lag.map(|lag| {
-        let sign = bound_sign(state.doubtful_lag.makes_upper_bound_of(lag), tally.at_least, look);
+        let sign = bound_sign(tally.at_most(), tally.at_least, look);
         format!("lag {sign}{}", count(lag))
     });
     let rates =

@@ -19,7 +19,6 @@ impl State {
         let earlier = std::mem::replace(&mut self.view, view);
         self.outdate_slices(&earlier);
         (self.tally, self.counts, self.fresh_counts) = (self.index.tally(), self.index.tally(), self.index.tally());
-        self.doubtful_lag = self.index.tally();
         self.shared_causes = self.view.shared_causes();
         self.newest = self.index.observed_at().max(self.view.listed_at());
     }

@@ -36,9 +36,7 @@ use std::time::Duration;
 use ratatui::style::Color;
 
 use crate::diagnosis::cause::shared_cause::SharedCause;
-use crate::diagnosis::view::{
-    Breakdown, DoubtfulLag, GroupHealthCounts, GroupView, LastKnownHealthCounts, Slice, Tally, View,
-};
+use crate::diagnosis::view::{Breakdown, GroupHealthCounts, GroupView, LastKnownHealthCounts, Slice, Tally, View};
 use crate::input::recording::Status;
 use crate::model::{At, Missing, Name, Scope};
 use crate::output::look::Look;
@@ -132,7 +130,6 @@ pub struct State {
     pub view: View,
     /// The totals of all groups in the view.
     pub tally: Tally,
-    pub(in crate::output::tui) doubtful_lag: DoubtfulLag,
     pub(in crate::output::tui) counts: GroupHealthCounts,
     pub(in crate::output::tui) fresh_counts: LastKnownHealthCounts,
     /// Those of the last whole view. Groups of the next one arrive ahead of it.
@@ -255,7 +252,6 @@ impl State {
         Self {
             view: View::default(),
             tally: Tally::default(),
-            doubtful_lag: DoubtfulLag::default(),
             counts: GroupHealthCounts::default(),
             fresh_counts: LastKnownHealthCounts::default(),
             shared_causes: Vec::new(),
