@@ -36,8 +36,8 @@
 //! assert_ne!(hash(["east", "west"]), hash(["east", "north"]));
 //! ```
 //!
-//! Later releases keep what this documentation shows. The other modules make up the program: they are hidden here, and
-//! can change in any release.
+//! Later releases keep what this documentation shows. The rest of the crate is the program, and can change in any
+//! release.
 
 // Data flows one way: input → diagnosis → output. Each wing's mod.rs says what goes in and what comes out, and
 // docs/ARCHITECTURE.md has the whole picture.
