@@ -53,21 +53,19 @@ pub mod diagnosis {
     pub use crate::diagnosis::cause::{Advice, Figure};
     pub use crate::diagnosis::evidence::limits::rule_book::GroupRule;
     pub use crate::diagnosis::evidence::{
-        CommitSigns, Direction, Drain, LagTotals, NoDrain, PartitionLag, PartitionView, Reset, SkipCause, Thresholds,
-        TimeLag,
+        CommitSigns, Direction, Drain, NoDrain, PartitionLag, PartitionView, Reset, SkipCause, Thresholds, TimeLag,
     };
     pub use crate::diagnosis::forecast::{Basis, MemberView, Pace};
     pub use crate::diagnosis::monitor::metadata::{Look, MetadataWatch};
     pub use crate::diagnosis::monitor::{Monitor, Preferences};
-    pub use crate::diagnosis::plan::view::{PlanView, PlannedMember};
-    pub use crate::diagnosis::plan::{LazyPlan, Question};
+    pub use crate::diagnosis::plan::Question;
     pub use crate::diagnosis::rank::{Severity, Verdict};
     pub use crate::diagnosis::rebalances::change::Change;
     pub use crate::diagnosis::rebalances::{
         Certainty, DepartureCause, GroupEventKind, HistoryGap, MemberIdentity, Rebalance, Took,
     };
     pub use crate::diagnosis::tuning::DRAIN_WITHIN;
-    pub use crate::diagnosis::verdict::{Distance, Finding, Judgement, Readers, Reason};
+    pub use crate::diagnosis::verdict::{Distance, Judgement, Reason};
     pub use crate::diagnosis::view::{Consequence, Feed, GroupView, HashState, Tally, TallyPart, View, what_if};
     pub use crate::metadata::changes::Effect;
 }

@@ -29,19 +29,19 @@ impl Default for Zone {
 
 impl Zone {
     /// Creates a zone. An unknown time zone becomes UTC, and is shown as UTC.
-    pub fn new(zone: TimeZone) -> Self {
+    pub(crate) fn new(zone: TimeZone) -> Self {
         Self(if zone.is_unknown() { TimeZone::UTC } else { zone })
     }
 
     /// The zone's offset from UTC at that time, such as `+02`, `-03:30` or `UTC`.
-    pub fn offset(&self, wall: Wall) -> String {
+    pub(crate) fn offset(&self, wall: Wall) -> String {
         let offset = self.at(wall).offset();
         if offset.seconds() == 0 { "UTC".to_owned() } else { offset.to_string() }
     }
 
     /// The time that a person means: a date with a time, a time of day, which is the one nearest to `near`, or seconds or
     /// milliseconds since the epoch. An offset or `UTC` after it overrides this zone.
-    pub fn read(&self, text: &str, near: Wall) -> Option<Wall> {
+    pub(crate) fn read(&self, text: &str, near: Wall) -> Option<Wall> {
         let text = text.trim();
         match (text.len(), text.parse::<i64>(), text.parse::<Timestamp>()) {
             (9..=10, Ok(seconds @ 0..), _) => return Some(Wall(seconds * 1000)),
@@ -78,23 +78,23 @@ impl Zone {
     }
 
     /// Date and time for the name of a file: `20260704-031240`.
-    pub fn file_name(&self, wall: Wall) -> String {
+    pub(crate) fn file_name(&self, wall: Wall) -> String {
         self.at(wall).strftime("%Y%m%d-%H%M%S").to_string()
     }
 
     /// Date and offset: `2026-07-04 +02`.
-    pub fn date(&self, wall: Wall) -> String {
+    pub(crate) fn date(&self, wall: Wall) -> String {
         format!("{} {}", self.at(wall).strftime("%Y-%m-%d"), self.offset(wall))
     }
 
     /// Date, time and offset: `2026-07-04 03:12:40 +02`.
-    pub fn moment(&self, wall: Wall) -> String {
+    pub(crate) fn moment(&self, wall: Wall) -> String {
         format!("{} {}", self.at(wall).strftime("%Y-%m-%d %H:%M:%S"), self.offset(wall))
     }
 
     /// The time of day, `03:12:40`. If the day differs from that of `now`, date and time, `07-04 03:12`. The offset
     /// follows only if it differs from that of `now`, which the screen shows once.
-    pub fn time(&self, wall: Wall, now: Option<Wall>) -> String {
+    pub(crate) fn time(&self, wall: Wall, now: Option<Wall>) -> String {
         let offset = |now: Wall| self.at(now).offset();
         let differs = now.is_some_and(|now| offset(now) != offset(wall));
         let time = self.clock(wall, now);
@@ -103,7 +103,7 @@ impl Zone {
 
     /// The same in five cells: `03:12`, or the date `07-04` for another day than that of `now`. Just after midnight,
     /// a date would say nothing about the last hours, so those keep their time.
-    pub fn minute(&self, wall: Wall, now: Option<Wall>) -> String {
+    pub(crate) fn minute(&self, wall: Wall, now: Option<Wall>) -> String {
         let at = self.at(wall);
         let today = now.is_none_or(|now| self.at(now).date() == at.date());
         let is_recent = now.is_some_and(|now| (0..6 * 3_600_000).contains(&now.0.saturating_sub(wall.0)));

@@ -54,7 +54,7 @@ pub struct GroupDefaults {
 impl GroupDefaults {
     /// The session timeout of a group of this kind, in milliseconds. `None` means unknown, or that the members
     /// choose it themselves (classic).
-    pub fn session_timeout_ms(&self, kind: &GroupKind) -> Option<i32> {
+    pub(crate) fn session_timeout_ms(&self, kind: &GroupKind) -> Option<i32> {
         match kind {
             GroupKind::Consumer => self.consumer_session_timeout_ms,
             GroupKind::Share => self.share_session_timeout_ms,

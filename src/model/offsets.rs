@@ -57,7 +57,7 @@ pub struct SharePartition {
 
 impl SharePartition {
     /// Where the group reads next: the first record that is not done. `None` if the partition is not initialized.
-    pub fn position(&self) -> Option<i64> {
+    pub(crate) fn position(&self) -> Option<i64> {
         self.unread_from.or(self.start)
     }
 
@@ -105,7 +105,7 @@ pub struct Column {
 
 impl Column {
     /// Whether no call has failed since a value from that time.
-    pub fn answers(&self, at: At) -> bool {
+    pub(crate) fn answers(&self, at: At) -> bool {
         self.asked.is_none_or(|asked| at >= asked)
     }
 
@@ -118,7 +118,7 @@ impl Column {
 
 impl TopicOffsets {
     /// Applies the columns that `newer` contains.
-    pub fn apply(&mut self, newer: TopicOffsets) {
+    pub(crate) fn apply(&mut self, newer: TopicOffsets) {
         for (known, newer) in
             [(&mut self.start, newer.start), (&mut self.end, newer.end), (&mut self.stable, newer.stable)]
         {

@@ -116,7 +116,7 @@ pub enum NoPast {
 
 impl NoPast {
     /// The name in JSON.
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Untimed => "untimed",
             Self::Future => "future",
@@ -149,12 +149,12 @@ impl Past {
         ends.chain(commits.map(Vec::len)).sum()
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.ends.is_empty() && self.unknown.is_empty() && self.groups.is_empty()
     }
 
     /// Adds samples of other logs and groups. Those of the same ones are replaced.
-    pub fn add(&mut self, newer: Self) {
+    pub(crate) fn add(&mut self, newer: Self) {
         let Self { ends, unknown, groups, coordinators } = newer;
         for (topic, partitions) in ends {
             self.ends.entry(topic).or_default().extend(partitions);
@@ -165,7 +165,7 @@ impl Past {
     }
 
     /// Converts every time to another clock, by adding `by`.
-    pub fn shift(&mut self, by: Duration) {
+    pub(crate) fn shift(&mut self, by: Duration) {
         let shift = |at: &mut At| *at = at.plus(by);
         let ends = self.ends.values_mut().flat_map(BTreeMap::values_mut).flatten();
         ends.for_each(|(at, _)| shift(at));

@@ -61,7 +61,7 @@ pub enum TimestampType {
 
 /// How old the next record of a group is.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Age {
+pub(crate) struct Age {
     pub age: Duration,
     /// Whether the timestamp is in the future, because its clock is ahead of the collector's.
     pub clock_skew: bool,
@@ -70,7 +70,7 @@ pub struct Age {
 impl Probe {
     /// The time lag at `at`, by the collector's clock. It is zero if there is nothing to read, and `None` if
     /// the record has no timestamp.
-    pub fn age(&self, at: Wall) -> Option<Age> {
+    pub(crate) fn age(&self, at: Wall) -> Option<Age> {
         match self {
             Self::NothingToRead => Some(Age::default()),
             Self::Record { time, .. } => {
@@ -83,13 +83,13 @@ impl Probe {
 }
 
 impl Probes {
-    pub fn get(&self, topic: &Name, partition: i32) -> Option<Probe> {
+    pub(crate) fn get(&self, topic: &Name, partition: i32) -> Option<Probe> {
         self.topics.get(topic)?.get(&partition).copied()
     }
 
     /// The largest time lag. `None` if no record with a timestamp was read and no partition is
     /// known to have nothing to read.
-    pub fn oldest(&self) -> Option<Age> {
+    pub(crate) fn oldest(&self) -> Option<Age> {
         self.topics.values().flat_map(BTreeMap::values).filter_map(|probe| probe.age(self.at)).max()
     }
 }

@@ -224,7 +224,7 @@ impl fmt::Display for Scope {
 
 impl Problem {
     /// The text of what is missing, safe to print.
-    pub fn missing(&self) -> Cow<'_, str> {
+    pub(crate) fn missing(&self) -> Cow<'_, str> {
         safe(self.missing.text())
     }
 
@@ -234,7 +234,7 @@ impl Problem {
     }
 
     /// The permission or the action that would help, safe to print.
-    pub fn remedy(&self) -> Option<Cow<'_, str>> {
+    pub(crate) fn remedy(&self) -> Option<Cow<'_, str>> {
         self.remedy.as_deref().map(safe)
     }
 }

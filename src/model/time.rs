@@ -26,7 +26,7 @@ impl At {
 
     #[must_use]
     #[inline]
-    pub fn minus(self, duration: Duration) -> At {
+    pub(crate) fn minus(self, duration: Duration) -> At {
         At(self.0.saturating_sub_unsigned(millis(duration)))
     }
 }
@@ -39,13 +39,13 @@ pub struct Wall(pub i64);
 impl Wall {
     /// The time from `earlier` to `self` on the same clock, or zero if that clock was set back.
     #[inline]
-    pub fn since(self, earlier: Wall) -> Duration {
+    pub(crate) fn since(self, earlier: Wall) -> Duration {
         Duration::from_millis(u64::try_from(self.0.saturating_sub(earlier.0)).unwrap_or(0))
     }
 
     #[must_use]
     #[inline]
-    pub fn plus(self, duration: Duration) -> Wall {
+    pub(crate) fn plus(self, duration: Duration) -> Wall {
         Wall(self.0.saturating_add_unsigned(millis(duration)))
     }
 
@@ -62,7 +62,7 @@ impl Wall {
     }
 
     /// The time of a stream that started at `self` when the wall clock shows `wall`.
-    pub fn when(self, wall: Wall) -> At {
+    pub(crate) fn when(self, wall: Wall) -> At {
         At(wall.0.saturating_sub(self.0))
     }
 }

@@ -20,7 +20,7 @@ impl TopicSet {
     }
 
     /// Makes equal lists that follow each other share their memory.
-    pub fn share<'a>(all: impl Iterator<Item = &'a mut Self>) {
+    pub(crate) fn share<'a>(all: impl Iterator<Item = &'a mut Self>) {
         let mut last: Option<Self> = None;
         for topics in all {
             match &last {
@@ -31,7 +31,7 @@ impl TopicSet {
     }
 
     /// Leaves out those that share their memory with the one before.
-    pub fn distinct<'a>(all: impl Iterator<Item = &'a Self>) -> impl Iterator<Item = &'a Self> {
+    pub(crate) fn distinct<'a>(all: impl Iterator<Item = &'a Self>) -> impl Iterator<Item = &'a Self> {
         let mut last: Option<&Self> = None;
         all.filter(move |topics| {
             let is_new = last.is_none_or(|last| !last.is_shared_with(topics));

@@ -133,7 +133,7 @@ pub struct Watch {
 
 impl Watch {
     /// The groups and topics that the user asked for.
-    pub fn selection(&self) -> Result<Selection, PatternError> {
+    pub(crate) fn selection(&self) -> Result<Selection, PatternError> {
         Selection::new(&Settings {
             groups: self.groups.clone(),
             exclude_groups: self.exclude_groups.clone(),

@@ -41,7 +41,7 @@ impl Deref for JudgedGroup<'_> {
 
 /// A partition with its verdict.
 #[derive(Clone, Copy)]
-pub struct JudgedRow<'a> {
+pub(crate) struct JudgedRow<'a> {
     pub view: &'a PartitionView,
     pub judgement: &'a Judgement,
 }

@@ -154,12 +154,12 @@ impl AssessedGroup {
     }
 
     /// The partitions with their verdicts.
-    pub fn rows(&self) -> impl Iterator<Item = JudgedRow<'_>> + Clone {
+    pub(crate) fn rows(&self) -> impl Iterator<Item = JudgedRow<'_>> + Clone {
         self.partitions.iter().zip(&self.partition_judgements).map(|(view, judgement)| JudgedRow { view, judgement })
     }
 
     /// The verdict on one of the group's partitions.
-    pub fn judgement_of(&self, row: &PartitionView) -> &Judgement {
+    pub(crate) fn judgement_of(&self, row: &PartitionView) -> &Judgement {
         static UNKNOWN: LazyLock<Judgement> = LazyLock::new(Judgement::default);
         let index =
             self.partitions.binary_search_by(|own| (&own.topic, own.partition).cmp(&(&row.topic, row.partition)));
@@ -207,12 +207,12 @@ impl AssessedGroup {
     }
 
     /// The number of members that the group really has, without members that a what-if simulation added.
-    pub fn members_now(&self) -> usize {
+    pub(crate) fn members_now(&self) -> usize {
         self.basis.as_ref().map_or(self.members.len(), |basis| basis.input.members.len())
     }
 
     /// The largest member lag divided by the mean; `None` without lag or members, or if a lag is unknown.
-    pub fn skew(&self) -> Option<f64> {
+    pub(crate) fn skew(&self) -> Option<f64> {
         if self.totals.has_unknown() {
             return None;
         }

@@ -34,7 +34,7 @@ struct VerdictStart {
 impl VerdictSince {
     /// Returns the updated verdict start times, given that the poll at time `now` produced `verdict`.
     #[must_use]
-    pub fn then(self, verdict: Verdict, now: At) -> Self {
+    pub(crate) fn then(self, verdict: Verdict, now: At) -> Self {
         let begun = |may_have_begun_earlier| Some(VerdictStart { verdict, at: now, may_have_begun_earlier });
         let same = |since: &VerdictStart| since.verdict == verdict;
         if matches!(verdict, Verdict::Rebalancing | Verdict::Unknown) {

@@ -38,7 +38,7 @@ impl Drain {
     /// Replaces the drain time by [`Drain::None`] if the caller passes a reason to hide it. `Unknown` always stays, and
     /// `Done` is replaced only if the reason is that part of the lag is unknown.
     #[must_use]
-    pub fn withheld(self, why: Option<NoDrain>) -> Self {
+    pub(crate) fn withheld(self, why: Option<NoDrain>) -> Self {
         match (self, why) {
             (Self::In(_) | Self::Never, Some(why)) | (Self::Done, Some(why @ NoDrain::NotKnown)) => Self::None(why),
             _ => self,
@@ -54,7 +54,7 @@ impl NoDrain {
     }
 
     /// The name in JSON.
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Stopped => "stopped",
             Self::Stalled => "stalled",
@@ -91,7 +91,7 @@ pub struct MemberForecast {
 impl MemberForecast {
     /// Returns this forecast without its drain time if the caller passes a reason to hide that time.
     #[must_use]
-    pub fn withheld(self, why: Option<NoDrain>) -> Self {
+    pub(crate) fn withheld(self, why: Option<NoDrain>) -> Self {
         let drain = self.drain.withheld(why);
         Self { drain, assumed: self.assumed && !matches!(drain, Drain::None(_)) }
     }
@@ -161,7 +161,7 @@ pub struct Outlook {
 impl DrainView {
     /// Explains why there is no finite drain time, as in `m3 receives more than its capacity`. The function `called`
     /// turns a member's index into its display name.
-    pub fn why(&self, called: impl Fn(usize) -> String) -> Option<String> {
+    pub(crate) fn why(&self, called: impl Fn(usize) -> String) -> Option<String> {
         let last = self.last.map(called);
         match (self.group.drain, last) {
             (Drain::Never, Some(member)) if self.group.assumed => {

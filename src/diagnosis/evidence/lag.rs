@@ -10,7 +10,7 @@ use crate::model::{At, Presence, SharePartition};
 /// Everything that decides the lag of one partition.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[allow(clippy::struct_excessive_bools)] // each is a fact of its own
-pub struct PartitionFacts {
+pub(crate) struct PartitionFacts {
     pub presence: Presence,
     /// Whether the topic has a partition with this number.
     pub exists: bool,
@@ -155,7 +155,7 @@ pub enum PartitionLag {
 impl PartitionLag {
     /// The lag state of a partition at the time `now`. `fresh` is the age at which a log end offset becomes stale. This
     /// is the only code that decides the state.
-    pub fn of(facts: &PartitionFacts, now: At, fresh: Duration) -> Self {
+    pub(crate) fn of(facts: &PartitionFacts, now: At, fresh: Duration) -> Self {
         let state = Self::from_offsets(facts, now, fresh);
         let Some(records) = state.records() else { return state };
         if let Some(since) = facts.stale_since {
@@ -214,7 +214,7 @@ impl PartitionLag {
     }
 
     /// The number of unread records that are still in the log. Only these records count in totals and plans.
-    pub fn readable(&self) -> Option<u64> {
+    pub(crate) fn readable(&self) -> Option<u64> {
         match self {
             Self::Known(lag) | Self::Expired { readable: lag, .. } => Some(*lag),
             _ => None,
@@ -222,7 +222,7 @@ impl PartitionLag {
     }
 
     /// The lag, or a share group's backlog; `None` if the state has neither.
-    pub fn records(&self) -> Option<u64> {
+    pub(crate) fn records(&self) -> Option<u64> {
         match self {
             Self::Backlog(backlog) => Some(*backlog),
             _ => self.readable(),
@@ -231,7 +231,7 @@ impl PartitionLag {
 
     /// The number of unread records (the lag, or a share group's backlog), even if the group has abandoned the
     /// partition.
-    pub fn behind(&self) -> Option<u64> {
+    pub(crate) fn behind(&self) -> Option<u64> {
         match self {
             Self::Abandoned { behind } => *behind,
             _ => self.records(),
@@ -298,7 +298,7 @@ pub(crate) fn is_only_upper_bound(doubtful: u128, records: u128) -> bool {
 }
 
 impl LagTotals {
-    pub fn add(&mut self, lag: &PartitionLag) {
+    pub(crate) fn add(&mut self, lag: &PartitionLag) {
         self.lag += u128::from(lag.readable().unwrap_or(0));
         match lag {
             PartitionLag::Known(_) => self.known += 1,

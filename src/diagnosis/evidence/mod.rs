@@ -54,8 +54,9 @@ pub(crate) mod trend;
 
 pub use drain::{Drain, NoDrain};
 pub(crate) use drain::{DrainView, MemberForecast, Outlook};
+pub(crate) use lag::LagTotals;
 pub(crate) use lag::PartitionFacts;
-pub use lag::{LagTotals, PartitionLag};
+pub use lag::PartitionLag;
 pub use limits::reset::Reset;
 pub use limits::thresholds::Thresholds;
 pub(crate) use logs::history::LogHistory;

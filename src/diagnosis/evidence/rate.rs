@@ -16,7 +16,7 @@ impl Rate {
     }
 
     /// The sum of the known rates, over the longest of their windows; `None` if no rate is known.
-    pub fn sum(rates: impl IntoIterator<Item = Option<Rate>>) -> Option<Rate> {
+    pub(crate) fn sum(rates: impl IntoIterator<Item = Option<Rate>>) -> Option<Rate> {
         let add = |sum: Rate, rate: Rate| Rate {
             per_second: sum.per_second + rate.per_second,
             window: sum.window.max(rate.window),

@@ -65,7 +65,7 @@ impl TimeLag {
     }
 
     /// The time lag as a phrase, such as `for 12m` or `for more than 12m`; `None` if it is zero or unknown.
-    pub fn lasting(self) -> Option<String> {
+    pub(crate) fn lasting(self) -> Option<String> {
         match self {
             Self::Known { time, .. } => Some(format!("for {}", duration(time))),
             Self::MoreThan(time) => Some(format!("for more than {}", duration(time))),
@@ -74,7 +74,7 @@ impl TimeLag {
     }
 
     /// The longest of several time lags. The result is only a lower bound if any of them is a lower bound or unknown.
-    pub fn longest(all: impl IntoIterator<Item = Self>) -> Self {
+    pub(crate) fn longest(all: impl IntoIterator<Item = Self>) -> Self {
         let mut open = false;
         let all = all.into_iter().inspect(|lag| open |= matches!(lag, Self::MoreThan(_) | Self::Unknown));
         match all.max_by_key(|lag| lag.at_least()).unwrap_or_default() {

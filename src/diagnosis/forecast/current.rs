@@ -10,7 +10,7 @@ use crate::diagnosis::evidence::{DrainView, MemberForecast, Outlook};
 
 /// The lag metrics and drain times of a group under its current assignment.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Answered {
+pub(crate) struct Answered {
     pub metrics: Metrics,
     pub drains: DrainView,
     /// The drain time forecast for each member, in the order of the group's members.
@@ -19,19 +19,15 @@ pub struct Answered {
 
 impl Basis {
     /// The current assignment. It is empty during a rebalance, and if the group has no topics.
-    pub fn current(&self) -> Assignment {
+    pub(crate) fn current(&self) -> Assignment {
         Assignment::current(&self.input)
     }
 
-    /// Computes the lag metrics and drain times of the current assignment.
-    pub fn now(&self) -> Answered {
-        self.now_with_limits(&[])
-    }
-
-    /// The same with the speed limits of single partitions. This is the forecast of the option to leave the group as it is.
-    pub(crate) fn now_with_limits(&self, limits: &[PartitionSpeedLimit]) -> Answered {
+    /// The lag metrics and drain times of the current assignment, under the speed limits of single partitions. This is the
+    /// forecast of the option to leave the group as it is.
+    pub(crate) fn now(&self, limits: &[PartitionSpeedLimit]) -> Answered {
         let current = self.current();
-        let forecast = self.pace.forecast_with_limits(&self.input, &current, 0, &|tp| speed_limit_of(tp, limits));
+        let forecast = self.pace.forecast(&self.input, &current, 0, &|tp| speed_limit_of(tp, limits));
         let ahead = self.pace.outlook(&self.input, &current, 0);
         Answered {
             metrics: Metrics::of(&self.input, &current),

@@ -65,7 +65,7 @@ pub struct MemberView {
 
 impl MemberView {
     /// The shortest name for the member that is unique in its group.
-    pub fn name(&self) -> Name {
+    pub(crate) fn name(&self) -> Name {
         self.name_parts().display_name(self.name_form)
     }
 
@@ -81,7 +81,7 @@ impl MemberView {
 
     /// The number of the member's assigned partitions that have no row, because their topic is not selected or is known
     /// only by id.
-    pub fn others(&self) -> usize {
+    pub(crate) fn others(&self) -> usize {
         self.elsewhere + self.unnamed.as_ref().map_or(0, |unnamed| unnamed.count())
     }
 

@@ -124,7 +124,7 @@ impl GroupForecast {
         if self.members.iter().any(|member| member.undecodable.is_some()) {
             return;
         }
-        let current = basis.now_with_limits(self.consumers.speed_limits());
+        let current = basis.now(self.consumers.speed_limits());
         for (member, drain) in self.members.iter_mut().zip(current.members) {
             member.drain = drain;
         }

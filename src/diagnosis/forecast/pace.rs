@@ -38,7 +38,7 @@ pub struct Pace {
 
 /// The drain times of a group and of each member under one assignment.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Forecast {
+pub(crate) struct Forecast {
     /// The forecast of each member, in the order of the group's members.
     pub members: Vec<MemberForecast>,
     /// The forecast of the slowest member, plus the time for a rebalance if the plan needs one.
@@ -69,7 +69,7 @@ impl Pace {
     }
 
     /// The median of the members' measured capacities, in records per second.
-    pub fn typical(&self) -> Option<f64> {
+    pub(crate) fn typical(&self) -> Option<f64> {
         median(self.capacity.values().copied().collect())
     }
 
@@ -126,13 +126,9 @@ impl Pace {
         measured.into_iter().filter_map(|(pool, capacities)| Some((pool, assume(capacities)?))).collect()
     }
 
-    /// The forecast for `group` under the assignment `plan`, which moves `moves` partitions.
-    pub fn forecast(&self, group: &GroupInput, plan: &Assignment, moves: usize) -> Forecast {
-        self.forecast_with_limits(group, plan, moves, &|_| None)
-    }
-
-    /// The same if `speed_limit` caps the records per second at which some partitions are read.
-    pub(crate) fn forecast_with_limits(
+    /// The forecast for `group` under the assignment `plan`, which moves `moves` partitions. `speed_limit` caps the records
+    /// per second at which some partitions are read.
+    pub(crate) fn forecast(
         &self,
         group: &GroupInput,
         plan: &Assignment,
@@ -286,13 +282,13 @@ mod tests {
         let backlog = [600, 0, 100];
         let (group, now) = group(&backlog);
         let pace = pace(&backlog, &[Some(40.0), None, Some(10.0)], &[("a", 50.0), ("c", 20.0)]);
-        let forecast = pace.forecast(&group, &now, 0);
+        let forecast = pace.forecast(&group, &now, 0, &|_| None);
         let drains: Vec<Drain> = forecast.members.iter().map(|member| member.drain).collect();
         assert_eq!(drains, [seconds(60), Drain::Done, seconds(10)]);
         assert_eq!((forecast.group.drain, forecast.group.assumed), (seconds(60), false));
         assert_eq!((forecast.last, forecast.measured), (Some(0), 2));
         assert_eq!(
-            pace.forecast(&group, &now, 1).group.drain,
+            pace.forecast(&group, &now, 1, &|_| None).group.drain,
             seconds(3 + 60 + 12),
             "120 more arrive during the rebalance"
         );
@@ -301,7 +297,8 @@ mod tests {
     #[test]
     fn who_gets_as_much_as_it_can_do_never_ends() {
         let (group, now) = group(&[600]);
-        let drain = |written| pace(&[600], &[Some(written)], &[("a", 50.0)]).forecast(&group, &now, 0).group.drain;
+        let drain =
+            |written| pace(&[600], &[Some(written)], &[("a", 50.0)]).forecast(&group, &now, 0, &|_| None).group.drain;
         assert_eq!(drain(49.0), seconds(600));
         assert_eq!(drain(50.0), Drain::Never);
         assert_eq!(drain(51.0), Drain::Never);
@@ -313,7 +310,7 @@ mod tests {
         let (group, _) = group(&[600, 0, 0]);
         let pace = pace(&[600, 0, 0], &[Some(10.0), Some(40.0), Some(40.0)], &[("a", 50.0)]);
         let piled = Assignment { members: vec![vec![tp(0)], vec![tp(1), tp(2)], Vec::new()] };
-        let forecast = pace.forecast(&group, &piled, 1);
+        let forecast = pace.forecast(&group, &piled, 1, &|_| None);
         assert_eq!((forecast.group.drain, forecast.last), (Drain::Never, Some(1)));
     }
 
@@ -321,20 +318,20 @@ mod tests {
     fn of_two_overloaded_members_the_one_that_falls_behind_fastest_is_named() {
         let (group, now) = group(&[600, 600]);
         let pace = pace(&[600, 600], &[Some(51.0), Some(81.0)], &[("a", 50.0), ("b", 50.0)]);
-        assert_eq!(pace.forecast(&group, &now, 0).last, Some(1));
+        assert_eq!(pace.forecast(&group, &now, 0, &|_| None).last, Some(1));
     }
 
     #[test]
     fn what_is_not_known_is_said() {
         let backlog = [600, 600];
         let (group, now) = group(&backlog);
-        let nobody = pace(&backlog, &[Some(0.0), Some(0.0)], &[]).forecast(&group, &now, 0);
+        let nobody = pace(&backlog, &[Some(0.0), Some(0.0)], &[]).forecast(&group, &now, 0, &|_| None);
         assert_eq!((nobody.group.drain, nobody.group.assumed, nobody.measured), (Drain::Unknown, false, 0));
-        let unwatched = pace(&backlog, &[None, Some(0.0)], &[("a", 60.0)]).forecast(&group, &now, 0);
+        let unwatched = pace(&backlog, &[None, Some(0.0)], &[("a", 60.0)]).forecast(&group, &now, 0, &|_| None);
         assert_eq!((unwatched.members[0].drain, unwatched.members[1].drain), (Drain::Unknown, seconds(10)));
         assert_eq!((unwatched.group.drain, unwatched.last), (Drain::Unknown, Some(0)));
         // A backlog that never drains matters more than an unknown one.
-        let never = pace(&backlog, &[None, Some(61.0)], &[("a", 60.0)]).forecast(&group, &now, 0);
+        let never = pace(&backlog, &[None, Some(61.0)], &[("a", 60.0)]).forecast(&group, &now, 0, &|_| None);
         assert_eq!((never.group.drain, never.last), (Drain::Never, Some(1)));
     }
 
@@ -343,7 +340,7 @@ mod tests {
         let backlog = [100, 100, 100];
         let (mut group, now) = group(&backlog);
         let pace = pace(&backlog, &[Some(0.0); 3], &[("a", 10.0), ("b", 30.0)]);
-        let forecast = pace.forecast(&group, &now, 0);
+        let forecast = pace.forecast(&group, &now, 0, &|_| None);
         assert_eq!(forecast.members[2], MemberForecast { drain: seconds(5), assumed: true });
         assert_eq!(forecast.members[0], MemberForecast { drain: seconds(10), assumed: false });
         assert_eq!(forecast.group, MemberForecast { drain: seconds(10), assumed: true });
@@ -351,7 +348,10 @@ mod tests {
         // Without a backlog, no capacity has to be assumed.
         group.members.truncate(1);
         let one = Assignment { members: vec![Vec::new()] };
-        assert_eq!(pace.forecast(&group, &one, 0).members[0], MemberForecast { drain: Drain::Done, assumed: false });
+        assert_eq!(
+            pace.forecast(&group, &one, 0, &|_| None).members[0],
+            MemberForecast { drain: Drain::Done, assumed: false }
+        );
     }
 
     #[test]
@@ -359,7 +359,7 @@ mod tests {
         let (group, _) = group(&[0, 600]);
         let pace = pace(&[0, 600], &[Some(0.0), Some(0.0)], &[("a", 10.0)]);
         let half = Assignment { members: vec![vec![tp(0)], Vec::new()] };
-        let forecast = pace.forecast(&group, &half, 0);
+        let forecast = pace.forecast(&group, &half, 0, &|_| None);
         assert_eq!((forecast.group.drain, forecast.unheld), (Drain::Unknown, Some(tp(1))));
     }
 
@@ -367,7 +367,7 @@ mod tests {
     fn nothing_is_foretold_of_what_does_not_go_on() {
         let (group, now) = group(&[600, 0]);
         let pace = Pace { none: Some(NoDrain::Stopped), ..pace(&[600, 0], &[Some(1.0); 2], &[("a", 10.0)]) };
-        let forecast = pace.forecast(&group, &now, 0);
+        let forecast = pace.forecast(&group, &now, 0, &|_| None);
         let drains: Vec<Drain> = forecast.members.iter().map(|member| member.drain).collect();
         assert_eq!(drains, [Drain::None(NoDrain::Stopped), Drain::Done]);
         assert_eq!((forecast.group.to_string().as_str(), forecast.group.assumed), ("none", false));
@@ -388,6 +388,9 @@ mod tests {
 
     #[test]
     fn an_empty_group_has_no_forecast() {
-        assert_eq!(Pace::default().forecast(&GroupInput::default(), &Assignment::default(), 0), Forecast::default());
+        assert_eq!(
+            Pace::default().forecast(&GroupInput::default(), &Assignment::default(), 0, &|_| None),
+            Forecast::default()
+        );
     }
 }

@@ -140,7 +140,7 @@ impl Monitor {
     }
 
     /// The time of the newest frame, counted from the start of the frame stream.
-    pub fn now(&self) -> At {
+    pub(crate) fn now(&self) -> At {
         self.view.now
     }
 
@@ -152,7 +152,7 @@ impl Monitor {
     }
 
     /// The known history of a group's total lag in records, oldest first. Older samples are further apart.
-    pub fn lags(&self, group: &Name) -> impl Iterator<Item = (At, i64)> + '_ {
+    pub(crate) fn lags(&self, group: &Name) -> impl Iterator<Item = (At, i64)> + '_ {
         self.group_memories.get(group).into_iter().flat_map(|memory| memory.lag_curve.samples.iter())
     }
 
@@ -300,7 +300,7 @@ impl Monitor {
 
     /// Records that the data source has ended. `failure` is the cause of a permanent error; `None` means that a
     /// recording has reached its end.
-    pub fn ended(&mut self, failure: Option<Name>) {
+    pub(crate) fn ended(&mut self, failure: Option<Name>) {
         self.refresh(self.view.now, &BTreeSet::new(), Some(&BTreeSet::new()), &mut |_| {});
         match failure {
             Some(cause) => self.view.feed = Feed::Failed { cause },

@@ -36,7 +36,7 @@ pub struct Answer {
 
 impl Answer {
     /// The partition count of the topic with index `topic`, including partitions that the what-if question adds.
-    pub fn partitions(&self, topic: usize) -> usize {
+    pub(crate) fn partitions(&self, topic: usize) -> usize {
         self.planned_owners.get(topic).map_or(0, Vec::len)
     }
 
@@ -46,7 +46,7 @@ impl Answer {
 
     /// The owner of a partition under the plan, as an index into [`PlanView::members`]. `topic` is an index into the
     /// topics of the [`Basis`].
-    pub fn owner(&self, topic: usize, partition: i32) -> Option<usize> {
+    pub(crate) fn owner(&self, topic: usize, partition: i32) -> Option<usize> {
         let owner = *self.planned_owners.get(topic)?.get(usize::try_from(partition).ok()?)?;
         owner.map(|owner| owner as usize)
     }
@@ -165,7 +165,7 @@ impl Basis {
     }
 
     /// Whether the group can select `assignor` by configuration, needs a custom class for it, or cannot use it at all.
-    pub fn fit(&self, assignor: Assignor) -> Fit {
+    pub(crate) fn fit(&self, assignor: Assignor) -> Fit {
         self.assignor_support_in_library(assignor, self.program())
     }
 

@@ -133,11 +133,6 @@ impl PartialEq for LazyPlan {
 }
 
 impl LazyPlan {
-    /// Creates a plan that will answer `question` on first use.
-    pub fn of(question: Question) -> Self {
-        Self { question, ..Self::default() }
-    }
-
     /// Returns a copy that holds the already computed plan in `answer`. `partitions` are the group's partitions, and
     /// `origin` says who asked for the plan.
     pub(super) fn with_answer(&self, answer: Answer, partitions: &[PartitionView], origin: PlanOrigin) -> Self {
@@ -185,36 +180,14 @@ impl LazyPlan {
     }
 }
 
-/// Wraps a finished plan, for tests and benchmarks. The result has no partition-to-member mapping.
-impl From<PlanView> for LazyPlan {
-    fn from(plan: PlanView) -> Self {
-        let question = plan.question.clone();
-        Self {
-            question,
-            cached_plan: Some(Box::new(PlanWithPartitionOwners {
-                plan,
-                owner_by_partition: Vec::new(),
-                partition_indexes_by_member: OnceLock::new(),
-                member_loads: MemberLoads::default(),
-                drawbacks: Drawbacks::default(),
-                partial_recovery: None,
-                is_partial_recovery_worthwhile: false,
-            }))
-            .into(),
-            ..Self::default()
-        }
-    }
-}
-
 impl PlannedGroup {
     /// The time that the current assignment needs to clear the lag at the present rates. Unlike the displayed drain
     /// time, it is returned even if the observed lag trend does not confirm it yet.
     pub(crate) fn drain_at_present_rates(&self) -> Drain {
         match self.drains.unwrap_or_default().group.drain {
-            shown @ Drain::None(NoDrain::Uncertain) => self
-                .basis
-                .as_ref()
-                .map_or(shown, |basis| basis.now_with_limits(self.partition_speed_limits()).drains.group.drain),
+            shown @ Drain::None(NoDrain::Uncertain) => {
+                self.basis.as_ref().map_or(shown, |basis| basis.now(self.partition_speed_limits()).drains.group.drain)
+            }
             shown => shown,
         }
     }
@@ -348,7 +321,7 @@ impl PlannedGroup {
     }
 
     /// By how many records the plan lowers the largest member lag. Negative if that lag rises; `None` without a plan.
-    pub fn gain(&self) -> Option<i128> {
+    pub(crate) fn gain(&self) -> Option<i128> {
         let (plan, now) = (self.plan()?, self.metrics.as_ref()?);
         Some(signed_difference(now.largest_lag, plan.metrics.largest_lag))
     }

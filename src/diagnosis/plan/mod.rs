@@ -55,7 +55,6 @@ pub(crate) use bars::{
 };
 pub(crate) use drawbacks::Drawbacks;
 pub(crate) use holding::StablePlanInputs;
-pub use lazy::LazyPlan;
 pub(crate) use lazy::{PlanOrigin, PlanSettings, PlannedGroup, prepare};
 #[cfg(test)]
 pub(crate) use options::change::ChangeObstacle;

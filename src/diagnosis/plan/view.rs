@@ -129,7 +129,7 @@ impl PlanView {
 }
 
 impl Fit {
-    pub fn words(self) -> &'static str {
+    pub(crate) fn words(self) -> &'static str {
         match self {
             Self::BuiltIn => "built in",
             Self::OwnClass => "needs a custom assignor",

@@ -229,7 +229,7 @@ impl DepartureCause {
     }
 
     /// The name of the cause in JSON reports, such as `slow_poll`.
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::CannotTell => "cannot_tell",
             Self::Left => "left",

@@ -42,7 +42,7 @@ pub struct Cost {
 
 impl Cost {
     /// How many partitions this assignor would have moved.
-    pub fn by(&self, assignor: Assignor) -> Option<usize> {
+    pub(crate) fn by(&self, assignor: Assignor) -> Option<usize> {
         simulated_move_count(self.would_move, assignor)
     }
 }
@@ -69,7 +69,7 @@ pub struct HourlyCost {
 
 impl HourlyCost {
     /// How many partitions this assignor would have moved.
-    pub fn by(&self, assignor: Assignor) -> Option<usize> {
+    pub(crate) fn by(&self, assignor: Assignor) -> Option<usize> {
         simulated_move_count(self.would_move, assignor)
     }
 

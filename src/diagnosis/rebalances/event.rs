@@ -98,7 +98,7 @@ impl GroupEventKind {
     }
 
     /// The name of this kind of event in JSON reports, such as `rebalance`.
-    pub fn name(&self) -> &'static str {
+    pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::SharedCause { .. } => "shared_cause",
             Self::Unwatched => "unwatched",

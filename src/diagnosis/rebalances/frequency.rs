@@ -85,7 +85,7 @@ impl Frequency {
     /// Computes how often a group has rebalanced up to the time `now`. `list` has the finished rebalances in any order,
     /// `ongoing` is when the current rebalance began, `since` is when the history begins, and `storm` is the threshold
     /// of a rebalance storm.
-    pub fn of<'a>(
+    pub(crate) fn of<'a>(
         list: impl Iterator<Item = &'a Rebalance>,
         ongoing: Option<Wall>,
         now: Wall,

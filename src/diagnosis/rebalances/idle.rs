@@ -34,7 +34,7 @@ pub enum IdleReason {
 
 /// Whether the assignment of a member without partitions is final, and if not, what the member waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum AssignmentState {
+pub(crate) enum AssignmentState {
     /// The assignment is final, and gives the member nothing.
     Settled,
     Rebalancing,
@@ -67,7 +67,7 @@ impl IdleReason {
 
     /// Why a member has no partitions. `member` is the member's index in the group, and `at` says whether the
     /// assignment is final.
-    pub fn of(group: &GroupInput, member: usize, at: AssignmentState) -> Self {
+    pub(crate) fn of(group: &GroupInput, member: usize, at: AssignmentState) -> Self {
         if let Some(reason) = at.idle_reason() {
             return reason;
         }

@@ -95,7 +95,7 @@ impl Default for Took {
 
 impl Took {
     /// The duration of the rebalance as a single number: the exact value, the estimate, or the lower bound.
-    pub fn known(self) -> Duration {
+    pub(crate) fn known(self) -> Duration {
         match self {
             Self::Exact(took) | Self::About { took, .. } | Self::AtLeast(took) => took,
         }
@@ -124,7 +124,7 @@ pub struct MemberIdentity {
 impl MemberIdentity {
     /// Whether both identities are the same owner of partitions. A static member keeps its partitions under a new
     /// member id.
-    pub fn is(&self, other: &MemberIdentity) -> bool {
+    pub(crate) fn is(&self, other: &MemberIdentity) -> bool {
         self.id == other.id || (self.instance_id.is_some() && self.instance_id == other.instance_id)
     }
 

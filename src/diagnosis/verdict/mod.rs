@@ -41,7 +41,7 @@ pub(crate) use reason::u128_to_json;
 pub(crate) use rule_input::{Owner, RuleInput, is_quiet};
 pub use rules::distance::Distance;
 pub(crate) use rules::position::Position;
-pub use rules::readers::Readers;
+pub(crate) use rules::readers::Readers;
 pub(crate) use rules::rebalancing::Rebalancing;
 pub(crate) use rules::remarks::Remark;
 pub(crate) use rules::silence::Silence;
@@ -115,12 +115,12 @@ impl Judgement {
     }
 
     /// A judgement with the verdict UNKNOWN, for facts that lagtop could not read.
-    pub fn unknown(reason: Unread) -> Self {
+    pub(crate) fn unknown(reason: Unread) -> Self {
         Self::from_findings(vec![Finding::new(Severity::Unknown, Verdict::Unknown, reason)], 0.0)
     }
 
     /// Adds a remark to the reasons. A remark raises the severity from OK to a note, but does not change the verdict.
-    pub fn note(&mut self, remark: Remark) {
+    pub(crate) fn note(&mut self, remark: Remark) {
         self.add_note(remark.into());
     }
 

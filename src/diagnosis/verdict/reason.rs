@@ -34,7 +34,7 @@ impl Records {
     }
 
     /// Whether so many of the records may not exist that the count is only an upper bound.
-    pub fn at_most(self) -> bool {
+    pub(crate) fn at_most(self) -> bool {
         is_only_upper_bound(self.doubtful, self.count)
     }
 }

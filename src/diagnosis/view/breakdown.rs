@@ -26,7 +26,7 @@ pub enum Breakdown {
 
 /// One row of a breakdown: the totals of all groups for one topic, host, broker or owner.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Slice {
+pub(crate) struct Slice {
     /// The name of the topic, host or owner, or the id of the broker.
     pub name: Name,
     /// The worst severity and verdict among the row's partitions or, for a host, among its members.
@@ -128,7 +128,7 @@ const BEST_SEVERITY_AND_VERDICT: (Severity, Verdict) = (Severity::Ok, Verdict::O
 
 impl View {
     /// The rows of a breakdown, sorted by name (brokers by id).
-    pub fn by(&self, breakdown: Breakdown) -> Vec<Slice> {
+    pub(crate) fn by(&self, breakdown: Breakdown) -> Vec<Slice> {
         match breakdown {
             Breakdown::Topics => self.breakdown_by_topic(),
             Breakdown::Hosts => self.breakdown_by_host(),

@@ -128,7 +128,7 @@ impl ClusterView {
     }
 
     /// The number of brokers that are up; `None` until lagtop has seen a broker.
-    pub fn brokers(&self) -> Option<usize> {
+    pub(crate) fn brokers(&self) -> Option<usize> {
         Some(self.nodes.len()).filter(|brokers| *brokers > 0)
     }
 }
@@ -180,12 +180,12 @@ impl View {
     }
 
     /// When the group's members and state were last known to be current; `None` if they were never read.
-    pub fn described_at(&self, group: &GroupView) -> Option<At> {
+    pub(crate) fn described_at(&self, group: &GroupView) -> Option<At> {
         self.data_last_known_current_at(group, group.described_at)
     }
 
     /// When the group's committed offsets were last known to be current; `None` if they were never read.
-    pub fn commits_at(&self, group: &GroupView) -> Option<At> {
+    pub(crate) fn commits_at(&self, group: &GroupView) -> Option<At> {
         self.data_last_known_current_at(group, group.commits_at)
     }
 

@@ -182,7 +182,7 @@ impl TallyPart {
     }
 
     /// Whether the group's severity is a warning or critical.
-    pub fn in_trouble(&self) -> bool {
+    pub(crate) fn in_trouble(&self) -> bool {
         self.severity_and_verdict.0 <= Severity::Warn
     }
 }

@@ -28,7 +28,7 @@ pub struct PatternError {
 
 /// The groups and topics that the user selected.
 #[derive(Debug, Clone)]
-pub struct Selection {
+pub(crate) struct Selection {
     /// Without patterns, all groups or topics are selected.
     groups: Vec<Pattern>,
     /// Shared, so that the reader of the coordinator log selects what polls do.
@@ -44,7 +44,7 @@ struct Exclusion {
 }
 
 impl Selection {
-    pub fn new(settings: &Settings) -> Result<Self, PatternError> {
+    pub(crate) fn new(settings: &Settings) -> Result<Self, PatternError> {
         let exclusion = |pattern| Exclusion { pattern, is_group_id: AtomicBool::new(false) };
         Ok(Self {
             groups: matchers(&settings.groups)?,
@@ -53,7 +53,7 @@ impl Selection {
         })
     }
 
-    pub fn group(&self, group: &str) -> bool {
+    pub(crate) fn group(&self, group: &str) -> bool {
         (self.groups.is_empty() || any_matches(&self.groups, group)) && !self.excludes(group)
     }
 
@@ -94,7 +94,7 @@ impl Selection {
         self.topics.is_empty()
     }
 
-    pub fn topic(&self, topic: &Name) -> bool {
+    pub(crate) fn topic(&self, topic: &Name) -> bool {
         self.topics.is_empty() || any_matches(&self.topics, topic.raw())
     }
 

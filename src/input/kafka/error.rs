@@ -23,7 +23,7 @@ pub(super) mod code {
 
 /// The meaning of an error code, in the categories that lagtop distinguishes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ErrorKind {
+pub(crate) enum ErrorKind {
     /// No broker answered within the deadline.
     Timeout,
     /// There is no connection to the broker, or to any broker.
@@ -127,11 +127,11 @@ impl CallError {
     }
 
     /// The error when no partition of a topic has a leader: LEADER_NOT_AVAILABLE.
-    pub fn no_leader() -> Self {
+    pub(crate) fn no_leader() -> Self {
         Self::Code { code: 5, text: Name::new("no partition has a leader") }
     }
 
-    pub fn kind(&self) -> ErrorKind {
+    pub(crate) fn kind(&self) -> ErrorKind {
         match self {
             Self::Timeout => ErrorKind::Timeout,
             Self::Code { code, .. } => ErrorKind::of(*code),

@@ -149,13 +149,13 @@ impl Encoder {
     }
 
     /// The events that wait for the next snapshot.
-    pub fn flush(&mut self) -> io::Result<Option<Piece>> {
+    pub(crate) fn flush(&mut self) -> io::Result<Option<Piece>> {
         let Some(block) = &mut self.block else { return Ok(None) };
         Ok(Some(Piece { begins: None, bytes: block.flush()? }))
     }
 
     /// Ends the block that is being written, if there is one.
-    pub fn finish(&mut self) -> io::Result<Option<Piece>> {
+    pub(crate) fn finish(&mut self) -> io::Result<Option<Piece>> {
         let Some(mut block) = self.block.take() else { return Ok(None) };
         let mut bytes = block.flush()?;
         block.zstd.finish()?;

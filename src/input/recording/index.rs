@@ -11,7 +11,6 @@ use std::sync::Arc;
 use xxhash_rust::xxh3::{Xxh3Default, xxh3_64};
 
 use super::parts::block_head_offsets;
-use super::zstd::is_whole;
 use super::{
     Head, LONGEST_HEAD, Piece, Reached, RecordingError, SIGNATURE_BYTES, Stream, VERSION, is_recording, unreadable,
 };
@@ -107,7 +106,7 @@ impl Block {
     }
 
     /// What was read before this block if nothing is missing there.
-    pub fn before(&self) -> Reached {
+    pub(crate) fn before(&self) -> Reached {
         Reached::before(self.started, self.number, self.at)
     }
 
@@ -126,28 +125,15 @@ impl Block {
     }
 
     /// The length in bytes.
-    pub fn size(&self) -> u64 {
+    pub(crate) fn size(&self) -> u64 {
         match &self.data {
             Data::File { from, to, .. } => to - from,
             Data::Memory(bytes) => bytes.len() as u64,
         }
     }
 
-    /// Whether the block has an end. If not, it is still being written, its writer was killed, or the file was cut off.
-    pub fn is_finished(&self) -> bool {
-        let has_end = |bytes: &[u8]| Head::read(bytes).is_some_and(|(_, length)| is_whole(&bytes[length..]));
-        match &self.data {
-            Data::Memory(bytes) => has_end(bytes),
-            Data::File { file, from, to } => {
-                let mut bytes = Vec::new();
-                let read = Part { file: Arc::clone(file), at: *from, end: *to }.read_to_end(&mut bytes);
-                read.is_ok() && has_end(&bytes)
-            }
-        }
-    }
-
     /// Reads the block, as far as it has been written. `before` is what was read before it.
-    pub fn open(&self, before: Option<Reached>) -> Result<Stream, RecordingError> {
+    pub(crate) fn open(&self, before: Option<Reached>) -> Result<Stream, RecordingError> {
         match &self.data {
             Data::Memory(bytes) => Stream::open_after(Cursor::new(Shared(Arc::clone(bytes))), before),
             Data::File { file, from, to } => {
@@ -304,7 +290,6 @@ mod tests {
             };
             let all = 1 + ends.iter().filter(|end| cut > **end + 200).count();
             assert!(blocks.len() >= all, "{} of {all} blocks at {cut}", blocks.len());
-            assert_eq!(blocks.last().unwrap().is_finished(), ends.contains(&cut), "at {cut}");
         }
     }
 

@@ -34,7 +34,7 @@ pub struct Stream {
 
 /// How far the blocks of a recording were read. This shows whether anything is missing before the next one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Reached {
+pub(crate) struct Reached {
     started: Wall,
     /// The number of the block in its stream.
     number: u32,
@@ -145,7 +145,7 @@ impl Stream {
     }
 
     /// How far it was read; `None` in a plain stream.
-    pub fn reached(&self) -> Option<Reached> {
+    pub(crate) fn reached(&self) -> Option<Reached> {
         self.reached
     }
 

@@ -11,7 +11,7 @@ use crate::model::{At, Wall};
 
 /// How much a dashboard keeps.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Keep {
+pub(crate) struct Keep {
     pub time: Duration,
     pub bytes: u64,
 }
@@ -43,7 +43,7 @@ impl Tape {
     }
 
     /// Appends what was encoded. If there is more than `keep`, the oldest blocks are dropped.
-    pub fn append(&mut self, piece: &Piece, keep: Option<Keep>) {
+    pub(crate) fn append(&mut self, piece: &Piece, keep: Option<Keep>) {
         if piece.begins.is_none() {
             if let Some(newest) = self.blocks.back_mut() {
                 newest.extend(&piece.bytes);
@@ -80,7 +80,7 @@ impl Tape {
     }
 
     /// All that it has in memory, as it was appended.
-    pub fn pieces(&self) -> impl Iterator<Item = Piece> {
+    pub(crate) fn pieces(&self) -> impl Iterator<Item = Piece> {
         self.blocks.iter().filter_map(Block::piece)
     }
 
@@ -89,23 +89,23 @@ impl Tape {
     }
 
     /// The bytes that the blocks take.
-    pub fn size(&self) -> u64 {
+    pub(crate) fn size(&self) -> u64 {
         self.blocks.iter().map(Block::size).sum()
     }
 
     /// The wall clock at time 0.
-    pub fn started(&self) -> Wall {
+    pub(crate) fn started(&self) -> Wall {
         self.started
     }
 
     /// When the first and the last block begin.
-    pub fn range(&self) -> (At, At) {
+    pub(crate) fn range(&self) -> (At, At) {
         let time = |block: Option<&Block>| block.map_or_else(At::default, |block| self.time(block));
         (time(self.blocks.front()), time(self.blocks.back()))
     }
 
     /// When the last frame was written. May read the last block.
-    pub fn ends(&self) -> At {
+    pub(crate) fn ends(&self) -> At {
         let (_, begins) = self.range();
         match self.blocks.back() {
             Some(Block { until: Some(until), .. }) => self.started.when(*until).max(begins),
@@ -130,11 +130,11 @@ impl Tape {
     }
 
     /// The numbers of the blocks that are there.
-    pub fn numbers(&self) -> Range<usize> {
+    pub(crate) fn numbers(&self) -> Range<usize> {
         self.dropped..self.dropped + self.blocks.len()
     }
 
-    pub fn block(&self, number: usize) -> Option<&Block> {
+    pub(crate) fn block(&self, number: usize) -> Option<&Block> {
         self.blocks.get(number.checked_sub(self.dropped)?)
     }
 

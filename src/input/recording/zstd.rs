@@ -4,7 +4,7 @@
 use std::io::{self, ErrorKind, Read};
 
 use zstd_safe::zstd_sys::ZSTD_EndDirective::{self, ZSTD_e_continue, ZSTD_e_end, ZSTD_e_flush};
-use zstd_safe::{CCtx, CParameter, DCtx, InBuffer, OutBuffer, find_frame_compressed_size, get_error_name};
+use zstd_safe::{CCtx, CParameter, DCtx, InBuffer, OutBuffer, get_error_name};
 
 /// How much is read and written at once.
 const CHUNK: usize = 64 << 10;
@@ -105,11 +105,6 @@ impl<R: Read> Read for Decompressor<R> {
             }
         }
     }
-}
-
-/// Whether these bytes are exactly one zstd frame, from its beginning to its end.
-pub(super) fn is_whole(frame: &[u8]) -> bool {
-    find_frame_compressed_size(frame).is_ok_and(|length| length == frame.len())
 }
 
 fn failure(code: usize) -> io::Error {

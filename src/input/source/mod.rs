@@ -41,7 +41,7 @@ const ENDING: Duration = Duration::from_secs(3);
 
 impl Source {
     /// Ends the source, and waits until it has ended so that a child process is reaped.
-    pub async fn end(self) {
+    pub(crate) async fn end(self) {
         let Self { inputs, orders } = self;
         // A task may be waiting for room to send more. This releases it.
         drop(inputs);
@@ -55,7 +55,7 @@ impl Source {
     }
 
     /// A source that has nothing to say. It ends like any other.
-    pub fn silent() -> Self {
+    pub(crate) fn silent() -> Self {
         let (alive, inputs) = mpsc::channel(1);
         let (orders, mut ignored) = mpsc::channel(64);
         tokio::spawn(async move {
@@ -75,7 +75,7 @@ impl Source {
 
     /// The same source with pseudonyms instead of names, if there are any.
     #[must_use]
-    pub fn anonymous(self, pseudonyms: Option<Pseudonyms>) -> Self {
+    pub(crate) fn anonymous(self, pseudonyms: Option<Pseudonyms>) -> Self {
         let Some(mut pseudonyms) = pseudonyms else { return self };
         self.each(move |input| match input {
             Input::Frame(frame) => pseudonyms.hide(frame),
@@ -86,7 +86,7 @@ impl Source {
 
     /// The same source. `look` sees every message on its way, and may change it.
     #[must_use]
-    pub fn each(self, mut look: impl FnMut(&mut Input) + Send + 'static) -> Self {
+    pub(crate) fn each(self, mut look: impl FnMut(&mut Input) + Send + 'static) -> Self {
         let (sender, inputs) = mpsc::channel(16);
         let Self { inputs: mut rest, orders } = self;
         tokio::spawn(async move {
@@ -101,7 +101,7 @@ impl Source {
     }
 
     /// Waits for the first frame. The error says why there is none.
-    pub async fn opened(mut self) -> Result<Self, Name> {
+    pub(crate) async fn opened(mut self) -> Result<Self, Name> {
         let first = self.inputs.recv().await;
         if let Some(Input::Ended { failure: Some(cause) }) = first {
             return Err(cause);

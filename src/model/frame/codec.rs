@@ -218,7 +218,7 @@ impl Decoder {
     }
 
     /// Checks the end of the stream, which must be between two frames.
-    pub fn finish(&self) -> Result<(), FrameError> {
+    pub(crate) fn finish(&self) -> Result<(), FrameError> {
         match (self.buffer.len() - self.taken, self.greeted) {
             (0, true) => Ok(()),
             (_, false) => Err(self.not_a_stream()),

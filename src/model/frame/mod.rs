@@ -86,7 +86,7 @@ impl Frame {
     }
 
     /// Adds what a later partial snapshot has to a snapshot. This does nothing to other frames.
-    pub fn add(&mut self, newer: Stamped<Snapshot>) {
+    pub(crate) fn add(&mut self, newer: Stamped<Snapshot>) {
         let is_full = matches!(self, Self::Full(_));
         let (Self::Full(known) | Self::Partial(known)) = self else { return };
         known.at = newer.at;
@@ -98,7 +98,7 @@ impl Frame {
     }
 
     /// Converts every time in it to another clock, by adding `by`.
-    pub fn shift(&mut self, by: Duration) {
+    pub(crate) fn shift(&mut self, by: Duration) {
         match self {
             Self::Hello(_) => {}
             Self::Full(snapshot) | Self::Partial(snapshot) => snapshot.shift(by),
@@ -183,7 +183,7 @@ pub enum Level {
 
 impl Stamped<Past> {
     /// Converts every time to another clock, by adding `by`.
-    pub fn shift(&mut self, by: Duration) {
+    pub(crate) fn shift(&mut self, by: Duration) {
         self.at = self.at.plus(by);
         self.body.shift(by);
     }
@@ -191,7 +191,7 @@ impl Stamped<Past> {
 
 impl Stamped<Snapshot> {
     /// Converts every time in the snapshot to another clock, by adding `by`.
-    pub fn shift(&mut self, by: Duration) {
+    pub(crate) fn shift(&mut self, by: Duration) {
         let shift = |at: &mut At| *at = at.plus(by);
         shift(&mut self.at);
         let body = &mut self.body;

@@ -129,7 +129,7 @@ impl Settings {
     pub(crate) const ALL_TOPICS: &str = "*";
 
     /// The user's name for the cluster: its bootstrap servers.
-    pub fn cluster(&self) -> &str {
+    pub(crate) fn cluster(&self) -> &str {
         self.properties.get("bootstrap.servers").map_or("", String::as_str)
     }
 }

@@ -74,12 +74,12 @@ impl Pseudonyms {
     }
 
     /// The code of a group.
-    pub fn of_group(&self, name: &Name) -> Name {
+    pub(crate) fn of_group(&self, name: &Name) -> Name {
         Name::new(self.group_code(name))
     }
 
     /// The codes of the groups whose names `selected` accepts, among all names so far.
-    pub fn groups(&self, selected: impl Fn(&Name) -> bool) -> Vec<Name> {
+    pub(crate) fn groups(&self, selected: impl Fn(&Name) -> bool) -> Vec<Name> {
         self.known.keys().map(Name::new).filter(selected).map(|name| self.of_group(&name)).collect()
     }
 

@@ -106,7 +106,7 @@ impl Look {
         }
     }
 
-    pub fn style(&self, role: Role) -> Style {
+    pub(crate) fn style(&self, role: Role) -> Style {
         self.theme.style(role)
     }
 
@@ -127,7 +127,7 @@ impl Look {
     }
 
     /// An untrusted name in at most `max` cells: escaped, and shortened in the middle.
-    pub fn name(&self, name: &Name, max: usize) -> String {
+    pub(crate) fn name(&self, name: &Name, max: usize) -> String {
         let shown = self.full(name);
         text::shorten(&shown, max, self.glyphs().ellipsis).into_owned()
     }
@@ -139,12 +139,12 @@ impl Look {
     }
 
     /// An untrusted name in full, escaped.
-    pub fn full<'a>(&self, name: &'a Name) -> Cow<'a, str> {
+    pub(crate) fn full<'a>(&self, name: &'a Name) -> Cow<'a, str> {
         self.printable(name.safe())
     }
 
     /// Any other text, escaped for this terminal. It is safe to escape a text twice.
-    pub fn text<'a>(&self, text: &'a str) -> Cow<'a, str> {
+    pub(crate) fn text<'a>(&self, text: &'a str) -> Cow<'a, str> {
         let text = safe(text);
         if self.charset == Charset::Unicode || text.is_ascii() {
             return text;

@@ -11,7 +11,7 @@ use crate::output::look::colour::{self, Depth, is_light};
 
 /// What a thing on the screen means. The theme decides how it looks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Role {
+pub(crate) enum Role {
     /// Text without any other role, and the background of the screen.
     Text,
     Ok,
@@ -115,16 +115,16 @@ impl Theme {
     }
 
     /// The names of the built-in themes.
-    pub fn names() -> Vec<&'static str> {
+    pub(crate) fn names() -> Vec<&'static str> {
         EMBEDDED.iter().map(|theme| theme.name).collect()
     }
 
     /// The description of a built-in theme. Empty for a theme file.
-    pub fn what(name: &str) -> &'static str {
+    pub(crate) fn what(name: &str) -> &'static str {
         EMBEDDED.iter().find(|theme| theme.name == name).map_or("", |theme| theme.what)
     }
 
-    pub fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         &self.name
     }
 
@@ -135,7 +135,7 @@ impl Theme {
 
     /// The built-in theme with this name, for the same terminal. An unknown name changes nothing.
     #[must_use]
-    pub fn switched(&self, name: &str) -> Self {
+    pub(crate) fn switched(&self, name: &str) -> Self {
         Self::embedded(name).map_or_else(|| self.clone(), |theme| theme.with_depth(self.depth))
     }
 
@@ -157,7 +157,7 @@ impl Theme {
 
     /// The next built-in theme.
     #[must_use]
-    pub fn next(&self) -> Self {
+    pub(crate) fn next(&self) -> Self {
         let place = EMBEDDED.iter().position(|theme| theme.name == self.name).map_or(0, |place| place + 1);
         self.switched(EMBEDDED[place % EMBEDDED.len()].name)
     }
@@ -167,7 +167,7 @@ impl Theme {
         Self::embedded("mono").unwrap_or_else(Self::plain)
     }
 
-    pub fn style(&self, role: Role) -> Style {
+    pub(crate) fn style(&self, role: Role) -> Style {
         self.styles[role as usize]
     }
 

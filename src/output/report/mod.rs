@@ -61,7 +61,7 @@ pub struct VanishedGroup {
 
 impl VanishedGroup {
     /// How long the group has been gone, at most. `now` is a later view.
-    pub fn lasting(&self, now: &View) -> Duration {
+    pub(crate) fn lasting(&self, now: &View) -> Duration {
         now.now.since(self.view.now)
     }
 }

@@ -22,7 +22,7 @@ pub struct Sort<T> {
 
 /// A change of the order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum SortChange {
+pub(crate) enum SortChange {
     /// By the column with this letter in its title, or in the other direction.
     Letter(char),
     /// By the column with this name, or in the other direction.
@@ -41,7 +41,7 @@ impl<T: Table> Default for Sort<T> {
 
 impl<T: Table> Sort<T> {
     /// Applies a change. Returns false if there is no such column.
-    pub fn change(&mut self, change: SortChange) -> bool {
+    pub(crate) fn change(&mut self, change: SortChange) -> bool {
         let sortable: Vec<usize> = (0..T::COLUMNS.len()).filter(|index| T::COLUMNS[*index].is_sortable()).collect();
         let index = match change {
             SortChange::Letter(letter) => sortable.iter().find(|index| T::COLUMNS[**index].letter == letter),
@@ -60,7 +60,7 @@ impl<T: Table> Sort<T> {
     }
 
     /// `Some(descending)` if the rows are sorted by this column.
-    pub fn mark(self, column: usize) -> Option<bool> {
+    pub(crate) fn mark(self, column: usize) -> Option<bool> {
         (self.by == column && !self.is_initial).then(|| self.descending())
     }
 

@@ -13,7 +13,7 @@ use crate::output::wording::figures::{and_more, plural};
 
 /// An event of a group, which may still be going on.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub enum Event<'a> {
+pub(crate) enum Event<'a> {
     Ongoing(&'a Name, &'a Ongoing),
     Rebalance(&'a Name, &'a Rebalance),
     Other(&'a GroupEvent),
@@ -21,7 +21,7 @@ pub enum Event<'a> {
 
 impl<'a> Event<'a> {
     /// Converts a [`GroupEvent`].
-    pub fn of(happening: &'a GroupEvent) -> Self {
+    pub(crate) fn of(happening: &'a GroupEvent) -> Self {
         match &happening.what {
             GroupEventKind::Rebalance(rebalance) => Self::Rebalance(&happening.group, rebalance),
             _ => Self::Other(happening),
@@ -29,7 +29,7 @@ impl<'a> Event<'a> {
     }
 
     /// The group that the event belongs to.
-    pub fn group(&self) -> &'a Name {
+    pub(crate) fn group(&self) -> &'a Name {
         match *self {
             Self::Ongoing(group, _) | Self::Rebalance(group, _) => group,
             Self::Other(happening) => &happening.group,
@@ -37,7 +37,7 @@ impl<'a> Event<'a> {
     }
 
     /// When the event began, or `None` for an ongoing rebalance.
-    pub fn wall(&self) -> Option<Wall> {
+    pub(crate) fn wall(&self) -> Option<Wall> {
         match self {
             Self::Ongoing(..) => None,
             Self::Rebalance(_, rebalance) => Some(rebalance.began),
@@ -46,7 +46,7 @@ impl<'a> Event<'a> {
     }
 
     /// The lines that the event unfolds to.
-    pub fn details(&self) -> Vec<EventLine<'a>> {
+    pub(crate) fn details(&self) -> Vec<EventLine<'a>> {
         match *self {
             Self::Ongoing(_, ongoing) => {
                 let mut details: Vec<EventLine<'a>> = ongoing.waits_for.iter().map(EventLine::Waits).collect();
@@ -62,7 +62,7 @@ impl<'a> Event<'a> {
 
 /// A line of an unfolded event.
 #[derive(Debug, Clone, PartialEq)]
-pub enum EventLine<'a> {
+pub(crate) enum EventLine<'a> {
     Waits(&'a Waiting),
     Cause(&'a Cause),
     /// Something that happened at the same time, but is not a cause.

@@ -39,16 +39,16 @@ impl Speed {
 
     /// The next speed up or down.
     #[must_use]
-    pub fn changed(self, faster: bool) -> Self {
+    pub(crate) fn changed(self, faster: bool) -> Self {
         Self((self.0 + if faster { 1 } else { -1 }).clamp(Self::SLOWEST, Self::FASTEST))
     }
 
     /// The speed that is `times` the recorded one, if there is such a speed.
-    pub fn of(times: f64) -> Option<Self> {
+    pub(crate) fn of(times: f64) -> Option<Self> {
         (Self::SLOWEST..=Self::FASTEST).map(Self).find(|speed| (speed.times() - times).abs() < 1e-6)
     }
 
-    pub fn times(self) -> f64 {
+    pub(crate) fn times(self) -> f64 {
         2f64.powi(i32::from(self.0))
     }
 }

@@ -165,7 +165,7 @@ impl Player {
     }
 
     /// What is known of the tape so far.
-    pub fn timeline(&self) -> &Timeline {
+    pub(crate) fn timeline(&self) -> &Timeline {
         &self.timeline
     }
 
@@ -181,7 +181,7 @@ impl Player {
     }
 
     /// Goes to the next view. Returns false at the end.
-    pub fn forward(&mut self) -> bool {
+    pub(crate) fn forward(&mut self) -> bool {
         if self.place + 1 == self.shown.views.len() {
             if self.shown.cursor.is_none() {
                 // The dashboard may have seen more since.
@@ -207,7 +207,7 @@ impl Player {
     }
 
     /// Goes to the view before this one.
-    pub fn back(&mut self) {
+    pub(crate) fn back(&mut self) {
         match self.place.checked_sub(1) {
             Some(before) => (self.place, self.goal) = (before, self.shown.views[before].now),
             None => self.seek(self.at().minus(Duration::from_millis(1))),

@@ -16,7 +16,7 @@ const GAP: Duration = Duration::from_secs(30);
 
 /// A moment at which something happened to a group.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Mark {
+pub(crate) struct Mark {
     /// When it was first seen.
     pub at: At,
     pub group: Name,
@@ -24,7 +24,7 @@ pub struct Mark {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum MarkKind {
+pub(crate) enum MarkKind {
     Rebalance,
     Metadata,
     Verdict,
@@ -48,7 +48,7 @@ impl MarkKind {
 
 /// A verdict of a group, from `at` until the next one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Span {
+pub(crate) struct Span {
     pub at: At,
     pub verdict: Verdict,
     pub severity: Severity,
@@ -72,7 +72,7 @@ pub struct Timeline {
 
 impl Timeline {
     /// Takes in the next view. `leap` is the longest time without one if polls are left out, or else zero.
-    pub fn look(&mut self, view: &View, leap: Duration) {
+    pub(crate) fn look(&mut self, view: &View, leap: Duration) {
         let now = view.now;
         let begins = self.range.is_none();
         let (first, last) = self.range.get_or_insert((now, now));
@@ -118,22 +118,22 @@ impl Timeline {
     }
 
     /// The verdicts of a group, oldest first.
-    pub fn verdicts(&self, group: &Name) -> &[Span] {
+    pub(crate) fn verdicts(&self, group: &Name) -> &[Span] {
         self.verdicts.get(group).map_or(&[], Vec::as_slice)
     }
 
     /// The marks of a group, or of all groups, oldest first.
-    pub fn marks(&self, group: Option<&Name>) -> impl DoubleEndedIterator<Item = &Mark> {
+    pub(crate) fn marks(&self, group: Option<&Name>) -> impl DoubleEndedIterator<Item = &Mark> {
         self.marks.iter().filter(move |mark| group.is_none_or(|group| mark.group == *group))
     }
 
     /// The next mark after `at`, or the last one before it.
-    pub fn next(&self, at: At, group: Option<&Name>, forward: bool) -> Option<&Mark> {
+    pub(crate) fn next(&self, at: At, group: Option<&Name>, forward: bool) -> Option<&Mark> {
         if forward { self.marks(group).find(|mark| mark.at > at) } else { self.marks(group).rfind(|mark| mark.at < at) }
     }
 
     /// Forgets what happened before `at`.
-    pub fn forget(&mut self, at: At) {
+    pub(crate) fn forget(&mut self, at: At) {
         let Some((first, last)) = self.range.as_mut().filter(|(first, _)| *first < at) else { return };
         (*first, *last) = (at, at.max(*last));
         self.gaps.retain(|(_, until)| *until > at);

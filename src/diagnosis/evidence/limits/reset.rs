@@ -15,7 +15,7 @@ pub enum Reset {
 
 impl Reset {
     /// A sentence that says where a reassignment plan assumes that partitions without a commit start.
-    pub fn words(self) -> &'static str {
+    pub(crate) fn words(self) -> &'static str {
         match self {
             Self::Latest => "partitions without a commit start at latest (lag 0)",
             Self::Earliest => "partitions without a commit start at earliest (lag: their whole log)",
@@ -24,7 +24,7 @@ impl Reset {
     }
 
     /// The name in files and on the command line.
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Latest => "latest",
             Self::Earliest => "earliest",

@@ -158,7 +158,7 @@ impl SkipCause {
     }
 
     /// The name in JSON and in metrics.
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Retention => "retention",
             Self::Reset => "reset",

@@ -13,7 +13,7 @@ use crate::model::{
 };
 
 /// The observations of one group from which a [`Basis`] is built.
-pub struct Facts<'a> {
+pub(crate) struct Facts<'a> {
     pub kind: &'a GroupKind,
     pub description: &'a Description,
     pub snapshot: &'a Snapshot,
@@ -30,11 +30,6 @@ pub struct Facts<'a> {
 }
 
 impl Basis {
-    /// Builds the input of a plan from the observations of a group.
-    pub fn of(facts: &Facts<'_>) -> Self {
-        Self::from_flat_group(&FlatGroup::new(facts.kind.clone(), facts.description.clone()), facts)
-    }
-
     /// Builds the input of a plan. The members' assignments come from `group`, and everything else from `facts`.
     pub(crate) fn from_flat_group(group: &FlatGroup, facts: &Facts<'_>) -> Self {
         let mut basis = Self {

@@ -94,7 +94,7 @@ impl Basis {
 
     /// The number of Kafka Streams tasks in the current assignment. Partitions with the same number on the same member
     /// are one task (a-0 and b-0).
-    pub fn tasks(&self) -> usize {
+    pub(crate) fn tasks(&self) -> usize {
         let tasks_of = |member: &MemberInput| {
             let mut numbers: Vec<u32> = member.owned.iter().map(|tp| tp.partition).collect();
             numbers.sort_unstable();

@@ -68,7 +68,7 @@ impl MetadataWatch {
     }
 
     /// Applies a new event from the coordinator log: a group's new epoch and hash, or a group's deletion.
-    pub fn event(&mut self, event: &Event, at: At, wall: Option<Wall>) {
+    pub(crate) fn event(&mut self, event: &Event, at: At, wall: Option<Wall>) {
         // Until lagtop has caught up with the log, its events are old.
         let Some(group) = self.groups.get_mut(&event.group).filter(|group| group.is_covered_by_log()) else { return };
         match event.what {
@@ -159,7 +159,7 @@ impl MetadataWatch {
     }
 
     /// The recent metadata changes, newest first, at most 1000.
-    pub fn feed(&mut self) -> Arc<Vec<Arc<MetadataLine>>> {
+    pub(crate) fn feed(&mut self) -> Arc<Vec<Arc<MetadataLine>>> {
         if std::mem::take(&mut self.are_published_changes_stale) {
             self.published_changes = Arc::new(self.changes_by_number.values().rev().cloned().collect());
         }
@@ -167,18 +167,13 @@ impl MetadataWatch {
     }
 
     /// The current topics, by name.
-    pub fn topics(&self) -> &Arc<BTreeMap<Name, Arc<TopicMetadata>>> {
+    pub(crate) fn topics(&self) -> &Arc<BTreeMap<Name, Arc<TopicMetadata>>> {
         &self.published_topics
     }
 
     /// The last known state of the topics and brokers, which is the input of [`what_if()`].
-    pub fn observed(&self) -> &Arc<Observation> {
+    pub(crate) fn observed(&self) -> &Arc<Observation> {
         &self.observed
-    }
-
-    /// The heap memory that the topics and their hashes take, in bytes.
-    pub fn heap_size(&self) -> usize {
-        self.topics.heap_size()
     }
 
     /// Groups that read one of these topics.

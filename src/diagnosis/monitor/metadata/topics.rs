@@ -191,18 +191,6 @@ impl KnownTopics {
         self.has_view_changed = true;
         self.by_name.insert(name, KnownTopic { state, view: Arc::new(view), previous_hash });
     }
-
-    /// The heap memory that the topics and their hashes take, in bytes.
-    pub(super) fn heap_size(&self) -> usize {
-        let partition = |partition: &PartitionState| {
-            size_of::<PartitionState>() + size_of::<i32>() * (partition.replicas.capacity() + partition.isr.capacity())
-        };
-        let topic = |topic: &KnownTopic| {
-            let states = topic.state.iter().flat_map(|state| &state.partitions).map(partition).sum::<usize>();
-            states + size_of::<KnownTopic>() + size_of::<TopicMetadata>() + size_of::<i32>() * topic.view.one_rack.len()
-        };
-        self.hashes.heap_size() + self.by_name.values().map(topic).sum::<usize>()
-    }
 }
 
 /// Builds the view of an existing topic, with the racks of its replicas. The fields `hash` and `changed` stay empty.

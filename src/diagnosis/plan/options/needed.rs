@@ -17,7 +17,7 @@ use crate::model::{GroupKind, Name, TopicSet};
 
 /// How many members a group needs under its current assignor.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct Needed {
+pub(crate) struct Needed {
     /// The fewest members with which the lag falls; `None` if no number of members is enough.
     pub to_fall: Option<usize>,
     /// The fewest members with which the lag is gone within the given time; `None` if no number is enough.
@@ -109,7 +109,7 @@ impl Basis {
     /// produce rates or the members' capacities are not known.
     ///
     /// The member counts include spare capacity whenever the number of partitions allows it.
-    pub fn needed(&self, within: Duration) -> Option<Needed> {
+    pub(crate) fn needed(&self, within: Duration) -> Option<Needed> {
         if self.assigns_tasks() {
             // Like range, a task keeps partitions with the same number together.
             let by_range = Self { assignor: Some(Assignor::Range.name().into()), ..self.clone() };

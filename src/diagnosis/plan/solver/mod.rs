@@ -283,7 +283,7 @@ impl<'a> Solver<'a> {
         // A limit must be in the same unit as the rates.
         let is_weighted = !solved.is_unchanged();
         let limit = |tp| if is_weighted { self.cost_weighted_speed_limit(tp) } else { self.partition_speed_limit(tp) };
-        solved.forecast = self.rates_for_solution(&solved).forecast_with_limits(
+        solved.forecast = self.rates_for_solution(&solved).forecast(
             &solved.what_if_group,
             &solved.assignment,
             solved.moves.count(),

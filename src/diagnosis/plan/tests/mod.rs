@@ -61,7 +61,7 @@ fn asked(assignor: Assignor) -> Question {
 #[test]
 fn the_plan_stands_beside_the_assignment_now() {
     let basis = basis(Protocol::Classic);
-    let now = basis.now();
+    let now = basis.now(&[]);
     assert_eq!((now.metrics.largest_lag, now.drains.group.drain), (900, Drain::In(Duration::from_secs(90))));
     assert_eq!((now.drains.measured, now.drains.of, now.drains.rebalance), (1, 3, None));
     let answer = basis.answer(&asked(Assignor::LagBalanced)).unwrap();
@@ -85,7 +85,7 @@ fn partitions_without_a_commit_count_by_their_reset_policy() {
         let basis = basis.clone().with_reset(reset);
         let plan = basis.answer(&asked(Assignor::LagBalanced)).unwrap().plan;
         assert!(plan.assumptions[0].contains(reset.name()), "{:?}", plan.assumptions);
-        (basis.now().metrics.largest_lag, plan.metrics.largest_lag)
+        (basis.now(&[]).metrics.largest_lag, plan.metrics.largest_lag)
     };
     assert_eq!((largest(Reset::Latest), largest(Reset::None)), ((900, 600), (900, 600)));
     assert_eq!(largest(Reset::Earliest), (5050, 5050));
@@ -94,11 +94,11 @@ fn partitions_without_a_commit_count_by_their_reset_policy() {
 #[test]
 fn the_outlook_stands_beside_the_drain_time() {
     let basis = basis(Protocol::Classic);
-    let [soon, later] = basis.now().drains.ahead;
+    let [soon, later] = basis.now(&[]).drains.ahead;
     // The first member has 900, gets 2 a second and reads 12.
     assert_eq!((soon.unwrap().largest_lag, later.unwrap().largest_lag), (0, 0));
     let slower = Basis { pace: Pace { capacity: BTreeMap::from([("m0".into(), 1.0)]), ..basis.pace.clone() }, ..basis };
-    let soon = slower.now().drains.ahead[0].unwrap();
+    let soon = slower.now(&[]).drains.ahead[0].unwrap();
     assert_eq!((soon.largest_lag, soon.assumed), (900 + 600, true));
     assert!(slower.answer(&asked(Assignor::LagBased)).unwrap().plan.drains.ahead[0].unwrap().largest_lag < 1500);
 }

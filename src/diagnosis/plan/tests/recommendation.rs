@@ -1,6 +1,7 @@
 use super::by_rates::group;
 use super::*;
 use crate::diagnosis::evidence::MemberForecast;
+use crate::diagnosis::plan::lazy::LazyPlan;
 use crate::diagnosis::view::GroupView;
 use crate::model::At;
 use std::sync::Arc;
@@ -36,7 +37,7 @@ fn a_group_that_follows_a_plan_needs_a_new_one_for_more_members() {
 fn held(polls: impl Iterator<Item = Basis>) -> Vec<OptionSearchResult> {
     let mut figures = None;
     let after = |(poll, basis): (i64, Basis)| {
-        let metrics = Some(basis.now().metrics);
+        let metrics = Some(basis.now(&[]).metrics);
         let basis = Arc::new(basis);
         let at = At(15_000 * poll);
         figures =

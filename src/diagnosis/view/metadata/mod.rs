@@ -39,7 +39,7 @@ impl GroupMetadata {
 
     /// The sequence number of the newest metadata change that has a consequence for the group, such as a new epoch or a
     /// rebalance.
-    pub fn newest(&self) -> Option<u64> {
+    pub(crate) fn newest(&self) -> Option<u64> {
         self.changes.iter().find(|change| change.consequence != Consequence::None).map(|change| change.change.number)
     }
 }
@@ -79,7 +79,7 @@ pub enum HashState {
 
 impl HashState {
     /// The state's name in reports.
-    pub fn name(&self) -> &'static str {
+    pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::NotUsed => "not_used",
             Self::Equal => "equal",

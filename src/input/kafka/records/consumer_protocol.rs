@@ -78,7 +78,7 @@ impl Assignment {
     }
 
     /// The partitions in these bytes, in ascending order. The error is the number of bytes, if they cannot be decoded.
-    pub fn partitions(bytes: &[u8]) -> Result<crate::model::TopicPartitions, usize> {
+    pub(crate) fn partitions(bytes: &[u8]) -> Result<crate::model::TopicPartitions, usize> {
         let assignment = Self::decode(bytes).map_err(|_| bytes.len())?;
         let mut held = crate::model::TopicPartitions::new();
         for topic in assignment.assigned_partitions {

@@ -108,7 +108,7 @@ impl Frames {
     }
 
     /// What happened until the last poll: events of the coordinator log, and what the narrator says now.
-    pub fn happened(&mut self) -> Vec<Frame> {
+    pub(crate) fn happened(&mut self) -> Vec<Frame> {
         let begins = self.begins;
         let at = |time: Time| At::default().plus(Duration::from_millis(u64::try_from(time - begins).unwrap_or(0)));
         let events = self.simulation.log.take_events().into_iter();

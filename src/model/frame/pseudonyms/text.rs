@@ -28,7 +28,7 @@ fn foreign_ranges(text: &str) -> Vec<Range<usize>> {
 
 impl Pseudonyms {
     /// Replaces the names in a text.
-    pub fn text(&self, text: &mut Name) {
+    pub(crate) fn text(&self, text: &mut Name) {
         *text = Name::new(self.words(text.raw()));
     }
 

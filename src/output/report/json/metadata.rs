@@ -76,16 +76,16 @@ struct ChangeRow {
 }
 
 impl Metadata {
-    pub fn epoch(&self) -> Option<i32> {
+    pub(crate) fn epoch(&self) -> Option<i32> {
         self.epoch
     }
 
-    pub fn computed_hash(&self) -> Option<&str> {
+    pub(crate) fn computed_hash(&self) -> Option<&str> {
         self.computed_hash.as_deref()
     }
 
     /// How the hash compares with the stored one, for people.
-    pub fn verdict(&self) -> String {
+    pub(crate) fn verdict(&self) -> String {
         let stored = self.stored_hash.as_deref().map(|hash| format!(" {hash}")).unwrap_or_default();
         match (self.state, &self.reason) {
             ("equal", _) => "equal".to_owned(),

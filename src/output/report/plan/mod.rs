@@ -94,7 +94,7 @@ impl<'a> PlanReport<'a> {
             }
         });
         let options = options.with_move_limit(basis, question, (&held, terms)).with_caveat(members.caveat);
-        let now = basis.now_with_limits(&held.limits);
+        let now = basis.now(&held.limits);
         Ok(Self { saved, members, options, setup, now, answer, by_itself, by_start: None, with_statistics: false })
     }
 

@@ -25,7 +25,7 @@ impl Default for Keymap {
 impl Keymap {
     /// The default keys, with the user's own keys for some commands, by name. An empty list leaves a command without a
     /// key. Fails on an unknown command, and on a key that would do two things.
-    pub fn with(own: &BTreeMap<String, Vec<Key>>) -> Result<Self, String> {
+    pub(crate) fn with(own: &BTreeMap<String, Vec<Key>>) -> Result<Self, String> {
         let mut map = Self::default();
         for taken in own.values().flatten().filter(|key| YIELDING_KEYS.contains(key)) {
             map.keys.iter_mut().for_each(|keys| keys.retain(|key| key != taken));
@@ -62,12 +62,12 @@ impl Keymap {
     }
 
     /// The binding of a key outside a prompt.
-    pub fn binding(&self, key: Key) -> Option<&'static Binding> {
+    pub(crate) fn binding(&self, key: Key) -> Option<&'static Binding> {
         self.all().find(|(keys, _)| keys.contains(&key)).map(|(_, binding)| binding)
     }
 
     /// The name of a command's first key, or an empty string if it has none.
-    pub fn key(&self, command: Command) -> String {
+    pub(crate) fn key(&self, command: Command) -> String {
         let keys = self.all().find(|(_, binding)| binding.command == command).and_then(|(keys, _)| keys.first());
         keys.map_or_else(String::new, ToString::to_string)
     }

@@ -121,7 +121,7 @@ impl Place {
     pub const ALL: &'static [Self] = &[Groups, Slices, Group, Problems, Rebalances, Events, Metadata, Page];
 
     /// The heading of the place's keys in the help.
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Groups => "All groups",
             Self::Slices => "Topics, hosts and brokers",

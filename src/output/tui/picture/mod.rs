@@ -67,7 +67,7 @@ const SCREENS: [(&str, Option<char>); 13] = [
 impl ShotScreen {
     /// The same screen for a view in which the group has another name.
     #[must_use]
-    pub fn renamed(self, rename: impl FnOnce(&Name) -> Name) -> Self {
+    pub(crate) fn renamed(self, rename: impl FnOnce(&Name) -> Name) -> Self {
         Self { group: self.group.map(|group| rename(&Name::new(group)).raw().to_owned()), ..self }
     }
 }

@@ -9,7 +9,7 @@ use crate::output::table::{events, groups, names, partitions, problems, slices};
 /// A table whose columns the user can choose. The table of members has fixed columns, because its two halves mirror
 /// each other.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Table {
+pub(crate) enum Table {
     Groups,
     Partitions,
     Topics,
@@ -47,7 +47,7 @@ pub struct Columns {
 
 impl Columns {
     /// The columns from the configuration file, by the names of tables. Fails on a name that no table or column has.
-    pub fn with(own: &BTreeMap<String, Vec<String>>) -> Result<Self, String> {
+    pub(crate) fn with(own: &BTreeMap<String, Vec<String>>) -> Result<Self, String> {
         let mut columns = Self::default();
         for (table, names) in own {
             let known = TABLES.iter().find(|(name, _)| name == table);
@@ -61,7 +61,7 @@ impl Columns {
     }
 
     /// Chooses the columns of a table. Without names, it has its usual columns again.
-    pub fn choose<S: AsRef<str>>(&mut self, table: Table, names: &[S]) -> Result<(), String> {
+    pub(crate) fn choose<S: AsRef<str>>(&mut self, table: Table, names: &[S]) -> Result<(), String> {
         let mut chosen: Vec<&'static str> = Vec::new();
         let known = names_of(table);
         for name in names.iter().map(AsRef::as_ref) {
@@ -88,7 +88,7 @@ impl Columns {
     }
 
     /// Hides a column.
-    pub fn hide(&mut self, table: Table, name: &'static str) {
+    pub(crate) fn hide(&mut self, table: Table, name: &'static str) {
         match self.chosen.get_mut(&table) {
             Some(chosen) if chosen.len() > 1 => chosen.retain(|chosen| *chosen != name),
             Some(_) => {}
@@ -96,12 +96,12 @@ impl Columns {
         }
     }
 
-    pub fn hides(&self, table: Table, name: &'static str) -> bool {
+    pub(crate) fn hides(&self, table: Table, name: &'static str) -> bool {
         self.hidden.contains(&(table, name))
     }
 
     /// The chosen columns of a table, or `None` if it has its usual ones.
-    pub fn of(&self, table: Table) -> Option<&[&'static str]> {
+    pub(crate) fn of(&self, table: Table) -> Option<&[&'static str]> {
         self.chosen.get(&table).map(Vec::as_slice)
     }
 }

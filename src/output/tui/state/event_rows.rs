@@ -37,7 +37,7 @@ impl EventKey {
     }
 
     /// The identity of `event`.
-    pub fn of(event: &Event<'_>) -> Self {
+    pub(crate) fn of(event: &Event<'_>) -> Self {
         let (group, wall, log, what) = match event {
             Event::Ongoing(group, _) => (*group, None, None, "ongoing"),
             Event::Rebalance(group, rebalance) => (*group, Some(rebalance.began), rebalance.log, "rebalance"),

@@ -15,7 +15,7 @@ use crate::model::pattern::looks_like_regex;
 
 /// What a term can search.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Field {
+pub(crate) enum Field {
     Group,
     Topic,
     Broker,
@@ -50,7 +50,7 @@ pub(crate) const FIELDS: [(&str, Field); 13] = [
 ];
 
 /// A row that a filter can search.
-pub trait Searched {
+pub(crate) trait Searched {
     /// Whether `is` accepts one of the row's texts in this field.
     fn has(&self, field: Field, is: &dyn Fn(&str) -> bool) -> bool;
 
@@ -119,7 +119,7 @@ struct Expression {
 }
 
 impl Filter {
-    pub fn new(text: impl Into<String>) -> Self {
+    pub(crate) fn new(text: impl Into<String>) -> Self {
         let text = text.into();
         let terms = text.split_whitespace().filter_map(Term::parse).collect();
         Self { text, terms, only_trouble: false, only_marked: false }
@@ -130,24 +130,24 @@ impl Filter {
         Self { only_trouble: self.only_trouble, only_marked: self.only_marked, ..Self::new(text) }
     }
 
-    pub fn text(&self) -> &str {
+    pub(crate) fn text(&self) -> &str {
         &self.text
     }
 
     /// Whether every row is shown.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.text.is_empty() && !self.only_trouble && !self.only_marked
     }
 
     /// The filter in a few words, for the header.
-    pub fn words(&self) -> String {
+    pub(crate) fn words(&self) -> String {
         let trouble = if self.only_trouble { "only trouble" } else { "" };
         let marked = if self.only_marked { "only marked" } else { "" };
         [trouble, marked, &self.text].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
     }
 
     /// Why a list of these things is empty, and what to do.
-    pub fn nothing(&self, thing: &str) -> String {
+    pub(crate) fn nothing(&self, thing: &str) -> String {
         let trouble = if self.only_trouble { " in trouble" } else { "" };
         match self.text.is_empty() {
             true if self.only_marked => format!("No marked {thing}{trouble}. Space marks one, Esc shows all."),
@@ -182,12 +182,12 @@ impl Filter {
     }
 
     /// Whether the filter shows a row.
-    pub fn accepts(&self, row: &impl Searched) -> bool {
+    pub(crate) fn accepts(&self, row: &impl Searched) -> bool {
         (!self.only_trouble || row.is_in_trouble()) && self.finds(row)
     }
 
     /// Whether the terms match a row, in trouble or not.
-    pub fn finds(&self, row: &impl Searched) -> bool {
+    pub(crate) fn finds(&self, row: &impl Searched) -> bool {
         self.finds_in(row, || None, &|_| false)
     }
 
@@ -203,14 +203,14 @@ impl Filter {
 
     /// Whether this filter can only match rows that a filter with the text `before` matches, because the user has typed
     /// more letters.
-    pub fn narrows(&self, before: &str) -> bool {
+    pub(crate) fn narrows(&self, before: &str) -> bool {
         let plain = |text: &str| text.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));
         let last = before.rsplit(char::is_whitespace).next().unwrap_or_default();
         plain(last) && self.text.strip_prefix(before).is_some_and(plain)
     }
 
     /// The parts of a text that match the terms of its field, as byte ranges, sorted and without overlaps.
-    pub fn marks(&self, field: Field, text: &str) -> Vec<Range<usize>> {
+    pub(crate) fn marks(&self, field: Field, text: &str) -> Vec<Range<usize>> {
         let terms = self.terms.iter().filter(|term| !term.negated && term.field.is_none_or(|of| of == field));
         let mut marks: Vec<Range<usize>> = Vec::new();
         let patterns = terms.flat_map(|term| &term.texts).filter_map(Alternative::meant_pattern);

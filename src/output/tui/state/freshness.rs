@@ -32,22 +32,22 @@ pub(crate) enum Freshness {
 
 impl State {
     /// The name of the cluster.
-    pub fn cluster(&self) -> &Name {
+    pub(crate) fn cluster(&self) -> &Name {
         if self.view.cluster.name.is_empty() { &self.label } else { &self.view.cluster.name }
     }
 
     /// The age of the newest observation on screen.
-    pub fn age(&self) -> Option<Duration> {
+    pub(crate) fn age(&self) -> Option<Duration> {
         self.newest.map(|newest| self.since(newest))
     }
 
     /// The time since a moment in the stream.
-    pub fn since(&self, at: At) -> Duration {
+    pub(crate) fn since(&self, at: At) -> Duration {
         self.view.now.since(at) + self.passed()
     }
 
     /// The current wall clock time of the process that wrote the stream.
-    pub fn wall(&self) -> Option<Wall> {
+    pub(crate) fn wall(&self) -> Option<Wall> {
         self.view.wall(self.stream_now())
     }
 
@@ -107,7 +107,7 @@ impl State {
     }
 
     /// A warning about everything on screen, in words.
-    pub fn banner(&self) -> Option<String> {
+    pub(crate) fn banner(&self) -> Option<String> {
         self.outage().or_else(|| self.cluster_news())
     }
 

@@ -106,21 +106,21 @@ impl<K> Default for List<K> {
 }
 
 impl<K: Ord + Clone> List<K> {
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.rows.len()
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.rows.is_empty()
     }
 
     /// The identity of the selected row, and its index in the view.
-    pub fn selected(&self) -> Option<&(K, usize)> {
+    pub(crate) fn selected(&self) -> Option<&(K, usize)> {
         self.rows.get(self.index)
     }
 
     /// The index of the selected row.
-    pub fn index(&self) -> usize {
+    pub(crate) fn index(&self) -> usize {
         self.index
     }
 
@@ -130,7 +130,7 @@ impl<K: Ord + Clone> List<K> {
     }
 
     /// The rows on screen: the identity, the index in the view, and whether the row is selected.
-    pub fn visible(&self) -> impl Iterator<Item = (&K, usize, bool)> {
+    pub(crate) fn visible(&self) -> impl Iterator<Item = (&K, usize, bool)> {
         let window = self.window();
         let rows = self.rows.get(window.clone()).unwrap_or_default();
         rows.iter().zip(window).map(|((key, place), index)| (key, *place, index == self.index))
@@ -147,12 +147,12 @@ impl<K: Ord + Clone> List<K> {
     }
 
     /// Whether the order must not change, because the cursor has just moved.
-    pub fn holds(&self, now: Duration) -> bool {
+    pub(crate) fn holds(&self, now: Duration) -> bool {
         self.moved_at.is_some_and(|moved| now < moved + HOLD)
     }
 
     /// Replaces the rows. With `hold`, rows that were there before keep their order on screen.
-    pub fn replace(&mut self, sorted: Vec<(K, usize)>, hold: bool) {
+    pub(crate) fn replace(&mut self, sorted: Vec<(K, usize)>, hold: bool) {
         if !hold || self.rows.is_empty() {
             self.rows = sorted;
         } else if !self.has_same_rows(&sorted) {
@@ -188,13 +188,8 @@ impl<K: Ord + Clone> List<K> {
         self.select(self.rows.iter().position(|(known, _)| known == key).unwrap_or(0));
     }
 
-    /// Allows a new order at once, because the user asked for one.
-    pub fn release(&mut self) {
-        self.moved_at = None;
-    }
-
     /// Sets the number of rows that fit on screen. New room shows the rows above first, which are worse.
-    pub fn fit(&mut self, height: usize) {
+    pub(crate) fn fit(&mut self, height: usize) {
         self.top = self.top.saturating_sub(height.saturating_sub(self.height));
         self.height = height.max(1);
         self.scroll();

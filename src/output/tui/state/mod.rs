@@ -324,7 +324,7 @@ impl State {
         }
     }
 
-    pub fn screen(&self) -> &Screen {
+    pub(crate) fn screen(&self) -> &Screen {
         self.screens.last().unwrap_or(&Screen::Groups)
     }
 
@@ -405,7 +405,7 @@ impl State {
     }
 
     /// The table that has the focus, if its columns can be chosen.
-    pub fn table(&self) -> Option<Table> {
+    pub(crate) fn table(&self) -> Option<Table> {
         match (self.focused(), self.screen()) {
             (Focus::Groups, _) => Some(Table::Groups),
             (Focus::Slices, Screen::By(breakdown)) => Some(match breakdown {
@@ -435,7 +435,7 @@ impl State {
     }
 
     /// The filter of the list that has the focus.
-    pub fn filter(&self) -> &Filter {
+    pub(crate) fn filter(&self) -> &Filter {
         self.focused_list().filter()
     }
 
@@ -444,7 +444,7 @@ impl State {
     }
 
     /// The current message.
-    pub fn message(&self) -> Option<&str> {
+    pub(crate) fn message(&self) -> Option<&str> {
         let (text, until) = self.message.as_ref()?;
         (self.now < *until).then_some(text.as_str())
     }
@@ -459,7 +459,7 @@ impl State {
     }
 
     /// The place whose keys work now.
-    pub fn place(&self) -> Place {
+    pub(crate) fn place(&self) -> Place {
         match &self.page {
             Some(Page::Metadata(_) | Page::WhatIf) => Place::Metadata,
             Some(_) => Place::Page,

@@ -75,7 +75,7 @@ pub enum Run {
 
 impl Palette {
     /// An empty palette, which lists the commands of the current screen.
-    pub fn open(state: &State) -> Self {
+    pub(crate) fn open(state: &State) -> Self {
         Self::with_text(state, String::new())
     }
 
@@ -91,7 +91,7 @@ impl Palette {
     }
 
     /// Moves the selection by lines.
-    pub fn step(&mut self, by: isize) {
+    pub(crate) fn step(&mut self, by: isize) {
         self.selected = self.selected.saturating_add_signed(by).min(self.found.len().saturating_sub(1));
     }
 }

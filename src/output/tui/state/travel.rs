@@ -40,12 +40,12 @@ impl From<&Moment> for Shown {
 }
 
 impl Travel {
-    pub fn new(replay: bool, has_past: bool) -> Self {
+    pub(crate) fn new(replay: bool, has_past: bool) -> Self {
         Self { possible: replay || has_past, wanted: replay, ..Self::default() }
     }
 
     /// How far the stream's clock has moved on since the view on screen arrived, `passed` ago by ours.
-    pub fn passed(&self, passed: Duration) -> Duration {
+    pub(crate) fn passed(&self, passed: Duration) -> Duration {
         match self.moment {
             None => passed,
             Some(Shown { playing: true, last: false, speed, .. }) => passed.mul_f64(speed.times()),

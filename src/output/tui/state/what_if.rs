@@ -31,7 +31,7 @@ const MOST_MEMBERS: i32 = 1000;
 
 impl State {
     /// The group with this id, as the screen shows it: with the answer to the question, or else the recommended plan.
-    pub fn group(&self, id: &Name) -> Option<&GroupView> {
+    pub(crate) fn group(&self, id: &Name) -> Option<&GroupView> {
         Some(self.with_answer(self.view.group(id)?))
     }
 
@@ -106,7 +106,7 @@ impl State {
     }
 
     /// The question about the open group that the screen answers.
-    pub fn question(&self) -> Option<&Question> {
+    pub(crate) fn question(&self) -> Option<&Question> {
         Some(&self.asked.as_ref()?.view.as_ref()?.plan()?.question)
     }
 

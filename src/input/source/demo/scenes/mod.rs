@@ -165,7 +165,7 @@ impl Scenario {
         all.filter_map(|(name, scenario)| Some((name, scenario.parse().ok()?)))
     }
 
-    pub fn lasts(self) -> Duration {
+    pub(crate) fn lasts(self) -> Duration {
         seconds(match self.scene {
             Some(scene) => SCENES[scene].lasts,
             None => slot(TOURED),
