@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use fastrand::Rng;
+
 use super::cast::{RACKS, TOPICS};
-use super::random::Random;
 use super::topic::Topic;
 use crate::metadata::{TopicInput, group_hash, topic_hash};
 use crate::model::Name;
@@ -24,8 +25,8 @@ pub(super) struct Broker {
 }
 
 impl Cluster {
-    pub(super) fn new(random: &mut Random) -> Self {
-        let brokers = (1..).zip(RACKS).map(|(id, rack)| (id, Broker { rack, is_up: true })).collect::<BTreeMap<_, _>>();
+    pub(super) fn new(random: &mut Rng) -> Self {
+        let brokers = (1..).zip(RACKS).map(|(id, rack)| (id, Broker { rack, is_up: true })).collect();
         let topics = TOPICS.iter().enumerate().map(|(place, role)| Topic::new(role, place, random)).collect();
         Self { brokers, topics, version: 1, hung: None }
     }

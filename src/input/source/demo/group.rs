@@ -1,12 +1,14 @@
 //! A simulated group. Its clients join, leave, crash, take too long, consume and commit. `classic` and `epochs` have the
 //! two ways in which a coordinator shares out partitions. The real assignors decide who gets what.
 
+use fastrand::Rng;
+
 use super::cast::{GroupRole, Protocol, RACKS};
 use super::classic::Classic;
 use super::cluster::Cluster;
 use super::epochs::Epochs;
+use super::ids;
 use super::log::CoordinatorLog;
-use super::random::Random;
 use super::records::{ById, Records, Who};
 use super::{TICK, Time};
 use crate::assign::{Assignment, Assignor, GroupInput, MemberInput, Protocol as Assigning, TopicInput, TopicPartition};
@@ -76,7 +78,7 @@ pub(super) struct Around<'a> {
     pub now: Time,
     pub cluster: &'a Cluster,
     pub log: &'a mut CoordinatorLog,
-    pub random: &'a mut Random,
+    pub random: &'a mut Rng,
 }
 
 impl Group {
@@ -181,12 +183,12 @@ impl Group {
     }
 
     /// A new member id. Classic: the client id or instance id, and a UUID. KIP-848: a UUID that the client made.
-    fn new_id(&self, slot: u32, protocol: Protocol, random: &mut Random) -> Name {
+    fn new_id(&self, slot: u32, protocol: Protocol, random: &mut Rng) -> Name {
         match protocol {
             Protocol::Classic | Protocol::Standalone => {
-                Name::new(format!("{}-{}", self.client_id(slot), random.uuid()))
+                Name::new(format!("{}-{}", self.client_id(slot), ids::uuid(random)))
             }
-            Protocol::Consumer | Protocol::Share | Protocol::Streams => random.kafka_uuid(),
+            Protocol::Consumer | Protocol::Share | Protocol::Streams => ids::kafka_uuid(random),
         }
     }
 

@@ -3,11 +3,12 @@
 
 use std::collections::BTreeMap;
 
+use fastrand::Rng;
+
 use super::cast::{DELETED, GROUPS, Protocol};
 use super::cluster::Cluster;
 use super::group::{Around, Client, Group};
 use super::log::CoordinatorLog;
-use super::random::Random;
 use super::scenes::{ClientEvent, Happening, PartitionEvent, Scenario, Scheduled};
 use super::{TICK, Time};
 use crate::input::kafka::records::offsets::OffsetCommitValue;
@@ -23,7 +24,7 @@ const SETTLED: Time = 30_000;
 const RESTART: Time = 4000;
 
 pub(super) struct Simulation {
-    random: Random,
+    random: Rng,
     pub(super) cluster: Cluster,
     pub(super) groups: Vec<Group>,
     pub(super) log: CoordinatorLog,
@@ -35,7 +36,7 @@ pub(super) struct Simulation {
 impl Simulation {
     /// `zero` is the wall clock at time 0.
     pub(super) fn new(seed: u64, scenario: &Scenario, zero: Wall) -> Self {
-        let mut random = Random::new(seed);
+        let mut random = Rng::with_seed(seed);
         let cluster = Cluster::new(&mut random);
         let mut log = CoordinatorLog::new(zero);
         for topic in &cluster.topics {

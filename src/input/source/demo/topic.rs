@@ -1,10 +1,11 @@
 //! A simulated topic. Producers write to its logs, and retention moves their starts.
 
+use fastrand::Rng;
 use uuid::Uuid;
 
 use super::TICK;
 use super::cast::{RACKS, TopicRole};
-use super::random::Random;
+use super::ids;
 use crate::model::Name;
 
 pub(super) struct Topic {
@@ -38,13 +39,13 @@ const WHOLE: u64 = 1000 * 100;
 
 impl Topic {
     /// `place` is the topic's place in the cast, which decides where its replicas are.
-    pub(super) fn new(role: &'static TopicRole, place: usize, random: &mut Random) -> Self {
-        let mut topic = Self { role, name: Name::new(role.name), id: random.uuid(), logs: Vec::new() };
+    pub(super) fn new(role: &'static TopicRole, place: usize, random: &mut Rng) -> Self {
+        let mut topic = Self { role, name: Name::new(role.name), id: ids::uuid(random), logs: Vec::new() };
         for _ in 0..role.partitions {
             topic.grow(place);
         }
         for log in &mut topic.logs {
-            log.start = 100_000 + random.below(4_000_000) as i64;
+            log.start = random.i64(100_000..4_100_000);
             log.end = log.start + role.kept;
         }
         topic
@@ -67,10 +68,10 @@ impl Topic {
     }
 
     /// Producers write for one tick.
-    pub(super) fn advance(&mut self, random: &mut Random) {
+    pub(super) fn advance(&mut self, random: &mut Rng) {
         for log in self.logs.iter_mut().filter(|log| log.leader.is_some()) {
             // Producers are not steady: they write between 80 % and 120 % of the rate.
-            let percent = 80 + random.below(41);
+            let percent = random.u64(80..=120);
             log.part += log.rate * TICK as u64 * percent;
             log.end += (log.part / WHOLE) as i64;
             log.part %= WHOLE;
