@@ -16,9 +16,7 @@ mod input {
     }
 }
 
-use input::kafka::records::consumer_protocol::{
-    Assignment, Subscription, cooperative_sticky_generation,
-};
+use input::kafka::records::consumer_protocol::{Assignment, Subscription, cooperative_sticky_generation};
 use input::kafka::records::{Key, Value, peek_group, share_state};
 use libfuzzer_sys::fuzz_target;
 
