@@ -41,7 +41,7 @@ fn unpacking_gives_the_same_groups_plans_and_advice() {
             assert!(packed.groups.iter().any(|group| group.packed.is_some()));
             assert!(readers(&packed).eq(readers(&plain)));
             for (plain, packed) in plain.groups.iter().zip(&packed.groups) {
-                assert_eq!((packed.gain(), packed.observed_at()), (plain.gain(), plain.observed_at()));
+                assert_eq!((packed.listed_gain(), packed.observed_at()), (plain.gain(), plain.observed_at()));
                 let unpacked = packed.unpacked();
                 assert_eq!(unpacked, plain, "{scene}");
                 assert_eq!((unpacked.planned_owner(0), unpacked.advice()), (plain.planned_owner(0), plain.advice()));
@@ -73,6 +73,7 @@ fn every_poll_of_a_recording_has_the_same_figures_and_rows() {
                 (with_rows.members, with_rows.basis) = (plain.members.clone(), plain.basis.clone());
                 (with_rows.partitions, with_rows.packed) = (plain.partitions.clone(), None);
                 with_rows.partition_judgements.clone_from(&plain.partition_judgements);
+                with_rows.consumers.member_progress.clone_from(&plain.consumers.member_progress);
                 assert_eq!(with_rows, **plain, "{name}");
                 assert_eq!(packed.unpacked(), plain, "{name}");
                 compared += 1;
