@@ -62,7 +62,9 @@ fn promtool_accepts_the_metrics_and_the_rules() {
     let text = run(&mut lagtop(&["snapshot", "--demo", "--format", "prometheus", "--per-partition"])).out;
     assert!(text.contains("lagtop_partition_lag_records{"));
     fs::write(&metrics, text).unwrap();
-    for args in [&["check", "metrics"][..], &["test", "rules", "alerts.test.yml", "input.test.yml", "page.test.yml"]] {
+    // Together, the files can outlast the deadline of one command on a busy machine.
+    let rule_tests = ["alerts.test.yml", "input.test.yml", "page.test.yml"].map(|file| vec!["test", "rules", file]);
+    for args in [vec!["check", "metrics"]].into_iter().chain(rule_tests) {
         let ran = run(Command::new("promtool").args(args).current_dir(ASSETS).stdin(metrics.reopen().unwrap()));
         assert_eq!(ran.code, Some(0), "{ran:?}");
     }
