@@ -125,7 +125,20 @@ tests:
       - { series: 'lagtop_group_lost_records{group="marker"}', values: 0x3 1x20 }
       - { series: 'lagtop_group_skipped_records_total{group="reset",cause="reset"}', values: 0x3 900x20 }
       - { series: 'lagtop_group_skipped_records_total{group="marker",cause="retention"}', values: 0x3 1x20 }
+      - { series: 'lagtop_group_possibly_skipped_records{group="maybe"}', values: 0x3 700x4 0x20 }
+      - { series: 'lagtop_group_possibly_skipped_records{group="reset"}', values: 0x30 }
     alert_rule_test:
+      - eval_time: 12m
+        alertname: KafkaConsumerGroupMayHaveSkipped
+        exp_alerts:
+          - exp_labels: { bootstrap: b, group: maybe, severity: warning }
+            exp_annotations:
+              runbook_url: ""
+              summary: >-
+                Consumer group maybe may have skipped records that are still in the log. Check whether it starts at the end
+                without a valid offset
+              command: lagtop -b 'b' --group='maybe'
+      - { eval_time: 20m, alertname: KafkaConsumerGroupMayHaveSkipped, exp_alerts: [] }
       - eval_time: 5m
         alertname: KafkaConsumerGroupLostRecords
         exp_alerts:

@@ -222,6 +222,21 @@ groups:
           summary: Consumer group {{ $labels.group }} has lost or skipped records
           command: *open
 
+      # Reading the records would have left the same offsets, so this does not page.
+      - alert: KafkaConsumerGroupMayHaveSkipped
+        expr: >-
+          (max_over_time(lagtop_group_possibly_skipped_records[10m]) >= 2 unless last_over_time(lagtop_group_dormant[11m]) == 1)
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        labels:
+          severity: warning
+          owner: *owner
+        annotations:
+          runbook_url: *runbook
+          summary: >-
+            Consumer group {{ $labels.group }} may have skipped records that are still in the log. Check whether it starts at the
+            end without a valid offset
+          command: *open
+
       # The group's own alert resolves when its series end, although nothing has recovered.
       - alert: KafkaConsumerGroupVanished
         expr: >-

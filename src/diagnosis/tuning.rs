@@ -144,6 +144,18 @@ pub(crate) const MIN_LEAP_SPEED_FACTOR: f64 = 20.0;
 pub(crate) const MIN_LEAP_RECORDS: u64 = 1000;
 /// How long skipped records are a warning: long enough for an alert to fire.
 pub(crate) const SKIP_WARNING_DURATION: Duration = seconds(300);
+/// How long the advice tells of records that are gone: longer than their alert fires.
+pub(crate) const LOSS_NOTE_DURATION: Duration = seconds(900);
+/// How long it offers a reset for skipped records that are still in the log.
+pub(crate) const UNREAD_RANGE_RETENTION: Duration = seconds(24 * 3600);
+/// How often an operator may reset a stopped group forward. Further commits come from a consumer that assigns itself.
+pub(crate) const MAX_RESETS_IN_A_ROW: u8 = 6;
+/// If a stopped group has started in a gap of at most this length, and its backlog was deleted too, the deletion came first.
+pub(crate) const MAX_GAP_WITH_KNOWN_ORDER: Duration = seconds(120);
+/// The longest transaction that can pass between two reads of the last stable offset.
+pub(crate) const MAX_UNSEEN_TRANSACTION_TIME: Duration = seconds(30);
+/// How many times its usual input a truncated log may have received before lagtop saw it.
+pub(crate) const MAX_INPUT_RISE_AFTER_TRUNCATION: f64 = 1.5;
 
 // Members
 

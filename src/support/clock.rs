@@ -28,6 +28,12 @@ impl Clock {
         Self(Start::Simulated(tokio::time::Instant::now(), SystemTime::now().into()))
     }
 
+    /// The simulated clock of a process that starts now.
+    #[cfg(test)]
+    pub(crate) fn restarted(self) -> Self {
+        Self(Start::Simulated(tokio::time::Instant::now(), self.wall()))
+    }
+
     pub(crate) fn elapsed(self) -> Duration {
         match self.0 {
             Start::Real(start) => reading().saturating_sub(start),

@@ -219,8 +219,8 @@ fn assess_poll(
         // Events and JSON quote the findings, and this one speaks only for the other partitions.
         findings.reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
     }
-    let possible_skips = losses::find_possible_skips(&group, memory.ledger, (severity, verdict), now);
-    let judgement = severity_reason.to_judgement((severity, verdict), findings, possible_skips, &group);
+    let unread_ranges = losses::find_unread_ranges(&group, memory.ledger, (severity, verdict), now);
+    let judgement = severity_reason.to_judgement((severity, verdict), findings, unread_ranges, &group);
     if group.totals.stale == 0 || group.totals.has_known() {
         *memory.last_fresh_severity_and_verdict = Some(judgement.rank());
     }
@@ -236,7 +236,7 @@ fn assess_poll(
         severity_reason,
         no_drain: members.no_drain,
         vanished_backlogs,
-        ledger: (!memory.ledger.is_empty()).then(|| Arc::new(memory.ledger.clone())),
+        ledger: memory.ledger.has_findings().then(|| Arc::new(memory.ledger.clone())),
         producer_stop,
         last_fresh_severity_and_verdict: *memory.last_fresh_severity_and_verdict,
     };

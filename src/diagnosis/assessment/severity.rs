@@ -158,7 +158,7 @@ impl SeverityReason {
         self,
         (severity, verdict): (Severity, Verdict),
         findings: Judgement,
-        possible_skips: Option<Finding>,
+        unread_ranges: Option<Finding>,
         group: &ObservedGroup,
     ) -> Judgement {
         let gravest = findings.rank();
@@ -199,8 +199,8 @@ impl SeverityReason {
                 }
             }
         }
-        let (severity, verdict) = match possible_skips {
-            Some(warning) if warning.severity == Severity::Warn => {
+        let (severity, verdict) = match unread_ranges {
+            Some(warning) if warning.severity == Severity::Warn && severity > Severity::Warn => {
                 let verdict = warning.verdict;
                 reasons.insert(0, warning);
                 (Severity::Warn, verdict)

@@ -78,7 +78,10 @@ impl VanishedBacklogs {
             backlog.is_topic_deleted || !(has_commit(&backlog.topic) || is_denied)
         });
         topic_ids.retain(|(topic, _)| at_stake.contains(topic) || list.iter().any(|known| known.topic == *topic));
-        for topic in &at_stake {
+        // The id of a topic whose backlog went before a restart is already that of its successor.
+        for topic in
+            at_stake.iter().filter(|topic| !list.iter().any(|known| known.topic == **topic && known.is_topic_deleted))
+        {
             if topic_ids.iter().all(|(known, _)| known != topic) {
                 topic_ids.extend(topics.get(topic).and_then(|described| Some((topic.clone(), described.id?))));
             }

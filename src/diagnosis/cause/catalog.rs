@@ -102,11 +102,11 @@ pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
     // The reset needs a stopped group, and its command must stay on screen then.
     addressed_rules: AddressedRules::Only(&[&rules::SKIPPED, &rules::MAYBE_SKIPPED, &rules::NO_MEMBERS]),
     #[cfg(test)]
-    docs: "A commit has [passed unread records](health-rules.md#lost-records) in the last 5 min, or may have. If the skip \
+    docs: "A commit has [passed unread records](health-rules.md#lost-records), or may have. If the skip \
            is only possible, make the given check first. To read the skipped records that are still in the log, stop \
            the group and run the given reset. Figures: `topic`, `partition`, `records`, how many of those are `gone`, \
            `readable` and only `possibly_skipped`, and how many later records the reset makes the group read again \
-           (`repeated`). Settings: `retention.ms`, `auto.offset.reset`.",
+           (`repeated`), or may (`maybe_repeated`). Settings: `retention.ms`, `auto.offset.reset`.",
 };
 
 pub(crate) const VANISHED_BACKLOG: Remedy = Remedy {

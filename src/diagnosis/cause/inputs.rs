@@ -214,7 +214,8 @@ impl CauseMemory {
 fn needs_advice(group: &AssessedGroup) -> bool {
     let judgement = &group.judgement;
     let is_calm = judgement.severity == Severity::Ok && group.rebalances.frequency.per_hour == 0;
-    let is_healthy_job = judgement.verdict == Verdict::Ok && runs_on_schedule(&group.partitions);
+    let is_healthy_job =
+        judgement.verdict == Verdict::Ok && runs_on_schedule(&group.partitions) && group.reasoning.ledger.is_none();
     !(is_calm || is_healthy_job || judgement.is_dormant())
 }
 
@@ -228,7 +229,7 @@ fn advice_context(
     let topics = group.partitions.chunk_by(|a, b| a.topic == b.topic).map(|rows| &rows[0].topic);
     let log_start_trends = topics.clone().map(|topic| (topic.clone(), logs.log_start_trend(topic)));
     let retention = topics.filter_map(|topic| Some((topic.clone(), retention_limits(metadata.topics.get(topic)?))));
-    let has_unread_records = group.reasoning.unread_counts(&group.totals).lost_or_possibly_skipped() > 0;
+    let has_unread_records = group.reasoning.ledger.is_some() || group.totals.lost > 0;
     AdviceContext {
         now: context.started.map(|started| started.at(now)).unwrap_or_default(),
         monotonic_now: now,

@@ -72,8 +72,8 @@ pub(crate) use tracker::{
     AgeTrend, Away, Between, Committed, Dormancy, PartitionEvidence, PartitionRates, Rewound, Skip,
 };
 pub(crate) use tracker::{
-    CatchUpForecast, GroupEvidence, GroupPoll, GroupUsage, HiddenTopic, MemberProgress, PaceChange, PartitionPoll,
-    StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction, recent_produce_rate,
+    CatchUpForecast, DeletedGroup, GroupEvidence, GroupPoll, GroupUsage, HiddenTopic, MemberProgress, PaceChange,
+    PartitionPoll, StartPosition, TimeLagLimit, Tracker, Workload, is_blocked_by_transaction, recent_produce_rate,
 };
 pub use tracker::{CommitSigns, SkipCause};
 pub use trend::Direction;

@@ -71,7 +71,9 @@ impl Monitor {
         for reader in &readers {
             if let Some(memory) = self.group_memories.get_mut(reader).filter(|memory| memory.backfilled_since.is_some())
             {
-                let tracker = memory.evidence_tracker.for_replay();
+                let mut tracker = memory.evidence_tracker.for_replay();
+                // Losses do not depend on timestamps.
+                tracker.ledger = std::mem::take(&mut memory.evidence_tracker.ledger).without_running_total();
                 let incidents = memory
                     .incidents_from_previous_process(self.view.started)
                     .map(|(_, resumed)| resumed)
@@ -80,6 +82,7 @@ impl Monitor {
                     rebalances_checked_at: memory.rebalances_checked_at,
                     evidence_tracker: tracker,
                     incidents,
+                    vanished_backlogs: std::mem::take(&mut memory.vanished_backlogs),
                     ..GroupMemory::default()
                 };
             }

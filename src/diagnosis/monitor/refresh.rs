@@ -73,9 +73,9 @@ impl RefreshPass<'_> {
             if let Some((id, group)) = self.groups.get_key_value(id) {
                 let memory = memories.entry(id.clone()).or_default();
                 if before.is_none()
-                    && let Some(usage) = self.expired_groups.take(id)
+                    && let Some(deleted) = self.expired_groups.take(id)
                 {
-                    memory.evidence_tracker.usage = usage;
+                    memory.evidence_tracker.continue_deleted_group(deleted);
                 }
                 if memory.inactive_group_offsets.is_some()
                     && (new_history.contains(id) || new_metadata.contains(id) || self.is_on_screen(id))
@@ -102,8 +102,8 @@ impl RefreshPass<'_> {
                     self.pipeline.view.started.unwrap_or_default(),
                     self.pipeline.view.now,
                 );
-                if let Some(usage) = memory.evidence_tracker.into_usage_if_records_unread() {
-                    self.expired_groups.insert(id, usage, self.pipeline.view.now);
+                if let Some(deleted) = memory.evidence_tracker.into_deleted_group() {
+                    self.expired_groups.insert(id, deleted, self.pipeline.view.now);
                 }
             }
             if before.is_some() {

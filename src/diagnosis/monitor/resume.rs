@@ -15,6 +15,7 @@ use super::Monitor;
 use crate::diagnosis::assessment::BacklogHistory;
 use crate::diagnosis::evidence::TimeLag;
 use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedPartition};
+use crate::diagnosis::evidence::ledger::saved::SavedTopic;
 use crate::diagnosis::pipeline::memory::GroupMemory;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::{COMPLETE, LEARNED_WAIT_RETENTION, PAGES_AFTER, VANISHED_GROUP_RETENTION};
@@ -208,8 +209,9 @@ impl Monitor {
                 self.unlisted_groups.saved_groups_not_yet_listed = Some(Arc::new(not_yet_listed));
             }
         }
-        for (id, saved) in appeared {
+        for (id, mut saved) in appeared {
             let memory = self.group_memories.entry(id.clone()).or_default();
+            memory.evidence_tracker.ledger.restore(&saved.take_ledger(), saved.seen, started);
             if let Some(incidents) = Incidents::restore_from_saved(&saved, started) {
                 memory.incidents = incidents;
             }
@@ -267,6 +269,16 @@ impl Monitor {
         })
     }
 
+    /// [`Self::saved_state`] for a recording, whose polls show where each group stands.
+    pub(crate) fn state_to_record(&self) -> Option<SavedState> {
+        let mut state = self.saved_state()?;
+        for saved in state.groups.values_mut() {
+            saved.ledger =
+                std::mem::take(&mut saved.ledger).into_iter().filter_map(SavedTopic::without_positions).collect();
+        }
+        Some(state)
+    }
+
     /// [`Self::saved_state`] without the groups for which the state file has newer entries.
     pub(crate) fn state_to_write_to_file(&self) -> Option<SavedState> {
         let mut state = self.saved_state()?;
@@ -277,7 +289,8 @@ impl Monitor {
     fn save_group(&self, memory: &GroupMemory, started: Wall) -> Option<SavedGroup> {
         let GroupMemory { evidence_tracker: tracker, incidents, .. } = memory;
         let Some(seen) = tracker.commits_last_read_at() else {
-            return tracker.learned.state_before_restart.as_deref().cloned();
+            let saved = tracker.learned.state_before_restart.as_deref()?;
+            return Some(SavedGroup::clone(saved).with_ledger(tracker.saved_ledger(&self.logs, started)));
         };
         let partitions = tracker.committed_offsets().filter_map(|(topic, partition, commit)| {
             let age = self
@@ -319,7 +332,7 @@ impl Monitor {
             memory.topics_without_consumer.iter().take(MAX_SAVED_PARTITIONS_PER_GROUP).cloned().collect();
         (saved.incident, saved.partitions) = (incidents.open_incident_to_save(started), partitions);
         saved.recent_backlog = saved.incident.and_then(|_| memory.backlog_history.to_saved(seen));
-        Some(saved)
+        Some(saved.with_ledger(tracker.saved_ledger(&self.logs, started)))
     }
 }
 

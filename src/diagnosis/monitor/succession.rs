@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Monitor;
-use crate::diagnosis::evidence::GroupUsage;
+use crate::diagnosis::evidence::{DeletedGroup, GroupUsage};
 use crate::diagnosis::pipeline::facts::GroupFacts;
 use crate::model::group_id::around_uuid;
 use crate::model::{At, GroupState, Name};
@@ -15,20 +15,20 @@ const MAX_EXPIRED_GROUPS_KEPT: usize = 1000;
 /// The groups that most recently disappeared from the cluster with unconsumed records, each with the time and with its
 /// usage history, which is restored if the group returns.
 #[derive(Debug, Clone, Default)]
-pub(super) struct ExpiredGroups(BTreeMap<Name, (At, GroupUsage)>);
+pub(super) struct ExpiredGroups(BTreeMap<Name, (At, DeletedGroup)>);
 
 impl ExpiredGroups {
-    pub(super) fn insert(&mut self, id: &Name, usage: GroupUsage, now: At) {
+    pub(super) fn insert(&mut self, id: &Name, group: DeletedGroup, now: At) {
         if self.0.len() >= MAX_EXPIRED_GROUPS_KEPT
             && let Some(oldest) = self.0.iter().min_by_key(|(_, (at, _))| *at).map(|(id, _)| id.clone())
         {
             self.0.remove(&oldest);
         }
-        self.0.insert(id.clone(), (now, usage));
+        self.0.insert(id.clone(), (now, group));
     }
 
-    pub(super) fn take(&mut self, id: &Name) -> Option<GroupUsage> {
-        self.0.remove(id).map(|(_, usage)| usage)
+    pub(super) fn take(&mut self, id: &Name) -> Option<DeletedGroup> {
+        self.0.remove(id).map(|(_, group)| group)
     }
 }
 

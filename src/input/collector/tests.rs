@@ -3,6 +3,8 @@
 mod cluster;
 mod distant;
 mod failures;
+mod log_starts;
+mod losses;
 mod past;
 mod slow;
 

@@ -12,7 +12,7 @@ use crate::model::{Name, Wall};
 /// What follows the full snapshot that a monitor has just taken in: its limits, and what it has learned once the cluster has
 /// answered. With the latter, a reader need not judge the polls before that.
 pub(super) fn attachments(monitor: &Monitor) -> impl Iterator<Item = io::Result<EncodedFrame>> {
-    let learned = monitor.saved_state().map(|state| EncodedFrame::attachment(Attachment::Learned, &state));
+    let learned = monitor.state_to_record().map(|state| EncodedFrame::attachment(Attachment::Learned, &state));
     learned.into_iter().chain([EncodedFrame::attachment(Attachment::Limits, &monitor.thresholds_for_recording())])
 }
 

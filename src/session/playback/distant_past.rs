@@ -93,7 +93,8 @@ impl<'a> Shortcut<'a> {
         let (view, blocks) = (cursor.monitor.view(), [self.stretch, tape.block_at(self.moment)]);
         let [mut state, at_moment] = blocks.map(|number| self.saved(number, &view));
         state.groups.retain(|id, it| {
-            view.group(id).is_some() && (it.affects_time_lag_limit() || sightings.came_back.contains(id))
+            view.group(id).is_some()
+                && (it.affects_time_lag_limit() || it.has_unread_ranges() || sightings.came_back.contains(id))
         });
         let unfinished = view.groups.iter().filter_map(|group| {
             let saved = state.groups.get(&group.id);
@@ -148,7 +149,7 @@ impl<'a> Shortcut<'a> {
         // A recorder that began later than the tape may not have seen the waits of a group.
         let has_seen_all = block.is_some_and(|block| block.started == self.tape.started());
         let mut groups = saved.unwrap_or_default().groups;
-        groups.retain(|_, it| has_seen_all || it.affects_time_lag_limit());
+        groups.retain(|_, it| has_seen_all || it.affects_time_lag_limit() || it.has_unread_ranges());
         SavedState { cluster_id: view.cluster.id.clone(), groups }
     }
 }

@@ -11,7 +11,7 @@ use crate::model::Name;
 
 /// It changes only if an older reader would misread the file. Fields that a reader does not know are skipped.
 const VERSION: u32 = 1;
-/// The most bytes for a group, without its id and the further topics of its incident.
+/// The most bytes for a group, without its id, its ledger and the further topics of its incident.
 pub(super) const MAX_GROUP_BYTES: usize = 900;
 
 #[derive(Debug, Error)]
@@ -105,12 +105,13 @@ fn encode_group(group: &SavedGroup) -> serde_json::Result<String> {
     let mut text = serde_json::to_string(group)?;
     if text.len() > MAX_GROUP_BYTES {
         let mut shorter = group.clone();
+        let ledger = std::mem::take(&mut shorter.ledger);
         // A run with `--topic` inherits the incident only through a partition of that topic.
         let of_other_topics = shorter.take_worst_of_each_other_topic();
         while serde_json::to_string(&shorter)?.len() > MAX_GROUP_BYTES && shorter.drop_least_important_detail() {}
         let after_worst = shorter.partitions.len().min(1);
         shorter.partitions.splice(after_worst..after_worst, of_other_topics);
-        text = serde_json::to_string(&shorter)?;
+        text = serde_json::to_string(&shorter.with_ledger(ledger))?;
     }
     Ok(text)
 }

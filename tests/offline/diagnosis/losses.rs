@@ -1,7 +1,6 @@
 //! Records that a group will never read, and those that it can still get back.
 
-mod bounds;
-mod simulation;
+mod ledger;
 
 use lagtop::internal::diagnosis::{Figure, GroupView, Severity, Verdict};
 

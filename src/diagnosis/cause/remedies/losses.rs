@@ -4,6 +4,7 @@
 use super::reset::{WHY_NO_RESET, with_reset};
 use super::retention::may_delete_more;
 use crate::diagnosis::cause::{Case, Found, Setting};
+use crate::diagnosis::evidence::SkipCause;
 use crate::diagnosis::evidence::ledger::{SkipReason, UnreadCounts, UnreadKind};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::verdict::rules;
@@ -26,9 +27,13 @@ impl Skips {
         let ranges = || case.partitions.iter().flat_map(|row| case.unread_ranges(row).iter().map(move |it| (row, it)));
         let (_, leading) = ranges()
             .max_by_key(|(row, range)| (range.readable_offsets(row.start).is_some(), range.kind.is_lost(), range.at))?;
-        let mut all = UnreadCounts::default();
-        ranges().for_each(|(_, range)| all.add(range.kind, range.records));
-        Some(Self { all, readable: case.readable_unread_counts(), leading_kind: leading.kind })
+        let (mut all, mut readable) = (UnreadCounts::default(), UnreadCounts::default());
+        for (row, range) in ranges() {
+            let offsets = range.readable_offsets(row.start).unwrap_or_default();
+            all.add(range.kind, range.records);
+            readable.add(range.kind, offsets.end.abs_diff(offsets.start));
+        }
+        Some(Self { all, readable, leading_kind: leading.kind })
     }
 
     /// The records that are certainly lost, and no longer in the log.
@@ -40,11 +45,16 @@ impl Skips {
         let gone = self.gone();
         let condition = match self.leading_kind.skip_reason() {
             Some(SkipReason::Leap) => "it did not just recover",
+            Some(SkipReason::OffsetReset) => "its offsets were reset",
+            Some(SkipReason::CarriedCommit) => "it kept its offset in the new log",
             _ => "it starts at the end",
         };
         let readable =
             format!("{} skipped records are still in the log", count(self.readable.lost_or_possibly_skipped()));
         match (self.leading_kind.is_lost(), self.readable.lost_or_possibly_skipped(), gone) {
+            (true, 0, _) if self.leading_kind == UnreadKind::CutOff => {
+                format!("A truncation of the log deleted at least {} unread records", count(gone))
+            }
             (true, 0, _) => format!("The {} skipped records are gone from the log", count(gone)),
             (true, _, 0) => format!("The {readable}"),
             (true, ..) => format!("{readable}, and {} are gone", count(gone)),
@@ -68,11 +78,12 @@ pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Fo
         found = found.with_appended_sentence(WHY_NO_RESET);
     }
     let reason = skips.leading_kind.skip_reason();
-    let may_have_started_over = !matches!(reason, Some(SkipReason::OffsetReset | SkipReason::Leap));
-    if may_have_started_over {
+    let may_be_deliberate = matches!(reason, Some(SkipReason::OffsetReset | SkipReason::Leap));
+    let is_truncated = skips.leading_kind.cause() == SkipCause::Truncation;
+    if !may_be_deliberate && !is_truncated {
         found = found.with_setting(Setting::without_value(case.program.settings.offset_reset));
     }
-    if skips.all.gone > 0 {
+    if skips.all.gone > 0 && !is_truncated {
         if case.resumes_at_oldest() && case.given_offset_reset().is_none() {
             found = found.with_appended_sentence(
                 "By default, its program then reads on from the log start. If it starts at the end, it has skipped the \
@@ -86,11 +97,12 @@ pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Fo
         }
     }
     // After a deliberate reset, or with nothing to bring back, a stopped group's next step is to start.
-    let awaits_reset = offers_reset && may_have_started_over;
+    let awaits_reset = offers_reset && !may_be_deliberate;
     let is_stopped = case.rule_behind_verdict() == Some(&rules::NO_MEMBERS);
+    let is_recent_loss = loss.is_some_and(|(finding, _)| finding.severity <= Severity::Warn);
     let has_other_trouble =
         case.judgement.severity <= Severity::Warn && case.rule_behind_verdict() != Some(&rules::MAYBE_SKIPPED);
-    found.is_secondary = if is_stopped { !awaits_reset } else { loss.is_none() && has_other_trouble };
+    found.is_secondary = if is_stopped { !awaits_reset } else { !is_recent_loss && has_other_trouble };
     let found = found.with_figure("topic", &partition.topic).with_figure("partition", partition.partition);
     let counts = [
         ("records", skips.all.lost_or_possibly_skipped()),
@@ -110,11 +122,18 @@ fn step_after_skip(case: &Case<'_>, skips: &Skips) -> String {
         UnreadKind::Skipped(SkipReason::Leap) | UnreadKind::PossiblySkipped(SkipReason::Leap) => {
             format!("Check {log} for a seek, an offset reset or dropped records")
         }
+        UnreadKind::PossiblySkipped(SkipReason::OffsetReset) => "Find out whether someone skipped records".to_owned(),
+        UnreadKind::PossiblySkipped(SkipReason::CarriedCommit) => {
+            format!("Check {log} for a truncation that it followed")
+        }
         UnreadKind::PossiblySkipped(_) if !is_readable => format!("Check {log} for an offset that was out of range"),
-        UnreadKind::Gone | UnreadKind::Skipped(_) if !is_readable => TELL_OWNERS.to_owned(),
+        _ if !is_readable => TELL_OWNERS.to_owned(),
         _ if case.may_ignore_its_commits() => format!("Check {log} for where the job went on"),
         UnreadKind::PossiblySkipped(_) => format!("Check whether {offset_reset} makes it start at the end"),
-        UnreadKind::Gone | UnreadKind::Skipped(_) => {
+        UnreadKind::Skipped(SkipReason::CarriedCommit) => {
+            "Stop the group, and reset its offsets: they belong to the log as it was before".to_owned()
+        }
+        _ => {
             format!("Stop the group, and reset its offsets: {offset_reset} made it start at the end")
         }
     }
@@ -128,7 +147,7 @@ fn when_to_reset(kind: UnreadKind) -> &'static str {
         UnreadKind::Skipped(SkipReason::OffsetReset | SkipReason::Leap) => {
             "If they matter, stop the group and reset its offsets to before them."
         }
-        UnreadKind::Gone | UnreadKind::Skipped(_) => "It then reads those that are left.",
+        _ => "It then reads those that are left.",
     }
 }
 

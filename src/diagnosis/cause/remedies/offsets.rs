@@ -5,6 +5,7 @@
 use std::time::Duration;
 
 use super::late_start::stands_still_since_start;
+use super::reset::with_reset;
 use super::stop_timing::replacement_that_ended_commits;
 use crate::diagnosis::cause::catalog::{COSTLY_RECORDS, RESTARTS, SILENT_MEMBERS, STUCK_RECORD};
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
@@ -230,6 +231,13 @@ pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Optio
     let (finding, partition) = case.finding_and_worst_partition(&rules::PAST_END)?;
     let retained = retained_record_count(partition)?;
     let name = partition.name();
+    if case.log_after_commit(partition).is_some() && !case.may_ignore_its_commits() {
+        let why = format!("The log of {name} was truncated or recreated, and the commit belongs to the old one");
+        let found =
+            Found::from_cause_and_action(why, "Reset the offsets to the first new record, while the group is stopped");
+        let found = found.with_names_to_shorten([&partition.topic]).with_figure("partitions", finding.count);
+        return Some(with_reset(case, found.with_figure("held", retained)));
+    }
     let text = match retained {
         0 => format!("Reset the offset of {name}: its log is empty, so nothing is lost."),
         retained => format!(

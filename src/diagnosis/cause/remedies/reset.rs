@@ -4,6 +4,7 @@
 use crate::diagnosis::cause::case::shell_quoted_command;
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::ledger::{SkipReason, UnreadRange};
+use crate::diagnosis::evidence::logs::history::NewLog;
 use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::model::figures::count;
 
@@ -20,6 +21,8 @@ struct Target<'a> {
     offset: i64,
     /// The records from there on that the group has already read.
     repeated: u64,
+    /// Those that it has possibly skipped, and so may have read too.
+    maybe_repeated: u64,
 }
 
 impl<'a> Target<'a> {
@@ -27,13 +30,33 @@ impl<'a> Target<'a> {
     fn before_ranges(partition: &'a PartitionView, ranges: &[UnreadRange]) -> Option<Self> {
         let readable = || ranges.iter().filter_map(|range| range.readable_offsets(partition.start));
         let offset = readable().map(|offsets| offsets.start).min()?;
-        let unread: u64 = readable().map(|offsets| offsets.end.abs_diff(offsets.start)).sum();
+        let records = |is_lost: bool| -> u64 {
+            let of_kind = ranges.iter().filter(|range| range.kind.is_lost() == is_lost);
+            of_kind
+                .filter_map(|range| range.readable_offsets(partition.start))
+                .map(|it| it.end.abs_diff(it.start))
+                .sum()
+        };
+        let (skipped, maybe_repeated) = (records(true), records(false));
         let passed = partition.commit.map_or(0, |commit| commit.max(offset).abs_diff(offset));
-        Some(Self { partition, offset, repeated: passed.saturating_sub(unread) })
+        Some(Self { partition, offset, repeated: passed.saturating_sub(skipped + maybe_repeated), maybe_repeated })
     }
 
     fn at_log_start(partition: &'a PartitionView) -> Option<Self> {
-        Some(Self { partition, offset: partition.start?, repeated: 0 })
+        Some(Self { partition, offset: partition.start?, repeated: 0, maybe_repeated: 0 })
+    }
+
+    /// Where the new records of a truncated or recreated log begin at the earliest, or before that at an unread range.
+    fn in_new_log(partition: &'a PartitionView, log: NewLog, ranges: &[UnreadRange]) -> Option<Self> {
+        let first_new = log.earliest_first_offset.max(partition.start?);
+        let maybe_repeated = log.latest_first_offset.max(first_new).abs_diff(first_new);
+        let earlier = Self::before_ranges(partition, ranges).filter(|earlier| earlier.offset < first_new);
+        let Some(earlier) = earlier else {
+            return Some(Self { partition, offset: first_new, repeated: 0, maybe_repeated });
+        };
+        let new_records = partition.commit?.max(first_new).abs_diff(first_new);
+        let repeated = earlier.repeated.saturating_sub(new_records);
+        Some(Self { repeated, maybe_repeated: earlier.maybe_repeated + maybe_repeated, ..earlier })
     }
 }
 
@@ -46,8 +69,13 @@ pub(super) fn with_reset(case: &Case<'_>, found: Found) -> Found {
         1 => "The reset makes the group read 1 later record again.".to_owned(),
         _ => format!("The reset makes the group read {} later records again.", count(repeated)),
     };
+    let maybe_repeated = targets.iter().map(|target| target.maybe_repeated).fold(0, u64::saturating_add);
+    let mut found = found.with_appended_sentence(&cost);
+    if maybe_repeated > 0 {
+        found = found.with_appended_sentence(&format!("It may repeat up to {} more.", count(maybe_repeated)));
+    }
     found
-        .with_appended_sentence(&cost)
+        .with_figure("maybe_repeated", u128::from(maybe_repeated))
         .with_figure("repeated", u128::from(repeated))
         .with_command(command(case, &targets))
 }
@@ -66,7 +94,9 @@ fn targets<'a>(case: &'a Case<'_>) -> Vec<Target<'a>> {
             _ => false,
         };
         targets.extend(rows.iter().filter_map(|row| {
-            if lacks_valid_commit(row) {
+            if let Some(log) = case.log_after_commit(row).filter(|_| matches!(row.lag, PartitionLag::PastEnd { .. })) {
+                Target::in_new_log(row, log, case.unread_ranges(row))
+            } else if lacks_valid_commit(row) {
                 Target::at_log_start(row)
             } else {
                 Target::before_ranges(row, case.unread_ranges(row))

@@ -39,6 +39,8 @@ pub(crate) struct LearnedBehavior {
     /// Whether the group has ever committed a record in time while none was late, except in retry topics. A backfill
     /// and a group that delays all its records never do.
     pub was_seen_on_time: bool,
+    /// Whether the group has had members, and now commits without any.
+    pub assigns_itself: bool,
     /// The group's state as the previous lagtop process saved it, including the incident that was open then.
     pub state_before_restart: Option<Box<SavedGroup>>,
 }

@@ -11,6 +11,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::waits::PastWait;
 use super::{LearnedBehavior, UsualCommitPause, Wait, WaitHistory, WaitKind};
+use crate::diagnosis::evidence::ledger::saved::SavedTopic;
 use crate::diagnosis::evidence::recovery::DrainForecast;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{LEARNED_WAIT_RETENTION, MIN_RARE_COMMIT_INTERVAL, PAGES_AFTER};
@@ -33,6 +34,8 @@ pub(crate) struct SavedGroup {
     reached_end: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     was_on_time: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    assigns_itself: bool,
     /// When the group last had 15 minutes of commits on time behind it, as a service has.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     served: Option<Wall>,
@@ -81,6 +84,9 @@ pub(crate) struct SavedGroup {
     /// The backlog of the last ten minutes, without which a new process could not tell that the group gets no better.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recent_backlog: Option<SavedBacklogHistory>,
+    /// What the group has not read, and where it stood, by topic.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ledger: Vec<SavedTopic>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -221,6 +227,7 @@ impl SavedGroup {
             alive: learned.last_had_consumers_at,
             reached_end: learned.has_ever_committed_log_end,
             was_on_time: learned.was_seen_on_time,
+            assigns_itself: learned.assigns_itself,
             served: learned.waits.served_until,
             rhythm: rhythm.map(|rhythm| (rhythm.pause.into(), rhythm.last_confirmed_at)),
             on_time,
@@ -254,6 +261,14 @@ impl SavedGroup {
         Self { kept_up_with: speeds.take(MAX_SAVED_MEMBER_SPEEDS).collect(), ..self }
     }
 
+    pub(crate) fn with_ledger(self, ledger: Vec<SavedTopic>) -> Self {
+        Self { ledger, ..self }
+    }
+
+    pub(crate) fn has_unread_ranges(&self) -> bool {
+        self.ledger.iter().any(SavedTopic::has_unread_ranges)
+    }
+
     pub(crate) fn kept_up_with_of(&self, member: &Name) -> Option<f64> {
         let member = MemberHash::from(member);
         self.kept_up_with.iter().find(|(id, _)| *id == member).map(|(_, rate)| f64::from(*rate))
@@ -266,6 +281,7 @@ impl SavedGroup {
         self.recent_backlog.take_if(|_| self.partitions.iter().any(|partition| !is_kept(&partition.topic)));
         self.partitions.retain(|partition| is_kept(&partition.topic));
         self.lost_listeners.retain(&is_kept);
+        self.ledger.retain(|saved| is_kept(&saved.topic));
         self.vanished_backlogs.retain(|backlog| is_kept(&backlog.topic));
         if had_trouble && !self.has_troubled_partition() {
             (self.incident, self.open_wait) = (None, None);
@@ -275,6 +291,10 @@ impl SavedGroup {
     /// Merges in the partitions and the incident that another lagtop process, which watched other topics, saved for
     /// this group.
     pub(crate) fn merge_partitions_and_incident(mut self, mut other: Self) -> Self {
+        other.ledger.retain(|new| self.ledger.iter().all(|own| own.topic != new.topic));
+        self.ledger.iter_mut().for_each(|topic| topic.date(self.seen));
+        other.ledger.iter_mut().for_each(|topic| topic.date(other.seen));
+        self.ledger.append(&mut other.ledger);
         other.partitions.retain(|new| {
             !self.partitions.iter().any(|own| (&own.topic, own.partition) == (&new.topic, new.partition))
         });
@@ -337,6 +357,21 @@ impl SavedGroup {
         self.rhythm.is_some() || !self.waits.is_empty() || self.runs_on_input
     }
 
+    /// Takes out the ledger. In an entry without one, the commits of the troubled partitions stand in for it.
+    pub(crate) fn take_ledger(&mut self) -> Vec<SavedTopic> {
+        if !self.ledger.is_empty() {
+            return std::mem::take(&mut self.ledger);
+        }
+        let of_partition = |SavedPartition { topic, partition, commit, trouble, .. }: &SavedPartition| {
+            Some(SavedTopic::with_commit(topic, *partition, (*commit)?, (*trouble)?.1 == Verdict::Stopped))
+        };
+        self.partitions.iter().filter_map(of_partition).collect()
+    }
+
+    pub(crate) fn was_stopped(&self) -> bool {
+        self.incident.is_some_and(|incident| incident.latest.1 == Verdict::Stopped)
+    }
+
     pub(crate) fn was_critical(&self) -> bool {
         self.incident.is_some_and(|incident| incident.latest.0 == Severity::Critical)
     }
@@ -393,6 +428,7 @@ impl From<SavedGroup> for LearnedBehavior {
             last_had_consumers_at: saved.alive,
             has_ever_committed_log_end: saved.reached_end,
             was_seen_on_time: saved.was_on_time,
+            assigns_itself: saved.assigns_itself,
             state_before_restart: Some(Box::new(saved)),
         }
     }

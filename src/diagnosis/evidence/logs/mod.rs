@@ -6,8 +6,6 @@ pub(crate) mod inflow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use uuid::Uuid;
-
 use super::LogHistory;
 use crate::model::{At, Column, Name, PastEnds, Snapshot, Topic};
 use inflow::ProducerActivity;
@@ -24,7 +22,6 @@ pub(crate) struct LogHistories {
 
 #[derive(Debug, Clone, Default)]
 struct TopicLogs {
-    id: Option<Uuid>,
     /// The history of each partition, indexed by partition number.
     partitions: Vec<LogHistory>,
     producer_activity: Option<ProducerActivity>,
@@ -104,13 +101,10 @@ impl LogHistories {
         for name in topics {
             let Some(topic) = facts.topics.get(name) else { continue };
             let known = self.topics.entry(name.clone()).or_default();
-            if topic.id.is_some() && known.id != topic.id {
-                if known.id.is_some() {
-                    known.partitions.iter_mut().for_each(LogHistory::renewed);
-                }
-                known.id = topic.id;
-            }
             known.partitions.resize_with(topic.partitions.len(), LogHistory::default);
+            if let Some(id) = topic.id {
+                known.partitions.iter_mut().for_each(|log| log.set_topic_id(id));
+            }
             known.observe_retention(topic);
             let Some(offsets) = facts.offsets.get(name) else { continue };
             let read = |column: &Option<Column>, number: usize| column.as_ref()?.get(i32::try_from(number).ok()?);

@@ -2,10 +2,13 @@
 
 use super::consumer::ConsumerTracker;
 use super::track::PartitionTrack;
-use super::{Tracker, get_or_insert_by_name, search_by_name};
+use super::{PartitionPoll, Tracker, get_or_insert_by_name, search_by_name};
 use crate::diagnosis::evidence::learned::Wait;
 use crate::diagnosis::evidence::learned::saved::SavedGroup;
-use crate::model::{At, Name};
+use crate::diagnosis::evidence::ledger::saved::SavedTopic;
+use crate::diagnosis::evidence::ledger::{Bookmark, BookmarkKind, KnownTopic, LastSeen, PartitionUse};
+use crate::diagnosis::evidence::logs::LogHistories;
+use crate::model::{At, Name, Wall};
 
 impl Tracker {
     /// A fresh tracker for replaying the group's history, which keeps the group's learned behavior. Without that, the
@@ -25,6 +28,7 @@ impl Tracker {
         self.ledger.add_replayed(replayed_ledger);
         self.longest_job = earlier.longest_job;
         self.starts_at_oldest_by_default |= earlier.starts_at_oldest_by_default;
+        self.keeps_commit_of_old_log |= earlier.keeps_commit_of_old_log;
         self.broker_outage = if earlier.had_recent_broker_outage(now) { earlier.broker_outage } else { None };
         for (topic, tracks) in &mut self.topics {
             let before = search_by_name(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);
@@ -38,9 +42,10 @@ impl Tracker {
         }
         // A replay follows commits. Since when records wait in a partition without one, only watching has shown.
         for (topic, tracks) in &earlier.topics {
+            // A partition that the replay has left out must not seem newly gained.
+            let replayed = get_or_insert_by_name(&mut self.topics, topic, 0, Vec::new);
+            replayed.resize_with(replayed.len().max(tracks.len()), PartitionTrack::default);
             for (index, watched) in tracks.iter().enumerate().filter(|(_, track)| track.awaits_first_commit()) {
-                let replayed = get_or_insert_by_name(&mut self.topics, topic, 0, Vec::new);
-                replayed.resize_with(replayed.len().max(tracks.len()), PartitionTrack::default);
                 if replayed[index].committed_offset().is_none() {
                     replayed[index] = watched.clone();
                 }
@@ -64,6 +69,7 @@ impl Tracker {
             self.peak_throughput,
         ) = Default::default();
         self.longest_job = None;
+        self.ledger.forget_possible_skips();
         self.learned.forget_usual_commit_pause();
         self.topics.iter_mut().flat_map(|(_, tracks)| tracks).for_each(PartitionTrack::forget_commit_pauses);
     }
@@ -73,6 +79,40 @@ impl Tracker {
         self.learned.adopt_pauses_and_waits_from(saved.clone().into());
         for (id, consumer) in &mut self.members {
             consumer.kept_up_with = saved.kept_up_with_of(id).or(consumer.kept_up_with);
+        }
+    }
+
+    /// The ledger and where the group stands, for the next process. `started` is the time of `At(0)`.
+    pub(crate) fn saved_ledger(&self, logs: &LogHistories, started: Wall) -> Vec<SavedTopic> {
+        let at = self.last_read_at.unwrap_or_default();
+        let topics = self.topics.iter().filter_map(|(topic, tracks)| {
+            Some((topic, KnownTopic { tag: tracks.first()?.topic, partition_count: tracks.len(), at }))
+        });
+        let positions = self.topics.iter().flat_map(|(topic, tracks)| {
+            let logs = logs.partition_histories(topic);
+            (0..).zip(tracks).filter_map(move |(partition, track)| {
+                Some((topic, partition, track.bookmark_for_restart(logs.get(partition as usize), at)?))
+            })
+        });
+        self.ledger.to_saved(topics, positions, started)
+    }
+
+    /// Notes that the group is meant to read all of the partitions that were added or recreated between two processes.
+    pub(super) fn bookmark_partitions_gained_in_restart(&mut self, partitions: &[PartitionPoll<'_>]) {
+        if !self.ledger.has_topics_before_restart() {
+            return;
+        }
+        for of_topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
+            let topic = of_topic[0].topic;
+            let Some(log) = of_topic[0].log.filter(|log| log.newest_end().is_some()) else { continue };
+            let Some(known) = self.ledger.take_topic_before_restart(topic) else { continue };
+            let is_recreated = known.tag.zip(log.topic_tag()).is_some_and(|(old, new)| old != new);
+            for poll in of_topic.iter().skip(if is_recreated { 0 } else { known.partition_count }) {
+                let last = LastSeen { at: known.at, state: PartitionUse::Uncommitted, log_start: None, log_end: None };
+                let gained = Bookmark { offset: 0, topic: known.tag, kind: BookmarkKind::BeforeRestart(last) };
+                let bookmark = self.ledger.bookmark(topic, poll.partition).or(Some(gained));
+                self.ledger.set_bookmark(topic, poll.partition, bookmark);
+            }
         }
     }
 

@@ -152,12 +152,12 @@ impl ConsumerTracker {
             next_commit_late_after: self.progress.next_commit_late_after(),
         };
         let first_seen_at = *self.first_seen_at.get_or_insert(seen);
-        self.starts_at_oldest |=
-            member.is_some() && readings.iter().any(|reading| reading.shows_start_at_oldest(context));
         for reading in readings.iter_mut() {
-            reading.update_ledger(ledger, speed, context);
-            // One setting decides for all partitions of a member, whichever of them shows it first.
-            if self.starts_at_oldest {
+            self.starts_at_oldest |= reading.update_ledger(ledger, speed, context) && member.is_some();
+        }
+        // One setting decides for all partitions of a member, whichever of them shows it first.
+        if self.starts_at_oldest {
+            for reading in readings.iter() {
                 ledger.rule_out_start_at_end(reading.poll.topic, reading.poll.partition, first_seen_at);
             }
         }
@@ -345,11 +345,9 @@ impl PartitionReading<'_> {
         })
     }
 
-    /// Whether a consumer that is not a member commits this partition. One advance is not enough, because an offset
-    /// reset also moves the commit once.
+    /// Whether a consumer that is not a member commits this partition. The members of a share group commit nothing.
     pub(super) fn has_standalone_consumer(&self, context: &PollContext<'_>) -> bool {
-        let needed = if context.poll.description.simple { 1 } else { 2 };
-        self.poll.facts.share.is_none() && self.track.commit_count_while_unassigned() >= needed
+        self.poll.facts.share.is_none() && self.track.has_commits_without_owner(context)
     }
 
     /// Whether the partition's oldest unread record is older than all samples of its log.

@@ -57,13 +57,14 @@ pub(crate) use signs::{AgeTrend, Away, Between, Committed, Dormancy, PartitionRa
 pub use signs::{CommitSigns, SkipCause};
 
 use super::freshness::Looks;
+use super::learned::saved::SavedGroup;
 use super::learned::{LearnedBehavior, Wait, WaitKind};
 use super::ledger::Ledger;
 use super::recovery::{GroupBacklog, GroupPhase};
 use super::{PartitionLag, Reset};
 use crate::assign::program::Program;
 use crate::diagnosis::tuning::{
-    MAX_RECONNECT_TIME, PAGES_AFTER, SHORTEST, SKIP_WARNING_DURATION, THROUGHPUT_DROP_RATIO,
+    COMMIT_GRACE, MAX_RECONNECT_TIME, PAGES_AFTER, SHORTEST, SKIP_WARNING_DURATION, THROUGHPUT_DROP_RATIO,
 };
 use crate::model::{At, Name, Wall};
 use comparison::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
@@ -76,9 +77,9 @@ use phase::PhaseInput;
 pub(crate) use poll::{GroupEvidence, GroupPoll, HiddenTopic, PartitionEvidence, PartitionPoll};
 use silence::LongestJob;
 pub(crate) use start::StartPosition;
-use track::{PartitionReading, PartitionTrack};
+use track::{Gain, PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
-pub(crate) use usage::GroupUsage;
+pub(crate) use usage::{DeletedGroup, GroupUsage};
 pub(crate) use workload::{MemberProgress, PaceChange, Workload};
 
 /// The history of one group's commits and consumers, from which the evidence of each poll is derived.
@@ -106,6 +107,8 @@ pub(crate) struct Tracker {
     pub start_position: StartPosition,
     /// Whether the group's program goes on at the log start by default, if it has no valid commit.
     pub starts_at_oldest_by_default: bool,
+    /// Whether its library is known to go on at a commit from before a truncation. Java's goes back to the cut (KIP-320).
+    keeps_commit_of_old_log: bool,
     has_committed: bool,
     /// Since when a tracked topic has been missing from the polls.
     topic_missing_since: Option<At>,
@@ -153,12 +156,17 @@ struct PollContext<'a> {
     was_recovering_before_restart: bool,
     /// When the previous lagtop process last read the group, if the group was critical then.
     was_critical_until: Option<At>,
+    /// Whether the group had stopped by then.
+    was_stopped_before_restart: bool,
+    /// Whether the group is known to commit without members.
+    assigns_itself: bool,
     has_ever_committed_log_end: bool,
     group_has_ever_committed: bool,
     /// Where the group begins in a partition without a commit.
     start_position: StartPosition,
     /// Whether the group goes on at the log start without a valid commit: by the user's word, or else by default.
     resumes_at_oldest: bool,
+    keeps_commit_of_old_log: bool,
     /// When the last rebalance ended.
     rebalanced_at: Option<At>,
 }
@@ -174,13 +182,16 @@ impl Tracker {
         self.forget_missing_topics(poll, partitions);
         // A skip can be what opens an incident, and so comes a little before it.
         let incident_began = poll.current_incident_began.map_or(poll.now, |began| began.minus(PAGES_AFTER));
-        self.ledger.forget_before(incident_began.min(poll.now.minus(SKIP_WARNING_DURATION)));
+        self.ledger.forget_old(incident_began.min(poll.now.minus(SKIP_WARNING_DURATION)), poll.now, |topic, number| {
+            let index = partitions.binary_search_by(|it| (it.topic, it.partition).cmp(&(topic, number))).ok()?;
+            partitions[index].facts.start
+        });
+        self.bookmark_partitions_gained_in_restart(partitions);
         let mut topics = std::mem::take(&mut self.topics);
         // A partition that cannot be read keeps this.
         let unread = PartitionEvidence { time_lag_limit: poll.time_lag_limit, ..PartitionEvidence::default() };
         let mut evidence = vec![unread; partitions.len()];
         let mut readings = observe_partitions(&mut topics, partitions, &mut evidence, &context);
-        self.usage.continue_from_expired_commits(&mut readings);
         let owner = |reading: &PartitionReading<'_>| poll.consumer_index_of(reading.poll);
         if readings.first().is_none_or(|reading| owner(reading).is_some()) {
             self.unassigned_partitions_consumer = None;
@@ -270,6 +281,9 @@ impl Tracker {
         };
         self.learned.has_ever_committed_log_end =
             context.has_ever_committed_log_end || (!poll.is_history_replay && readings.iter().any(is_at_end));
+        self.learned.assigns_itself = poll.description.members.is_empty()
+            && (self.learned.assigns_itself
+                || (!poll.description.simple && readings.iter().any(|reading| reading.shows_own_assignment(&context))));
         self.may_have_commit_past_log_end = readings.iter().any(|reading| reading.track.may_have_commit_past_log_end());
         let unmoved = readings.iter().map(|reading| reading.track.commit_unchanged_for(poll.now)).min();
         let recorded = poll
@@ -342,12 +356,17 @@ impl Tracker {
             was_critical_until: resumed
                 .filter(|saved| saved.was_critical())
                 .map(|saved| poll.session_start_time.unwrap_or_default().when(saved.seen)),
+            was_stopped_before_restart: resumed.is_some_and(SavedGroup::was_stopped),
+            assigns_itself: poll.description.simple
+                || self.learned.assigns_itself
+                || poll.configured_program.is_some_and(|program| program.keeps_own_position),
             has_ever_committed_log_end: self.learned.has_ever_committed_log_end,
             group_has_ever_committed: self.has_committed,
             start_position: poll.configured_reset.map_or(self.start_position, StartPosition::Given),
             resumes_at_oldest: poll
                 .configured_reset
                 .map_or(self.starts_at_oldest_by_default, |reset| reset == Reset::Earliest),
+            keeps_commit_of_old_log: self.keeps_commit_of_old_log,
             rebalanced_at: poll.time_since_rebalance().map(|ago| poll.now.minus(ago)),
         }
     }
@@ -493,6 +512,7 @@ fn observe_partitions<'a>(
     context: &PollContext<'_>,
 ) -> Vec<PartitionReading<'a>> {
     let by_topic = || partitions.chunk_by(|a, b| a.topic == b.topic);
+    let is_running = topics.iter().flat_map(|(_, tracks)| tracks).any(|track| track.committed_offset().is_some());
     for (index, same) in by_topic().enumerate() {
         // A new collector may not know the partitions of a topic yet.
         let count = same.iter().filter(|partition| partition.log.is_some()).count();
@@ -500,13 +520,28 @@ fn observe_partitions<'a>(
         let known_count = tracks.len();
         tracks.resize_with(count.max(known_count), PartitionTrack::default);
         // In the past, a missing commit is only one that lagtop does not know.
-        if !context.poll.is_history_replay && same.iter().any(|partition| partition.commit.is_some()) {
-            for (number, (partition, track)) in same.iter().zip(tracks).enumerate() {
-                let is_added = (1..=number).contains(&known_count);
-                let was_added_unseen = is_added && context.outage_before_poll.is_some();
-                if (partition.commit.is_none() || was_added_unseen) && !partition.facts.unread {
-                    track.expect_first_commit(partition, is_added, context);
-                }
+        if context.poll.is_history_replay || !context.group_has_ever_committed {
+            continue;
+        }
+        let has_commit = same.iter().any(|partition| partition.commit.is_some());
+        for (number, (partition, track)) in same.iter().zip(tracks).enumerate() {
+            let gain = match known_count {
+                _ if number < known_count => None,
+                0 => is_running.then_some(Gain::WithTopic),
+                _ => Some(Gain::Added),
+            };
+            // A first commit that is there at once shows a gain only if a member has just got the partition. Otherwise
+            // lagtop was not allowed to see it, or not asked to.
+            let is_new = |gain| {
+                (gain == Gain::Added && context.outage_before_poll.is_some())
+                    || (partition.owner_member_index.is_some()
+                        && context.rebalanced_at.is_some_and(|at| context.poll.now.since(at) <= COMMIT_GRACE))
+            };
+            if partition.facts.unread || !(partition.commit.is_none() || gain.is_some_and(is_new)) {
+                continue;
+            }
+            if gain.is_some() || has_commit {
+                track.expect_first_commit(partition, gain, context);
             }
         }
     }

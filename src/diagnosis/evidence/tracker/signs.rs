@@ -142,10 +142,12 @@ pub enum SkipCause {
     Reset,
     /// The commit moved far faster than its consumer can read.
     Leap,
+    /// The log was truncated or replaced: its end went unread, or an old commit passed new records.
+    Truncation,
 }
 
 impl SkipCause {
-    pub(crate) const ALL: [Self; 3] = [Self::Retention, Self::Reset, Self::Leap];
+    pub(crate) const ALL: [Self; 4] = [Self::Retention, Self::Reset, Self::Leap, Self::Truncation];
 
     /// A phrase that says how this many records were skipped.
     pub(crate) fn describe(self, records: u128) -> String {
@@ -154,6 +156,7 @@ impl SkipCause {
             Self::Retention => format!("fell off the log and skipped {records}"),
             Self::Reset => format!("an offset reset skipped {records}"),
             Self::Leap => format!("a commit leapt over {records}"),
+            Self::Truncation => format!("a truncated log cost it {records}"),
         }
     }
 
@@ -163,6 +166,7 @@ impl SkipCause {
             Self::Retention => "retention",
             Self::Reset => "reset",
             Self::Leap => "leap",
+            Self::Truncation => "truncation",
         }
     }
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::track::PartitionReading;
 use super::{GroupPoll, PartitionPoll, PollContext, Tracker};
+use crate::assign::client::Client;
 use crate::diagnosis::evidence::progress::ConsumerProgress;
 use crate::diagnosis::evidence::{PartitionLag, Reset};
 use crate::model::{At, GroupKind};
@@ -94,6 +95,7 @@ impl Tracker {
         let of_member = self.members.first().map(|(_, member)| member.program);
         let Some(program) = poll.configured_program.or(of_member) else { return };
         self.starts_at_oldest_by_default = *poll.kind == GroupKind::Streams || program.starts_at_oldest;
+        self.keeps_commit_of_old_log = !matches!(program.library, Client::Java | Client::Unknown);
     }
 }
 

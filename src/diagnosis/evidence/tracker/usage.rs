@@ -1,16 +1,15 @@
 //! Whether a group is still in use, and what it had not read when its offsets expired.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::track::{CommitStep, PartitionReading, PartitionTrack};
+use super::track::PartitionTrack;
 use super::{Dormancy, GroupPoll, Tracker};
+use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::tuning::{DORMANT_AFTER, MAX_CHANGE_TO_INCIDENT_DELAY};
 use crate::model::group_id::is_throwaway;
 use crate::model::{At, GroupState, Name, Wall};
 
-/// What lagtop remembers to decide whether a group is still in use, and whether it skipped records after its offsets
-/// expired.
+/// What lagtop remembers to decide whether a group is still in use.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct GroupUsage {
     /// When lagtop first polled the group.
@@ -19,28 +18,20 @@ pub(crate) struct GroupUsage {
     pub is_replaced_by_newer_group: bool,
     /// The timestamp of the group's newest commit, and when a poll last reported that timestamp.
     newest_commit: Option<(Wall, At)>,
-    /// The expired commits of partitions that had unread records, kept until the partition has a commit again.
-    expired_commits: BTreeMap<(Name, i32), i64>,
+    /// Whether commits have expired or were deleted while records waited behind them.
+    has_lost_commits_with_lag: bool,
+}
+
+/// What lagtop remembers about a deleted group, in case it returns.
+#[derive(Debug, Clone)]
+pub(crate) struct DeletedGroup {
+    usage: GroupUsage,
+    ledger: Ledger,
 }
 
 impl GroupUsage {
     pub(crate) fn first_seen_at(&self) -> Option<Wall> {
         self.first_seen_at
-    }
-
-    /// Lets each first commit after the group's offsets expired count from the commit that the partition had before.
-    pub(super) fn continue_from_expired_commits(&mut self, readings: &mut [PartitionReading<'_>]) {
-        if self.expired_commits.is_empty() {
-            return;
-        }
-        for reading in readings {
-            if let Some(commit) = reading.committed_offset
-                && let Some(expired) =
-                    self.expired_commits.remove(&(reading.poll.topic.clone(), reading.poll.partition))
-            {
-                reading.commit_step = Some(CommitStep::after_expiry(expired, commit));
-            }
-        }
     }
 }
 
@@ -100,14 +91,15 @@ impl Tracker {
         })
     }
 
-    /// Drops the state of the topics whose committed offsets are gone, and remembers which of their offsets were
-    /// unread.
+    /// Drops the state of the topics whose committed offsets are gone, and remembers where the group stood in
+    /// them.
     pub(super) fn expire_topics(&mut self, is_gone: impl Fn(&Name) -> bool) {
+        let now = self.last_read_at.unwrap_or_default();
         for (topic, tracks) in self.topics.extract_if(.., |(topic, _)| is_gone(topic)) {
             for (partition, track) in (0..).zip(tracks) {
-                if let Some(commit) = track.first_unread_offset() {
-                    self.usage.expired_commits.insert((topic.clone(), partition), commit);
-                }
+                self.usage.has_lost_commits_with_lag |= track.has_unread_records();
+                let bookmark = self.ledger.bookmark(&topic, partition).or_else(|| track.bookmark_without_commit(now));
+                self.ledger.set_bookmark(&topic, partition, bookmark);
             }
         }
     }
@@ -122,15 +114,19 @@ impl Tracker {
     pub(crate) fn topics_with_late_backlog(&self) -> impl Iterator<Item = &Name> {
         let has_late_backlog = |track: &PartitionTrack| {
             let state = &track.lagging_or_unassigned_state;
-            state.open_wait.is_some() && state.unassigned_since_and_commit_count.is_none()
+            state.open_wait.is_some() && state.unassigned.is_none()
         };
         self.topics.iter().filter(move |(_, tracks)| tracks.iter().any(has_late_backlog)).map(|(topic, _)| topic)
     }
 
-    /// What to remember about a deleted group in case it returns; `None` if the group had read everything, or was
-    /// replaced.
-    pub(crate) fn into_usage_if_records_unread(mut self) -> Option<GroupUsage> {
+    /// `None` if the group had read everything, or was replaced.
+    pub(crate) fn into_deleted_group(mut self) -> Option<DeletedGroup> {
         self.expire_topics(|_| true);
-        Some(self.usage).filter(|usage| !usage.expired_commits.is_empty() && !usage.is_replaced_by_newer_group)
+        (self.usage.has_lost_commits_with_lag && !self.usage.is_replaced_by_newer_group)
+            .then(|| DeletedGroup { usage: self.usage, ledger: self.ledger.without_running_total() })
+    }
+
+    pub(crate) fn continue_deleted_group(&mut self, group: DeletedGroup) {
+        (self.usage, self.ledger) = (GroupUsage { has_lost_commits_with_lag: false, ..group.usage }, group.ledger);
     }
 }

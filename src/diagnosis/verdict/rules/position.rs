@@ -27,11 +27,11 @@ declare! {
         "retention will delete unread records within 15 min at the current pace";
     // The cause is `retention` if the log start had passed the commit, and `reset` if the group had no members or no
     // commit. It is `leap` if a running consumer passed most of its backlog 20 times faster than it can read.
-    SKIPPED = "skipped", "LAGGING, warn",
-        "a commit [passed unread records](#lost-records) within the last 5 min. The finding's cause is `retention`, \
-         `reset`, or `leap` for a jump while the group was running";
-    MAYBE_SKIPPED = "maybe_skipped", "note; LAGGING, warn for a first commit",
-        "a commit of the last 5 min may have skipped records, but reading them would have left the same offsets";
+    SKIPPED = "skipped", "LAGGING, warn; a note after 5 min",
+        "the group has [lost records](#lost-records). The finding's cause is `retention`, `reset`, `truncation`, or \
+         `leap` for a jump while the group was running";
+    MAYBE_SKIPPED = "maybe_skipped", "LAGGING, warn; a note after 5 min, and for a leap",
+        "a commit may have skipped records, but reading them would have left the same offsets";
     REWOUND = "rewound", "REWOUND, warn",
         "the commit moved back, and has not returned to where it was or to the end of the log";
 }

@@ -34,7 +34,7 @@ pub(super) const QUOTAS: Duration = seconds(120);
 pub(super) const CONFIGS_FAILED: Duration = seconds(60);
 /// With librdkafka: a group that the log covers, to check the log.
 pub(super) const COVERED_GROUP: Duration = seconds(60);
-/// ListOffsets earliest. A commit near the start of its log brings it forward.
+/// ListOffsets earliest. It is in every poll while a commit is late, or near the start of its log.
 pub(super) const LOG_STARTS: Duration = seconds(30);
 /// ListOffsets latest, `read_committed`. It is in every poll while a transaction is open, and with
 /// `--isolation read_committed`.

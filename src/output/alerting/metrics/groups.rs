@@ -13,7 +13,7 @@ use crate::output::alerting::reading::{GroupReading, Lag, Reading, has_whole_top
 type GroupGauge = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<f64>);
 
 #[allow(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
-const GAUGES: [GroupGauge; 17] = [
+const GAUGES: [GroupGauge; 18] = [
     ("lagtop_group_lag_records", "Lag, or the backlog of a share group.", |group| group.lag.records.exact()),
     ("lagtop_group_lag_lower_bound_records", "Lag of the partitions that are known.", |group| {
         group.lag.records.at_least()
@@ -37,6 +37,14 @@ const GAUGES: [GroupGauge; 17] = [
         let lost = group.view.totals.lost + group.view.records_in_deleted_topics();
         (group.is_complete || lost > 0).then_some(lost as f64)
     }),
+    (
+        "lagtop_group_possibly_skipped_records",
+        "Readable records that it may have skipped in the last 5 min.",
+        |group| {
+            let records = group.view.possibly_skipped_records();
+            (group.is_complete || records > 0).then_some(records as f64)
+        },
+    ),
     (
         "lagtop_group_complete",
         "Whether members and all offsets are current, and no records wait without a commit.",

@@ -3,15 +3,18 @@
 //! Memory: at most [`MAX_END_SAMPLES`] ends and [`MAX_START_SAMPLES`] starts of 16 bytes, about 2.5 KB a partition.
 
 mod cycles;
+mod identity;
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::time::Duration;
 
 use crate::diagnosis::evidence::{Rate, Samples, TimeLag};
-use crate::diagnosis::tuning::SHORTEST;
+use crate::diagnosis::tuning::{MAX_UNSEEN_TRANSACTION_TIME, SHORTEST};
 use crate::model::At;
 use cycles::CycleSearch;
 pub(crate) use cycles::InputCycle;
+pub(crate) use identity::{NewLog, TopicTag};
 
 const MAX_END_SAMPLES: usize = 128;
 const MAX_START_SAMPLES: usize = 24;
@@ -34,6 +37,10 @@ pub(crate) struct LogHistory {
     /// How often the log was replaced by a new log of the same name. A lower end offset or a new topic id shows a
     /// replacement.
     generation: u32,
+    last_replacement: Option<Box<NewLog>>,
+    topic_tag: Option<TopicTag>,
+    /// Whether lagtop has seen an open transaction in the log.
+    has_transactions: bool,
 }
 
 impl LogHistory {
@@ -61,7 +68,7 @@ impl LogHistory {
     /// log was replaced, so the history starts over.
     pub(crate) fn end(&mut self, at: At, end: i64, keep: Duration) {
         match self.end_offsets.newest() {
-            Some((_, last)) if end < last => self.renewed(),
+            Some((_, last)) if end < last => self.renewed(self.truncated_to(end, at)),
             Some((last, _)) if at <= last => return,
             _ => {}
         }
@@ -122,6 +129,11 @@ impl LogHistory {
     /// in two polls, an open transaction blocks it. If the offset moves, it trails only by what was written between the
     /// two reads.
     pub(crate) fn stable(&mut self, at: At, stable: i64, end: i64) {
+        // Without a transaction, the two offsets are equal at every moment. After a truncation, both are lower.
+        self.has_transactions |= self
+            .end_offsets
+            .newest()
+            .is_some_and(|(read_at, earlier)| read_at < at && (stable + 1..=end).contains(&earlier));
         match self.stable {
             Some((last, ..)) if at <= last => {}
             Some((_, before, _)) => self.stable = Some((at, stable, stable == before && stable < end)),
@@ -136,13 +148,37 @@ impl LogHistory {
         if read.since(at) > fresh { 0 } else { u64::try_from(end.saturating_sub(stable)).unwrap_or(0) }
     }
 
+    pub(crate) fn has_transactions(&self) -> bool {
+        self.has_transactions
+    }
+
+    /// Whether most of these offsets may belong to aborted transactions, which a consumer passes at once. Records that
+    /// came in one burst may be a transaction that lagtop never saw open.
+    pub(crate) fn may_be_aborted(&self, offsets: Range<i64>) -> bool {
+        let quarter = (offsets.end - offsets.start) / 4;
+        let (first, last) = (self.write_time_of(offsets.start + quarter), self.write_time_of(offsets.end - quarter));
+        let shortest_time =
+            first.zip(last.and_then(|last| last.earliest)).map(|(first, last)| last.since(first.latest));
+        self.has_transactions || shortest_time.is_none_or(|time| time <= MAX_UNSEEN_TRANSACTION_TIME)
+    }
+
+    /// The log start offset, and when it was read.
+    pub(crate) fn newest_start(&self) -> Option<(At, i64)> {
+        self.start_offsets.newest()
+    }
+
+    pub(crate) fn newest_end(&self) -> Option<i64> {
+        self.end_offsets.newest().map(|(_, end)| end)
+    }
+
     /// How long the oldest open transaction has been open, which is the age of the record at the last stable offset.
     pub(crate) fn open_for(&self, now: At, interval: Duration) -> TimeLag {
         self.stable.map_or(TimeLag::Unknown, |(_, stable, _)| self.time_lag(stable, now, interval))
     }
 
     /// Clears the history, because the log was replaced by a new log of the same name.
-    pub(crate) fn renewed(&mut self) {
+    fn renewed(&mut self, log: NewLog) {
+        self.last_replacement = Some(Box::new(log));
         self.end_offsets_mut().clear();
         self.start_offsets.clear();
         self.has_start_moved = false;
@@ -321,7 +357,7 @@ mod tests {
         let minute = |minute: i64| At(60_000 * minute);
         let rates = [30, 5, 30].map(|now| log.input_cycle(minute(now)).map(|cycle| cycle.mean_rate));
         assert_eq!(rates, [Some(10.0), None, Some(10.0)], "after 5 minutes there was a single burst");
-        log.renewed();
+        log.renewed(NewLog::RECREATED);
         assert_eq!(log.input_cycle(minute(30)).map(|cycle| cycle.mean_rate), None);
     }
 

@@ -55,16 +55,6 @@ impl PartitionTrack {
             self.time_lag_seconds_after_commit = None;
             return None;
         }
-        // The last commit of a member may be seen after it has left.
-        self.lagging_or_unassigned_state.update_if_present(|trouble| {
-            if let Some((_, advances)) = trouble
-                .unassigned_since_and_commit_count
-                .as_mut()
-                .filter(|(since, _)| Some(*since) < context.previous_read_at)
-            {
-                *advances = advances.saturating_add(1);
-            }
-        });
         let time = commit_time(commit, stalled_for, context)?;
         let written =
             if has_moved_before { None } else { log.write_time_of(from).filter(|written| written.earliest.is_some()) };

@@ -3,22 +3,28 @@
 
 pub(super) mod ages;
 mod commits;
+mod continuity;
 mod pauses;
 mod purge;
+mod resets;
 mod skips;
 mod trouble;
 
 use std::time::Duration;
 
 use super::{Away, PartitionPoll, PollContext, Rewound, Skip};
+use crate::diagnosis::evidence::logs::history::TopicTag;
 use crate::diagnosis::evidence::progress::CommitTime;
 use crate::diagnosis::evidence::{LogHistory, PartitionFacts, PartitionLag, Reset, TimeLag};
 use crate::diagnosis::rebalances::membership;
 use crate::diagnosis::tuning::{CHECKPOINT_TIME_DIVISOR, COMMIT_GRACE, MIN_ABSENCE, ONGOING_LOSS_DURATION, SHORTEST};
 use crate::model::{At, GroupKind, Name, Wall};
 use ages::RecordAge;
+use continuity::PlaceInOldLog;
 use purge::{PurgeEvidence, is_repartition_topic};
-pub(super) use skips::{CommitStep, ReadingSpeed};
+use resets::Unassigned;
+use skips::CommitStep;
+pub(super) use skips::{Gain, ReadingSpeed};
 use trouble::{BoxedUnlessEmpty, CommitAnomalies, CommitPastLogEnd, LaggingOrUnassignedState, OwnerChanges};
 
 /// What the tracker remembers about one partition of a group from poll to poll.
@@ -26,6 +32,8 @@ use trouble::{BoxedUnlessEmpty, CommitAnomalies, CommitPastLogEnd, LaggingOrUnas
 pub(super) struct PartitionTrack {
     /// How often the partition's log had been recreated when this state was started. See [`LogHistory::life`].
     log_generation: u32,
+    /// The topic that its offsets belong to.
+    pub topic: Option<TopicTag>,
     /// When lagtop began to watch the partition.
     pub watched_since: Option<At>,
     /// The newest committed offset, and the timestamp of its record in `__consumer_offsets`.
@@ -81,13 +89,15 @@ pub(super) struct PartitionReading<'a> {
     pub commit_pause_before_this_poll: Duration,
     pub rewound: Option<Rewound>,
     /// How the commit moved since lagtop last saw it, even across a gap in the polls.
-    pub commit_step: Option<CommitStep>,
+    commit_step: Option<CommitStep>,
+    /// By how many offsets it advanced in this poll, even if the time of that is unknown.
+    advanced_offsets: Option<u64>,
     /// Whether that step passed offsets that the group has not read, or may not have.
     pub has_passed_unread_offsets: bool,
     /// What the partition has lost, if its commit has passed some of that recently.
     pub recent_loss: Option<Skip>,
-    /// Whether the partition's log has been replaced since the last poll.
-    has_new_log: bool,
+    /// Set if the partition's log has been replaced since the last poll.
+    place_in_old_log: Option<PlaceInOldLog>,
     /// Whether this poll shows the partition's first commit, and that commit lies in the older half of the records that
     /// were already in the log.
     pub began_near_log_start: bool,
@@ -131,12 +141,7 @@ impl PartitionTrack {
         context: &PollContext<'_>,
     ) -> PartitionReading<'a> {
         let (group, now) = (context.poll, context.poll.now);
-        let has_new_log = self.log_generation != log.life();
-        if has_new_log {
-            let past_end = self.anomalies.past_end;
-            *self = Self { log_generation: log.life(), owner: self.owner.take(), ..Self::default() };
-            self.anomalies.to_mut().past_end = past_end;
-        }
+        let place_in_old_log = self.follow_log(log);
         if let Some(away) = context.outage_before_poll {
             self.exclude_outage_from_timers(away, now);
         }
@@ -156,6 +161,11 @@ impl PartitionTrack {
             .map(|(start, end)| start.midpoint(end));
         let began_near_log_start = poll.commit.is_some_and(|commit| Some(commit.offset) < middle);
         let commit_step = self.commit_step(poll, context);
+        let advanced_offsets = before
+            .or(self.anomalies.log_end_when_seen_without_commit)
+            .zip(poll.commit)
+            .and_then(|(from, commit)| u64::try_from(commit.offset.saturating_sub(from)).ok())
+            .filter(|offsets| *offsets > 0);
         let advance = if poll.facts.unread { None } else { self.observe_commit(poll, log, context) };
         // Read this before the lag clears it, so that a commit that moved back to the log end is reported once, too.
         let rewound = self.anomalies.rewound;
@@ -243,9 +253,10 @@ impl PartitionTrack {
             commit_pause_before_this_poll: unmoved_before_poll,
             rewound,
             commit_step,
+            advanced_offsets,
             has_passed_unread_offsets: false,
             recent_loss: None,
-            has_new_log,
+            place_in_old_log,
             began_near_log_start,
             track: self,
         }
@@ -253,7 +264,7 @@ impl PartitionTrack {
 
     fn observe_owner(&mut self, owner: Option<&Name>, now: At) {
         let Some(owner) = owner else {
-            self.lagging_or_unassigned_state.to_mut().unassigned_since_and_commit_count.get_or_insert((now, 0));
+            self.lagging_or_unassigned_state.to_mut().unassigned.get_or_insert(Unassigned::since(now));
             // A run that found nothing to read has left no commit. The next one still gets its time for the first.
             if self.lagging_since.is_none() {
                 self.anomalies.update_if_present(|anomalies| anomalies.owner_changes = None);
@@ -261,7 +272,7 @@ impl PartitionTrack {
             return;
         };
         let follows_unassigned_time = self.unassigned_for(now) >= MIN_ABSENCE;
-        self.lagging_or_unassigned_state.update_if_present(|trouble| trouble.unassigned_since_and_commit_count = None);
+        self.lagging_or_unassigned_state.update_if_present(|trouble| trouble.unassigned = None);
         if self.owner.as_ref() != Some(owner) {
             // The first owner that lagtop sees may have had it for long.
             if self.watched_since.is_some() {
@@ -312,13 +323,12 @@ impl PartitionTrack {
         let recorded = context.newest_commit_timestamp.zip(poll.commit.and_then(|commit| commit.recorded));
         let at_rest = recorded.is_some_and(|(newest, own)| newest.since(own) >= long)
             || self.commit_unchanged_for(group.now) >= long;
-        let unassigned =
-            if self.was_assigned() { self.lagging_or_unassigned_state.unassigned_since_and_commit_count } else { None };
+        let unassigned = if self.was_assigned() { self.lagging_or_unassigned_state.unassigned } else { None };
         let moved_lately =
             |now| membership::has_changed_owner_within(poll.topic, poll.partition, group.rebalances, long, now);
         at_rest
             && (group.may_count_as_abandoned)(poll.topic)
-            && unassigned.is_none_or(|(since, _)| group.now.since(since) >= long)
+            && unassigned.is_none_or(|unassigned| group.now.since(unassigned.since) >= long)
             && !group.now_by_rebalance_clock.is_some_and(moved_lately)
     }
 
@@ -371,11 +381,8 @@ impl PartitionTrack {
         let handover = anomalies.owner_changes.as_mut();
         let (first_owner_at, commit_awaited_since) =
             handover.map(|handover| (&mut handover.first_owner_at, &mut handover.commit_awaited_since)).unzip();
-        let counted_pauses = [
-            first_owner_at,
-            commit_awaited_since,
-            trouble.unassigned_since_and_commit_count.as_mut().map(|(at, _)| at),
-        ];
+        let counted_pauses =
+            [first_owner_at, commit_awaited_since, trouble.unassigned.as_mut().map(|unassigned| &mut unassigned.since)];
         for at in [self.watched_since.as_mut(), self.commit_moved_at.as_mut(), self.lagging_since.as_mut()]
             .into_iter()
             .chain(counted_pauses)
@@ -388,9 +395,9 @@ impl PartitionTrack {
         trouble.backlog_extremes.take_if(|marks| marks.has_turned);
     }
 
-    /// The committed offset, if the partition had a lag when both were last known.
-    pub(super) fn first_unread_offset(&self) -> Option<i64> {
-        self.committed_offset().filter(|_| self.last_known_lag() > Some(0))
+    /// Whether the partition had a commit and a lag when both were last known.
+    pub(super) fn has_unread_records(&self) -> bool {
+        self.commit.is_some() && self.last_known_lag() > Some(0)
     }
 
     /// The records after the commit when that was last known, including those that retention had deleted.
@@ -446,14 +453,7 @@ impl PartitionTrack {
     }
 
     pub(super) fn unassigned_for(&self, now: At) -> Duration {
-        self.lagging_or_unassigned_state
-            .unassigned_since_and_commit_count
-            .map_or(Duration::ZERO, |(since, _)| now.since(since))
-    }
-
-    /// How often the commit has advanced since the partition became unassigned.
-    pub(super) fn commit_count_while_unassigned(&self) -> u8 {
-        self.lagging_or_unassigned_state.unassigned_since_and_commit_count.map_or(0, |(_, advances)| advances)
+        self.lagging_or_unassigned_state.unassigned.map_or(Duration::ZERO, |unassigned| now.since(unassigned.since))
     }
 
     /// The partition's usual time between commits, counting only commits that cleared its lag; `None` while unknown.

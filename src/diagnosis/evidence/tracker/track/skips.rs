@@ -3,20 +3,21 @@
 //! One step of a commit can hold two ranges. The part below the log start is *gone*, as far as the consumer had not
 //! fetched it. The rest is *skipped* only if reading cannot explain it. A consumer that keeps up shows no upper bound of
 //! its speed, so a jump to the log end often looks just like a quick read, and is only *possibly skipped*.
+//!
+//! A log start that was read before a step says nothing about it. Such a step stays open as a [`Jump`] until the next read.
 
 use std::ops::Range;
 use std::time::Duration;
 
 use super::trouble::ReadingStep;
 use super::{CommitAdvance, PartitionReading, PartitionTrack};
-use crate::diagnosis::evidence::ledger::{Ledger, SkipReason, UnreadKind, UnreadRange};
+use crate::diagnosis::evidence::ledger::{Jump, Ledger, SkipReason, StartAtEnd, UnreadKind, UnreadOffsets};
 use crate::diagnosis::evidence::tracker::{PartitionPoll, PollContext, StartPosition};
 use crate::diagnosis::evidence::{PartitionLag, Reset};
 use crate::diagnosis::tuning::{
-    MAX_ASSUMED_COMMIT_INTERVAL, MAX_PLAUSIBLE_READ_RATE, MAX_STEP_VARIATION, MIN_ABSENCE, MIN_JOB_RUN_TIME,
-    MIN_LEAP_RECORDS, MIN_LEAP_SPEED_FACTOR, MIN_SKIP_STEP_FACTOR,
+    MAX_GAP_WITH_KNOWN_ORDER, MAX_PLAUSIBLE_READ_RATE, MAX_STEP_VARIATION, MIN_ABSENCE, MIN_LEAP_RECORDS,
+    MIN_LEAP_SPEED_FACTOR, MIN_SKIP_STEP_FACTOR,
 };
-use crate::model::Evidence;
 
 /// What is known about the speed of a partition's consumer, in records per second.
 #[derive(Debug, Clone, Copy)]
@@ -45,52 +46,79 @@ impl ReadingSpeed {
 #[derive(Debug, Clone, Copy)]
 pub(in crate::diagnosis::evidence::tracker) struct CommitStep {
     /// The previous commit. If there is none, the first offset that the group was meant to read.
-    from: i64,
-    to: i64,
-    is_first_commit: bool,
-    has_new_owner: bool,
-    /// Whether lagtop could not read the commits for a while before this one.
-    follows_unseen_time: bool,
+    pub(super) from: i64,
+    pub(super) to: i64,
+    /// Set if the step may have begun earlier than `from`, as after a truncation at an unknown offset.
+    pub(super) maybe_from: Option<i64>,
+    pub(super) is_first_commit: bool,
+    pub(super) has_new_owner: bool,
+    /// Whether lagtop could not read the commits for so long that it cannot tell what happened in which order.
+    pub(super) follows_unseen_time: bool,
+    /// Set for the first step after an outage or a restart of lagtop.
+    pub(super) gap: Option<Gap>,
+    /// Set if no consumer made this commit, or possibly none.
+    pub(super) reset: Option<UnreadKind>,
+}
+
+/// A time in which lagtop did not read the commits.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Gap {
+    pub length: Duration,
+    pub log_end_before: Option<i64>,
 }
 
 impl CommitStep {
-    /// The first commit of a group whose earlier commit, `expired`, was deleted.
-    pub(in crate::diagnosis::evidence::tracker) fn after_expiry(expired: i64, commit: i64) -> Self {
-        Self { from: expired, to: commit, is_first_commit: true, has_new_owner: true, follows_unseen_time: false }
+    /// The step of a consumer that had no valid commit, and was meant to read from `from`.
+    pub(super) fn to_first_commit(from: i64, to: i64) -> Self {
+        Self {
+            from,
+            to,
+            maybe_from: None,
+            is_first_commit: true,
+            has_new_owner: true,
+            follows_unseen_time: false,
+            gap: None,
+            reset: None,
+        }
     }
-}
 
-/// The offsets in one step that were not read.
-#[derive(Default)]
-struct UnreadOffsets {
-    gone: Range<i64>,
-    skipped: Option<(UnreadKind, Range<i64>)>,
-}
-
-impl UnreadOffsets {
-    /// A step in which the consumer may have lost its offset, although lagtop has seen too little to tell.
-    fn in_doubt(step: CommitStep, gone_until: i64, first_readable: i64, context: &PollContext<'_>) -> Self {
-        let until = if context.resumes_at_oldest { first_readable } else { step.to };
+    /// What it has passed if the consumer may have lost its offset, although lagtop has seen too little to tell.
+    fn in_doubt(self, gone_until: i64, first_readable: i64, context: &PollContext<'_>) -> UnreadOffsets {
+        let until = if context.resumes_at_oldest { first_readable } else { self.to };
         let kind = UnreadKind::PossiblySkipped(SkipReason::Unobserved);
-        Self { gone: step.from..gone_until, skipped: Some((kind, gone_until..until)) }
+        UnreadOffsets { gone: self.from..gone_until, skipped: Some((kind, gone_until..until)) }
     }
+}
+
+/// How a running group has come by a partition.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::diagnosis::evidence::tracker) enum Gain {
+    /// It was added to a topic of the group, and so was empty then.
+    Added,
+    /// Its topic is new to the group.
+    WithTopic,
 }
 
 impl PartitionTrack {
-    /// Notes where the group ought to begin in a partition that has had no commit, whose topic it reads otherwise. A member that
-    /// has owned it all along may have begun at the end on purpose, as a new group does.
+    /// Notes where the group ought to begin in a partition that has had no commit. A member that has owned it all along may
+    /// have begun at the end on purpose, as a new group does.
     pub(in crate::diagnosis::evidence::tracker) fn expect_first_commit(
         &mut self,
         poll: &PartitionPoll<'_>,
-        is_added: bool,
+        gain: Option<Gain>,
         context: &PollContext<'_>,
     ) {
-        let expected = if !self.was_assigned() {
-            if is_added { Some(0) } else { poll.facts.start.filter(|_| poll.owner_member_index.is_none()) }
-        } else if self.unassigned_for(context.poll.now) >= MIN_ABSENCE {
-            self.anomalies.log_end_when_seen_without_commit
-        } else {
-            None
+        let expected = match gain {
+            Some(Gain::Added) => Some(0),
+            Some(Gain::WithTopic) => {
+                self.anomalies.to_mut().is_expected_at_log_start = true;
+                None
+            }
+            None if !self.was_assigned() => poll.facts.start.filter(|_| poll.owner_member_index.is_none()),
+            None if self.unassigned_for(context.poll.now) >= MIN_ABSENCE => {
+                self.anomalies.log_end_when_seen_without_commit
+            }
+            None => None,
         };
         if expected.is_some() && self.anomalies.expected_start.is_none() {
             self.anomalies.to_mut().expected_start = expected;
@@ -108,8 +136,14 @@ impl PartitionTrack {
             }
             return None;
         }
-        let has_new_owner = self.anomalies.owner_changes.is_some();
-        let follows_unseen_time = self.anomalies.has_missed_commits || context.outage_before_poll.is_some();
+        if self.anomalies.is_expected_at_log_start && self.anomalies.expected_start.is_none() {
+            self.anomalies.to_mut().expected_start = poll.facts.start;
+        }
+        let handover = self.anomalies.owner_changes;
+        let has_new_owner = handover.is_some();
+        let was_stopped = handover.is_some_and(|handover| handover.follows_unassigned_time);
+        let follows_unseen_time = self.anomalies.has_missed_commits
+            || context.outage_before_poll.is_some_and(|outage| !was_stopped || outage > MAX_GAP_WITH_KNOWN_ORDER);
         let Some(commit) = poll.commit else {
             // Kafka deletes no commit from under its owner, so such a commit is only missing for a moment.
             if previous.is_some() && (poll.owner_member_index.is_none() || has_new_owner) {
@@ -121,62 +155,129 @@ impl PartitionTrack {
         let from = previous.or(self.anomalies.expected_start.filter(|_| self.was_assigned() || follows_unseen_time));
         self.anomalies.update_if_present(|anomalies| {
             (anomalies.has_missed_commits, anomalies.expected_start) = (false, None);
+            anomalies.is_expected_at_log_start = false;
         });
         let is_first_commit = previous.is_none();
         let from = from.filter(|from| *from != commit.offset || is_first_commit)?;
-        Some(CommitStep { from, to: commit.offset, is_first_commit, has_new_owner, follows_unseen_time })
+        let gap = context.outage_before_poll.map(|length| Gap { length, log_end_before: None });
+        let step = CommitStep::to_first_commit(from, commit.offset);
+        Some(CommitStep { is_first_commit, has_new_owner, follows_unseen_time, gap, ..step })
     }
 }
 
 impl PartitionReading<'_> {
-    /// Enters what this poll's commit has passed without reading, and takes out what it will read again.
+    /// Enters what this poll's commit has passed without reading, and takes out what it will read again. Returns whether
+    /// the commit shows that a new owner had no valid offset, and began at the oldest record.
     pub(in crate::diagnosis::evidence::tracker) fn update_ledger(
         &mut self,
         ledger: &mut Ledger,
         speed: ReadingSpeed,
         context: &PollContext<'_>,
-    ) {
+    ) -> bool {
         let PartitionPoll { topic, partition, .. } = *self.poll;
-        if self.has_new_log {
-            ledger.forget_offsets(topic, partition);
-        }
-        match self.commit_step {
-            Some(step) if step.to > step.from => {
-                let UnreadOffsets { gone, skipped } = self.unread_offsets_in(step, speed, context);
-                for (kind, offsets) in [(UnreadKind::Gone, gone)].into_iter().chain(skipped) {
-                    if let Some(range) = UnreadRange::new(kind, offsets, context.commits_read_at) {
-                        ledger.add(topic, partition, range);
-                        self.has_passed_unread_offsets = true;
-                    }
-                }
-                if self.has_passed_unread_offsets {
-                    // Offsets that were not read are no throughput.
-                    (self.commit_advance, self.has_offset_discontinuity) = (None, true);
-                } else {
-                    self.remember_reading_step(step);
-                }
-            }
-            Some(step) if step.to < step.from => ledger.read_again_from(topic, partition, step.to),
+        self.restore_continuity(ledger, context);
+        self.judge_open_jumps(ledger, context);
+        let reset = self.observe_commit_without_owner(ledger, context);
+        let step = self.commit_step.map(|step| CommitStep { reset: step.reset.or(reset), ..step });
+        let shows_start_at_oldest = step.is_some_and(|step| self.shows_start_at_oldest(step, context));
+        match step {
+            Some(step) if step.to > step.from => self.judge_advance(step, ledger, speed, context),
+            Some(step) if step.to < step.from => ledger.rewind(topic, partition, step.to..step.from),
             _ => {}
         }
-        self.remember_log_start_beyond_commit();
+        self.remember_log_at_commit();
         self.recent_loss = ledger.recent_loss(topic, partition, context.poll.now);
+        shows_start_at_oldest
     }
 
-    /// Whether this poll's commit shows that a new owner had no valid offset, and began at the oldest record. Ask before
-    /// [`Self::update_ledger`].
-    pub(in crate::diagnosis::evidence::tracker) fn shows_start_at_oldest(&self, context: &PollContext<'_>) -> bool {
-        self.commit_step.is_some_and(|step| {
-            let was_expired = self.track.lagging_or_unassigned_state.log_start_beyond_commit.is_some();
-            let has_started_over = step.is_first_commit || (step.has_new_owner && was_expired);
-            has_started_over && !step.follows_unseen_time && self.is_below_earlier_log_end(step, context)
-        })
+    fn judge_advance(&mut self, step: CommitStep, ledger: &mut Ledger, speed: ReadingSpeed, context: &PollContext<'_>) {
+        let PartitionPoll { topic, partition, .. } = *self.poll;
+        let unread = self.unread_offsets_in(step, speed, context);
+        let is_settled = !unread.gone.is_empty() || unread.skipped.as_ref().is_some_and(|(kind, _)| kind.is_lost());
+        if let Some(((kind, _), earlier)) = unread.skipped.as_ref().zip(step.maybe_from)
+            && let Some(reason) = kind.skip_reason()
+        {
+            ledger.add(
+                topic,
+                partition,
+                UnreadKind::PossiblySkipped(reason),
+                earlier..step.from,
+                context.commits_read_at,
+            );
+        }
+        self.has_passed_unread_offsets = self.enter(unread, ledger, context);
+        let open = if is_settled { None } else { self.jump_that_awaits_log_start(step, speed, context) };
+        if let Some(jump) = open {
+            ledger.keep_open(topic, partition, jump);
+        }
+        ledger.advance(topic, partition, step.to);
+        if self.has_passed_unread_offsets || step.reset.is_some() {
+            // Offsets that were not read are no throughput.
+            (self.commit_advance, self.has_offset_discontinuity) = (None, true);
+        } else {
+            self.remember_reading_step(step);
+        }
+    }
+
+    /// Returns whether the ledger took any of the offsets.
+    fn enter(&self, unread: UnreadOffsets, ledger: &mut Ledger, context: &PollContext<'_>) -> bool {
+        let mut has_entered = false;
+        for (kind, offsets) in [(UnreadKind::Gone, unread.gone)].into_iter().chain(unread.skipped) {
+            has_entered |= ledger.add(self.poll.topic, self.poll.partition, kind, offsets, context.commits_read_at);
+        }
+        has_entered
+    }
+
+    /// The step, if it left a backlog faster than reading explains, and the log start is older than it.
+    fn jump_that_awaits_log_start(
+        &self,
+        step: CommitStep,
+        speed: ReadingSpeed,
+        context: &PollContext<'_>,
+    ) -> Option<Jump> {
+        let has_waited = self.commit_advance.is_some_and(|advance| advance.preceding_commit_pause >= MIN_ABSENCE);
+        let is_start_older = || self.log.newest_start().is_none_or(|(read_at, _)| read_at < context.commits_read_at);
+        let is_in_question = (self.had_backlog() || has_waited || step.gap.is_some())
+            && !(step.is_first_commit || step.follows_unseen_time || context.poll.is_history_replay)
+            && self.poll.facts.start <= Some(step.from)
+            && is_start_older();
+        if !is_in_question {
+            return None;
+        }
+        self.jump(
+            step,
+            if step.has_new_owner { 0.0 } else { self.records_read_in(step, speed, context)? },
+            speed,
+            context,
+        )
+    }
+
+    fn judge_open_jumps(&mut self, ledger: &mut Ledger, context: &PollContext<'_>) {
+        let PartitionPoll { topic, partition, .. } = *self.poll;
+        if !ledger.has_open_jumps(topic, partition) {
+            return;
+        }
+        let Some((read_at, log_start)) = self.log.newest_start() else { return };
+        for jump in ledger.take_jumps_before(topic, partition, read_at) {
+            // A log start at the new commit, or beyond it, has followed the consumer.
+            if jump.from < log_start && log_start < jump.to && !self.track.purge_evidence.is_repartition_by_name {
+                ledger.withdraw_possible_leap(topic, partition, &jump);
+                self.has_offset_discontinuity |= self.enter(jump.unread_offsets(log_start), ledger, context);
+            }
+        }
+    }
+
+    fn shows_start_at_oldest(&self, step: CommitStep, context: &PollContext<'_>) -> bool {
+        let was_expired = self.track.lagging_or_unassigned_state.log_start_beyond_commit.is_some();
+        let has_started_over = step.is_first_commit || (step.has_new_owner && was_expired);
+        has_started_over && !step.follows_unseen_time && self.is_below_earlier_log_end(step, context)
     }
 
     /// Whether the commit is below where the log ended before the consumer can have started over.
     fn is_below_earlier_log_end(&self, step: CommitStep, context: &PollContext<'_>) -> bool {
         let earlier = context.commits_read_at.minus(self.longest_reading_time(step, context));
-        self.log.end_at(earlier).is_some_and(|end| step.to < end)
+        let end = step.gap.and_then(|gap| gap.log_end_before).or_else(|| self.log.end_at(earlier));
+        end.is_some_and(|end| step.to < end)
     }
 
     /// A poll sees a new owner only some time after it has joined.
@@ -202,48 +303,60 @@ impl PartitionReading<'_> {
         }
     }
 
-    fn remember_log_start_beyond_commit(&mut self) {
+    /// Remembers what the next step will need to know about the log at this poll's commit.
+    fn remember_log_at_commit(&mut self) {
         let log_start = self.poll.facts.start.filter(|_| matches!(self.lag, PartitionLag::Expired { .. }));
-        if self.lag.records().is_some() && log_start != self.track.lagging_or_unassigned_state.log_start_beyond_commit {
-            self.track.lagging_or_unassigned_state.to_mut().log_start_beyond_commit = log_start;
+        let has_record = self.poll.recordless_offsets_after_commit == Some(0);
+        let state = &mut self.track.lagging_or_unassigned_state;
+        if self.lag.records().is_some()
+            && (log_start, has_record) != (state.log_start_beyond_commit, state.has_record_at_commit)
+        {
+            let state = state.to_mut();
+            (state.log_start_beyond_commit, state.has_record_at_commit) = (log_start, has_record);
         }
+    }
+
+    /// False if the offsets after the previous commit may all belong to aborted transactions.
+    pub(super) fn holds_committed_records(&self) -> bool {
+        !self.log.has_transactions() || self.track.lagging_or_unassigned_state.has_record_at_commit
     }
 
     fn unread_offsets_in(&self, step: CommitStep, speed: ReadingSpeed, context: &PollContext<'_>) -> UnreadOffsets {
         let log_start = self.poll.facts.start.filter(|start| !self.may_be_purge(*start, step));
         let first_readable = log_start.map_or(step.from, |start| start.clamp(step.from, step.to));
-        if self.commit_advance.is_some_and(|advance| self.is_offset_reset(advance, context)) {
-            let skipped = (UnreadKind::Skipped(SkipReason::OffsetReset), first_readable..step.to);
-            return UnreadOffsets { gone: step.from..first_readable, skipped: Some(skipped) };
+        if let Some(kind) = step.reset
+            && (kind.is_lost() || first_readable == step.from || !step.follows_unseen_time)
+        {
+            let kind = UnreadKind::skipped(SkipReason::OffsetReset, kind.is_lost() && self.holds_committed_records());
+            return UnreadOffsets { gone: step.from..first_readable, skipped: Some((kind, first_readable..step.to)) };
         }
         if step.follows_unseen_time {
             return self.unread_offsets_in_unseen_step(step, first_readable, context);
         }
-        if step.is_first_commit || step.has_new_owner {
-            // A new owner has fetched nothing, so even a single expired offset puts it out of range.
-            let skipped = if step.is_first_commit || first_readable > step.from {
-                self.skip_to_log_end(step, first_readable..step.to, speed, context)
-            } else {
-                self.leap(step, speed, context)
-            };
-            return UnreadOffsets { gone: step.from..first_readable, skipped };
-        }
         let leap = || UnreadOffsets { skipped: self.leap(step, speed, context), ..UnreadOffsets::default() };
-        // A single expired offset may be a transaction marker, which a consumer without a backlog has passed.
-        if first_readable.abs_diff(step.from) <= u64::from(!self.had_backlog()) {
+        let expired = first_readable.abs_diff(step.from);
+        // A new owner has fetched nothing, so even a single expired offset puts it out of range.
+        let read = if step.is_first_commit || (step.has_new_owner && expired > 0) {
+            Some(0.0)
+        } else if expired <= u64::from(!self.had_backlog()) {
+            // A single expired offset may be a transaction marker, which a consumer without a backlog has passed.
             return leap();
-        }
-        let Some(read) = self.records_read_in(step, speed, context) else {
-            return UnreadOffsets::in_doubt(step, step.from, first_readable, context);
+        } else {
+            self.records_read_in(step, speed, context)
         };
-        if step.to.abs_diff(step.from) as f64 <= MAX_STEP_VARIATION * read {
-            return leap();
-        }
-        let unread_until = step.to.saturating_sub(read as i64);
-        UnreadOffsets {
-            gone: step.from..first_readable.min(unread_until),
-            skipped: self.skip_to_log_end(step, first_readable..unread_until, speed, context),
-        }
+        let Some(read) = read else { return step.in_doubt(step.from, first_readable, context) };
+        self.jump(step, read, speed, context).map_or_else(leap, |jump| jump.unread_offsets(first_readable))
+    }
+
+    /// The step as a jump; `None` if reading about `read` records explains it.
+    fn jump(&self, step: CommitStep, read: f64, speed: ReadingSpeed, context: &PollContext<'_>) -> Option<Jump> {
+        (step.to.abs_diff(step.from) as f64 > MAX_STEP_VARIATION * read).then(|| Jump {
+            from: step.from,
+            to: step.to,
+            unread_until: step.to.saturating_sub(read as i64),
+            start_at_end: self.start_at_end(step, speed, context),
+            at: context.commits_read_at,
+        })
     }
 
     fn had_backlog(&self) -> bool {
@@ -281,7 +394,7 @@ impl PartitionReading<'_> {
             Some(advance) if !step.is_first_commit => advance.time.longest_record_wait,
             _ => watched(),
         };
-        time.max(Duration::from_secs(1))
+        time.max(step.gap.map_or(Duration::ZERO, |gap| gap.length)).max(Duration::from_secs(1))
     }
 
     /// Progress in a time that lagtop did not see is no jump. Only what it saw expire before is certainly gone.
@@ -297,36 +410,29 @@ impl PartitionReading<'_> {
         let kept_up = self.track.usual_commit_pause().is_some() && !self.had_backlog();
         let was_at_risk = gone_until > step.from || step.has_new_owner || !kept_up;
         if step.is_first_commit || (first_readable > step.from && was_at_risk) {
-            UnreadOffsets::in_doubt(step, gone_until, first_readable, context)
+            step.in_doubt(gone_until, first_readable, context)
         } else {
             UnreadOffsets::default()
         }
     }
 
     /// A consumer without a valid offset starts over at the start or at the end of the log, as `auto.offset.reset` says.
-    /// `passed` are the readable offsets that it has skipped in the second case.
-    fn skip_to_log_end(
-        &self,
-        step: CommitStep,
-        passed: Range<i64>,
-        speed: ReadingSpeed,
-        context: &PollContext<'_>,
-    ) -> Option<(UnreadKind, Range<i64>)> {
+    fn start_at_end(&self, step: CommitStep, speed: ReadingSpeed, context: &PollContext<'_>) -> Option<StartAtEnd> {
         let assigned_at = context.commits_read_at.minus(self.reading_time(step, context));
         let was_empty = step.is_first_commit && self.log.end_at(assigned_at).is_some_and(|end| end <= step.from);
-        if context.resumes_at_oldest || self.is_below_earlier_log_end(step, context) || was_empty || passed.is_empty() {
+        if context.resumes_at_oldest || self.is_below_earlier_log_end(step, context) || was_empty {
             return None;
         }
-        let records = passed.end.abs_diff(passed.start);
-        let time = self.longest_reading_time(step, context);
-        let is_beyond_reading = self.is_beyond_reading(records, time, speed, MIN_SKIP_STEP_FACTOR);
-        let reason = if step.is_first_commit { SkipReason::MissingCommit } else { SkipReason::ExpiredCommit };
-        if is_beyond_reading || context.start_position == StartPosition::Given(Reset::Latest) {
-            return Some((UnreadKind::Skipped(reason), passed));
-        }
-        // After a long hang, every readable offset is beyond where the log ended before.
-        let is_nearer_to_end = records > self.lag_in_records();
-        is_nearer_to_end.then_some((UnreadKind::PossiblySkipped(reason), passed))
+        let most_read = if context.start_position == StartPosition::Given(Reset::Latest) {
+            Some(0)
+        } else {
+            self.most_offsets_read(self.longest_reading_time(step, context), speed, MIN_SKIP_STEP_FACTOR)
+        };
+        Some(StartAtEnd {
+            reason: if step.is_first_commit { SkipReason::MissingCommit } else { SkipReason::ExpiredCommit },
+            most_read: most_read.filter(|_| self.holds_committed_records()),
+            lag: self.lag_in_records(),
+        })
     }
 
     /// A commit that passes most of an old backlog at once, although the consumer had a valid offset.
@@ -351,34 +457,15 @@ impl PartitionReading<'_> {
         }
         // A sudden recovery looks the same, unless lagtop saw that the backlog began without a slowdown.
         let speed = ReadingSpeed { capacity: speed.kept_up_with.and(speed.capacity), ..speed };
-        let kind = if self.is_beyond_reading(records, elapsed, speed, MIN_LEAP_SPEED_FACTOR) {
-            UnreadKind::Skipped(SkipReason::Leap)
-        } else {
-            UnreadKind::PossiblySkipped(SkipReason::Leap)
-        };
+        let is_certain =
+            self.most_offsets_read(elapsed, speed, MIN_LEAP_SPEED_FACTOR).is_some_and(|most| records > most)
+                && !self.log.may_be_aborted(step.from..step.to);
         let read = speed.throughput.unwrap_or(0.0) * elapsed.as_secs_f64();
-        Some((kind, step.from..step.to.saturating_sub(read as i64)))
+        Some((UnreadKind::skipped(SkipReason::Leap, is_certain), step.from..step.to.saturating_sub(read as i64)))
     }
 
-    fn is_beyond_reading(&self, offsets: u64, time: Duration, speed: ReadingSpeed, factor: f64) -> bool {
-        // The offsets of a compacted log have holes.
-        !self.poll.is_compacted && offsets as f64 > speed.upper_bound(factor) * time.as_secs_f64()
-    }
-
-    /// Whether the commit looks like an offset reset by an admin tool, because it moved while the group had no members.
-    fn is_offset_reset(&self, advance: CommitAdvance, context: &PollContext<'_>) -> bool {
-        let (group, track) = (context.poll, &self.track);
-        let unseen = context.commits_read_at.since(context.previous_read_at.unwrap_or(context.commits_read_at));
-        let sees_every_run = group.description.evidence == Evidence::Log || unseen <= MIN_JOB_RUN_TIME;
-        // Otherwise this may be the first commit that lagtop sees of a consumer that assigns itself.
-        let had_stopped = track.owner.is_some() || advance.preceding_commit_pause > MAX_ASSUMED_COMMIT_INTERVAL;
-        track.commit_count_while_unassigned() == 1
-            && group.kind.is_consumer()
-            && group.description.members.is_empty()
-            && !group.description.simple
-            && had_stopped
-            && sees_every_run
-            // The last commit of a member may arrive a poll later than the news that it has left.
-            && group.time_since_rebalance().is_none_or(|ago| ago > unseen + unseen.min(MIN_JOB_RUN_TIME))
+    /// `None` in a compacted log, whose offsets have holes.
+    fn most_offsets_read(&self, time: Duration, speed: ReadingSpeed, factor: f64) -> Option<u64> {
+        (!self.poll.is_compacted).then(|| (speed.upper_bound(factor) * time.as_secs_f64()) as u64)
     }
 }

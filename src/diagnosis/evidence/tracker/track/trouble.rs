@@ -5,6 +5,7 @@ use std::ops::Deref;
 use std::time::Duration;
 
 use super::ages::TimeLagPlateau;
+use super::resets::Unassigned;
 use crate::diagnosis::evidence::learned::Wait;
 use crate::diagnosis::evidence::tracker::Rewound;
 use crate::diagnosis::evidence::tracker::backlog::BacklogState;
@@ -18,8 +19,9 @@ pub(in crate::diagnosis::evidence::tracker) struct LaggingOrUnassignedState {
     pub log_start_beyond_commit: Option<i64>,
     /// The last step of the commit that came from reading, if that step left a backlog.
     pub last_step_on_backlog: Option<ReadingStep>,
-    /// Since when the partition has been unassigned, and how often its commit has advanced since.
-    pub unassigned_since_and_commit_count: Option<(At, u8)>,
+    /// Whether lagtop had found a committed record at the commit, in the last poll.
+    pub has_record_at_commit: bool,
+    pub unassigned: Option<Unassigned>,
     pub time_lag_plateau: Option<TimeLagPlateau>,
     pub backlog: BacklogState,
     pub backlog_extremes: Option<BacklogExtremes>,
@@ -34,7 +36,8 @@ impl HasEmptyValue for LaggingOrUnassignedState {
     const EMPTY: &'static Self = &Self {
         log_start_beyond_commit: None,
         last_step_on_backlog: None,
-        unassigned_since_and_commit_count: None,
+        has_record_at_commit: false,
+        unassigned: None,
         time_lag_plateau: None,
         backlog: BacklogState::NONE,
         backlog_extremes: None,
@@ -53,6 +56,8 @@ pub(in crate::diagnosis::evidence::tracker) struct CommitAnomalies {
     pub rewound: Option<Rewound>,
     /// The first offset that the group is meant to read in a partition without a commit, if lagtop knows one.
     pub expected_start: Option<i64>,
+    /// Whether that is the log start, as soon as lagtop has read it.
+    pub is_expected_at_log_start: bool,
     /// Whether a poll could not read the commit since lagtop last saw it.
     pub has_missed_commits: bool,
     /// When the log start was last seen ahead of a commit that still moves.
@@ -71,6 +76,7 @@ impl HasEmptyValue for CommitAnomalies {
         past_end: None,
         rewound: None,
         expected_start: None,
+        is_expected_at_log_start: false,
         has_missed_commits: false,
         overtaken_by_retention_at: None,
         last_outage: None,

@@ -1,6 +1,8 @@
 //! Where the logs of topics start and end, from ListOffsets, with one call a leader. lagtop reads last stable offsets
 //! before log end offsets, so that none is above the end of the same poll.
 
+mod log_starts;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -11,7 +13,8 @@ use super::schedule;
 use super::state::ClusterState;
 use crate::input::kafka::{CallError, ErrorKind, OffsetSpec};
 use crate::model::frame::order::Isolation;
-use crate::model::{At, Column, CommitTable, Missing, Name, Scope, TopicOffsets};
+use crate::model::{At, Column, Missing, Name, Scope, TopicOffsets};
+use log_starts::LogStartsAtRisk;
 
 const SPECS: [OffsetSpec; 3] = [OffsetSpec::Earliest, OffsetSpec::Stable, OffsetSpec::Latest];
 
@@ -30,6 +33,7 @@ pub(super) struct Offsets {
     /// Leaders whose postponed calls cannot wait for the next poll.
     urgent: BTreeSet<i32>,
     starts_asked: BTreeMap<Name, Instant>,
+    log_starts_at_risk: LogStartsAtRisk,
     stables_asked: BTreeMap<Name, Instant>,
     /// Topics that had an open transaction when last asked.
     open: BTreeSet<Name>,
@@ -80,9 +84,9 @@ impl Offsets {
         let unread = state.exported_topics.iter().flat_map(|all| all.difference(state.groups.topics()));
         topics.extend(unread.filter(|_| occasion != Occasion::LateGroups).cloned());
         let every = if occasion == Occasion::Forced { Duration::ZERO } else { schedule::LOG_STARTS };
-        let near_start = near_log_start(state);
+        let at_risk = self.log_starts_at_risk.topics(state);
         let is_due = |topic: &&Name| {
-            self.starts_asked.get(*topic).is_none_or(|at| at.elapsed() >= every) || near_start.contains(*topic)
+            self.starts_asked.get(*topic).is_none_or(|at| at.elapsed() >= every) || at_risk.contains(*topic)
         };
         let starts: BTreeSet<Name> = topics.iter().filter(is_due).cloned().collect();
         self.starts_asked.extend(starts.iter().map(|topic| (topic.clone(), Instant::now())));
@@ -282,21 +286,6 @@ impl Offsets {
 /// Whether the log ends of every group's topics are known, or a problem says why not.
 pub(super) fn ends_are_known(state: &ClusterState) -> bool {
     state.problems.any(&Missing::LogEnds) || state.groups.topics().iter().all(|topic| state.ends_are_known(topic))
-}
-
-/// The topics in which a commit is so close to the log start that retention may soon pass it.
-fn near_log_start(state: &ClusterState) -> BTreeSet<&Name> {
-    let commits = state.groups.iter().filter_map(|(_, group)| group.commits()).flat_map(CommitTable::topics);
-    let near = commits.filter(|(topic, commits)| {
-        let Some(TopicOffsets { start: Some(start), end: Some(end), .. }) = state.published.offsets.get(*topic) else {
-            return true;
-        };
-        commits.iter().any(|(partition, commit)| match (start.get(*partition), end.get(*partition)) {
-            (Some((start, _)), Some((end, _))) => start > 0 && commit.offset - start <= (end - start) / 10,
-            _ => false,
-        })
-    });
-    near.map(|(topic, _)| topic).collect()
 }
 
 fn column_mut(offsets: &mut TopicOffsets, spec: OffsetSpec) -> &mut Option<Column> {
