@@ -130,6 +130,10 @@ pub(crate) const HANGING_TRANSACTION: Duration = seconds(900);
 /// lagtop warns if retention will reach a commit within this time, which leaves enough time to react to a page.
 pub(crate) const NEAR_LOSS: Duration = seconds(900);
 
+/// The share of a member's capacity that one partition should use, once keys are spread over more partitions. It is below
+/// 1 because keys never spread quite evenly.
+pub(crate) const TARGET_UTILIZATION: f64 = 0.85;
+
 // Skipped records
 
 /// A commit that passes deleted offsets has jumped if its step is this many times the consumer's usual one.

@@ -39,6 +39,8 @@ pub(crate) const REMEDIES: &[Remedy] = &[
     SILENT_MEMBERS,
     SHARED_GROUP_ID,
     NO_CONSUMERS,
+    CRASH_LOOP,
+    AUTOSCALER,
     PARTITION_LEFT_BEHIND,
     WAITS_ON_PURPOSE,
     BACKLOG_DRAINING,
@@ -296,6 +298,27 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
            `auto.offset.reset`, or `time-lag` if it may be a job.",
 };
 
+pub(crate) const CRASH_LOOP: Remedy = Remedy {
+    name: "crash_loop",
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Any,
+    #[cfg(test)]
+    docs: "A member has left three times or more, each time soon after it joined. Find out why it dies: waiting cures \
+           nothing, and a longer session only lengthens each stop. Figures: `rounds`, `period_ms`, `pause_ms` (for how long \
+           the group rebalances in a round), and `cause` if a record may be to blame.",
+};
+
+pub(crate) const AUTOSCALER: Remedy = Remedy {
+    name: "autoscaler",
+    source: CONSUMER_GROUPS_DOC_TITLE,
+    required_data: RequiredData::Facts,
+    addressed_rules: AddressedRules::Any,
+    #[cfg(test)]
+    docs: "The number of members has gone down and up three times or more, and the members leave cleanly. Each change is \
+           a rebalance, so make the autoscaler scale down later. Figures: `rounds`, `period_ms`, `pause_ms`, `fewest`, `most`.",
+};
+
 pub(crate) const PARTITION_LEFT_BEHIND: Remedy = Remedy {
     name: "left_behind",
     source: MANAGING_GROUPS_DOC_TITLE,
@@ -334,7 +357,7 @@ pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     #[cfg(test)]
     docs: "The members, their speed or the assignment have just changed, and lagtop has not measured the effect yet. \
            Make no further change for the moment. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the \
-           change).",
+           change), and `held` (the records in new partitions). Settings: `auto.offset.reset`.",
 };
 
 pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
@@ -419,8 +442,9 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
            Scale to the advised number of members. Figures: `members`, `most`, `drain_within_ms`, `to_fall` and \
            `in_time` (the members that shrink the lag, and that clear it in time), `first_step` (the number at which \
            the throughput must have risen), `target` (the number that Do names), `topic` (of the pool), `cured` and \
-           `late` (partitions, if it cures a part). Settings: those that add members to the [program](programs.md), \
-           such as `tasks.max`.",
+           `late` (partitions, if it cures a part), `partitions_needed` (if no partition is left for another member) and \
+           `host` (if all late members share one, and the others are idle). Settings: those that add members to the \
+           [program](programs.md), such as `tasks.max`, and `auto.offset.reset` before new partitions.",
 };
 
 pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
@@ -430,8 +454,8 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
     docs: "Members have repeatedly lost their sessions and come back. Check whether they crashed, and otherwise raise \
-           the session timeout as advised. Figures: `expired`, `longest_ms`, `session_ms`. Settings: \
-           `session.timeout.ms` and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other protocols \
+           the session timeout as advised. lagtop advises that once at most. Figures: `expired`, `longest_ms`, \
+           `session_ms`. Settings: `session.timeout.ms` and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other protocols \
            have `consumer.session.timeout.ms`, `share.session.timeout.ms` or `streams.session.timeout.ms`, which need \
            more than 1 min in `group.consumer.max.session.timeout.ms`, `group.share.max.session.timeout.ms` or \
            `group.streams.max.session.timeout.ms`.",

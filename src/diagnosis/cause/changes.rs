@@ -116,7 +116,12 @@ impl GroupHistory<'_> {
             let is_churn = replaced > (MAX_DEPLOYMENTS + 1) * counts.0.max(counts.1);
             let is_new_group = counts.0 == 0
                 && self.rebalances.since.is_some_and(|since| began.since(since) <= MAX_GAP_WITHIN_ROLLOUT);
-            if is_churn || is_new_group {
+            let is_in_rhythm = self
+                .rebalances
+                .last_rhythm
+                .as_ref()
+                .is_some_and(|rhythm| began <= rhythm.last && rhythm.since <= ended);
+            if is_churn || is_in_rhythm || is_new_group {
                 continue;
             }
             let replaced = replaced.min(counts.0);

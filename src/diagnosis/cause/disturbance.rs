@@ -97,8 +97,7 @@ pub(super) fn did_bottleneck_join_before_rebalance(case: &Case<'_>) -> bool {
     }
     // After a deployment or a switch of the assignor, every member is a new one.
     let has_replaced_all = |change: &Change| change.replaces_all_members() || change.assignor.is_some();
-    if case.changes_during_incident().any(|change| has_replaced_all(change) && case.now.since(change.ended) < PATIENCE)
-    {
+    if case.attempted_changes().any(|change| has_replaced_all(change) && case.now.since(change.ended) < PATIENCE) {
         return false;
     }
     let Some(bottleneck) = case.drains.and_then(|drains| case.members.get(drains.last?)) else { return false };

@@ -5,6 +5,7 @@ use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::attempts::{AddedPartitions, PartitionCounts};
 use super::input_past::InputPast;
 use super::lag_rise::{self, LagAndRateHistory, LagRise};
 use super::lazy::AdviceCache;
@@ -60,6 +61,7 @@ pub(crate) struct CauseMemory {
     /// Whether a search by time has added to the history of the group's logs since `input_past` was computed.
     pub has_new_log_history: bool,
     coordinator_history: CoordinatorHistory,
+    partition_counts: PartitionCounts,
     last_disturbance: Option<(Wall, Disturbance)>,
     /// Kept only while the group has a backlog.
     forecast_tracker: Option<Box<ForecastTracker>>,
@@ -74,7 +76,9 @@ pub struct ExplainedGroup {
     /// The changes, such as deployments, that happened around the group's incidents, oldest first.
     pub changes: Vec<Change>,
     pub(super) input_past: Option<Arc<InputPast>>,
-    pub(super) missed_forecast: Option<Arc<MissedForecast>>,
+    /// Set if the last of `changes` has missed its forecast.
+    pub(super) last_missed_forecast: Option<Arc<MissedForecast>>,
+    pub(super) added_partitions: Vec<AddedPartitions>,
     pub(super) shared_cause: Option<Arc<SharedCause>>,
     pub(super) incident_timeline: Option<Arc<IncidentTimeline>>,
     /// `None` if the group gets no advice.
@@ -128,6 +132,7 @@ pub(crate) fn prepare(
         .then(|| advice_context(group, memory, &shared_causes.broker_history, context));
     let incident_timeline = started.and_then(|started| {
         memory.coordinator_history.observe(group.coordinator, started.at(now));
+        memory.partition_counts.observe(group, group.incident().is_some(), started.at(now));
         what_changed::incident_timeline_of_group(&TimelineInput {
             group,
             lag_rise: lag_rise.as_ref(),
@@ -145,7 +150,8 @@ pub(crate) fn prepare(
         lag_rise,
         changes,
         input_past,
-        missed_forecast,
+        last_missed_forecast: missed_forecast,
+        added_partitions: memory.partition_counts.added.clone(),
         shared_cause,
         incident_timeline: incident_timeline.map(Arc::new),
         is_advice_hidden: advice_context.is_some() && !context.settings.shows_advice,

@@ -4,6 +4,7 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use super::attempts::Attempt;
 use super::remedies::unexplained::generic_first_step;
 use super::remedies::unproven_load::Doubt;
 use super::shared_cause::SharedCause;
@@ -14,16 +15,17 @@ use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::cause::catalog::{AWAIT_EFFECT, BROKER_TROUBLE, WHERE_TO_LOOK};
 use crate::diagnosis::evidence::{Direction, Drain, NoDrain};
 use crate::diagnosis::plan::{
-    AssignmentBarChart, Caveat, MissedForecast, Needed, OptionRatingSettings, Options, Outcome, PlanOption,
-    PlannedChange, Question, is_gain_worth_a_rebalance,
+    AssignmentBarChart, Caveat, Needed, OptionRatingSettings, Options, Outcome, PlanOption, PlannedChange, Question,
+    is_gain_worth_a_rebalance,
 };
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::DepartureCause;
-use crate::model::{Name, Wall};
+use crate::model::Wall;
 
 /// What has been computed from a group's inputs so far.
 #[derive(Debug, Clone, Default)]
 pub(super) struct AdviceCache {
+    pub attempts: OnceLock<Vec<Attempt>>,
     advice: OnceLock<Vec<Advice>>,
     /// The changes that could clear the lag, such as more members, simulated from the rates alone without regard to the
     /// cause.
@@ -33,16 +35,6 @@ pub(super) struct AdviceCache {
 }
 
 impl ExplainedGroup {
-    /// The forecast that the group's last change of assignor or member count failed to meet, if any.
-    pub(crate) fn missed_forecast(&self) -> Option<&MissedForecast> {
-        self.missed_forecast.as_deref()
-    }
-
-    /// Whether the group's last change added members, and the throughput did not rise as forecast.
-    pub(crate) fn was_last_scale_out_ineffective(&self) -> bool {
-        self.missed_forecast().is_some_and(|broken| broken.was_scale_out_ineffective)
-    }
-
     /// The fault that this group shares with other groups, or the cluster fault that affects it.
     pub(crate) fn shared_cause(&self) -> Option<&Arc<SharedCause>> {
         self.shared_cause.as_ref()
@@ -274,20 +266,6 @@ impl ExplainedGroup {
         })
     }
 
-    /// The group's assignor, if all members were replaced during the incident, and that changed nothing. A user who follows
-    /// the advice to switch sees this if the application sets the assignor itself.
-    pub(super) fn assignor_that_outlasted_deployment(&self) -> Option<&Name> {
-        let changes = self.changes.iter().rev();
-        let mut since_switch = changes.take_while(|change| change.is_in_open_incident && change.assignor.is_none());
-        let was_in_vain = since_switch.any(|change| {
-            change.replaces_all_members()
-                && change.members.0 == change.members.1
-                && change.after.is_some()
-                && !change.has_raised_consume_rate()
-        });
-        if was_in_vain { self.assignor.as_ref() } else { None }
-    }
-
     /// The change of members or assignor that the advice recommends as the next step. It may be missing from the
     /// simulated ways to clear the lag, because an assignor that uses idle members is advised even without a backlog.
     pub(crate) fn advised_change(&self) -> Option<&PlannedChange> {
@@ -337,7 +315,13 @@ impl ExplainedGroup {
 
     /// Whether `observation` is the event that led to the cause of the group's trouble.
     pub(crate) fn is_explained_by(&self, observation: &TimelineEvent) -> bool {
-        self.root_cause_advice().is_some_and(|cause| cause.found.triggering_event.as_ref() == Some(observation))
+        self.root_cause_advice().is_some_and(|cause| {
+            cause
+                .found
+                .triggering_event
+                .as_ref()
+                .is_some_and(|event| (event.at, &event.kind) == (observation.at, &observation.kind))
+        })
     }
 }
 

@@ -8,6 +8,7 @@
 //! | `input_past` | what timestamps show about a backlog that began before lagtop started |
 //! | `measuring` | whether the speeds are known well enough for a cause |
 //! | `changes` | the scale-outs, deployments and assignor changes around an incident |
+//! | `attempts` | what was changed during the incident, and whether it helped |
 //! | `effect` | what came of a fix |
 //! | `disturbance` | rebalances and outages that still spoil the measured speeds |
 //! | `phase` | whether the group is in trouble, is being checked after a change, or recovers |
@@ -33,6 +34,7 @@
 //! partitions. Each partition should use at most 85% of a member's capacity, and 900 ÷ (400 × 0.85) is 2.6. So the
 //! advice is "Spread its keys over 3 partitions: no member can read it alone".
 
+pub(crate) mod attempts;
 mod case;
 pub(crate) mod catalog;
 pub(crate) mod changes;

@@ -5,7 +5,8 @@
 use super::disturbance::{did_bottleneck_join_before_rebalance, may_be_rolling_out, pending_disturbance};
 use super::remedies::{
     assignment, capacity, checking, departures, late_start, losses, members, observed, offsets, own_limit, partitions,
-    producers, restarted, retention, shared, slowness, stop_timing, stopped, unexplained, unproven_load, waiting,
+    producers, recurring, restarted, retention, shared, slowness, stop_timing, stopped, unexplained, unproven_load,
+    waiting,
 };
 use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind, catalog};
 use crate::diagnosis::plan::PlannedChange;
@@ -55,7 +56,19 @@ const OBSERVED_CAUSES: &[RemedyWithDetector] = &[
     (&catalog::NO_CONSUMERS, stopped::no_consumers),
     (&catalog::SURPLUS_MEMBERS, members::blame_rebalances_on_surplus_members),
     (&catalog::NEW_TOPICS, members::blame_rebalances_on_topic_changes),
+    (&catalog::CRASH_LOOP, recurring::crash_loop),
+    (&catalog::AUTOSCALER, recurring::autoscaler),
     (&catalog::PARTITION_LEFT_BEHIND, offsets::commit_stuck_across_owners),
+    (&catalog::AWAIT_EFFECT, checking::await_owners_of_new_partitions),
+];
+
+/// The remedies that take a rebalance for a passing event. None is a cause while the rebalances recur.
+const WAITS_FOR_REBALANCE: [&Remedy; 5] = [
+    &catalog::AWAIT_EFFECT,
+    &catalog::BACKLOG_DRAINING,
+    &catalog::BLOCKED_REBALANCE,
+    &catalog::PARTITION_HANDOVER,
+    &catalog::RESTORING_STATE_STORES,
 ];
 
 /// Causes that lagtop infers from offsets and rates. They are tried if no observed cause applies.
@@ -119,7 +132,7 @@ const REBALANCE_TUNING_REMEDIES: &[RemedyWithDetector] = &[
     (&catalog::SLOW_POLL, departures::slow_poll),
     (&catalog::SESSION_TIMEOUT, departures::advise_graceful_shutdown),
     (&catalog::SESSION_TIMEOUT, departures::session_timeout),
-    (&catalog::AWAIT_EFFECT, departures::advise_wait_after_timeout_raised),
+    (&catalog::AWAIT_EFFECT, checking::await_end_of_storm),
     (&catalog::RESTARTS, departures::advise_static_membership),
     (&catalog::EAGER_PROTOCOL, assignment::eager_protocol),
 ];
@@ -245,7 +258,11 @@ impl Case<'_> {
     }
 
     fn first_applicable_cause(&self, candidates: &[RemedyWithDetector], provenance: CauseProvenance) -> Option<Advice> {
-        let mut cause = self.applicable_advice(candidates).find(|advice| !advice.is_secondary())?;
+        let is_futile = |advice: &Advice| {
+            self.rebalances.is_in_rhythm && WAITS_FOR_REBALANCE.iter().any(|remedy| advice.is_from_remedy(remedy))
+        };
+        let mut cause =
+            self.applicable_advice(candidates).find(|advice| !advice.is_secondary() && !is_futile(advice))?;
         let provenance =
             if cause.is_from_remedy(&catalog::WHERE_TO_LOOK) { CauseProvenance::Unknown } else { provenance };
         cause.found.cause_provenance.get_or_insert(provenance);

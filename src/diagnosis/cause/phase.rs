@@ -94,7 +94,7 @@ fn is_drain_time_premature(case: &Case<'_>) -> bool {
 
 /// The last change of the incident, unless its effect is clear. lagtop waits for that for at most [`PATIENCE`].
 fn unmeasured_change<'a>(case: &'a Case<'_>) -> Option<&'a Change> {
-    let change = case.changes_during_incident().next()?;
+    let change = case.last_change_during_incident()?;
     // New members without partitions change nothing.
     let has_effect =
         change.replaced > 0 || change.assignor.is_some() || case.owner_counts_if_increased(change).is_some();

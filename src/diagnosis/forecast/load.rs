@@ -12,6 +12,8 @@ pub(crate) struct MemberLoad {
     pub produce_rate_over_capacity: f64,
     /// The member's capacity was not measured, but assumed from other members.
     pub is_capacity_assumed: bool,
+    /// The member keeps up with more than its peers were measured at, so only a lower bound of its capacity is known.
+    pub is_upper_bound: bool,
 }
 
 /// The load of each member of a group, by member index. Empty if the rates are not known.
@@ -24,6 +26,11 @@ pub(crate) struct MemberLoads {
 impl MemberLoads {
     pub(crate) fn load_of_member(&self, member: usize) -> Option<MemberLoad> {
         *self.load_by_member.get(member)?
+    }
+
+    /// Whether some member may have far more room than its load shows.
+    pub(crate) fn has_upper_bound(&self) -> bool {
+        self.load_by_member.iter().flatten().any(|load| load.is_upper_bound)
     }
 
     /// The index of the most loaded member, and its load.
@@ -53,12 +60,15 @@ impl Basis {
     /// The load of each member under `assignment`. Empty unless all produce rates and some capacity are known, and the
     /// consumers make progress.
     pub(crate) fn member_loads(&self, pace: &Pace, group: &GroupInput, assignment: &Assignment) -> Vec<MemberLoad> {
+        let fastest = pace.capacity.values().copied().reduce(f64::max);
         let load = |((member, assigned), capacity): ((&MemberInput, &Vec<TopicPartition>), Option<f64>)| {
             let input: f64 = assigned.iter().filter_map(|tp| pace.written(*tp)).sum();
             let ratio = (input / capacity.filter(|capacity| *capacity > 0.0)?).max(0.0);
+            let is_capacity_assumed = !pace.capacity.contains_key(&member.id);
             Some(MemberLoad {
                 produce_rate_over_capacity: ratio,
-                is_capacity_assumed: !pace.capacity.contains_key(&member.id),
+                is_capacity_assumed,
+                is_upper_bound: is_capacity_assumed && capacity > fastest,
             })
         };
         let loads = group.members.iter().zip(&assignment.members).zip(pace.member_capacities(group)).map(load);
@@ -72,7 +82,11 @@ impl fmt::Display for MemberLoad {
         write!(
             f,
             "{}{:.0}%",
-            if self.is_capacity_assumed { "~" } else { "" },
+            match (self.is_upper_bound, self.is_capacity_assumed) {
+                (true, _) => "<",
+                (false, true) => "~",
+                (false, false) => "",
+            },
             100.0 * self.produce_rate_over_capacity.abs()
         )
     }

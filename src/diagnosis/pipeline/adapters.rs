@@ -220,6 +220,7 @@ pub(crate) fn update_tracker(
         now_by_rebalance_clock,
         group_created_at: started.zip(created).map(|(zero, created)| zero.when(created)),
         is_deploying: rebalances.restart.is_some(),
+        is_disturbed_repeatedly: rebalances.is_in_rhythm,
         is_history_replay: past.is_some(),
         thresholds: settings.thresholds,
         time_lag_limit: settings.time_lag_limit(),

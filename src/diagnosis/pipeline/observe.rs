@@ -118,7 +118,9 @@ fn observe_missing_topics(
 
 /// The members of a job come and go by design. Only the evidence shows that a group is one.
 fn without_storm_of_job(mut rebalances: RebalanceSummary, partitions: &[PartitionView]) -> RebalanceSummary {
-    rebalances.frequency.storm.take_if(|_| runs_on_schedule(partitions));
+    if (rebalances.frequency.storm.is_some() || rebalances.is_in_rhythm) && runs_on_schedule(partitions) {
+        (rebalances.frequency.storm, rebalances.is_in_rhythm) = (None, false);
+    }
     rebalances
 }
 

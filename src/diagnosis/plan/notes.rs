@@ -9,6 +9,11 @@ use crate::diagnosis::forecast::Basis;
 impl Basis {
     /// Why the group's client library may assign differently than lagtop predicts, as a sentence for the user.
     pub(super) fn why_plan_is_approximate(&self, assignor: Assignor, model: ClientModel) -> Option<String> {
+        // The switch takes a restart, in which the members lose the partitions that the forecast has them keep.
+        let is_switch = self.current_assignor().is_some_and(|own| own != assignor);
+        if is_switch && matches!(assignor, Assignor::Sticky | Assignor::CooperativeSticky | Assignor::Uniform) {
+            return Some(format!("{assignor} keeps what members own, and that depends on the order of their restarts"));
+        }
         if self.protocol != Some(Protocol::Classic)
             || !assignor.is_built_in()
             || assignor.protocols() != [Protocol::Classic]

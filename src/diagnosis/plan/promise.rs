@@ -13,7 +13,7 @@ use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::{Drain, ObservedGroup, PartitionView};
 use crate::diagnosis::forecast::Basis;
 use crate::diagnosis::rebalances::Change;
-use crate::diagnosis::tuning::{COMPLETE, MAX_GAP_WITHIN_ROLLOUT, RATE_RISE_FACTOR};
+use crate::diagnosis::tuning::{COMMIT_GRACE, COMPLETE, MAX_GAP_WITHIN_ROLLOUT, RATE_RISE_FACTOR};
 use crate::model::figures::rate;
 use crate::model::{Name, Wall};
 
@@ -30,6 +30,8 @@ pub(crate) struct ForecastTracker {
     group_before_rollout: Option<GroupBeforeChange>,
     /// When the most recent rollout (a series of rebalances) ended, and the forecast of its effect, if there was one.
     rollout_end_and_forecast: Option<(Wall, Option<ChangeForecast>)>,
+    /// The highest backlog during that rollout, whose pauses add to what the forecast started from.
+    peak_backlog_in_rollout: u128,
     missed_forecast: Option<Arc<MissedForecast>>,
 }
 
@@ -49,6 +51,7 @@ pub(crate) struct GroupAfterPoll<'a> {
 struct GroupBeforeChange {
     basis: Arc<Basis>,
     plan_inputs: StablePlanInputs,
+    backlog: u128,
     /// When the group's last rebalance before this poll ended.
     last_rebalance_ended_at: Option<Wall>,
 }
@@ -115,10 +118,14 @@ impl ForecastTracker {
         {
             (self.group_before_rollout, self.rollout_end_and_forecast, self.missed_forecast) =
                 (Some(before), None, None);
+            self.peak_backlog_in_rollout = 0;
         }
         // Between two restarts of a rollout, the group is in a transient state that is no basis for a forecast.
         let is_calm = group.rebalances.ongoing.is_none()
             && assigned_at.is_none_or(|ended| now.since(ended) > MAX_GAP_WITHIN_ROLLOUT);
+        if group.rebalances.ongoing.is_some() || assigned_at.is_some_and(|ended| now.since(ended) <= COMMIT_GRACE) {
+            self.peak_backlog_in_rollout = self.peak_backlog_in_rollout.max(group.totals.lag);
+        }
         if let Some((basis, figures)) = poll.basis.zip(poll.plan_inputs)
             && is_calm
             && basis.can_plan_by_rates()
@@ -126,6 +133,7 @@ impl ForecastTracker {
             self.group_in_latest_poll = Some(GroupBeforeChange {
                 basis: Arc::clone(basis),
                 plan_inputs: figures.clone(),
+                backlog: group.totals.lag,
                 last_rebalance_ended_at: assigned_at,
             });
         }
@@ -155,7 +163,10 @@ impl ForecastTracker {
         else {
             return;
         };
-        let deadline = promise.drain_time.saturating_mul(DRAIN_TIME_FACTOR_TO_COUNT_AS_MISS).saturating_add(COMPLETE);
+        let growth = (self.peak_backlog_in_rollout as f64 / before.backlog.max(1) as f64).max(1.0);
+        let drain_time =
+            Duration::try_from_secs_f64(promise.drain_time.as_secs_f64() * growth).unwrap_or(Duration::MAX);
+        let deadline = drain_time.saturating_mul(DRAIN_TIME_FACTOR_TO_COUNT_AS_MISS).saturating_add(COMPLETE);
         let time_left = deadline.saturating_sub(now.since(change.ended));
         let (mut late, mut is_open) = (Vec::new(), false);
         for cured in &promise.recovering_partitions {

@@ -41,6 +41,7 @@ pub(crate) mod membership;
 mod moves;
 mod rebalance;
 mod restart;
+mod rhythm;
 #[cfg(test)]
 mod tests;
 mod turnover;
@@ -64,4 +65,5 @@ pub(crate) use idle::IdleReason;
 pub(crate) use rebalance::{DepartedMember, Members, Move, Moves, Ongoing, Waiting, in_words};
 pub use rebalance::{MemberIdentity, Rebalance, Took};
 pub(crate) use restart::RollingRestart;
+pub(crate) use rhythm::{Rhythm, RhythmKind};
 pub(crate) use turnover::MemberReplacementCause;

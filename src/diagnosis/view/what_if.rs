@@ -40,6 +40,7 @@ impl GroupView {
 
     /// Computes and caches the plans and the advice now, so that drawing a screen does not have to.
     pub(crate) fn precompute_plans_and_advice(&self) {
+        self.attempts();
         self.plan_options();
         self.precompute_bar_chart();
         self.with_recommended_plan().plan_options();

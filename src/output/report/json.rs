@@ -351,8 +351,8 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         all_options: options::of_group(group),
         changes: group.changes.iter().map(advice::change).collect(),
         what_changed: group
-            .incident_timeline()
-            .map(|it| it.events.iter().map(|seen| advice::observation(seen, group.is_explained_by(seen))).collect()),
+            .what_changed()
+            .map(|events| events.iter().map(|seen| advice::observation(seen, group.is_explained_by(seen))).collect()),
         lag_rise: group.lag_rise.as_ref().map(advice::lag_rise),
         basis: health::basis(group, view),
         time_lag: health::time_lag(group.time_lag),

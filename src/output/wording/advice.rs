@@ -1,6 +1,7 @@
 //! What would help a group, in sentences.
 
 use crate::assign::Assignor;
+use crate::diagnosis::cause::attempts::AttemptOutcome;
 use crate::diagnosis::cause::what_changed::{TimelineEvent, TimelineEventKind};
 use crate::diagnosis::cause::{Advice, Setting};
 use crate::diagnosis::evidence::Drain;
@@ -32,7 +33,18 @@ pub(crate) fn split(group: &GroupView) -> (&[Advice], &[Advice]) {
 }
 
 /// What changed, without its time: `4 → 6 members: 60/s → 90/s`.
-pub(crate) fn observed(what: &TimelineEventKind, look: &Look) -> String {
+pub(crate) fn observed(event: &TimelineEvent, look: &Look) -> String {
+    with_outcome(describe_change(&event.kind, look), event)
+}
+
+fn with_outcome(words: String, event: &TimelineEvent) -> String {
+    match event.outcome.as_ref().and_then(AttemptOutcome::words) {
+        Some(outcome) => format!("{words}; {outcome}"),
+        None => words,
+    }
+}
+
+fn describe_change(what: &TimelineEventKind, look: &Look) -> String {
     if matches!(what, TimelineEventKind::InputRose { onset, .. } if onset.is_rough()) {
         return format!("{what}, at about this time");
     }
@@ -55,7 +67,7 @@ fn change(change: &Change, now: Option<Wall>, look: &Look) -> String {
 
 /// An entry of what changed, with its time.
 pub(crate) fn observation(observation: &TimelineEvent, tense: Tense, now: Option<Wall>, look: &Look) -> String {
-    match &observation.kind {
+    let words = match &observation.kind {
         TimelineEventKind::Members { change: members, are_static } => {
             format!("{}{}", change(members, now, look), if *are_static { "; static members" } else { "" })
         }
@@ -63,7 +75,8 @@ pub(crate) fn observation(observation: &TimelineEvent, tense: Tense, now: Option
             format!("{}: {rise}", onset.describe(observation.at, |wall| look.zone.time(wall, now)))
         }
         other => format!("{}: {}", look.zone.time(observation.at, now), other.describe(tense)),
-    }
+    };
+    with_outcome(words, observation)
 }
 
 /// What the last change has done for the open incident.
@@ -71,16 +84,9 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
     if let Some((last, broken)) = group.changes.last().zip(group.missed_forecast()) {
         return Some(format!("The {} change {broken}", look.zone.minute(last.began, now)));
     }
-    let last = group.changes.last().filter(|it| it.is_in_open_incident && it.before.and(it.after).is_some())?;
-    // Members that went may have crashed. Nothing shows that anyone meant that as a cure.
-    if last.members.1 < last.members.0
-        && last.assignor.is_none()
-        && !last.is_deployment()
-        && !last.has_raised_consume_rate()
-    {
-        return None;
-    }
-    let outcome = if last.has_raised_consume_rate() { "helped" } else { "did not help" };
+    let attempt = group.attempts().iter().rfind(|attempt| attempt.change().is_some())?;
+    let last = attempt.change().filter(|change| Some(*change) == group.changes.last())?;
+    let outcome = attempt.outcome.words()?;
     let (time, to) = (look.zone.minute(last.began, now), look.glyphs().to);
     let missing = match (group.rates.written, last.after) {
         (Some(input), Some(output))
@@ -227,6 +233,7 @@ mod tests {
                 &{
                     let mut group = GroupView::named("g");
                     group.changes = vec![change];
+                    group.judgement.severity = crate::diagnosis::rank::Severity::Critical;
                     group
                 },
                 None,

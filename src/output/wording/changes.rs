@@ -21,12 +21,12 @@ const CAUSE_WIDTH: usize = 70;
 /// At most `limit` changes, oldest first. In trouble, they are those around the incident. Otherwise they are the
 /// rebalances and the changes of topics within the last hour.
 pub(crate) fn recent(group: &GroupView, limit: usize, now: Wall, look: &Look) -> Vec<RecentChange> {
-    let mut changes: Vec<RecentChange> = match group.incident_timeline() {
-        Some(changed) if !changed.events.is_empty() => {
-            let all = changed.events.iter();
+    let mut changes: Vec<RecentChange> = match group.what_changed() {
+        Some(events) if !events.is_empty() => {
+            let all = events.iter();
             all.map(|it| RecentChange {
                 at: it.at,
-                words: advice::observed(&it.kind, look),
+                words: advice::observed(it, look),
                 explains: group.is_explained_by(it),
             })
             .collect()

@@ -32,7 +32,10 @@ pub(crate) fn of(group: &GroupView, then: Wall, clock: &dyn Fn(Wall) -> String, 
     }
     // The sentence about the rise of the lag covers more input, and has its figures.
     let is_event = |what: &TimelineEventKind| {
-        !matches!(what, TimelineEventKind::Burst { .. } | TimelineEventKind::InputRose { .. })
+        !matches!(
+            what,
+            TimelineEventKind::Burst { .. } | TimelineEventKind::InputRose { .. } | TimelineEventKind::Recurrence(_)
+        )
     };
     let mut observations = group.incident_timeline().into_iter().flat_map(|changed| &changed.events);
     match observations.find(|seen| group.is_explained_by(seen) && is_event(&seen.kind)) {
@@ -76,8 +79,10 @@ impl Cause<'_> {
     fn condition(&self) -> Option<String> {
         Some(match self.advice.remedy {
             // Their Why already tells what has happened.
-            "slow_poll" | "session_timeout" | "shared_instance_id" | "shared_limit" | "past_end"
-            | "surplus_members" | "new_topics" | "vanished_backlog" => advice::why(self.advice, self.look)?,
+            "slow_poll" | "crash_loop" | "autoscaler" | "session_timeout" | "shared_instance_id" | "shared_limit"
+            | "past_end" | "surplus_members" | "new_topics" | "vanished_backlog" => {
+                advice::why(self.advice, self.look)?
+            }
             "shared_cause" => capital(&self.group.shared_cause()?.describe(Tense::Past)),
             "no_leader" => format!("{} had no leader", self.counted("partitions", "partition")?),
             "skipped_records" => {

@@ -241,6 +241,9 @@ pub(crate) fn why_not(group: &GroupView, is_on_tab: bool) -> Option<String> {
     match options.best_assignor_switch() {
         Some(better) => Some(format!("the {} would help", better.label())),
         None if options.all_rows().is_empty() => None,
+        None if group.current_member_loads().has_upper_bound() => {
+            Some("the others' spare capacity is unknown".to_owned())
+        }
         None => Some("no other assignment would help".to_owned()),
     }
 }

@@ -104,4 +104,13 @@ fn a_lagtop_with_handicaps_never_calls_a_group_ok_that_its_witness_pages() {
     let wrong: Vec<String> = all.iter().filter(|run| !run.false_oks.is_empty()).map(ToString::to_string).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert!(all.iter().filter(|run| !run.costly_steps.is_empty()).count() > 10, "the second lagtop never advises");
+    let costly: usize = all.iter().map(|run| run.costly_steps.len()).sum();
+    let unwitnessed: usize = all.iter().map(|run| run.unwitnessed_steps.len()).sum();
+    let runs: Vec<String> =
+        all.iter().filter(|run| !run.unwitnessed_steps.is_empty()).map(ToString::to_string).collect();
+    assert!(
+        1000 * unwitnessed <= 69 * costly,
+        "the witness never gave {unwitnessed} of {costly}:\n{}",
+        runs.join("\n")
+    );
 }

@@ -3,6 +3,7 @@
 #![allow(clippy::expect_used)]
 
 mod agreement;
+mod attempts;
 mod busy;
 mod causes;
 mod clients;

@@ -9,6 +9,7 @@
 //! | `score` | verdicts held against the truth |
 //! | `follow` | advice held against the truth, by following it |
 //! | `incident` | whole incidents, from the page through a fix to the recovery |
+//! | `relapse` | disturbances that recur, and fixes that are of no use |
 //! | `witness` | a lagtop with handicaps, held against one that sees everything |
 //! | `skewed_group` | groups with uneven lag, their clients and their assignors |
 //! | `skew` | the first step for those, held against the truth |
@@ -18,6 +19,7 @@ pub(crate) mod follow;
 pub(crate) mod incident;
 pub(crate) mod observer;
 mod pinned;
+pub(crate) mod relapse;
 pub(crate) mod score;
 pub(crate) mod skew;
 mod skewed_group;

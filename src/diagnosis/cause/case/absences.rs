@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use crate::assign::client::Client;
 use crate::diagnosis::cause::ExplainedGroup;
+use crate::diagnosis::rebalances::member_name::host_without_leading_slash;
 use crate::diagnosis::rebalances::{CauseKind, DepartedMember, DepartureCause, Rebalance};
 use crate::diagnosis::tuning::DEFAULT_COMMIT_INTERVAL;
 use crate::diagnosis::verdict::rules;
@@ -71,12 +72,8 @@ pub(in crate::diagnosis::cause) fn member_absences_in_last_hour(
     absences
 }
 
-/// Returns the host and the number of the members that left in the last 5 min, if there are several, they all ran on
-/// that host, and each stayed only for seconds.
-pub(in crate::diagnosis::cause) fn host_of_short_lived_members(
-    group: &ExplainedGroup,
-    now: Wall,
-) -> Option<(&Name, usize)> {
+/// Where to look if several members left in the last 5 min, they all ran on one host, and each stayed only for seconds.
+pub(in crate::diagnosis::cause) fn step_for_short_lived_members(group: &ExplainedGroup, now: Wall) -> Option<String> {
     let (returned, still_away) = match_departures_with_returns(group, now);
     let recent: Vec<_> = returned
         .iter()
@@ -85,7 +82,10 @@ pub(in crate::diagnosis::cause) fn host_of_short_lived_members(
         .collect();
     let host = &recent.first()?.departed_member.who.host;
     let are_alike = recent.iter().all(|absence| absence.is_crash_loop() && absence.departed_member.who.host == *host);
-    (are_alike && recent.len() > 1).then_some((host, recent.len()))
+    let (host, members) = (host_without_leading_slash(host)?, recent.len());
+    (are_alike && members > 1).then(|| {
+        format!("Look for a health check or a crash loop on {host}: {members} members from there stayed for seconds")
+    })
 }
 
 /// Matches each departure with the next arrival of the same member id, or else of the same client id on the same host.
@@ -196,6 +196,13 @@ impl Absence<'_> {
             }
             cause => cause,
         }
+    }
+
+    /// Whether a longer session could have kept the member in the group. A successor that waited for the session to end is
+    /// another process, and only a static member hands its place on to that.
+    pub(in crate::diagnosis::cause) fn could_outlast_longer_session(&self) -> bool {
+        let has_waited = self.time_until_rejoin.is_zero() && self.rebalance.took.known() >= MIN_SESSION_TIMEOUT;
+        !has_waited || self.is_same_process || self.departed_member.who.instance_id.is_some()
     }
 
     /// Whether the member left within 30 s of joining. Nobody restarts a member that quickly on purpose.

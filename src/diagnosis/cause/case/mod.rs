@@ -10,6 +10,7 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::attempts::{Attempt, Timeout};
 use super::lag_rise::RiseCause;
 use super::setting::timeout_with_margin;
 use super::what_changed::{ClusterTroubles, TimelineEvent, TimelineEventKind};
@@ -29,7 +30,7 @@ use crate::diagnosis::tuning::{COMPLETE, MAX_ASSUMED_COMMIT_INTERVAL, MAX_GAP_WI
 use crate::diagnosis::verdict::rules::{self, Rule};
 use crate::diagnosis::verdict::{Finding, Reason};
 use crate::model::figures::count;
-use crate::model::{At, FetchQuota, GroupKind, MemberLog, Name, Wall};
+use crate::model::{At, FetchQuota, GroupKind, Name, Wall};
 use absences::Absence;
 use speeds::MemberSpeeds;
 
@@ -178,19 +179,12 @@ impl<'a> Case<'a> {
         member.and_then(|member| self.members.get(member)).map_or_else(|| Name::new("its consumer"), MemberView::name)
     }
 
-    fn shortest_member_timeout(&self, timeout: fn(&MemberLog) -> Option<i32>) -> Option<Duration> {
-        let all = self.members.iter().filter_map(|member| timeout(member.log.as_ref()?)?.try_into().ok());
-        all.min().map(Duration::from_millis)
-    }
-
     pub(super) fn rebalance_timeout(&self) -> Option<Duration> {
-        self.shortest_member_timeout(|log| log.rebalance_timeout_ms)
+        self.timeout(Timeout::PollInterval)
     }
 
     pub(super) fn session_timeout(&self) -> Option<Duration> {
-        let configured = self.configs.iter().flatten().find(|(key, _)| key.raw().ends_with(".session.timeout.ms"));
-        self.shortest_member_timeout(|log| log.session_timeout_ms)
-            .or_else(|| configured?.1.raw().parse().ok().map(Duration::from_millis))
+        self.timeout(Timeout::Session)
     }
 
     fn to_wall_time(&self, at: At) -> Wall {
@@ -298,14 +292,19 @@ impl<'a> Case<'a> {
         self.lag_rise.as_ref().is_some_and(|rise| rise.began.plus(COMPLETE) < change.began)
     }
 
-    /// The scale-outs, deployments and other changes during the open incident, newest first.
-    pub(super) fn changes_during_incident(&self) -> impl Iterator<Item = &Change> {
-        self.changes.iter().rev().take_while(|change| change.is_in_open_incident)
+    /// The scale-outs, restarts and deployments among the attempts of the open incident, newest first.
+    pub(super) fn attempted_changes(&self) -> impl Iterator<Item = &Change> {
+        self.attempts().iter().rev().filter_map(Attempt::change).take_while(|change| change.is_in_open_incident)
+    }
+
+    /// The group's last change, if it falls in the open incident. It may be a loss of members, which is no attempt.
+    pub(super) fn last_change_during_incident(&self) -> Option<&Change> {
+        self.changes.last().filter(|change| change.is_in_open_incident)
     }
 
     /// The last change during the open incident that added members.
     pub(super) fn last_scale_out(&self) -> Option<&Change> {
-        self.changes_during_incident().find(|change| change.members.1 > change.members.0)
+        self.attempted_changes().find(|change| change.members.1 > change.members.0)
     }
 
     /// The number of members before `change` and the number that own partitions after it, if the second is larger. Idle

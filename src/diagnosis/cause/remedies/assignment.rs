@@ -115,7 +115,7 @@ pub(in crate::diagnosis::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> 
         found.next_step = format!("{}, unless it uses {name}", found.next_step);
     }
     if row.is_forecast_approximate {
-        found = found.with_appended_sentence("This is approximate: no known client assigns as this group does.");
+        found = found.with_appended_sentence("This is approximate: the members may end up with other partitions.");
     }
     let found = with_assignor_setting(
         case,
@@ -187,7 +187,7 @@ pub(in crate::diagnosis::cause) fn advise_on_idle_members_in_overload(case: &Cas
 /// that, so lagtop need not wait for commits.
 pub(in crate::diagnosis::cause) fn advise_on_idle_added_members(case: &Case<'_>) -> Option<Found> {
     let last =
-        case.changes_during_incident().next().filter(|last| last.members.1 > last.members.0 && last.replaced == 0)?;
+        case.last_change_during_incident().filter(|last| last.members.1 > last.members.0 && last.replaced == 0)?;
     let is_in_vain =
         case.owner_counts_if_increased(last).is_none() && pending_disturbance(case)?.1 == Disturbance::Rebalance;
     if is_in_vain { advise_on_idle_members_in_overload(case) } else { None }

@@ -1,5 +1,6 @@
 //! Remedies for groups whose members are as fast as ever, but too few.
 
+use super::more_partitions::advise_more_partitions;
 use crate::assign::program::{Program, Scaling};
 use crate::diagnosis::cause::case::speeds::{
     OwnerRates, handled_load_with_as_few_members, is_overloaded, lacks_capacity,
@@ -267,9 +268,7 @@ fn scale_out_advice_without_forecast(case: &Case<'_>, scope: &ScalingScope<'_>) 
     let most = scope.partition_count.or(case.max_useful_members()).unwrap_or(case.partitions.len());
     let Some(step) = first_scale_out_member_count(scope.member_count, most) else {
         let topics = scope.describe_scaled_subscriptions();
-        return Found::new(format!(
-            "Add partitions and members{topics}, or speed up the consumers: no partition is left for another member."
-        ));
+        return advise_more_partitions(case, &topics, most, "no partition is left for another member");
     };
     let found = finish_action_sentence(scope.advice_to_scale_to(step), " first: more records arrive than are read.");
     found
@@ -303,12 +302,11 @@ fn scale_out_advice_from_forecast(case: &Case<'_>, scope: &ScalingScope<'_>, nee
             finish_action_sentence(scope.advice_to_scale_to(goal), &format!(", to clear the lag within {within}."))
         }
         (Some(goal), None) => finish_action_sentence(scope.advice_to_scale_to(goal), ", to shrink the lag."),
-        (None, _) if case.forecast.drain_time == Drain::Never => Found::new(format!(
-            "Add partitions and members{}, or speed up the consumers: with {}, no number of members keeps up.",
-            scope.describe_scaled_subscriptions(),
-            plural(most, "partition")
-        ))
-        .with_alternative_cause(&HOT_PARTITION),
+        (None, _) if case.forecast.drain_time == Drain::Never => {
+            let reason = format!("with {}, no number of members keeps up", plural(most, "partition"));
+            advise_more_partitions(case, &scope.describe_scaled_subscriptions(), most, &reason)
+                .with_alternative_cause(&HOT_PARTITION)
+        }
         (None, _) => {
             Found::new(format!("Speed up the consumers: no number of members clears the lag within {within}."))
         }

@@ -2,8 +2,11 @@
 
 use std::time::Duration;
 
+use super::stopped::advise_on_unassigned_new_partitions;
+use crate::diagnosis::cause::attempts::{Attempt, AttemptOutcome, Step, Timeout};
 use crate::diagnosis::cause::phase::Check;
-use crate::diagnosis::cause::{Case, CauseProvenance, Disturbance, Found};
+use crate::diagnosis::cause::{Case, CauseProvenance, Disturbance, Found, SupportingFactKind};
+use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::COMMIT_GRACE;
 use crate::model::figures::{duration, plural};
@@ -20,6 +23,35 @@ pub(in crate::diagnosis::cause) fn await_effect(case: &Case<'_>) -> Option<Found
         Check::NewPace { member } => Found::from_cause_and_action(case.describe_pace_change()?, WAIT_FOR_COMMITS)
             .with_names_to_shorten([&case.members[member].name()]),
     })
+}
+
+/// The storm is still reported for a while after its cure, because it counts the rebalances of the last minutes.
+pub(in crate::diagnosis::cause) fn await_end_of_storm(case: &Case<'_>) -> Option<Found> {
+    let is_storm = case.rebalances.frequency.storm.is_some() && case.judgement.verdict == Verdict::Rebalancing;
+    let (attempt, kind, to) = case.attempts().iter().rev().find_map(|attempt| match attempt.step {
+        Step::Timeout { kind, to, .. } => Some((attempt, kind, to)),
+        _ => None,
+    })?;
+    let mut since = case.rebalances.list.iter().take_while(|rebalance| rebalance.began >= attempt.at);
+    let has_left = since.any(|it| it.gone.list.iter().any(|gone| kind.of_departure(&gone.why) >= Some(to)));
+    if !is_storm || has_left || case.rebalances.ongoing.is_some() || case.now.since(attempt.at) > case.storm.window {
+        return None;
+    }
+    let departures = if kind == Timeout::Session { "lost their session" } else { "polled too slowly" };
+    let why = format!("Members repeatedly {departures}, and the {} is now {}", kind.title(), duration(to));
+    let found = Found::from_cause_and_action(why, "Wait: no member has left under the new timeout");
+    Some(found.with_supporting_fact_kind(SupportingFactKind::Rebalances))
+}
+
+/// New partitions take input away from the old ones, and nobody reads them yet. So no rate means anything for now.
+pub(in crate::diagnosis::cause) fn await_owners_of_new_partitions(case: &Case<'_>) -> Option<Found> {
+    let is_pending =
+        |attempt: &Attempt| matches!(attempt.step, Step::Partitions(_)) && attempt.outcome == AttemptOutcome::Pending;
+    if case.is_behind() && case.attempts().iter().any(is_pending) {
+        advise_on_unassigned_new_partitions(case)
+    } else {
+        None
+    }
 }
 
 fn advice_after_change(case: &Case<'_>, change: &Change) -> Found {

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::assign::client::Client;
+use crate::diagnosis::cause::attempts::{AttemptOutcome, Timeout};
 use crate::diagnosis::cause::case::absences::{Absence, HOUR, MAX_TIME_AWAY_TO_COUNT_AS_REJOIN};
 use crate::diagnosis::cause::setting::timeout_with_margin;
 use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
@@ -29,8 +30,8 @@ fn client_id_and_host(gone: &DepartedMember) -> [&Name; 2] {
 }
 
 /// Whether a timeout is longer now than it was when a member left, which means that the user has followed the advice.
-fn was_timeout_raised(then: Option<Duration>, now: Option<Duration>) -> bool {
-    then.zip(now).is_some_and(|(then, now)| now > then)
+fn was_timeout_raised(case: &Case<'_>, kind: Timeout, absence: &Absence<'_>) -> bool {
+    kind.of_departure(&absence.departed_member.why).zip(case.timeout(kind)).is_some_and(|(then, now)| now > then)
 }
 
 /// lagtop names this cause until no member has been evicted for three times the longest batch, and for at least 90 s.
@@ -48,7 +49,7 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     let unfixed = |absence: &&Absence<'_>| {
         absence.is_slow_poll_eviction
             && !case.may_broker_fault_explain_departure(absence.departed_member.why.verdict, absence.left_at)
-            && !was_timeout_raised(limit_of(absence), case.rebalance_timeout())
+            && !(limit_of(absence).is_some() && was_timeout_raised(case, Timeout::PollInterval, absence))
     };
     let removed: Vec<&Absence<'_>> = case.member_absences.iter().filter(unfixed).collect();
     let worst = removed.iter().max_by_key(|absence| absence.batch_duration_upper_bound())?;
@@ -86,6 +87,11 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
         let why = format!("All members were blocked at once for up to {}, and were evicted", duration(busy));
         Found::from_cause_and_action(why, "Check what they waited for: a database or an API")
             .with_figure("longest_ms", busy)
+    } else if let Some((raised_to, AttemptOutcome::DidNotHelp(_))) = case.last_raise_of(Timeout::PollInterval) {
+        let why = format!("{who} is still evicted, although the poll interval was raised to {}", duration(raised_to));
+        Found::from_cause_and_action(why, format!("Take a thread dump, to see whether it hangs; if not, {less}"))
+            .with_figure("longest_ms", busy)
+            .with_figure("limit_ms", raised_to)
     } else if let Some(limit) = limit {
         let (to, now, took) = (duration(value), duration(limit), duration(busy));
         let (evidence, why) = if gone.why.verdict == DepartureCause::MissedRebalance {
@@ -105,7 +111,12 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
         found.with_figure("longest_ms", busy).with_figure("limit_ms", limit)
     } else {
         // Members that go together have left once.
-        let times = times(removed.chunk_by(|a, b| a.left_at == b.left_at).count());
+        let rounds = removed.chunk_by(|a, b| a.left_at == b.left_at).count();
+        // This is a guess, so it must not hide a rhythm that it leaves unexplained.
+        if case.rebalances.rhythm().is_some_and(|rhythm| 2 * rounds <= rhythm.rounds) {
+            return None;
+        }
+        let times = times(rounds);
         let step = name.map_or_else(|| less.clone(), |name| format!("raise {name} or {less}"));
         let mut found = Found::new(format!(
             "Check the log of {who} for a poll timeout, then {step}: members left and came back {times}. Restarts can \
@@ -134,9 +145,10 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
 /// burst explains why it has not committed for over a minute.
 pub(in crate::diagnosis::cause) fn wait_for_long_batch(case: &Case<'_>) -> Option<Found> {
     let limit = case.rebalance_timeout()?;
-    let cured = case.member_absences.iter().filter(|absence| {
-        absence.is_slow_poll_eviction && was_timeout_raised(absence.departed_member.why.rebalance_timeout, Some(limit))
-    });
+    let cured = case
+        .member_absences
+        .iter()
+        .filter(|absence| absence.is_slow_poll_eviction && was_timeout_raised(case, Timeout::PollInterval, absence));
     let longest = cured.map(Absence::batch_duration_upper_bound).max()?;
     // A member's batch began with its last commit in any partition, or when it got its partitions.
     let silence_of = |member: usize| {
@@ -197,13 +209,18 @@ fn absences_fixable_by_longer_session<'a>(
     silent.filter(|(_, silent)| *silent <= MAX_ABSENCE_FOR_SESSION_ADVICE).collect()
 }
 
-/// Members lost their session in at least two rebalances of the last hour, and were back within 5 min. Until a silent
-/// member's session ends, nobody reads its partitions. A session that was lost with a broker does not count. If three
-/// members in a row lost their session while their successors joined, the application does not close its consumer.
+/// Members lost their session in at least two rebalances of the last hour, and were back within 5 min. It is given only
+/// until the timeout has been raised once. Until a silent member's session ends, nobody reads its partitions. A session
+/// that was lost with a broker does not count. If three members in a row lost their session while their successors
+/// joined, the application does not close its consumer.
 pub(in crate::diagnosis::cause) fn session_timeout(case: &Case<'_>) -> Option<Found> {
     let mut expired = absences_fixable_by_longer_session(case, DepartureCause::Crashed);
+    // A longer session also lengthens each stop after a real crash, so one try is enough.
+    if case.last_raise_of(Timeout::Session).is_some() {
+        return None;
+    }
     expired.retain(|(absence, _)| {
-        !was_timeout_raised(absence.departed_member.why.session_timeout, case.session_timeout())
+        absence.could_outlast_longer_session() && !was_timeout_raised(case, Timeout::Session, absence)
     });
     // One loss is no reason to change a timeout. Its eviction may even have rescued the member's partitions.
     let losses = expired.chunk_by(|(a, _), (b, _)| a.left_at == b.left_at).count();
@@ -242,36 +259,6 @@ pub(in crate::diagnosis::cause) fn session_timeout(case: &Case<'_>) -> Option<Fo
     )?;
     found.settings.extend(instance_id.map(Setting::without_value));
     Some(found)
-}
-
-/// Advises waiting if the user has raised the timeout that caused a rebalance storm, and no member has left since. The
-/// storm is still reported for a while, because it counts the rebalances of the last minutes.
-pub(in crate::diagnosis::cause) fn advise_wait_after_timeout_raised(case: &Case<'_>) -> Option<Found> {
-    let is_storm = case.rebalances.frequency.storm.is_some() && case.judgement.verdict == Verdict::Rebalancing;
-    if !is_storm || case.rebalances.ongoing.is_some() {
-        return None;
-    }
-    let (session, poll_interval) = (case.session_timeout(), case.rebalance_timeout());
-    let had_shorter_session = |gone: &DepartedMember| was_timeout_raised(gone.why.session_timeout, session);
-    let had_shorter_interval = |gone: &DepartedMember| was_timeout_raised(gone.why.rebalance_timeout, poll_interval);
-    // Departures that have left the storm's window do not explain the rebalances that are still in it.
-    let mut in_window =
-        case.rebalances.list.iter().take_while(|rebalance| case.now.since(rebalance.ended) <= case.storm.window);
-    let newest_departures = &in_window.find(|rebalance| rebalance.gone.count > 0)?.gone.list;
-    let lost_sessions = absences_fixable_by_longer_session(case, DepartureCause::Crashed).len();
-    let slow_polls = case.member_absences.iter().filter(|absence| absence.is_slow_poll_eviction).count();
-    let (departures, timeout) = if lost_sessions >= 2 && newest_departures.iter().all(had_shorter_session) {
-        ("lost their session", format!("session timeout is now {}", duration(session?)))
-    } else if slow_polls >= 2 && newest_departures.iter().all(had_shorter_interval) {
-        ("polled too slowly", format!("poll interval is now {}", duration(poll_interval?)))
-    } else {
-        return None;
-    };
-    let why = format!("Members repeatedly {departures}, and the {timeout}");
-    Some(
-        Found::from_cause_and_action(why, "Wait: no member has left under the new timeout")
-            .with_supporting_fact_kind(SupportingFactKind::Rebalances),
-    )
 }
 
 /// Advises closing the consumer on SIGTERM if a rollout kills its members. A killed member sends no leave request, so

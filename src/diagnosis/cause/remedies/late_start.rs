@@ -12,6 +12,9 @@ use crate::model::figures::{and_more, duration, rate};
 
 /// The first record after a stop may arrive much later in a partition with fewer unread records than this.
 pub(super) const MIN_LAG_TO_DATE_A_STOP: u64 = 30;
+/// Timestamps show how fast a partition was read before lagtop started, but not who read it.
+pub(super) const EARLIER_OWNERS_HINT: &str =
+    "Or its partitions had other owners then, and a rebalance has put busy ones together.";
 /// Under a level input, a proven earlier throughput needs little margin: it is a lower bound, and no rise competes.
 const MIN_FALL_UNDER_LEVEL_INPUT: f64 = 1.05;
 
@@ -112,6 +115,7 @@ pub(in crate::diagnosis::cause) fn group_reads_less(case: &Case<'_>) -> Option<F
     );
     Some(
         case.with_quota_hint(found)
+            .with_appended_sentence(EARLIER_OWNERS_HINT)
             .with_appended_sentence("If those are fine, add members.")
             .with_alternative_cause(&MORE_MEMBERS)
             .with_figure("output_before", fall.before)
@@ -132,6 +136,7 @@ pub(in crate::diagnosis::cause) fn member_reads_less(case: &Case<'_>) -> Option<
     let action = format!("Take thread dumps of {who}: it, its records or what it calls got slower");
     Some(
         Found::from_cause_and_action(why, action)
+            .with_appended_sentence(EARLIER_OWNERS_HINT)
             .with_names_to_shorten([&label])
             .with_cause_and_alternative(&SLOW_MEMBER, &SHARED_BOTTLENECK),
     )

@@ -7,12 +7,13 @@ use std::time::Duration;
 use super::late_start::stands_still_since_start;
 use super::reset::with_reset;
 use super::stop_timing::replacement_that_ended_commits;
+use crate::diagnosis::cause::attempts::Attempt;
 use crate::diagnosis::cause::catalog::{COSTLY_RECORDS, RESTARTS, SILENT_MEMBERS, STUCK_RECORD};
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::rebalances::Change;
+use crate::diagnosis::rebalances::{Change, RhythmKind};
 use crate::diagnosis::tuning::MIN_CRASH_LOOP_OWNERS;
 use crate::diagnosis::verdict::rules;
 use crate::model::Name;
@@ -38,7 +39,18 @@ pub(in crate::diagnosis::cause) fn stuck_record_despite_disturbance(case: &Case<
     let was_proven = pending_disturbance(case).zip(still_stuck_partition(case)).is_some_and(|((ago, by), row)| {
         by != Disturbance::SharedCause && row.signs.stalled_for > ago + row.signs.patience
     });
-    if was_proven || case.finding_and_worst_partition(&rules::CRASH_LOOP).is_some() { stuck_record(case) } else { None }
+    let is_proven = was_proven || case.finding_and_worst_partition(&rules::CRASH_LOOP).is_some();
+    if is_proven && !does_one_client_keep_failing(case) { stuck_record(case) } else { None }
+}
+
+/// Whether the owners that left were all one client, beside others that stay. Its partitions stand still whatever kills it,
+/// so they prove nothing against a record.
+fn does_one_client_keep_failing(case: &Case<'_>) -> bool {
+    let Some(RhythmKind::Loop { who, others: 0, .. }) = case.rebalances.rhythm().map(|rhythm| &rhythm.kind) else {
+        return false;
+    };
+    let namesakes = case.members.iter().filter(|it| (&it.client_id, &it.host) == (&who.client_id, &who.host)).count();
+    namesakes <= 1 && case.members.len() > namesakes
 }
 
 /// If several partitions stand still, up to three are named. No reset is offered for several partitions, or if the
@@ -48,8 +60,7 @@ pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found
     let crashes = case.finding_and_worst_partition(&rules::CRASH_LOOP);
     // The next owner of a silent member's partitions has stopped there too, while other members go on.
     let stopped_again = case.finding_and_worst_partition(&rules::SILENT).filter(|(_, worst)| {
-        let was_replaced =
-            case.changes_during_incident().any(|change| change.replaced > 0 && !change.replaces_all_members());
+        let was_replaced = case.attempted_changes().any(|change| change.replaced > 0 && !change.replaces_all_members());
         // If the partition changed hands before the incident, its former owner was not seen to stop.
         let is_second_owner = |partition: &PartitionView| {
             partition.signs.new_owners > 0 && case.was_in_incident_time_ago(partition.signs.silent)
@@ -120,7 +131,19 @@ pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found
     let mut found = found.with_appended_sentence(&format!(
         "Only if the log blames that record, stop the group and skip it with a reset to {next}."
     ));
-    if crashes.is_none() {
+    let is_restart_of_owner = |change: &Change| {
+        let rebalances = case.rebalances.list.iter().filter(|it| (change.began..=change.ended).contains(&it.began));
+        let owner = partition.owner.and_then(|owner| case.members.get(owner));
+        let mut joined = rebalances.flat_map(|rebalance| &rebalance.joined.list);
+        change.replaced > 0
+            && (partition.signs.new_owners > 0 || joined.any(|new| Some(&new.id) == owner.map(|it| &it.id)))
+    };
+    let is_since_stop = |change: &&Change| case.now.since(change.began) < partition.least_record_age();
+    let mut restarts = case.attempts().iter().filter_map(Attempt::change).filter(is_since_stop);
+    if crashes.is_none() && restarts.any(is_restart_of_owner) {
+        found = found.with_appended_sentence("A restart did not help, so look at that record and at what it calls.");
+        found.next_step.push_str(": a restart did not help");
+    } else if crashes.is_none() {
         found = found.with_appended_sentence("If it shows no error, restart that member.");
         found.next_step.push_str("; if it shows no error, restart the member");
     }

@@ -1,13 +1,13 @@
 //! The remedy for a partition that lags because of [a throughput limit of its
 //! own](crate::diagnosis::forecast::partition_limits), and not because its member is at capacity.
 
-use super::partitions::TARGET_UTILIZATION_AFTER_REKEYING;
 use crate::diagnosis::cause::case::speeds::{drains_too_late, is_overloaded};
 use crate::diagnosis::cause::catalog::{MORE_MEMBERS, SHARED_BOTTLENECK, SKEWED_LAG};
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::drain_time::Demand;
 use crate::diagnosis::forecast::partition_limits::PartitionSpeedLimit;
 use crate::diagnosis::plan::PlannedChange;
+use crate::diagnosis::tuning::TARGET_UTILIZATION;
 use crate::model::figures::{plural, rate};
 
 pub(in crate::diagnosis::cause) fn partition_at_its_throughput_limit(case: &Case<'_>) -> Option<Found> {
@@ -35,7 +35,7 @@ pub(in crate::diagnosis::cause) fn partition_at_its_throughput_limit(case: &Case
         "it got no faster when it lost its neighbours"
     };
     let why = format!("{topic}-{number} receives {} and is read at {}: {evidence}", rate(input), rate(speed));
-    let spread = ((input / (speed * TARGET_UTILIZATION_AFTER_REKEYING)).ceil() as usize).max(2);
+    let spread = ((input / (speed * TARGET_UTILIZATION)).ceil() as usize).max(2);
     let found = if let Some(change) = held.fix_if_partitions_are_unlimited(basis) {
         // Only the application's code tells the two cases apart, and new keys cannot be undone.
         let (step, remedy) = match change {

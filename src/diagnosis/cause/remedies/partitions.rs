@@ -7,16 +7,13 @@ use super::capacity::more_members;
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
-use crate::diagnosis::tuning::{HOT_LAG_SHARE, HOT_PARTITION_INPUT_FACTOR};
+use crate::diagnosis::tuning::{HOT_LAG_SHARE, HOT_PARTITION_INPUT_FACTOR, TARGET_UTILIZATION};
 use crate::diagnosis::verdict::rules;
 use crate::model::figures::rate;
 
 /// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer may hang. That is
 /// not certain, because clusters that serve Flink raise the limit to an hour.
 const DEFAULT_MAX_TRANSACTION_TIMEOUT: Duration = Duration::from_secs(900);
-/// The fraction of a member's capacity that each partition should use once a hot partition's keys are spread. It is
-/// below 1 because keys never spread quite evenly.
-pub(super) const TARGET_UTILIZATION_AFTER_REKEYING: f64 = 0.85;
 const TRANSACTION_ABORT_WARNING: &str =
     ". Flink's may last an hour, and an abort loses their records. Abort it only if this lists it";
 
@@ -52,14 +49,15 @@ pub(in crate::diagnosis::cause) fn hot_partition(case: &Case<'_>) -> Option<Foun
     if !stands_out || share < HOT_LAG_SHARE || !is_certain {
         return None;
     }
-    let spread = (input / (speed * TARGET_UTILIZATION_AFTER_REKEYING)).ceil() as usize;
+    let spread = (input / (speed * TARGET_UTILIZATION)).ceil() as usize;
     let why = format!("Hot partition: {} receives {}, and a member reads {}", hot.name(), rate(input), rate(speed));
     // It stays behind under any option, but it must not keep other partitions from their cure.
     let cures_others = |step: &Found| {
         let row = step.advised_option.as_ref().and_then(|change| case.forecast.plan_options.option_for_change(change));
         row.is_some_and(|option| option.is_advisable() && option.recovery_forecast.partial_recovery.is_some())
     };
-    let step = skewed_lag(case).or_else(|| more_members(case)).filter(cures_others);
+    let is_another_late = case.partitions.iter().any(|row| !std::ptr::eq(row, hot) && case.has_old_backlog(row));
+    let step = is_another_late.then(|| skewed_lag(case).or_else(|| more_members(case))).flatten().filter(cures_others);
     let found = if let Some(mut step) = step {
         // That is the topic of a pool, and this remedy names the topic of the partition.
         step.figures.retain(|(name, _)| *name != "topic");

@@ -226,7 +226,7 @@ fn is_speed_from_one_partition(case: &Case<'_>, member: usize) -> bool {
 pub(in crate::diagnosis::cause) fn ambiguous_slow_member(case: &Case<'_>) -> Option<Found> {
     let Slowdown::One { member, speed, reference } = case.member_speeds.slowdown? else { return None };
     let alternative = match reference {
-        _ if case.changes_during_incident().any(|change| change.replaced == 1) => return None,
+        _ if case.attempted_changes().any(|change| change.replaced == 1) => return None,
         SlownessEvidence::Peers(_) if is_speed_from_one_partition(case, member) => &COSTLY_RECORDS,
         SlownessEvidence::Peers(_) => return None,
         SlownessEvidence::Past(_) | SlownessEvidence::Output(_) => &SHARED_BOTTLENECK,
@@ -260,7 +260,7 @@ pub(in crate::diagnosis::cause) fn slow_member(case: &Case<'_>) -> Option<Found>
             rebalances.flat_map(|rebalance| &rebalance.joined.list).any(|new| new.id == case.members[member].id);
         change.replaced == 1 && (is_newcomer || !peers.peers_keep_up)
     };
-    if case.changes_during_incident().any(is_spent) {
+    if case.attempted_changes().any(is_spent) {
         return None;
     }
     let why =

@@ -61,7 +61,7 @@ pub(super) fn commits_ended_with_deployment(case: &Case<'_>, worst: &PartitionVi
 /// together, and a restart would have freed members that hang.
 pub(super) fn stopped_again_under_new_owners(case: &Case<'_>, worst: &PartitionView) -> Option<Found> {
     let are_ages_known = datable_partitions(case).all(|row| row.known_record_age().is_some());
-    if !case.changes_during_incident().any(Change::replaces_all_members)
+    if !case.attempted_changes().any(Change::replaces_all_members)
         || !are_ages_known
         || datable_partitions(case).count() < 2
         || common_record_age(datable_partitions(case)).is_some()
@@ -82,7 +82,7 @@ pub(super) fn stopped_again_under_new_owners(case: &Case<'_>, worst: &PartitionV
 /// After a deployment, each member works through its backlogs in turn. A partition that was stuck before then looks
 /// stuck until its turn comes.
 pub(in crate::diagnosis::cause) fn wait_for_turn_after_fix(case: &Case<'_>) -> Option<Found> {
-    let fix = case.changes_during_incident().next().filter(|last| last.replaces_all_members())?;
+    let fix = case.last_change_during_incident().filter(|last| last.replaces_all_members())?;
     let ago = case.now.since(fix.ended);
     let waiting = case.owners_of_matching_partitions(|row| case.has_finding(row, &rules::STUCK));
     let draining = case.owners_of_matching_partitions(|row| {

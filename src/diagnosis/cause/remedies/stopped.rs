@@ -127,7 +127,7 @@ pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Fou
             .with_appended_sentence(&format!("Look at {where_to_check}."))
             .with_names_to_shorten([&label])
             .with_alternative_cause(&SHARED_BOTTLENECK)
-    } else if case.changes_during_incident().any(|change| change.replaced == 1) {
+    } else if case.attempted_changes().any(|change| change.replaced == 1) {
         let why = format!("{label} has stopped, although a member was replaced");
         let action = format!(
             "Check {}: a record is stuck, a batch takes very long, or it hangs too",
@@ -242,9 +242,8 @@ fn describe_how_to_force_rebalance(case: &Case<'_>, restart: &'static str) -> &'
 
 /// Creates the advice for partitions that have neither an owner nor a commit, and so are probably new. Their first
 /// owner starts where `auto.offset.reset` says, which by default skips their records.
-fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Found> {
-    let is_new =
-        |partition: &&PartitionView| case.has_finding(partition, &rules::NO_OWNER) && partition.commit.is_none();
+pub(super) fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Found> {
+    let is_new = |row: &&PartitionView| row.owner.is_none() && row.commit.is_none() && row.subscribed == Some(true);
     let new: Vec<&PartitionView> = case.partitions.iter().filter(is_new).collect();
     let (first, reset) = (new.first()?, case.program.settings.offset_reset);
     let records: u128 = new.iter().filter_map(|partition| retained_record_count(partition)).sum();

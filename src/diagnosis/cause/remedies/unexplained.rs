@@ -2,12 +2,11 @@
 
 use std::sync::Arc;
 
-use crate::diagnosis::cause::case::absences::host_of_short_lived_members;
+use crate::diagnosis::cause::case::absences::step_for_short_lived_members;
 use crate::diagnosis::cause::case::speeds::{RateChange, is_overloaded};
 use crate::diagnosis::cause::catalog::{SILENT_MEMBERS, STUCK_RECORD};
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::rebalances::member_name::host_without_leading_slash;
 use crate::diagnosis::rebalances::{CauseKind, Rebalance};
 use crate::diagnosis::tuning::STOPPED_MEMBER_SILENCE_SHARE;
 use crate::model::GroupKind;
@@ -73,11 +72,8 @@ fn specific_first_step(case: &Case<'_>) -> Option<String> {
     if case.judgement.verdict != Verdict::Rebalancing {
         return None;
     }
-    if let Some((host, members)) = host_of_short_lived_members(case, case.now) {
-        let host = host_without_leading_slash(host)?;
-        return Some(format!(
-            "Look for a health check or a crash loop on {host}: {members} members from there stayed for seconds"
-        ));
+    if let Some(step) = step_for_short_lived_members(case, case.now) {
+        return Some(step);
     }
     let recent =
         case.rebalances.list.iter().take_while(|rebalance| case.now.since(rebalance.ended) <= case.storm.window);

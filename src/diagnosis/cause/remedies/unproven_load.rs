@@ -6,6 +6,7 @@
 
 use std::time::Duration;
 
+use super::late_start::EARLIER_OWNERS_HINT;
 use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange};
 use crate::diagnosis::cause::catalog::{SHARED_BOTTLENECK, SKEWED_LAG, WHERE_TO_LOOK};
 use crate::diagnosis::cause::input_past::MemberPast;
@@ -44,12 +45,16 @@ pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, cure: Advi
     let Some(doubt) = doubt_about_load(case) else { return with_note_on_unseen_speed(case, cure) };
     let why = match doubt {
         Doubt::Fall(RateChange { before, now }) => {
-            format!("Late members read {}, and probably once read {}", rate(now), rate(before))
+            format!("Late members read {}, and their partitions were probably once read at {}", rate(now), rate(before))
         }
         Doubt::NoRise | Doubt::UnknownPast => "No rise of its input is known, nor its usual speed".to_owned(),
     };
+    let mut check = Found::from_cause_and_action(why, "Check the database, deployments and lost members");
+    if matches!(doubt, Doubt::Fall(_)) {
+        check = check.with_appended_sentence(EARLIER_OWNERS_HINT);
+    }
     let check = case
-        .with_quota_hint(Found::from_cause_and_action(why, "Check the database, deployments and lost members"))
+        .with_quota_hint(check)
         .with_appended_sentence(&format!("If it is as fast as ever: {}", cure.text()))
         .with_figure("cause", &Name::new(SHARED_BOTTLENECK.name))
         .with_figure("alternative", &Name::new(cure.remedy));

@@ -209,6 +209,7 @@ impl Scene {
             ..AdviceContext::default()
         };
         self.extras.apply(&mut group, &mut context);
+        group.advice_context = Some(context.clone());
         let options = Options::from_rated_options(
             [rows::options(self.drain, self.plan.as_ref()), self.rows.clone()].concat(),
             context.target_drain_time,
@@ -326,7 +327,7 @@ fn a_measured_skew_keeps_its_options_while_its_coordinator_is_away() {
         BrokerTrouble { broker: 1, state: BrokerState::Lost, began, last_seen: now, observed_duration: seconds(10) };
     let what = TimelineEventKind::Broker { trouble, role: Some(BrokerRole::Coordinator) };
     group.incident_timeline = Some(Arc::new(IncidentTimeline {
-        events: vec![TimelineEvent { at: began, kind: what, could_explain_trouble: true }],
+        events: vec![TimelineEvent { at: began, kind: what, could_explain_trouble: true, outcome: None }],
     }));
     assert_eq!(group.advice()[0].remedy, "broker_trouble");
     assert!(

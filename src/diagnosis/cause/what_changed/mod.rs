@@ -14,8 +14,9 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::attempts::{AttemptOutcome, Timeout};
 use super::lag_rise::{LagRise, Onset, RiseCause};
-use crate::diagnosis::rebalances::{Change, GroupEvent, GroupEventKind, MemberIdentity, RebalanceSummary};
+use crate::diagnosis::rebalances::{Change, GroupEvent, GroupEventKind, MemberIdentity, RebalanceSummary, Rhythm};
 use crate::diagnosis::tuning::{LONG_REBALANCE, MAX_CHANGE_TO_INCIDENT_DELAY, RATE_RISE_FACTOR};
 use crate::model::figures::{count, duration, plural, rate};
 use crate::model::input_rise::InputRise;
@@ -53,6 +54,10 @@ pub(crate) struct TimelineEvent {
     pub kind: TimelineEventKind,
     /// The kind and the time of this event make it a possible cause of the group's current trouble.
     pub could_explain_trouble: bool,
+    /// What came of it, if it was an attempt at a cure. Only [`ExplainedGroup::what_changed`] sets it.
+    ///
+    /// [`ExplainedGroup::what_changed`]: super::ExplainedGroup::what_changed
+    pub outcome: Option<AttemptOutcome>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -66,6 +71,12 @@ pub(crate) enum TimelineEventKind {
         lasting: Duration,
         at_least: bool,
         waits_for: Option<Name>,
+    },
+    Recurrence(Arc<Rhythm>),
+    TimeoutRaised {
+        kind: Timeout,
+        from: Duration,
+        to: Duration,
     },
     /// Members exceeded their poll interval, or were removed because they missed a rebalance.
     Evicted {
@@ -187,6 +198,11 @@ impl IncidentFacts<'_> {
             self.produce_stop_time_and_prior_rate.map(|(at, before)| (at, TimelineEventKind::InputStopped { before }));
         let single = [
             self.long_rebalance_event(),
+            self.rebalances
+                .last_rhythm
+                .as_ref()
+                .filter(|rhythm| rhythm.until >= self.trouble_began_at)
+                .map(|rhythm| (rhythm.since, TimelineEventKind::Recurrence(Arc::clone(rhythm)))),
             self.eviction_event_since(since),
             self.produce_rate_rise_event().or(self.input_rise_before_start.map(searched_rise_event)),
             stop,
@@ -195,8 +211,13 @@ impl IncidentFacts<'_> {
         .into_iter()
         .flatten();
         let all = members.chain(brokers).chain(outages).chain(single).chain(self.newest_event_of_each_kind(since));
-        all.map(|(at, what)| TimelineEvent { at, could_explain_trouble: self.could_explain_trouble(&what), kind: what })
-            .collect()
+        all.map(|(at, what)| TimelineEvent {
+            at,
+            could_explain_trouble: self.could_explain_trouble(&what),
+            kind: what,
+            outcome: None,
+        })
+        .collect()
     }
 
     fn long_rebalance_event(&self) -> Option<(Wall, TimelineEventKind)> {
@@ -284,12 +305,14 @@ impl IncidentFacts<'_> {
             TimelineEventKind::Outage(outage) => self.was_group_affected_by(outage),
             TimelineEventKind::Members { change, .. } => self.is_unrecovered_member_loss(change),
             TimelineEventKind::Rebalancing { .. }
+            | TimelineEventKind::Recurrence(_)
             | TimelineEventKind::Burst { .. }
             | TimelineEventKind::InputRose { .. } => true,
             // Each of these has a rule of its own, whose advice names it.
             // No input makes no lag. It is listed because the producers may suffer from the same fault.
             TimelineEventKind::InputStopped { .. }
             | TimelineEventKind::Evicted { .. }
+            | TimelineEventKind::TimeoutRaised { .. }
             | TimelineEventKind::Event(_)
             | TimelineEventKind::OtherGroups(_) => false,
         }
@@ -357,6 +380,8 @@ impl TimelineEventKind {
         match self {
             Self::Members { .. } => "members",
             Self::Rebalancing { .. } => "rebalancing",
+            Self::Recurrence(_) => "recurrence",
+            Self::TimeoutRaised { .. } => "timeout",
             Self::Evicted { .. } => "evicted",
             Self::Event(event) => event.what.name(),
             Self::Burst { .. } => "burst",
@@ -397,6 +422,10 @@ impl fmt::Display for TimelineEventKind {
             Self::Evicted { members, departures } => {
                 let times = if departures > members { format!(" {departures} times") } else { String::new() };
                 write!(f, "{} left{times}, probably after too long between two polls", plural(*members, "member"))
+            }
+            Self::Recurrence(rhythm) => rhythm.fmt(f),
+            Self::TimeoutRaised { kind, from, to } => {
+                write!(f, "{} raised from {} to {}", kind.title(), duration(*from), duration(*to))
             }
             Self::Event(event) => event.what.fmt(f),
             Self::Burst { records } => write!(f, "a burst of {} records arrived", count(*records)),

@@ -1,15 +1,16 @@
 //! Builds the timeline of a group's open incident from the results of the stages.
 
-use super::{CoordinatorHistory, IncidentFacts, IncidentTimeline};
+use super::{CoordinatorHistory, IncidentFacts, IncidentTimeline, TimelineEvent, TimelineEventKind};
 use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::cause::ExplainedGroup;
+use crate::diagnosis::cause::attempts::{Attempt, Step};
 use crate::diagnosis::cause::input_past::InputPast;
 use crate::diagnosis::cause::lag_rise::LagRise;
 use crate::diagnosis::cause::shared_cause::search::SharedCauseTracker;
 use crate::diagnosis::evidence::ObservedGroup;
 use crate::diagnosis::forecast::short_name_among;
 use crate::diagnosis::rank::Verdict;
-use crate::diagnosis::rebalances::Change;
+use crate::diagnosis::rebalances::{Change, GroupEventKind};
 use crate::diagnosis::verdict::{Position, Reason};
 use crate::model::figures::count;
 use crate::model::{At, Snapshot, Wall};
@@ -80,7 +81,35 @@ fn is_current_or_preferred_leader(broker: i32, group: &ObservedGroup, metadata: 
     group.partitions.iter().filter_map(|row| row.leader).chain(preferred).any(|leader| leader == broker)
 }
 
+fn is_event_of(step: &Step, at: Wall, event: &TimelineEvent) -> bool {
+    match (step, &event.kind) {
+        (Step::Members(_), TimelineEventKind::Members { .. }) | (Step::Reset, TimelineEventKind::Event(_)) => {
+            event.at == at
+        }
+        (Step::Partitions(added), TimelineEventKind::Event(event)) => {
+            matches!(&event.what, GroupEventKind::Metadata { subject, .. } if *subject == added.topic)
+        }
+        _ => false,
+    }
+}
+
 impl ExplainedGroup {
+    /// The events around the open incident, oldest first, with its attempts at a cure and what came of them.
+    pub(crate) fn what_changed(&self) -> Option<Vec<TimelineEvent>> {
+        let mut events = self.incident_timeline()?.events.clone();
+        for Attempt { at, step, outcome } in self.attempts() {
+            let outcome = Some(outcome.clone());
+            if let Step::Timeout { kind, from, to } = *step {
+                let kind = TimelineEventKind::TimeoutRaised { kind, from, to };
+                events.push(TimelineEvent { at: *at, kind, could_explain_trouble: false, outcome });
+            } else if let Some(event) = events.iter_mut().find(|event| is_event_of(step, *at, event)) {
+                event.outcome = outcome;
+            }
+        }
+        events.sort_by_key(|event| event.at);
+        Some(events)
+    }
+
     /// Describes the records that the group has lost or is about to lose, unless the main reason for its verdict
     /// already says so.
     pub(crate) fn describe_additional_data_loss(&self) -> Option<String> {

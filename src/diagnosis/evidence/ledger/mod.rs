@@ -99,7 +99,9 @@ impl Ledger {
         let ranges: Vec<UnreadRange> =
             unread.chain(in_doubt).filter_map(|(kind, offsets)| UnreadRange::new(kind, offsets, at)).collect();
         let has_any = !ranges.is_empty();
-        ranges.into_iter().for_each(|range| self.add_range(topic, partition, range));
+        for range in ranges {
+            self.add_range(topic, partition, range);
+        }
         has_any
     }
 

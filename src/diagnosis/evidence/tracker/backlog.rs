@@ -53,6 +53,13 @@ enum FetchStarvation {
     Stuck,
 }
 
+impl FetchStarvation {
+    /// An owner without time to spare proves nothing by passing a partition. The suspicion stays, and counts from `now`.
+    fn while_owner_is_busy(self, now: At) -> Self {
+        if matches!(self, Self::Passed(_) | Self::Overtaken { .. }) { Self::Passed(now) } else { self }
+    }
+}
+
 impl BacklogState {
     pub(super) const NONE: Self = Self {
         fetch_starvation: FetchStarvation::Waits,
@@ -226,6 +233,10 @@ fn update_fetch_starvation(
                 (has_moved, may_miss_first_fetch),
                 now,
             );
+            // A client with a small fetch may get to this partition only when the others are done.
+            if owner.drains_some_backlogs && !backlog.is_stuck() {
+                backlog.fetch_starvation = backlog.fetch_starvation.while_owner_is_busy(now);
+            }
             if has_blocked_handler && !backlog.is_stuck() {
                 backlog.fetch_starvation = FetchStarvation::Overtaken { is_proven: true };
             }

@@ -12,7 +12,9 @@ use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::evidence::progress::{CommitTime, ConsumerProgress, Offsets, ProcessingTimeRegression};
 use crate::diagnosis::evidence::recovery::MemberPhase;
 use crate::diagnosis::evidence::{Direction, PartitionLag, Rate};
-use crate::diagnosis::tuning::{MAX_ASSUMED_COMMIT_INTERVAL, MAX_UNCOMMITTED_LAG_SHARE, SHORTEST};
+use crate::diagnosis::tuning::{
+    COMMIT_GRACE, COMPLETE, MAX_ASSUMED_COMMIT_INTERVAL, MAX_UNCOMMITTED_LAG_SHARE, RATE_RISE_FACTOR, SHORTEST,
+};
 use crate::model::{At, GroupKind, Member, Name};
 
 /// The kind of consumer that reads a set of partitions.
@@ -86,6 +88,8 @@ pub(super) struct ConsumerState<'a> {
     pub time_since_last_seen_commit_advance: Option<Duration>,
     /// How long ago a consumer that is not a member last moved the commit of one of these partitions.
     pub time_since_non_member_commit: Option<Duration>,
+    /// Whether this poll's commits show it working off the backlog of some partitions, faster than records arrive there.
+    pub drains_some_backlogs: bool,
     pub trend: LagTrend,
     /// The age of the oldest unread record in any of its partitions.
     pub oldest_record_age: Duration,
@@ -93,6 +97,17 @@ pub(super) struct ConsumerState<'a> {
     keeps_up_with_producers: bool,
     /// The share of its lag that the consumer has probably processed since its last commit.
     fraction_of_lag_already_processed: f64,
+}
+
+/// The records per second that arrive in those partitions whose commit has moved lately. The window is short,
+/// so that it soon leaves out the burst that made the backlog.
+fn input_of_moving_partitions(readings: &[PartitionReading<'_>], now: At) -> f64 {
+    let moving =
+        readings.iter().filter(|reading| reading.track.commit_moved_at.is_some_and(|at| now.since(at) <= COMPLETE));
+    moving
+        .filter_map(|reading| reading.log.produce_rate_in_window_ending_at(SHORTEST, now))
+        .map(|rate| rate.per_second)
+        .sum()
 }
 
 impl ConsumerTracker {
@@ -210,8 +225,13 @@ impl ConsumerTracker {
             0.0
         };
         let since_last_advance = |reading: &PartitionReading<'_>| Some(group.now.since(reading.track.commit_moved_at?));
+        let oldest_of_one_turn = COMMIT_GRACE.max(3 * progress.commit_interval().unwrap_or_default());
+        let drains_some_backlogs =
+            readings.iter().any(|reading| reading.age_of_first_committed_record() > oldest_of_one_turn)
+                && throughput > RATE_RISE_FACTOR * input_of_moving_partitions(readings, group.now);
         ConsumerState {
             tracker: self,
+            drains_some_backlogs,
             consumer_kind,
             silence,
             commit_pause_before_this_poll: pause_before_poll,

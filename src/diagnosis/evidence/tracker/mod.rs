@@ -66,7 +66,7 @@ use crate::assign::program::Program;
 use crate::diagnosis::tuning::{
     COMMIT_GRACE, MAX_RECONNECT_TIME, PAGES_AFTER, SHORTEST, SKIP_WARNING_DURATION, THROUGHPUT_DROP_RATIO,
 };
-use crate::model::{At, Name, Wall};
+use crate::model::{At, GroupKind, Name, Wall};
 use comparison::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
 use consumer::ConsumerTracker;
 pub(crate) use input::recent_produce_rate;
@@ -162,6 +162,8 @@ struct PollContext<'a> {
     assigns_itself: bool,
     has_ever_committed_log_end: bool,
     group_has_ever_committed: bool,
+    /// Whether records arrive in partitions that the members have not found yet. The lag of the others may fall for that.
+    has_input_in_unknown_partitions: bool,
     /// Where the group begins in a partition without a commit.
     start_position: StartPosition,
     /// Whether the group goes on at the log start without a valid commit: by the user's word, or else by default.
@@ -362,6 +364,15 @@ impl Tracker {
                 || poll.configured_program.is_some_and(|program| program.keeps_own_position),
             has_ever_committed_log_end: self.learned.has_ever_committed_log_end,
             group_has_ever_committed: self.has_committed,
+            has_input_in_unknown_partitions: partitions.iter().any(
+                |PartitionPoll { facts, owner_member_index, log, .. }| {
+                    facts.commit.is_none()
+                        && owner_member_index.is_none()
+                        && facts.subscribed == Some(true)
+                        && *poll.kind != GroupKind::Share
+                        && log.is_some_and(|log| log.grew_within(SHORTEST, poll.now))
+                },
+            ),
             start_position: poll.configured_reset.map_or(self.start_position, StartPosition::Given),
             resumes_at_oldest: poll
                 .configured_reset

@@ -63,6 +63,7 @@ impl MemberPhase {
             _ if poll.owner.consumer_kind == ConsumerKind::Nobody => Self::NoRecovery,
             _ if poll.owner.silence.is_stalled => Self::Stalled,
             _ if poll.readings.iter().any(PartitionReading::is_losing_records) => self.without_recovery(poll),
+            _ if poll.context.poll.is_disturbed_repeatedly => self.without_recovery(poll),
             Self::Recovering(course) if !poll.refutes(course.forecast) => {
                 let turns = poll.readings.iter().filter_map(|reading| reading.commit_advance);
                 let turn = turns.map(|advance| advance.preceding_commit_pause).max().unwrap_or_default();
@@ -73,6 +74,7 @@ impl MemberPhase {
                 };
                 Self::Recovering(course.confirmed_if_it_has_held(poll))
             }
+            _ if poll.context.has_input_in_unknown_partitions => self.without_recovery(poll),
             _ => poll.new_recovery().map_or_else(|| self.without_recovery(poll), Self::Recovering),
         }
     }

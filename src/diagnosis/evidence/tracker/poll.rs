@@ -36,6 +36,8 @@ pub(crate) struct GroupPoll<'a> {
     pub group_created_at: Option<At>,
     /// Whether the group's members are being replaced one after the other.
     pub is_deploying: bool,
+    /// Whether its members keep leaving and joining, so that the next pause will undo what it gains.
+    pub is_disturbed_repeatedly: bool,
     /// Whether this poll replays a moment before lagtop started. The log histories then reach beyond `now`.
     pub is_history_replay: bool,
     pub thresholds: Thresholds,

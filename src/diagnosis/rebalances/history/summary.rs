@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::History;
 use super::finished::FinishedRebalances;
 use super::group::GroupHistory;
+use crate::diagnosis::rebalances::Rhythm;
 use crate::diagnosis::rebalances::frequency::HOUR;
 use crate::diagnosis::rebalances::restart::PlannedRebalances;
 use crate::diagnosis::rebalances::{
@@ -27,6 +28,10 @@ pub struct RebalanceSummary {
     /// The rolling restart that explains all recent rebalances, if there is one. Its rebalances do not count as a
     /// rebalance storm.
     pub restart: Option<RollingRestart>,
+    /// The newest series of rebalances with a recurring cause, which may be over.
+    pub last_rhythm: Option<Arc<Rhythm>>,
+    /// Whether that series goes on.
+    pub is_in_rhythm: bool,
     /// Whether the counts of the last 5 minutes and the last hour are lower bounds. That is so if polls may have missed
     /// rebalances, if the history has gaps or does not reach back an hour, or if `__consumer_offsets` cannot be read at
     /// the moment.
@@ -50,11 +55,17 @@ pub struct RebalanceSummary {
 }
 
 impl RebalanceSummary {
+    /// The series of rebalances with a recurring cause that the group is in.
+    pub(crate) fn rhythm(&self) -> Option<&Rhythm> {
+        self.last_rhythm.as_deref().filter(|_| self.is_in_rhythm)
+    }
+
     /// Whether the summary changes as time passes, even without new events, and so must be computed again.
     pub(crate) fn moves_on(&self) -> bool {
         self.frequency.per_hour > 0
             || self.frequency.not_stable_share.is_some_and(|share| share > 0.0)
             || self.ongoing.is_some()
+            || self.is_in_rhythm
             || (self.lower_bound && (self.evidence == Evidence::Log || !self.total_lower_bound))
     }
 }
@@ -110,8 +121,20 @@ impl History {
         let mut frequency =
             Frequency::of(list.iter().map(|rebalance| &**rebalance), lasting, now, since.unwrap_or(now), asked.storm);
         let recent = list.iter().rev().take_while(|rebalance| now.since(rebalance.began) < asked.storm.window).count();
-        let PlannedRebalances { count_exempt_from_storm: excused, restart } =
-            PlannedRebalances::find_in(list.range(list.len() - recent..).map(|rebalance| &**rebalance));
+        let newest_first = reuse_if_unchanged(&before.list, list.iter().rev());
+        let side = reuse_if_unchanged(&before.side, group.non_rebalance_events.iter().rev());
+        let last_rhythm = if Arc::ptr_eq(&newest_first, &before.list) && Arc::ptr_eq(&side, &before.side) {
+            before.last_rhythm.clone()
+        } else {
+            Rhythm::find(&newest_first, &side).map(Arc::new)
+        };
+        // The rebalance that waits for a dead member may have begun in time, and end late.
+        let is_in_rhythm = last_rhythm.as_ref().is_some_and(|rhythm| lasting.unwrap_or(now) <= rhythm.until);
+        let PlannedRebalances { count_exempt_from_storm: excused, restart } = if is_in_rhythm {
+            PlannedRebalances::default()
+        } else {
+            PlannedRebalances::find_in(list.range(list.len() - recent..).map(|rebalance| &**rebalance))
+        };
         frequency.storm =
             frequency.storm.map(|count| count.saturating_sub(excused)).filter(|count| *count >= asked.storm.count);
         let from_the_beginning = by_log && (group.covers_group_creation || asked.reach == Reach::Whole);
@@ -125,6 +148,8 @@ impl History {
             frequency,
             cost: HourlyCost::sum_over_last_hour(list.iter().map(|rebalance| &**rebalance), now),
             restart,
+            last_rhythm,
+            is_in_rhythm,
             lower_bound: !(by_log || group.polled.has_seen_every_rebalance())
                 || asked.gap
                 || !reaches_back
@@ -140,8 +165,8 @@ impl History {
             since,
             clock_ahead: ahead.filter(|ahead| *ahead >= MIN_REPORTED_CLOCK_SKEW),
             ongoing,
-            list: reuse_if_unchanged(&before.list, list.iter().rev()),
-            side: reuse_if_unchanged(&before.side, group.non_rebalance_events.iter().rev()),
+            list: newest_first,
+            side,
         }
     }
 }

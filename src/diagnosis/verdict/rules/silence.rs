@@ -18,7 +18,8 @@ declare! {
     SILENT = "silent", "STOPPED; note, critical when late",
         "the commit is overdue, and its owner shows no sign of life";
     STUCK = "stuck", "STALLED; warn, critical when late",
-        "the commit is overdue, although the owner has read newer records in its other partitions";
+        "the commit is overdue, although the owner has read newer records in its other partitions. An owner that is still \
+         working off other backlogs proves nothing";
     REPEATS = "repeats", "STALLED; warn, critical when late",
         "the commit is overdue, and the same offset is committed again and again (only `__consumer_offsets` shows \
          this). The consumer may be paused, fail at a record, or be unable to fetch";

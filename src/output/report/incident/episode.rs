@@ -190,8 +190,8 @@ impl Episode {
         {
             self.rise = Some(rise.clone());
         }
-        if let Some(changed) = group.incident_timeline() {
-            self.changes.clone_from(&changed.events);
+        if let Some(events) = group.what_changed() {
+            self.changes = events;
         }
         self.last = Some(moment.clone());
     }

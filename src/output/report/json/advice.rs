@@ -3,6 +3,7 @@
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
+use crate::diagnosis::cause::attempts::AttemptOutcome;
 use crate::diagnosis::cause::lag_rise::LagRise;
 use crate::diagnosis::cause::what_changed::TimelineEvent;
 use crate::diagnosis::cause::{Advice, Figure, Setting};
@@ -131,8 +132,19 @@ pub(super) struct ObservationRow {
     kind: &'static str,
     text: String,
     explains: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    outcome: Option<&'static str>,
 }
 
-pub(super) fn observation(TimelineEvent { at, kind: what, .. }: &TimelineEvent, explains: bool) -> ObservationRow {
-    ObservationRow { at: rfc3339(*at), kind: what.name(), text: what.to_string(), explains }
+pub(super) fn observation(
+    TimelineEvent { at, kind: what, outcome, .. }: &TimelineEvent,
+    explains: bool,
+) -> ObservationRow {
+    ObservationRow {
+        at: rfc3339(*at),
+        kind: what.name(),
+        text: what.to_string(),
+        explains,
+        outcome: outcome.as_ref().map(AttemptOutcome::name),
+    }
 }

@@ -30,8 +30,8 @@ pub(super) fn instruction(group: &GroupView, change: &PlannedChange) -> Option<S
 
 /// What changed around the group's open incident.
 pub(super) fn what_changed(group: &GroupView, now: Option<Wall>, look: &Look) -> Vec<Entry> {
-    let Some(changed) = group.incident_timeline() else { return Vec::new() };
-    let entries = changed.events.iter().map(|observation| {
+    let Some(events) = group.what_changed() else { return Vec::new() };
+    let entries = events.iter().map(|observation| {
         let label = if group.is_explained_by(observation) { "explains it" } else { "seen" };
         Entry::new(label, advice::observation(observation, Tense::Present, now, look))
     });
