@@ -107,7 +107,7 @@ pub enum NoPast {
     Disordered,
     /// New records have old timestamps, as after a copy from another cluster.
     Older,
-    /// Old segments are in remote storage. A search there is slow and may cost money.
+    /// Old segments are in remote storage, and could not be searched.
     Remote,
     /// A reason that this version does not know.
     #[serde(other)]
@@ -135,7 +135,7 @@ impl fmt::Display for NoPast {
             Self::Future => "its timestamps are in the future",
             Self::Disordered => "its timestamps are out of order",
             Self::Older => "its timestamps are older than its records",
-            Self::Remote => "its old segments are in remote storage",
+            Self::Remote => "its old segments in remote storage were not searched",
             Self::Other => "its timestamps cannot be used",
         })
     }

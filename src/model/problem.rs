@@ -92,6 +92,10 @@ missing! {
     LogEnds "end offsets"
     /// A broker is slow, or throttles lagtop. Its facts arrive late.
     TimelyAnswers "timely answers"
+    /// A broker takes no more connections than lagtop has.
+    FurtherConnections "further connections"
+    /// The last login was refused. The connections that are open stay logged in.
+    FurtherLogins "further logins"
     /// See [`crate::model::Probes`].
     Record "record at the commit (exact time lag)"
     CoordinatorLog "coordinator log (history, epochs, share and streams groups)"
@@ -165,6 +169,11 @@ impl Problem {
 
     pub(crate) fn is_unmatched_pattern(&self) -> bool {
         self.missing == Missing::SelectedGroup
+    }
+
+    /// Whether it is about connections or logins beyond those that work.
+    pub(crate) fn is_refusal(&self) -> bool {
+        matches!(self.missing, Missing::FurtherConnections | Missing::FurtherLogins)
     }
 
     /// The broker that is slow for all its clients.
@@ -265,7 +274,9 @@ impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.missing {
             Missing::Topic => write!(f, "cannot describe {}: {}", self.scope, self.cause)?,
-            Missing::TimelyAnswers | Missing::SelectedGroup => write!(f, "{}", self.cause)?,
+            Missing::TimelyAnswers | Missing::FurtherConnections | Missing::SelectedGroup => {
+                write!(f, "{}", self.cause)?;
+            }
             _ if ReplicaProblem::of(&self.missing).is_some() => write!(f, "{}: {}", self.scope, self.cause)?,
             _ => write!(f, "{}: no {}: {}", self.scope, self.missing(), self.cause)?,
         }

@@ -11,6 +11,7 @@ mod coordinator_log;
 mod dashboard;
 mod facts;
 mod features;
+mod guest;
 mod harness;
 mod health;
 mod live;

@@ -3,6 +3,7 @@
 
 mod brokers;
 mod fleet;
+mod tiered;
 
 use std::ops::Range;
 use std::time::{Duration, SystemTime};
@@ -136,8 +137,8 @@ fn a_first_snapshot_knows_the_last_hour() {
         {"topic": "p.future", "reason": "future", "text": "its timestamps are in the future"},
     ]);
     assert_eq!((&odd["history"]["not_used"], &odd["history"]["since"]), (&unused, &Value::Null), "{odd:#}");
-    let remote = &group(&told, "p.remote")["history"]["not_used"][0]["reason"];
-    assert_eq!(remote, "remote");
+    let remote = partition(group(&told, "p.remote"), "p.remote", 0);
+    about(number(&remote["time_lag"]["ms"]) / 1000.0, 3600.0 + late, 200.0);
     let kinds = group(&told, "p.kinds");
     let behind = |topic: &str| number(&partition(kinds, topic, 0)["time_lag"]["ms"]) / 1000.0;
     about(behind("p.append"), 0.0, 60.0 + late);

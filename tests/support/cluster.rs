@@ -239,6 +239,11 @@ impl Cluster {
         files
     }
 
+    /// The warnings and errors that a broker has logged.
+    pub(crate) fn broker_log(&self, id: usize) -> String {
+        std::fs::read_to_string(self.dir().join(format!("broker-{id}.slf4j.log"))).expect("a broker's log")
+    }
+
     /// A broker's process id.
     pub(crate) fn broker_pid(&self, id: usize) -> u32 {
         self.with_broker(id, Broker::pid)

@@ -54,8 +54,11 @@ struct Seen {
     swallowed: BTreeSet<i16>,
     /// Whether nobody gets through.
     cut: bool,
-    /// Both ends of all connections.
-    connections: Vec<TcpStream>,
+    /// Both ends of the open connections, by their numbers.
+    connections: BTreeMap<usize, [TcpStream; 2]>,
+    /// The most connections that may be open, and how many were closed for being beyond that.
+    limit: Option<usize>,
+    refused: usize,
     /// The API keys and versions of forwarded requests without an answer, by connection and correlation id.
     unanswered: BTreeMap<(usize, [u8; 4]), (i16, i16)>,
 }
@@ -105,8 +108,11 @@ impl Proxy {
                 lock(&seen).accepted += 1;
                 let Ok(broker) = TcpStream::connect(&to) else { continue };
                 let mut state = lock(&seen);
-                if !state.cut {
-                    state.connections.extend([&broker, &client].into_iter().flat_map(TcpStream::try_clone));
+                if state.limit.is_some_and(|limit| state.connections.len() >= limit) {
+                    state.refused += 1;
+                } else if !state.cut {
+                    let ends = [&broker, &client].map(|end| end.try_clone().expect("a second handle"));
+                    state.connections.insert(connection, ends);
                     let seen = Arc::clone(&seen);
                     std::thread::spawn(move || serve(&client, &broker, connection, &seen));
                 }
@@ -194,9 +200,29 @@ impl Proxy {
     pub(crate) fn cut(&self) {
         let mut seen = lock(&self.seen);
         seen.cut = true;
-        for connection in seen.connections.drain(..) {
-            let _ = connection.shutdown(Shutdown::Both);
-        }
+        std::mem::take(&mut seen.connections).into_values().for_each(hang_up);
+    }
+
+    /// Closes each new connection beyond this number, as a broker does with `max.connections.per.ip`.
+    pub(crate) fn limit(&self, connections: usize) {
+        lock(&self.seen).limit = Some(connections);
+    }
+
+    /// Closes the oldest connection, and gives its place and all free ones to other clients.
+    pub(crate) fn displace_oldest(&self) {
+        let mut seen = lock(&self.seen);
+        hang_up(seen.connections.pop_first().expect("a connection").1);
+        seen.limit = Some(seen.connections.len());
+    }
+
+    /// The number of connections that are open now.
+    pub(crate) fn open_connections(&self) -> usize {
+        lock(&self.seen).connections.len()
+    }
+
+    /// The number of connections that were beyond the limit.
+    pub(crate) fn refused(&self) -> usize {
+        lock(&self.seen).refused
     }
 
     /// Lets connections through again.
@@ -281,7 +307,15 @@ fn serve(client: &TcpStream, broker: &TcpStream, connection: usize, seen: &Mutex
         scope.spawn(|| direction(client, broker, Seen::request));
         direction(broker, client, Seen::response);
     });
-    lock(seen).unanswered.retain(|(of, _), _| *of != connection);
+    let mut seen = lock(seen);
+    seen.unanswered.retain(|(of, _), _| *of != connection);
+    seen.connections.remove(&connection);
+}
+
+fn hang_up(ends: [TcpStream; 2]) {
+    for end in ends {
+        let _ = end.shutdown(Shutdown::Both);
+    }
 }
 
 /// Writes each piece when it is due and its own delay has passed, and hangs up after the last.

@@ -7,6 +7,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 
 use super::connecting::client_errors::ClientErrors;
+use super::connecting::obstacle::Obstacle;
 use super::error::CallError;
 use super::librdkafka::configs::{Resource, ResourceConfigs};
 use super::librdkafka::groups::GroupList;
@@ -60,6 +61,10 @@ pub(crate) trait ClusterClient: Send + Sync {
     /// The first offset on the leader's own disk (KIP-405). Records below it are in tiered storage.
     fn local_log_starts<'a>(&'a self, leader: i32, partitions: &'a [(Name, i32)]) -> Batch<'a, i64>;
 
+    /// Whether each of these partitions has tiered storage, which needs only DESCRIBE. Before Kafka 4.2, that shows only
+    /// once a segment has been copied there.
+    fn are_tiered<'a>(&'a self, leader: i32, partitions: &'a [(Name, i32)]) -> Batch<'a, bool>;
+
     /// Finds a record by timestamp in each of these distinct partitions of one leader. `None` means there is none.
     fn find_records<'a>(&'a self, leader: i32, wanted: &'a [((Name, i32), Timed)]) -> Batch<'a, Option<TimedRecord>>;
 
@@ -85,10 +90,24 @@ pub(crate) trait ClusterClient: Send + Sync {
         BTreeMap::new()
     }
 
+    /// What the brokers refuse, beside the connections that are open. librdkafka does not tell.
+    fn refusals(&self) -> Refusals {
+        Refusals::default()
+    }
+
     /// How long each broker usually takes to answer a poll's request, with the network. librdkafka does not tell.
     fn answer_times(&self) -> BTreeMap<i32, Duration> {
         BTreeMap::new()
     }
+}
+
+/// The answer of [`ClusterClient::refusals`].
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Refusals {
+    /// The brokers that take no further connection.
+    pub connections: Vec<i32>,
+    /// Why the last login was refused.
+    pub login: Option<Obstacle>,
 }
 
 /// What a scheduler must know about a client.

@@ -21,7 +21,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 pub(crate) use classic_member::generation_of;
 pub(crate) use cluster_client::{
-    Batch, ClusterClient, ClusterMetadata, CommittedOffset, Limits, Offsets, SLOW_ANSWER, ShareOffset, Single,
+    Batch, ClusterClient, ClusterMetadata, CommittedOffset, Limits, Offsets, Refusals, SLOW_ANSWER, ShareOffset, Single,
 };
 pub(crate) use connecting::address::server_address;
 pub(crate) use connecting::address::{Address, BrokerMap};

@@ -37,7 +37,9 @@ pub(super) struct Checkup {
     /// What Metadata shows to be wrong with the cluster.
     pub shared_causes: Vec<SharedCauseRow>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub slow: Vec<SlowLine>,
+    pub slow: Vec<ProblemLine>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub refused: Vec<ProblemLine>,
     pub log: Option<LogLine>,
     pub features: Vec<Feature>,
 }
@@ -79,14 +81,14 @@ pub(super) struct BrokerLine {
     pub remedy: Option<String>,
 }
 
-/// A broker that answers late, or throttles lagtop.
+/// A broker that answers late, throttles lagtop, or refuses it further connections or logins.
 #[derive(Debug, Serialize)]
-pub(super) struct SlowLine {
+pub(super) struct ProblemLine {
     found: String,
     remedy: Option<String>,
 }
 
-impl SlowLine {
+impl ProblemLine {
     pub(super) fn of(problem: &Problem) -> Self {
         Self { found: problem.cause.to_string(), remedy: problem.remedy().map(Into::into) }
     }
@@ -223,6 +225,9 @@ impl Checkup {
         }
         for slow in &self.slow {
             text += &line("slow", "answers", &slow.found, slow.remedy.as_deref());
+        }
+        for refused in &self.refused {
+            text += &line("slow", "limit", &refused.found, refused.remedy.as_deref());
         }
         if let Some(log) = &self.log {
             let LogLine { partitions, caught_up, records, took_ms } = log;

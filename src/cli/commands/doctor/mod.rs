@@ -22,7 +22,7 @@ use crate::model::frame::{Frame, Order, Stamped, order};
 use crate::model::{Missing, Name, Problem, Snapshot};
 use crate::output::report::json::shared_cause::{self, SharedCauseRow};
 use crate::output::report::{Format, print_text};
-use checkup::{BrokerLine, Checkup, Finding, LogLine, Server, SlowLine};
+use checkup::{BrokerLine, Checkup, Finding, LogLine, ProblemLine, Server};
 
 /// The longest time for a step on the way to a broker.
 const STEP: Duration = Duration::from_secs(5);
@@ -164,7 +164,8 @@ fn add_facts(
         took_ms: log_took.map(|took| took.as_millis()),
     });
     let slow = problems.iter().filter(|problem| problem.missing == Missing::TimelyAnswers);
-    checkup.slow = slow.map(|problem| SlowLine::of(problem)).collect();
+    checkup.slow = slow.map(|problem| ProblemLine::of(problem)).collect();
+    checkup.refused = problems.iter().filter(|problem| problem.is_refusal()).map(|it| ProblemLine::of(it)).collect();
     checkup.features = features::all(facts);
 }
 

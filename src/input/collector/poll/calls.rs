@@ -12,7 +12,7 @@ use super::group_table::{GroupOffsets, GroupResponse};
 use super::schedule;
 use crate::input::collector::log_state::start::Plan;
 use crate::input::kafka::{
-    CallError, ClusterClient, ClusterMetadata, GroupList, Limits, Log, OffsetSpec, Probed, ResourceConfigs,
+    CallError, ClusterClient, ClusterMetadata, GroupList, Limits, Log, OffsetSpec, Probed, Refusals, ResourceConfigs,
     SLOW_ANSWER, TopicAnswer,
 };
 use crate::model::{At, Name, NoPast, Wall};
@@ -48,6 +48,8 @@ pub(super) enum Call {
     Groups(Option<i32>),
     /// ListOffsets at one leader.
     Offsets(i32, OffsetSpec),
+    /// Which partitions of one leader have tiered storage.
+    Tiering(i32),
     /// ListOffsets by time at one leader.
     Past(i32),
     /// The same for commits that have moved on. Nothing waits for it.
@@ -74,6 +76,8 @@ pub(super) enum Answer {
     Coordinators(Vec<(Name, Result<Option<i32>, CallError>)>),
     Groups(Vec<(Name, GroupResponse)>),
     Offsets(LeaderOffsets),
+    /// For each partition that one leader was asked about, its topic and whether it is tiered.
+    Tiering(Vec<(Name, Result<bool, CallError>)>),
     /// What one leader said about the past of its logs.
     Past(i32, Result<PastEnds, CallError>),
     Dating(Result<PastEnds, CallError>),
@@ -99,6 +103,7 @@ impl Answer {
                     || matches!(&response.offsets, GroupOffsets::Committed(offsets) if lost(offsets))
             }),
             Self::Offsets(answer) => answer.offsets.first().is_some_and(|(_, offset)| lost(offset)),
+            Self::Tiering(answers) => answers.first().is_some_and(|(_, answer)| lost(answer)),
             Self::Past(_, ends) | Self::Dating(ends) => lost(ends),
             Self::LogStart(_, start) => lost(start),
             Self::LogOffsets(.., offsets) => offsets.is_empty(),
@@ -203,6 +208,10 @@ impl Calls {
     /// The brokers that throttle lagtop, and for how long they hold a request back.
     pub(super) fn throttles(&self) -> BTreeMap<i32, Duration> {
         self.client.throttles()
+    }
+
+    pub(super) fn refusals(&self) -> Refusals {
+        self.client.refusals()
     }
 
     pub(super) fn limits(&self) -> Limits {

@@ -21,6 +21,7 @@ mod metadata;
 mod offsets;
 mod past;
 mod probe;
+mod refusals;
 mod replicas;
 mod schedule;
 mod slowness;
@@ -128,6 +129,7 @@ impl Poller {
     pub(super) async fn poll(&mut self, forced: bool) -> SharedSnapshot {
         let began = Instant::now();
         self.calls.begin_poll();
+        self.log.give_way(&self.calls, &mut self.state);
 
         // A new group hash means that a topic or a rack has changed.
         let refresh_metadata = std::mem::take(&mut self.state.group_hash_changed) || forced;
@@ -155,14 +157,15 @@ impl Poller {
         self.refine_ages();
         if self.interval.is_zero() {
             // A report ends with the past, so another poll would take longer.
-            self.wait_for(|call| matches!(call, Call::Past(_)), MAX_WAIT).await;
+            self.wait_for(|call| matches!(call, Call::Tiering(_) | Call::Past(_)), MAX_WAIT).await;
         } else if !self.calls.are_answers_slow() {
             // A quick broker has the ages at once, which saves the first screen from a moment of UNKNOWN.
-            self.wait_for(|call| matches!(call, Call::Past(_)), past::MAX_WAIT).await;
+            self.wait_for(|call| matches!(call, Call::Tiering(_) | Call::Past(_)), past::MAX_WAIT).await;
         }
         self.past.tell_commits(&mut self.state);
 
         slowness::publish(&self.calls, &mut self.state);
+        refusals::publish(&self.calls, &mut self.state);
         self.standstill.ask(&self.configs.topics, &mut self.calls, &mut self.state);
         if !self.probe.is_over() && self.has_seen_all() {
             self.probe.ask(&mut self.calls, &self.state);
@@ -247,6 +250,7 @@ impl Poller {
         self.wait(|call| matches!(call, Call::Offsets(_, OffsetSpec::Stable))).await;
         self.offsets.ask(occasion, &mut self.calls, &mut self.state);
         self.configs.ask(&mut self.calls, &self.state);
+        self.past.ask_tiering(&self.configs.topics, &mut self.calls, &self.state);
         self.wait(|call| matches!(call, Call::Offsets(..) | Call::Configs | Call::TopicNames)).await;
         // Quotas are asked for only when the configurations have answered.
         if !self.calls.are_answers_slow() {
@@ -344,8 +348,12 @@ impl Poller {
             Answer::Offsets(answer)
                 if answer.spec == OffsetSpec::Latest && was_paused(answer.requested_at, reply.took, state) => {}
             Answer::Offsets(answer) => self.offsets.take(answer, calls, state),
+            Answer::Tiering(answer) => {
+                self.past.take_tiering(&answer);
+                self.past.ask_next(&self.configs.topics, calls, state);
+            }
             Answer::Past(leader, answer) => {
-                self.past.take(leader, answer, state);
+                self.past.take(leader, answer, &self.configs.topics, state);
                 self.past.ask_next(&self.configs.topics, calls, state);
                 self.refine_ages();
             }
@@ -371,7 +379,7 @@ impl Poller {
             | Call::Coordinators
             | Call::Groups(_)
             | Call::Offsets(_, OffsetSpec::Latest) => true,
-            Call::Standstill | Call::Past(_) | Call::Dating(_) => false,
+            Call::Standstill | Call::Tiering(_) | Call::Past(_) | Call::Dating(_) => false,
             _ => waited < slowness::OVERDUE,
         };
         state.newest(|snapshot| snapshot.listing).is_some()

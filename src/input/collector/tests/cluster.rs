@@ -343,6 +343,10 @@ impl ClusterClient for Scripted {
         })
     }
 
+    fn are_tiered<'a>(&'a self, _: i32, partitions: &'a [(Name, i32)]) -> Batch<'a, bool> {
+        Box::pin(std::future::ready(vec![Ok(false); partitions.len()]))
+    }
+
     /// Everything is in tiered storage, so that lagtop reads no record.
     fn local_log_starts<'a>(&'a self, _: i32, partitions: &'a [(Name, i32)]) -> Batch<'a, i64> {
         Box::pin(async { vec![Ok(i64::MAX); partitions.len()] })

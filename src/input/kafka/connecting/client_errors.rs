@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use super::address::{Address, server_address};
 use super::connect_error;
-use super::obstacle::{ConnectionFailure, Obstacle};
+use super::obstacle::{ConnectionFailure, Obstacle, spares_credentials};
 use crate::input::kafka::error::ErrorKind;
 use crate::input::kafka::error::code::TRANSPORT;
 use crate::input::kafka::lock;
@@ -52,11 +52,17 @@ pub(crate) struct Advertised {
 impl ClientError {
     /// The `HOST:PORT` that it is about, or `None` if it is about all brokers.
     pub(crate) fn address(&self) -> Option<&str> {
-        let (who, _) = self.text.raw().split_once(": ")?;
-        let who = who.rsplit_once("://").map_or(who, |(_, address)| address);
-        let address = who.rsplit_once('/').map_or(who, |(address, _)| address);
-        address.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok()).map(|_| address)
+        address_in(self.text.raw())
     }
+}
+
+/// The `HOST:PORT` that an error of librdkafka is about.
+pub(in crate::input::kafka) fn address_in(text: &str) -> Option<&str> {
+    // The connection to a coordinator has a name of its own before the address.
+    let (who, _) = text.trim_start_matches("GroupCoordinator: ").split_once(": ")?;
+    let who = who.rsplit_once("://").map_or(who, |(_, address)| address);
+    let address = who.rsplit_once('/').map_or(who, |(address, _)| address);
+    address.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok()).map(|_| address)
 }
 
 impl Advertised {
@@ -120,8 +126,7 @@ impl ClientErrors {
 
     /// Stores an error. Returns whether it is new: librdkafka repeats "all brokers are down" many times a second.
     pub(in crate::input::kafka) fn push(&self, code: i32, text: &str) -> bool {
-        // librdkafka reconnects, and the broker then takes the new principal.
-        let code = if text.contains("Cannot change principals during re-authentication") { TRANSPORT } else { code };
+        let code = if spares_credentials(text) { TRANSPORT } else { code };
         self.store(code, text, None)
     }
 

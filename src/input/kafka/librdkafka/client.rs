@@ -9,7 +9,7 @@ use rdkafka::config::{ClientConfig, RDKafkaLogLevel};
 use rdkafka::consumer::{BaseConsumer, ConsumerContext};
 use rdkafka::error::KafkaError;
 
-use super::resolver::Resolver;
+use super::resolver::{Resolver, Work};
 use super::{hooks, verification};
 use crate::input::kafka::connecting::client_errors::ClientErrors;
 use crate::input::kafka::connecting::connect_error::ConnectError;
@@ -135,24 +135,25 @@ impl Client {
     /// in [`Client::errors`]. Use it only for clusters that have a group: it asks for the coordinator of its
     /// `group.id`, and a broker then creates `__consumer_offsets` if that does not exist.
     pub(crate) fn connect(properties: &BTreeMap<String, String>) -> Result<Self, ConnectError> {
-        Self::with(properties, FIXED, ClientErrors::of(properties))
+        Self::with(properties, FIXED, ClientErrors::of(properties), Work::Fetches)
     }
 
     /// Creates a handle for clusters that may have no group. It has no `group.id`, so that brokers create nothing. It
     /// must not ask for commits.
     pub(crate) fn connect_without_group(properties: &BTreeMap<String, String>) -> Result<Self, ConnectError> {
-        Self::with(properties, &FIXED[1..], ClientErrors::of(properties))
+        Self::with(properties, &FIXED[1..], ClientErrors::of(properties), Work::Polls)
     }
 
     /// Creates a second handle, as [`Self::connect`] does, with the same [`Client::errors`].
     pub(crate) fn with_group(&self, properties: &BTreeMap<String, String>) -> Result<Self, ConnectError> {
-        Self::with(properties, FIXED, self.errors.clone())
+        Self::with(properties, FIXED, self.errors.clone(), Work::Polls)
     }
 
     fn with(
         properties: &BTreeMap<String, String>,
         fixed: &[(&str, &str)],
         errors: ClientErrors,
+        work: Work,
     ) -> Result<Self, ConnectError> {
         let (mut config, settings) = (configure(properties, fixed)?, Properties(properties));
         // librdkafka does not find the public authorities itself.
@@ -167,7 +168,7 @@ impl Client {
         // librdkafka looks up canonical names only for the servers that it is created with.
         let uses_resolver =
             !(map.is_empty() && settings.is("client.dns.lookup", "resolve_canonical_bootstrap_servers_only"));
-        let resolver = Resolver::new(map);
+        let resolver = Resolver::new(settings, errors.clone(), work)?;
         if uses_resolver {
             config.remove("bootstrap.servers").remove("metadata.broker.list");
         }
@@ -221,11 +222,15 @@ impl ConsumerContext for Context {}
 
 impl ClientContext for Context {
     fn log(&self, level: RDKafkaLogLevel, facility: &str, message: &str) {
-        if facility == "FAIL" && (level as i32) > RDKafkaLogLevel::Error as i32 {
-            // The message is "[thrd:NAME]: NAME: cause". Errors and worse also arrive through `error`, with their code.
+        if facility == "FAIL" {
+            // The message is "[thrd:NAME]: NAME: cause".
             let text =
                 message.strip_prefix('[').and_then(|rest| rest.split_once("]: ")).map_or(message, |(_, text)| text);
-            self.errors.push(TRANSPORT, text);
+            self.resolver.take_failure(text);
+            // Errors and worse also arrive through `error`, with their code.
+            if (level as i32) > RDKafkaLogLevel::Error as i32 {
+                self.errors.push(TRANSPORT, text);
+            }
         }
         let message = Name::new(message);
         match level {

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use libc::addrinfo;
 use rdkafka::bindings as rd;
+use rdkafka::config::RDKafkaLogLevel;
 use rdkafka::consumer::{BaseConsumer, Consumer, ConsumerContext};
 use secrecy::ExposeSecret;
 
@@ -65,11 +66,39 @@ unsafe extern "C" fn resolve<C: AsRef<Resolver>>(
         let number = if port.is_null() { None } else { CStr::from_ptr(port).to_string_lossy().parse().ok() };
         let Some(number) = number else { return libc::getaddrinfo(host, port, hints, result) };
         let advertised = Address::new(&CStr::from_ptr(host).to_string_lossy(), number);
-        let reachable = (*context.cast::<C>()).as_ref().resolve(&advertised);
+        let Some(reachable) = (*context.cast::<C>()).as_ref().resolve(&advertised) else { return libc::EAI_AGAIN };
         match (CString::new(reachable.host.raw()), CString::new(reachable.port.to_string())) {
             (Ok(host), Ok(port)) => libc::getaddrinfo(host.as_ptr(), port.as_ptr(), hints, result),
             _ => libc::EAI_NONAME,
         }
+    }
+}
+
+/// Sends the log of a client that is polled through librdkafka's C API to its context, as rdkafka's own poll does.
+pub(super) fn forward_log<C: ConsumerContext>(consumer: &BaseConsumer<C>) {
+    // SAFETY: the handle is alive, and its configuration is ordinary heap memory. The log is queued, so only the thread
+    // that polls reads the callback, and that is this one.
+    unsafe {
+        rd::rd_kafka_conf_set_log_cb(rd::rd_kafka_conf(consumer.client().native_ptr()).cast_mut(), Some(log::<C>))
+    };
+}
+
+unsafe extern "C" fn log<C: ConsumerContext>(
+    handle: *const rd::rd_kafka_t,
+    level: c_int,
+    facility: *const c_char,
+    message: *const c_char,
+) {
+    let level = match level {
+        ..=3 => RDKafkaLogLevel::Error,
+        4 => RDKafkaLogLevel::Warning,
+        5 | 6 => RDKafkaLogLevel::Info,
+        _ => RDKafkaLogLevel::Debug,
+    };
+    // SAFETY: librdkafka passes the live handle and two C strings. rdkafka sets the opaque pointer to the client's context.
+    unsafe {
+        let [facility, message] = [facility, message].map(|text| CStr::from_ptr(text).to_string_lossy());
+        (*rd::rd_kafka_opaque(handle).cast::<C>()).log(level, &facility, &message);
     }
 }
 

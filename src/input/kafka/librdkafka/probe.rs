@@ -62,6 +62,7 @@ pub fn probe(
         properties.insert((*key).to_owned(), (*value).to_owned());
     }
     let client = Client::connect(&properties)?;
+    super::hooks::forward_log(&client.consumer);
     // Several groups may read a partition. Its offsets are read in ascending order.
     let mut waiting: BTreeMap<(Name, i32), BTreeSet<i64>> = BTreeMap::new();
     for (topic, partition, offset) in places {

@@ -3,7 +3,7 @@
 use kafka_protocol::messages::DescribeConfigsResponse;
 
 use super::batch::{Results, align, in_chunks};
-use super::lanes::Lane;
+use super::broker::Purpose;
 use super::pipeline::Connection;
 use super::pool::Pool;
 use crate::input::kafka::error::CallError;
@@ -22,7 +22,7 @@ pub(super) async fn describe(pool: &Pool, wanted: Wanted<'_>) -> Result<Resource
         _ => None,
     });
     match broker {
-        Some(broker) => describe_at(pool.connection(broker, Lane::Background).await?, wanted).await,
+        Some(broker) => describe_at(pool.connection(broker, Purpose::Background).await?, wanted).await,
         None => pool.ask_any(|connection| describe_at(connection, wanted)).await,
     }
 }

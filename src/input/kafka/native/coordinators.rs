@@ -8,7 +8,7 @@ use futures::future::join_all;
 use kafka_protocol::messages::{FindCoordinatorResponse, ListGroupsResponse};
 
 use super::batch::{GROUPS_PER_REQUEST, Results, align, fail_all, in_chunks};
-use super::lanes::Lane;
+use super::broker::Purpose;
 use super::pipeline::Connection;
 use super::pool::Pool;
 use super::twins::Twins;
@@ -116,7 +116,7 @@ impl Coordinators {
             for (&broker, indices) in &by_broker {
                 let (ask, groups) = (&ask, names(indices));
                 calls.push(async move {
-                    match pool.connection(broker, Lane::Lag).await {
+                    match pool.connection(broker, Purpose::Lag).await {
                         Ok(connection) => ask(connection, broker, groups).await,
                         Err(error) => fail_all(groups.len(), &error),
                     }
@@ -142,7 +142,7 @@ impl Coordinators {
 }
 
 async fn list_at(pool: &Pool, broker: i32) -> Result<ListGroupsResponse, CallError> {
-    Ok(pool.connection(broker, Lane::Lag).await?.send(Request::ListGroups).await?.decode()?)
+    Ok(pool.connection(broker, Purpose::Lag).await?.send(Request::ListGroups).await?.decode()?)
 }
 
 /// Before ListGroups version 5 there is no group type, and a KIP-848 group looks like a classic one.

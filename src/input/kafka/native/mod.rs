@@ -1,16 +1,16 @@
 //! lagtop's own client. It batches requests by coordinator and leader, and pipelines them.
 //!
-//! From the socket up: `pipeline` shares one connection, `endpoint` keeps it open, `lanes` has those to one broker,
+//! From the socket up: `pipeline` shares one connection, `link` opens and runs it, `broker` has those to one broker,
 //! `pool` picks the broker, and `coordinators` routes groups. The other files each hold one kind of request.
 
 mod batch;
+mod broker;
 mod configs;
 mod coordinators;
 mod describe;
 mod description;
-mod endpoint;
 mod group_offsets;
-mod lanes;
+mod link;
 mod log_offsets;
 mod metadata;
 mod pipeline;
@@ -29,12 +29,12 @@ use foldhash::HashMap;
 
 use super::{
     Batch, ClientErrors, ClusterClient, ClusterMetadata, CommittedOffset, ConnectError, GroupList, Limits, OffsetSpec,
-    Offsets, Properties, Resource, ResourceConfigs, ShareOffset, Single, Timed, TimedRecord, lock,
+    Offsets, Properties, Refusals, Resource, ResourceConfigs, ShareOffset, Single, Timed, TimedRecord, lock,
 };
 use crate::model::{FlatGroup, GroupKind, Name};
+use broker::Broker;
 use coordinators::Coordinators;
 use describe::Descriptions;
-use lanes::Lanes;
 use pool::Pool;
 use twins::Twins;
 
@@ -47,7 +47,7 @@ pub(super) struct NativeClient {
 
 impl NativeClient {
     pub(super) fn new(properties: Properties<'_>) -> Result<Self, ConnectError> {
-        let pool = Pool::new(endpoint::Context::new(properties)?);
+        let pool = Pool::new(link::Context::new(properties)?);
         Ok(Self {
             pool,
             coordinators: Coordinators::default(),
@@ -103,6 +103,10 @@ impl ClusterClient for NativeClient {
         Box::pin(log_offsets::local_starts(&self.pool, leader, partitions))
     }
 
+    fn are_tiered<'a>(&'a self, leader: i32, partitions: &'a [(Name, i32)]) -> Batch<'a, bool> {
+        Box::pin(log_offsets::are_tiered(&self.pool, leader, partitions))
+    }
+
     fn find_records<'a>(&'a self, leader: i32, wanted: &'a [((Name, i32), Timed)]) -> Batch<'a, Option<TimedRecord>> {
         Box::pin(log_offsets::find(&self.pool, leader, wanted))
     }
@@ -128,10 +132,16 @@ impl ClusterClient for NativeClient {
     }
 
     fn throttles(&self) -> BTreeMap<i32, Duration> {
-        self.pool.by_broker(Lanes::throttle)
+        self.pool.by_broker(Broker::throttle)
+    }
+
+    fn refusals(&self) -> Refusals {
+        let limited = self.pool.by_broker(|broker| broker.limits_connections().then_some(()));
+        let login = self.pool.context.admission.refused_login().map(|failure| failure.obstacle);
+        Refusals { connections: limited.into_keys().collect(), login }
     }
 
     fn answer_times(&self) -> BTreeMap<i32, Duration> {
-        self.pool.by_broker(Lanes::answer_time)
+        self.pool.by_broker(Broker::answer_time)
     }
 }

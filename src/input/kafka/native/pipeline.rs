@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use futures::future::OptionFuture;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};
 
@@ -52,6 +53,8 @@ impl Drop for PlaceInQueue {
 pub(super) struct Connection {
     own: Queue,
     extras: Vec<Queue>,
+    /// A lock that each request holds until it is answered.
+    turn: Option<Arc<tokio::sync::Mutex<()>>>,
     pub versions: Arc<Versions>,
 }
 
@@ -66,7 +69,17 @@ impl Connection {
         self
     }
 
+    pub(super) fn is_idle(&self) -> bool {
+        self.own.length.load(Relaxed) == 0
+    }
+
+    /// Lets the requests that share `turn` go one at a time, so that others can pass them.
+    pub(super) fn in_turns(self, turn: Arc<tokio::sync::Mutex<()>>) -> Self {
+        Self { turn: Some(turn), ..self }
+    }
+
     pub(super) async fn send(&self, request: Request<'_>) -> Result<Response, CallError> {
+        let _turn = OptionFuture::from(self.turn.as_ref().map(|turn| turn.lock())).await;
         // Of equal queues an extra one wins, which leaves this one to the requests that have no choice.
         let open = self.extras.iter().filter(|queue| !queue.calls.is_closed()).chain([&self.own]);
         let queue = open.min_by_key(|queue| queue.length.load(Relaxed)).unwrap_or(&self.own);
@@ -105,7 +118,7 @@ impl Pipeline {
         let pipeline =
             Self { transport, calls, waiting: None, in_flight: VecDeque::new(), throttled_until: Instant::now() };
         let own = Queue { calls: sender, length: Arc::default() };
-        (pipeline, Connection { own, extras: Vec::new(), versions })
+        (pipeline, Connection { own, extras: Vec::new(), turn: None, versions })
     }
 
     /// Sends requests and delivers responses. The timeout limits the broker's silence, not a request's whole time, so
@@ -168,6 +181,7 @@ impl Pipeline {
     fn deliver(&mut self, latency: &Mutex<Latency>) -> Result<(), WireError> {
         while let Some((id, frame)) = self.transport.next_frame()? {
             let position = self.in_flight.iter().position(|(sent, _)| *sent == id).ok_or(WireError::Unsolicited)?;
+            lock(latency).answered_at = Some(Instant::now());
             let response = Response::to(&self.in_flight[position].1.request, frame)?;
             if let Ok(millis @ 1..) = response.peek().i32() {
                 tracing::debug!("a broker throttles lagtop for {millis} ms");

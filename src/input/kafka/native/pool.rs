@@ -8,8 +8,8 @@ use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use tokio::time::{Instant, timeout};
 
-use super::endpoint::Context;
-use super::lanes::{Lane, Lanes};
+use super::broker::{Broker, Purpose};
+use super::link::Context;
 use super::metadata;
 use super::pipeline::Connection;
 use super::timing::BASE_TIMEOUT;
@@ -29,18 +29,18 @@ const PREFERENCE_LIFETIME: Duration = Duration::from_secs(30);
 pub(super) struct Pool {
     pub context: Arc<Context>,
     /// By address, so that a bootstrap connection also serves the broker that advertises its address.
-    lanes: Mutex<BTreeMap<Address, Arc<Lanes>>>,
+    brokers: Mutex<BTreeMap<Address, Arc<Broker>>>,
     preferred: Mutex<Option<(Address, Instant)>>,
 }
 
 impl Pool {
     pub(super) fn new(context: Context) -> Self {
-        Self { context: Arc::new(context), lanes: Mutex::default(), preferred: Mutex::default() }
+        Self { context: Arc::new(context), brokers: Mutex::default(), preferred: Mutex::default() }
     }
 
-    fn lanes_to(&self, address: &Address) -> Arc<Lanes> {
-        let create = || Arc::new(Lanes::new(address.clone(), Arc::clone(&self.context)));
-        Arc::clone(lock(&self.lanes).entry(address.clone()).or_insert_with(create))
+    fn broker_at(&self, address: &Address) -> Arc<Broker> {
+        let create = || Arc::new(Broker::new(address.clone(), Arc::clone(&self.context)));
+        Arc::clone(lock(&self.brokers).entry(address.clone()).or_insert_with(create))
     }
 
     /// The ids of the brokers that are up. There is at least one.
@@ -56,17 +56,28 @@ impl Pool {
         Ok(known())
     }
 
-    pub(super) async fn connection(&self, broker: i32, lane: Lane) -> Result<Connection, CallError> {
+    pub(super) async fn connection(&self, broker: i32, purpose: Purpose) -> Result<Connection, CallError> {
         let address = lock(&self.context.directory).brokers.get(&broker).cloned();
         let address = address.ok_or_else(|| CallError::local(code::TRANSPORT, format!("broker {broker} is down")))?;
-        self.lanes_to(&address).connection(lane).await
+        let broker = self.broker_at(&address);
+        if !broker.is_connected() {
+            // A bootstrap server is one of the brokers by another name, so its connections count towards that one's limit.
+            self.close_bootstrap_connections();
+        }
+        broker.connection(purpose).await
+    }
+
+    /// Closes the connections to addresses that no broker advertises, once their calls have ended.
+    fn close_bootstrap_connections(&self) {
+        let advertised: Vec<Address> = lock(&self.context.directory).brokers.values().cloned().collect();
+        lock(&self.brokers).retain(|address, _| advertised.contains(address));
     }
 
     /// A measurement of each broker that has one.
-    pub(super) fn by_broker(&self, measure: fn(&Lanes) -> Option<Duration>) -> BTreeMap<i32, Duration> {
-        let brokers = lock(&self.context.directory).brokers.clone();
-        let lanes = lock(&self.lanes);
-        brokers.iter().filter_map(|(id, address)| Some((*id, measure(lanes.get(address)?)?))).collect()
+    pub(super) fn by_broker<T>(&self, measure: fn(&Broker) -> Option<T>) -> BTreeMap<i32, T> {
+        let addresses = lock(&self.context.directory).brokers.clone();
+        let brokers = lock(&self.brokers);
+        addresses.iter().filter_map(|(id, address)| Some((*id, measure(brokers.get(address)?)?))).collect()
     }
 
     /// Runs `ask` on one broker after another until it succeeds. It does not wait long for a silent one.
@@ -79,7 +90,7 @@ impl Pool {
         loop {
             if let Some(address) = untried.next() {
                 running.push(async move {
-                    let connection = self.lanes_to(&address).connection(Lane::Lag).await?;
+                    let connection = self.broker_at(&address).connection(Purpose::Lag).await?;
                     Ok((ask(connection).await?, address))
                 });
             }
@@ -111,7 +122,7 @@ impl Pool {
                 None => 1,
                 Some(_) => 2,
             };
-            (self.lanes_to(address).main().open_connection().is_none(), !brokers.contains(address), rank)
+            (!self.broker_at(address).is_connected(), !brokers.contains(address), rank)
         });
         candidates
     }
@@ -127,17 +138,18 @@ impl Pool {
         let metadata = self.ask_any(ask).await?;
         let mut directory = lock(&self.context.directory);
         directory.update(&metadata);
-        lock(&self.lanes).retain(|address, _| {
+        lock(&self.brokers).retain(|address, _| {
             directory.brokers.values().chain(&self.context.bootstrap).any(|current| current == address)
         });
         Ok(metadata)
     }
 
     pub(super) fn limits(&self) -> Limits {
-        let (round_trip, timeout) =
-            lock(&self.lanes).values().fold((Duration::ZERO, BASE_TIMEOUT), |(round_trip, timeout), lanes| {
-                let latency = lock(lanes.main().latency());
-                (round_trip.max(latency.round_trip()), timeout.max(latency.answer_timeout()))
+        let (round_trip, timeout) = lock(&self.brokers)
+            .values()
+            .map(|broker| broker.round_trip_and_timeout())
+            .fold((Duration::ZERO, BASE_TIMEOUT), |(round_trip, timeout), next| {
+                (round_trip.max(next.0), timeout.max(next.1))
             });
         Limits {
             round_trip,

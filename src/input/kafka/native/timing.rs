@@ -22,7 +22,7 @@ const MIN_THROTTLE: Duration = Duration::from_millis(100);
 const THROTTLE_MEMORY: Duration = Duration::from_secs(10);
 
 /// How fast one broker answers.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Latency {
     round_trip: Option<Duration>,
     /// The mean of the recent response times, with the broker's work.
@@ -33,11 +33,18 @@ pub(super) struct Latency {
     slowest: Option<(Duration, Instant)>,
     /// Since when the broker owes an answer, not counting a throttle.
     pub silent_since: Option<Instant>,
+    /// When it last sent anything.
+    pub answered_at: Option<Instant>,
     /// The last throttle, and when it ends.
     throttle: Option<(Duration, Instant)>,
 }
 
 impl Latency {
+    /// What the next connection to the same broker begins with.
+    pub(super) fn inherited(&self) -> Self {
+        Self { silent_since: None, answered_at: None, ..self.clone() }
+    }
+
     pub(super) fn round_trip(&self) -> Duration {
         self.round_trip.unwrap_or_default()
     }

@@ -8,6 +8,6 @@ mod request;
 mod transport;
 mod versions;
 
-pub(super) use request::{Api, Encoded, GroupApi, Request, resource_key};
+pub(super) use request::{Api, Encoded, GroupApi, LIST_OFFSETS_LAYOUT, Request, resource_key};
 pub(super) use transport::{Response, Socket, Transport, WireError};
 pub(crate) use versions::Versions;

@@ -17,6 +17,11 @@ use kafka_protocol::protocol::{Encodable, StrBytes};
 use crate::input::kafka::librdkafka::configs::Resource;
 use crate::model::Name;
 
+/// The last version of ListOffsets that changed its fields. Version 11 only gives another timestamp a meaning.
+pub(in crate::input::kafka) const LIST_OFFSETS_LAYOUT: i16 = 10;
+/// How long a broker may search tiered storage. Its own limit of 30 s would outlast lagtop's patience with the connection.
+const REMOTE_LOOKUP_TIMEOUT_MS: i32 = 10_000;
+
 /// An API and the versions of it that lagtop speaks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::input::kafka) struct Api {
@@ -30,7 +35,7 @@ pub(in crate::input::kafka) struct Api {
 
 /// In these versions, every response after the login starts with its throttle time.
 impl Api {
-    pub(in crate::input::kafka) const LIST_OFFSETS: Self = Self::new(2, "ListOffsets", 2, 9, 6);
+    pub(in crate::input::kafka) const LIST_OFFSETS: Self = Self::new(2, "ListOffsets", 2, 11, 6);
     /// Before version 4, asking for a topic may create it.
     const METADATA: Self = Self::new(3, "Metadata", 4, 12, 9);
     pub(in crate::input::kafka) const OFFSET_FETCH: Self = Self::new(9, "OffsetFetch", 3, 9, 6);
@@ -186,7 +191,8 @@ impl Request<'_> {
                 .with_replica_id((-1).into())
                 .with_isolation_level(i8::from(read_committed))
                 .with_topics(partitions.chunk_by(|a, b| a.0 == b.0).map(list_offsets_topic).collect())
-                .encode(out, version),
+                .with_timeout_ms(REMOTE_LOOKUP_TIMEOUT_MS)
+                .encode(out, version.min(LIST_OFFSETS_LAYOUT)),
             Self::DescribeClientQuotas => DescribeClientQuotasRequest::default().encode(out, version),
             Self::DescribeConfigs(wanted) => {
                 let resources = wanted.iter().map(|(resource, keys)| config_resource(resource, keys));

@@ -88,7 +88,12 @@ impl Response {
 
     /// Decodes the next message or struct with `kafka-protocol`.
     pub(in crate::input::kafka) fn decode<T: Decodable>(&mut self) -> Result<T, WireError> {
-        T::decode(&mut self.body, self.version).map_err(|_| self.undecodable())
+        self.decode_up_to(self.version)
+    }
+
+    /// The same for a message whose fields are those of version `layout` in all later ones.
+    pub(in crate::input::kafka) fn decode_up_to<T: Decodable>(&mut self, layout: i16) -> Result<T, WireError> {
+        T::decode(&mut self.body, self.version.min(layout)).map_err(|_| self.undecodable())
     }
 
     /// A reader that leaves the bytes in place.

@@ -142,7 +142,7 @@ impl State {
         Some(format!("ANOTHER CLUSTER has answered for {age}: {to}, not {from}. Old data was discarded."))
     }
 
-    /// A shared cause, a slow broker, and patterns that match no group.
+    /// A shared cause, refused connections, a slow broker, and patterns that match no group.
     fn cluster_news(&self) -> Option<String> {
         let slow = self.view.problems.iter().find(|problem| problem.missing == Missing::TimelyAnswers);
         let delayed = slow.map(|slow| format!("DELAYED {}.", slow.cause));
@@ -150,6 +150,8 @@ impl State {
         let label = if is_shared { "SHARED CAUSE" } else { "WARNING" };
         let shared = headline(&self.shared_causes).map(|cause| format!("{label} {cause}"));
         let unmatched = self.view.unmatched_group_patterns_problem().map(|problem| format!("NOT WATCHED {problem}"));
-        [shared, delayed, unmatched].into_iter().flatten().reduce(|first, second| format!("{first} {second}"))
+        let refused = self.view.problems.iter().filter(|problem| problem.is_refusal());
+        let refused = refused.map(|problem| format!("LIMITED {}.", problem.cause)).next_back();
+        [shared, refused, delayed, unmatched].into_iter().flatten().reduce(|first, second| format!("{first} {second}"))
     }
 }

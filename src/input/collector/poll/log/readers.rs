@@ -36,6 +36,8 @@ pub(crate) enum Unavailable {
     Denied,
     #[error("stopped following it: it grows by {:.1} MB/s, and the budget is {} MB/s", .0 / 1e6, budget::BYTES_PER_SECOND / 1e6)]
     OverBudget(f64),
+    #[error("broker {0} limits connections, and the polls need them")]
+    NoRoom(i32),
     #[error(transparent)]
     Request(CallError),
     #[error(transparent)]
@@ -57,6 +59,8 @@ pub(crate) struct Readers {
     resume: BTreeMap<i32, i64>,
     /// `cluster.id` of the cluster that `resume` belongs to.
     resume_of: Option<Name>,
+    /// A broker that refuses further connections.
+    full_broker: Option<i32>,
     /// Notes about partitions that went back or could not be resumed.
     notes: Vec<Note>,
 }
@@ -102,6 +106,7 @@ impl Readers {
             shares: Reading::default(),
             resume: settings.resume.clone(),
             resume_of: settings.resume_of.clone(),
+            full_broker: None,
             notes: Vec::new(),
         }
     }
@@ -120,6 +125,20 @@ impl Readers {
         }
     }
 
+    /// Closes the readers while a broker refuses further connections. Each holds up to three at one broker.
+    pub(in crate::input::collector::poll) fn give_way(&mut self, calls: &Calls, state: &mut ClusterState) {
+        self.full_broker = calls.refusals().connections.first().copied();
+        let Some(broker) = self.full_broker else { return };
+        for log in Log::BOTH {
+            match self.of(log).unavailable {
+                // These would outlast the limit.
+                Some(Unavailable::Absent | Unavailable::Denied | Unavailable::OverBudget(_)) => self.end(log, state),
+                _ if wanted::is_wanted(log, state) => self.give_up(log, Unavailable::NoRoom(broker), state),
+                _ => {}
+            }
+        }
+    }
+
     /// Finds where to start reading the partitions that are wanted and not read yet.
     pub(in crate::input::collector::poll) fn ask(&mut self, calls: &mut Calls, state: &mut ClusterState) {
         // How far another cluster's log was read is of no use here.
@@ -130,7 +149,7 @@ impl Readers {
             self.restart(Log::Groups, calls, state);
         }
         for log in Log::BOTH {
-            if !wanted::is_wanted(log, state) || matches!(self.of(log).unavailable, Some(Unavailable::OverBudget(_))) {
+            if !wanted::is_wanted(log, state) || self.must_not_start(log) {
                 continue;
             }
             match state.presence(log.topic()) {
@@ -141,6 +160,10 @@ impl Readers {
                 Presence::Gone | Presence::Unknown => {}
             }
         }
+    }
+
+    fn must_not_start(&self, log: Log) -> bool {
+        self.full_broker.is_some() || matches!(self.of(log).unavailable, Some(Unavailable::OverBudget(_)))
     }
 
     /// The partitions that are wanted, have a leader, and are not read yet.
@@ -198,7 +221,7 @@ impl Readers {
         answer: Result<LogStart, CallError>,
         state: &mut ClusterState,
     ) {
-        if matches!(self.of(log).unavailable, Some(Unavailable::OverBudget(_))) {
+        if self.must_not_start(log) {
             return;
         }
         match answer.map_err(Unavailable::from).and_then(|start| self.assign(log, start, state)) {
@@ -284,6 +307,7 @@ impl Readers {
             Unavailable::OverBudget(_) => {
                 Some(lasting(Some("select fewer groups, or use --coordinator-log require".to_owned())))
             }
+            Unavailable::NoRoom(_) => Some(Cause { lasting: false, ..lasting(None) }),
             Unavailable::Request(error) => Some(causes::explain(&scope, error, authorizer)),
         };
         if let Some(cause) = cause {

@@ -9,6 +9,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::backlog::{self, Backlog};
+use super::tiering::Tiering;
 use super::{BATCH, Configs, Log, OffsetSpec, Searches, begin_search, rounds, some_of};
 use crate::input::collector::poll::calls::{Answer, Call, Calls};
 use crate::input::collector::poll::schedule;
@@ -52,7 +53,7 @@ impl Dating {
     }
 
     /// Searches the next logs, if that is due.
-    pub(super) fn ask(&mut self, configs: &Configs, calls: &mut Calls, state: &ClusterState) {
+    pub(super) fn ask(&mut self, configs: &Configs, tiering: &Tiering, calls: &mut Calls, state: &ClusterState) {
         let is_busy = state.brokers.iter().any(|id| calls.is_in_flight(&Call::Dating(*id)));
         // A quick broker gets a rest after the first search, whose ages are still fresh. While a slow one answered, a
         // batch may already have taken the commit past the records that were dated.
@@ -75,9 +76,8 @@ impl Dating {
             }
         }
         for (leader, searches) in by_leader {
-            calls.ask(Call::Dating(leader), |client| async move {
-                Answer::Dating(rounds::search(&*client, leader, searches).await)
-            });
+            let batch = rounds::Batch::new(leader, searches, |topic| tiering.storage(topic, configs));
+            calls.ask(Call::Dating(leader), |client| async move { Answer::Dating(batch.search(&*client).await) });
         }
     }
 

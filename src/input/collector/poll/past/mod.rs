@@ -6,13 +6,14 @@
 //! and a group's results are reported together.
 //!
 //! `backlog` finds the logs, `triage` leaves out groups that keep up, `search` decides which times to ask for, `rounds`
-//! asks, and `commits` decides how many commits are reported. `dating` follows late commits after the first search.
+//! asks as fast as `tiering` allows, and `commits` decides how many commits are reported. `dating` follows late commits after the first search.
 
 mod backlog;
 mod commits;
 mod dating;
 mod rounds;
 mod search;
+mod tiering;
 mod triage;
 
 use std::cmp::Reverse;
@@ -31,12 +32,15 @@ use crate::model::{At, Name, NoPast, Past, Wall};
 use backlog::Backlog;
 use dating::Dating;
 use search::Search;
+use tiering::{Storage, Tiering};
 use triage::{Outcome, Triage};
 
 /// The most partitions that one leader searches at a time. A search occupies one of its threads.
 const BATCH: usize = 250;
 /// The same if answers are slow. A batch then takes ten answers in a row however large it is, and the next one waits.
 const SLOW_BATCH: usize = 2 * BATCH;
+/// The most partitions of a batch that may be tiered. Their lookups take turns, and a group has to wait for its whole batch.
+const TIERED_BATCH: usize = 40;
 /// How long a report waits for the queue, beside the time for [`QUEUE_TIMEOUT_ANSWERS`] answers in a row. The groups
 /// that are worst off come first.
 const QUEUE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -93,6 +97,7 @@ pub(super) struct PastFacts {
     found: Past,
     /// The partitions whose commits were reported since the queue began.
     reported: usize,
+    tiering: Tiering,
     triage: Triage,
     dating: Dating,
     /// Groups that lagtop could not watch for a while. They get their past however well they do now.
@@ -100,6 +105,17 @@ pub(super) struct PastFacts {
 }
 
 impl PastFacts {
+    /// Finds out which topics are tiered. It goes alongside the log ends, so that the first search need not wait for it.
+    pub(super) fn ask_tiering(&mut self, configs: &Configs, calls: &mut Calls, state: &ClusterState) {
+        if state.settings.past != PastMode::Off {
+            self.tiering.ask(configs, calls, state);
+        }
+    }
+
+    pub(super) fn take_tiering(&mut self, answer: &[(Name, Result<bool, CallError>)]) {
+        self.tiering.take(answer);
+    }
+
     /// Queues the logs of groups that are behind and were not looked at yet, and asks for the first ones.
     pub(super) fn ask(&mut self, interval: Duration, configs: &Configs, calls: &mut Calls, state: &mut ClusterState) {
         if state.settings.past == PastMode::Off {
@@ -118,15 +134,15 @@ impl PastFacts {
             let rank = (Reverse(backlog::total(&backlogs)), name.clone());
             let mut is_suspect = has_commits && state.log.has_paused(name, LONGEST_PAUSE);
             for Backlog { log, from, .. } in backlogs.iter().filter(|it| back.contains(&it.log)) {
-                self.want(log.clone(), &rank, Some(*from), configs);
+                self.want(log.clone(), &rank, Some(*from));
                 is_suspect = true;
             }
             let was_in_triage = (is_new || is_suspect) && self.triage.remove(name);
             if is_new || was_in_triage {
-                is_suspect |= self.missed.remove(name) || !may_keep_up(group, &backlogs, configs);
+                is_suspect |= self.missed.remove(name) || !may_keep_up(group, &backlogs);
                 new.push((rank, backlogs, is_suspect));
             } else if !backlogs.is_empty() && !self.triage.keeps_up(name) && !self.triage.is_waiting(name) {
-                self.want_moved(&rank, configs, state);
+                self.want_moved(&rank, state);
             }
         }
         if !new.is_empty() {
@@ -136,11 +152,11 @@ impl PastFacts {
         // A few groups get their past in any case: it shows an incident that has just ended.
         let are_few = new.iter().map(|(_, backlogs, _)| backlogs.len()).sum::<usize>() <= BATCH;
         new.sort_unstable_by(|a, b| a.0.cmp(&b.0));
-        self.want_caught_up(new.iter().filter(|(_, backlogs, _)| backlogs.is_empty()).map(|it| &it.0), configs, state);
+        self.want_caught_up(new.iter().filter(|(_, backlogs, _)| backlogs.is_empty()).map(|it| &it.0), state);
         for (rank, backlogs, is_suspect) in new {
             state.groups.entry(&rank.1).is_past_queued = true;
             if are_few || is_suspect {
-                self.want_group(&rank, backlogs, configs, state);
+                self.want_group(&rank, backlogs, state);
             } else {
                 self.begin_queue();
                 self.triage.add(rank, backlogs, state.clock.wall(), |log| state.leader(&log.0, log.1));
@@ -152,21 +168,21 @@ impl PastFacts {
     /// Searches logs with late commits more thoroughly, once no log waits for its first search.
     pub(super) fn refine_ages(&mut self, configs: &Configs, calls: &mut Calls, state: &ClusterState) {
         if self.queued_at.is_none() {
-            self.dating.ask(configs, calls, state);
+            self.dating.ask(configs, &self.tiering, calls, state);
         }
     }
 
-    fn want_group(&mut self, rank: &Rank, backlogs: Vec<Backlog>, configs: &Configs, state: &ClusterState) {
+    fn want_group(&mut self, rank: &Rank, backlogs: Vec<Backlog>, state: &ClusterState) {
         if !backlogs.is_empty() {
             for Backlog { log, from, .. } in backlogs {
-                self.want(log, rank, Some(from), configs);
+                self.want(log, rank, Some(from));
             }
-            self.want_moved(rank, configs, state);
+            self.want_moved(rank, state);
         }
     }
 
     /// A group whose producers have died has no backlog, and only the past shows since when. That is worth one batch.
-    fn want_caught_up<'a>(&mut self, ranks: impl Iterator<Item = &'a Rank>, configs: &Configs, state: &ClusterState) {
+    fn want_caught_up<'a>(&mut self, ranks: impl Iterator<Item = &'a Rank>, state: &ClusterState) {
         let logs: BTreeMap<Log, &Rank> = ranks
             .filter_map(|rank| Some((rank, state.groups.get(&rank.1).filter(|group| group.has_members())?)))
             .flat_map(|(rank, group)| backlog::logs(group, state).into_iter().map(move |log| (log, rank)))
@@ -174,25 +190,25 @@ impl PastFacts {
             .collect();
         if logs.len() <= BATCH {
             for (log, rank) in logs {
-                self.want(log, rank, None, configs);
+                self.want(log, rank, None);
             }
         }
     }
 
     /// Where a group that is behind has read everything, its lag may have been larger, too.
-    fn want_moved(&mut self, rank: &Rank, configs: &Configs, state: &ClusterState) {
+    fn want_moved(&mut self, rank: &Rank, state: &ClusterState) {
         for log in state.log.moved_lately(&rank.1).filter(|_| is_history_read(&rank.1, state)) {
             if !self.asked.contains(&log) {
-                self.want(log, rank, None, configs);
+                self.want(log, rank, None);
             }
         }
     }
 
     /// Reports the evidence for groups that keep up, and queues the others.
-    fn take_triage(&mut self, configs: &Configs, state: &ClusterState) {
+    fn take_triage(&mut self, state: &ClusterState) {
         for outcome in self.triage.take_outcomes() {
             match outcome {
-                Outcome::NeedsPast(rank, backlogs) => self.want_group(&rank, backlogs, configs, state),
+                Outcome::NeedsPast(rank, backlogs) => self.want_group(&rank, backlogs, state),
                 Outcome::KeepsUp(logs) => {
                     for ((topic, partition), ends) in logs {
                         // The whole past of the log may be there already, for another group.
@@ -205,7 +221,7 @@ impl PastFacts {
 
     /// Gives each leader that is free its next batch. Groups that are known to be behind come first.
     pub(super) fn ask_next(&mut self, configs: &Configs, calls: &mut Calls, state: &ClusterState) {
-        self.take_triage(configs, state);
+        self.take_triage(state);
         let search = |log: &Log, commits| begin_search(log, commits, configs, state);
         let batch = if calls.are_answers_slow() { SLOW_BATCH } else { BATCH };
         let mut queues = self.queues(state);
@@ -215,7 +231,7 @@ impl PastFacts {
         for (leader, logs) in queues {
             let rests = self.failed.get(&leader).is_some_and(|at| at.elapsed() < schedule::PAST_FAILED);
             let call = Call::Past(leader);
-            if rests || calls.is_in_flight(&call) {
+            if rests || calls.is_in_flight(&call) || calls.is_in_flight(&Call::Tiering(leader)) {
                 continue;
             }
             let searches: Searches = if logs.is_empty() {
@@ -225,12 +241,15 @@ impl PastFacts {
                 logs.sort_unstable();
                 let with_search =
                     |(_, log): (_, &Log)| Some((log.clone(), search(log, some_of(self.wanted[log].commits.clone()))?));
-                logs.into_iter().take(batch).filter_map(with_search).collect()
+                let mut tiered = 0;
+                let fits = |(_, log): &(_, &Log)| {
+                    tiered += usize::from(self.tiering.storage(&log.0, configs) != Storage::Local);
+                    tiered <= TIERED_BATCH
+                };
+                logs.into_iter().take(batch).take_while(fits).filter_map(with_search).collect()
             };
-            calls.ask(
-                call,
-                |client| async move { Answer::Past(leader, rounds::search(&*client, leader, searches).await) },
-            );
+            let batch = rounds::Batch::new(leader, searches, |topic| self.tiering.storage(topic, configs));
+            calls.ask(call, |client| async move { Answer::Past(leader, batch.search(&*client).await) });
         }
         let untried: BTreeSet<&Rank> = self.wanted.values().filter(|it| it.attempts == 0).map(|it| &it.rank).collect();
         self.queued_at = self.queued_at.filter(|_| !untried.is_empty() || !self.triage.is_idle());
@@ -274,11 +293,7 @@ impl PastFacts {
         back
     }
 
-    fn want(&mut self, log: Log, rank: &Rank, commit: Option<i64>, configs: &Configs) {
-        if configs.get(&log.0).is_some_and(|configs| configs.remote) {
-            self.found.unknown.insert(log.0, NoPast::Remote);
-            return;
-        }
+    fn want(&mut self, log: Log, rank: &Rank, commit: Option<i64>) {
         self.begin_queue();
         self.asked.insert(log.clone());
         let wanted =
@@ -310,17 +325,33 @@ impl PastFacts {
     }
 
     /// Takes what a leader answered about its logs. [`Self::ask_next`] reports it.
-    pub(super) fn take(&mut self, leader: i32, answer: Result<PastEnds, CallError>, state: &ClusterState) {
+    pub(super) fn take(
+        &mut self,
+        leader: i32,
+        answer: Result<PastEnds, CallError>,
+        configs: &Configs,
+        state: &ClusterState,
+    ) {
         let on_our_clock = |ends| on_stream_clock(ends, state);
         if self.triage.awaits(leader) {
             let ends = answer.into_iter().flatten().map(|(log, ends)| (log, on_our_clock(ends.unwrap_or_default())));
             return self.triage.take(leader, ends.collect());
         }
-        let answer = match answer {
+        let mut answer = match answer {
             Ok(answer) => answer,
             Err(error) => return self.leader_failed(leader, &error, state),
         };
         self.failed.remove(&leader);
+        // Further lookups would only lengthen the queue in which the consumers' fetches wait.
+        if answer.values().any(|ends| *ends == Err(NoPast::Remote)) {
+            let is_affected = |(topic, partition): &&Log| {
+                state.leader(topic, *partition) == Some(leader)
+                    && self.tiering.storage(topic, configs) == Storage::Tiered
+            };
+            for log in self.wanted.keys().filter(is_affected) {
+                answer.entry(log.clone()).or_insert(Err(NoPast::Remote));
+            }
+        }
         for (log, ends) in answer {
             let Some(Wanted { rank, commits, .. }) = self.wanted.remove(&log) else { continue };
             if let (Ok(ends), Some(end)) = (&ends, offset_of(&log, OffsetSpec::Latest, state)) {
@@ -421,10 +452,9 @@ fn on_stream_clock(ends: Vec<(Wall, i64)>, state: &ClusterState) -> Vec<(At, i64
 }
 
 /// Whether young records would be enough to show that a group keeps up. Without members or commits they are not.
-fn may_keep_up(group: &GroupEntry, backlogs: &[Backlog], configs: &Configs) -> bool {
+fn may_keep_up(group: &GroupEntry, backlogs: &[Backlog]) -> bool {
     let is_plain = |Backlog { log: (topic, partition), .. }: &Backlog| {
         group.commits().is_some_and(|commits| commits.get(topic, *partition).is_some())
-            && !configs.get(topic).is_some_and(|configs| configs.remote)
     };
     group.has_members() && backlogs.iter().all(is_plain)
 }

@@ -10,7 +10,7 @@ fn state(leader: Option<i32>) -> ClusterState {
 
 fn wanted() -> PastFacts {
     let mut past = PastFacts::default();
-    past.want(("t".into(), 0), &(Reverse(1), "g".into()), Some(0), &BTreeMap::new());
+    past.want(("t".into(), 0), &(Reverse(1), "g".into()), Some(0));
     past
 }
 
@@ -52,7 +52,7 @@ fn a_topic_that_may_not_be_described_hides_only_itself() {
 fn a_leader_that_does_not_answer_is_asked_three_times() {
     let (mut past, state) = (wanted(), state(Some(1)));
     let mut left = |leader| {
-        past.take(leader, Err(CallError::Timeout), &state);
+        past.take(leader, Err(CallError::Timeout), &Configs::new(), &state);
         attempts(&past)
     };
     assert_eq!([left(2), left(1), left(1), left(1)], [Some(0), Some(1), Some(2), None]);

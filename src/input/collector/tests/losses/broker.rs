@@ -125,6 +125,10 @@ impl ClusterClient for SimulatedBroker {
         Box::pin(std::future::ready(partitions.iter().map(offset).collect()))
     }
 
+    fn are_tiered<'a>(&'a self, _: i32, partitions: &'a [(Name, i32)]) -> Batch<'a, bool> {
+        Box::pin(std::future::ready(vec![Ok(false); partitions.len()]))
+    }
+
     /// Everything is in tiered storage, so that lagtop reads no record.
     fn local_log_starts<'a>(&'a self, _: i32, partitions: &'a [(Name, i32)]) -> Batch<'a, i64> {
         self.answer(partitions, |_, _| i64::MAX)

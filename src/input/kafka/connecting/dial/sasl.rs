@@ -15,7 +15,9 @@ use secrecy::{ExposeSecret, SecretString};
 
 use crate::input::kafka::connecting::address::Address;
 use crate::input::kafka::connecting::connect_error::{ConnectError, WITHOUT_PASSWORD};
-use crate::input::kafka::connecting::obstacle::ConnectionFailure as Failure;
+use crate::input::kafka::connecting::obstacle::{
+    ConnectionFailure as Failure, blames_connection_rate, spares_credentials,
+};
 use crate::input::kafka::connecting::properties::Properties;
 use crate::input::kafka::connecting::token::{CHECK_IAM_POLICY, Tokens};
 use crate::input::kafka::error::code::{AUTHENTICATION, TRANSPORT};
@@ -167,6 +169,9 @@ impl Login<'_> {
                 let text = response.error_message.as_deref().unwrap_or("the broker gives no reason");
                 // A broker's login plugin may quote what it was sent.
                 let text = text.replace(identity.secret.expose_secret(), "…");
+                if spares_credentials(&text) {
+                    return Err(self.postponed(&text));
+                }
                 let text = text.trim_start_matches("Authentication failed during authentication due to ");
                 return Err(self.refused(text.trim_start_matches("Authentication failed: "), remedy));
             }
@@ -200,6 +205,12 @@ impl Login<'_> {
 
     fn refused(&self, cause: impl Display, remedy: &str) -> Failure {
         Failure::lasting(AUTHENTICATION, format!("{}: authentication failed: {cause}", self.address), remedy)
+    }
+
+    fn postponed(&self, text: &str) -> Failure {
+        let cause = format!("{} does not take a login now: {text}", self.address);
+        let failure = Failure::transient(TRANSPORT, cause, "look for clients that connect too often");
+        Failure { is_hang_up: blames_connection_rate(text), ..failure }
     }
 
     /// A slow or lost connection says nothing about the credentials.

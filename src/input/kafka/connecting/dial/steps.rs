@@ -411,8 +411,9 @@ impl Attempt<'_> {
 
     fn hung_up(&self) -> Failure {
         let cause = format!("{}: closed the connection at the first request", self.address);
-        let remedy = "check host and port: that may be no Kafka port, or the broker is stopping";
-        let mut failure = Failure::transient(TRANSPORT, cause, remedy);
+        let remedy =
+            "check host and port: that may be no Kafka port, or the broker is stopping or at its connection limit";
+        let mut failure = Failure { is_hang_up: true, ..Failure::transient(TRANSPORT, cause, remedy) };
         // A broker that stops closes a connection, too, but then accepts no second one.
         failure.obstacle.lasting = self.diagnose && self.dialer.was_hung_up_on.swap(true, Ordering::Relaxed);
         failure

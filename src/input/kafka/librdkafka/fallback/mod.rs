@@ -214,6 +214,10 @@ impl ClusterClient for FallbackClient {
         unsupported(partitions.len(), "the local log start")
     }
 
+    fn are_tiered<'a>(&'a self, _: i32, partitions: &'a [(Name, i32)]) -> Batch<'a, bool> {
+        unsupported(partitions.len(), "the offsets of tiered storage")
+    }
+
     fn find_records<'a>(&'a self, _: i32, wanted: &'a [((Name, i32), Timed)]) -> Batch<'a, Option<TimedRecord>> {
         Box::pin(async move {
             let admin = self.admin();

@@ -15,6 +15,8 @@ const HANDSHAKE: i16 = 17;
 const API_VERSIONS: i16 = 18;
 pub(super) const AUTHENTICATE: i16 = 36;
 
+const NEW_PRINCIPAL: &str = "Cannot change principals during re-authentication from User.a: User.b";
+
 /// Its sessions last a millisecond, and it refuses to renew them, as Kafka does for another principal.
 pub(super) struct Broker {
     pub address: SocketAddr,
@@ -77,9 +79,13 @@ fn serve(mut socket: impl Read + Write, port: u16, record: impl Fn(i16)) -> io::
             HANDSHAKE if request.ends_with(b"-") => response.put_slice(b"\0\x21\0\0\0\x01\0\x05PLAIN"),
             HANDSHAKE => response.put_bytes(0, 6),
             AUTHENTICATE => {
-                response.put_i16(if std::mem::replace(&mut is_logged_in, true) { 58 } else { 0 });
-                // No message, no challenge, and the lifetime.
-                response.put_bytes(0, 6);
+                let is_renewal = std::mem::replace(&mut is_logged_in, true);
+                let (code, message) = if is_renewal { (58, NEW_PRINCIPAL) } else { (0, "") };
+                response.put_i16(code);
+                response.put_i16(message.len() as i16);
+                response.put_slice(message.as_bytes());
+                // No challenge, and the lifetime.
+                response.put_i32(0);
                 response.put_i64(1);
             }
             _ => {
