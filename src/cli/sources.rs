@@ -87,8 +87,8 @@ pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Poll
     if !connection.unused.is_empty() {
         tracing::info!("properties that lagtop has no use for: {}", connection.unused.join(", "));
     }
-    if let Some(file) = connection.command_config_for_kafka_tools() {
-        rules.set_command_config(Name::new(file));
+    if let Some(config) = connection.command_config_for_kafka_tools() {
+        rules.set_command_config(config);
     }
     let mut properties = connection.expose_properties();
     if let Some(mut own) = connection.consumer.as_ref().map(|consumer| consumer.group.clone()) {

@@ -6,6 +6,7 @@ mod chaos;
 mod client_files;
 mod clusters;
 mod collector;
+mod commands;
 mod connecting;
 mod coordinator_log;
 mod dashboard;

@@ -56,11 +56,18 @@ impl Java {
 
     /// A command that runs one of the test programs. It logs to `log`.
     pub(super) fn command(&self, class: &str, heap_mb: u32, log: &Path) -> Command {
+        let mut command = self.launcher(heap_mb, log);
+        command.arg(format!("lagtop.{class}"));
+        command
+    }
+
+    /// The same without the class to run.
+    pub(super) fn launcher(&self, heap_mb: u32, log: &Path) -> Command {
         let mut command = self.bare(heap_mb, log);
         if self.archive.exists() {
             command.arg(format!("-XX:SharedArchiveFile={}", self.archive.display()));
         }
-        command.arg("-cp").arg(&self.classpath).arg(format!("lagtop.{class}"));
+        command.arg("-cp").arg(&self.classpath);
         command
     }
 

@@ -22,6 +22,7 @@
 //! | kill or freeze members with their process (SIGKILL, SIGSTOP) | [`Cluster::process`], [`Tool::kill`] |
 //! | find out the truth | [`Tool::describe`], [`Tool::commits`], [`Tool::consumer_groups`], [`Tool::dump_log`] |
 //! | run the program under test | [`snapshot`], [`run`], [`lagtop()`], [`Collector`] |
+//! | run a command line with the scripts of a Kafka release | [`shell::Shell`] |
 //! | compare a snapshot with Apache's tool | [`Tool::compare`] |
 //! | read a collector's frames | [`Frames`] |
 //! | compare frames with the truth | [`Tool::agrees`], [`happened()`], [`rebalances`] |
@@ -76,6 +77,7 @@ pub(crate) mod recordings;
 pub(crate) mod refused;
 mod schema;
 mod security;
+pub(crate) mod shell;
 pub(crate) mod spare;
 pub(crate) mod sshd;
 pub(crate) mod terminal;

@@ -22,6 +22,7 @@ use super::property::{
     ClientFile, ConnectionLayer, KafkaClient, Property, PropertyValue, canonical, is_conventional_variable,
     is_property_name, is_secret,
 };
+use crate::diagnosis::evidence::limits::rule_book::CommandConfig;
 use crate::input::kafka::Properties;
 use crate::model::name::safe;
 use crate::support::text_file;
@@ -117,9 +118,12 @@ impl Connection {
 
     /// The `--command-config` for suggested commands; `None` if the cluster needs no TLS and no login. If lagtop has no
     /// such file, the usual name stands for the one that the user must supply.
-    pub(super) fn command_config_for_kafka_tools(&self) -> Option<&str> {
+    pub(super) fn command_config_for_kafka_tools(&self) -> Option<CommandConfig> {
         let is_secured = self.get(PROTOCOL).is_some_and(|protocol| !protocol.eq_ignore_ascii_case("PLAINTEXT"));
-        is_secured.then(|| self.file_for_kafka_tools.as_deref().unwrap_or("client.properties"))
+        is_secured.then(|| match self.file_for_kafka_tools.as_deref() {
+            Some(file) => CommandConfig { file: file.into(), names_group: self.consumer.is_some() },
+            None => CommandConfig { file: "client.properties".into(), names_group: false },
+        })
     }
 
     /// The value of a property, unless it is missing or empty.

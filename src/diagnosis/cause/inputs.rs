@@ -14,6 +14,7 @@ use super::shared_cause::search::SharedCauseTracker;
 use super::what_changed::{self, BrokerHistory, CoordinatorHistory, IncidentTimeline, TimelineInput};
 use super::{AdviceContext, Disturbance, Limit, Retention, changes};
 use crate::diagnosis::assessment::AssessedGroup;
+use crate::diagnosis::evidence::limits::rule_book::CommandConfig;
 use crate::diagnosis::evidence::logs::LogHistories;
 use crate::diagnosis::evidence::{ObservedGroup, Tracker, runs_on_schedule};
 use crate::diagnosis::forecast::partition_limits::may_have_backlog;
@@ -48,7 +49,7 @@ pub(crate) struct AdviceSettings<'a> {
     pub target_drain_time: Duration,
     pub shows_advice: bool,
     pub has_group_time_lag_threshold: bool,
-    pub command_config: Option<&'a Name>,
+    pub command_config: Option<&'a CommandConfig>,
     /// How long the history of the lag is kept.
     pub history_retention: Duration,
 }

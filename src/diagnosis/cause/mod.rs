@@ -14,6 +14,7 @@
 //! | `phase` | whether the group is in trouble, is being checked after a change, or recovers |
 //! | `rejoins` | whether members were restarted, or only rejoined after an outage |
 //! | `what_changed` | the timeline of observed events around an open incident |
+//! | `commands` | the command lines for Kafka's tools |
 //! | `shared_cause` | faults that affect several groups, such as a lost broker |
 //! | `case` | [`Case`], the input of every remedy: the group's view, its members' speeds and their absences |
 //! | `catalog` | every remedy, with its section of the manual |
@@ -38,6 +39,7 @@ pub(crate) mod attempts;
 mod case;
 pub(crate) mod catalog;
 pub(crate) mod changes;
+pub(crate) mod commands;
 mod disturbance;
 mod effect;
 mod figure;

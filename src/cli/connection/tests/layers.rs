@@ -125,9 +125,12 @@ fn suggested_commands_get_the_login_file_only_if_it_holds_the_whole_connection()
     let command_config = |typed: &str, text: &str| {
         std::fs::write(&file, text).unwrap();
         let cluster = Cluster { command_config: Some(file.path().to_owned()), ..cluster(&words(typed)) };
-        Connection::of(&cluster).unwrap().command_config_for_kafka_tools().map(str::to_owned)
+        let config = Connection::of(&cluster).unwrap().command_config_for_kafka_tools();
+        config.map(|config| (config.file.raw().to_owned(), config.names_group))
     };
-    assert_eq!(command_config("", "security.protocol=SSL").as_deref(), file.path().to_str());
-    assert_eq!(command_config("security.protocol=ssl", "client.id=x").as_deref(), Some("client.properties"));
+    let path = file.path().display().to_string();
+    assert_eq!(command_config("", "security.protocol=SSL"), Some((path.clone(), false)));
+    assert_eq!(command_config("", "security.protocol=SSL\ngroup.id=g"), Some((path, true)));
+    assert_eq!(command_config("security.protocol=ssl", "group.id=g"), Some(("client.properties".to_owned(), false)));
     assert_eq!(command_config("", "security.protocol=PLAINTEXT"), None);
 }

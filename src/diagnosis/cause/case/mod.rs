@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::attempts::{Attempt, Timeout};
+use super::commands::{GroupCommands, GroupTool, KafkaTools, Location, shell_quoted_command};
 use super::lag_rise::RiseCause;
 use super::setting::timeout_with_margin;
 use super::what_changed::{ClusterTroubles, TimelineEvent, TimelineEventKind};
@@ -19,6 +20,7 @@ use crate::assign::client::Client;
 use crate::assign::program::Program;
 use crate::assign::{Assignor, Protocol};
 use crate::diagnosis::cause::ExplainedGroup;
+use crate::diagnosis::evidence::limits::rule_book::CommandConfig;
 use crate::diagnosis::evidence::logs::LogStartTrend;
 use crate::diagnosis::evidence::{Drain, PartitionView, Reset, StartPosition};
 use crate::diagnosis::forecast::MemberView;
@@ -54,8 +56,8 @@ pub(crate) struct AdviceContext {
     pub was_stuck_before_owner_changed: bool,
     /// The value of `--bootstrap-server` in suggested commands.
     pub bootstrap_address: Option<Name>,
-    /// The value of `--command-config` in suggested commands; `None` if the cluster needs no TLS and no login.
-    pub command_config: Option<Name>,
+    /// The properties file in suggested commands; `None` if the cluster needs no TLS and no login.
+    pub command_config: Option<CommandConfig>,
     pub fetch_quotas: Arc<[FetchQuota]>,
     /// The broker failures and outages of the last hour, whether or not the group had an incident.
     pub cluster_troubles: Arc<ClusterTroubles>,
@@ -397,9 +399,9 @@ impl<'a> Case<'a> {
         })
     }
 
-    /// The command that lists the quotas of clients.
+    /// The command that lists the quotas of users and client ids.
     pub(super) fn list_quotas_command(&self) -> Option<String> {
-        self.kafka_tool_command("kafka-configs.sh", &["--describe", "--entity-type", "clients"])
+        self.kafka_tools()?.list_quotas()
     }
 
     /// A phrase that tells the user where to check on the consumers: the program's status page if it has one, or else
@@ -408,13 +410,10 @@ impl<'a> Case<'a> {
         self.program.where_to_check_status(&self.id).unwrap_or_else(|| usual.to_owned())
     }
 
-    /// A command line for a Kafka tool such as `kafka-configs.sh`, quoted for a POSIX shell. `None` if no broker
-    /// address is known, or if an argument has unprintable characters.
-    pub(super) fn kafka_tool_command(&self, tool: &str, arguments: &[&str]) -> Option<String> {
-        let mut words = vec![tool, "--bootstrap-server", self.context.bootstrap_address.as_ref()?.raw()];
-        words.extend(self.context.command_config.iter().flat_map(|file| ["--command-config", file.raw()]));
-        words.extend(arguments);
-        shell_quoted_command(&words)
+    /// `None` if no broker address is known.
+    pub(super) fn kafka_tools(&self) -> Option<KafkaTools<'a>> {
+        let context = self.context;
+        Some(KafkaTools { bootstrap: context.bootstrap_address.as_ref()?, config: context.command_config.as_ref() })
     }
 
     /// The `auto.offset.reset` that the user gave for this group.
@@ -439,13 +438,14 @@ impl<'a> Case<'a> {
         self.members.is_empty() && self.partitions.iter().any(|row| row.signs.alone)
     }
 
-    /// A `kafka-consumer-groups.sh` command for this group.
-    pub(super) fn consumer_groups_command(&self, arguments: &[&str]) -> Option<String> {
-        if !self.kind.is_consumer() {
-            return None;
-        }
-        let arguments = [&["--group", self.id.raw()], arguments].concat();
-        self.kafka_tool_command("kafka-consumer-groups.sh", &arguments)
+    /// `None` if no broker address is known, or if no tool changes this kind of group.
+    pub(super) fn group_commands(&self) -> Option<GroupCommands<'_>> {
+        Some(GroupCommands { tools: self.kafka_tools()?, tool: GroupTool::of(&self.kind)?, group: &self.id })
+    }
+
+    /// The tool that a sentence names for this group. Most groups of an unknown kind are consumer groups.
+    pub(super) fn likely_group_tool(&self) -> GroupTool {
+        GroupTool::of(&self.kind).unwrap_or(GroupTool::Consumer)
     }
 }
 
@@ -460,6 +460,10 @@ impl PartitionView {
     /// The partition's name in Kafka's usual form, such as `payments-3`.
     pub(crate) fn name(&self) -> String {
         format!("{}-{}", self.topic, self.partition)
+    }
+
+    pub(super) fn at(&self, offset: i64) -> Location<'_> {
+        Location { topic: &self.topic, partition: self.partition, offset }
     }
 
     /// Whether the partition has more unread records than are normally in flight between two commits.
@@ -497,11 +501,6 @@ fn shell_safe_toml_string(text: &str) -> String {
         other => other.to_string(),
     });
     format!("\"{}\"", escaped.collect::<String>())
-}
-
-/// Joins words into a command line that is quoted for a POSIX shell. `None` if a word has unprintable characters.
-pub(super) fn shell_quoted_command(words: &[&str]) -> Option<String> {
-    shlex::try_join(words.iter().copied()).ok().filter(|line| crate::model::name::safe(line) == *line)
 }
 
 /// The `lagtop plan` command that prints, as consumer settings, an assignment that balances the group's lag.

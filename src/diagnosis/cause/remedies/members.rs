@@ -133,9 +133,8 @@ impl Case<'_> {
             "it starts at the end, and skips the backlog"
         };
         format!(
-            "A new group id has no commits, so by default {start}. Stop the members, export the offsets with \
-             kafka-consumer-groups.sh --reset-offsets --to-current --export, and give them to the new group with \
-             --from-file."
+            "A new group id has no commits, so by default {start}. {}",
+            self.likely_group_tool().how_to_copy_offsets()
         )
     }
 }

@@ -89,11 +89,7 @@ pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found
     let found = found.with_names_to_shorten([&partition.topic, &label]).with_figure("topic", &partition.topic);
     let found = found.with_figure("partition", partition.partition).with_figure("offset", offset);
     let found = found.with_figure("partitions", count);
-    let (number, at) = (partition.partition.to_string(), offset.to_string());
-    let location = ["--topic", partition.topic.raw(), "--partition", &number, "--offset", &at];
-    let found = found.with_check_command(
-        case.kafka_tool_command("kafka-console-consumer.sh", &[&location[..], &["--max-messages", "1"]].concat()),
-    );
+    let found = found.with_check_command(case.kafka_tools().and_then(|tools| tools.read_record(partition.at(offset))));
     if *rule != rules::CRASH_LOOP
         && let Some((why, action)) = cause_other_than_bad_record(case, partition)
     {
@@ -127,7 +123,7 @@ pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found
         return Some(found);
     }
     // A consumer commits whole batches, so the record that fails may be a later one.
-    let next = offset.saturating_add(1).to_string();
+    let next = offset.saturating_add(1);
     let mut found = found.with_appended_sentence(&format!(
         "Only if the log blames that record, stop the group and skip it with a reset to {next}."
     ));
@@ -147,7 +143,7 @@ pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found
         found = found.with_appended_sentence("If it shows no error, restart that member.");
         found.next_step.push_str("; if it shows no error, restart the member");
     }
-    Some(found.with_command(reset_offsets_command(case, partition, &["--to-offset", &next])))
+    Some(found.with_command(case.group_commands().and_then(|group| group.reset_to_offset(partition.at(next)))))
 }
 
 /// Returns a sentence about the cause and one about the next step, if something other than a bad record may have
@@ -245,11 +241,6 @@ pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>) -> Opt
     )
 }
 
-fn reset_offsets_command(case: &Case<'_>, partition: &PartitionView, target: &[&str]) -> Option<String> {
-    let topic = format!("{}:{}", partition.topic.raw(), partition.partition);
-    case.consumer_groups_command(&[&["--reset-offsets", "--topic", &topic], target, &["--execute"]].concat())
-}
-
 pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding_and_worst_partition(&rules::PAST_END)?;
     let retained = retained_record_count(partition)?;
@@ -271,7 +262,8 @@ pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Optio
     let why = format!("The log of {name} was recreated or truncated, or the commit was meant for another log");
     let found = Found { cause_summary: Some(why), ..Found::new(text) }.with_names_to_shorten([&partition.topic]);
     let found = found.with_figure("partitions", finding.count).with_figure("held", retained);
-    let found = found.with_command(reset_offsets_command(case, partition, &["--to-earliest"]));
+    let start = partition.at(partition.start?);
+    let found = found.with_command(case.group_commands().and_then(|group| group.reset_to_earliest(&[start])));
     Some(found.with_setting(Setting::without_value(case.program.settings.offset_reset)))
 }
 
@@ -352,7 +344,7 @@ pub(in crate::diagnosis::cause) fn abandoned_topic(case: &Case<'_>) -> Option<Fo
         "If the group no longer needs {topic}, delete its offsets there, which gives up {} unread records.",
         count(unread)
     );
-    let command = case.consumer_groups_command(&["--delete-offsets", "--topic", partition.topic.raw()]);
+    let command = case.group_commands().and_then(|group| group.delete_offsets(topic));
     let found = Found::new(text).with_appended_sentence("The group then forgets its progress.");
     Some(
         found

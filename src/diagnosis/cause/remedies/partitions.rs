@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use super::assignment::skewed_lag;
 use super::capacity::more_members;
+use crate::diagnosis::cause::commands::TransactionStep::{Abort, DescribeProducers, FindHanging};
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
@@ -86,16 +87,12 @@ pub(in crate::diagnosis::cause) fn open_transaction(case: &Case<'_>) -> Option<F
         return None;
     }
     let name = partition.name();
-    let (number, start) = (partition.partition.to_string(), offset.to_string());
-    let location = ["--topic", partition.topic.raw(), "--partition", &number];
-    let tool = |arguments: &[&str], more: &[&str]| {
-        case.kafka_tool_command("kafka-transactions.sh", &[arguments, &location, more].concat())
-    };
+    let tool = |step| case.kafka_tools()?.transaction(step, partition.at(offset));
     let may_hang = open_for > DEFAULT_MAX_TRANSACTION_TIMEOUT;
     let (text, first_command) = if may_hang {
-        (format!("Check whether the transaction at offset {offset} of {name} hangs"), tool(&["find-hanging"], &[]))
+        (format!("Check whether the transaction at offset {offset} of {name} hangs"), tool(FindHanging))
     } else {
-        (format!("Find the producer that blocks {name} at offset {offset}"), tool(&["describe-producers"], &[]))
+        (format!("Find the producer that blocks {name} at offset {offset}"), tool(DescribeProducers))
     };
     let action = format!("{text}.");
     let caution = if may_hang { TRANSACTION_ABORT_WARNING } else { "" };
@@ -103,8 +100,7 @@ pub(in crate::diagnosis::cause) fn open_transaction(case: &Case<'_>) -> Option<F
     let text = first_command
         .as_ref()
         .map_or_else(|| format!("{text}{caution}."), |command| format!("{text}{caution}: {command}"));
-    let (check_command, command) =
-        if may_hang { (first_command, tool(&["abort"], &["--start-offset", &start])) } else { (None, first_command) };
+    let (check_command, command) = if may_hang { (first_command, tool(Abort)) } else { (None, first_command) };
     let why = Some(format!(
         "A transaction has been open at offset {offset} of {name} {}",
         partition.open_transaction_age.lasting()?

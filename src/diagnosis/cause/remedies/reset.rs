@@ -1,15 +1,12 @@
 //! The one offset reset that brings back all records that a group has skipped, or is about to skip. People run it as
 //! printed, so it names every partition concerned and no other: the others would read their whole logs again.
 
-use crate::diagnosis::cause::case::shell_quoted_command;
+use crate::diagnosis::cause::commands::Location;
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::ledger::{SkipReason, UnreadRange};
 use crate::diagnosis::evidence::logs::history::NewLog;
 use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::model::figures::count;
-
-/// The file from which Apache's tool takes a different offset for each partition.
-const OFFSETS_FILE: &str = "lagtop-reset.csv";
 
 /// What stands in place of the reset for a group that may ignore its commits.
 pub(super) const WHY_NO_RESET: &str = "It commits without joining the group, as Flink does, and a job that restores a \
@@ -107,26 +104,9 @@ fn targets<'a>(case: &'a Case<'_>) -> Vec<Target<'a>> {
 }
 
 fn command(case: &Case<'_>, targets: &[Target<'_>]) -> Option<String> {
+    let locations: Vec<Location<'_>> = targets.iter().map(|target| target.partition.at(target.offset)).collect();
     if targets.iter().all(|target| Some(target.offset) == target.partition.start) {
-        return to_earliest_command(case, targets);
+        return case.group_commands()?.reset_to_earliest(&locations);
     }
-    let line = |target: &Target<'_>| {
-        format!("{},{},{}", target.partition.topic.raw(), target.partition.partition, target.offset)
-    };
-    let lines: Vec<String> = targets.iter().map(line).collect();
-    let lines = shell_quoted_command(&lines.iter().map(String::as_str).collect::<Vec<_>>())?;
-    let reset = case.consumer_groups_command(&["--reset-offsets", "--from-file", OFFSETS_FILE, "--execute"])?;
-    Some(format!("printf '%s\\n' {lines} > {OFFSETS_FILE} && {reset}"))
-}
-
-fn to_earliest_command(case: &Case<'_>, targets: &[Target<'_>]) -> Option<String> {
-    let topics = targets.chunk_by(|a, b| a.partition.topic == b.partition.topic).map(|of_topic| {
-        let numbers: Vec<String> = of_topic.iter().map(|target| target.partition.partition.to_string()).collect();
-        format!("{}:{}", of_topic[0].partition.topic.raw(), numbers.join(","))
-    });
-    let topics: Vec<String> = topics.collect();
-    let mut arguments = vec!["--reset-offsets"];
-    arguments.extend(topics.iter().flat_map(|topic| ["--topic", topic]));
-    arguments.extend(["--to-earliest", "--execute"]);
-    case.consumer_groups_command(&arguments)
+    case.group_commands()?.reset_from_file(&locations)
 }

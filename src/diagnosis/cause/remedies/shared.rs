@@ -4,6 +4,7 @@ use crate::diagnosis::cause::catalog::{
     COMMIT_PAST_LOG_END, NO_CONSUMERS, NO_LEADER, RETENTION, SHARED_CAUSE, SILENT_MEMBERS, SKIPPED_RECORDS,
     STUCK_RECORD, VANISHED_BACKLOG,
 };
+use crate::diagnosis::cause::commands::PartitionFilter;
 use crate::diagnosis::cause::shared_cause::Fault;
 use crate::diagnosis::cause::{Case, Found, Remedy};
 use crate::model::Name;
@@ -41,11 +42,11 @@ pub(in crate::diagnosis::cause) fn shared_cause(case: &Case<'_>) -> Option<Found
     let found = match &shared.fault {
         Fault::Replicas(fault) => {
             let filter = match fault.topics_under_min_isr[..] {
-                [] if fault.leaderless_partition_count > 0 => "--unavailable-partitions",
-                [] => "--under-replicated-partitions",
-                _ => "--under-min-isr-partitions",
+                [] if fault.leaderless_partition_count > 0 => PartitionFilter::Unavailable,
+                [] => PartitionFilter::UnderReplicated,
+                _ => PartitionFilter::UnderMinIsr,
             };
-            found.with_check_command(case.kafka_tool_command("kafka-topics.sh", &["--describe", filter]))
+            found.with_check_command(case.kafka_tools().and_then(|tools| tools.list_partitions(filter)))
         }
         Fault::InputJump { topic } => {
             found.with_names_to_shorten([topic]).with_triggering_event(case.produce_rate_rise_event())

@@ -228,7 +228,8 @@ fn unsubscribed_topic_advice(case: &Case<'_>, partition: &PartitionView) -> Foun
     };
     found.with_appended_sentence(&format!(
         "If the topic was dropped on purpose, set abandoned-after for this group, or remove the group's offsets in it \
-         with kafka-consumer-groups.sh --delete-offsets. That gives up {} unread records.",
+         with {} --delete-offsets. That gives up {} unread records.",
+        case.likely_group_tool().script(),
         count(unread_records_in_topic(case, topic))
     ))
 }

@@ -92,3 +92,22 @@ fn a_lone_member_that_keeps_rejoining_at_one_commit_points_to_a_record() {
     scene.partitions.truncate(1);
     assert!(blames_record(&scene), "{:?}", scene.advice());
 }
+
+#[test]
+fn each_kind_of_group_is_reset_with_its_own_tool() {
+    let mut scene = Scene::new();
+    scene.finds(Verdict::Stalled, Severity::Warn, Position::PastEnd { by: 5 }, 0);
+    let mut reset = |kind| {
+        scene.kind = kind;
+        scene.advice()[0].command().map(|line| line.replace(" --bootstrap-server b:9092 --group 'my group'", ""))
+    };
+    let by_flags = "--reset-offsets --topic t:0 --to-earliest --execute";
+    assert_eq!(reset(GroupKind::Consumer).unwrap(), format!("kafka-consumer-groups.sh {by_flags}"));
+    assert_eq!(reset(GroupKind::Share).unwrap(), format!("kafka-share-groups.sh {by_flags}"));
+    assert_eq!(
+        reset(GroupKind::Streams).unwrap(),
+        "printf '%s\\n' 't,0,0' > lagtop-reset.csv && kafka-streams-groups.sh --reset-offsets --from-file \
+         lagtop-reset.csv --execute"
+    );
+    assert_eq!(reset(GroupKind::ShareOrStreams), None);
+}

@@ -129,6 +129,14 @@ pub(crate) struct PropertiesFileGroup {
     pub program: Option<&'static Program>,
 }
 
+/// The properties file with which Kafka's tools connect.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CommandConfig {
+    pub file: Name,
+    /// Whether it has a `group.id`, as the file of an application does.
+    pub names_group: bool,
+}
+
 /// All the user's rules for groups, with a cache of the settings that result for each group.
 #[derive(Debug, Default)]
 pub(crate) struct RuleBook {
@@ -136,7 +144,7 @@ pub(crate) struct RuleBook {
     /// and a replay never reads the file.
     properties_file_group: OnceLock<PropertiesFileGroup>,
     /// The `--command-config` that Kafka's tools need for this cluster. It too is set only when lagtop connects.
-    command_config: OnceLock<Name>,
+    command_config: OnceLock<CommandConfig>,
     default_thresholds: Thresholds,
     /// Whether the user has set `assume-reset` for all groups, so that lagtop does not infer it.
     pub has_default_auto_offset_reset: bool,
@@ -187,11 +195,11 @@ impl RuleBook {
         self.properties_file_group.get()
     }
 
-    pub(crate) fn set_command_config(&self, file: Name) {
-        self.command_config.get_or_init(|| file);
+    pub(crate) fn set_command_config(&self, config: CommandConfig) {
+        self.command_config.get_or_init(|| config);
     }
 
-    pub(crate) fn command_config(&self) -> Option<&Name> {
+    pub(crate) fn command_config(&self) -> Option<&CommandConfig> {
         self.command_config.get()
     }
 

@@ -158,7 +158,14 @@ final class AdminCommands {
     }
 
     private Object fetchQuota(JsonNode a) throws Exception {
-        var client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, a.get("client_id").asText()));
+        Map<String, String> names = new HashMap<>();
+        if (a.has("client_id")) {
+            names.put(ClientQuotaEntity.CLIENT_ID, a.get("client_id").asText());
+        }
+        if (a.has("user")) {
+            names.put(ClientQuotaEntity.USER, a.get("user").asText());
+        }
+        var client = new ClientQuotaEntity(names);
         var rate = new ClientQuotaAlteration.Op("consumer_byte_rate", a.get("bytes_per_second").asDouble());
         clients.admin().alterClientQuotas(List.of(new ClientQuotaAlteration(client, List.of(rate)))).all().get();
         return true;
