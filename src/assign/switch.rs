@@ -143,7 +143,8 @@ impl Setup {
                 "Static members restart without a rebalance: keep the last one down until its session has timed out.",
             ),
         ];
-        cautions.into_iter().filter_map(|(holds, caution)| holds.then_some(caution))
+        let of_program = self.program.setting(to).and_then(|(name, _)| self.program.caveat(name));
+        cautions.into_iter().filter_map(|(holds, caution)| holds.then_some(caution)).chain(of_program)
     }
 }
 

@@ -39,6 +39,9 @@ pub(crate) struct Program {
     pub keeps_own_position: bool,
     pub assignors: Assignors,
     pub settings: SettingNames,
+    /// The beginning of a setting's name, and a sentence for all advice that names such a setting. It says what lagtop
+    /// cannot see, such as the versions that lack the setting.
+    caveats: &'static [(&'static str, &'static str)],
     pub syntax: Syntax,
     /// What comes before a Java consumer's property that the program passes on, such as those of a plan.
     pub property_prefix: &'static str,
@@ -66,6 +69,8 @@ enum Clue {
     IdContains(&'static str),
     /// The text, a name, a hyphen and a number.
     NumberedId(&'static str),
+    /// The text, a name, a hyphen and the member's instance id.
+    IdWithInstance(&'static str),
     /// The text, and a version such as `2.3.0`.
     IdWithVersion(&'static str),
     IdWithVersionBefore(&'static str, (u8, u8)),
@@ -100,6 +105,8 @@ pub(crate) struct SettingNames {
     pub auto_commit: Option<&'static str>,
     /// The switch without which members never notice added partitions. Most libraries need none.
     pub watch_partitions: Option<&'static str>,
+    /// The setting that limits the wait for any response, if the program does not lengthen it for a join.
+    pub read_timeout: Option<&'static str>,
 }
 
 /// How a program gets more members.
@@ -151,20 +158,33 @@ impl Program {
     /// The program of a group, from its members' client ids and its name for its assignor. The member ids of a classic
     /// group work too, since they begin with the client id.
     pub(crate) fn of_group<'a>(ids: impl IntoIterator<Item = &'a Name>, assignor: Option<&Name>) -> &'static Self {
+        Self::of_members(ids.into_iter().map(|id| (id, None)), assignor)
+    }
+
+    /// The same from each member's client id and instance id.
+    pub(crate) fn of_members<'a>(
+        members: impl IntoIterator<Item = (&'a Name, Option<&'a Name>)>,
+        assignor: Option<&Name>,
+    ) -> &'static Self {
         let assignor = assignor.map_or("", Name::raw);
         let common = |first: &'static Self, next: &'static Self| match (first == next, first.library == next.library) {
             (true, _) => first,
             (false, true) => Self::of_library(first.library),
             (false, false) => Self::UNKNOWN,
         };
-        let mut members = ids.into_iter().map(|id| Self::of_member(without_uuid(id.raw()), assignor));
-        let first = members.next().unwrap_or_else(|| Self::of_member("", assignor));
+        let mut members = members.into_iter().map(|(id, instance)| {
+            let before_instance =
+                instance.and_then(|instance| id.raw().strip_suffix(instance.raw())?.strip_suffix('-'));
+            Self::of_member(without_uuid(id.raw()), before_instance, assignor)
+        });
+        let first = members.next().unwrap_or_else(|| Self::of_member("", None, assignor));
         if first.is_known() { members.fold(first, common) } else { first }
     }
 
-    /// A program comes after its library in the table, and has the more specific clues.
-    fn of_member(client_id: &str, assignor: &str) -> &'static Self {
-        let fits = |program: &&Self| program.clues.iter().any(|clue| clue.fits(client_id, assignor));
+    /// A program comes after its library in the table, and has the more specific clues. `before_instance` is the rest
+    /// of a client id that ends in the member's instance id.
+    fn of_member(client_id: &str, before_instance: Option<&str>, assignor: &str) -> &'static Self {
+        let fits = |program: &&Self| program.clues.iter().any(|clue| clue.fits(client_id, before_instance, assignor));
         PROGRAMS.iter().rev().find(fits).unwrap_or(Self::UNKNOWN)
     }
 
@@ -175,7 +195,7 @@ impl Program {
 
     /// Whether a program made up this client id, and it says nothing but the group's name.
     pub(crate) fn is_default_id(id: &str) -> bool {
-        let program = Self::of_member(id, "");
+        let program = Self::of_member(id, None, "");
         program.is_known() && !program.has_telling_client_id
     }
 
@@ -219,13 +239,18 @@ impl Program {
     pub(crate) fn statement(&self, name: &str, value: &str) -> String {
         let SettingNames { strategy, poll_interval, session_timeout, auto_commit, watch_partitions, .. } =
             self.settings;
-        if [poll_interval, session_timeout].contains(&Some(name)) {
+        if [poll_interval, session_timeout, self.settings.read_timeout].contains(&Some(name)) {
             self.syntax.statement(name, value, ValueKind::Milliseconds)
         } else if [strategy, auto_commit, watch_partitions].contains(&Some(name)) {
             self.syntax.statement(name, value, ValueKind::Other)
         } else {
             format!("{name}={value}")
         }
+    }
+
+    /// What the program's users must know before they change this setting.
+    pub(crate) fn caveat(&self, setting: &str) -> Option<&'static str> {
+        self.caveats.iter().find(|(beginning, _)| setting.starts_with(beginning)).map(|(_, caveat)| *caveat)
     }
 
     /// A phrase that says where to check on the consumers of this group, if the program offers more than logs.
@@ -247,7 +272,7 @@ impl Scaling {
 }
 
 impl Clue {
-    fn fits(self, client_id: &str, assignor: &str) -> bool {
+    fn fits(self, client_id: &str, before_instance: Option<&str>, assignor: &str) -> bool {
         let version_after = |prefix: &str| {
             let mut numbers = client_id.strip_prefix(prefix)?.split('.').map(|number| number.parse::<u8>().ok());
             Some((numbers.next()??, numbers.next()??))
@@ -260,6 +285,7 @@ impl Clue {
                 let parts = client_id.strip_prefix(prefix).and_then(|rest| rest.rsplit_once('-'));
                 parts.is_some_and(|(_, number)| number.parse::<u32>().is_ok())
             }
+            Self::IdWithInstance(prefix) => before_instance.is_some_and(|rest| rest.starts_with(prefix)),
             Self::IdWithVersion(prefix) => version_after(prefix).is_some(),
             Self::IdWithVersionBefore(prefix, end) => version_after(prefix).is_some_and(|version| version < end),
             Self::Assignor(name) => assignor == name,

@@ -40,9 +40,12 @@ impl Syntax {
             Self::GoField => format!("{name}: {go_value},"),
             Self::JavaScriptField => format!("{name}: {value},"),
             Self::YamlWithUnits if is_time => format!("{name}: {value}ms"),
-            Self::YamlWithUnits | Self::Yaml => format!("{name}: {value}"),
-            // A quoted key is passed on to the library, which takes only strings.
-            Self::Toml if is_time && !name.ends_with('"') => format!("{name} = {value}"),
+            Self::YamlWithUnits | Self::Yaml => match name.split_once(".\"") {
+                // A quoted key is in a map that is passed on to the library, which takes only strings.
+                Some((map, rest_of_key)) => format!("{map}: {{\"{rest_of_key}: \"{value}\"}}"),
+                None => format!("{name}: {value}"),
+            },
+            Self::Toml if is_time => format!("{name} = {value}"),
             Self::Toml => format!("{name} = \"{value}\""),
             Self::Logstash => format!("{name} => \"{value}\""),
             Self::Xml => format!("<{name}>{value}</{name}>"),

@@ -51,6 +51,7 @@ macro_rules! kafka_names {
             offset_reset: concat!($before, "auto.offset.reset", $after),
             auto_commit: Some(concat!($before, "enable.auto.commit", $after)),
             watch_partitions: None,
+            read_timeout: None,
         }
     };
 }
@@ -67,6 +68,7 @@ const fn only(offset_reset: &'static str) -> SettingNames {
         offset_reset,
         auto_commit: None,
         watch_partitions: None,
+        read_timeout: None,
     }
 }
 
@@ -90,7 +92,7 @@ pub(super) const JAVA: Program = Program {
     name: "java",
     title: "Java",
     library: Client::Java,
-    clues: &[Clue::NumberedId("consumer-"), Clue::Id("console-consumer")],
+    clues: &[Clue::NumberedId("consumer-"), Clue::IdWithInstance("consumer-"), Clue::Id("console-consumer")],
     group_prefix: None,
     has_telling_client_id: false,
     reading: ReadingModel { may_commit_ahead: true, ..ReadingModel::in_turns(Some(Poll)) },
@@ -111,6 +113,7 @@ pub(super) const JAVA: Program = Program {
         list: PLAIN_LIST,
     },
     settings: SettingNames { batch_size: Some("max.poll.records"), ..kafka_names!("", "") },
+    caveats: &[],
     syntax: Syntax::Properties,
     property_prefix: "",
     scaling: Scaling::Processes,
@@ -162,8 +165,14 @@ const SARAMA: Program = Program {
         session_timeout: Some("Consumer.Group.Session.Timeout"),
         instance_id: Some("Consumer.Group.InstanceId"),
         auto_commit: Some("Consumer.Offsets.AutoCommit.Enable"),
+        // IBM/sarama#2820
+        read_timeout: Some("Net.ReadTimeout"),
         ..only("Consumer.Offsets.Initial")
     },
+    caveats: &[(
+        "Consumer.Group.InstanceId",
+        "An instance id needs a config.Version of 2.3 or later; up to sarama 1.50.2, the default is 2.1.",
+    )],
     syntax: Syntax::GoAssignment,
     ..UNKNOWN
 };
@@ -331,6 +340,11 @@ const CONNECT: Program = Program {
         instance_id: None,
         ..kafka_names!("consumer.override.", "")
     },
+    // KIP-722 changed the default policy.
+    caveats: &[(
+        "consumer.override.",
+        "Before Kafka 3.0, an override needs connector.client.config.override.policy=All on the workers.",
+    )],
     property_prefix: "consumer.override.",
     scaling: Scaling::Setting("tasks.max"),
     status: Some("the connector's status (GET /connectors/NAME/status)"),
@@ -362,6 +376,11 @@ const FLINK: Program = Program {
     keeps_own_position: true,
     assignors: FIXED_ASSIGNOR,
     settings: SettingNames { batch_size: Some("max.poll.records"), ..only("setStartingOffsets") },
+    caveats: &[(
+        "setStartingOffsets",
+        "In Flink SQL, the setting is scan.startup.mode. By default, it starts at the group's offsets, and fails \
+         without them.",
+    )],
     scaling: Scaling::Setting("parallelism"),
     status: Some("the job's checkpoints and back pressure"),
     ..JAVA
@@ -385,12 +404,16 @@ const QUIX: Program = Program {
     ..LIBRDKAFKA
 };
 
-/// `faststream.confluent` has the same client id, and librdkafka's values.
+/// `faststream.confluent` has the same client id, but librdkafka's values and no `max_poll_records`.
 const FASTSTREAM: Program = Program {
     name: "faststream",
     title: "FastStream",
     clues: &[Clue::IdWithVersion("faststream-")],
-    settings: SettingNames { auto_commit: None, ..AIOKAFKA.settings },
+    settings: SettingNames { batch_size: None, auto_commit: None, ..AIOKAFKA.settings },
+    caveats: &[(
+        "partition_assignment_strategy",
+        "With faststream.confluent, list librdkafka's names instead, such as \"roundrobin\".",
+    )],
     ..AIOKAFKA
 };
 
@@ -413,6 +436,10 @@ const CLICKHOUSE: Program = Program {
         session_timeout: Some("session_timeout_ms"),
         ..only("auto_offset_reset")
     },
+    caveats: &[(
+        "kafka_num_consumers",
+        "A server refuses more consumers for a table than 16 or its number of cores, whichever is larger.",
+    )],
     syntax: Syntax::Xml,
     scaling: Scaling::SettingWith("kafka_num_consumers", ("kafka_thread_per_consumer", "1")),
     status: Some("the table system.kafka_consumers"),
@@ -431,7 +458,7 @@ const VECTOR: Program = Program {
         remote_assignor: None,
         ..kafka_names!("librdkafka_options.\"", "\"")
     },
-    syntax: Syntax::Toml,
+    syntax: Syntax::Yaml,
     runs_user_code: false,
     was_run: false,
     ..LIBRDKAFKA
@@ -444,11 +471,9 @@ const TELEGRAF: Program = Program {
     reading: ReadingModel::in_turns(None),
     starts_at_oldest: true,
     assignors: Assignors { values: &[(Range, "range"), (RoundRobin, "roundrobin"), (Sticky, "sticky")], list: None },
-    settings: SettingNames {
-        strategy: Some("balance_strategy"),
-        batch_size: Some("max_undelivered_messages"),
-        ..only("offset")
-    },
+    // `max_undelivered_messages` is no batch size to lower: below `metric_batch_size`, it can stop the flushes.
+    settings: SettingNames { strategy: Some("balance_strategy"), ..only("offset") },
+    caveats: &[],
     syntax: Syntax::Toml,
     runs_user_code: false,
     was_run: false,
@@ -531,6 +556,8 @@ const OTEL_COLLECTOR: Program = Program {
     name: "otel-collector",
     title: "the OpenTelemetry Collector",
     clues: &[Clue::Id("otel-collector")],
+    // Unlike plain franz-go, it marks each record, and commits the marks every second.
+    reading: ReadingModel::in_turns(None),
     starts_at_oldest: false,
     assignors: Assignors {
         values: &[
@@ -548,6 +575,10 @@ const OTEL_COLLECTOR: Program = Program {
         instance_id: Some("group_instance_id"),
         ..only("initial_offset")
     },
+    caveats: &[(
+        "group_rebalance_strategies",
+        "Releases from before mid-2026 take one value in group_rebalance_strategy, so stop all their members first.",
+    )],
     syntax: Syntax::YamlWithUnits,
     runs_user_code: false,
     was_run: false,

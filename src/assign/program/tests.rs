@@ -37,7 +37,7 @@ fn each_program_is_recognised_and_gets_its_own_setting() {
         ),
         ("quix", None, ""),
         ("faststream", Some("faststream-0.7.8"), python),
-        ("vector", Some("vector"), r#"librdkafka_options."partition.assignment.strategy" = "roundrobin,range""#),
+        ("vector", Some("vector"), r#"librdkafka_options: {"partition.assignment.strategy": "roundrobin,range"}"#),
         ("telegraf", Some("Telegraf"), r#"balance_strategy = "roundrobin""#),
         ("logstash", Some("logstash-0"), r#"partition_assignment_strategy => "round_robin""#),
         ("fluent-bit", Some("fluent-bit"), "rdkafka.partition.assignment.strategy: roundrobin,range"),
@@ -81,11 +81,40 @@ fn a_time_has_the_unit_of_its_program() {
     };
     assert_eq!(session("sarama"), "config.Consumer.Group.Session.Timeout = 45000 * time.Millisecond");
     assert_eq!(session("kafkajs"), "sessionTimeout: 45000,");
-    assert_eq!(session("vector"), "session_timeout_ms = 45000");
+    assert_eq!(session("vector"), "session_timeout_ms: 45000");
     assert_eq!(session("otel-collector"), "session_timeout: 45000ms");
     assert_eq!(of("aiokafka-0.15.0", "").statement("enable_auto_commit", "true"), "enable_auto_commit=True");
     assert_eq!(of("sarama", "").statement("retention.ms", "60000"), "retention.ms=60000");
     assert_eq!(Syntax::Xml.comment("a ---> b"), "<!-- a - - -> b -->");
+}
+
+#[test]
+fn a_static_java_member_has_its_instance_id_in_its_client_id() {
+    let of_static = |id: &str, instance: &str| Program::of_members([(&id.into(), Some(&instance.into()))], None);
+    for instance in ["blue", "pod-x7k2p", "0b9e3c52-5f0a-4b53-9d56-0d6f4f2f7a11"] {
+        assert_eq!(of_static(&format!("consumer-pay-{instance}"), instance), Program::JAVA, "{instance}");
+    }
+    // Any library can have such a custom id.
+    assert_eq!(of("consumer-pay-blue", "range"), Program::UNKNOWN);
+    assert_eq!([of_static("consumer-pay-eu", "blue"), of_static("consumer-blue", "blue")], [Program::UNKNOWN; 2]);
+}
+
+#[test]
+fn the_collector_commits_by_the_clock_although_franz_go_waits_for_a_fetch() {
+    assert_eq!(of("otel-collector", "range").reading.batch, None);
+    assert_eq!(of("kgo", "range").reading.batch, Some(reading::CommitBatch::AllFetches));
+}
+
+#[test]
+fn a_switch_of_the_assignor_has_the_caveat_of_its_program() {
+    for (name, caveat) in [
+        ("connect", "connector.client.config.override.policy=All"),
+        ("faststream", "faststream.confluent"),
+        ("otel-collector", "one value in group_rebalance_strategy,"),
+    ] {
+        let setup = Setup { program: name.parse().unwrap(), assignor: Some(Assignor::Range), ..Setup::default() };
+        assert!(setup.settings(Assignor::RoundRobin)[0].contains(caveat), "{name}");
+    }
 }
 
 fn describe(clue: Clue) -> String {
@@ -94,6 +123,7 @@ fn describe(clue: Clue) -> String {
         Clue::IdBegins(prefix) => format!("`{prefix}…`"),
         Clue::IdContains(part) => format!("`…{part}…`"),
         Clue::NumberedId(prefix) => format!("`{prefix}NAME-N`"),
+        Clue::IdWithInstance(prefix) => format!("`{prefix}NAME-INSTANCE`"),
         Clue::IdWithVersion(prefix) => format!("`{prefix}VERSION`"),
         Clue::IdWithVersionBefore(_, (major, minor)) => format!("the same, before {major}.{minor}"),
         Clue::Assignor(name) => format!("the assignor `{name}`"),

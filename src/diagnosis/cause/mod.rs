@@ -60,6 +60,7 @@ pub(crate) mod shared_cause;
 mod tests;
 pub(crate) mod what_changed;
 
+use crate::assign::program::Program;
 use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::verdict::rules::{self, Rule};
 use crate::model::Name;
@@ -359,5 +360,14 @@ impl Found {
     fn with_setting(mut self, setting: Setting) -> Self {
         self.settings.push(setting);
         self
+    }
+
+    /// Appends what the program's users must know about the advised settings, unless the text already says it.
+    fn append_caveats(&mut self, program: &Program) {
+        for caveat in self.settings.iter().filter_map(|setting| program.caveat(setting.name)) {
+            if !self.full_text.contains(caveat) {
+                self.full_text = format!("{} {caveat}", self.full_text);
+            }
+        }
     }
 }

@@ -182,6 +182,9 @@ impl Case<'_> {
                 CauseProvenance::Unknown,
             ));
         }
+        for advice in &mut given {
+            advice.found.append_caveats(self.program);
+        }
         given.sort_by_key(|advice| (advice.is_tuning_tip(), advice.is_secondary()));
         // A user who followed the last advice needs to know that it failed before following the next.
         if let Some((first, broken)) = given.first_mut().zip(self.missed_forecast()) {

@@ -70,9 +70,10 @@ impl ConsumerFacts {
         }
         let departures = if names.members.is_empty() { &names.rebalances.list[..] } else { &[] };
         let last = departures.iter().find(|rebalance| rebalance.gone.count > 0);
-        let former = last.into_iter().flat_map(|last| &last.gone.list).map(|gone| &gone.who.client_id);
-        let by_ids =
-            Program::of_group(names.members.iter().map(|member| &member.client_id).chain(former), names.assignor);
+        let former = last.into_iter().flat_map(|last| &last.gone.list);
+        let former = former.map(|gone| (&gone.who.client_id, gone.who.instance_id.as_ref()));
+        let present = names.members.iter().map(|member| (&member.client_id, member.instance_id.as_ref()));
+        let by_ids = Program::of_members(present.chain(former), names.assignor);
         if by_ids.is_known() || names.members.iter().any(|member| !member.client_id.is_empty()) {
             return by_ids;
         }

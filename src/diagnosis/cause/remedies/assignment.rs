@@ -49,9 +49,7 @@ fn with_assignor_setting(case: &Case<'_>, found: Found, to: Assignor) -> Found {
                 None => found,
             }
         }
-        (Client::Sarama, Assignor::CooperativeSticky) => {
-            found.with_appended_sentence("sarama 1.62 has it, but 1.60 does not.")
-        }
+        (Client::Sarama, Assignor::CooperativeSticky) => found.with_appended_sentence("sarama has it since 1.60.1."),
         (Client::Unknown, Assignor::CooperativeSticky) => found.with_appended_sentence("Not every client has it."),
         _ => found,
     };

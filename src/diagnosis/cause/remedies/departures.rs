@@ -24,6 +24,22 @@ const QUIET_TIME_TO_END_EVICTION_SERIES: Duration = Duration::from_secs(90);
 /// How many consecutive rebalances must replace a killed member before lagtop blames the rollout. One kill may be an
 /// accident.
 const MIN_KILLS_TO_BLAME_ROLLOUT: usize = 3;
+/// The default of sarama's `Net.ReadTimeout`.
+const DEFAULT_READ_TIMEOUT: Duration = Duration::from_secs(30);
+/// How much longer than a rebalance a member must wait for the response to its join. Java's client adds as much.
+const JOIN_RESPONSE_MARGIN: Duration = Duration::from_secs(5);
+
+/// Adds the read timeout that a program needs for a longer poll interval or session. The coordinator answers a join only
+/// when the slowest member has joined too, or its `timeout` has passed.
+fn with_time_to_join(case: &Case<'_>, found: Found, timeout: Duration) -> Found {
+    let needed = timeout + JOIN_RESPONSE_MARGIN;
+    match case.program.settings.read_timeout {
+        Some(name) if needed > DEFAULT_READ_TIMEOUT => found
+            .with_appended_sentence(&format!("{name} limits a join too, so it must be at least {}.", duration(needed)))
+            .with_setting(Setting::with_minimum_duration(name, needed)),
+        _ => found,
+    }
+}
 
 fn client_id_and_host(gone: &DepartedMember) -> [&Name; 2] {
     [&gone.who.client_id, &gone.who.host]
@@ -108,7 +124,7 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
             None => Found::new(format!("{}: {evidence}.", capital(&less)))
                 .with_cause_and_action_summary(why, capital(&less)),
         };
-        found.with_figure("longest_ms", busy).with_figure("limit_ms", limit)
+        with_time_to_join(case, found, value).with_figure("longest_ms", busy).with_figure("limit_ms", limit)
     } else {
         // Members that go together have left once.
         let rounds = removed.chunk_by(|a, b| a.left_at == b.left_at).count();
@@ -127,6 +143,11 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
             format!("If the log shows a poll timeout, {step}"),
         );
         found.settings.extend(name.map(Setting::without_value));
+        if let Some(read_timeout) = case.program.settings.read_timeout {
+            found = found
+                .with_appended_sentence(&format!("{read_timeout} limits a join too, so it must be longer still."))
+                .with_setting(Setting::without_value(read_timeout));
+        }
         found
     };
     let mut found = found.with_names_to_shorten(client_id_and_host(gone)).with_figure("removed", removed.len());
@@ -315,7 +336,7 @@ fn with_longer_session_timeout(case: &Case<'_>, found: Found, gone: &DepartedMem
                 .with_appended_sentence(&format!("librdkafka needs {name} to be at least as long."))
                 .with_setting(Setting::with_minimum_duration(name, value).with_current_value(Some(millis(interval))))
         }
-        _ => found,
+        _ => with_time_to_join(case, found, value),
     })
 }
 

@@ -141,3 +141,48 @@ fn evictions_stay_the_cause_when_retention_comes_near() {
     assert_eq!(scene.remedies(), ["retention", "slow_poll"]);
     assert_eq!(scene.advice()[1].cause_provenance(), Some(CauseProvenance::Observed));
 }
+
+#[test]
+fn only_a_batch_size_that_exists_and_is_safe_to_lower_is_advised() {
+    let mut scene = Scene::new();
+    scene.went("pay-1", DepartureCause::SlowPoll, &slow());
+    scene.went("pay-2", DepartureCause::SlowPoll, &slow());
+    for (program, step) in [
+        ("aiokafka", "lower max_poll_records"),
+        ("faststream", "do less work per poll"),
+        ("telegraf", "do less work per poll"),
+    ] {
+        scene.extras.program = program.parse().unwrap();
+        let said = scene.says("slow_poll").unwrap().to_lowercase();
+        assert!(said.contains(step), "{program}: {said}");
+    }
+}
+
+#[test]
+fn sarama_needs_a_read_timeout_that_outlasts_a_join() {
+    let mut scene = Scene::new();
+    scene.extras.program = "sarama".parse().unwrap();
+    scene.went("pay-1", DepartureCause::MissedRebalance, &slow());
+    scene.went("pay-2", DepartureCause::MissedRebalance, &slow());
+    assert_eq!(scene.value("Consumer.Group.Rebalance.Timeout").as_deref(), Some("450000"));
+    assert_eq!(scene.value("Net.ReadTimeout").as_deref(), Some("455000"));
+    let statement = scene.extras.program.statement("Net.ReadTimeout", "455000");
+    assert_eq!(statement, "config.Net.ReadTimeout = 455000 * time.Millisecond");
+    scene.extras.program = "bento".parse().unwrap();
+    assert!(!scene.says("slow_poll").unwrap().contains("ReadTimeout"), "Bento raises it by itself");
+
+    for (back_after, read_timeout) in [(2, None), (30, Some("55000"))] {
+        let mut scene = Scene::new();
+        scene.extras.program = "sarama".parse().unwrap();
+        let crashed = DepartureEvidence {
+            quiet: Some(seconds(11)),
+            session_timeout: Some(seconds(10)),
+            back_after: Some(seconds(back_after)),
+            ..DepartureEvidence::default()
+        };
+        scene.went("pay-1", DepartureCause::Crashed, &crashed);
+        scene.went_later("pay-1", DepartureCause::Crashed, &crashed);
+        assert!(scene.says("session_timeout").unwrap().contains("needs a config.Version of 2.3"));
+        assert_eq!(scene.value("Net.ReadTimeout").as_deref(), read_timeout);
+    }
+}

@@ -72,3 +72,24 @@ fn two_applications_share_a_group_id() {
         assert_eq!(scene.remedies(), [expected]);
     }
 }
+
+#[test]
+fn advice_has_the_caveat_of_a_setting_that_it_names() {
+    let mut scene = Scene::new();
+    scene.extras.program = "clickhouse".parse().unwrap();
+    scene.in_trouble();
+    scene.partitions[0].lag = PartitionLag::Known(9000);
+    (scene.drain, scene.needed) = (Drain::Never, Some(Needed { to_fall: Some(20), in_time: Some(20), most: 24 }));
+    assert!(scene.says("more_members").unwrap().contains("than 16 or its number of cores"));
+
+    let mut scene = Scene::new();
+    scene.finds(Verdict::Stalled, Severity::Warn, Position::PastEnd { by: 5 }, 0);
+    for (program, ending) in [
+        ("flink", "scan.startup.mode. By default, it starts at the group's offsets, and fails without them."),
+        ("connect", "override.policy=All on the workers."),
+        ("clickhouse", "--to-latest skips them."),
+    ] {
+        scene.extras.program = program.parse().unwrap();
+        assert!(scene.says("past_end").unwrap().ends_with(ending), "{program}");
+    }
+}

@@ -210,8 +210,8 @@ impl Tracker {
                 if poll.description.members.len() == 1 { self.kept_up_with_before_slowdown } else { None };
             let saved = || self.learned.state_before_restart.as_ref()?.kept_up_with_of(&member?.id);
             let new = || {
-                let by_id =
-                    Program::of_group(member.map(|member| &member.client_id), poll.description.assignor.as_ref());
+                let ids = member.map(|member| (&member.client_id, member.instance_id.as_ref()));
+                let by_id = Program::of_members(ids, poll.description.assignor.as_ref());
                 ConsumerTracker::new(
                     poll.configured_program.unwrap_or(by_id),
                     self.commit_interval,

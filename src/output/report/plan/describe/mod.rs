@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use thiserror::Error;
 
 use super::input::{MOST_MEMBERS, MOST_PARTITIONS, Saved};
+use crate::assign::client::without_uuid;
 use crate::assign::program::Program;
 use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::diagnosis::forecast::Basis;
@@ -57,7 +58,8 @@ pub(crate) struct DescribedGroup {
     topics: BTreeMap<Name, BTreeMap<u32, PartitionRow>>,
     /// The instance id of each member.
     members: BTreeMap<Name, Option<Name>>,
-    client_ids: BTreeSet<Name>,
+    /// Each with the beginning of its member id, which is the instance id of a static member.
+    client_ids: BTreeSet<(Name, Name)>,
     /// The number of members, idle ones included.
     member_count: Option<usize>,
     has_member_table: bool,
@@ -178,7 +180,7 @@ impl DescribedGroup {
             rows.insert(partition, PartitionRow { lag, uncommitted, owner: owner.clone() });
         }
         if let Some(member) = owner {
-            self.client_ids.extend(row.name("CLIENT-ID"));
+            self.client_ids.extend(row.name("CLIENT-ID").map(|id| (id, Name::new(without_uuid(member.raw())))));
             let instance = self.members.entry(member).or_default();
             *instance = row.name("GROUP-INSTANCE-ID").or(instance.take());
         }
@@ -187,7 +189,8 @@ impl DescribedGroup {
 
     /// What the column CLIENT-ID reveals, if anything.
     pub(crate) fn program(&self) -> Option<&'static Program> {
-        Some(Program::of_group(&self.client_ids, self.assignor.as_ref())).filter(|program| *program != Program::UNKNOWN)
+        let ids = self.client_ids.iter().map(|(client, instance)| (client, Some(instance)));
+        Some(Program::of_members(ids, self.assignor.as_ref())).filter(|program| *program != Program::UNKNOWN)
     }
 
     pub(crate) fn has_owners(&self) -> bool {

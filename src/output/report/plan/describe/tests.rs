@@ -132,3 +132,15 @@ fn of_two_looks_at_a_group_the_last_one_counts() {
 fn too_many_lines_are_refused_unread() {
     assert_eq!(read(&"x\n".repeat(1_100_001)).unwrap_err(), DescribeError::TooLarge);
 }
+
+#[test]
+fn the_member_id_of_a_static_member_shows_that_its_client_id_is_the_default_of_java() {
+    let program = |member: &str| {
+        let text = format!(
+            "GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID\n\
+             pay t 0 1 5 4 {member}-0b9e3c52-5f0a-4b53-9d56-0d6f4f2f7a11 /10.0.0.1 consumer-pay-blue\n"
+        );
+        read(&text).unwrap()["pay"].program()
+    };
+    assert_eq!([program("blue"), program("consumer-pay-blue")], [Some(Program::JAVA), None]);
+}
