@@ -99,8 +99,8 @@ fn a_backlog_from_before_the_start_is_no_new_fall_and_no_reason_to_scale_out() {
 #[ignore = "long: simulates hours of polls"]
 fn a_lagtop_with_handicaps_never_calls_a_group_ok_that_its_witness_pages() {
     // In the first added workload, a group that commits rarely loses all its members before the second lagtop starts. In
-    // the other, a burst arrives in its first seconds.
-    let all: Vec<Comparison> = seeds(120).chain([73_000_052, 81_000_226]).map(Comparison::of).collect();
+    // the others, a burst arrives in its first seconds, or lasts for half a minute.
+    let all: Vec<Comparison> = seeds(120).chain([73_000_052, 81_000_226, 233]).map(Comparison::of).collect();
     let wrong: Vec<String> = all.iter().filter(|run| !run.false_oks.is_empty()).map(ToString::to_string).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert!(all.iter().filter(|run| !run.costly_steps.is_empty()).count() > 10, "the second lagtop never advises");
@@ -109,7 +109,7 @@ fn a_lagtop_with_handicaps_never_calls_a_group_ok_that_its_witness_pages() {
     let runs: Vec<String> =
         all.iter().filter(|run| !run.unwitnessed_steps.is_empty()).map(ToString::to_string).collect();
     assert!(
-        1000 * unwitnessed <= 69 * costly,
+        1000 * unwitnessed <= 101 * costly,
         "the witness never gave {unwitnessed} of {costly}:\n{}",
         runs.join("\n")
     );

@@ -166,7 +166,12 @@ pub(in crate::diagnosis::verdict) fn judge_partition_lag(partition: &RuleInput<'
     // It also assumes that the input was as high before the start. One burst in the first 10 s can make the records of
     // three minutes look like those of 30 s, so lagtop must have seen at least half of the time that it estimates.
     let is_mostly_watched = estimate.is_some_and(|estimate| estimate / 2 <= partition.signs.watched);
-    if matches!(time, TimeLag::Known { .. }) || (is_mostly_watched && has_seen_progress) {
+    // A burst can last that long, too. So the consumer must be known to read such a backlog within the limit.
+    let is_read_in_time = partition
+        .rates
+        .consumed
+        .is_some_and(|consumed| partition.unread_records().count as f64 <= consumed.per_second * longest.as_secs_f64());
+    if matches!(time, TimeLag::Known { .. }) || (is_mostly_watched && is_read_in_time && has_seen_progress) {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::Within { time, estimate, threshold: longest });
     }
     watched_too_briefly_finding(partition.signs.watched)

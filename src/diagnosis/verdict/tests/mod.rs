@@ -75,7 +75,10 @@ fn behind_is_a_matter_of_time() {
     // Only a part of the time lag is known. By the write rate it is 100 s.
     let more = Scene { time_lag: TimeLag::MoreThan(secs(20)), ..signs() };
     assert_eq!(of(&more), (Verdict::Lagging, Severity::Warn, "behind"));
-    assert_eq!(of(&Scene { written: Some(rate(17.0)), ..more }), (Verdict::Ok, Severity::Ok, "within"));
+    let read_at = |consumed: Option<f64>| Scene { written: Some(rate(17.0)), consumed: consumed.map(rate), ..more };
+    assert_eq!(of(&read_at(Some(17.0))), (Verdict::Ok, Severity::Ok, "within"));
+    // That input may be a burst, unless the consumer is known to match it.
+    assert_eq!([None, Some(5.0)].map(|consumed| of(&read_at(consumed)).0), [Verdict::Unknown; 2]);
     let without_estimate = Scene { written: None, ..more };
     assert_eq!(of(&without_estimate), (Verdict::Unknown, Severity::Unknown, "watched_shortly"));
     // The user's own thresholds, on both sides.
@@ -135,7 +138,7 @@ fn one_look_tells_nothing_of_a_lag() {
     // A few polls do not, either. A commit that moves may still be far behind.
     let shortly = |watched| {
         let commit = CommitSigns { watched: secs(watched), moves: true, ..once.commit };
-        Scene { commit, written: Some(rate(100.0)), ..once }
+        Scene { commit, written: Some(rate(100.0)), consumed: Some(rate(100.0)), ..once }
     };
     assert_eq!((of(&shortly(9)).0, of(&shortly(10)).0), (Verdict::Unknown, Verdict::Ok));
     // A threshold in records needs no time.

@@ -22,6 +22,7 @@ pub(super) struct Scene {
     pub time_lag: TimeLag,
     pub direction: Direction,
     pub written: Option<Rate>,
+    pub consumed: Option<Rate>,
     /// The records of two commits, if the lag is only in flight.
     pub in_flight: Option<u64>,
     pub commit: CommitSigns,
@@ -32,7 +33,7 @@ pub(super) struct Scene {
 }
 
 pub(super) fn judge(scene: &Scene) -> Judgement {
-    let Scene { now, rebalancing, written, in_flight, .. } = *scene;
+    let Scene { now, rebalancing, written, consumed, in_flight, .. } = *scene;
     let evidence = PartitionEvidence {
         lag: scene.lag,
         lag_may_be_transaction_marker: scene.control_record,
@@ -42,6 +43,7 @@ pub(super) fn judge(scene: &Scene) -> Judgement {
         lag_trend: scene.direction,
         rates: PartitionRates {
             written,
+            consumed,
             in_flight: in_flight.is_some(),
             two_steps: in_flight,
             ..PartitionRates::default()
