@@ -223,6 +223,9 @@ impl ConsumerContext for Context {}
 impl ClientContext for Context {
     fn log(&self, level: RDKafkaLogLevel, facility: &str, message: &str) {
         if facility == "FAIL" {
+            if self.resolver.is_closing() {
+                return;
+            }
             // The message is "[thrd:NAME]: NAME: cause".
             let text =
                 message.strip_prefix('[').and_then(|rest| rest.split_once("]: ")).map_or(message, |(_, text)| text);
@@ -248,7 +251,7 @@ impl ClientContext for Context {
     fn error(&self, error: KafkaError, reason: &str) {
         let code = error.rdkafka_error_code().map_or(0, |code| code as i32);
         // The end of a partition also arrives here, after each new record.
-        if code == PARTITION_EOF {
+        if code == PARTITION_EOF || self.resolver.is_closing() {
             return;
         }
         if self.errors.push(code, reason) {

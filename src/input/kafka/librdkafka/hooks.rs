@@ -79,8 +79,8 @@ pub(super) fn forward_log<C: ConsumerContext>(consumer: &BaseConsumer<C>) {
     // SAFETY: the handle is alive, and its configuration is ordinary heap memory. The log is queued, so only the thread
     // that polls reads the callback, and that is this one.
     unsafe {
-        rd::rd_kafka_conf_set_log_cb(rd::rd_kafka_conf(consumer.client().native_ptr()).cast_mut(), Some(log::<C>))
-    };
+        rd::rd_kafka_conf_set_log_cb(rd::rd_kafka_conf(consumer.client().native_ptr()).cast_mut(), Some(log::<C>));
+    }
 }
 
 unsafe extern "C" fn log<C: ConsumerContext>(

@@ -61,7 +61,7 @@ impl Resolver {
         let started = Instant::now();
         let pause = self.pause(advertised, started).mul_f64(1.0 + fastrand::f64() / 4.0);
         let mut reminded = started;
-        while self.client.get().is_some_and(|client| client.strong_count() > 0) {
+        while !self.is_closing() {
             match self.admission.paused_login() {
                 Some(failure) if reminded.elapsed() >= REMINDER_INTERVAL => {
                     self.errors.push(failure.code, &failure.obstacle.cause);
@@ -77,6 +77,11 @@ impl Resolver {
             }
         }
         None
+    }
+
+    /// Whether the client is being closed, which fails the lookups that wait here.
+    pub(super) fn is_closing(&self) -> bool {
+        self.client.get().is_some_and(|client| client.strong_count() == 0)
     }
 
     fn must_give_way(&self, address: &Address) -> bool {

@@ -166,11 +166,11 @@ impl Login<'_> {
             let response = self.call(Request::SaslAuthenticate(&message)).await;
             let response: SaslAuthenticateResponse = response.map_err(|error| self.interrupted(&error))?;
             if response.error_code != 0 {
-                let text = response.error_message.as_deref().unwrap_or("the broker gives no reason");
+                let told = response.error_message.as_deref().unwrap_or("the broker gives no reason");
                 // A broker's login plugin may quote what it was sent.
-                let text = text.replace(identity.secret.expose_secret(), "…");
-                if spares_credentials(&text) {
-                    return Err(self.postponed(&text));
+                let text = told.replace(identity.secret.expose_secret(), "…");
+                if spares_credentials(told) {
+                    return Err(Failure { is_hang_up: blames_connection_rate(told), ..self.postponed(&text) });
                 }
                 let text = text.trim_start_matches("Authentication failed during authentication due to ");
                 return Err(self.refused(text.trim_start_matches("Authentication failed: "), remedy));
@@ -209,8 +209,7 @@ impl Login<'_> {
 
     fn postponed(&self, text: &str) -> Failure {
         let cause = format!("{} does not take a login now: {text}", self.address);
-        let failure = Failure::transient(TRANSPORT, cause, "look for clients that connect too often");
-        Failure { is_hang_up: blames_connection_rate(text), ..failure }
+        Failure::transient(TRANSPORT, cause, "look for clients that connect too often")
     }
 
     /// A slow or lost connection says nothing about the credentials.
