@@ -33,6 +33,18 @@ fn a_crash_loop_shows_without_the_coordinator_log() {
 }
 
 #[test]
+fn a_member_that_dies_before_its_first_commit_is_no_slow_poller() {
+    // With DESCRIBE alone. One member of each group is killed 15 s after it got its partitions, until 06:13:18. All members
+    // were restarted at 06:09:58, in vain.
+    for name in ["killed-members/rd-loop", "killed-members/java-loop"] {
+        throughout(name, "06:08:30", "06:13:30", |group| {
+            begins_with("crash_loop")(group) && never_says("skip it")(group)
+        });
+        at(name, END, |group| !group.advice().iter().any(|advice| advice.text().contains("Pay-2")));
+    }
+}
+
+#[test]
 fn a_longer_session_is_advised_once() {
     // A member crashes every half minute. The session was raised at 14:21:41 and at 14:24:36.
     at("shop/fraud-scoring", "14:20:00", begins_with("session_timeout"));

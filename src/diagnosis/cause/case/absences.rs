@@ -205,6 +205,15 @@ impl Absence<'_> {
         !has_waited || self.is_same_process || self.departed_member.who.instance_id.is_some()
     }
 
+    /// Whether another process of the same client joined in the long rebalance that removed this one. An evicted member
+    /// leaves first, and joins again later.
+    pub(in crate::diagnosis::cause) fn kept_successor_waiting(&self) -> bool {
+        let is_successor = |new: &_| self.departed_member.who.has_same_client_id_and_host(new);
+        !self.is_same_process
+            && self.rebalance.took.known() >= MIN_SESSION_TIMEOUT
+            && self.rebalance.joined.list.iter().any(|new| is_successor(new))
+    }
+
     /// Whether the member left within 30 s of joining. Nobody restarts a member that quickly on purpose.
     pub(in crate::diagnosis::cause) fn is_crash_loop(&self) -> bool {
         self.time_in_group.is_some_and(|time_in_group| time_in_group < CRASH_LOOP_MAX_UPTIME)

@@ -26,8 +26,8 @@ use crate::diagnosis::evidence::{Drain, PartitionView, Reset, StartPosition};
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::plan::{Options, PlanOption, SlowMember};
 use crate::diagnosis::rank::Verdict;
-use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::rebalances::member_name::host_without_leading_slash;
+use crate::diagnosis::rebalances::{Change, RhythmKind};
 use crate::diagnosis::tuning::{COMPLETE, MAX_ASSUMED_COMMIT_INTERVAL, MAX_GAP_WITHIN_ROLLOUT};
 use crate::diagnosis::verdict::rules::{self, Rule};
 use crate::diagnosis::verdict::{Finding, Reason};
@@ -302,6 +302,16 @@ impl<'a> Case<'a> {
     /// The group's last change, if it falls in the open incident. It may be a loss of members, which is no attempt.
     pub(super) fn last_change_during_incident(&self) -> Option<&Change> {
         self.changes.last().filter(|change| change.is_in_open_incident)
+    }
+
+    /// Whether the members that keep leaving are all one client, beside others that stay.
+    pub(super) fn does_one_client_keep_failing(&self) -> bool {
+        let Some(RhythmKind::Loop { who, others: 0, .. }) = self.rebalances.rhythm().map(|rhythm| &rhythm.kind) else {
+            return false;
+        };
+        let is_namesake = |member: &&MemberView| member.client_id == who.client_id && member.host == who.host;
+        // Its successor may be waiting for the session of a dead one to end.
+        self.members.iter().filter(is_namesake).count() <= 2 && !self.members.iter().all(|member| is_namesake(&member))
     }
 
     /// The last change during the open incident that added members.

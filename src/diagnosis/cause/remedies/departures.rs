@@ -128,8 +128,11 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     } else {
         // Members that go together have left once.
         let rounds = removed.chunk_by(|a, b| a.left_at == b.left_at).count();
-        // This is a guess, so it must not hide a rhythm that it leaves unexplained.
-        if case.rebalances.rhythm().is_some_and(|rhythm| 2 * rounds <= rhythm.rounds) {
+        // This is a guess, so it must not hide a rhythm that it leaves unexplained, or that looks like crashes.
+        let look_dead = 2 * removed.iter().filter(|absence| absence.kept_successor_waiting()).count() > removed.len();
+        if case.rebalances.rhythm().is_some_and(|rhythm| 2 * rounds <= rhythm.rounds)
+            || (look_dead && case.does_one_client_keep_failing())
+        {
             return None;
         }
         let times = times(rounds);

@@ -13,7 +13,7 @@ use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::rebalances::{Change, RhythmKind};
+use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::MIN_CRASH_LOOP_OWNERS;
 use crate::diagnosis::verdict::rules;
 use crate::model::Name;
@@ -40,17 +40,8 @@ pub(in crate::diagnosis::cause) fn stuck_record_despite_disturbance(case: &Case<
         by != Disturbance::SharedCause && row.signs.stalled_for > ago + row.signs.patience
     });
     let is_proven = was_proven || case.finding_and_worst_partition(&rules::CRASH_LOOP).is_some();
-    if is_proven && !does_one_client_keep_failing(case) { stuck_record(case) } else { None }
-}
-
-/// Whether the owners that left were all one client, beside others that stay. Its partitions stand still whatever kills it,
-/// so they prove nothing against a record.
-fn does_one_client_keep_failing(case: &Case<'_>) -> bool {
-    let Some(RhythmKind::Loop { who, others: 0, .. }) = case.rebalances.rhythm().map(|rhythm| &rhythm.kind) else {
-        return false;
-    };
-    let namesakes = case.members.iter().filter(|it| (&it.client_id, &it.host) == (&who.client_id, &who.host)).count();
-    namesakes <= 1 && case.members.len() > namesakes
+    // The partitions of one failing client stand still whatever kills it, so they prove nothing against a record.
+    if is_proven && !case.does_one_client_keep_failing() { stuck_record(case) } else { None }
 }
 
 /// If several partitions stand still, up to three are named. No reset is offered for several partitions, or if the

@@ -7,6 +7,7 @@ use crate::assign::program::reading::CommitBatch;
 use crate::diagnosis::cause::case::expected_delay::ExpectedDelay;
 use crate::diagnosis::cause::catalog::{MORE_MEMBERS, PARTITION_HANDOVER, SILENT_MEMBERS, WAITS_ON_PURPOSE};
 use crate::diagnosis::cause::lag_rise::RiseCause;
+use crate::diagnosis::cause::what_changed::TimelineEventKind;
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::{Drain, PartitionView};
 use crate::diagnosis::plan;
@@ -156,7 +157,11 @@ fn explain_backlog_origin(case: &Case<'_>, action: &str) -> Option<Found> {
     let why = match (rise.cause, rise.rates_before, absence) {
         (RiseCause::Rewind, ..) => format!("Its offsets were moved back {ago} ago, so it reads records again"),
         (.., Some([left, back])) => format!("It had no members for {}", duration(back.began.since(left.ended))),
-        _ if seen.is_some() => capital(&seen?.kind.to_string()),
+        _ if seen.is_some() => match &seen?.kind {
+            // It begins with the name of a member, which keeps its case.
+            TimelineEventKind::Recurrence(rhythm) => format!("The backlog is from rebalances: {rhythm}"),
+            other => capital(&other.to_string()),
+        },
         (RiseCause::OutputDown, Some(before), _) => {
             format!(
                 "Throughput fell from {} to {} for {lasted}",
