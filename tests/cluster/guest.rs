@@ -36,7 +36,7 @@ fn until_connections(proxy: &Proxy, is_wanted: impl Fn(usize) -> bool) {
 fn a_dead_group_is_critical_under_any_limit() {
     dead_group("guest.dead");
     // By another name, the bootstrap server needs a connection of its own.
-    for (limit, host) in [(1, "127.0.0.1"), (1, "localhost"), (2, "127.0.0.1"), (4, "127.0.0.1"), (6, "127.0.0.1")] {
+    for (limit, host) in [(1, "127.0.0.1"), (1, "localhost"), (2, "127.0.0.1"), (4, "127.0.0.1"), (6, "localhost")] {
         let proxy = Proxy::tunnel(shared().bootstrap());
         proxy.slow_down_all(SLOW);
         proxy.limit(limit);

@@ -69,6 +69,8 @@ struct State {
     /// The failures in a row that left the pool empty, and the pause after the last.
     failures: u32,
     backoff: Option<(Instant, CallError)>,
+    /// Whether the last of them was a connection that the broker sent away.
+    has_hung_up: bool,
 }
 
 struct Open {
@@ -277,8 +279,17 @@ impl Broker {
         let pause = self.context.backoff.pause(if failure.obstacle.lasting { u32::MAX } else { state.failures });
         state.failures = state.failures.saturating_add(1);
         state.backoff = Some((Instant::now() + pause, error.clone()));
-        state.latency = lock(&link.latency).inherited();
+        (state.latency, state.has_hung_up) = (lock(&link.latency).inherited(), failure.is_hang_up);
         error
+    }
+
+    pub(super) fn has_hung_up(&self) -> bool {
+        lock(&self.state).has_hung_up
+    }
+
+    /// Closes all connections once their calls have ended.
+    pub(super) fn close(&self) {
+        lock(&self.state).open.clear();
     }
 
     /// Whether the broker refuses further connections while an older one works.

@@ -60,17 +60,19 @@ impl Pool {
         let address = lock(&self.context.directory).brokers.get(&broker).cloned();
         let address = address.ok_or_else(|| CallError::local(code::TRANSPORT, format!("broker {broker} is down")))?;
         let broker = self.broker_at(&address);
-        if !broker.is_connected() {
-            // A bootstrap server is one of the brokers by another name, so its connections count towards that one's limit.
+        let connection = broker.connection(purpose).await;
+        if connection.is_err() && broker.has_hung_up() {
             self.close_bootstrap_connections();
         }
-        broker.connection(purpose).await
+        connection
     }
 
-    /// Closes the connections to addresses that no broker advertises, once their calls have ended.
+    /// Closes the connections to addresses that no broker advertises. A bootstrap server is one of the brokers by another
+    /// name, so they count towards that one's limit.
     fn close_bootstrap_connections(&self) {
         let advertised: Vec<Address> = lock(&self.context.directory).brokers.values().cloned().collect();
-        lock(&self.brokers).retain(|address, _| advertised.contains(address));
+        let brokers = lock(&self.brokers);
+        brokers.iter().filter(|(address, _)| !advertised.contains(address)).for_each(|(_, broker)| broker.close());
     }
 
     /// A measurement of each broker that has one.
@@ -136,11 +138,16 @@ impl Pool {
             Ok(metadata)
         };
         let metadata = self.ask_any(ask).await?;
-        let mut directory = lock(&self.context.directory);
-        directory.update(&metadata);
-        lock(&self.brokers).retain(|address, _| {
-            directory.brokers.values().chain(&self.context.bootstrap).any(|current| current == address)
-        });
+        let advertised: Vec<Address> = {
+            let mut directory = lock(&self.context.directory);
+            directory.update(&metadata);
+            directory.brokers.values().cloned().collect()
+        };
+        lock(&self.brokers)
+            .retain(|address, _| advertised.contains(address) || self.context.bootstrap.contains(address));
+        if advertised.iter().any(|address| self.broker_at(address).is_connected()) {
+            self.close_bootstrap_connections();
+        }
         Ok(metadata)
     }
 
