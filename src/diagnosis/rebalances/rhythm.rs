@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use super::{DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Rebalance};
 use crate::diagnosis::tuning::{COMMIT_GRACE, COMPLETE, MIN_ABSENCE};
-use crate::model::Wall;
 use crate::model::figures::duration;
+use crate::model::{Tense, Wall};
 
 /// Two rounds may be a restart and a second try.
 const MIN_ROUNDS: usize = 3;
@@ -54,6 +54,8 @@ struct Departure<'a> {
     cause: DepartureCause,
     /// Whether it closed its consumer, or committed just before it went.
     is_clean: bool,
+    /// Whether no other member went in the same rebalance.
+    is_alone: bool,
     /// Whether it ended the run of a job.
     ends_run: bool,
 }
@@ -76,8 +78,9 @@ impl Rhythm {
             .and_then(|rounds| Some(Self::new(scaling(&departures, &rounds, rebalances)?, &rounds, rebalances)));
         scaling.or_else(|| {
             let mut rounds = newest_rounds(&departures, |departure| {
-                departure.uptime()
-                    <= if departure.cause == DepartureCause::Crashed { MAX_PERIOD } else { MAX_UPTIME_IN_LOOP }
+                // Members that vanish together after minutes were killed by a restart.
+                let has_crashed = departure.cause == DepartureCause::Crashed && departure.is_alone;
+                departure.uptime() <= if has_crashed { MAX_PERIOD } else { MAX_UPTIME_IN_LOOP }
             })?;
             if usual_cause(&rounds) == DepartureCause::Crashed {
                 // The restart that is meant to cure the crashes is not one of them.
@@ -125,6 +128,7 @@ fn departures_in(rebalances: &[Arc<Rebalance>]) -> Vec<Departure<'_>> {
                 joined_at: joined.remove(&gone.who.id),
                 cause,
                 is_clean: cause == DepartureCause::Left || (may_have_closed && has_just_committed),
+                is_alone: rebalance.gone.count == 1,
                 ends_run: rebalance.emptied && may_have_closed && absence.is_none_or(|it| it >= MIN_ABSENCE),
             });
         }
@@ -140,7 +144,7 @@ fn static_restarts_in(events: &[Arc<GroupEvent>]) -> impl Iterator<Item = Depart
         let GroupEventKind::StaticRestarted(Some(who)) = &event.what else { return None };
         let joined_at = restarted.insert(&who.instance_id, event.wall);
         let cause = DepartureCause::CannotTell;
-        Some(Departure { who, at: event.wall, joined_at, cause, is_clean: false, ends_run: false })
+        Some(Departure { who, at: event.wall, joined_at, cause, is_clean: false, is_alone: true, ends_run: false })
     })
 }
 
@@ -207,28 +211,32 @@ fn scaling(
     let varies = if come_back { counts.len() >= 3 && stay_long } else { most > fewest };
     let veterans = left.iter().filter(|departure| departure.joined_at.is_none_or(|joined| joined < since)).count();
     let is_deployment = veterans > most.abs_diff(fewest);
-    (varies && !is_deployment && are_most_clean).then_some(RhythmKind::Scaling { fewest, most })
+    let do_others_stay = !rebalances.iter().any(|rebalance| rebalance.ended >= since && rebalance.emptied);
+    (varies && do_others_stay && !is_deployment && are_most_clean).then_some(RhythmKind::Scaling { fewest, most })
 }
 
 impl Rhythm {
     /// Says who leaves and how often, without a full stop. `name` gives the name of a member.
-    pub(crate) fn describe(&self, name: &dyn Fn(&MemberIdentity) -> String) -> String {
+    pub(crate) fn describe(&self, tense: Tense, name: &dyn Fn(&MemberIdentity) -> String) -> String {
         let (rounds, period) = (self.rounds, duration(self.period));
         let RhythmKind::Loop { who, others, cause } = &self.kind else {
-            return format!("the number of members has gone down and up {rounds} times, about every {period}");
+            let went = if tense == Tense::Past { "went" } else { "has gone" };
+            return format!("the number of members {went} down and up {rounds} times, about every {period}");
         };
-        let (who, has) = if *others == 0 { (name(who), "has") } else { ("members".to_owned(), "have") };
-        let what = match cause {
-            DepartureCause::Crashed => format!("{has} crashed"),
-            DepartureCause::SlowPoll | DepartureCause::MissedRebalance => format!("{has} been evicted"),
-            _ => format!("{has} left and come back"),
+        let (who, has, was) =
+            if *others == 0 { (name(who), "has", "was") } else { ("members".to_owned(), "have", "were") };
+        let (perfect, past) = match cause {
+            DepartureCause::Crashed => ("crashed", "crashed".to_owned()),
+            DepartureCause::SlowPoll | DepartureCause::MissedRebalance => ("been evicted", format!("{was} evicted")),
+            _ => ("left and come back", "left and came back".to_owned()),
         };
+        let what = if tense == Tense::Past { past } else { format!("{has} {perfect}") };
         format!("{who} {what} {rounds} times, about every {period}")
     }
 }
 
 impl fmt::Display for Rhythm {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.describe(&ToString::to_string))
+        f.write_str(&self.describe(Tense::Present, &ToString::to_string))
     }
 }

@@ -79,9 +79,11 @@ impl Cause<'_> {
     fn condition(&self) -> Option<String> {
         Some(match self.advice.remedy {
             // Their Why already tells what has happened.
-            "slow_poll" | "crash_loop" | "autoscaler" | "session_timeout" | "shared_instance_id" | "shared_limit"
-            | "past_end" | "surplus_members" | "new_topics" | "vanished_backlog" => {
-                advice::why(self.advice, self.look)?
+            "slow_poll" | "session_timeout" | "shared_instance_id" | "shared_limit" | "past_end"
+            | "surplus_members" | "new_topics" | "vanished_backlog" => advice::why(self.advice, self.look)?,
+            "crash_loop" | "autoscaler" => {
+                let rhythm = self.group.rebalances.rhythm()?;
+                format!("Its rebalances recurred: {}", rhythm.describe(Tense::Past, &ToString::to_string))
             }
             "shared_cause" => capital(&self.group.shared_cause()?.describe(Tense::Past)),
             "no_leader" => format!("{} had no leader", self.counted("partitions", "partition")?),

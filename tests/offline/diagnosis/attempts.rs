@@ -68,6 +68,17 @@ fn an_autoscaler_is_no_deployment() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
+fn restarts_of_a_whole_group_and_evictions_are_neither_an_autoscaler_nor_a_crash_loop() {
+    for name in ["shop/stock-sync", "crash-loop-off/invoice-api"] {
+        throughout(name, "0", END, lacks("autoscaler"));
+    }
+    for name in ["clickhouse-overload/ch-clicks", "poll-848/poll-848", "invoices/invoices"] {
+        throughout(name, "0", END, lacks("crash_loop"));
+    }
+}
+
+#[test]
 fn a_restart_that_did_not_help_is_not_advised_again() {
     // The owner of a poisoned record was restarted at 14:24:00.
     at("shop/stock-sync", "14:23:40", says("restart that member"));

@@ -10,12 +10,12 @@ use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{DepartureCause, Rhythm, RhythmKind};
 use crate::diagnosis::tuning::DEFAULT_COMMIT_INTERVAL;
-use crate::model::GroupKind;
 use crate::model::figures::{capital, duration};
+use crate::model::{GroupKind, Tense};
 
 /// Why the group rebalances, and what each round costs.
 fn with_rhythm(case: &Case<'_>, rhythm: &Rhythm, action: String) -> Found {
-    let mut why = rhythm.describe(&|who| case.short_member_name(who).to_string());
+    let mut why = rhythm.describe(Tense::Present, &|who| case.short_member_name(who).to_string());
     if !matches!(rhythm.kind, RhythmKind::Loop { others: 0, .. }) {
         why = capital(&why);
     }
@@ -46,6 +46,13 @@ fn do_all_partitions_wait(case: &Case<'_>) -> bool {
 pub(in crate::diagnosis::cause) fn crash_loop(case: &Case<'_>) -> Option<Found> {
     let rhythm = case.rebalances.rhythm()?;
     let RhythmKind::Loop { who, others, cause } = &rhythm.kind else { return None };
+    // Evictions have a remedy of their own, which also knows when they are over.
+    let absences = || case.member_absences.iter().filter(|absence| absence.rebalance.ended >= rhythm.since);
+    let evictions =
+        absences().filter(|it| it.is_slow_poll_eviction && it.departed_member.why.rebalance_timeout.is_some());
+    if cause.is_eviction() || 2 * evictions.count() > absences().count() {
+        return None;
+    }
     let has_lag = case.judgement.severity <= Severity::Warn && case.judgement.verdict != Verdict::Rebalancing;
     let longer_session = session_timeout(case);
     let raise = case.last_raise_of(Timeout::Session).or_else(|| case.last_raise_of(Timeout::PollInterval));
@@ -88,6 +95,10 @@ pub(in crate::diagnosis::cause) fn autoscaler(case: &Case<'_>) -> Option<Found> 
     let RhythmKind::Scaling { fewest, most } = rhythm.kind else { return None };
     let ongoing = case.rebalances.ongoing.as_ref().map_or(0, |it| it.gone.count as isize - it.joined.count as isize);
     let [fewest, most] = [fewest, most].map(|relative| case.members.len().saturating_add_signed(ongoing + relative));
+    // A group that keeps losing all its members is being restarted.
+    if fewest == 0 {
+        return None;
+    }
     let action =
         format!("Hold it at {most} members, or make its autoscaler wait longer before it scales down to {fewest}");
     Some(with_rhythm(case, rhythm, action).with_figure("fewest", fewest).with_figure("most", most))

@@ -96,6 +96,7 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
                 &["draining", "more_members", "skewed_lag", "hot_partition", "slow_poll", "shared_cause"]
             }
             "members" => &["draining", "more_members", "no_consumers"],
+            "recurrence" => &["draining", "crash_loop", "autoscaler"],
             "rebalancing" => &["draining", "blocked_rebalance"],
             _ => &["draining", "broker_trouble"],
         })
