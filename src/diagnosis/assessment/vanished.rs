@@ -10,7 +10,7 @@ use crate::diagnosis::evidence::learned::saved::VanishedBacklog;
 use crate::diagnosis::evidence::ledger::DeletedBacklog;
 use crate::diagnosis::evidence::{ObservedGroup, PartitionPoll, TimeLag, Tracker};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::tuning::{SKIP_WARNING_DURATION, VANISHED_GROUP_RETENTION};
+use crate::diagnosis::tuning::{MAX_GAP_WITH_KNOWN_ORDER, SKIP_WARNING_DURATION, VANISHED_GROUP_RETENTION};
 use crate::diagnosis::verdict::incident::Incidents;
 use crate::diagnosis::verdict::{Finding, Judgement, Position, Reason, Records, Unresolved};
 use crate::model::{At, Name, Presence, Topic, Wall};
@@ -56,7 +56,10 @@ impl VanishedBacklogs {
         }
         for topic in at_stake.iter().filter(|topic| is_deleted(topic) || !has_commit(topic)) {
             if list.iter().all(|known| known.topic != *topic) {
-                let records = tracker.last_known_lag_in(topic);
+                // The group may have read its backlog while lagtop could not watch.
+                let is_recent = |read_at: At| now.since(read_at) <= MAX_GAP_WITH_KNOWN_ORDER;
+                let records =
+                    tracker.last_known_lag_in(topic).filter(|_| tracker.commits_last_read_at().is_some_and(is_recent));
                 list.push(VanishedBacklog {
                     topic: topic.clone(),
                     records,

@@ -212,6 +212,9 @@ impl Monitor {
         for (id, mut saved) in appeared {
             let memory = self.group_memories.entry(id.clone()).or_default();
             memory.evidence_tracker.ledger.restore(&saved.take_ledger(), saved.seen, started);
+            if saved.all_topics {
+                memory.evidence_tracker.ledger.knew_all_topics_at(started.when(saved.seen));
+            }
             if let Some(incidents) = Incidents::restore_from_saved(&saved, started) {
                 memory.incidents = incidents;
             }
@@ -262,7 +265,10 @@ impl Monitor {
         }
         // No process will see a generated id again.
         let lasting = self.group_memories.iter().filter(|(id, _)| !is_throwaway(id));
-        let watched = lasting.filter_map(|(id, memory)| Some((id.clone(), self.save_group(memory, started)?)));
+        let watched = lasting.filter_map(|(id, memory)| {
+            let saved = self.save_group(memory, started)?;
+            Some((id.clone(), saved.with_all_topics(self.knows_all_topics_of(id))))
+        });
         Some(SavedState {
             cluster_id,
             groups: watched.chain(self.unlisted_groups.vanished_critical_groups.clone()).collect(),
@@ -275,6 +281,7 @@ impl Monitor {
         for saved in state.groups.values_mut() {
             saved.ledger =
                 std::mem::take(&mut saved.ledger).into_iter().filter_map(SavedTopic::without_positions).collect();
+            saved.all_topics = false;
         }
         Some(state)
     }
@@ -284,6 +291,14 @@ impl Monitor {
         let mut state = self.saved_state()?;
         state.groups.retain(|id, _| !self.unlisted_groups.groups_saved_later_than_replay.contains(id));
         Some(state)
+    }
+
+    /// Whether the group has commits, and neither an ACL nor a failed request hides one of its topics.
+    fn knows_all_topics_of(&self, id: &Name) -> bool {
+        let index = self.view.groups.binary_search_by(|group| group.id.cmp(id));
+        index
+            .map(|index| &self.view.groups[index])
+            .is_ok_and(|group| group.hidden.is_none() && group.totals.has_known() && !group.totals.has_unknown())
     }
 
     fn save_group(&self, memory: &GroupMemory, started: Wall) -> Option<SavedGroup> {

@@ -62,8 +62,9 @@ impl Entries {
         for ((cluster_id, id), mut entries) in entries {
             // What was learned comes from the first.
             entries.sort_by_key(|(read_as_much, group)| Reverse((*read_as_much, group.seen)));
-            let in_scope = entries.into_iter().map(|(_, group)| {
+            let in_scope = entries.into_iter().map(|(read_as_much, group)| {
                 let mut group = group.clone();
+                group.all_topics &= read_as_much;
                 group.retain_topics(|topic| self.scope.reads(topic));
                 group
             });
@@ -104,6 +105,7 @@ impl Entries {
             for section in self.sections.iter_mut().filter(|section| section.cluster_id == *cluster_id) {
                 if let Some(other) = section.groups.get_mut(id).filter(|other| is_earlier(other)) {
                     other.retain_topics(|topic| !self.scope.reads(topic));
+                    other.all_topics = false;
                 }
             }
         }

@@ -87,6 +87,9 @@ pub(crate) struct SavedGroup {
     /// What the group has not read, and where it stood, by topic.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ledger: Vec<SavedTopic>,
+    /// Whether `ledger` names every topic that the group read. The next process then knows that any other one is new to it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub all_topics: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -101,7 +104,7 @@ pub(crate) struct SavedBacklogHistory {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct VanishedBacklog {
     pub topic: Name,
-    /// `None` if the commits vanished between two processes.
+    /// `None` if the commits vanished between two processes, or in a long gap between two polls.
     pub records: Option<u64>,
     pub at: Wall,
     /// Whether the topic is known to be deleted. Otherwise the offsets alone may have expired or been deleted.
@@ -263,6 +266,10 @@ impl SavedGroup {
 
     pub(crate) fn with_ledger(self, ledger: Vec<SavedTopic>) -> Self {
         Self { ledger, ..self }
+    }
+
+    pub(crate) fn with_all_topics(self, all_topics: bool) -> Self {
+        Self { all_topics, ..self }
     }
 
     pub(crate) fn has_unread_ranges(&self) -> bool {

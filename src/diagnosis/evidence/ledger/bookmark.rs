@@ -54,6 +54,7 @@ pub(crate) enum PartitionUse {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct KnownTopic {
     pub tag: Option<TopicTag>,
+    /// Zero for a topic that the group did not read yet.
     pub partition_count: usize,
     pub at: At,
 }

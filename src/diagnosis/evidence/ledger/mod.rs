@@ -30,7 +30,7 @@ use range::{intersection, subtract};
 
 use super::Skip;
 use super::logs::history::NewLog;
-use crate::diagnosis::tuning::{LEARNED_WAIT_RETENTION, SKIP_WARNING_DURATION};
+use crate::diagnosis::tuning::{LEARNED_WAIT_RETENTION, SKIP_WARNING_DURATION, UNREAD_RANGE_RETENTION};
 use crate::model::{At, Name};
 
 /// The backlog that went with a deleted topic. It has no offsets any more, and the state file keeps only its size.
@@ -60,6 +60,8 @@ pub(crate) struct Ledger {
     deleted_topics: BTreeMap<Name, DeletedBacklog>,
     /// The topics of the state file that no poll has shown yet.
     topics_before_restart: BTreeMap<Name, KnownTopic>,
+    /// When the process before this one saw that the group read no other topics. The first poll takes it out.
+    all_topics_known_at: Option<At>,
     /// From when ranges belong to the current incident; `None` before the first poll.
     incident_since: Option<At>,
     /// All ranges that were ever added. Counters and rates need a sum that never falls.
@@ -164,7 +166,7 @@ impl Ledger {
     pub(crate) fn doubt_resets(&mut self, topic: &Name, partition: i32, since: At) {
         let ranges = self.get_mut(topic, partition).into_iter().flat_map(|entry| &mut entry.ranges);
         for range in
-            ranges.filter(|range| range.at >= since && range.kind == UnreadKind::Skipped(SkipReason::OffsetReset))
+            ranges.filter(|range| range.at >= since && range.kind.skip_reason() == Some(SkipReason::OffsetReset))
         {
             range.kind = UnreadKind::PossiblySkipped(SkipReason::Leap);
         }
@@ -212,6 +214,26 @@ impl Ledger {
     /// The log into which a partition's commit was carried over from the one before.
     pub(crate) fn log_after_commit(&self, topic: &Name, partition: i32) -> Option<NewLog> {
         if let BookmarkKind::CarriedOver { log, .. } = self.bookmark(topic, partition)?.kind { Some(log) } else { None }
+    }
+
+    /// Notes that the group read no topics but those of the state file at this time.
+    pub(crate) fn knew_all_topics_at(&mut self, at: At) {
+        self.all_topics_known_at = Some(at);
+    }
+
+    /// Notes those of the group's present `topics` that it has gained between two processes. A skip in one that is older than
+    /// its advice would be over, had lagtop watched it.
+    pub(crate) fn note_topics_gained_in_restart<'a>(&mut self, topics: impl Iterator<Item = &'a Name>, now: At) {
+        let Some(at) = self.all_topics_known_at.take().filter(|at| now.since(*at) <= UNREAD_RANGE_RETENTION) else {
+            return;
+        };
+        for topic in topics {
+            self.topics_before_restart.entry(topic.clone()).or_insert(KnownTopic { tag: None, partition_count: 0, at });
+        }
+    }
+
+    pub(crate) fn awaits_topics_after_restart(&self) -> bool {
+        self.all_topics_known_at.is_some()
     }
 
     pub(crate) fn take_topic_before_restart(&mut self, topic: &Name) -> Option<KnownTopic> {

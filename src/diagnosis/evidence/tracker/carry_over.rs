@@ -2,7 +2,7 @@
 
 use super::consumer::ConsumerTracker;
 use super::track::PartitionTrack;
-use super::{PartitionPoll, Tracker, get_or_insert_by_name, search_by_name};
+use super::{GroupPoll, PartitionPoll, Tracker, get_or_insert_by_name, search_by_name};
 use crate::diagnosis::evidence::learned::Wait;
 use crate::diagnosis::evidence::learned::saved::SavedGroup;
 use crate::diagnosis::evidence::ledger::saved::SavedTopic;
@@ -97,19 +97,30 @@ impl Tracker {
         self.ledger.to_saved(topics, positions, started)
     }
 
-    /// Notes that the group is meant to read all of the partitions that were added or recreated between two processes.
-    pub(super) fn bookmark_partitions_gained_in_restart(&mut self, partitions: &[PartitionPoll<'_>]) {
-        if !self.ledger.has_topics_before_restart() {
+    /// Notes that the group is meant to read all of the partitions that it has gained between two processes.
+    pub(super) fn bookmark_partitions_gained_in_restart(
+        &mut self,
+        poll: &GroupPoll<'_>,
+        partitions: &[PartitionPoll<'_>],
+    ) {
+        if poll.knows_commits && poll.is_described {
+            self.ledger.note_topics_gained_in_restart(partitions.iter().map(|partition| partition.topic), poll.now);
+        }
+        if !self.ledger.has_topics_before_restart() || self.ledger.awaits_topics_after_restart() {
             return;
         }
         for of_topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
             let topic = of_topic[0].topic;
-            let Some(log) = of_topic[0].log.filter(|log| log.newest_end().is_some()) else { continue };
+            let Some(log) = of_topic[0].log.filter(|log| log.newest_end().and(log.newest_start()).is_some()) else {
+                continue;
+            };
             let Some(known) = self.ledger.take_topic_before_restart(topic) else { continue };
             let is_recreated = known.tag.zip(log.topic_tag()).is_some_and(|(old, new)| old != new);
             for poll in of_topic.iter().skip(if is_recreated { 0 } else { known.partition_count }) {
                 let last = LastSeen { at: known.at, state: PartitionUse::Uncommitted, log_start: None, log_end: None };
-                let gained = Bookmark { offset: 0, topic: known.tag, kind: BookmarkKind::BeforeRestart(last) };
+                // A topic that is only new to the group may be old, and owes it nothing that was deleted before.
+                let offset = if known.partition_count == 0 { poll.facts.start.unwrap_or(0) } else { 0 };
+                let gained = Bookmark { offset, topic: known.tag, kind: BookmarkKind::BeforeRestart(last) };
                 let bookmark = self.ledger.bookmark(topic, poll.partition).or(Some(gained));
                 self.ledger.set_bookmark(topic, poll.partition, bookmark);
             }

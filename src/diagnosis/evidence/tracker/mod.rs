@@ -188,7 +188,7 @@ impl Tracker {
             let index = partitions.binary_search_by(|it| (it.topic, it.partition).cmp(&(topic, number))).ok()?;
             partitions[index].facts.start
         });
-        self.bookmark_partitions_gained_in_restart(partitions);
+        self.bookmark_partitions_gained_in_restart(poll, partitions);
         let mut topics = std::mem::take(&mut self.topics);
         // A partition that cannot be read keeps this.
         let unread = PartitionEvidence { time_lag_limit: poll.time_lag_limit, ..PartitionEvidence::default() };

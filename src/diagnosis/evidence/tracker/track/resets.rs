@@ -9,6 +9,9 @@ use crate::diagnosis::evidence::tracker::PollContext;
 use crate::diagnosis::tuning::{MAX_ASSUMED_COMMIT_INTERVAL, MAX_RESETS_IN_A_ROW, MIN_JOB_RUN_TIME};
 use crate::model::{At, Evidence};
 
+/// A step that leaves more than this many times its size unread is more like the commit of a consumer that is behind.
+const MAX_LAG_TO_RESET_RATIO: u64 = 4;
+
 /// The time for which a partition has had no owner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::diagnosis::evidence::tracker) struct Unassigned {
@@ -58,17 +61,37 @@ impl PartitionReading<'_> {
         let offsets = self.advanced_offsets?;
         let unassigned = self.track.lagging_or_unassigned_state.unassigned;
         let mut unassigned = unassigned.filter(|unassigned| Some(unassigned.since) < context.previous_read_at)?;
-        let is_reset = self.is_offset_reset(unassigned, context);
-        if is_reset {
+        let is_certain = self.is_offset_reset(unassigned, context);
+        let is_reset = is_certain || self.may_be_offset_reset(offsets, context);
+        // A sink that assigns itself also passes late records at once, but is on time afterwards.
+        let is_late = self.time_lag.at_least() > Some(context.poll.thresholds.time_lag);
+        if is_certain {
             unassigned.reset_count = Some(unassigned.reset_count.unwrap_or(0) + u8::from(offsets > 1));
-        } else {
+        } else if !(is_reset && is_late) {
             unassigned.commit_count = unassigned.commit_count.saturating_add(1);
-            if unassigned.commit_count == 2 {
-                ledger.doubt_resets(self.poll.topic, self.poll.partition, unassigned.since);
-            }
         }
         self.track.lagging_or_unassigned_state.to_mut().unassigned = Some(unassigned);
-        is_reset.then_some(UnreadKind::Skipped(SkipReason::OffsetReset))
+        if !is_certain && unassigned.commit_count == 2 {
+            ledger.doubt_resets(self.poll.topic, self.poll.partition, unassigned.since);
+            return None;
+        }
+        is_reset.then_some(UnreadKind::skipped(SkipReason::OffsetReset, is_certain))
+    }
+
+    /// Whether the commit has passed much of a late backlog at once, in a group that lagtop has not seen stop, or while
+    /// lagtop could not watch it. A job that ran in such a gap leaves the same offsets, but it was in no trouble.
+    fn may_be_offset_reset(&self, offsets: u64, context: &PollContext<'_>) -> bool {
+        let written = self.commit_step.and_then(|step| self.log.write_time_of(step.from));
+        let was_late = written.is_some_and(|at| context.poll.now.since(at.latest) > context.poll.thresholds.time_lag);
+        let is_unexplained = match context.outage_before_poll {
+            Some(_) => context.poll.has_lasting_incident,
+            None => !self.track.was_assigned() && sees_every_run(context),
+        };
+        self.has_nobody_to_commit(context)
+            && !context.poll.is_history_replay
+            && was_late
+            && is_unexplained
+            && offsets > self.lag_in_records() / MAX_LAG_TO_RESET_RATIO
     }
 
     fn is_offset_reset(&self, unassigned: Unassigned, context: &PollContext<'_>) -> bool {

@@ -24,7 +24,7 @@ use scenario::{DURATION, Scenario, TICK};
 const POLLS_TO_NOTICE: usize = 8;
 
 /// The runs among the first 300 that break a bound. docs/reference/accuracy.md says why.
-const KNOWN_MISSES: [u64; 13] = [66, 70, 108, 117, 122, 123, 132, 142, 194, 209, 235, 247, 277];
+const KNOWN_MISSES: [u64; 8] = [66, 70, 108, 117, 122, 132, 194, 209];
 
 fn monitor_for(scenario: &Scenario, saved: Option<SavedState>) -> Monitor {
     let start = if scenario.starts_at_end { Reset::Latest } else { Reset::Earliest };
