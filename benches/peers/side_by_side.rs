@@ -7,9 +7,6 @@ use super::support::{Cluster, Proxy, run};
 use super::watcher::{self, Watcher};
 use super::{Arguments, INTERVAL, latency, process};
 
-/// Do not measure what programs read only once, at the start.
-const WARM_UP: Duration = Duration::from_secs(30);
-
 /// The ways to run lagtop, by the name that `--ways` takes. Without flags, lagtop polls every 2 s and reads the log.
 pub(crate) const WAYS: [(&str, &[&str]); 4] = [
     ("log-off", &["-i", "5s", "--coordinator-log", "off"]),
@@ -31,7 +28,7 @@ pub(crate) fn measure(bootstrap: &str, arguments: &Arguments) {
         }
     }
     let all: Vec<&Watcher> = watchers.iter().map(|(_, watcher)| watcher).collect();
-    watcher::watch(&all, WARM_UP, INTERVAL);
+    watcher::watch(&all, arguments.warm_up, INTERVAL);
     let pids: Vec<_> = all.iter().map(|watcher| watcher.pids()).collect();
     let read = |figure: fn(u32) -> f64| -> Vec<[f64; 2]> {
         pids.iter().map(|(own, child)| [figure(*own), child.map_or(0.0, figure)]).collect()

@@ -53,11 +53,6 @@ impl Metrics {
             }
             loads.push(Load { partitions: partitions.len() as u32, lag });
         }
-        Self::of_loads(loads, largest_partition)
-    }
-
-    /// The same from the load of each member, and the largest lag of an assigned partition.
-    pub(crate) fn of_loads(loads: Vec<Load>, largest_partition: u128) -> Self {
         let total_lag: u128 = loads.iter().map(|load| load.lag).sum();
         let largest_lag = loads.iter().map(|load| load.lag).max().unwrap_or(0);
         let even_share = total_lag.div_ceil(loads.len().max(1) as u128);

@@ -32,19 +32,6 @@ impl Assessment {
     pub(super) fn open_incident(&self) -> Option<&Incident> {
         self.incidents.as_ref()?.last().filter(|incident| incident.ended.is_none())
     }
-
-    /// Adds the members of `forecast` to an assessment that was made without them. The group's severity stays.
-    pub(crate) fn with_members(
-        self,
-        observed: &ObservedGroup,
-        forecast: &GroupForecast,
-        findings: &PartitionFindings,
-    ) -> Self {
-        let group = JudgedGroup { observed, forecast, findings, raised: self.raised_verdicts };
-        let members =
-            MemberAssessments::of(&group, members::combine_findings(&group).by_member, self.judgement.verdict);
-        Self { raised_verdicts: group.raised, members, ..self }
-    }
 }
 
 /// An observed group, to which this dereferences, with its forecast and its verdicts.

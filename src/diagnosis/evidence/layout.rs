@@ -20,8 +20,6 @@ pub(crate) struct GroupLayout {
     pub membership: Membership,
     /// The shortest form of each member's name that is unique in the group, in the order of the members.
     pub member_name_forms: Box<[NameForm]>,
-    /// Whether every partition is assigned to at most one member.
-    pub has_no_double_assignment: bool,
 }
 
 #[derive(Debug, PartialEq)]
@@ -77,8 +75,6 @@ pub(crate) struct Membership {
     pub member_index_with_most_partitions: usize,
     /// The number of partitions that all members own together.
     pub assigned_partition_count: usize,
-    /// The number of members without partitions.
-    pub idle_member_count: usize,
     /// The number of members whose assignment cannot be decoded.
     pub undecodable_assignment_count: usize,
     /// Whether the assignment of every member is known.
@@ -99,7 +95,6 @@ impl Membership {
                 (all.max_partitions_per_member, all.member_index_with_most_partitions) = (owned, index);
             }
             all.assigned_partition_count += owned;
-            all.idle_member_count += usize::from(owned == 0);
             all.undecodable_assignment_count += usize::from(member.undecodable.is_some());
             all.knows_all_assignments &= assignment.is_some();
             all.has_topics_known_only_by_id |= member.unnamed.is_some();

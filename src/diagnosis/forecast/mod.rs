@@ -12,7 +12,6 @@
 //! | [`current`] | those figures for the current assignment |
 //! | [`uncertainty`] | how far its drain time may be off |
 //! | [`idle`] | why a member has no partitions |
-//! | [`keeping_up`] | the shortcut for a group without a backlog |
 //!
 //! # Example
 //!
@@ -23,7 +22,6 @@ mod basis;
 mod consumers;
 mod current;
 mod idle;
-mod keeping_up;
 mod lag_sum;
 mod load;
 mod member_row;
@@ -46,7 +44,6 @@ pub use basis::Basis;
 pub(crate) use basis::{Facts, rounded};
 pub(crate) use consumers::{ConsumerFacts, ConsumerObservations};
 pub(crate) use current::Answered;
-pub(crate) use keeping_up::forecast_if_keeping_up;
 pub(crate) use lag_sum::LagSum;
 pub(crate) use load::{MemberLoad, MemberLoads};
 pub use member_row::MemberView;
@@ -71,7 +68,7 @@ pub(crate) struct ForecastInput<'a> {
 /// The loads and drain times of a group's current assignment, whether or not they are reliable enough to show.
 #[derive(Debug, Default)]
 pub(crate) struct GroupForecast {
-    /// The rows have no verdicts, trends and drain ranges yet. [`forecast_if_keeping_up`] makes no rows.
+    /// The rows have no verdicts, trends and drain ranges yet.
     pub members: Vec<MemberView>,
     pub idle_member_count: usize,
     pub metrics: Option<Metrics>,

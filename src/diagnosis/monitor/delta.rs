@@ -28,11 +28,16 @@ impl Monitor {
                 self.groups.insert(id.clone(), Box::new(newer.into()));
                 GroupChangeExtent::Members
             };
-            if changed > GroupChangeExtent::ReadTimesOnly {
-                self.require_full_rebuild(&id);
-            }
-            if changed == GroupChangeExtent::Members {
-                self.groups_needing_metadata_check.insert(id);
+            match changed {
+                GroupChangeExtent::ReadTimesOnly => {}
+                // New commits end a rest, but are what a group does between its turns.
+                GroupChangeExtent::OffsetsOrConfig => {
+                    self.group_memories.get_mut(&id).into_iter().for_each(|it| it.inactive_group_offsets = None);
+                }
+                GroupChangeExtent::Members => {
+                    self.require_full_rebuild(&id);
+                    self.groups_needing_metadata_check.insert(id);
+                }
             }
         }
         if delta.problems.is_some() {
@@ -53,10 +58,10 @@ impl Monitor {
         }
     }
 
-    /// Makes the next poll rebuild this group in full, with a new verdict. Otherwise, polls only adjust the lags of an
-    /// inactive group (see [`crate::diagnosis::pipeline::rest`]).
+    /// Makes the next poll rebuild this group in full, with a new verdict. Otherwise, polls only adjust the lags of a
+    /// group that rests, or waits for its turn.
     pub(super) fn require_full_rebuild(&mut self, id: &Name) {
-        self.group_memories.get_mut(id).into_iter().for_each(|memory| memory.inactive_group_offsets = None);
+        self.group_memories.get_mut(id).into_iter().for_each(|memory| memory.require_verdict());
     }
 
     /// The groups that no longer read these topics, and wait to learn whether one of them was deleted or denied.
@@ -73,7 +78,7 @@ impl Monitor {
     }
 
     fn require_full_rebuild_of_all_groups(&mut self) {
-        self.group_memories.values_mut().for_each(|memory| memory.inactive_group_offsets = None);
+        self.group_memories.values_mut().for_each(|memory| memory.require_verdict());
     }
 
     pub(super) fn queue_all_groups_for_metadata_check(&mut self) {

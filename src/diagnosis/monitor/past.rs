@@ -49,7 +49,7 @@ impl Monitor {
             // After an outage, the group's own history shows how its backlog began.
             memory.cause.has_new_log_history = memory.cause.input_past.is_some()
                 || memory.first_live_poll_at.is_none_or(|first| now.since(first) < COMPLETE);
-            memory.inactive_group_offsets = None;
+            memory.require_verdict();
         }
         self.logs.backfill_log_end_offsets(&ends);
         self.topics_without_history.retain(|topic, _| !ends.contains_key(topic));

@@ -63,7 +63,7 @@ impl RefreshPass<'_> {
                     && let Some((group, memory)) = self.groups.get(id).zip(memories.get_mut(id))
                     && self.pipeline.rebalance_summary(id, group, &view.rebalances) != view.rebalances
                 {
-                    memory.inactive_group_offsets = None;
+                    memory.require_verdict();
                     view = self.pipeline.diagnose(id, group, Some(view), memory);
                     on_group(&view);
                 }
@@ -77,9 +77,9 @@ impl RefreshPass<'_> {
                 {
                     memory.evidence_tracker.continue_deleted_group(deleted);
                 }
-                if memory.inactive_group_offsets.is_some()
-                    && (new_history.contains(id) || new_metadata.contains(id) || self.is_on_screen(id))
-                {
+                if new_history.contains(id) || new_metadata.contains(id) {
+                    memory.require_verdict();
+                } else if memory.inactive_group_offsets.is_some() && self.is_on_screen(id) {
                     memory.inactive_group_offsets = None;
                 }
                 let view = self.pipeline.diagnose(id, group, before, memory);

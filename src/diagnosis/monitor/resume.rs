@@ -132,7 +132,7 @@ impl Monitor {
                 Arc::make_mut(not_yet_listed).groups.remove(&id);
             }
             self.rebalance_and_event_history.move_group_history_from(&id, &mut other.rebalance_and_event_history);
-            memory.inactive_group_offsets = None;
+            memory.require_verdict();
             self.group_memories.insert(id, memory);
         }
         self.logs.replace_topics_from(other.logs, &other.cluster_state.offsets.into_keys().collect());
@@ -150,7 +150,7 @@ impl Monitor {
         for (id, saved) in &state.groups {
             if let Some(memory) = self.group_memories.get_mut(id) {
                 memory.evidence_tracker.adopt_learned_behavior(saved);
-                memory.inactive_group_offsets = None;
+                memory.require_verdict();
             }
         }
     }

@@ -1,6 +1,7 @@
 mod at_rest;
 mod caches;
 mod fast_paths;
+mod turns;
 
 use std::time::Duration;
 

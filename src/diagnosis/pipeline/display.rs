@@ -8,7 +8,14 @@ use super::memory::GroupMemory;
 use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::view::GroupView;
 use crate::diagnosis::view::lag_curve::LagChart;
-use crate::model::Evidence;
+use crate::model::{At, Evidence};
+
+/// Adds the total lag of a view that was updated without a new verdict to its curve.
+pub(super) fn extend_lag_curve(view: &mut GroupView, read_at: At, memory: &mut GroupMemory, keep: Duration) {
+    memory.lag_curve.record_lag_without_gap_check(read_at, view.totals.behind(), keep);
+    let trend = memory.lag_curve.to_chart();
+    (view.trend, view.trend_span, view.trend_gaps) = (trend.total_lags, trend.span, trend.missing_data_bitmask);
+}
 
 /// `likely_time_lag` is that of the group's evidence.
 pub(super) fn view_of(

@@ -4,8 +4,8 @@
 //! Any other change ends the rest, and so does [`INACTIVE_GROUP_REBUILD_INTERVAL`], because verdicts also depend on
 //! time. A warning of a loss must not wait for that, so a group does not rest while retention nears its records.
 //!
-//! A group with members never rests, not even between two commits. Its forecasts move with every poll, and a change is
-//! judged against the last poll before it, so a skipped poll could change the advice that follows.
+//! A rest changes no conclusion. A group with members never rests, because its forecasts move with every poll. It may take
+//! [turns](super::turns) instead.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,10 +14,10 @@ use std::time::Duration;
 use super::context::GroupBuildContext;
 use super::facts::GroupFacts;
 use super::memory::GroupMemory;
-use super::pairing;
+use super::{display, pairing};
 use crate::diagnosis::assessment::{JudgedRow, UnreadRecords};
 use crate::diagnosis::evidence::layout::GroupLayout;
-use crate::diagnosis::evidence::{PartitionLag, PartitionView, Rate, Tracker, recent_produce_rate};
+use crate::diagnosis::evidence::{PartitionLag, PartitionView, Rate, TimeLag, Tracker, recent_produce_rate};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::NEAR_LOSS;
 use crate::diagnosis::view::GroupView;
@@ -97,7 +97,7 @@ impl InactiveGroupOffsets {
                 .partitions
                 .iter()
                 .zip(layout.partitions())
-                .any(|(row, (topic, _))| topic.retention.is_some_and(|retention| nears_retention(row, retention)));
+                .any(|(row, (topic, _))| topic.retention.is_some_and(|retention| may_lose_records(row, retention)));
         if !is_at_rest {
             return None;
         }
@@ -168,13 +168,16 @@ impl InactiveGroupOffsets {
     }
 }
 
-/// Whether the partition's oldest unread record may come within [`NEAR_LOSS`] of the topic's `retention.ms` before the
-/// next rebuild. A dormant group gets no such warning, and neither does a commit that retention has already passed.
-fn nears_retention(row: &PartitionView, retention: Duration) -> bool {
-    let safe_age = retention.saturating_sub(NEAR_LOSS + INACTIVE_GROUP_REBUILD_INTERVAL);
+/// Whether a record of this age may come within [`NEAR_LOSS`] of the topic's `retention.ms` before the next rebuild.
+pub(super) fn nears_retention(age: TimeLag, retention: Duration) -> bool {
+    age.at_least() > Some(retention.saturating_sub(NEAR_LOSS + INACTIVE_GROUP_REBUILD_INTERVAL))
+}
+
+/// A dormant group gets no warning of a loss, and neither does a commit that retention has already passed.
+fn may_lose_records(row: &PartitionView, retention: Duration) -> bool {
     matches!(row.lag, PartitionLag::Known(1..))
         && row.signs.dormancy.is_none()
-        && row.time_lag.at_least() > Some(safe_age)
+        && nears_retention(row.time_lag, retention)
 }
 
 /// Updates the lags and ages of an inactive group without computing a new verdict. Returns false if the group must be
@@ -236,9 +239,7 @@ pub(super) fn try_update_inactive_group(
     view.last_commit_age += update.time_since_rows_built;
     view.rates.written = view.rates.written.and(Rate::sum(update.topics.iter().map(|logs| logs.total_produce_rate)));
     if let Some(read_at) = update.topics.iter().map(|logs| logs.read_at).max() {
-        memory.lag_curve.record_lag_without_gap_check(read_at, view.totals.behind(), preferences.keep);
-        let trend = memory.lag_curve.to_chart();
-        (view.trend, view.trend_span, view.trend_gaps) = (trend.total_lags, trend.span, trend.missing_data_bitmask);
+        display::extend_lag_curve(view, read_at, memory, preferences.keep);
     }
     view.update_packed_partitions(update);
     true

@@ -438,17 +438,36 @@ impl Tracker {
             .any(|track| track.anomalies.owner_changes.is_some_and(|handover| handover.was_stuck_under_previous_owner))
     }
 
-    /// Records that a read at the time `seen` found the group's commits unchanged. Returns false, and records nothing,
-    /// if that read is stale or follows a gap in the polls. `fresh` is the age at which a read becomes stale.
-    pub(crate) fn confirm_commits_unchanged(&mut self, seen: At, now: At, fresh: Duration) -> bool {
+    /// Records that the group's commits were read at the time `seen`, in a poll that the tracker does not observe. Returns
+    /// false, and records nothing, if that read is stale or follows a gap in the polls. `fresh` is the age at which a read
+    /// becomes stale.
+    pub(crate) fn note_unbroken_read(&mut self, seen: At, now: At, fresh: Duration) -> bool {
         let mut commit_reads = self.commit_read_timing;
         let is_unbroken =
             commit_reads.look(Some(seen), fresh).is_none() && commit_reads.stale_since(now, fresh).is_none();
         if is_unbroken {
-            self.time_covered_by_idle_polls += seen.since(self.last_read_at.unwrap_or(seen));
-            (self.commit_read_timing, self.last_read_at) = (commit_reads, Some(seen));
+            self.commit_read_timing = commit_reads;
         }
         is_unbroken
+    }
+
+    /// [`Self::note_unbroken_read`] for a read that found the commits unchanged.
+    pub(crate) fn confirm_commits_unchanged(&mut self, seen: At, now: At, fresh: Duration) -> bool {
+        let is_unbroken = self.note_unbroken_read(seen, now, fresh);
+        if is_unbroken {
+            self.time_covered_by_idle_polls += seen.since(self.last_read_at.unwrap_or(seen));
+            self.last_read_at = Some(seen);
+        }
+        is_unbroken
+    }
+
+    /// Whether the tracker may skip this poll, because no partition can have lost records since the last one that it
+    /// observed.
+    pub(crate) fn can_follow_later(&self, partitions: &[PartitionPoll<'_>]) -> bool {
+        partitions.chunk_by(|a, b| a.topic == b.topic).enumerate().all(|(hint, polls)| {
+            let tracks = search_by_name(&self.topics, polls[0].topic, hint).map_or(&[][..], |it| &self.topics[it].1);
+            tracks.len() == polls.len() && tracks.iter().zip(polls).all(|(track, poll)| track.continues_in(poll))
+        })
     }
 
     /// Adds the growth of each partition's log to its lag, after a poll in which the group's commits were unchanged.

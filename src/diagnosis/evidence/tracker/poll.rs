@@ -9,6 +9,7 @@ use crate::assign::program::Program;
 use crate::diagnosis::evidence::recovery::{GroupBacklog, GroupPhase, RecoveryShare};
 use crate::diagnosis::evidence::{Direction, LogHistory, PartitionFacts, PartitionLag, Reset, Thresholds, TimeLag};
 use crate::diagnosis::rebalances::Rebalance;
+use crate::diagnosis::tuning::SHORTEST;
 use crate::model::{At, Description, GroupKind, Name, Wall};
 
 /// The facts and settings of a group in one poll.
@@ -113,6 +114,20 @@ pub(crate) struct PartitionPoll<'a> {
     pub is_compacted: bool,
     /// The topic's `retention.ms`, if the topic deletes old records.
     pub retention: Option<Duration>,
+}
+
+impl PartitionPoll<'_> {
+    /// The first offset after the commit that may hold a record; `None` without a commit.
+    pub(crate) fn first_unread_offset(&self) -> Option<i64> {
+        Some(self.commit?.offset.saturating_add_unsigned(self.recordless_offsets_after_commit.unwrap_or(0)))
+    }
+
+    /// Whether `lag` is a single offset in a quiet log, at which lagtop has found no record.
+    pub(crate) fn may_lag_by_transaction_marker(&self, lag: PartitionLag, now: At) -> bool {
+        lag.behind() == Some(1)
+            && self.recordless_offsets_after_commit != Some(0)
+            && self.log.is_some_and(|log| !log.grew_in_window_ending_at(SHORTEST, now))
+    }
 }
 
 /// What the polls so far show about a partition.

@@ -1,5 +1,5 @@
-//! The fast paths of the dashboard and the exporter conclude the same as a plain monitor: packed groups, groups that
-//! keep up, and groups at rest.
+//! The fast paths of the dashboard and the exporter conclude the same as a plain monitor: packed groups, and groups
+//! at rest.
 
 use std::fs::File;
 use std::sync::Arc;

@@ -21,14 +21,13 @@ impl GroupLayout {
         let mut topics: Vec<TopicLayout> = topics.collect();
         let denied_topic_count = topics.iter().filter(|topic| topic.presence == Presence::Denied).count();
         topics.retain(|topic| group.kind.reads_partitions() && !topic.partitions.is_empty());
-        let mut has_no_double_assignment = true;
         for (member, owner) in group.members_and_assignments.members().zip(0..) {
             for (name, numbers) in member.assigned() {
                 let Ok(topic) = topics.binary_search_by(|topic| topic.name.cmp(name)) else { continue };
                 let partitions = &mut topics[topic].partitions;
                 for number in numbers {
                     if let Ok(index) = partitions.binary_search_by_key(number, |partition| partition.number) {
-                        has_no_double_assignment &= partitions[index].owner.replace(owner).is_none();
+                        partitions[index].owner = Some(owner);
                     }
                 }
             }
@@ -44,7 +43,6 @@ impl GroupLayout {
             subscribed_topics: subscribed,
             membership,
             member_name_forms: shortest_unique_name_forms(&names.collect::<Vec<_>>()).into(),
-            has_no_double_assignment,
         }
     }
 }

@@ -9,6 +9,7 @@
 //! has the same type as a complete one, because lists and metrics read both alike.
 
 mod compact;
+pub(crate) mod current;
 pub(crate) mod row;
 pub(crate) mod update;
 
@@ -23,6 +24,7 @@ use crate::diagnosis::evidence::Workload;
 use crate::diagnosis::evidence::layout::GroupLayout;
 use crate::diagnosis::verdict::JudgementContext;
 use crate::model::{At, FlatGroup, Name, Snapshot, TopicSet};
+use current::CurrentLag;
 use row::PackedPartitions;
 use update::PartitionRowsUpdate;
 
@@ -37,6 +39,8 @@ pub struct PackedRows {
     /// The newer offsets and rates to apply to `rows` when they are unpacked. Set only for an inactive group, which the
     /// monitor updates without rebuilding it.
     update_since_packing: Option<PartitionRowsUpdate>,
+    /// Set between two turns of the group.
+    pub(crate) current_lags: Option<Arc<[Option<CurrentLag>]>>,
     topics: Box<[TopicSummary]>,
     end_offsets_read_at: Option<At>,
     pub(crate) unpack_inputs: UnpackInputs,
@@ -75,7 +79,8 @@ pub(crate) struct TopicSummary {
 }
 
 impl PackedRows {
-    pub(crate) fn unpack_partitions(&self) -> Vec<PartitionView> {
+    /// The rows to which the group's verdict belongs.
+    pub(crate) fn judged_partitions(&self) -> Vec<PartitionView> {
         let mut partitions = self.rows.unpack(&self.unpack_inputs.layout);
         self.update_since_packing.iter().for_each(|update| update.apply(&mut partitions));
         partitions
@@ -89,6 +94,7 @@ impl GroupView {
         self.packed = Some(Box::new(PackedRows {
             rows: Arc::new(PackedPartitions::of(&self.partitions)),
             update_since_packing: None,
+            current_lags: None,
             topics: self.topic_summaries().into(),
             end_offsets_read_at: self.end_offsets_read_at(),
             unpack_inputs,
@@ -110,7 +116,10 @@ impl GroupView {
 
     /// The group's partition rows, whether or not it is packed.
     pub(crate) fn partition_rows(&self) -> Cow<'_, [PartitionView]> {
-        self.packed.as_ref().map_or(Cow::Borrowed(&self.partitions), |packed| packed.unpack_partitions().into())
+        let Some(packed) = &self.packed else { return Cow::Borrowed(&self.partitions) };
+        let mut rows = packed.judged_partitions();
+        packed.current_lags.iter().for_each(|lags| current::write_into_rows(lags, &mut rows));
+        rows.into()
     }
 
     pub(crate) fn member_summaries(&self) -> impl Iterator<Item = MemberSummary<'_>> {
@@ -179,7 +188,7 @@ impl GroupView {
     }
 
     /// When lagtop last read the log end offset of any of the group's partitions.
-    pub(super) fn end_offsets_read_at(&self) -> Option<At> {
+    pub(crate) fn end_offsets_read_at(&self) -> Option<At> {
         let packed = self.packed.as_ref().and_then(|packed| packed.end_offsets_read_at);
         self.partitions.iter().filter_map(|row| row.end_at).chain(packed).max()
     }

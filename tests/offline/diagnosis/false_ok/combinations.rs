@@ -6,7 +6,7 @@ use lagtop::internal::frame::{Frame, Hello};
 use lagtop::internal::report::Outcome;
 
 use super::MINUTE;
-use super::scenario::{Client, Fault, Input, Run, Scenario, Start};
+use super::scenario::{Client, Fault, Input, POLL_INTERVAL, Run, Scenario, Start};
 use crate::diagnosis::invariants::seeds;
 use crate::diagnosis::production::is_critical;
 use crate::diagnosis::replay::{is, is_calm};
@@ -16,22 +16,47 @@ use crate::support::json_report;
 /// Longer than the longest batch that lagtop waits for, and than a period of the bursts.
 const TIME_TO_NOTICE: i64 = 15 * MINUTE;
 
-/// The view after each poll of an hour.
-fn each_poll(scenario: Scenario, mut inspect: impl FnMut(&Run, View)) {
+#[derive(Clone, Copy, PartialEq)]
+enum Judging {
+    EveryPoll,
+    /// Beyond a budget of one partition.
+    InTurns,
+}
+
+/// The view after the first poll of each step of an hour.
+fn each_poll(scenario: Scenario, judging: Judging, mut inspect: impl FnMut(&Run, View)) {
     let mut run = Run::new(scenario);
-    let mut monitor = Monitor::new(Preferences::default()).with_packed_groups();
+    let monitor = Monitor::new(Preferences::default()).with_packed_groups();
+    let (mut monitor, interval) = match judging {
+        Judging::EveryPoll => (monitor, POLL_INTERVAL),
+        // Its turns then come every 9 s, and so drift against the steps.
+        Judging::InTurns => (monitor.with_partition_budget(1), 3),
+    };
     monitor.fold(Frame::Hello(Hello::default()));
     while run.now < 60 * MINUTE {
-        let frame = run.next_frame();
-        if run.now >= scenario.watched_from {
-            monitor.fold(frame);
-            inspect(&run, monitor.view().unpacked());
+        run.step();
+        if run.now < scenario.watched_from {
+            continue;
+        }
+        for (number, frame) in run.polls(interval).enumerate() {
+            // A full snapshot ends every wait for a turn.
+            let is_partial = judging == Judging::InTurns && !monitor.view().groups.is_empty();
+            monitor.fold(match frame {
+                Frame::Full(mut poll) if is_partial => {
+                    poll.body.topics.clear();
+                    Frame::Partial(poll)
+                }
+                frame => frame,
+            });
+            if number == 0 {
+                inspect(&run, monitor.view().unpacked());
+            }
         }
     }
 }
 
 fn each_minute(scenario: Scenario, mut inspect: impl FnMut(&Run, View)) {
-    each_poll(scenario, |run, view| {
+    each_poll(scenario, Judging::EveryPoll, |run, view| {
         if run.now % MINUTE == 0 {
             inspect(run, view);
         }
@@ -105,13 +130,13 @@ fn false_forecast(scenario: Scenario, run: &Run, view: View) -> Option<&'static 
 }
 
 /// Fails with the first fault of each scenario. Returns in how many polls the fourth guarantee applied.
-fn check_every_poll(scenarios: impl Iterator<Item = (u64, Scenario)>) -> usize {
+fn check_every_poll(scenarios: impl Iterator<Item = (u64, Scenario)>, judging: Judging) -> usize {
     let mut failures = Vec::new();
     let mut guaranteed_polls = 0;
     for (seed, scenario) in scenarios {
         let mut backlogs = Backlogs::default();
         let mut first_failure = None;
-        each_poll(scenario, |run, view| {
+        each_poll(scenario, judging, |run, view| {
             let group = view.groups[0].clone();
             let gets_worse = backlogs.gets_worse(run, scenario.watched_from);
             guaranteed_polls += usize::from(gets_worse);
@@ -136,7 +161,29 @@ fn check_every_poll(scenarios: impl Iterator<Item = (u64, Scenario)>) -> usize {
 #[test]
 #[ignore = "long: simulates days"]
 fn no_combination_gives_a_false_ok_or_a_false_forecast() {
-    assert!(check_every_poll(seeds(150).map(|seed| (seed, Scenario::draw(seed)))) > 1000);
+    assert!(check_every_poll(seeds(150).map(|seed| (seed, Scenario::draw(seed))), Judging::EveryPoll) > 1000);
+}
+
+#[test]
+#[ignore = "long: simulates days"]
+fn no_combination_gives_a_false_ok_or_a_false_forecast_in_turns() {
+    assert!(check_every_poll(seeds(150).map(|seed| (seed, Scenario::draw(seed))), Judging::InTurns) > 1000);
+}
+
+#[test]
+fn the_scenarios_do_take_turns() {
+    let scenario = Scenario { input: Input::Even, fault: Some(Fault::Slow { percent: 50 }), ..Scenario::draw(0) };
+    let polls_since_turn = |judging| {
+        let mut count = 0;
+        each_poll(scenario, judging, |_, view| {
+            let group = &view.groups[0];
+            // The members' loads are those of the last turn.
+            count += usize::from(group.metrics.as_ref().is_some_and(|metrics| metrics.total_lag != group.totals.lag));
+        });
+        count
+    };
+    assert_eq!(polls_since_turn(Judging::EveryPoll), 0);
+    assert!(polls_since_turn(Judging::InTurns) > 0);
 }
 
 #[test]
@@ -146,7 +193,7 @@ fn no_recovery_that_fails_gives_a_false_ok_or_hides_that_a_group_gets_worse() {
     let relapsing = seeds(80)
         .map(|seed| (seed, Scenario { fault: Some(Fault::draw_relapse(seed)), ..Scenario::draw(seed) }))
         .filter(|(_, scenario)| scenario.input != Input::Backfill);
-    assert!(check_every_poll(relapsing) > 500);
+    assert!(check_every_poll(relapsing, Judging::EveryPoll) > 500);
 }
 
 /// Asserts that the group of a librdkafka client fulfils a condition from so many minutes after its fault.

@@ -11,7 +11,7 @@ use super::MINUTE;
 use super::logs::{Log, frame};
 
 /// All times here are seconds since the first record.
-const POLL_INTERVAL: i64 = 10;
+pub(super) const POLL_INTERVAL: i64 = 10;
 const NEW_GROUP_JOINS_AT: i64 = 10 * MINUTE;
 /// How long the members hang before a recovery that will fail.
 const HANG: i64 = 10 * MINUTE;
@@ -243,7 +243,7 @@ impl Run {
         self.logs.iter().any(|log| log.commit.is_some())
     }
 
-    pub(super) fn next_frame(&mut self) -> Frame {
+    pub(super) fn step(&mut self) {
         self.now += POLL_INTERVAL;
         for (partition, log) in self.logs.iter_mut().enumerate() {
             log.ends.push((self.now, log.end() + self.scenario.arrivals(partition, self.now)));
@@ -261,9 +261,14 @@ impl Run {
         for member in usize::from(self.fault() == Some(Fault::OneHung))..self.member_count() {
             self.consume(member);
         }
+    }
+
+    /// The polls until the next step, of a collector that polls every `interval` seconds.
+    pub(super) fn polls(&self, interval: i64) -> impl Iterator<Item = Frame> {
         let members = (0..self.member_count()).map(|member| self.describe(member)).collect();
         let description = Description { members, assignor: Some("range".into()), ..Description::default() };
-        frame(At(1000 * self.now), 1000 * POLL_INTERVAL as u64, &self.logs, description)
+        let seconds = (self.now..self.now + POLL_INTERVAL).filter(move |second| second % interval == 0);
+        seconds.map(move |second| frame(At(1000 * second), 1000 * interval as u64, &self.logs, description.clone()))
     }
 
     fn consume(&mut self, member: usize) {

@@ -17,7 +17,7 @@ use crate::diagnosis::evidence::logs::history::TopicTag;
 use crate::diagnosis::evidence::progress::CommitTime;
 use crate::diagnosis::evidence::{LogHistory, PartitionFacts, PartitionLag, Reset, TimeLag};
 use crate::diagnosis::rebalances::membership;
-use crate::diagnosis::tuning::{CHECKPOINT_TIME_DIVISOR, COMMIT_GRACE, MIN_ABSENCE, ONGOING_LOSS_DURATION, SHORTEST};
+use crate::diagnosis::tuning::{CHECKPOINT_TIME_DIVISOR, COMMIT_GRACE, MIN_ABSENCE, ONGOING_LOSS_DURATION};
 use crate::model::{At, GroupKind, Name, Wall};
 use ages::RecordAge;
 use continuity::PlaceInOldLog;
@@ -172,16 +172,13 @@ impl PartitionTrack {
         let facts = self.facts_with_history(poll, context);
         let lag = PartitionLag::of(&facts, now, group.max_fresh_age);
         let measured = facts.confirmed.and(lag.behind()).and_then(|_| facts.measure_lag(now, group.max_fresh_age));
-        let control_record = lag.behind() == Some(1)
-            && poll.recordless_offsets_after_commit != Some(0)
-            && *group.kind != GroupKind::Share
-            && !log.grew_in_window_ending_at(SHORTEST, now);
+        let control_record = *group.kind != GroupKind::Share && poll.may_lag_by_transaction_marker(lag, now);
         let offset = poll.commit.map(|commit| commit.offset);
         // The time lag counts from the first record that the group can read.
         let oldest = match lag {
             PartitionLag::NoCommit { .. } => self.first_unread_offset_without_commit(poll, context),
             _ if lag.behind().is_none() => None,
-            _ => offset.map(|offset| offset.saturating_add_unsigned(poll.recordless_offsets_after_commit.unwrap_or(0))),
+            _ => poll.first_unread_offset(),
         };
         let waits =
             oldest.zip(poll.facts.end).is_some_and(|(oldest, (end, _))| oldest < end) && lag.behind() != Some(0);
