@@ -27,6 +27,11 @@ fn stderr_queue() -> MutexGuard<'static, Option<BackgroundWriter>> {
     QUEUE.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
+/// Adds a warning to the dashboard's problems. Nothing else may write to the terminal while it is open.
+pub(super) fn warn_on_screen(text: &str) {
+    tracing::warn!("{text}");
+}
+
 /// Prints a message on stderr.
 pub(super) fn say(text: &str) {
     let line = format!("lagtop: {text}\n");

@@ -7,10 +7,12 @@ use anyhow::Context;
 
 use super::connection::Connection;
 use super::error::UsageError;
-use super::logging::say;
+use super::logging::{say, warn_on_screen};
+use super::property::is_secret;
 use super::settings::Settings;
 use super::signals::{self, Hangup};
 use crate::input::source::live::{self, Launch};
+use crate::input::source::member_names::Lookup;
 use crate::input::source::{Source, demo};
 use crate::model::frame::order;
 use crate::model::name::safe;
@@ -45,18 +47,36 @@ pub(super) fn prepare(settings: &Settings, polling: Polling) -> Result<Start, Us
         return Ok(Box::new(|| demo::start(options)));
     }
     let launch = launch(settings, &Connection::of(&settings.cluster)?, polling)?;
-    Ok(Box::new(|| live::start(launch)))
+    let names = member_names(settings, &launch)?;
+    Ok(Box::new(|| live::start(launch).with_member_names(names, say)))
+}
+
+/// The environment variables that a command of the user must not get. A client's file may take a secret from any of them.
+pub(super) fn secret_variables(launch: &Launch) -> Vec<String> {
+    let secrets = || launch.settings.properties.iter().filter(|(key, secret)| is_secret(key) && !secret.is_empty());
+    let with_secret = std::env::vars_os().filter(|(_, value)| secrets().any(|(_, secret)| value == secret.as_str()));
+    with_secret.filter_map(|(name, _)| name.into_string().ok()).chain(launch.hide.clone()).collect()
+}
+
+fn member_names(settings: &Settings, launch: &Launch) -> Result<Option<Lookup>, UsageError> {
+    let lookup = settings.cluster.member_names.clone().map(|source| Lookup::new(source, secret_variables(launch)));
+    lookup
+        .transpose()
+        .map_err(|error| UsageError::Other(format!("member-names: {error} (write a file, command:COMMAND or dns)")))
 }
 
 /// Starts a collector for the dashboard, inside a runtime. A command of the user's first gets the terminal for its prompts.
-pub(super) fn for_dashboard(settings: &Settings, launch: Launch) -> Start {
+pub(super) fn for_dashboard(settings: &Settings, launch: Launch) -> Result<Start, UsageError> {
+    let names = member_names(settings, &launch)?;
     let Some(program) = settings.cluster.collector.as_ref().and(launch.command.first()).cloned() else {
-        return Box::new(|| live::start(launch));
+        return Ok(Box::new(|| live::start(launch).with_member_names(names, warn_on_screen)));
     };
-    Box::new(move || {
+    Ok(Box::new(move || {
         say(&format!("starting the collector for {} with {}", safe(launch.settings.cluster()), safe(&program)));
-        tokio::runtime::Handle::current().block_on(live::start_before_dashboard(launch))
-    })
+        tokio::runtime::Handle::current()
+            .block_on(live::start_before_dashboard(launch))
+            .with_member_names(names, warn_on_screen)
+    }))
 }
 
 /// The options of the simulated cluster.
@@ -76,6 +96,7 @@ pub(super) fn simulation(settings: &Settings, polling: Polling) -> Result<demo::
         log: watch.coordinator_log,
         isolation: watch.isolation,
         captions: true,
+        names_members: true,
         ..demo::Options::default()
     })
 }

@@ -9,8 +9,9 @@ use anyhow::Context;
 use super::args::Recording;
 use super::clusters::{self, Each};
 use super::error::UsageError;
-use super::logging::say;
+use super::logging::{say, warn_on_screen};
 use super::recordings::start_recorder;
+use super::resolve::environment::secret_variables;
 use super::settings::Settings;
 use super::sources::{Start, runtime};
 use crate::diagnosis::monitor::Monitor;
@@ -25,11 +26,6 @@ use crate::support::journal::Journal;
 
 /// The most memory for frames of the past, in bytes.
 const MAX_KEPT_BYTES: u64 = 64_000_000;
-
-/// Adds a warning to the dashboard's problems. Nothing else may write to the terminal while it is open.
-pub(super) fn warn_on_screen(text: &str) {
-    tracing::warn!("{text}");
-}
 
 /// A cluster for the dashboard, without a profile and with a fixed selection. `label` names it until it reports its name.
 pub(super) fn watched(
@@ -50,6 +46,7 @@ pub(super) fn watched(
         selects_topics: settings.selects_topics(),
         reselection: None,
         has_bell: settings.screen.bell,
+        secret_variables: secret_variables(),
     }
 }
 
@@ -63,12 +60,13 @@ pub(super) fn show(start: impl FnOnce() -> tui::Watched, options: tui::Options) 
     finish(runtime, vec![cluster], None, options)
 }
 
-/// Opens the dashboard on several clusters, below an overview with this title.
+/// Opens the dashboard on several clusters, below an overview with this title. `prepare` also returns the variables with a
+/// cluster's secrets.
 pub(super) fn show_several(
     shared: &Settings,
     all: &[Each<Settings>],
     title: Name,
-    prepare: impl Fn(&Settings) -> anyhow::Result<Start>,
+    prepare: impl Fn(&Settings) -> anyhow::Result<(Start, Vec<String>)>,
     options: tui::Options,
 ) -> anyhow::Result<ExitCode> {
     let prepared = clusters::prepare(all, |settings| {
@@ -80,10 +78,10 @@ pub(super) fn show_several(
     for (name, prepared) in prepared {
         let _inside = runtime.enter();
         clusters.push(match prepared {
-            Ok((settings, start, deck, monitor)) => {
+            Ok((settings, (start, secret_variables), deck, monitor)) => {
                 let label = Name::new(settings.provenance.profiles.get(name.raw()).map_or("", String::as_str));
                 let profile = Some((name, settings.screen.profile_color));
-                tui::Watched { profile, ..watched(settings, label, start(), deck, monitor) }
+                tui::Watched { profile, secret_variables, ..watched(settings, label, start(), deck, monitor) }
             }
             Err(cause) => {
                 let deck = deck(&Recording::default(), Monitor::default())?;

@@ -81,6 +81,9 @@ pub struct EventMember {
     pub instance_id: Option<Name>,
     pub client_id: Name,
     pub host: Name,
+    /// The name that a lookup has found for `host`. Frames carry it in [`Snapshot::member_names`](super::Snapshot).
+    #[serde(skip)]
+    pub host_name: Option<Name>,
     pub rack: Option<Name>,
     /// The subscribed topics, or `None` if the record does not contain them.
     pub subscription: Option<TopicSet>,

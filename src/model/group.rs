@@ -293,6 +293,9 @@ pub struct Member {
     pub instance_id: Option<Name>,
     pub client_id: Name,
     pub host: Name,
+    /// The name that a lookup has found for `host`. Frames carry it in [`Snapshot::member_names`](super::Snapshot).
+    #[serde(skip)]
+    pub host_name: Option<Name>,
     pub rack: Option<Name>,
     /// The subscribed topics, or `None` if they are unknown.
     pub subscription: Option<TopicSet>,
@@ -319,6 +322,11 @@ pub struct Member {
 }
 
 impl Member {
+    /// The name of its host if a lookup has found one, and else the address.
+    pub(crate) fn named_host(&self) -> &Name {
+        self.host_name.as_ref().unwrap_or(&self.host)
+    }
+
     /// The number of its partitions that are missing from its assignment.
     pub fn others(&self) -> usize {
         self.elsewhere + self.unnamed.as_ref().map_or(0, |unnamed| unnamed.count())

@@ -22,7 +22,13 @@ pub struct Snapshot {
     pub gone_groups: BTreeSet<Name>,
     /// All current problems. They replace the earlier list.
     pub problems: Option<Vec<Problem>>,
+    /// A partial snapshot has only the new ones.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub member_names: MemberNames,
 }
+
+/// The names of the hosts of members, as `--member-names` found them when each member appeared. By group and member id.
+pub(crate) type MemberNames = BTreeMap<Name, BTreeMap<Name, Name>>;
 
 /// The list of groups. Only the selected ones become [`Group`]s.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -100,13 +106,17 @@ impl Snapshot {
     /// Applies everything that `newer` contains. This folds partial snapshots into the known facts, and merges partial
     /// snapshots that wait for a slow reader.
     pub fn apply(&mut self, newer: Snapshot) {
-        let Snapshot { cluster, listing, progress, log, topics, offsets, groups, gone_groups, problems } = newer;
+        let Snapshot { cluster, listing, progress, log, topics, offsets, groups, gone_groups, problems, member_names } =
+            newer;
         replace(&mut self.cluster, cluster);
         replace(&mut self.listing, listing);
         replace(&mut self.progress, progress);
         replace(&mut self.log, log);
         replace(&mut self.problems, problems);
         self.topics.extend(topics);
+        for (group, names) in member_names {
+            self.member_names.entry(group).or_default().extend(names);
+        }
         for (name, newer) in offsets {
             self.offsets.entry(name).or_default().apply(newer);
         }

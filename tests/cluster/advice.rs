@@ -16,7 +16,13 @@ fn given(collector: &mut Collector, id: &str, remedy: &str) -> Value {
     let view = collector.until(remedy, |view| {
         view.group(&id.into()).is_some_and(|group| group.advice().iter().any(|advice| advice.remedy == remedy))
     });
-    let outcome = Outcome { view, taken_at: std::time::SystemTime::now().into(), complete: true, gone: Vec::new() };
+    let outcome = Outcome {
+        view,
+        taken_at: std::time::SystemTime::now().into(),
+        complete: true,
+        gone: Vec::new(),
+        samples: None,
+    };
     let report = serde_json::to_value(json::snapshot(&outcome)).unwrap();
     let advice = group(&report, id)["advice"].as_array().unwrap().iter().find(|row| row["remedy"] == remedy).cloned();
     advice.expect("the advice")

@@ -51,8 +51,13 @@ fn until(
 
 /// The group in the JSON report of the last view.
 fn row(collector: &Collector, id: &str) -> Value {
-    let outcome =
-        Outcome { view: collector.view(), taken_at: SystemTime::now().into(), complete: true, gone: Vec::new() };
+    let outcome = Outcome {
+        view: collector.view(),
+        taken_at: SystemTime::now().into(),
+        complete: true,
+        gone: Vec::new(),
+        samples: None,
+    };
     let report = serde_json::to_value(json::snapshot(&outcome)).unwrap();
     group(&report, id).clone()
 }

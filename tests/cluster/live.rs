@@ -69,6 +69,7 @@ impl Watch {
                     self.monitor.fold(frame);
                 }
                 Input::Ended { failure } => panic!("the source has ended: {failure:?}"),
+                Input::Sample(_) => panic!("nobody has ordered a sample"),
             }
         }
     }

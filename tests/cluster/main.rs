@@ -9,6 +9,7 @@ mod collector;
 mod commands;
 mod connecting;
 mod coordinator_log;
+mod culprit;
 mod dashboard;
 mod facts;
 mod features;

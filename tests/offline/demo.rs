@@ -185,7 +185,8 @@ fn every_scene_ends_as_its_lesson_says() {
         for words in shows {
             assert!(text.contains(words), "{scene}: no {words} in {text}");
         }
-        let outcome = Outcome { view, taken_at: SystemTime::UNIX_EPOCH.into(), complete: true, gone: Vec::new() };
+        let outcome =
+            Outcome { samples: None, view, taken_at: SystemTime::UNIX_EPOCH.into(), complete: true, gone: Vec::new() };
         let report = json_report(&outcome, false);
         let groups = report["groups"].as_array().into_iter().flatten();
         let found = groups.into_iter().find(|found| found["group"] == group).expect("the group");

@@ -2,7 +2,7 @@
 //! heartbeats. Thousands of groups fit on a small machine. The cluster must have one broker.
 
 use std::io::{Read, Write};
-use std::net::TcpStream;
+use std::net::{SocketAddr, TcpStream, ToSocketAddrs};
 
 use bytes::{BufMut, Bytes, BytesMut};
 use kafka_protocol::messages::consumer_group_heartbeat_request::TopicPartitions;
@@ -100,6 +100,21 @@ impl FakeMembers {
             Connection(stream)
         };
         Self((0..members).map(connect).collect())
+    }
+
+    /// One member for each of these loopback addresses.
+    pub(crate) fn connect_from(address: &str, hosts: &[&str]) -> Self {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build().unwrap();
+        let broker = address.to_socket_addrs().unwrap().find(SocketAddr::is_ipv4).unwrap();
+        let connect = |host: &&str| {
+            let socket = tokio::net::TcpSocket::new_v4().unwrap();
+            socket.bind(SocketAddr::new(host.parse().unwrap(), 0)).unwrap();
+            let stream = runtime.block_on(socket.connect(broker)).expect("a broker").into_std().unwrap();
+            stream.set_nonblocking(false).unwrap();
+            stream.set_read_timeout(Some(super::wait::scaled(DEADLINE))).expect("a timeout");
+            Connection(stream)
+        };
+        Self(hosts.iter().map(connect).collect())
     }
 
     /// Forms a group, and assigns the partitions in turn.

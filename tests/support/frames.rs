@@ -99,7 +99,7 @@ impl Folded {
                     views.push(self.monitor.view().unpacked());
                 }
             }
-            Input::Ended { .. } => {}
+            Input::Sample(_) | Input::Ended { .. } => {}
         }
     }
 }

@@ -38,7 +38,7 @@ const TASKS: [Task; 29] = [
     task("groups that begin with bil", &["/", "b", "i", "l", "*"], &["billing", "1 found"]),
     task("only groups in trouble", &["!"], &["only trouble"]),
     task("one topic and who reads it", &["t"], &["TOPIC", "payments"]),
-    task("one host and its members", &["H"], &["HOST", "10."]),
+    task("one host and its members", &["H"], &["HOST", "pay-rswv8"]),
     task("one broker and what it serves", &["b"], &["BROKER", "COORDINATES"]),
     task("the groups there", &["t", "Enter"], &["filter: topic="]),
     task("what happened lately", &["E"], &[" events ", "WHAT"]),

@@ -14,11 +14,12 @@ use crate::diagnosis::evidence::{Reset, Thresholds};
 use crate::diagnosis::monitor::Preferences;
 use crate::diagnosis::rebalances::Storm;
 use crate::input::collector::{PatternError, Selection};
+use crate::input::source::member_names::NameSource;
 use crate::model::frame::order::{History, Isolation, LogMode, PastMode, Settings};
 use crate::output::tui::{ColourWish, Columns, Keymap};
 
 /// The flags that say which cluster. They mean nothing where there is none.
-pub(super) const CLUSTER: [&str; 8] = [
+pub(super) const CLUSTER: [&str; 9] = [
     "bootstrap_server",
     "command_config",
     "kcat_config",
@@ -27,6 +28,7 @@ pub(super) const CLUSTER: [&str; 8] = [
     "collector",
     "broker_map",
     "kafka_client",
+    "member_names",
 ];
 
 /// The flags that mean nothing for a recording.
@@ -78,6 +80,10 @@ pub struct Cluster {
     /// Which client polls the cluster. `lagtop doctor` says which one is in use, and why.
     #[arg(long, value_enum, value_name = "CLIENT", default_value_t)]
     pub(in crate::cli) kafka_client: KafkaClient,
+    /// Show the names of the members' hosts, such as their pods. Each line of the file, or of the command's output, has an
+    /// address and a name.
+    #[arg(long, value_name = "FILE|command:COMMAND|dns")]
+    pub(in crate::cli) member_names: Option<NameSource>,
     /// What the environment and the configuration file say, the first before the next.
     #[arg(skip)]
     pub below: Vec<ConnectionLayer>,

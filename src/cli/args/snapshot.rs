@@ -50,6 +50,10 @@ pub struct Snapshot {
     /// partitions, 5s).
     #[arg(long, conflicts_with = "demo")]
     pub probe_time: bool,
+    /// For each of the ten worst groups with lag, show the commonest keys of one partition, and the record at its commit
+    /// (needs READ on the topics). Values are never shown.
+    #[arg(long, conflicts_with = "files")]
+    pub probe_keys: bool,
     /// Then keep watching for this long, polling at --interval. Rates, time lags and verdicts need more than one poll.
     /// Ctrl-C ends it early.
     #[arg(long, value_name = "TIME", default_value = "0s", value_parser = wait)]

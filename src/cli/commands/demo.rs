@@ -5,9 +5,10 @@ use std::time::Duration;
 
 use crate::cli::args::Demo;
 use crate::cli::clusters::Each;
+use crate::cli::logging::warn_on_screen;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling, Start};
-use crate::cli::terminal::{deck, screen, show, show_several, warn_on_screen, watched};
+use crate::cli::terminal::{deck, screen, show, show_several, watched};
 use crate::input::source::demo::{self, Options, Scenario};
 use crate::model::Name;
 use crate::model::figures::duration;
@@ -32,7 +33,7 @@ pub(in crate::cli) fn run(
     let options = screen(settings, journal, false)?;
     let label = Name::new("demo");
     if !clusters.is_empty() {
-        return show_several(settings, clusters, label, prepare, options);
+        return show_several(settings, clusters, label, |settings| Ok((prepare(settings)?, Vec::new())), options);
     }
     let deck = deck(&settings.recording, settings.blank_monitor())?;
     let start = prepare(settings)?;

@@ -79,6 +79,7 @@ impl Recording<'_> {
                         }
                         self.write(&frame)?;
                     }
+                    Some(Input::Sample(_)) => {}
                     Some(Input::Ended { failure: None }) => return Ok(()),
                     Some(Input::Ended { failure: Some(cause) }) => bail!("{cause}"),
                     None => bail!("the source has stopped"),

@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use crate::cli::args::{Recording, Replay, Watch};
 use crate::cli::error::UsageError;
+use crate::cli::logging::warn_on_screen;
 use crate::cli::recordings::{Opened, moment, open, selects};
 use crate::cli::settings::Settings;
 use crate::cli::sources::runtime;
-use crate::cli::terminal::{deck, finish, screen, show, warn_on_screen, watched};
+use crate::cli::terminal::{deck, finish, screen, show, watched};
 use crate::diagnosis::evidence::limits::rule_book::PropertiesFileGroup;
 use crate::diagnosis::monitor::Monitor;
 use crate::input::recording::{Follower, Tape, Verify, group_ids};

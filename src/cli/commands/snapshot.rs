@@ -40,6 +40,7 @@ pub(in crate::cli) fn run_several(
     let shape = match args.format {
         _ if settings.anonymize.is_wanted() => return Err(needs_one("--anonymize").into()),
         SnapshotFormat::Json => Shape::Json { full: !args.brief },
+        _ if args.probe_keys => return Err(needs_one("--probe-keys").into()),
         _ if args.partitions => return Err(needs_one("--partitions").into()),
         SnapshotFormat::Table => Shape::Table,
         SnapshotFormat::Markdown => Shape::Markdown,
@@ -55,6 +56,12 @@ pub(in crate::cli) fn run_several(
 }
 
 fn prepare(args: &Snapshot, settings: &Settings) -> Result<Start, UsageError> {
+    if args.probe_keys && settings.anonymize.is_wanted() {
+        return Err(UsageError::Other("--anonymize cannot hide keys: leave out --probe-keys".to_owned()));
+    }
+    if args.probe_keys && matches!(args.format, SnapshotFormat::Svg | SnapshotFormat::Prometheus) {
+        return Err(UsageError::Other("--probe-keys needs --format table, markdown or json".to_owned()));
+    }
     let all_topics = args.series.extras(settings.selects_groups()).has_all_topics();
     sources::prepare(settings, Polling { probe_time: args.probe_time, all_topics, ..Polling::default() })
 }
@@ -73,12 +80,18 @@ fn observe(
 ) -> anyhow::Result<(Outcome, model::Snapshot)> {
     let (state_file, mut monitor) = settings.monitor(say)?;
     let outcome = sources::block_on(async {
-        let (source, timeout) = (start(), settings.timeout(args.timeout));
-        if args.observe.is_zero() {
-            return report::observe(source, &mut monitor, timeout, Stay::default(), |_| true, pending()).await;
+        let (mut source, timeout) = (start(), settings.timeout(args.timeout));
+        let mut outcome = if args.observe.is_zero() {
+            report::watch(&mut source, &mut monitor, timeout, Stay::default(), |_| true, pending()).await
+        } else {
+            let stay = Stay { time: args.observe, interval: settings.interval() };
+            report::watch(&mut source, &mut monitor, timeout, stay, |_| false, sources::interrupted()).await
+        };
+        if args.probe_keys {
+            outcome.samples = Some(report::samples::read(&mut source, &outcome.view).await);
         }
-        let stay = Stay { time: args.observe, interval: settings.interval() };
-        report::observe(source, &mut monitor, timeout, stay, |_| false, sources::interrupted()).await
+        source.end().await;
+        outcome
     })?;
     state_file.close(&monitor);
     Ok((outcome, monitor.logs()))

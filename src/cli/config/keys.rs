@@ -11,6 +11,7 @@ use crate::cli::property::KafkaClient;
 use crate::diagnosis::evidence::Reset;
 use crate::diagnosis::rebalances::Storm;
 use crate::input::collector;
+use crate::input::source::member_names::NameSource;
 use crate::model::frame::order::{Isolation, LogMode, PastMode};
 use crate::model::name::safe;
 use crate::output::tui::{ColourWish, Depth, Theme};
@@ -59,6 +60,9 @@ pub(in crate::cli) const KEYS: &[Key] = &[
     .kind(Kind::List)
     .live_only(),
     Key::new("kafka-client", WORD, choice::<KafkaClient>).live_only(),
+    Key::new("member-names", "a file, \"command:COMMAND\" or \"dns\"", |text| checked(NameSource::from_str(text)))
+        .kind(Kind::Path)
+        .live_only(),
     Key::globs("groups", "group"),
     Key::globs("exclude-groups", "exclude-group"),
     Key::globs("topics", "topic"),

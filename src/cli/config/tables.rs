@@ -1,4 +1,4 @@
-//! The tables of the configuration file that no flag stands for: thresholds of some groups, keys and columns.
+//! The tables of the configuration file that no flag stands for: thresholds of some groups, keys, columns and actions.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,7 +15,7 @@ use crate::diagnosis::evidence::{self, Reset};
 use crate::input::collector;
 use crate::model::Name;
 use crate::model::name::safe;
-use crate::output::tui::{self, Keymap};
+use crate::output::tui::{self, Keymap, UserAction};
 
 #[derive(Debug, Default, serde::Deserialize)]
 #[serde(default)]
@@ -25,10 +25,12 @@ pub(in crate::cli) struct Tables {
     pub keys: Option<Keymap>,
     #[serde(deserialize_with = "columns")]
     pub columns: Option<tui::Columns>,
+    #[serde(rename = "action", deserialize_with = "actions")]
+    pub actions: Vec<UserAction>,
 }
 
 impl Tables {
-    pub(super) const NAMES: [&str; 3] = ["thresholds", "keys", "columns"];
+    pub(super) const NAMES: [&str; 4] = ["thresholds", "keys", "columns", "action"];
 
     /// A profile's tables over those of the rest of the file.
     pub(super) fn over(self, below: Self) -> Self {
@@ -40,7 +42,10 @@ impl Tables {
             // The last one that matches decides.
             groups: [rest.groups, own.groups].concat(),
         };
-        Self { thresholds, keys: self.keys.or(below.keys), columns: self.columns.or(below.columns) }
+        let mut actions = below.actions;
+        actions.retain(|general| self.actions.iter().all(|own| own.name != general.name));
+        actions.extend(self.actions);
+        Self { thresholds, keys: self.keys.or(below.keys), columns: self.columns.or(below.columns), actions }
     }
 }
 
@@ -206,6 +211,36 @@ fn keys<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Keymap>, D::Error> 
         own.insert(command, keys.map_err(de::Error::custom)?);
     }
     Keymap::with(&own).map(Some).map_err(de::Error::custom)
+}
+
+fn actions<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<UserAction>, D::Error> {
+    #[derive(serde::Deserialize)]
+    #[serde(deny_unknown_fields, expecting = "a table: [[action]]")]
+    struct Written {
+        key: String,
+        name: String,
+        command: Words,
+    }
+
+    #[derive(serde::Deserialize)]
+    #[serde(untagged, expecting = "write the command as a list, such as [\"kubectl\", \"logs\", \"{member}\"]")]
+    enum Words {
+        List(Vec<String>),
+    }
+
+    #[derive(serde::Deserialize)]
+    #[serde(try_from = "Written")]
+    struct Checked(UserAction);
+
+    impl TryFrom<Written> for Checked {
+        type Error = String;
+
+        fn try_from(Written { key, name, command: Words::List(command) }: Written) -> Result<Self, String> {
+            UserAction::new(key.parse()?, &name, &command).map(Self).map_err(|error| error.to_string())
+        }
+    }
+
+    Ok(Vec::<Checked>::deserialize(from)?.into_iter().map(|action| action.0).collect())
 }
 
 /// The columns of tables, such as `groups = ["verdict", "group", "lag"]`.

@@ -56,10 +56,14 @@ pub(super) fn values(arg: &Arg, environment: Environment<'_>) -> Result<Option<V
     }))
 }
 
+/// lagtop's own variables that may hold secrets.
+pub(in crate::cli) fn secret_variables() -> Vec<String> {
+    ["property", "token-command", "anonymize"].map(variable_name).into()
+}
+
 /// What the environment says about the connection.
 pub(super) fn connection(environment: Environment<'_>) -> Result<ConnectionLayer, UsageError> {
-    let secret_variables = ["property", "token-command", "anonymize"].map(variable_name).into();
-    let mut layer = ConnectionLayer { secret_variables, ..ConnectionLayer::default() };
+    let mut layer = ConnectionLayer { secret_variables: secret_variables(), ..ConnectionLayer::default() };
     if let Some(servers) = text("LAGTOP_BOOTSTRAP_SERVER", environment)? {
         check_servers(&servers).map_err(|error| UsageError::Other(format!("LAGTOP_BOOTSTRAP_SERVER: {error}")))?;
         layer.servers = Some(Property::literal("bootstrap.servers", servers, "LAGTOP_BOOTSTRAP_SERVER"));

@@ -4,7 +4,7 @@
 //! and its key.
 
 mod command_line;
-mod environment;
+pub(super) mod environment;
 mod order;
 mod profiles;
 #[cfg(test)]
@@ -266,7 +266,7 @@ fn record_origins(line: &CommandLine<'_>, matches: &ArgMatches, provenance: &mut
     provenance.settings.sort_by(|a, b| a.key.cmp(&b.key));
 }
 
-/// Adds what no flag stands for: the layers of the connection, rules for some groups, keys, columns and profiles.
+/// Adds what no flag stands for: the layers of the connection, rules for some groups, keys, actions, columns and profiles.
 fn add_tables(args: &mut Args, config: Config, environment: Environment<'_>) -> Result<(), UsageError> {
     let general = config.tables.thresholds.general();
     args.group_rules = config.tables.thresholds.into_group_rules();
@@ -280,7 +280,9 @@ fn add_tables(args: &mut Args, config: Config, environment: Environment<'_>) -> 
         judging.abandoned_after = Some(general.abandoned_after);
     }
     if let Some(screen) = flags.screen {
-        screen.keymap = config.tables.keys.unwrap_or_default();
+        let keymap = config.tables.keys.unwrap_or_default().with_actions(config.tables.actions);
+        let path = config.provenance.path.as_deref().unwrap_or_default();
+        screen.keymap = keymap.map_err(|clash| UsageError::Other(format!("{path}: {clash}")))?;
         screen.columns = config.tables.columns.unwrap_or_default();
     }
     if let Some(Command::Plan(plan)) = &mut args.command {

@@ -6,13 +6,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::attempts::{AddedPartitions, PartitionCounts};
+use super::deadline::LossDeadline;
 use super::input_past::InputPast;
 use super::lag_rise::{self, LagAndRateHistory, LagRise};
 use super::lazy::AdviceCache;
 use super::shared_cause::SharedCause;
 use super::shared_cause::search::SharedCauseTracker;
 use super::what_changed::{self, BrokerHistory, CoordinatorHistory, IncidentTimeline, TimelineInput};
-use super::{AdviceContext, Disturbance, Limit, Retention, changes};
+use super::{AdviceContext, Disturbance, Retention, changes};
 use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::limits::rule_book::CommandConfig;
 use crate::diagnosis::evidence::logs::LogHistories;
@@ -22,7 +23,7 @@ use crate::diagnosis::plan::{ForecastTracker, GroupAfterPoll, MissedForecast, Pl
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::COMMIT_GRACE;
-use crate::model::{At, FetchQuota, Name, Snapshot, Topic, Wall};
+use crate::model::{At, FetchQuota, Name, Snapshot, Wall};
 
 /// What this stage reads besides the results of the earlier ones.
 #[derive(Clone, Copy)]
@@ -76,6 +77,8 @@ pub struct ExplainedGroup {
     pub lag_rise: Option<LagRise>,
     /// The changes, such as deployments, that happened around the group's incidents, oldest first.
     pub changes: Vec<Change>,
+    /// `None` if the group is not behind.
+    pub(crate) loss_deadline: Option<LossDeadline>,
     pub(super) input_past: Option<Arc<InputPast>>,
     /// Set if the last of `changes` has missed its forecast.
     pub(super) last_missed_forecast: Option<Arc<MissedForecast>>,
@@ -147,6 +150,8 @@ pub(crate) fn prepare(
         })
     });
     ExplainedGroup {
+        loss_deadline: started
+            .and_then(|started| LossDeadline::of(group, context.metadata, context.logs, started.at(now))),
         planned,
         lag_rise,
         changes,
@@ -235,7 +240,7 @@ fn advice_context(
     let CauseContext { metadata, logs, tracker, settings, now, .. } = context;
     let topics = group.partitions.chunk_by(|a, b| a.topic == b.topic).map(|rows| &rows[0].topic);
     let log_start_trends = topics.clone().map(|topic| (topic.clone(), logs.log_start_trend(topic)));
-    let retention = topics.filter_map(|topic| Some((topic.clone(), retention_limits(metadata.topics.get(topic)?))));
+    let retention = topics.filter_map(|topic| Some((topic.clone(), Retention::of(metadata.topics.get(topic)?))));
     let has_unread_records = group.reasoning.ledger.is_some() || group.totals.lost > 0;
     AdviceContext {
         now: context.started.map(|started| started.at(now)).unwrap_or_default(),
@@ -257,13 +262,5 @@ fn advice_context(
         retention_by_topic: retention.collect(),
         log_start_trends: if has_unread_records { log_start_trends.collect() } else { Box::default() },
         starts_at_oldest_by_default: tracker.starts_at_oldest_by_default,
-    }
-}
-
-fn retention_limits(topic: &Topic) -> Retention {
-    Retention {
-        time: Limit::of(topic.retention_ms),
-        size: Limit::of(topic.retention_bytes),
-        segment: Limit::of(topic.segment_bytes),
     }
 }

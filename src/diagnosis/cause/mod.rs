@@ -40,6 +40,8 @@ mod case;
 pub(crate) mod catalog;
 pub(crate) mod changes;
 pub(crate) mod commands;
+mod culprit;
+mod deadline;
 mod disturbance;
 mod effect;
 mod figure;
@@ -68,12 +70,13 @@ use remedies::unproven_load::Doubt;
 use what_changed::TimelineEvent;
 
 pub(crate) use case::{AdviceContext, Case, LagForecast, lagtop_plan_command};
+pub(crate) use deadline::LossDeadline;
 pub(crate) use disturbance::Disturbance;
 pub use figure::Figure;
 pub(crate) use inputs::{AdviceSettings, CauseContext, CauseMemory, ExplainedGroup, prepare};
 pub(crate) use order::CauseProvenance;
 pub(crate) use planner::Planner;
-pub(crate) use remedies::retention::{Limit, Retention};
+pub(crate) use remedies::retention::Retention;
 pub(crate) use remedies::unexplained::generic_first_step;
 pub(crate) use setting::Setting;
 

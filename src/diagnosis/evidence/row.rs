@@ -3,6 +3,7 @@
 use std::ops::{Deref, DerefMut};
 
 use super::{PartitionEvidence, PartitionLag, Rate};
+use crate::model::sample::SampleRequest;
 use crate::model::{At, Name, SharePartition};
 
 /// It dereferences to its evidence, which has the lag, the rates and the signs of the commit.
@@ -58,6 +59,12 @@ pub struct Rates {
 }
 
 impl PartitionView {
+    pub(crate) fn sample_request(&self) -> SampleRequest {
+        let commit = self.commit.or(self.share.and_then(|share| share.position()));
+        let commit = commit.filter(|_| self.lag.behind() > Some(0));
+        SampleRequest { topic: self.topic.clone(), partition: self.partition, commit }
+    }
+
     /// The partition's lag minus the records that count as lag only because the consumer's next commit is not due yet.
     pub(crate) fn lag_excluding_commit_delay(&self) -> Option<u64> {
         Some(self.lag.records()?.saturating_sub(self.rates.since_commit))

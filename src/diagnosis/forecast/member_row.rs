@@ -14,6 +14,8 @@ pub struct MemberView {
     pub instance_id: Option<Name>,
     pub client_id: Name,
     pub host: Name,
+    /// The name that a lookup has found for `host`.
+    pub host_name: Option<Name>,
     /// Which parts of the member's identity make up its short name. See [`Self::name`].
     pub name_form: NameForm,
     pub rack: Option<Name>,
@@ -63,14 +65,31 @@ pub struct MemberView {
     pub log: Option<Box<MemberLog>>,
 }
 
+impl From<&MemberView> for MemberIdentity {
+    fn from(member: &MemberView) -> Self {
+        Self {
+            id: member.id.clone(),
+            instance_id: member.instance_id.clone(),
+            client_id: member.client_id.clone(),
+            host: member.host.clone(),
+            host_name: member.host_name.clone(),
+        }
+    }
+}
+
 impl MemberView {
+    /// The name of its host if a lookup has found one, and else the address.
+    pub(crate) fn named_host(&self) -> &Name {
+        self.host_name.as_ref().unwrap_or(&self.host)
+    }
+
     /// The shortest name for the member that is unique in its group.
     pub(crate) fn name(&self) -> Name {
         self.name_parts().display_name(self.name_form)
     }
 
     pub(crate) fn name_parts(&self) -> NameParts<'_> {
-        NameParts::new(&self.id, self.instance_id.as_ref(), &self.client_id, &self.host)
+        NameParts::new(&self.id, self.instance_id.as_ref(), &self.client_id, self.named_host())
     }
 
     /// Whether the member is known to have no partitions. A streams member with an active task is not idle, even if
@@ -110,5 +129,9 @@ impl MemberView {
 
 /// The short name of a current or former member, which differs from those of all other `members`.
 pub(crate) fn short_name_among(members: &[MemberView], who: &MemberIdentity) -> Name {
-    NameParts::from_identity(who).unique_name_among(members.iter().map(MemberView::name_parts))
+    // The name of its host may have been found since.
+    let present = members.iter().find(|member| member.id == who.id && member.host_name != who.host_name);
+    present
+        .map_or(NameParts::from_identity(who), MemberView::name_parts)
+        .unique_name_among(members.iter().map(MemberView::name_parts))
 }

@@ -37,6 +37,7 @@ fn rows_with_assignments(group: &FlatGroup, layout: &GroupLayout, partitions: &[
             instance_id: member.instance_id.clone(),
             client_id: member.client_id.clone(),
             host: member.host.clone(),
+            host_name: member.host_name.clone(),
             name_form: *name_form,
             rack: member.rack.clone(),
             subscription: member.subscription.clone(),

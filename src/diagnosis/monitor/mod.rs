@@ -12,6 +12,7 @@
 //! | `selection` | groups that leave the selection and return |
 //! | `succession` | groups that expire, or that a group with a newer generated id replaces |
 //! | `hidden_groups` | groups that leave the list because an ACL hides them |
+//! | `member_names` | puts the names of hosts on their members |
 //! | `recorded_limits` | the form of the user's settings in a recording |
 //! | `parallel` | spreads work on many groups over threads |
 //!
@@ -25,6 +26,7 @@
 
 mod delta;
 mod hidden_groups;
+mod member_names;
 pub(crate) mod metadata;
 mod parallel;
 mod past;
@@ -205,6 +207,7 @@ impl Monitor {
                 self.reset_if_other_cluster(&body, at);
                 self.detect_selection_change(&mut body, Extent::Full, at);
                 self.forget_listed_groups(&body);
+                member_names::name_members(&mut body.groups, &body.member_names);
                 let groups = std::mem::take(&mut body.groups).into_iter();
                 self.groups.extend(groups.map(|(id, group)| (id, Box::new(group.into()))));
                 self.cluster_state = body;
@@ -228,6 +231,7 @@ impl Monitor {
             Frame::Partial(Stamped { at, mut body }) => {
                 self.reset_if_other_cluster(&body, at);
                 self.detect_selection_change(&mut body, Extent::Partial, at);
+                self.name_members_in(&mut body);
                 let mut touched = self.groups_affected_by(&body);
                 self.keep_hidden_groups(&mut body, at);
                 touched.extend(body.gone_groups.iter().cloned());
@@ -248,7 +252,8 @@ impl Monitor {
                 self.refresh(at, &touched, Some(&topics), on_group);
             }
             // Events are shown with the next snapshot, because thousands arrive each second while a history is read.
-            Frame::Event(Stamped { at, body }) => {
+            Frame::Event(Stamped { at, mut body }) => {
+                self.name_members_in_event(&mut body);
                 let wall = self.view.wall(at);
                 if self.rebalance_and_event_history.is_news(&body) {
                     self.metadata_watch.event(&body, at, wall);

@@ -68,7 +68,7 @@ impl HealthyPeers for HealthyGroups<'_> {
                     }
                     CommonFactor::Host => {
                         let hosts =
-                            group.member_summaries().filter_map(|member| host_without_leading_slash(member.host));
+                            group.member_summaries().filter_map(|member| host_without_leading_slash(member.named_host));
                         hosts.map(BrokerOrHost::Host).for_each(&mut count);
                     }
                 }

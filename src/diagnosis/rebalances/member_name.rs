@@ -44,7 +44,7 @@ impl<'a> NameParts<'a> {
     }
 
     pub(crate) fn from_identity(who: &'a MemberIdentity) -> Self {
-        Self::new(&who.id, who.instance_id.as_ref(), &who.client_id, &who.host)
+        Self::new(&who.id, who.instance_id.as_ref(), &who.client_id, who.named_host())
     }
 
     pub(crate) fn display_name(self, form: NameForm) -> Name {
@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     fn member(id: &str, client_id: &str, host: &str) -> MemberIdentity {
-        MemberIdentity { id: id.into(), client_id: client_id.into(), host: host.into(), instance_id: None }
+        MemberIdentity { id: id.into(), client_id: client_id.into(), host: host.into(), ..MemberIdentity::default() }
     }
 
     #[test]

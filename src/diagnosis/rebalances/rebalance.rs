@@ -119,9 +119,16 @@ pub struct MemberIdentity {
     /// The member's `client.id`; empty if only the member id is known.
     pub client_id: Name,
     pub host: Name,
+    /// The name that a lookup has found for `host`. It may come late, so it does not tell members apart.
+    pub host_name: Option<Name>,
 }
 
 impl MemberIdentity {
+    /// The name of its host if a lookup has found one, and else the address.
+    pub(crate) fn named_host(&self) -> &Name {
+        self.host_name.as_ref().unwrap_or(&self.host)
+    }
+
     /// Whether both identities are the same owner of partitions. A static member keeps its partitions under a new
     /// member id.
     pub(crate) fn is(&self, other: &MemberIdentity) -> bool {
@@ -141,6 +148,7 @@ impl From<&EventMember> for MemberIdentity {
             instance_id: member.instance_id.clone(),
             client_id: member.client_id.clone(),
             host: member.host.clone(),
+            host_name: member.host_name.clone(),
         }
     }
 }
@@ -152,6 +160,7 @@ impl From<&Member> for MemberIdentity {
             instance_id: member.instance_id.clone(),
             client_id: member.client_id.clone(),
             host: member.host.clone(),
+            host_name: member.host_name.clone(),
         }
     }
 }
@@ -172,7 +181,7 @@ impl fmt::Display for MemberIdentity {
         if let Some(instance) = &self.instance_id {
             write!(f, " ({instance})")?;
         }
-        let host = self.host.safe();
+        let host = self.named_host().safe();
         write!(f, " @{}", host.strip_prefix('/').unwrap_or(&host))
     }
 }

@@ -79,7 +79,7 @@ pub struct Finding {
 }
 
 impl Finding {
-    fn is_about_retention_loss(&self) -> bool {
+    pub(crate) fn is_about_retention_loss(&self) -> bool {
         matches!(self.reason, Reason::Position(Position::Lost { .. } | Position::NearLoss { .. }))
     }
 

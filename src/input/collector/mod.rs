@@ -2,7 +2,7 @@
 //!
 //! `poll` makes the calls and merges their answers. `log_state` keeps what the coordinator logs say. `output` writes
 //! without holding up the polls, `orders` reads the orders of the parent process, `causes` turns failures into
-//! problems, `trouble` finds out why no broker can be reached, and `selection` holds the globs.
+//! problems, `trouble` finds out why no broker can be reached, `sampling` reads records on request, and `selection` holds the globs.
 
 mod causes;
 pub(crate) mod log_state;
@@ -10,6 +10,7 @@ mod orders;
 mod output;
 pub(crate) mod permissions;
 mod poll;
+mod sampling;
 mod selection;
 mod shared_snapshot;
 #[cfg(test)]
@@ -136,6 +137,7 @@ async fn observe(
     let (mut last_full, mut past_samples) = (None, 0);
     let mut next_poll = Some(Instant::now());
     let mut forced = false;
+    let mut sampling = sampling::Sampling::default();
     loop {
         if forced || next_poll.is_some_and(|at| at <= Instant::now() || poller.can_complete_first_look()) {
             let began = Instant::now();
@@ -178,6 +180,7 @@ async fn observe(
             order = asked.orders.recv() => match order {
                 None | Some(Order::Stop) => return Ok(End::Stopped),
                 Some(Order::PollNow) => forced = true,
+                Some(Order::Sample(requests)) => sampling.order(requests),
                 Some(Order::OnScreen(groups)) => {
                     asked.on_screen.clone_from(&groups);
                     poller.on_screen = groups;
@@ -192,6 +195,7 @@ async fn observe(
                     return Ok(End::Reselected);
                 }
             },
+            Some(samples) = sampling.answers(&asked.settings) => samples.into_iter().for_each(|it| output.send_sample(it)),
             problem = trouble.next(), if unreached => output.send(problem),
             () = poller.listen() => {}
             // Changes in the log are sent without waiting for the next poll.

@@ -11,6 +11,7 @@ use tokio::sync::Notify;
 
 use super::shared_snapshot::SharedSnapshot;
 use crate::model::frame::{self, Extent, Frame, Gap, Level, Note, Stamped};
+use crate::model::sample::Sample;
 use crate::model::{At, Event, Name, Wall};
 
 /// The most frames that wait for a slow reader. Further events are dropped, and a note reports them.
@@ -20,6 +21,7 @@ const LONGEST_QUEUE: usize = 100_000;
 pub(super) trait Sink {
     fn send(&self, frame: Frame);
     fn send_snapshot(&self, extent: Extent, at: At, body: SharedSnapshot);
+    fn send_sample(&self, sample: Sample);
     /// Waits until nobody takes frames any more.
     async fn closed(&self);
 }
@@ -39,6 +41,7 @@ struct Shared {
 
 enum Outgoing {
     Snapshot(Extent, Stamped<SharedSnapshot>),
+    Sample(Sample),
     Other(Frame),
 }
 
@@ -97,6 +100,7 @@ impl Output {
                 let mut bytes = Vec::new();
                 let encoded = match frame {
                     Outgoing::Snapshot(extent, snapshot) => frame::encode_snapshot(extent, &snapshot, &mut bytes),
+                    Outgoing::Sample(sample) => frame::encode_sample(&sample, &mut bytes),
                     Outgoing::Other(Frame::Hello(hello)) => frame::encode_collector_hello(&hello, &mut bytes),
                     Outgoing::Other(frame) => frame::encode(&frame, &mut bytes),
                 };
@@ -157,7 +161,7 @@ impl Sink for Output {
         let mut queue = self.shared.lock();
         let at = queue.stamp(at);
         if extent == Extent::Full {
-            queue.waiting.retain(|waiting| matches!(waiting, Outgoing::Other(_)));
+            queue.waiting.retain(|waiting| !matches!(waiting, Outgoing::Snapshot(..)));
         }
         if let Some(Outgoing::Snapshot(merged_extent, waiting)) = queue.waiting.back_mut() {
             waiting.at = at;
@@ -168,6 +172,11 @@ impl Sink for Output {
         } else {
             queue.waiting.push_back(Outgoing::Snapshot(extent, Stamped { at, body }));
         }
+        self.shared.wake.notify_one();
+    }
+
+    fn send_sample(&self, sample: Sample) {
+        self.shared.lock().waiting.push_back(Outgoing::Sample(sample));
         self.shared.wake.notify_one();
     }
 

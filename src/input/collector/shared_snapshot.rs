@@ -51,8 +51,19 @@ impl SharedSnapshot {
 
 impl Serialize for SharedSnapshot {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let Snapshot { cluster, listing, progress, log, topics, offsets, groups: _, gone_groups, problems } =
-            &self.rest;
+        // A collector looks up no names.
+        let Snapshot {
+            cluster,
+            listing,
+            progress,
+            log,
+            topics,
+            offsets,
+            groups: _,
+            gone_groups,
+            problems,
+            member_names: _,
+        } = &self.rest;
         let mut fields = serializer.serialize_struct("Snapshot", 9)?;
         fields.serialize_field("cluster", cluster)?;
         fields.serialize_field("listing", listing)?;

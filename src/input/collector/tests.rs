@@ -37,6 +37,10 @@ impl Sink for RefCell<Seen> {
         seen.others.push(frame);
     }
 
+    fn send_sample(&self, _: crate::model::sample::Sample) {
+        unreachable!("no test orders one");
+    }
+
     fn send_snapshot(&self, extent: Extent, at: At, body: SharedSnapshot) {
         let seen = &mut *self.borrow_mut();
         let mut bytes = Vec::new();

@@ -43,6 +43,7 @@ pub(crate) use librdkafka::pkcs12::pkcs12_entries;
 pub use librdkafka::probe::probe;
 pub(crate) use librdkafka::probe::{Place, Probed};
 pub(crate) use librdkafka::property_names::is_known_property;
+pub(crate) use librdkafka::sample::Sampler;
 pub(crate) use librdkafka::topics::{Metadata, TopicAnswer};
 pub(crate) use wire::Versions;
 

@@ -18,6 +18,7 @@ use super::watchdog::{POLL_TIMEOUT, Watchdog};
 use super::{Input, Source};
 use crate::model::figures::duration;
 use crate::model::frame::{Decoder, Frame, Level, Order, Settings, Stamped};
+use crate::model::sample::{Sample, SampleRequest};
 use crate::model::{At, Name, name};
 use crate::support::clock::Clock;
 
@@ -180,7 +181,7 @@ impl Keeper {
             Order::Interval(millis) => self.launch.settings.interval_ms = *millis,
             Order::OnScreen(groups) => self.on_screen.clone_from(groups),
             Order::Settings(settings) => self.launch.settings.groups.clone_from(&settings.groups),
-            Order::PollNow | Order::Stop => {}
+            Order::PollNow | Order::Sample(_) | Order::Stop => {}
         }
     }
 
@@ -273,9 +274,16 @@ impl Keeper {
                         Ok(cause) => fatal = cause.or(fatal),
                         Err(end) => return end,
                     }
+                    for sample in decoder.take_samples() {
+                        let _ = self.inputs.send(Input::Sample(sample)).await;
+                    }
                     watchdog.reset();
                 }
                 order = self.orders.recv() => {
+                    if let Some(Order::Sample(requests)) = order.as_ref().filter(|_| !decoder.writer_samples()) {
+                        self.refuse_samples(requests).await;
+                        continue;
+                    }
                     if let Some(order) = &order { watchdog.observe_order(order); }
                     // The pipe to a frozen collector fills up.
                     match tokio::time::timeout(POLL_TIMEOUT, self.pass_order(order, stdin)).await {
@@ -286,6 +294,13 @@ impl Keeper {
                 }
                 silence = watchdog.expired(), if !self.keyboard.is_lent() => return End::Silent(silence),
             }
+        }
+    }
+
+    async fn refuse_samples(&self, requests: &[SampleRequest]) {
+        for request in requests.iter().cloned() {
+            let records = Err("this collector's lagtop is too old to read a sample; upgrade it".into());
+            let _ = self.inputs.send(Input::Sample(Sample { request, records })).await;
         }
     }
 

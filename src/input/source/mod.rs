@@ -6,6 +6,7 @@ mod backoff;
 pub(crate) mod demo;
 mod keyboard;
 pub mod live;
+pub(crate) mod member_names;
 pub(crate) mod recording;
 mod reselection;
 mod watchdog;
@@ -16,6 +17,7 @@ use tokio::sync::mpsc;
 
 use crate::model::Name;
 use crate::model::frame::{Frame, Order, Pseudonyms};
+use crate::model::sample::{Sample, SampleRequest};
 
 /// A message from a source.
 // Only a few arrive each second, so they need no box.
@@ -24,6 +26,8 @@ use crate::model::frame::{Frame, Order, Pseudonyms};
 pub enum Input {
     /// A frame. Times only increase over the life of a source, even when a new collector replaces the old one.
     Frame(Frame),
+    /// The answer to [`Order::Sample`].
+    Sample(Sample),
     /// No more frames will arrive: a recording has ended, or there is a failure that will not pass.
     Ended { failure: Option<Name> },
 }
@@ -80,6 +84,9 @@ impl Source {
         self.each(move |input| match input {
             Input::Frame(frame) => pseudonyms.hide(frame),
             Input::Ended { failure: Some(cause) } => pseudonyms.text(cause),
+            Input::Sample(sample) => {
+                *sample = Sample { request: SampleRequest::default(), records: Err("--anonymize hides keys".into()) }
+            }
             Input::Ended { failure: None } => {}
         })
     }

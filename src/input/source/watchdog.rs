@@ -52,7 +52,7 @@ impl Watchdog {
                 *millis > 0
             }
             Order::PollNow => true,
-            Order::Settings(_) | Order::OnScreen(_) | Order::Stop => false,
+            Order::Settings(_) | Order::OnScreen(_) | Order::Sample(_) | Order::Stop => false,
         };
         if starts_poll && !std::mem::replace(&mut self.awaits_poll, true) {
             self.reset();

@@ -7,6 +7,7 @@ use thiserror::Error;
 use super::budget::Budget;
 use super::{FORMAT, Frame, Hello, Note, Stamped};
 use crate::model::name::safe;
+use crate::model::sample::Sample;
 use crate::model::{Event, Name, Past, Snapshot};
 
 /// The longest frame in bytes. A snapshot of a million partitions, each read by two groups, has 180 MiB.
@@ -31,6 +32,9 @@ const INTERRUPTED: u8 = 6;
 const PAST: u8 = 7;
 const LEARNED: u8 = 8;
 const LIMITS: u8 = 9;
+const SAMPLE: u8 = 10;
+/// The most samples that wait to be taken. Only a reader that has ordered them takes any.
+const MOST_SAMPLES: usize = 32;
 
 /// What the writer's monitor adds to a full snapshot. It is no fact, and no [`Frame`]: a reader has to ask for it.
 #[derive(Debug, Clone, Copy)]
@@ -47,6 +51,8 @@ pub(crate) enum Attachment {
 struct Capabilities {
     /// It obeys a second [`Order::Settings`](super::Order::Settings).
     reselects: bool,
+    /// It obeys [`Order::Sample`](super::Order::Sample).
+    samples: bool,
 }
 
 #[derive(Debug, Error)]
@@ -87,7 +93,7 @@ pub(crate) fn encode_collector_hello(hello: &Hello, out: &mut Vec<u8>) -> Result
         #[serde(flatten)]
         capabilities: Capabilities,
     }
-    body(HELLO, &CollectorHello { hello, capabilities: Capabilities { reselects: true } }, out)
+    body(HELLO, &CollectorHello { hello, capabilities: Capabilities { reselects: true, samples: true } }, out)
 }
 
 /// Whether a snapshot has everything, or only what changed.
@@ -117,6 +123,10 @@ pub(crate) fn encode_attachment(
     }
 }
 
+pub(crate) fn encode_sample(sample: &Sample, out: &mut Vec<u8>) -> Result<(), FrameError> {
+    body(SAMPLE, sample, out)
+}
+
 fn body<T: serde::Serialize>(kind: u8, value: &T, out: &mut Vec<u8>) -> Result<(), FrameError> {
     let start = out.len();
     out.extend_from_slice(&[0, 0, 0, 0, kind]);
@@ -139,6 +149,7 @@ pub struct Decoder {
     /// The payloads of the last attachments.
     learned: Option<Vec<u8>>,
     limits: Option<Vec<u8>>,
+    samples: Vec<Sample>,
 }
 
 impl Decoder {
@@ -185,6 +196,12 @@ impl Decoder {
                     self.limits = Some(payload.to_vec());
                     None
                 }
+                SAMPLE if self.samples.len() < MOST_SAMPLES => {
+                    // The cause of an error could quote a key.
+                    let sample = self.read(payload).ok();
+                    self.samples.extend(sample);
+                    None
+                }
                 LEARNED => {
                     self.learned = Some(payload.to_vec());
                     None
@@ -215,6 +232,15 @@ impl Decoder {
     /// Whether the writer of the last hello can change its selection while it runs.
     pub(crate) fn writer_reselects(&self) -> bool {
         self.capabilities.reselects
+    }
+
+    pub(crate) fn writer_samples(&self) -> bool {
+        self.capabilities.samples
+    }
+
+    /// Takes out the samples among the frames so far.
+    pub(crate) fn take_samples(&mut self) -> Vec<Sample> {
+        std::mem::take(&mut self.samples)
     }
 
     /// Checks the end of the stream, which must be between two frames.

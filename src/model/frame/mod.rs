@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use crate::model::{At, Event, Name, Past, Snapshot, Wall};
 
 pub(crate) use codec::FrameError;
-pub(crate) use codec::{Attachment, Extent, encode_attachment, encode_collector_hello, encode_snapshot};
+pub(crate) use codec::{Attachment, Extent, encode_attachment, encode_collector_hello, encode_sample, encode_snapshot};
 pub use codec::{Decoder, encode};
 pub use order::{Order, Settings};
 pub use pseudonyms::Pseudonyms;
@@ -74,7 +74,10 @@ impl Frame {
     /// Leaves the other groups out of a snapshot or a past.
     pub(crate) fn retain_groups(&mut self, mut is_kept: impl FnMut(&Name) -> bool) {
         match self {
-            Self::Full(snapshot) | Self::Partial(snapshot) => snapshot.body.groups.retain(|id, _| is_kept(id)),
+            Self::Full(snapshot) | Self::Partial(snapshot) => {
+                snapshot.body.groups.retain(|id, _| is_kept(id));
+                snapshot.body.member_names.retain(|id, _| is_kept(id));
+            }
             Self::Past(past) => past.body.groups.retain(|id, _| is_kept(id)),
             _ => {}
         }

@@ -7,6 +7,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::model::Name;
+use crate::model::sample::SampleRequest;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -19,6 +20,8 @@ pub enum Order {
     /// The groups on screen. Every poll reads them, and the others in turn. `None` means that all are read in turn.
     OnScreen(Option<Vec<Name>>),
     PollNow,
+    /// Read a sample of each of these partitions. The answers are no frames, so that no recording gets them.
+    Sample(Vec<SampleRequest>),
     Stop,
 }
 

@@ -197,8 +197,27 @@ impl Pseudonyms {
     }
 
     fn snapshot(&mut self, snapshot: &mut Snapshot) {
-        let Snapshot { cluster, listing: _, progress: _, log: _, topics, offsets, groups, gone_groups, problems } =
-            snapshot;
+        let Snapshot {
+            cluster,
+            listing: _,
+            progress: _,
+            log: _,
+            topics,
+            offsets,
+            groups,
+            gone_groups,
+            problems,
+            member_names,
+        } = snapshot;
+        for names in member_names.values_mut() {
+            let hidden = std::mem::take(names).into_iter().map(|(mut id, mut name)| {
+                self.member_id(&mut id);
+                self.name("host", &mut name);
+                (id, name)
+            });
+            *names = hidden.collect();
+        }
+        self.keys("group", member_names);
         if let Some(Cluster {
             observed_at: _,
             id,
@@ -360,6 +379,7 @@ impl Pseudonyms {
             instance_id,
             client_id,
             host,
+            host_name,
             rack,
             subscription,
             joined_from: _,
@@ -371,6 +391,7 @@ impl Pseudonyms {
             unnamed,
         } = member;
         self.identity(id, instance_id, client_id, host);
+        self.names("host", host_name);
         self.joined(rack, subscription);
         for partitions in assignment.iter_mut().chain(target) {
             self.keys("topic", partitions);
@@ -448,6 +469,7 @@ impl Pseudonyms {
             instance_id,
             client_id,
             host,
+            host_name,
             rack,
             subscription,
             regex,
@@ -459,6 +481,7 @@ impl Pseudonyms {
             unnamed,
         } = member;
         self.identity(id, instance_id, client_id, host);
+        self.names("host", host_name);
         self.joined(rack, subscription);
         self.names("regex", regex);
         self.own("assignor", assignor);

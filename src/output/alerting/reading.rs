@@ -9,7 +9,7 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{Feed, GroupView, View};
 use crate::model::figures::duration;
 use crate::model::pattern::Pattern;
-use crate::model::{At, GroupKind, GroupState, Missing, Name, Problem, Scope, Snapshot};
+use crate::model::{At, GroupKind, GroupState, Missing, Name, Problem, Scope, Snapshot, Wall};
 
 /// The list of groups and their members are not read in every poll. They may be this much older than offsets.
 const SLOW_REFRESH: Duration = Duration::from_secs(60);
@@ -81,6 +81,8 @@ pub(super) struct Lag {
 /// What is known of a group now.
 pub(super) struct GroupReading<'a> {
     pub view: &'a GroupView,
+    /// The time of the view.
+    pub now: Option<Wall>,
     pub lag: Lag,
     /// Whether its state and members are current.
     pub is_described: bool,
@@ -178,7 +180,8 @@ impl Reading {
         };
         let written = rate(view.rates.written, |partition| partition.rates.written);
         let consumed = rate(view.rates.consumed, |partition| partition.rates.consumed);
-        GroupReading { view, lag, is_described, is_complete, topics, written, consumed }
+        let now = self.view.wall(self.view.now);
+        GroupReading { view, now, lag, is_described, is_complete, topics, written, consumed }
     }
 
     /// The lag of these partitions of `group`. Unless they `are_all` that belong in the sum, it is a lower bound.

@@ -55,6 +55,7 @@ impl Watcher {
         loop {
             let frame = match self.source.inputs.recv().await {
                 Some(Input::Frame(frame)) => frame,
+                Some(Input::Sample(_)) => continue,
                 Some(Input::Ended { failure: Some(cause) }) => return Err(SourceEnded(cause)),
                 Some(Input::Ended { failure: None }) | None => {
                     return Err(SourceEnded("the source has stopped".into()));

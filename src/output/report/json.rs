@@ -14,6 +14,7 @@ mod partition;
 pub mod plans;
 mod probe;
 mod rebalances;
+mod sample;
 pub(crate) mod shared_cause;
 mod stream;
 
@@ -55,6 +56,8 @@ pub struct Snapshot {
     /// Groups that disappeared while lagtop watched.
     gone: Rows<VanishedGroup, GoneRow>,
     problems: Vec<ProblemRow>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    samples: Option<Vec<sample::SampleRow>>,
 }
 
 /// A group as it was last seen.
@@ -209,6 +212,9 @@ struct Member {
     instance_id: Option<Name>,
     client_id: Name,
     host: Name,
+    /// From `--member-names`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    host_name: Option<Name>,
     rack: Option<Name>,
     /// `null` if it is not known.
     subscription: Option<TopicSet>,
@@ -298,6 +304,7 @@ fn document(outcome: &Outcome, form: Form) -> Snapshot {
         },
         gone: Rows { items: outcome.gone.clone(), view: view.clone(), build: gone_row, form },
         problems,
+        samples: outcome.samples.as_ref().map(|samples| samples.iter().map(sample::row).collect()),
     }
 }
 
@@ -425,6 +432,7 @@ fn member_row(member: &MemberView, group: &GroupView) -> Member {
         instance_id: member.instance_id.clone(),
         client_id: member.client_id.clone(),
         host: member.host.clone(),
+        host_name: member.host_name.clone(),
         rack: member.rack.clone(),
         subscription: member.subscription.clone(),
         partitions: member.partitions.as_ref().map(held),

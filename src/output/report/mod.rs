@@ -8,6 +8,7 @@ pub(crate) mod incident;
 pub mod json;
 pub(crate) mod plan;
 pub(crate) mod progress;
+pub(crate) mod samples;
 pub mod table;
 #[cfg(test)]
 mod tests;
@@ -42,13 +43,15 @@ pub struct Outcome {
     pub complete: bool,
     /// Groups that disappeared while lagtop watched: they expired, or were deleted.
     pub gone: Vec<VanishedGroup>,
+    /// `None` unless the user asked for them.
+    pub samples: Option<Vec<samples::GroupSample>>,
 }
 
 impl Outcome {
     /// What was known at a moment of a recording.
     pub fn of_past(view: View) -> Self {
         let taken_at = view.wall(view.now).unwrap_or_default();
-        Self { taken_at, complete: seen(&view) == Completeness::All, gone: Vec::new(), view }
+        Self { taken_at, complete: seen(&view) == Completeness::All, gone: Vec::new(), samples: None, view }
     }
 }
 
@@ -131,6 +134,20 @@ pub(crate) struct Timeout {
 pub(crate) async fn observe(
     mut source: Source,
     monitor: &mut Monitor,
+    timeout: Timeout,
+    stay: Stay,
+    enough: impl Fn(&View) -> bool,
+    interrupted: impl Future<Output = ()>,
+) -> Outcome {
+    let outcome = watch(&mut source, monitor, timeout, stay, enough, interrupted).await;
+    source.end().await;
+    outcome
+}
+
+/// [`observe`] that leaves the source running.
+pub(crate) async fn watch(
+    source: &mut Source,
+    monitor: &mut Monitor,
     Timeout { limit: timeout, first_poll }: Timeout,
     stay: Stay,
     enough: impl Fn(&View) -> bool,
@@ -177,7 +194,7 @@ pub(crate) async fn observe(
                 break;
             }
             None if source.inputs.is_closed() => break,
-            None => {}
+            Some(Input::Sample(_)) | None => {}
         }
         let view = monitor.view();
         progress::set(|| match over {
@@ -226,10 +243,9 @@ pub(crate) async fn observe(
         }
     }
     progress::set(|| "preparing the output".to_owned());
-    source.end().await;
     let complete = progress == Completeness::All && !monitor.unconfirmed_past_end();
     let gone = gone.into_values().collect();
-    Outcome { view: monitor.view(), taken_at: SystemTime::now().into(), complete, gone }
+    Outcome { view: monitor.view(), taken_at: SystemTime::now().into(), complete, gone, samples: None }
 }
 
 /// How many groups, lists of members, sets of commits and lags are known. The count stands still while a broker hangs,

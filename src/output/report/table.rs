@@ -129,6 +129,7 @@ impl<'a> Snapshot<'a> {
             closing
                 .push_str(&paragraph("For trends and causes, watch a live cluster for longer: --observe 30s", width));
         }
+        closing.push_str(&super::samples::text(self.outcome, &self.look.zone, width));
         out + if self.contents.partitions && !closing.is_empty() { "\n" } else { "" } + &closing
     }
 
@@ -149,6 +150,7 @@ impl<'a> Snapshot<'a> {
                 parts.extend([Part::Heading(2, title.to_owned()), Part::List(items)]);
             }
         }
+        parts.extend(super::samples::parts(self.outcome, &self.look.zone));
         Document { title: self.head_line(), parts }
     }
 

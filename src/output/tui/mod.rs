@@ -37,6 +37,7 @@ pub use crate::output::look::colour::Depth;
 pub use crate::output::look::theme::Theme;
 pub(crate) use crate::output::look::theme::{AUTO, Role};
 pub use crate::output::look::{Charset, Look};
+pub(crate) use keymap::action::UserAction;
 pub use keymap::key::Key;
 pub use keymap::map::Keymap;
 pub(crate) use options::{Exit, Profile};

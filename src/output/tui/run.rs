@@ -5,6 +5,7 @@ use std::fs::File;
 use std::future::poll_fn;
 use std::io::{self, Write};
 use std::os::fd::{AsFd, OwnedFd};
+use std::process::ExitStatus;
 use std::task::Poll;
 use std::time::{Duration, SystemTime};
 
@@ -22,6 +23,7 @@ use crate::model::frame::Order;
 use crate::model::{Name, Wall};
 use crate::output::look::Look;
 use crate::output::tui::attention::{self, Bell};
+use crate::output::tui::keymap::action::Invocation;
 use crate::output::tui::keymap::{Command, SavedAs};
 use crate::output::tui::options::{Exit, Options, Watched};
 use crate::output::tui::picture;
@@ -32,8 +34,9 @@ use crate::output::tui::state::clusters::Clusters;
 use crate::output::tui::state::copying::Copied;
 use crate::output::tui::state::travel::Travel;
 use crate::output::tui::terminal::environment::Environment;
+use crate::output::tui::terminal::foreground::{self, Foreground};
 use crate::output::tui::terminal::guard::{Guard, PanicHook};
-use crate::output::tui::terminal::input::{self, Typed};
+use crate::output::tui::terminal::input::{self, Reader, Typed};
 use crate::output::tui::terminal::output::{BACKGROUND, BELL, Output, Tty, clipboard};
 use crate::output::tui::terminal::signals::{SignalWatch, TerminalEvent};
 use crate::output::tui::terminal::tmux;
@@ -73,7 +76,11 @@ pub(crate) async fn run(
     let (tell_keys, pressed) = mpsc::unbounded_channel();
     let watch = SignalWatch::start(rustix::io::dup(&keys)?, guard.clone(), tell_happenings)?;
     guard.enter().context("cannot set up the terminal")?;
-    input::start(keys, tell_keys)?;
+    let lender = Lender {
+        terminal: keys.try_clone()?,
+        reader: input::start(keys, tell_keys)?,
+        secret_variables: watched.iter().flat_map(|it| it.secret_variables.clone()).collect(),
+    };
     let look = Look { theme: options.theme, charset: options.charset, zone: options.zone };
     let (mut states, mut links) = (Vec::new(), Vec::new());
     for Watched {
@@ -87,6 +94,7 @@ pub(crate) async fn run(
         selects_topics,
         reselection,
         has_bell,
+        secret_variables: _,
     } in watched
     {
         states.push(State {
@@ -114,6 +122,8 @@ pub(crate) async fn run(
         output: Output::new(terminal.clone()),
         terminal,
         guard: guard.clone(),
+        lender,
+        foreground: None,
         clock: Clock::start(),
         journal: options.journal,
         resumed: false,
@@ -122,6 +132,7 @@ pub(crate) async fn run(
         background_until: options.ask_background.map(|within| Instant::now() + within),
     };
     let result = dashboard.run(happenings, pressed).await;
+    drop(dashboard.foreground);
     // The workers end first: if the terminal hangs, a signal ends the process while it waits below.
     let endings: Vec<_> = dashboard.links.into_iter().map(|link| link.worker.end()).collect();
     // The rest of a picture must not land in the user's shell.
@@ -191,6 +202,18 @@ async fn next_update(links: &mut [Link], last: usize) -> (usize, Update) {
     .await
 }
 
+/// What it takes to lend the terminal to a command of the user.
+struct Lender {
+    terminal: OwnedFd,
+    reader: Reader,
+    secret_variables: Vec<String>,
+}
+
+/// Waits for the end of the command, if there is one.
+async fn end_of(foreground: &mut Option<Foreground>) -> Option<io::Result<ExitStatus>> {
+    Some(foreground.as_mut()?.ended().await)
+}
+
 struct Dashboard {
     clusters: Clusters,
     /// In the order of the clusters.
@@ -199,6 +222,9 @@ struct Dashboard {
     /// The queue behind `output`. Workers wait for this loop, so the loop never waits for the terminal.
     terminal: BackgroundWriter,
     guard: Guard,
+    lender: Lender,
+    /// The command that has the terminal. The loop goes on meanwhile, but draws nothing.
+    foreground: Option<Foreground>,
     clock: Clock,
     journal: Journal,
     /// How long the terminal may still report its background. `None` if it was not asked, or has answered.
@@ -256,11 +282,16 @@ impl Dashboard {
                 ranking.spawn_blocking(move || (shown, work()));
                 due = true;
             }
+            let is_lent = self.foreground.is_some();
             // Signals first, then keys: a flood of frames must not delay the keys.
             let next = tokio::select! {
                 biased;
                 Some(happening) = happenings.recv() => self.happened(happening)?,
-                Some(typed) = keys.recv() => self.typed(typed)?,
+                Some(typed) = keys.recv(), if !is_lent => self.typed(typed)?,
+                Some(ended) = end_of(&mut self.foreground) => {
+                    let name = self.foreground.take().map(|command| command.name.clone()).unwrap_or_default();
+                    self.take_terminal_back(&name, ended)?
+                }
                 () = self.terminal.idle(), if awaits_terminal => Next::Draw,
                 () = sleep_until(drawn + FRAME), if due && !awaits_terminal => Next::Draw,
                 Some(answered) = answering.join_next() => {
@@ -286,6 +317,7 @@ impl Dashboard {
                             continue;
                         }
                         Update::View(view) => self.show(index, view)?,
+                        Update::Sample(sample) => self.act_on(index, Action::Sample(sample), Next::Draw)?,
                         Update::Past(answer) => self.act_on(index, Action::Past(answer), Next::Draw)?,
                     }
                 }
@@ -300,6 +332,7 @@ impl Dashboard {
                     }
                     return Ok(exit);
                 }
+                Next::Draw | Next::DrawLater if self.foreground.is_some() => (due, awaits_terminal) = (false, false),
                 Next::DrawLater if drawn.elapsed() < FRAME => due = true,
                 // A terminal that has not taken the last picture gets only the newest one, when it is back.
                 Next::Draw | Next::DrawLater if !self.terminal.is_idle() => awaits_terminal = true,
@@ -332,6 +365,7 @@ impl Dashboard {
         match happening {
             TerminalEvent::Fatal(signal) => Ok(Next::End(Exit::Signal(signal))),
             TerminalEvent::Gone => Ok(Next::End(Exit::Gone)),
+            TerminalEvent::Suspend | TerminalEvent::Continued if self.foreground.is_some() => Ok(Next::DrawLater),
             TerminalEvent::Suspend => self.suspend(),
             TerminalEvent::Continued if std::mem::take(&mut self.resumed) => Ok(Next::DrawLater),
             TerminalEvent::Continued => {
@@ -413,6 +447,7 @@ impl Dashboard {
                 Effect::Repaint => self.output.forget(),
                 // Stop the whole process group, as the terminal would: the rest of a pipeline stops, too.
                 Effect::Suspend => kill_current_process_group(Signal::TSTP)?,
+                Effect::Run(invocation) => self.lend_terminal(invocation)?,
                 Effect::Again(arguments) => return Ok(Next::End(Exit::Again(arguments))),
                 Effect::Quit => return Ok(Next::End(Exit::Quit)),
             }
@@ -464,6 +499,30 @@ impl Dashboard {
             }
             None => format!("saved {saved}"),
         })
+    }
+
+    fn lend_terminal(&mut self, invocation: Invocation) -> io::Result<()> {
+        self.terminal.wait_until_idle(Duration::MAX);
+        self.lender.reader.set_paused(true);
+        self.guard.restore();
+        let name = invocation.name.clone();
+        match Foreground::start(invocation, &self.lender.terminal, &self.lender.secret_variables) {
+            Ok(command) => self.foreground = Some(command),
+            Err(error) => _ = self.take_terminal_back(&name, Err(error))?,
+        }
+        Ok(())
+    }
+
+    fn take_terminal_back(&mut self, name: &str, ended: io::Result<ExitStatus>) -> io::Result<Next> {
+        self.guard.enter()?;
+        self.lender.reader.set_paused(false);
+        self.output.forget();
+        if let Some(failure) = foreground::failure(name, ended) {
+            let shown = self.clusters.selected();
+            self.clusters.states[shown].say_until_key(failure);
+        }
+        // Only the command was told if the window changed.
+        self.happened(TerminalEvent::Resized)
     }
 
     /// Stops the process, and returns when it is continued.

@@ -16,6 +16,7 @@ use crate::diagnosis::view::{GroupView, View};
 use crate::input::source::{Input, Source};
 use crate::model::Name;
 use crate::model::frame::Frame;
+use crate::model::sample::Sample;
 use crate::output::wording::plan_effect::has_lag_to_balance;
 use crate::session::playback::{Answer, Control, Deck};
 use crate::session::state_file::StateFile;
@@ -31,6 +32,7 @@ pub(super) enum Update {
     Groups(Vec<Arc<GroupView>>),
     View(Box<View>),
     Past(Answer),
+    Sample(Sample),
 }
 
 pub(super) struct Worker {
@@ -121,9 +123,10 @@ impl Task {
         let (on_screen, mut is_changed) = (self.on_screen.borrow().clone(), false);
         self.monitor.set_groups_on_screen(&on_screen);
         for input in [first].into_iter().chain(waiting) {
-            is_changed |= !matches!(input, Input::Frame(Frame::Event(_)));
+            is_changed |= !matches!(input, Input::Frame(Frame::Event(_)) | Input::Sample(_));
             match input {
                 Input::Frame(frame) => self.fold(frame),
+                Input::Sample(sample) => _ = self.updates.blocking_send(Update::Sample(sample)),
                 Input::Ended { failure } => {
                     self.has_ended = true;
                     self.monitor.ended(failure);

@@ -67,6 +67,7 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
         Some(cause) if group.has_failed_recovery() => Some(format!("{RECOVERY_FAILED}. {cause}")),
         why => why,
     };
+    let deadline = now.and_then(|now| super::deadlines::loss_within_a_day(group, now, &look.zone));
     let repetitions =
         facts.extract_if(.., |(kind, fact)| why.as_deref().is_some_and(|why| repeats(group, why, *kind, fact)));
     let elaborations = repetitions.map(|(_, fact)| without_stop(&fact)).collect();
@@ -86,7 +87,10 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     };
     Summary {
         what: what(group, fresh, look),
-        why: why.as_deref().map(without_stop),
+        why: why.as_deref().map(without_stop).map(|why| match deadline {
+            Some(deadline) => format!("{why}. {deadline}"),
+            None => why,
+        }),
         is_actionable: action.is_some(),
         action: action.or_else(|| (fresh && verdict != Verdict::Unknown).then(|| no_advice.to_owned())),
         more_advice: step.map_or(0, |step| step.more),

@@ -2,7 +2,7 @@
 
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rebalances::Move;
-use crate::diagnosis::rebalances::member_name::{MIN_ID_SUFFIX_CHARS, NameForm, NameParts};
+use crate::diagnosis::rebalances::member_name::{MIN_ID_SUFFIX_CHARS, NameForm, NameParts, host_without_leading_slash};
 use crate::diagnosis::verdict::Unread;
 use crate::diagnosis::view::GroupView;
 use crate::model::Name;
@@ -19,9 +19,9 @@ pub(crate) fn owners(group: &GroupView, moved: &Move) -> [Option<Name>; 2] {
     ]
 }
 
-/// The member's host, without the slash that Java puts before an address.
+/// The name or the address of the member's host, without the slash that Java puts before an address.
 pub(crate) fn host(member: &MemberView) -> Name {
-    member.host.raw().strip_prefix('/').map_or_else(|| member.host.clone(), Name::new)
+    host_without_leading_slash(member.named_host()).unwrap_or_default()
 }
 
 /// Whether the member's name already says where it runs.

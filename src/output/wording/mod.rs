@@ -21,6 +21,7 @@ pub(crate) mod plan_effect;
 pub(crate) mod plan_properties;
 pub(crate) mod rebalance;
 pub(crate) mod rebalance_causes;
+pub(crate) mod sample;
 pub(crate) mod selection;
 pub(crate) mod shared_cause;
 pub(crate) mod time;

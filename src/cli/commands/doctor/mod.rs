@@ -101,7 +101,7 @@ async fn observe(mut source: Source, timeout: Duration, begun: Instant) -> (Snap
                 failure = Some(cause.body);
                 continue;
             }
-            Input::Frame(_) => continue,
+            Input::Frame(_) | Input::Sample(_) => continue,
             Input::Ended { failure: cause } => {
                 failure = cause.or(failure);
                 break;

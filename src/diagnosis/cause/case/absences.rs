@@ -80,9 +80,10 @@ pub(in crate::diagnosis::cause) fn step_for_short_lived_members(group: &Explaine
         .chain(&still_away)
         .filter(|absence| now.since(absence.left_at) <= MAX_TIME_AWAY_TO_COUNT_AS_REJOIN)
         .collect();
-    let host = &recent.first()?.departed_member.who.host;
-    let are_alike = recent.iter().all(|absence| absence.is_crash_loop() && absence.departed_member.who.host == *host);
-    let (host, members) = (host_without_leading_slash(host)?, recent.len());
+    let who = &recent.first()?.departed_member.who;
+    let are_alike =
+        recent.iter().all(|absence| absence.is_crash_loop() && absence.departed_member.who.host == who.host);
+    let (host, members) = (host_without_leading_slash(who.named_host())?, recent.len());
     (are_alike && members > 1).then(|| {
         format!("Look for a health check or a crash loop on {host}: {members} members from there stayed for seconds")
     })

@@ -345,7 +345,7 @@ impl<'a> Case<'a> {
     }
 
     pub(super) fn member_host(&self, member: usize) -> Option<Name> {
-        host_without_leading_slash(&self.members.get(member)?.host)
+        host_without_leading_slash(self.members.get(member)?.named_host())
     }
 
     /// A phrase for the fetch quota that applies to the members, or just "a fetch quota" if none is known.

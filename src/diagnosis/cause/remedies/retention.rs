@@ -10,6 +10,7 @@ use crate::diagnosis::evidence::logs::LogStartTrend;
 use crate::diagnosis::evidence::{Drain, PartitionView, TimeLag};
 use crate::diagnosis::tuning::NEAR_LOSS;
 use crate::diagnosis::verdict::rules;
+use crate::model::Topic;
 use crate::model::figures::{capital, count, duration, rate};
 
 /// The topic settings that limit how much data a partition keeps.
@@ -22,6 +23,16 @@ pub(crate) struct Retention {
     /// The topic's `segment.bytes`. Kafka deletes whole segments, so a partition may exceed `retention.bytes` by this
     /// much.
     pub segment: Limit,
+}
+
+impl Retention {
+    pub(in crate::diagnosis::cause) fn of(topic: &Topic) -> Self {
+        Self {
+            time: Limit::of(topic.retention_ms),
+            size: Limit::of(topic.retention_bytes),
+            segment: Limit::of(topic.segment_bytes),
+        }
+    }
 }
 
 /// The value of a topic's retention setting, in milliseconds or bytes.

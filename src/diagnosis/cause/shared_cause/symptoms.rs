@@ -122,7 +122,7 @@ fn affected_and_healthy_hosts(group: &AssessedGroup, affected: &[JudgedRow<'_>])
         return (
             last.iter()
                 .flat_map(|rebalance| &rebalance.gone.list)
-                .filter_map(|gone| host_without_leading_slash(&gone.who.host))
+                .filter_map(|gone| host_without_leading_slash(gone.who.named_host()))
                 .collect(),
             Vec::new(),
         );
@@ -132,7 +132,7 @@ fn affected_and_healthy_hosts(group: &AssessedGroup, affected: &[JudgedRow<'_>])
         let members = group.members.iter().enumerate().filter(|(_, member)| !member.is_idle());
         members
             .filter(|(index, _)| owners.contains(index) == is_affected)
-            .filter_map(|(_, member)| host_without_leading_slash(&member.host))
+            .filter_map(|(_, member)| host_without_leading_slash(member.named_host()))
             .collect()
     };
     (of(true), of(false))

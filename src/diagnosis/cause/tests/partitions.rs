@@ -1,4 +1,5 @@
 use super::*;
+use crate::diagnosis::cause::remedies::retention::Limit;
 use crate::diagnosis::evidence::TimeLag;
 use crate::diagnosis::verdict::{Position, Unread, Unreadable};
 

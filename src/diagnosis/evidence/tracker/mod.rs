@@ -77,6 +77,7 @@ use phase::PhaseInput;
 pub(crate) use poll::{GroupEvidence, GroupPoll, HiddenTopic, PartitionEvidence, PartitionPoll};
 use silence::LongestJob;
 pub(crate) use start::StartPosition;
+pub(crate) use track::is_repartition_topic;
 use track::{Gain, PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
 pub(crate) use usage::{DeletedGroup, GroupUsage};

@@ -33,10 +33,9 @@ impl GroupLayout {
             }
         }
         let membership = Membership::from_group(&group.kind, &group.members_and_assignments);
-        let names = outline
-            .members
-            .iter()
-            .map(|member| NameParts::new(&member.id, member.instance_id.as_ref(), &member.client_id, &member.host));
+        let names = outline.members.iter().map(|member| {
+            NameParts::new(&member.id, member.instance_id.as_ref(), &member.client_id, member.named_host())
+        });
         Self {
             topics: topics.into(),
             unauthorized_topic_count: denied_topic_count,

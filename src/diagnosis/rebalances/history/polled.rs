@@ -305,14 +305,16 @@ impl GroupHistory {
     }
 
     /// Fills in the client id and host of members whose records have shown only the member id. That happens if lagtop
-    /// has not read `__consumer_offsets` from the beginning.
+    /// has not read `__consumer_offsets` from the beginning. Also fills in names, which are found after a member has joined.
     fn fill_in_member_identities(&mut self, description: &Description) {
-        if self.members.values().all(|known| !known.who.client_id.is_empty() || !known.who.host.is_empty()) {
+        if self.members.values().all(|known| !known.who.client_id.is_empty() || !known.who.host.is_empty())
+            && description.members.iter().all(|member| member.host_name.is_none())
+        {
             return;
         }
         for member in &description.members {
             if let Some(known) = self.members.get_mut(&member.id)
-                && known.who.client_id.is_empty()
+                && (known.who.client_id.is_empty() || (member.host_name.is_some() && known.who.host_name.is_none()))
             {
                 known.who = Arc::new(MemberIdentity::from(member));
             }

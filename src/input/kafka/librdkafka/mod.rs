@@ -14,5 +14,6 @@ pub(super) mod pkcs12;
 pub(super) mod probe;
 pub(super) mod property_names;
 mod resolver;
+pub(super) mod sample;
 pub(super) mod topics;
 pub(super) mod verification;

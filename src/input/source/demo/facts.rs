@@ -48,8 +48,22 @@ pub(super) fn problems() -> Vec<Problem> {
     }]
 }
 
+/// The pod of each member, named as a deployment names it: `pay-x7k2q`.
+pub(super) fn pod_names(snapshot: &model::Snapshot) -> model::MemberNames {
+    const LETTERS: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
+    let pod = |member: &model::Member| {
+        let mut rng = fastrand::Rng::with_seed(xxhash_rust::xxh3::xxh3_64(member.host.raw().as_bytes()));
+        let suffix: String = (0..5).map(|_| char::from(LETTERS[rng.usize(..LETTERS.len())])).collect();
+        let client = member.client_id.raw().trim_start_matches("consumer-");
+        let service = client.rsplit_once('-').map_or(client, |(service, _)| service);
+        (member.id.clone(), Name::new(format!("{}-{suffix}", service.split('.').nth(2).unwrap_or(service))))
+    };
+    let described = snapshot.groups.iter().filter_map(|(id, group)| Some((id, group.description.as_ref()?)));
+    described.map(|(id, description)| (id.clone(), description.members.iter().map(pod).collect())).collect()
+}
+
 /// The size of a record in bytes.
-const RECORD: i64 = 1000;
+pub(super) const RECORD: i64 = 1000;
 
 pub(super) fn topic(topic: &Topic, at: At) -> model::Topic {
     if topic.role.name == HIDDEN {

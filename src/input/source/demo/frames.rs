@@ -11,7 +11,8 @@ use crate::input::collector::leave_out;
 use crate::model::frame::order::{Isolation, LogMode};
 use crate::model::frame::{FORMAT, Frame, Hello, Level, Note, Stamped};
 use crate::model::{
-    At, Cluster, Column, Group, Listing, Name, Progress, Scope, Snapshot, Topic, TopicOffsets, Wall, millis,
+    At, Cluster, Column, Group, Listing, MemberNames, Name, Progress, Scope, Snapshot, Topic, TopicOffsets, Wall,
+    millis,
 };
 
 /// The same intervals as in the live collector.
@@ -89,7 +90,10 @@ impl Frames {
         self.at = self.at.max(at);
         self.simulation.advance(self.begins + millis(self.at.since(At::default())) as Time);
         let seen = self.selected(self.snapshot());
+        let names = if self.options.names_members { facts::pod_names(&seen) } else { MemberNames::new() };
         let mut news = news(&self.known, seen);
+        news.member_names.clone_from(&names);
+        news.member_names.retain(|group, names| self.known.member_names.get(group) != Some(names));
         self.polls += 1;
         news.progress = Some(Progress {
             polls: self.polls,
@@ -100,6 +104,7 @@ impl Frames {
             read_committed: self.options.isolation == Isolation::ReadCommitted,
         });
         self.known.apply(news.clone());
+        self.known.member_names = names;
         if self.last_full.is_none_or(|last| self.at.since(last) >= FULL_EVERY) {
             self.last_full = Some(self.at);
             return Frame::Full(Stamped { at: self.at, body: self.known.clone() });

@@ -21,6 +21,7 @@ mod facts;
 mod frames;
 mod group;
 mod ids;
+mod keys;
 mod log;
 mod records;
 mod scenes;
@@ -63,6 +64,8 @@ pub struct Options {
     pub speed: u32,
     /// Whether the frames have captions that say what happens.
     pub captions: bool,
+    /// Whether the members have the names of pods, as with `--member-names`.
+    pub names_members: bool,
     /// The groups to watch; `None`: all.
     pub groups: Option<Selected>,
     /// The topics whose partitions count; `None`: all.
@@ -99,6 +102,7 @@ impl Default for Options {
             scenario: Scenario::default(),
             speed: 1,
             captions: false,
+            names_members: false,
             groups: None,
             topics: None,
             near_miss: None,
@@ -140,7 +144,7 @@ async fn run(mut options: Options, reader: mpsc::Sender<Input>, mut orders: mpsc
                 Some(order) = orders.recv() => match order {
                     Order::Stop => return,
                     Order::Interval(ms) => interval = Duration::from_millis(ms),
-                    Order::PollNow | Order::OnScreen(_) | Order::Settings(_) => {}
+                    Order::PollNow | Order::OnScreen(_) | Order::Settings(_) | Order::Sample(_) => {}
                 },
             }
         }
@@ -161,6 +165,13 @@ async fn run(mut options: Options, reader: mpsc::Sender<Input>, mut orders: mpsc
                     interval = Duration::from_millis(ms);
                     frames.interval_ms = millis(interval * speed);
                     due = (ms > 0).then(Instant::now);
+                    continue;
+                }
+                Some(Order::Sample(requests)) => {
+                    for request in requests {
+                        let sample = keys::sample(&frames.simulation.cluster.topics, request);
+                        let _ = reader.send(Input::Sample(sample)).await;
+                    }
                     continue;
                 }
                 Some(Order::OnScreen(_) | Order::Settings(_)) => continue,

@@ -54,7 +54,7 @@ impl Families<'_> {
     ) -> fmt::Result {
         let mut family = self.0.encode_descriptor(name, help, None, MetricType::Gauge)?;
         for (labels, value) in samples {
-            let Some(value) = value.filter(|value| value.is_finite()) else { continue };
+            let Some(value) = value.filter(|value| !value.is_nan()) else { continue };
             let mut series = family.encode_family(&labels)?;
             if value.fract() == 0.0 && value.abs() < i64::MAX as f64 {
                 series.encode_gauge(&(value as i64))?;

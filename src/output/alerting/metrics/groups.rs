@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::family::{Families, LabelValue, Labels};
-use crate::diagnosis::evidence::PartitionView;
+use crate::diagnosis::cause::LossDeadline;
+use crate::diagnosis::evidence::{Drain, PartitionView};
 use crate::model::name::safe;
 use crate::model::{Evidence, Name};
 use crate::output::alerting::reading::{GroupReading, Lag, Reading, has_whole_topics};
@@ -13,7 +14,7 @@ use crate::output::alerting::reading::{GroupReading, Lag, Reading, has_whole_top
 type GroupGauge = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<f64>);
 
 #[allow(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
-const GAUGES: [GroupGauge; 18] = [
+const GAUGES: [GroupGauge; 20] = [
     ("lagtop_group_lag_records", "Lag, or the backlog of a share group.", |group| group.lag.records.exact()),
     ("lagtop_group_lag_lower_bound_records", "Lag of the partitions that are known.", |group| {
         group.lag.records.at_least()
@@ -63,6 +64,23 @@ const GAUGES: [GroupGauge; 18] = [
     ("lagtop_group_idle_members", "Members without partitions.", |group| group.idle_members()),
     ("lagtop_group_written_records_per_second", "Input of its partitions.", |group| group.written),
     ("lagtop_group_consumed_records_per_second", "Throughput.", |group| group.consumed),
+    ("lagtop_group_drain_seconds", "Time until the backlog is gone, or +Inf if it grows.", |group| {
+        match group.view.drains.filter(|_| group.is_complete)?.group.drain {
+            Drain::Done => Some(0.0),
+            Drain::In(time) => Some(time.as_secs_f64()),
+            Drain::Never => Some(f64::INFINITY),
+            Drain::None(_) | Drain::Unknown => None,
+        }
+    }),
+    (
+        "lagtop_group_time_to_loss_seconds",
+        "For a group that is behind, the least time until retention deletes unread records, or +Inf.",
+        |group| match group.view.loss_deadline.filter(|_| group.lag.unknown == 0)? {
+            LossDeadline::From(then) => Some(then.since(group.now?).as_secs_f64()),
+            LossDeadline::Never => group.is_complete.then_some(f64::INFINITY),
+            LossDeadline::FromOrSooner(_) | LossDeadline::Unknown => None,
+        },
+    ),
     ("lagtop_group_skew_ratio", "Largest member lag divided by the mean.", |group| {
         group.view.skew().filter(|_| group.is_wholly_known())
     }),

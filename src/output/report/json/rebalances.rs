@@ -147,6 +147,9 @@ struct WhoRow {
     instance_id: Option<Name>,
     client_id: Name,
     host: Name,
+    /// From `--member-names`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    host_name: Option<Name>,
 }
 
 #[derive(Debug, Serialize)]
@@ -383,6 +386,7 @@ fn who(who: &MemberIdentity) -> WhoRow {
         instance_id: who.instance_id.clone(),
         client_id: who.client_id.clone(),
         host: who.host.clone(),
+        host_name: who.host_name.clone(),
     }
 }
 

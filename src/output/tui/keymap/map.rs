@@ -4,21 +4,23 @@ use std::collections::BTreeMap;
 
 use crate::model::name::safe;
 use crate::model::nearest::did_you_mean;
+use crate::output::tui::keymap::action::UserAction;
 use crate::output::tui::keymap::key::Key;
 use crate::output::tui::keymap::{BINDINGS, Binding, Command, Place};
 
 /// Default keys that a release left free or gave to another command. A file that binds them must stay valid.
-const YIELDING_KEYS: [Key; 2] = [Key::Char(' '), Key::Char('v')];
+const YIELDING_KEYS: [Key; 3] = [Key::Char(' '), Key::Char('v'), Key::Char('K')];
 
 /// The keys of each command, in the order of the table.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Keymap {
     keys: Vec<Vec<Key>>,
+    actions: Vec<UserAction>,
 }
 
 impl Default for Keymap {
     fn default() -> Self {
-        Self { keys: BINDINGS.iter().map(|binding| binding.keys.to_vec()).collect() }
+        Self { keys: BINDINGS.iter().map(|binding| binding.keys.to_vec()).collect(), actions: Vec::new() }
     }
 }
 
@@ -54,6 +56,30 @@ impl Keymap {
             }
         }
         Ok(map)
+    }
+
+    /// Adds the user's actions. Fails on a key that would do two things.
+    pub(crate) fn with_actions(mut self, actions: Vec<UserAction>) -> Result<Self, String> {
+        for action in actions {
+            let (key, name) = (action.key, &action.name);
+            if let Some(other) = self.binding(key).map(|binding| binding.name) {
+                return Err(format!(
+                    "{key} is the key of both the action {name} and {other}; choose another key, or move {other} in [keys]"
+                ));
+            }
+            if let Some(other) = self.actions.iter().find(|other| other.key == key) {
+                return Err(format!(
+                    "{key} is the key of both the actions {} and {name}; choose another key",
+                    other.name
+                ));
+            }
+            self.actions.push(action);
+        }
+        Ok(self)
+    }
+
+    pub(crate) fn actions(&self) -> &[UserAction] {
+        &self.actions
     }
 
     /// Every command with its keys.
@@ -119,6 +145,16 @@ mod tests {
         assert!(own(&[("fliter", &["f"])]).unwrap_err().contains("did you mean filter?"));
         assert!(own(&[("interrupt", &["x"])]).unwrap_err().contains("Ctrl-C"));
         assert!(own(&[("quit", &["Ctrl-C"])]).unwrap_err().contains("interrupt"));
+    }
+
+    #[test]
+    fn an_action_takes_no_key_that_is_in_use() {
+        let action = |key: &str| UserAction::new(key.parse().unwrap(), "logs", &["less".to_owned()]).unwrap();
+        let error = |keys: &[&str]| Keymap::default().with_actions(keys.iter().map(|key| action(key)).collect()).err();
+        assert_eq!(error(&["F2", "F3"]), None);
+        assert!(error(&["L"]).unwrap().starts_with("L is the key of both the action logs and log;"));
+        assert!(error(&["F2", "F2"]).unwrap().contains("both the actions logs and logs"));
+        assert!(own(&[("log", &[])]).unwrap().with_actions(vec![action("L")]).is_ok());
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! The commands, in one table from which the keys, the help, the footer and the palette are made. [`map`] applies the
-//! user's own keys.
+//! user's own keys, and [`action`] has their own commands.
 
+pub(super) mod action;
 pub(super) mod key;
 pub(super) mod map;
 
@@ -23,6 +24,8 @@ pub enum Command {
     Back,
     NextPane,
     Detail,
+    /// Read the keys of a partition, and the record at its commit.
+    Sample,
     Metadata,
     /// Type hypothetical changes of topics and brokers.
     WhatIf,
@@ -220,6 +223,9 @@ pub(super) static BINDINGS: &[Binding] = &[
     bind(Command::Detail, "detail", &[Char('d')], "details of the selected row: full names and figures")
         .only(ROWS)
         .hint("details", &[Groups, Group, Rebalances, Events]),
+    bind(Command::Sample, "keys", &[Char('K')], "read a partition's commonest keys, and the record at its commit")
+        .only(&[Groups, Group, Page])
+        .hint("keys", &[Group]),
     bind(Command::OnlyTrouble, "only-trouble", &[Char('!')], "show only rows in trouble; again: show all")
         .only(&[Groups, Slices, Group])
         .hint("trouble only", &[Groups, Slices]),

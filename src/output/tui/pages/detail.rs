@@ -19,7 +19,7 @@ pub(super) fn entries(state: &State, page: &Page) -> Vec<Entry> {
     let look = &state.look;
     let gone = || vec![Entry::text("No longer listed.")];
     match page {
-        Page::Help | Page::Log | Page::Metadata(_) | Page::WhatIf => Vec::new(),
+        Page::Help | Page::Log | Page::Metadata(_) | Page::WhatIf | Page::Sample(..) => Vec::new(),
         Page::Group(id) => state.group(id).map_or_else(gone, |group| detail_group::entries(state, group)),
         Page::Member(id, member) => {
             let group = state.group(id);
@@ -85,6 +85,7 @@ fn of_member(state: &State, group: &GroupView, place: usize, look: &Look) -> Vec
         entries.push(Entry::new("instance id", format!("{instance} (static member)")));
     }
     entries.push(Entry::new("client id", member.client_id.to_string()));
+    entries.extend(member.host_name.as_ref().map(|name| Entry::new("host name", name.to_string())));
     entries.push(Entry::new("host", member.host.to_string()));
     entries.push(Entry::new("rack", or_unknown(member.rack.as_ref())));
     entries.push(Entry::new(

@@ -9,10 +9,10 @@ use crate::diagnosis::view::GroupView;
 use crate::model::{Name, Wall};
 use crate::output::tui::pages::Entry;
 use crate::output::tui::state::State;
-use crate::output::wording::deadlines::drained_at;
+use crate::output::wording::deadlines::{drained_at, loss};
 use crate::output::wording::figures::duration;
 
-/// When the backlog is gone, and the next eviction of a silent member.
+/// When the backlog is gone, when retention reaches it, and the next eviction of a silent member.
 pub(super) fn of_group(state: &State, group: &GroupView) -> Vec<Entry> {
     let Some(observed) = state.view.wall(state.view.now) else { return Vec::new() };
     if !state.is_fresh_group(group) {
@@ -31,7 +31,8 @@ pub(super) fn of_group(state: &State, group: &GroupView) -> Vec<Entry> {
             format!("{member} by about {at}, if it does not poll within its limit of {limit}{caveat}"),
         )
     });
-    drained.into_iter().chain(evicted).collect()
+    let deleted = loss(group, now, zone).map(|time| Entry::new("loses records", time));
+    drained.into_iter().chain(deleted).chain(evicted).collect()
 }
 
 /// When a member that has stopped polling loses its partitions.

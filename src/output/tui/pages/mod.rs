@@ -10,6 +10,7 @@ pub(super) mod detail_log;
 mod detail_metadata;
 mod detail_plan;
 mod detail_verdict;
+mod sample;
 pub(super) mod summary;
 mod topic_hash;
 mod what_if;
@@ -127,6 +128,7 @@ pub(super) fn lines(state: &State, page: &Page, width: usize) -> Vec<Line> {
     let entries = match page {
         Page::Help => help(state),
         Page::Log => log(state),
+        Page::Sample(group, ..) => sample::entries(state, group),
         Page::WhatIf => what_if::entries(state),
         Page::Metadata(id) => topic_hash::entries(state, id.as_ref()),
         page => detail::entries(state, page),
@@ -168,6 +170,9 @@ fn help(state: &State) -> Vec<Entry> {
         "go to a time; -20m is 20 minutes earlier",
     ));
     entries.extend(MAIN_KEYS.map(|(command, help)| Entry::new(state.keymap.key(command), help)));
+    let actions = state.keymap.actions().iter();
+    let actions = actions.map(|it| Entry::new(it.key.to_string(), format!("{}: {}", it.name, it.template())));
+    entries.extend(Entry::section("Your actions", actions.collect()));
     entries.push(Entry::title("Verdicts"));
     entries.extend(VERDICTS.iter().map(|(verdict, meaning)| Entry::new(*verdict, *meaning)));
     entries.extend(keys("All keys here", &|binding| !everywhere(binding) && binding.places.contains(&here)));

@@ -19,6 +19,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     if area.height == 0 {
         return;
     }
+    if let Some(invocation) = &state.unconfirmed {
+        let question = canvas.look.text(&format!("Not live. y runs: {}", invocation.shown())).into_owned();
+        let question = text::shorten(&question, usize::from(area.width), canvas.look.glyphs().ellipsis).into_owned();
+        canvas.put(area.x, area.y, area.width, &question, canvas.look.style(Role::Accent).patch(BOLD));
+        return;
+    }
     if let Some(palette) = &state.palette {
         return prompt(
             canvas,
@@ -67,6 +73,7 @@ fn hints(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         .into_iter()
         .chain(in_the_past(state))
         .map(|(key, word)| (key, word.to_owned()))
+        .chain(state.offered_actions().map(|(action, _)| (action.key.to_string(), action.name.clone())))
         .chain(others.into_iter().map(|(_, key, word)| (key, word)))
         .map(spans)
     {
@@ -93,6 +100,7 @@ fn word(state: &State, binding: &Binding) -> Option<String> {
             return state.has_highlights().then(|| "highlights".to_owned());
         }
         Command::NextPane => tab.is_some(),
+        Command::Sample => tab == Some(Tab::Partitions) && !state.replay,
         Command::Quit => state.overview == Overview::None,
         Command::Ask(_) => tab != Some(Tab::Partitions) && group.is_some_and(|group| group.basis.is_some()),
         Command::Copy => match state.copied() {

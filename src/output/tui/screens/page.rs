@@ -21,6 +21,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, open: &Pa
     let panel = match open {
         Page::Help => Panel::titled("Help"),
         Page::Log => Panel::titled("Log"),
+        Page::Sample(..) => Panel::titled("Sample of records"),
         Page::WhatIf => Panel::titled("What if"),
         Page::Metadata(_) => hash_panel(canvas, "What changed a hash, in all groups", state, None),
         Page::Group(_) | Page::Member(..) | Page::Partition(..) | Page::Problem(_) | Page::Event(_) => {

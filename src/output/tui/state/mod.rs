@@ -25,6 +25,7 @@ pub(super) mod reselection;
 pub(super) mod searched;
 pub(super) mod selected;
 mod tab;
+mod target;
 pub(super) mod travel;
 pub(super) mod what_if;
 pub(super) mod widths;
@@ -38,6 +39,7 @@ use ratatui::style::Color;
 use crate::diagnosis::cause::shared_cause::SharedCause;
 use crate::diagnosis::view::{Breakdown, GroupHealthCounts, GroupView, LastKnownHealthCounts, Slice, Tally, View};
 use crate::input::recording::Status;
+use crate::model::sample::{Sample, SampleRequest};
 use crate::model::{At, Missing, Name, Scope};
 use crate::output::look::Look;
 use crate::output::table::events::{Events, Rebalances};
@@ -49,6 +51,7 @@ use crate::output::table::slices::Slices;
 use crate::output::table::sorting::{Sort, SortChange};
 use crate::output::tui::Profile;
 use crate::output::tui::keymap::Place;
+use crate::output::tui::keymap::action::Invocation;
 use crate::output::tui::keymap::map::Keymap;
 use crate::output::tui::state::columns::{Columns, Table};
 use crate::output::tui::state::event_rows::{EventKey, EventLineKey};
@@ -95,12 +98,23 @@ pub enum Page {
     Member(Name, Name),
     /// Group, topic and partition number.
     Partition(Name, Name, i32),
+    /// The same for the sample of a partition's records.
+    Sample(Name, Name, i32),
     Problem(ProblemKey),
     /// The metadata of a group, or `None` for the changes under all groups.
     Metadata(Option<Name>),
     /// What hypothetical changes of topics and brokers would do.
     WhatIf,
     Event(EventKey),
+}
+
+/// The sample that the user has asked for.
+#[derive(Debug)]
+pub(in crate::output::tui) struct OrderedSample {
+    pub request: SampleRequest,
+    /// When, by the dashboard's clock.
+    pub at: Duration,
+    pub answer: Option<Sample>,
 }
 
 /// The first two tabs of the group screen.
@@ -160,6 +174,10 @@ pub struct State {
     /// The filter from before the open prompt.
     pub prompt: Option<Filter>,
     pub palette: Option<Palette>,
+    /// Kept only while its page is open.
+    pub(in crate::output::tui) sample: Option<OrderedSample>,
+    /// An action that waits for the user's yes.
+    pub(in crate::output::tui) unconfirmed: Option<Invocation>,
     /// How many characters of the open prompt or palette are behind the cursor.
     pub(in crate::output::tui) behind_cursor: usize,
     pub keymap: Keymap,
@@ -270,6 +288,8 @@ impl State {
             page_rows: 0,
             prompt: None,
             palette: None,
+            sample: None,
+            unconfirmed: None,
             behind_cursor: 0,
             keymap: Keymap::default(),
             profiles: Vec::new(),
@@ -451,6 +471,11 @@ impl State {
 
     pub(in crate::output::tui) fn say(&mut self, text: impl Into<String>) {
         self.message = Some((text.into(), self.now + MESSAGE));
+    }
+
+    /// Shows a message until the next key.
+    pub(in crate::output::tui) fn say_until_key(&mut self, text: impl Into<String>) {
+        self.message = Some((text.into(), Duration::MAX));
     }
 
     /// Shows a message for one second, such as that a key does nothing.

@@ -11,6 +11,7 @@ use crate::metadata::edit::{FORMS, edits};
 use crate::model::pattern::split;
 use crate::model::{At, Name, millis};
 use crate::output::look::theme::Theme;
+use crate::output::tui::keymap::action::Invocation;
 use crate::output::tui::keymap::{Command, Place};
 use crate::output::tui::state::State;
 use crate::output::tui::state::columns::names_of;
@@ -46,6 +47,8 @@ pub struct Entry {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Run {
     Command(Command),
+    /// A command of the user, with the values that it had when the line was listed.
+    Action(Invocation),
     OpenGroup(Name),
     /// Milliseconds.
     Interval(u64),
@@ -106,6 +109,11 @@ fn find(state: &State, text: &str) -> Vec<Entry> {
         offered && !matches!(binding.command, Command::Palette | Command::Interrupt)
     });
     let mut found: Vec<(u32, Entry)> = Vec::new();
+    for (action, invocation) in state.offered_actions() {
+        let (words, help, key) = (action.name.clone(), invocation.shown(), action.key.to_string());
+        let fits = fits(&words, &help, &wanted);
+        found.extend(fits.map(|fits| (fits, Entry { words, help, key, run: Run::Action(invocation) })));
+    }
     for (keys, binding) in commands {
         let words = binding.name.replace('-', " ");
         if let Some(fits) = fits(&words, binding.help, &wanted) {

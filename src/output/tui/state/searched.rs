@@ -34,7 +34,9 @@ impl Searched for GroupView {
             Field::Broker => {
                 self.coordinator.iter().chain(&self.distinct_leader_broker_ids()).any(|id| is(&id.to_string()))
             }
-            Field::Host => self.member_summaries().any(|member| is_host(member.host, is)),
+            Field::Host => {
+                self.member_summaries().any(|member| is_host(member.host, is) || is_host(member.named_host, is))
+            }
             Field::Client => self.member_summaries().any(|member| is_name(member.client_id, is)),
             Field::Member => self
                 .member_summaries()
@@ -59,7 +61,7 @@ impl Searched for MemberRow<'_> {
         let Self { group, member, .. } = self;
         match field {
             Field::Member => is(&member.name().safe()) || is_name(&member.id, is),
-            Field::Host => is_host(&member.host, is),
+            Field::Host => is_host(&member.host, is) || is_host(member.named_host(), is),
             Field::Client => is_name(&member.client_id, is),
             Field::Topic => {
                 let held = member.partitions.iter().flatten().filter_map(|place| group.partitions.get(*place));
@@ -140,7 +142,7 @@ impl Searched for Event<'_> {
             Field::Group => is(&self.group().safe()),
             Field::Member => who(&|who| Some(&who.id)) || who(&|who| who.instance_id.as_ref()),
             Field::Client => who(&|who| Some(&who.client_id)),
-            Field::Host => who(&|who| Some(&who.host)),
+            Field::Host => who(&|who| Some(&who.host)) || who(&|who| who.host_name.as_ref()),
             Field::Type => is(event::kind_of(self)),
             Field::Words => is(&event::what(self)),
             _ => false,

@@ -2,6 +2,7 @@
 //! version 0.29 spins forever once the terminal is gone (crossterm-rs/crossterm#793).
 
 use std::os::fd::{AsFd, OwnedFd};
+use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
@@ -31,17 +32,43 @@ pub(crate) enum Typed {
     Background([u8; 3]),
 }
 
+/// Keeps the thread from reading while another program has the terminal.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Reader(Arc<(Mutex<bool>, Condvar)>);
+
+impl Reader {
+    /// Once this has returned, a paused reader takes no further byte.
+    pub(crate) fn set_paused(&self, is_paused: bool) {
+        let (paused, changed) = &*self.0;
+        *paused.lock().unwrap_or_else(PoisonError::into_inner) = is_paused;
+        changed.notify_one();
+    }
+
+    /// Reads only what is there. A read that blocks could not be paused.
+    fn read(&self, keys: &OwnedFd, buffer: &mut [u8]) -> rustix::io::Result<usize> {
+        let (paused, changed) = &*self.0;
+        let paused = paused.lock().unwrap_or_else(PoisonError::into_inner);
+        let _unpaused = changed.wait_while(paused, |is_paused| *is_paused);
+        if is_readable(keys, Some(&Timespec::default())) {
+            rustix::io::read(keys, buffer)
+        } else {
+            Err(rustix::io::Errno::AGAIN)
+        }
+    }
+}
+
 /// Starts a thread that reads input until the terminal goes away or the receiver is dropped.
-pub(crate) fn start(keys: OwnedFd, tell: UnboundedSender<Typed>) -> std::io::Result<()> {
+pub(crate) fn start(keys: OwnedFd, tell: UnboundedSender<Typed>) -> std::io::Result<Reader> {
+    let handle = Reader::default();
+    let reader = handle.clone();
     std::thread::Builder::new().name("keys".to_owned()).spawn(move || {
         let mut pending = Pending::default();
         let mut buffer = [0u8; 1024];
         loop {
-            let got = match rustix::io::read(&keys, &mut buffer) {
+            let got = match reader.read(&keys, &mut buffer) {
                 Ok(0) => return,
                 Ok(got) => got,
                 Err(rustix::io::Errno::INTR) => continue,
-                // Another program made the terminal non-blocking.
                 Err(rustix::io::Errno::AGAIN) => {
                     let _ = is_readable(&keys, None);
                     continue;
@@ -56,7 +83,7 @@ pub(crate) fn start(keys: OwnedFd, tell: UnboundedSender<Typed>) -> std::io::Res
             }
         }
     })?;
-    Ok(())
+    Ok(handle)
 }
 
 fn is_readable(keys: &OwnedFd, timeout: Option<&Timespec>) -> bool {

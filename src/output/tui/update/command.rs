@@ -1,5 +1,6 @@
 //! The commands.
 
+use crate::diagnosis::forecast::MemberView;
 use crate::metadata::edit::FORMS;
 use crate::model::Name;
 use crate::model::frame::Order;
@@ -15,7 +16,7 @@ use crate::output::tui::update::go::{
     back, follow_caption, leave_to_groups, open_breakdown, open_group, open_rebalances, open_screen, open_selected,
     show, show_metadata, switch_tab,
 };
-use crate::output::tui::update::{Effect, adopt, arrange, selection, travel};
+use crate::output::tui::update::{Effect, actions, adopt, arrange, sample, selection, travel};
 use crate::session::playback::{Control, Place};
 
 use crate::output::wording::figures::{self, plural};
@@ -24,6 +25,7 @@ use crate::output::wording::figures::{self, plural};
 pub(super) fn run(state: &mut State, run: Run, effects: &mut Vec<Effect>) {
     match run {
         Run::Command(command) => obey(state, command, effects),
+        Run::Action(invocation) => actions::run(state, invocation, effects),
         Run::Watch(patterns) => selection::watch_or_hide(state, &patterns, effects),
         Run::Again(arguments) => effects.push(Effect::Again(arguments)),
         Run::At(at) => travel::go(state, Place::Time(at), effects),
@@ -94,6 +96,7 @@ pub(super) fn obey(state: &mut State, command: Command, effects: &mut Vec<Effect
         Command::Faster => interval(state, false, effects),
         Command::Slower => interval(state, true, effects),
         Command::Copy => copy(state, effects),
+        Command::Save(_) if state.sample.is_some() => state.say("keys can be personal data, so this page is not saved"),
         Command::Save(format) => effects.push(Effect::Save(format)),
         Command::Groups | Command::Group => {
             state.page = None;
@@ -133,6 +136,7 @@ pub(super) fn obey(state: &mut State, command: Command, effects: &mut Vec<Effect
             travel::go_to_selected_event(state, effects);
             open_selected(state);
         }
+        Command::Sample => sample::order(state, effects),
         Command::Detail => show_detail(state),
         Command::NextPane => switch_tab(state, 1),
         Command::Filter => open_filter(state),
@@ -260,7 +264,7 @@ fn copy(state: &mut State, effects: &mut Vec<Effect>) {
         Focus::Groups => state.groups.selected().map(|(id, _)| id.clone()),
         Focus::Members => {
             let member = state.members.selected().and_then(|(_, place)| state.open_group()?.members.get(*place));
-            member.map(|member| member.id.clone())
+            member.map(MemberView::name)
         }
         Focus::Partitions => state.partitions.selected().map(|((topic, _), _)| topic.clone()),
         Focus::Problems => state.problems.selected().map(|((scope, _), _)| Name::new(scope.to_string())),

@@ -1,9 +1,11 @@
 //! The only place where the state changes. [`update`] takes an action and returns the effects that the event loop has
 //! to carry out. It is pure: the time is an argument.
 
+mod actions;
 pub(super) mod clusters;
 mod command;
 mod go;
+mod sample;
 mod selection;
 mod travel;
 mod typed;
@@ -14,13 +16,15 @@ use std::time::Duration;
 use crate::diagnosis::view::View;
 use crate::model::Name;
 use crate::model::frame::Order;
+use crate::model::sample::Sample;
 use crate::output::tui::keymap::SavedAs;
+use crate::output::tui::keymap::action::Invocation;
 use crate::output::tui::keymap::key::{Key, Mouse};
 use crate::output::tui::layout;
 use crate::output::tui::screens;
 use crate::output::tui::state::list::AnyList;
 use crate::output::tui::state::narration::Narration;
-use crate::output::tui::state::{Screen, State};
+use crate::output::tui::state::{Page, Screen, State};
 use crate::session::playback::{Answer, Control};
 use crate::support::journal::Logged;
 
@@ -43,6 +47,7 @@ pub enum Action {
     Resize(u16, u16),
     /// The player says something about the past, or about a recording.
     Past(Answer),
+    Sample(Sample),
     /// Sent once a second.
     Tick,
 }
@@ -60,6 +65,8 @@ pub enum Effect {
     /// Redraw the whole screen.
     Repaint,
     Suspend,
+    /// Lend the terminal to a command of the user.
+    Run(Invocation),
     /// Start lagtop again with these arguments.
     Again(Vec<OsString>),
     Quit,
@@ -92,6 +99,7 @@ pub fn update(state: &mut State, action: Action, now: Duration) -> Vec<Effect> {
             effects.push(Effect::Repaint);
         }
         Action::Past(answer) => travel::take(state, answer, &mut effects),
+        Action::Sample(answer) => sample::take(state, answer),
         Action::Tick => {
             if state.held {
                 arrange(state, true);
@@ -112,6 +120,7 @@ pub fn update(state: &mut State, action: Action, now: Duration) -> Vec<Effect> {
     if state.prompt.is_none() && state.palette.is_none() {
         state.behind_cursor = 0;
     }
+    state.sample.take_if(|_| !matches!(state.page, Some(Page::Sample(..))));
     state.see_metadata();
     state.follow_selection();
     layout::fit(state);

@@ -14,13 +14,16 @@ use crate::output::tui::state::State;
 use crate::output::tui::state::palette::Palette;
 use crate::output::tui::update::command::{obey, run, sort};
 use crate::output::tui::update::go::{show_tab, switch_tab};
-use crate::output::tui::update::{Effect, arrange, travel};
+use crate::output::tui::update::{Effect, actions, arrange, travel};
 
 /// A second click on the same row within this time opens the row.
 const DOUBLE_CLICK: Duration = Duration::from_millis(400);
 
 /// Handles a key.
 pub(super) fn press(state: &mut State, key: Key, effects: &mut Vec<Effect>) {
+    if let Some(invocation) = state.unconfirmed.take() {
+        return effects.extend((key == Key::Char('y')).then_some(Effect::Run(invocation)));
+    }
     if state.palette.is_some() {
         return palette(state, key, effects);
     }
@@ -32,6 +35,9 @@ pub(super) fn press(state: &mut State, key: Key, effects: &mut Vec<Effect>) {
         return choose_order(state, key, effects);
     }
     if key == Key::Esc && state.page.is_none() && travel::live(state, effects) {
+        return;
+    }
+    if actions::press(state, key, effects) {
         return;
     }
     match state.keymap.binding(key) {

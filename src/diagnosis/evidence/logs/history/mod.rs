@@ -4,6 +4,7 @@
 
 mod cycles;
 mod identity;
+mod kept;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -15,6 +16,7 @@ use crate::model::At;
 use cycles::CycleSearch;
 pub(crate) use cycles::InputCycle;
 pub(crate) use identity::{NewLog, TopicTag};
+pub(crate) use kept::Kept;
 
 const MAX_END_SAMPLES: usize = 128;
 const MAX_START_SAMPLES: usize = 24;
@@ -31,6 +33,7 @@ pub(crate) struct LogHistory {
     start_offsets: Samples,
     /// Whether the log start has moved. Until then, no group needs to read its samples.
     has_start_moved: bool,
+    kept: Option<Box<Kept>>,
     /// When the last stable offset was read, its value, and whether it stayed unchanged below the log end for two
     /// polls.
     stable: Option<(At, i64, bool)>,
@@ -111,6 +114,9 @@ impl LogHistory {
         let newest = self.start_offsets.newest();
         if newest.is_none_or(|(last, _)| at > last) {
             self.has_start_moved |= newest.is_some_and(|(_, before)| start != before);
+            if let Some(before) = newest.filter(|(_, before)| start > *before) {
+                self.observe_deletion(before, start);
+            }
             self.start_offsets.push(at, start, keep, MAX_START_SAMPLES);
         }
     }
@@ -122,7 +128,7 @@ impl LogHistory {
 
     /// Forgets how fast the log start has moved.
     pub(super) fn forget_start_offsets(&mut self) {
-        (self.start_offsets, self.has_start_moved) = Default::default();
+        (self.start_offsets, self.has_start_moved, self.kept) = Default::default();
     }
 
     /// Adds the last stable offset, which was read just before `end`. If that offset stays the same and below the end
@@ -181,7 +187,7 @@ impl LogHistory {
         self.last_replacement = Some(Box::new(log));
         self.end_offsets_mut().clear();
         self.start_offsets.clear();
-        self.has_start_moved = false;
+        (self.has_start_moved, self.kept) = (false, None);
         self.stable = None;
         self.generation += 1;
     }

@@ -53,8 +53,13 @@ fn an_event_has_its_figures_beside_its_words() {
 
 #[test]
 fn a_rebalance_has_all_its_fields() {
-    let who =
-        Arc::new(MemberIdentity { id: "m-1".into(), client_id: "pay".into(), host: "/h".into(), instance_id: None });
+    let who = Arc::new(MemberIdentity {
+        id: "m-1".into(),
+        client_id: "pay".into(),
+        host: "/h".into(),
+        host_name: None,
+        instance_id: None,
+    });
     let why = DepartureEvidence {
         quiet: Some(Duration::from_secs(45)),
         lag_waiting: Some(true),

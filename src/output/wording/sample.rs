@@ -1,0 +1,108 @@
+//! A sample of a partition's records: its commonest keys, what follows from them, and the record at the commit.
+
+use crate::diagnosis::evidence::PartitionView;
+use crate::diagnosis::view::GroupView;
+use crate::model::figures::{byte_size, capital, duration, plural, rate};
+use crate::model::sample::{RecordKey, RecordOutline, Sample, SampledRecords};
+use crate::model::{Wall, Zone};
+
+/// A title, a sentence, and pairs of a label and its text.
+pub(crate) struct Section {
+    pub title: String,
+    pub sentence: Option<String>,
+    pub pairs: Vec<(String, String)>,
+}
+
+/// `group` is the one for which the sample was read.
+pub(crate) fn sections(sample: &Sample, group: Option<&GroupView>, now: Option<Wall>, zone: &Zone) -> Vec<Section> {
+    let request = &sample.request;
+    let title = format!("Keys of {}-{}", request.topic, request.partition);
+    let records = match &sample.records {
+        Ok(records) => records,
+        Err(cause) => return vec![Section { title, sentence: Some(capital(&cause.safe())), pairs: Vec::new() }],
+    };
+    let row = group.and_then(|group| {
+        let mut rows = group.partitions.iter();
+        Some((group, rows.find(|row| row.topic == request.topic && row.partition == request.partition)?))
+    });
+    let conclusion = row.and_then(|(group, row)| conclusion(records, group, row));
+    let size = format!("The newest {} have {}.", plural(records.count, "record"), plural(records.distinct_keys, "key"));
+    let share = |(key, count): &(RecordKey, usize)| {
+        (format!("{:.1} %", 100.0 * *count as f64 / records.count as f64), key_text(key))
+    };
+    let keys = Section {
+        title,
+        sentence: Some(match conclusion {
+            _ if records.count == 0 => "There is no record to read at the end of the log.".to_owned(),
+            Some(conclusion) => format!("{size} {conclusion}"),
+            None => size,
+        }),
+        pairs: records.commonest_keys.iter().map(share).collect(),
+    };
+    let at_commit = request.commit.map(|commit| Section {
+        title: "The record at the commit".to_owned(),
+        sentence: records.at_commit.is_none().then(|| format!("There is none at offset {commit} or after it.")),
+        pairs: records.at_commit.iter().flat_map(|it| outline(it, commit, records.median_bytes, now, zone)).collect(),
+    });
+    [keys].into_iter().chain(at_commit).collect()
+}
+
+/// Whether more partitions can spread the partition's input.
+fn conclusion(records: &SampledRecords, group: &GroupView, row: &PartitionView) -> Option<String> {
+    let input = row.rates.written.map(|rate| rate.per_second).filter(|input| *input > 0.0)?;
+    let keyed = records.commonest_keys.iter().find(|(key, _)| *key != RecordKey::Null);
+    let Some((_, count)) = keyed else {
+        return Some("No record has a key, so the producers choose the partition.".to_owned());
+    };
+    let of_key = input * *count as f64 / records.count as f64;
+    let brings = format!("The commonest brings {}/s of {}/s", rate(of_key), rate(input));
+    // A member that hangs shows no capacity.
+    let owner = row.owner.and_then(|owner| group.members.get(owner)).filter(|it| !it.is_silent(&group.partitions));
+    let Some(capacity) = owner.and_then(|owner| owner.capacity).filter(|capacity| *capacity > 0.0) else {
+        return Some(format!("{brings}. What a member can read is not measured."));
+    };
+    let follows = if of_key > capacity {
+        "More partitions will not help: split that key, or make its records cheaper"
+    } else if input > capacity {
+        "No key is too much for one member, so more partitions can help"
+    } else {
+        "One member can read all of this partition"
+    };
+    Some(format!("{brings}, and a member reads {}/s. {follows}.", rate(capacity)))
+}
+
+fn outline(
+    record: &RecordOutline,
+    commit: i64,
+    usual_bytes: Option<usize>,
+    now: Option<Wall>,
+    zone: &Zone,
+) -> Vec<(String, String)> {
+    let offset = match record.offset {
+        offset if offset == commit => offset.to_string(),
+        offset => format!("{offset}, the first record after the commit {commit}"),
+    };
+    let time = record.time.map(|time| match now.filter(|now| *now > time) {
+        Some(now) => format!("{}, {} ago", zone.time(time, Some(now)), duration(now.since(time))),
+        None => zone.time(time, now),
+    });
+    let usual = usual_bytes.map(|bytes| format!("; the usual size is {}", byte_size(bytes as u64))).unwrap_or_default();
+    let headers: Vec<String> = record.header_names.iter().map(ToString::to_string).collect();
+    let pairs = [
+        ("offset", offset),
+        ("time", time.unwrap_or_else(|| "unknown".to_owned())),
+        ("size", format!("{}{usual}", byte_size(record.bytes as u64))),
+        ("key", key_text(&record.key)),
+        ("headers", if headers.is_empty() { "none".to_owned() } else { headers.join(", ") }),
+    ];
+    pairs.into_iter().map(|(label, text)| (label.to_owned(), text)).collect()
+}
+
+fn key_text(key: &RecordKey) -> String {
+    let rest = key.length_if_cut().map(|bytes| format!("… ({})", byte_size(bytes as u64))).unwrap_or_default();
+    match key {
+        RecordKey::Null => "no key".to_owned(),
+        RecordKey::Text { head, .. } => format!("\"{head}\"{rest}"),
+        RecordKey::Binary { head, .. } => format!("0x{head}{rest}"),
+    }
+}
