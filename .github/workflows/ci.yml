@@ -11,7 +11,7 @@ permissions:
 
 # A new Rust brings new lints, which must not fail an unrelated change. release.yml names the same version.
 env:
-  RUSTUP_TOOLCHAIN: 1.95.0
+  RUSTUP_TOOLCHAIN: 1.100.1
 
 jobs:
   check:
@@ -29,6 +29,13 @@ jobs:
         with:
           key: ${{ matrix.part }}
           cache-directories: ~/.m2/repository
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - name: Install what the tests need
         if: matrix.part != 'lints'
         run: sudo --preserve-env env "PATH=$PATH" tests/run --all --install-only

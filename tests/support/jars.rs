@@ -17,8 +17,7 @@ use xxhash_rust::xxh3::Xxh3;
 
 use super::{broker, ports::Ports};
 
-const MISSING: &str = "the tests with a real Kafka need JDK 17 or later and Maven \
-    (Debian: apt-get install openjdk-17-jdk-headless maven); tests/run installs them";
+const MISSING: &str = "the tests with a real Kafka need JDK 25 and Maven 3.10, or later ones (see docs/install.md)";
 
 /// How to run one of the test programs.
 #[derive(Clone)]
@@ -126,7 +125,7 @@ impl Java {
             let _ = fs::remove_dir_all(&classes);
             fs::create_dir_all(&classes).expect("target/kafka-harness/classes");
             let mut javac = Command::new(java.with_file_name("javac"));
-            javac.args(["--release", "17", "-encoding", "UTF-8", "-cp"]).arg(lib.join("*")).arg("-d").arg(&classes);
+            javac.args(["--release", "25", "-encoding", "UTF-8", "-cp"]).arg(lib.join("*")).arg("-d").arg(&classes);
             run(javac.args(&sources), MISSING);
             let mut archiver = Command::new(java.with_file_name("jar"));
             run(archiver.arg("cf").arg(&jar).arg("-C").arg(&classes).arg("."), MISSING);
@@ -193,7 +192,7 @@ fn find_java() -> (PathBuf, String) {
         .and_then(|v| v.split(['.', '-', '+']).next())
         .and_then(|v| v.parse().ok())
         .unwrap_or_else(|| panic!("{} -version says {version:?}: {MISSING}", java.display()));
-    assert!(major >= 17, "{} is version {major}: {MISSING}", java.display());
+    assert!(major >= 25, "{} is version {major}: {MISSING}", java.display());
     (java, version)
 }
 

@@ -31,9 +31,9 @@
 //! | get a port for another server, or one on which nothing listens | [`reserved_address`] |
 //! | wait for a condition with a deadline | [`wait_until`] |
 //!
-//! Clusters need JDK 17 or later and Maven. Without them, each test that needs a cluster fails and names the missing
-//! packages (`tests/run` installs them). Everything that a test starts ends with it, however it ends. The Java
-//! processes watch their standard input. The tool kills those that cannot, and removes the cluster's directory.
+//! Clusters need JDK 25 and Maven 3.10. Without them, each test that needs a cluster fails and says so. Everything that
+//! a test starts ends with it, however it ends. The Java processes watch their standard input. The tool kills those that
+//! cannot, and removes the cluster's directory.
 //!
 //! Tests run in parallel, but only with as many brokers as the machine can run. [`Cluster::start`] waits for its turn.
 //! Shared clusters do not count: start one with [`Cluster::start_shared`], and never stop it.

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use quote::ToTokens;
-use syn::{Attribute, Fields, FnArg, ImplItem, Item, ItemImpl, Signature, Type, UseTree, Visibility};
+use syn::{Attribute, Fields, FnArg, ImplItem, Item, ItemImpl, ReceiverKind, Signature, Type, UseTree, Visibility};
 
 use super::interface::Interface;
 
@@ -95,7 +95,7 @@ impl Reader<'_> {
     fn read_impl(&mut self, block: &ItemImpl) {
         let Type::Path(owner) = &*block.self_ty else { return };
         let subject = self.type_subject(&owner.path.segments.last().unwrap().ident);
-        if let Some((_, implemented, _)) = &block.trait_
+        if let Some((implemented, _)) = &block.trait_
             && self.interface.has_subject(&subject)
         {
             self.interface.add(&subject, &trait_text(implemented));
@@ -149,7 +149,11 @@ fn variant_text(name: &syn::Ident, fields: &Fields) -> String {
 /// The names of parameters are left out, because no caller depends on them.
 fn signature(function: &Signature) -> String {
     let parameter_type = |parameter: &FnArg| match parameter {
-        FnArg::Receiver(receiver) => text(&receiver.ty),
+        FnArg::Receiver(receiver) => match &receiver.kind {
+            ReceiverKind::Reference(and, lifetime, mutable) => text(&quote::quote!(#and #lifetime #mutable Self)),
+            ReceiverKind::Typed(_, owner) => text(owner),
+            _ => "Self".to_owned(),
+        },
         FnArg::Typed(parameter) => text(&parameter.ty),
     };
     let parameters: Vec<String> = function.inputs.iter().map(parameter_type).collect();

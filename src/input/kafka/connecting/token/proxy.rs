@@ -33,7 +33,8 @@ fn choose(url: &Uri, variable: impl Fn(&str) -> Option<String>) -> Option<Proxy>
     let proxy = first(VARIABLES)?;
     let exceptions = first(&["no_proxy", "NO_PROXY"]).unwrap_or_default();
     // The matcher applies `*` to names, but not to addresses.
-    let is_used = exceptions != "*" && Matcher::builder().https(&proxy).no(exceptions).build().intercept(url).is_some();
+    let is_used =
+        exceptions != "*" && Matcher::builder().https(&proxy).no(exceptions).build_lossy().intercept(url).is_some();
     Proxy::new(&proxy).ok().filter(|_| is_used)
 }
 
