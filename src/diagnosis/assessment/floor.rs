@@ -1,6 +1,14 @@
 //! The floor under all rules: a group that is late and gets no better is critical. [`BacklogHistory::judge`] compares ages
 //! and lags that lagtop has seen. It uses no rate, no forecast and no phase, so a mistake in those cannot hide a broken
 //! group.
+//!
+//! This is the fourth guarantee of the manual. It applies to a record that is beyond its limit and older than
+//! [`FLOOR_AGE`]. A learned absence, pause or rhythm raises that limit, but a learned backlog does not, because a fault
+//! that returns at each peak looks like a usual peak. Every excuse but the drain's still counts. The floor leaves out
+//! retry topics, a lag of one or two records, records behind an open transaction, dormant groups, and topics that a
+//! deployment may have dropped.
+//!
+//! It needs ten minutes of watching, and exact ages, which lagtop has for records that are younger than `--keep`.
 
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;

@@ -1,5 +1,8 @@
 //! The time-lag limit that the user set for one group. Records beyond that limit are critical, whatever the rules and
 //! the learned limits say. This file has all the exceptions.
+//!
+//! The limit also covers records in a topic without a subscriber, and records that lagtop saw arrive in a partition
+//! without a commit. A group that is still late when `--drain-within` has passed is critical again.
 
 use super::excuse::{ExcuseWithDeadline, excuse_if_abandoned_or_dormant, is_blocked_by_open_transaction};
 use super::judged::JudgedGroup;

@@ -1,4 +1,5 @@
-//! The table of docs/reference/health-rules.md#severity as code: the first row that fits decides a group's severity.
+//! A group's severity: the first reason in [`SeverityInputs::decide_severity`] that fits decides it.
+//! docs/reference/health-rules.md#severity has the summary for users.
 
 use std::time::Duration;
 

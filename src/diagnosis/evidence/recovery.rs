@@ -10,6 +10,12 @@
 //! the page. Each new low of the backlog renews the promise. If the lowest was 4,000, and a minute later more than 3,400
 //! records wait (plus what commits can hide), the promise is broken. The page returns, and stays until another recovery
 //! has brought the backlog below 4,000.
+//!
+//! # Limits
+//!
+//! No recovery begins while rebalances recur, or while records arrive in new partitions without an owner. A dip in a
+//! growing backlog looks like the start of a recovery, so the verdict can be CATCHING UP for up to a minute while the group
+//! stays critical.
 
 use std::time::Duration;
 

@@ -1,6 +1,9 @@
 //! Backfills the history of a group from before lagtop started, or from an outage. The monitor turns each known moment
 //! into data like that of a poll, and judges the data by the usual rules. So the lag history, the verdict and its start
 //! time are those of a dashboard that has watched all the time.
+//!
+//! Share groups and groups without lag get no past. A group without lag whose consumers assign themselves is therefore
+//! EMPTY until its next commit.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::Excluded;

@@ -11,7 +11,7 @@
 //! | `group` | combines the partitions' findings into a verdict on a member or a group |
 //! | `incident/` | remembers trouble until there is evidence of recovery |
 //!
-//! The tables of docs/reference/health-rules.md are generated from `rules/`.
+//! The tables of docs/reference/rules.md are generated from `rules/`.
 //!
 //! # Example
 //!

@@ -127,7 +127,7 @@ reasons!(
 );
 
 impl Reason {
-    /// The rule's name in JSON and in docs/reference/health-rules.md.
+    /// The rule's name in JSON and in docs/reference/rules.md.
     pub fn rule(&self) -> &'static str {
         self.family().rule().name
     }

@@ -284,7 +284,7 @@ mod tests {
 
     #[test]
     fn each_reason_belongs_to_a_rule_and_fits() {
-        let manual = include_str!("../../../docs/reference/health-rules.md");
+        let manual = include_str!("../../../docs/reference/rules.md");
         for (rule, words) in REASONS {
             assert!(manual.contains(&format!("| `{rule}` |")) && words.len() <= LEAST_WIDTH, "{rule}");
         }

@@ -1,4 +1,7 @@
 //! Remedies for members that got slower: all at once, after a deployment, a single member, or only on certain records.
+//!
+//! A member that is slower than its peers may be reading the costly records of one partition. So the advice is to replace
+//! it only after it has committed in a second partition. Until then, the step is to take thread dumps.
 
 use std::collections::BTreeSet;
 

@@ -2,8 +2,16 @@
 //! `--time-lag`.
 //!
 //! All times are by the wall clock, so that they are still valid after a restart ([`saved`]), and each excuse expires.
-//! The [`tracker`](super::tracker) supplies the observations. docs/reference/health-rules.md states the rules that keep
-//! learning from hiding a fault.
+//! The [`tracker`](super::tracker) supplies the observations.
+//!
+//! These rules keep learning from hiding a fault:
+//!
+//! - A limit applies only to the kind of wait that it was learned from, and never to a group with a limit of its own.
+//! - A wait counts only if the group then caught up without an offset reset.
+//! - Regular runs do not count while the last one has left records unread that were waiting when it began, because a
+//!   restart loop is as regular as a job.
+//! - A late backlog that keeps growing is at least a warning.
+//! - A group that has run as a service keeps only its daily rest, so its third outage pages like the first.
 
 mod rest;
 pub(crate) mod saved;

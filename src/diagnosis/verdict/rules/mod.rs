@@ -77,6 +77,8 @@ mod tests {
                 rows.collect::<String>()
             )
         });
-        crate::support::generated_docs::assert_generated("health-rules.md", &tables.join("\n"));
+        // A rule links to the section that explains it, which is on another page than the tables.
+        let tables = tables.join("\n").replace("](#", "](health-rules.md#");
+        crate::support::generated_docs::assert_generated("rules.md", &tables);
     }
 }

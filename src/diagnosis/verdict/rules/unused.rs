@@ -1,4 +1,14 @@
 //! Partitions with nothing to read, or that no consumer is meant to read: EMPTY.
+//!
+//! A topic that has lost its last subscriber is not abandoned at once. How bad its late records are depends on the others:
+//!
+//! | the last subscriber left, and | the likely cause | the group |
+//! | --- | --- | --- |
+//! | no member joined within 10 min | a listener died | is critical, even days later |
+//! | a member joined, and the one that left read no other topic | a deployment lost a listener | is a warning, even days later |
+//! | a member joined, and the one that left read other topics too | a deployment dropped the topic | is a warning for a day |
+//!
+//! Time alone abandons no topic of a group that the user has selected by its exact id, or has given a limit.
 
 use std::fmt;
 

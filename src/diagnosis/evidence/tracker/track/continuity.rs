@@ -1,6 +1,11 @@
 //! Offsets belong to one log, and a step to two polls in a row. This file judges a commit when either fails: the log was
 //! truncated or its topic recreated, the commit was deleted, or lagtop was restarted. The ledger keeps a [`Bookmark`] of
 //! where the group stood, until a commit shows where it went on.
+//!
+//! A truncated log has grown again by the time that lagtop reads it. So the cut is only bounded, by the usual input since
+//! the log last grew, and the offsets in doubt are possibly skipped. A cut that the log outgrows between two polls is
+//! invisible. Java's client goes back to the cut if its commit has a leader epoch, so for Java and unknown clients a skip
+//! of the new records is only possible.
 
 use super::skips::{CommitStep, Gap};
 use super::{PartitionReading, PartitionTrack};

@@ -5,6 +5,9 @@
 //! its speed, so a jump to the log end often looks just like a quick read, and is only *possibly skipped*.
 //!
 //! A log start that was read before a step says nothing about it. Such a step stays open as a [`Jump`] until the next read.
+//!
+//! A consumer passes aborted records at once. So in a topic that has had an open transaction, a skip is only possible,
+//! unless lagtop has read a committed record at its beginning.
 
 use std::ops::Range;
 use std::time::Duration;
