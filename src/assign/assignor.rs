@@ -41,6 +41,7 @@ pub enum Assignor {
     /// KAFKA-5337. It is not part of Kafka.
     LagBased,
     /// lagtop's own assignor, which balances lag over all topics at once with few moves. It is not part of Kafka.
+    /// Here it balances by lag alone, and ignores throughput.
     #[default]
     LagBalanced,
 }

@@ -2,6 +2,9 @@
 //!
 //! The libraries share the names `range` and `roundrobin` with Java, but not the results. The vectors in
 //! tests/vectors/clients come from the libraries themselves.
+//!
+//! KafkaJS deals the topics in the order in which its consumers subscribed. lagtop assumes that they did so
+//! alphabetically, unless a file for `plan --input` gives the order.
 
 #[cfg(test)]
 mod tests;

@@ -7,6 +7,8 @@
 //! | group | the topic hashes as i64, in the order of the topics' names |
 //!
 //! A string is its UTF-16 units, then their count as i32.
+//!
+//! A replica on a broker without a rack adds nothing to the hash.
 
 use xxhash_rust::xxh3::{Xxh3Default, xxh3_64};
 

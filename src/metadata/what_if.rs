@@ -1,4 +1,7 @@
 //! What a change of topics or brokers would do to the groups, before it is made.
+//!
+//! Kafka chooses topic ids and the replicas of new partitions at random, so the value of the new hash is not always
+//! known.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -8,8 +8,11 @@
 //! 3. T is the lowest value found for the largest member lag. A plan must be within 1 % of T, within twice the lower
 //!    bound, and no worse than `lag-based`. Among those, the one with the fewest moves wins.
 //!
-//! This is a heuristic. `docs/reference/assignors.md` says how far from the optimum it was seen. The same group gives the same
-//! plan in any order of members and topics, since member id, topic name and partition break ties.
+//! This is a heuristic. In 300,000 groups of up to 4 members and 9 partitions, the largest member lag was 0.04 % above the
+//! optimum on average, and 14 % at worst. With unequal subscriptions, it was twice the optimum at worst.
+//!
+//! The same group gives the same plan in any order of members and topics, since member id, topic name and partition break
+//! ties.
 
 mod even;
 pub(super) mod problem;

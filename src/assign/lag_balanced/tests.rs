@@ -203,7 +203,7 @@ fn nothing_is_no_error() {
     assert_eq!(assign(&group).len(), 2);
 }
 
-/// Compares with brute force, for at most 4 members and 9 partitions. The manual's figures come from
+/// Compares with brute force, for at most 4 members and 9 partitions. The figures in `mod.rs` come from
 /// `LAGTOP_BRUTE_CASES=300000 cargo test --release --lib close_to_the_optimum -- --nocapture`.
 #[test]
 fn close_to_the_optimum() {

@@ -9,6 +9,9 @@
 //! deployment may have dropped.
 //!
 //! It needs ten minutes of watching, and exact ages, which lagtop has for records that are younger than `--keep`.
+//!
+//! A member that drains its partitions in turn leaves one of them ageing. If that one passes five minutes after the
+//! page has ended, the floor can bring the page back until the partition's turn comes.
 
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;

@@ -1,4 +1,4 @@
-//! How bad is it? [`assess`] decides a group's severity once per poll, by the table in
+//! How bad is it? [`assess`] decides a group's severity once per poll, as summed up in
 //! docs/reference/health-rules.md. No other module sets that severity: the rules in [`crate::diagnosis::verdict`] rate
 //! single findings, and screens, alerts and advice read the result.
 //!

@@ -3,6 +3,9 @@
 //!
 //! For example, a stuck member is restarted at 03:10. The attempt is pending until the new member's throughput is known. If
 //! that is no higher, and the group is as late as before, it did not help, and the advice no longer offers a restart.
+//!
+//! Timeouts show only in `__consumer_offsets`, or in a KIP-848 group's configuration. Without those, a raised timeout
+//! looks like a plain restart.
 
 use std::sync::Arc;
 use std::time::Duration;

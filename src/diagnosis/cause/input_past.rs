@@ -3,6 +3,8 @@
 //! They give the input's past, and so whether it rose. They also bound a member's earlier speed, because no commit is
 //! ahead of its log. If a log ended at 10,000 ten minutes ago and the commit is at 22,000 now, its consumers have read at
 //! least 20 records a second since. A member that reads 12 now has slowed, or once had help.
+//!
+//! If the input rose before lagtop started, timestamps do not show whether the members slowed down as well.
 
 use std::time::Duration;
 

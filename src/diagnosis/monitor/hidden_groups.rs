@@ -1,6 +1,9 @@
 //! Groups that drop out of the brokers' list because lagtop has lost its permission to describe them. No answer says so,
 //! but Kafka deletes no group that has members. So if ACLs apply to lagtop and such a group is suddenly gone, it counts as
 //! hidden, together with the groups that go in the same poll. A hidden group stays in the view with its last severity.
+//!
+//! A group without members that becomes hidden on its own looks like a deleted one, and is reported as vanished if it
+//! was critical.
 
 use std::collections::BTreeMap;
 

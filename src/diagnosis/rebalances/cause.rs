@@ -1,5 +1,7 @@
 //! Why a rebalance happened, with the evidence and whether it is certain. Also why a member left, which no record says,
 //! so that it has to be inferred.
+//!
+//! In a streams group, a changed topology may be blamed on changed topic metadata.
 
 use std::fmt;
 use std::sync::Arc;

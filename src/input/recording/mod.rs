@@ -12,6 +12,8 @@
 //!
 //! The frames inside are those of [`frame`](crate::model::frame). `lagtop collect` writes them plainly, and [`Stream`]
 //! reads both.
+//!
+//! Nothing shows that a file was cut exactly between two blocks. The plain stream has no checksums at all.
 
 mod columns;
 mod encoder;

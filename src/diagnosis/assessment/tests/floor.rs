@@ -4,6 +4,8 @@ use crate::diagnosis::assessment::{PageReason, SeverityReason};
 use crate::diagnosis::rank::Severity;
 use crate::offline_tests::simulator::score::{Score, Watch};
 
+/// The floor seldom decides, because the other rules page first. With `LAGTOP_TEST_SEEDS=60`, it is the only reason for
+/// 2 % of the critical polls.
 #[test]
 #[ignore = "long: simulates many workloads"]
 fn the_floor_decides_few_of_the_critical_polls() {

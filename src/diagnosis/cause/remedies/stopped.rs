@@ -1,4 +1,7 @@
 //! Remedies for consumption that has stopped in several partitions: members that hang, are throttled, or are gone.
+//!
+//! A fetch quota can be named if it is set for the group's client id, or as a default. No API shows which user a member
+//! logged in as, so lagtop cannot tell whether a user's quota applies.
 
 use std::time::Duration;
 

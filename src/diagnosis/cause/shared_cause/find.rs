@@ -1,5 +1,9 @@
 //! The rules that find shared causes. Unless the metadata shows the fault, a rule needs groups whose trouble began
 //! together, and a healthy broker, host or group to compare them with.
+//!
+//! While the cluster rejects commits, it is blamed for every group that has stopped committing, even one whose
+//! consumers also hang. With `--history off`, nothing dates trouble from before lagtop's start, so only the metadata
+//! can explain it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

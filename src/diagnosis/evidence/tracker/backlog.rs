@@ -1,5 +1,8 @@
 //! Whether a stalled partition only waits for its turn. Clients work through one partition's fetch before the next, so
 //! a partition may stand still for minutes and still share the trend of its owner.
+//!
+//! The price is that a stuck partition goes unnoticed for as long as its owner reads older records elsewhere. If it
+//! sticks during a recovery, the group pages again after five minutes, but as LAGGING.
 
 use std::time::Duration;
 

@@ -2,6 +2,9 @@
 //!
 //! A consumer can gain on a cheap partition while a costly or stuck one falls further behind. So its recovery
 //! excuses the late partitions only when they are seen to gain, too.
+//!
+//! The member can still be CATCHING UP meanwhile, and its page stays. In a group that lagtop has never seen on time,
+//! such a false recovery gives a warning for some minutes instead.
 
 use std::time::Duration;
 

@@ -1,6 +1,9 @@
 //! How long a consumer has not committed, and when its next commit is due.
 //!
 //! This is one of two silences. The other is that of a partition which its working owner passes over: see `backlog`.
+//!
+//! A consumer that delays records on purpose seems to hang when records arrive after a quiet time. It is STOPPED until
+//! its first commit, unless the user gives it a limit of its own.
 
 use std::time::Duration;
 

@@ -1,5 +1,8 @@
 //! Where a group begins in a partition without a commit. No API reports `auto.offset.reset`, and a new group reads one
 //! partition first, so the others can be without a commit for an hour. Its first commits show the setting.
+//!
+//! If a member commits some partitions but never begins to read a quiet one, lagtop may take it to have started at the
+//! end there. That partition's lag is then unknown, unless the user passes `--assume-reset earliest`.
 
 use std::time::Duration;
 

@@ -23,7 +23,13 @@ use scenario::{DURATION, Scenario, TICK};
 /// The polls after which lagtop must know of a loss. It reads the log start of a partition that was on time every 30 s.
 const POLLS_TO_NOTICE: usize = 8;
 
-/// The runs among the first 300 that break a bound. docs/reference/accuracy.md says why.
+/// The runs among the first 300 that break a bound, because lagtop has missed a part of what happened:
+///
+/// - The group stopped and was reset, or was reset and started again, while lagtop did not watch. That leaves the same
+///   offsets as reading.
+/// - It was rewound meanwhile, so the undoing of that counts as a loss.
+/// - It gained a topic meanwhile, and retention had deleted the first skipped records by the time that lagtop was back.
+/// - It was reset twice soon after lagtop started, and passed for a consumer that assigns itself.
 const KNOWN_MISSES: [u64; 8] = [66, 70, 108, 117, 122, 132, 194, 209];
 
 fn monitor_for(scenario: &Scenario, saved: Option<SavedState>) -> Monitor {
