@@ -290,7 +290,12 @@ impl<'a> CommonFlags<'a> {
             isolation: args.isolation,
             ..Watch::default()
         };
-        let preferences = Some(Preferences { assignor: args.assignor, ..args.preferences.clone() });
+        let preferences = Some(Preferences {
+            assignor: args.assignor,
+            drain_within: args.drain_within,
+            storm: args.storm,
+            ..args.preferences.clone()
+        });
         Self { watch, preferences, ..common_flags!(args: cluster, demo, files, utc, log) }
     }
 

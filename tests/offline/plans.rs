@@ -259,3 +259,22 @@ fn a_review_compares_assignors_once_for_a_group_and_counts_a_returning_member_on
     assert_eq!(review.matches("would have moved").count(), 1, "{review}");
     assert!(review.contains("1 member left 9 times"), "{review}");
 }
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn a_shorter_drain_time_takes_more_members_also_in_a_saved_group() {
+    let shop = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/many-groups/shop.lagtop");
+    let observed =
+        |args: &[&str]| run(lagtop(&["plan", shop, "--at", "14:20:30Z", "-g", "warehouse-picking"]).args(args)).out;
+    let saved = observed(&["--drain-within", "3m", "--format", "json"]);
+    for (text, members) in [
+        (observed(&[]), 3),
+        (observed(&["--drain-within", "3m"]), 6),
+        (plan(&saved, &[]).out, 6),
+        (plan(&saved, &["--drain-within", "30m"]).out, 3),
+    ] {
+        assert!(text.contains(&format!(" {members} members (recommended)")), "{members}: {text}");
+    }
+    let table = run(&mut lagtop(&["snapshot", shop, "--at", "14:20:30Z", "-g", "warehouse-picking"])).out;
+    assert!(table.contains("too few members; 1m26s behind"), "{table}");
+}

@@ -8,9 +8,10 @@ use clap::Args as ClapArgs;
 use super::common::{CLUSTER, Cluster, Log};
 use super::demo::Simulation;
 use crate::assign::Assignor;
-use crate::cli::parse::{history, members, partitions, wait};
+use crate::cli::parse::{history, longer_than, members, partitions, wait};
 use crate::diagnosis::evidence::Reset;
 use crate::diagnosis::monitor::Preferences;
+use crate::diagnosis::rebalances::Storm;
 use crate::model::frame::order::{History, Isolation, LogMode, PastMode};
 use crate::output::report::plan::PlanFormat;
 
@@ -63,6 +64,10 @@ pub struct Plan {
     /// lag-balanced only: move at most this many partitions.
     #[arg(long, value_name = "N", help_heading = "Question")]
     pub max_moves: Option<u32>,
+    /// The time within which the lag should be gone. The options say how many members that takes. With --input, the
+    /// default is that of the saved group.
+    #[arg(long, value_name = "TIME", default_value = "30m", value_parser = longer_than, help_heading = "Question")]
+    pub drain_within: Duration,
     #[arg(long, value_enum, default_value_t)]
     pub format: PlanFormat,
     /// Also show every member, how even both assignments are, and the lag to expect later.
@@ -91,6 +96,9 @@ pub struct Plan {
     /// configuration or of the saved group, or else what the group's first commits show.
     #[arg(long, value_enum)]
     pub assume_reset: Option<Reset>,
+    /// How many rebalances within what time (at most 1h) count as a rebalance storm, which no plan cures.
+    #[arg(long, value_name = "COUNT/TIME", default_value_t, conflicts_with = "input")]
+    pub storm: Storm,
     /// What the configuration file says about groups.
     #[arg(skip)]
     pub preferences: Preferences,

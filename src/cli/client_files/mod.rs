@@ -5,6 +5,7 @@ mod consumer;
 pub mod jaas;
 mod java_assertion;
 mod java_client;
+mod java_log;
 mod java_login;
 mod java_oauth;
 pub mod java_properties;

@@ -3,8 +3,8 @@
 use encoding_rs::Encoding;
 
 use super::java_properties::{self, Entry, Malformed};
-use super::kcat;
 use super::names::java_names;
+use super::{java_log, kcat};
 use crate::cli::property::is_one_of;
 use crate::cli::property::joined::{JOINED, inner_names};
 use crate::support::text_file::decode_lossy;
@@ -94,6 +94,9 @@ pub(super) fn read(bytes: &[u8], default: Dialect) -> Result<(Vec<Entry>, Dialec
         return Ok((kcat::read(&text)?, Dialect::Librdkafka));
     }
     let mut entries = java?;
+    if java_log::is_logged(&entries) {
+        return Ok((java_log::as_properties(entries)?, Dialect::Java));
+    }
     // In a file for both clients, librdkafka reads its own keys without escapes.
     for entry in entries.iter_mut().filter(|entry| is_one_of(OF_LIBRDKAFKA, &entry.key)) {
         let line = lines.get(entry.line - 1).filter(|line| !line.ends_with('\\'));

@@ -264,3 +264,17 @@ fn the_handlers_of_strimzi_and_google_are_read_or_refused_by_name() {
     assert_eq!(serde_json::from_str::<serde_json::Value>(&parts[1]).unwrap()["sub"], "config");
     assert_eq!(parts[2], "auth");
 }
+
+#[test]
+fn the_settings_in_the_log_of_a_java_client_are_read() {
+    let logged = "10:45:29.508 INFO o.a.k.clients.consumer.ConsumerConfig : ConsumerConfig values: \n\
+        \tbootstrap.servers = [b1:9092, [::1]:9092]\n\tclient.id = \n\tmetric.reporters = []\n\tsasl.jaas.config = null\n\
+        \tsasl.oauthbearer.jwt.retriever.class = class org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever\n\
+        \tsecurity.protocol = SSL\n\tssl.engine.factory.class = null\n\tssl.truststore.location = null\n";
+    assert_eq!(translated(logged), translated("bootstrap.servers=b1:9092,[::1]:9092\nsecurity.protocol=SSL"));
+    let error = client(logged.replace("config = null", "config = [hidden]"), Overrides::default()).err().unwrap();
+    assert!(
+        error.to_string().ends_with("line 5: Java's log hides this secret: write it in place of [hidden]"),
+        "{error}"
+    );
+}

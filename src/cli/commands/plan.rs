@@ -100,6 +100,9 @@ fn read(
             // It was chosen for another client.
             members.held = None;
         }
+        if settings.provenance.origin_of("drain-within").is_some() && members.drain_within != args.drain_within {
+            (members.drain_within, members.held) = (args.drain_within, None);
+        }
         members.held.take_if(|_| args.assume_reset.is_some_and(|reset| reset != saved.basis.reset));
         let basis = match args.assume_reset {
             Some(reset) if std::mem::take(&mut members.is_start_unknown) => saved.basis.with_known_offset_reset(reset),
@@ -124,7 +127,11 @@ fn read(
     let program = settings.rules.settings_for_group(&id).program.or_else(|| group.program());
     let new_members = if group.has_owners() { 0 } else { std::mem::take(more_members) };
     let saved = group.into_saved(id, usize::try_from(new_members).unwrap_or(0)).map_err(|cause| error(&cause))?;
-    let members = MemberDetails { program, ..MemberDetails::from_ids(&saved.basis.input.members) };
+    let members = MemberDetails {
+        program,
+        drain_within: args.drain_within,
+        ..MemberDetails::from_ids(&saved.basis.input.members)
+    };
     let basis = match reset {
         Some(reset) => saved.basis.with_reset(reset),
         None => describe::with_unknown_reset(saved.basis.with_reset(settings.preferences.reset)),
@@ -136,7 +143,7 @@ fn read(
 fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<(Saved, MemberDetails)> {
     let name = args.group.as_deref().unwrap_or_default();
     if !settings.files.is_empty() {
-        return saved(&Outcome::of_past(reading_at(settings, args.at.as_ref())?.view), name);
+        return saved(&Outcome::of_past(reading_at(settings, args.at.as_ref())?.view), name, args.drain_within);
     }
     let start = sources::prepare(settings, Polling::default())?;
     let (state_file, mut monitor) = settings.monitor(say)?;
@@ -147,7 +154,7 @@ fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<(Saved, MemberDe
         report::observe(source, &mut monitor, settings.timeout(args.timeout), stay, enough, pending()).await
     })?;
     state_file.close(&monitor);
-    let plan_input = saved(&outcome, name)?;
+    let plan_input = saved(&outcome, name, args.drain_within)?;
     // A plan counts an unknown lag as 0, so it would show a late group as one that needs nothing.
     if let Some(group) = named::find(&outcome.view, name).into_iter().find(|group| awaits_every_lag(group)) {
         return Err(anyhow!(
@@ -173,7 +180,7 @@ fn is_foretold(group: &GroupView) -> bool {
     drains.iter().flatten().all(|drains| drains.group.drain != Drain::Unknown) && !awaits_cause
 }
 
-fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)> {
+fn saved(outcome: &Outcome, name: &str, drain_within: Duration) -> anyhow::Result<(Saved, MemberDetails)> {
     let typed = Name::new(name);
     let view = &outcome.view;
     if let Feed::Failed { cause } = &view.feed {
@@ -218,7 +225,12 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
     let (capacity_errors, is_start_unknown) =
         (group.capacity_error_margins(), group.backlog_if_reset_is_earliest().is_some());
     let caveat = group.caveat_about_options();
-    Ok((saved, MemberDetails { names, capacity_errors, held, options, caveat, program, is_start_unknown }))
+    // A recording has its own.
+    let drain_within = group.plan_option_constraints().map_or(drain_within, |terms| terms.drain_within);
+    Ok((
+        saved,
+        MemberDetails { names, capacity_errors, held, options, caveat, program, is_start_unknown, drain_within },
+    ))
 }
 
 fn why_not(group: &GroupView) -> String {

@@ -238,7 +238,7 @@ mod tests {
         let config = Config::read(&Document { text: example, path: "x".into(), environment: &|_| None }, Some("test"));
         assert_eq!(config.unwrap().arguments.len(), KEYS.len());
         for key in top_level_keys() {
-            let heads = [format!("{key} = "), format!("[{key}]"), format!("[{key}.")];
+            let heads = [format!("{key} = "), format!("[{key}]"), format!("[[{key}]]"), format!("[{key}.")];
             let named = |line: &str| heads.iter().any(|head| line.starts_with(head));
             assert!(example.lines().any(named), "the example lacks {key}");
         }

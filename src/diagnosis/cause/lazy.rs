@@ -223,7 +223,7 @@ impl ExplainedGroup {
         }
     }
 
-    fn plan_option_constraints(&self) -> Option<OptionRatingSettings> {
+    pub(crate) fn plan_option_constraints(&self) -> Option<OptionRatingSettings> {
         Some(OptionRatingSettings {
             program: self.program(),
             drain_within: self.advice_context.as_ref()?.target_drain_time,

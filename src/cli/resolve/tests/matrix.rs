@@ -21,6 +21,7 @@ const READ_LAG: Commands = &[LIVE_SCREENS, REPORTS, STREAMS, PLAN];
 const SELECT: Commands = &[LIVE_SCREENS, REPORTS, STREAMS, DOCTOR];
 const POLL: Commands = &[LIVE_SCREENS, REPORTS, STREAMS];
 const JUDGE: Commands = &[&["exporter"], SCREENS, REPORTS, REPORTS_OF_FILES];
+const JUDGE_OR_PLAN: Commands = &[&["exporter"], SCREENS, REPORTS, REPORTS_OF_FILES, PLAN];
 
 /// A key, a value, another value, the commands that use it, and whether the first value is in effect.
 type Case = (&'static str, &'static str, &'static str, Commands, fn(&Settings) -> bool);
@@ -49,14 +50,14 @@ const CASES: &[Case] = &[
     ("assume-reset", "earliest", "latest", &[SCREENS, REPORTS, REPORTS_OF_FILES, PLAN], |s| {
         s.preferences.reset == Reset::Earliest
     }),
-    ("storm", "3/1m", "5/5m", JUDGE, |s| s.preferences.storm == "3/1m".parse().unwrap()),
+    ("storm", "3/1m", "5/5m", JUDGE_OR_PLAN, |s| s.preferences.storm == "3/1m".parse().unwrap()),
     ("plan-assignor", "range", "sticky", JUDGE, |s| s.preferences.assignor == Assignor::Range),
     ("thresholds.lag", "10k", "5", JUDGE, |s| s.preferences.thresholds.lag == Some(10_000)),
     ("thresholds.time-lag", "7s", "1m", JUDGE, |s| s.preferences.thresholds.time_lag.as_secs() == 7),
     ("keep", "2m", "1h", JUDGE, |s| s.preferences.keep.as_secs() == 120),
     ("state", "/a", "/b", &[LIVE_SCREENS, REPORTS, &["exporter"], PLAN], |s| s.state.as_deref() == Some("/a".as_ref())),
     ("advice", "false", "true", JUDGE, |s| !s.preferences.advice),
-    ("drain-within", "7s", "30m", JUDGE, |s| s.preferences.drain_within.as_secs() == 7),
+    ("drain-within", "7s", "30m", JUDGE_OR_PLAN, |s| s.preferences.drain_within.as_secs() == 7),
     ("theme", "mono", "light", &[SCREENS], |s| s.screen.theme.as_deref() == Some("mono")),
     ("color", "always", "auto", &[SCREENS], |s| s.screen.color == ColourWish::Always),
     ("profile-color", "red", "green", &[SCREENS], |s| s.screen.profile_color == Some(ratatui::style::Color::Red)),

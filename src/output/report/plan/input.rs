@@ -16,6 +16,7 @@ use crate::assign::{FormerMember, GroupInput, MemberInput, Protocol, TopicInput,
 use crate::diagnosis::evidence::{NoDrain, Reset};
 use crate::diagnosis::forecast::{Basis, Pace};
 use crate::diagnosis::plan::{CapacityErrorMargins, Caveat, OptionSearchResult, Options};
+use crate::diagnosis::tuning::DRAIN_WITHIN;
 use crate::metadata::changes::Observation;
 use crate::metadata::what_if::Reader;
 use crate::model::{Name, millis};
@@ -96,6 +97,9 @@ pub(crate) struct Input {
     /// Why the best option was not recommended. The figures alone do not show that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     caveat: Option<String>,
+    /// `--drain-within`, unless it had its default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    drain_within_ms: Option<u64>,
     members: Vec<MemberRow>,
     topics: Vec<TopicRow>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -194,6 +198,8 @@ pub(crate) struct MemberDetails {
     pub program: Option<&'static Program>,
     /// The group has no forecast only because it may or may not read the records of partitions without a commit.
     pub is_start_unknown: bool,
+    /// The time by which `held` and `options` were rated.
+    pub drain_within: Duration,
 }
 
 impl MemberDetails {
@@ -206,6 +212,7 @@ impl MemberDetails {
             caveat: None,
             program: None,
             is_start_unknown: false,
+            drain_within: DRAIN_WITHIN,
         }
     }
 }
@@ -216,6 +223,7 @@ impl Input {
             row.name = Some(details.names.name(&row.member).clone());
             row.capacity_error = details.capacity_errors.get(&row.member).copied();
         }
+        self.drain_within_ms = (details.drain_within != DRAIN_WITHIN).then(|| millis(details.drain_within));
         self.start_unknown = details.is_start_unknown;
         self.caveat = details.caveat.map(|caveat| caveat.json_name().to_owned());
         let by_ids = Program::of_group(self.members.iter().map(|row| &row.member), self.assignor.as_ref());
@@ -288,6 +296,7 @@ impl Input {
             no_drain: pace.none.map(|reason| reason.name().to_owned()),
             start_unknown: false,
             caveat: None,
+            drain_within_ms: None,
             members: input.members.iter().map(member).collect(),
             topics: input.topics.iter().enumerate().map(topic).collect(),
             departed: departed.collect(),
@@ -312,13 +321,26 @@ impl Saved {
         let held = input.held.as_ref().filter(|held| held.figures == input.digest());
         let held = held.and_then(|held| OptionSearchResult::deserialize(&held.choice).ok());
         let is_start_unknown = input.start_unknown;
+        let drain_within = input.drain_within_ms.map_or(DRAIN_WITHIN, Duration::from_millis);
         let caveat = input.caveat.as_deref().map(Caveat::from_json_name);
         // A later release may know more clients.
         let program = input.client.as_ref().and_then(|name| name.parse().ok());
         let saved = Self::from_input(input)?;
         let held = held.filter(|held| held.is_valid_for(&saved.basis));
         let names = names.map_or_else(|| MemberNames::from_ids(&saved.basis.input.members), MemberNames);
-        Ok((saved, MemberDetails { names, capacity_errors, held, options: None, caveat, program, is_start_unknown }))
+        Ok((
+            saved,
+            MemberDetails {
+                names,
+                capacity_errors,
+                held,
+                options: None,
+                caveat,
+                program,
+                is_start_unknown,
+                drain_within,
+            },
+        ))
     }
 
     /// The group if it starts at earliest and at latest, for one whose start is unknown.

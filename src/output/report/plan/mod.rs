@@ -72,8 +72,7 @@ impl<'a> PlanReport<'a> {
         let basis = &saved.basis;
         let setup =
             basis.consumer_setup(basis.infer_library_if_unknown(members.program.unwrap_or_else(|| basis.program())));
-        let terms =
-            OptionRatingSettings { program: setup.program, drain_within: crate::diagnosis::tuning::DRAIN_WITHIN };
+        let terms = OptionRatingSettings { program: setup.program, drain_within: members.drain_within };
         // The answer and the list must have the same plan, and add their members to the same pools.
         let held = members.held.clone().unwrap_or_else(|| basis.search_options(terms));
         let mut answer = basis.answer_reusing_cached_plans(question, Some(&held), setup.program)?;

@@ -56,6 +56,7 @@ pub(super) fn read(text: &str) -> Result<Vec<Item>, DescribeError> {
     let lines = lines.map(|(number, text)| Line { number, text: cleaned(text) });
     let mut lines: Vec<Line> = lines.filter(|line| !line.text.is_empty()).collect();
     remove_inner_bars(&mut lines);
+    restore_sorted_header(&mut lines);
     let mut items = Vec::new();
     for block in lines.chunk_by(|before, line| !begins_header(&line.text) || is_titles(&before.text)) {
         match Table::of(block)? {
@@ -93,6 +94,18 @@ fn remove_inner_bars(lines: &mut [Line]) {
         if is_markdown {
             line.text = without_bars;
         }
+    }
+}
+
+/// Puts a header that `sort` moved back above its rows. With several groups, `sort` also gathers their headers.
+fn restore_sorted_header(lines: &mut Vec<Line>) {
+    lines.dedup_by(|a, b| begins_header(&a.text) && a.text.split_whitespace().eq(b.text.split_whitespace()));
+    let Some(header) = lines.iter().position(|line| begins_header(&line.text)) else { return };
+    // Only rows that name their group are sure to belong to a header below them.
+    let table = Table::of(&lines[header..=header]).ok().flatten().filter(|table| table.column("GROUP").is_some());
+    let first_row = table.and_then(|table| lines[..header].iter().position(|line| table.cells(&line.text).is_some()));
+    if let Some(first_row) = first_row {
+        lines[first_row..=header].rotate_right(1);
     }
 }
 

@@ -144,3 +144,14 @@ fn the_member_id_of_a_static_member_shows_that_its_client_id_is_the_default_of_j
     };
     assert_eq!([program("blue"), program("consumer-pay-blue")], [Some(Program::JAVA), None]);
 }
+
+#[test]
+fn a_sorted_table_reads_like_the_table() {
+    let (header, rows) = WHOLE.trim().split_once('\n').unwrap();
+    let mut rows: Vec<&str> = rows.lines().collect();
+    rows.sort_unstable();
+    for place in [1, rows.len()] {
+        let lines = [&["$ describe | sort"], &rows[..place], &[header, header], &rows[place..]].concat();
+        assert_eq!(input(&lines.join("\n")).unwrap(), input(WHOLE).unwrap(), "header at {place}");
+    }
+}
