@@ -187,5 +187,5 @@ fn a_partition_without_a_leader_makes_the_lag_of_its_member_a_bound() {
     }
     let screen =
         words(&output("snapshot", &["--format", "svg", "--size", "160x120", "--screen", "details:logs-b"]).out);
-    assert!(screen.contains("largest member lag ≥20 → ≥20") && screen.contains("evenness unknown"), "{screen}");
+    assert!(screen.contains("largest member lag ≥20 → ≥20") && screen.contains("the mean unknown"), "{screen}");
 }

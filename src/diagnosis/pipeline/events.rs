@@ -49,13 +49,16 @@ impl EventReporter {
         let mut line = |at: At, what| {
             lines.push(GroupEvent { group: group.id.clone(), wall: started.at(at), log: None, what });
         };
-        if let Some((from, since)) = self.debounced_verdict_change(&group.judgement, now)
+        if let Some(((severity_before, from), since)) = self.debounced_verdict_change(&group.judgement, now)
             && let Some(first) = group.judgement.lead()
         {
             let Judgement { verdict: to, severity, .. } = group.judgement;
             let partition = first.partition.and_then(|index| group.partitions.get(index));
             let partition = partition.map(|partition| (partition.topic.clone(), partition.partition));
-            line(since, GroupEventKind::Verdict { from, to, severity, reason: first.reason, partition });
+            line(
+                since,
+                GroupEventKind::Verdict { from, to, severity, severity_before, reason: first.reason, partition },
+            );
         }
         if group.evidence != Evidence::Log
             && let Some((seen, what)) = self.offset_rewind_event(group)
@@ -102,7 +105,7 @@ impl EventReporter {
 
     /// If the group has a new verdict that should be reported and has lasted for the debounce time, returns the
     /// previous verdict and the time at which the new one began.
-    fn debounced_verdict_change(&mut self, judgement: &Judgement, now: At) -> Option<(Verdict, At)> {
+    fn debounced_verdict_change(&mut self, judgement: &Judgement, now: At) -> Option<(SeverityAndVerdict, At)> {
         let rank @ (severity, verdict) = (judgement.severity.min(Severity::Note), judgement.verdict);
         // A rebalance has a line of its own. An unknown state is no event, unless it changes the severity.
         let deserves_event = match verdict {
@@ -131,8 +134,7 @@ impl EventReporter {
         }
         self.pending_verdict = None;
         // The first verdict is not an event: it comes from a single poll, which the next one may correct.
-        let (_, before) = self.last_verdict.replace(rank)?;
-        Some((before, since))
+        Some((self.last_verdict.replace(rank)?, since))
     }
 
     /// One event for all commits that skipped records since the last call, with its time.

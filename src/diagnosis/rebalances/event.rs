@@ -62,6 +62,7 @@ pub enum GroupEventKind {
         from: Verdict,
         to: Verdict,
         severity: Severity,
+        severity_before: Severity,
         /// The reason that decided the group's new verdict. The next field names the partition that is affected most.
         reason: Reason,
         partition: Option<(Name, i32)>,
@@ -132,9 +133,13 @@ impl fmt::Display for GroupEventKind {
             Self::StaticAway(who) => write!(f, "static member {who} left, may come back"),
             Self::StaticRestarted(Some(who)) => write!(f, "static member {who} restarted"),
             Self::StaticRestarted(None) => f.write_str("a static member restarted"),
-            Self::Verdict { from, to, severity, reason, partition } => {
+            Self::Verdict { from, to, severity, severity_before, reason, partition } => {
                 match severity {
+                    Severity::Note | Severity::Ok if from == to => write!(f, "{to}, no longer in trouble: "),
                     _ if from == to => write!(f, "{to}, now {}: ", severity.name()),
+                    Severity::Critical if severity == severity_before => {
+                        write!(f, "{to}, was {from}, still critical: ")
+                    }
                     Severity::Critical => write!(f, "{to}, was {from}, now critical: "),
                     _ => write!(f, "{to}, was {from}: "),
                 }?;

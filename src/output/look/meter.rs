@@ -1,11 +1,16 @@
 //! A meter: one length in one colour, with nothing written on it. A load lies on a dotted track that ends at 100 %, as in
-//! `■■■■··|`, and an overload goes on beyond that mark.
+//! `■■■■··|`, and an overload goes on beyond that mark. An arrow ends a meter that is cut off.
 
 use ratatui::style::Style;
 use ratatui::text::Span;
 
 use crate::output::look::Look;
 use crate::output::look::theme::Role;
+
+/// On a shorter track, the loads below 100 % would all look alike.
+const MIN_TRACK_CELLS: f64 = 8.0;
+/// Any meter has room for this load.
+const MIN_SCALE: f64 = 1.4;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Meter {
@@ -16,6 +21,11 @@ pub(crate) struct Meter {
 }
 
 impl Meter {
+    /// The highest load that a meter of this width shows whole.
+    pub(crate) fn highest_load_within(width: usize) -> f64 {
+        (width.saturating_sub(1) as f64 / MIN_TRACK_CELLS).max(MIN_SCALE)
+    }
+
     /// The index of the cell with the mark of 100 %. A cell after it stays free, so that any overload can show.
     pub(crate) fn mark(self, width: usize) -> Option<usize> {
         let cells = width.checked_sub(1).filter(|cells| *cells > 0)?;
@@ -43,10 +53,12 @@ impl Meter {
         let filled = self.filled(width);
         let Some(mark) = self.mark(width) else { return vec![solid(filled), Span::raw(" ".repeat(width - filled))] };
         let track = look.sign("·", ".").repeat(mark.saturating_sub(filled)) + "|";
+        let is_cut = self.length * (width - 1) as f64 >= width as f64;
         vec![
             solid(filled.min(mark)),
             Span::styled(track, look.style(Role::Muted)),
-            solid(filled.saturating_sub(mark)),
+            solid(filled.saturating_sub(mark + usize::from(is_cut))),
+            Span::styled(if is_cut { look.sign("▶", ">") } else { "" }, style),
             Span::raw(" ".repeat(width - 1 - filled.max(mark))),
         ]
     }
@@ -64,6 +76,7 @@ mod tests {
     fn a_load_has_a_track_and_a_lag_has_none() {
         assert_eq!(text(Meter { length: 0.3, capacity: Some(0.6) }, 11), "===...|    ");
         assert_eq!(text(Meter { length: 1.0, capacity: Some(0.6) }, 11), "======|====");
+        assert_eq!(text(Meter { length: 1.5, capacity: Some(0.6) }, 11), "======|===>");
         assert_eq!(text(Meter { length: 0.3, capacity: None }, 10), "===       ");
     }
 

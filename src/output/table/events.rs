@@ -7,7 +7,7 @@ use super::cell::when;
 use super::sorting::SortKey;
 use super::{Cell, CellContext, Column, Table};
 use crate::diagnosis::rebalances::{CauseKind, GroupEventKind, Rebalance};
-use crate::model::Name;
+use crate::model::{Name, Wall};
 use crate::output::look::theme::Role;
 use crate::output::wording::event::{self, Event};
 use crate::output::wording::figures::duration;
@@ -25,9 +25,22 @@ pub struct EventRow<'a> {
     pub(crate) event: Event<'a>,
     /// The newest event has index 0.
     pub(crate) index: usize,
+    /// Set if the row also stands for earlier events like it.
+    pub(crate) series: Option<Series>,
+}
+
+/// Events of one group that are alike, and follow each other closely.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Series {
+    pub count: usize,
+    pub since: Wall,
 }
 
 impl<'a> EventRow<'a> {
+    pub(crate) fn new(event: Event<'a>, index: usize) -> Self {
+        Self { event, index, series: None }
+    }
+
     fn finished(self) -> Option<&'a Rebalance> {
         if let Event::Rebalance(_, rebalance) = self.event { Some(rebalance) } else { None }
     }
@@ -147,6 +160,10 @@ fn took(row: EventRow<'_>, cx: &CellContext<'_>) -> Cell {
 
 /// What happened, with members named as in their table.
 fn what(row: EventRow<'_>, cx: &CellContext<'_>) -> Cell {
+    let times = row.series.map_or_else(String::new, |Series { count, since }| {
+        format!("{count} times since {}: ", cx.look.zone.minute(since, cx.view.wall(cx.now)))
+    });
+    let cx = &cx.with_room(cx.room.saturating_sub(times.len()));
     let words = match (row.event, cx.view.group(row.event.group())) {
         (Event::Rebalance(_, it), Some(group)) => cause::of_finished(group, it, cx.room, cx.look),
         (Event::Ongoing(_, ongoing), Some(group)) => {
@@ -158,5 +175,5 @@ fn what(row: EventRow<'_>, cx: &CellContext<'_>) -> Cell {
         }
         _ => event::what(&row.event),
     };
-    cx.paint(row.role(), cx.text(&words))
+    cx.paint(row.role(), cx.text(&(times + &words)))
 }

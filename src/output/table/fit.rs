@@ -2,6 +2,9 @@
 
 use super::Priority;
 
+/// The rest of a longer name is not worth the main figures of all rows.
+const LONG_NAME: usize = 40;
+
 /// A column, and the room that it asks for.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Offer {
@@ -22,13 +25,22 @@ pub(crate) struct Offer {
 }
 
 impl Offer {
+    /// The same column, which shrinks no further than to `width`.
+    pub(crate) fn at_least(self, width: usize) -> Self {
+        let least = width.clamp(self.least, self.wanted);
+        let (for_highlights, reserved) = (self.for_highlights.max(least), self.reserved.min(self.wanted - least));
+        Self { least, for_highlights, reserved, ..self }
+    }
+
     /// The room beyond its least width that a later column must leave to this one.
     fn reserved_from(&self, later: &Self) -> usize {
         let for_highlights = self.for_highlights - self.least;
         match (self.priority, later.priority) {
-            (Priority::Optional(_), _) => 0,
-            (_, Priority::Optional(_)) => self.reserved.max(for_highlights),
-            (_, Priority::AfterHighlights) => for_highlights,
+            (Priority::Optional(_) | Priority::Spare(_), _) => 0,
+            (_, Priority::Spare(_)) if !self.has_words => self.wanted - self.least,
+            (_, Priority::Optional(_) | Priority::Spare(_)) => self.reserved.max(for_highlights),
+            (Priority::Name, Priority::AfterNames(_)) => self.wanted.min(LONG_NAME).saturating_sub(self.least),
+            (_, Priority::AfterNames(_)) => for_highlights,
             _ => 0,
         }
     }

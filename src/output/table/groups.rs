@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::Priority::{Essential, Fixed, Name as RowName, Optional};
+use super::Priority::{Essential, Fixed, Name as RowName, Optional, Spare};
 use super::cell::{or_dash, when};
 use super::sorting::SortKey;
 use super::{Cell, CellContext, Column, Medium, Table, notes};
@@ -36,8 +36,6 @@ pub struct GroupRow<'a> {
     pub(crate) is_marked: bool,
     /// The row leaves out the type and the state, which say little about a stable group.
     pub(crate) omits_state: bool,
-    /// Its metadata changed, and the user has not looked at the change.
-    pub(crate) has_metadata_news: bool,
     /// It disappeared at most this long ago.
     pub(crate) gone_for: Option<Duration>,
     /// The row shows only this part of the group's lag.
@@ -71,14 +69,7 @@ impl TopicLag {
 
 impl<'a> GroupRow<'a> {
     pub(crate) fn of(group: &'a GroupView) -> Self {
-        Self {
-            group,
-            is_marked: false,
-            omits_state: false,
-            has_metadata_news: group.newest_metadata_change_number().is_some(),
-            gone_for: None,
-            in_topic: None,
-        }
+        Self { group, is_marked: false, omits_state: false, gone_for: None, in_topic: None }
     }
 
     /// A figure of the whole group, which would not agree with its lag in one topic.
@@ -100,7 +91,7 @@ impl Table for Groups {
         C::new("verdict", "VERDICT", Fixed, |it, cx| cx.verdict(verdict::shown(&it.group.judgement, true), WITH_WORD))
             .titled(|_, cx| cx.verdict_title(WITH_WORD))
             .down('v', |it| by_verdict(it.group)),
-        C::new("since", "SINCE", Optional(4), since)
+        C::new("since", "SINCE", Spare(0), since)
             .down('c', |it| SortKey::number(it.group.standing.since().map(|(at, _)| -i128::from(at.0))))
             .width(6)
             .only(Medium::Screen),
@@ -110,10 +101,10 @@ impl Table for Groups {
         })
         .up('w', |it| it.group.owning_team().map_or_else(SortKey::default, SortKey::text))
         .shrinks_to(10),
-        C::new("type", "TYPE", Optional(10), |it, cx| when(!it.omits_state, || cx.text(&it.group.kind.to_string())))
+        C::new("type", "TYPE", Spare(2), |it, cx| when(!it.omits_state, || cx.text(&it.group.kind.to_string())))
             .up('p', |it| SortKey::text(&Name::new(it.group.kind.to_string())))
             .shrinks_to(9),
-        C::new("state", "STATE", Optional(9), |it, cx| when(!it.omits_state, || state(it, cx)))
+        C::new("state", "STATE", Spare(1), |it, cx| when(!it.omits_state, || state(it, cx)))
             .up('t', |it| SortKey::text(&Name::new(it.group.state.name()))),
         C::new("lag", "LAG", Essential(0), lag).down('l', |it| SortKey::number(it.group.shown_lag())).figures(6),
         C::new("behind", "BEHIND", Essential(1), behind).down('b', |it| SortKey::time(it.group.time_lag)).figures(7),
@@ -143,7 +134,7 @@ impl Table for Groups {
         C::new("members", "MEMBERS", Optional(1), members)
             .down('e', |it| SortKey::count(it.group.member_summaries().count()))
             .figures(3),
-        C::new("idle", "IDLE", Optional(14), |it, _| it.group.idle.to_string().into())
+        C::new("idle", "IDLE", Spare(6), |it, _| it.group.idle.to_string().into())
             .down(' ', |it| SortKey::count(it.group.idle))
             .figures(3)
             .only(Medium::OnRequest),
@@ -151,11 +142,11 @@ impl Table for Groups {
             .down('r', |it| SortKey::number(it.group.rebalances.since.map(|_| it.group.rebalances.frequency.per_hour)))
             .figures(3)
             .only(Medium::Screen),
-        C::new("largest", "LARGEST", Optional(13), largest).figures(0).only(Medium::Print),
-        C::new("skew", "SKEW", Optional(11), |it, _| ratio(it.group.skew()).into())
+        C::new("largest", "LARGEST", Spare(5), largest).figures(0).only(Medium::Print),
+        C::new("skew", "SKEW", Spare(3), |it, _| ratio(it.group.skew()).into())
             .down('k', |it| SortKey::figure(it.group.skew()))
             .figures(4),
-        C::new("assignor", "ASSIGNOR", Optional(12), |it, cx| {
+        C::new("assignor", "ASSIGNOR", Spare(4), |it, cx| {
             it.group.assignor.as_ref().map_or_else(|| cx.muted("-"), |assignor| cx.name(assignor))
         })
         .up('a', |it| it.group.assignor.as_ref().map_or_else(SortKey::default, SortKey::text))
@@ -183,8 +174,7 @@ fn by_verdict(group: &GroupView) -> SortKey {
         return SortKey::number(Some(i32::MIN)).then(group.shown_lag());
     }
     let (severity, verdict) = group.judgement.rank();
-    let is_highlighted =
-        group.idle > 0 || group.rebalance_count_in_storm().is_some() || group.newest_metadata_change_number().is_some();
+    let is_highlighted = group.is_highlighted();
     let severity = if is_highlighted && severity == Severity::Ok { Severity::Note } else { severity };
     // Otherwise healthy groups keep the order of their names, whatever is in flight.
     SortKey::verdict((severity, verdict)).then(if is_quiet(group) {
@@ -360,6 +350,9 @@ fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
 
 fn why(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let gone = row.gone_for.map(|time| format!("gone for up to {}; before that: ", duration(time)));
-    let reason = group_summary::reason(row.group, cx.look);
+    let reason = group_summary::reason(row.group, cx.look).map(|symptom| match notes::cause(row.group) {
+        Some(cause) if !symptom.contains(cause) => format!("{cause}; {symptom}"),
+        _ => symptom,
+    });
     when(gone.is_some() || reason.is_some(), || cx.text(&(gone.unwrap_or_default() + reason.as_deref().unwrap_or("-"))))
 }

@@ -152,11 +152,11 @@ impl<'a> MemberRow<'a> {
         self.bars().member_load_or_lag(self.index, AssignmentSide::Current)
     }
 
-    fn meter(self, side: AssignmentSide) -> Meter {
+    fn meter(self, side: AssignmentSide, width: usize) -> Meter {
         let bars = self.bars();
         let scale = match bars.bar_quantity() {
             BarQuantity::Lag => bars.value_at_full_width().max(self.quiet_scale() as f64),
-            BarQuantity::Load => bars.value_at_full_width(),
+            BarQuantity::Load => bars.value_at_full_width().min(Meter::highest_load_within(width)),
         };
         Meter {
             length: bars.member_load_or_lag(self.index, side) / scale,
@@ -170,12 +170,13 @@ impl<'a> MemberRow<'a> {
             MemberOutlook::FallsBehind => Role::Critical,
             MemberOutlook::Unknown => Role::Unknown,
         });
-        Cell { spans: self.meter(side).draw(cx.room, style, cx.look), name: None }
+        Cell { spans: self.meter(side, cx.room).draw(cx.room, style, cx.look), name: None }
     }
 
     /// The title of a meter labels the end of its track.
     fn bar_title(self, cx: &CellContext<'_>) -> String {
-        let mark = self.meter(AssignmentSide::Current).mark(cx.room.min(BAR.0));
+        let width = cx.room.min(BAR.0);
+        let mark = self.meter(AssignmentSide::Current, width).mark(width);
         mark.map_or_else(String::new, |mark| format!("{:>1$}", "100%", mark + 1))
     }
 

@@ -49,9 +49,11 @@ pub(crate) enum Priority {
     /// The same for the name of the row. It is shortened for essential columns only.
     Name,
     Essential(u8),
-    /// It is essential unless it would hide a highlight in another column.
-    AfterHighlights,
+    /// It is essential unless it would shorten a name, or hide a highlight in another column.
+    AfterNames(u8),
     Optional(u8),
+    /// It is shown only once the names are whole, and the trend has its full width.
+    Spare(u8),
 }
 
 type CellOf<T> = for<'a> fn(<T as Table>::Row<'a>, &CellContext<'_>) -> Cell;
@@ -174,9 +176,7 @@ impl<T: Table> Column<T> {
         let (least, most) = self.widths;
         let mut widths = rows.iter().map(|shown| self.cell_of(shown, context, most).width()).filter(|width| *width > 0);
         let widest = if least == most { widths.next() } else { widths.max() };
-        let highlight_width = |shown: &Shown<'_, T>| {
-            Some(self.highlight_width_of?(shown.row, &CellContext { is_fresh: shown.is_fresh, ..*context }))
-        };
+        let highlight_width = |shown: &Shown<'_, T>| Some(self.highlight_width_of?(shown.row, &shown.context(context)));
         NeededWidth {
             full: widest.map_or(0, |widest| widest.clamp(least, most)),
             for_highlights: rows.iter().filter_map(highlight_width).max().unwrap_or(0),
@@ -210,7 +210,7 @@ impl<T: Table> Column<T> {
     }
 
     fn cell_of(&self, shown: &Shown<'_, T>, context: &CellContext<'_>, room: usize) -> Cell {
-        (self.cell)(shown.row, &CellContext { is_fresh: shown.is_fresh, room, ..*context })
+        (self.cell)(shown.row, &shown.context(context).with_room(room))
     }
 }
 
@@ -234,6 +234,13 @@ impl NeededWidth {
 pub(crate) struct Shown<'a, T: Table> {
     pub row: T::Row<'a>,
     pub is_fresh: bool,
+}
+
+impl<T: Table> Shown<'_, T> {
+    /// The context of this row's cells.
+    pub(crate) fn context<'c>(&self, of_table: &CellContext<'c>) -> CellContext<'c> {
+        CellContext { is_fresh: self.is_fresh, ..*of_table }
+    }
 }
 
 /// The names of the columns that the user can choose and sort by.

@@ -19,8 +19,6 @@ use crate::output::wording::{metadata, rebalance};
 
 /// Room for two short notes.
 pub(super) const LEAST_WIDTH: usize = 18;
-/// Room for two long notes. A row with more would take the room of other columns from all rows.
-const MOST_WIDTH_FOR_HIGHLIGHTS: usize = 32;
 
 /// The cause that a remedy answers. Those with `?` are inferred from speeds.
 const CAUSES: [(&str, &str); 23] = [
@@ -98,7 +96,7 @@ impl Note {
 }
 
 /// As many whole notes as fit, in their short forms if that saves one.
-pub(super) fn cell(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
+pub(crate) fn cell(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let notes = notes(row, cx);
     let showing = |count: usize| {
         let (shown, hidden) = notes.split_at(count);
@@ -119,11 +117,10 @@ pub(super) fn cell(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
 }
 
 /// The width at which the row shows its highlights, and the notes before them.
-pub(super) fn width_for_highlights(row: GroupRow<'_>, cx: &CellContext<'_>) -> usize {
+pub(crate) fn width_for_highlights(row: GroupRow<'_>, cx: &CellContext<'_>) -> usize {
     let notes = notes(row, cx);
-    let highlights = (0..notes.len()).filter(|index| notes[*index].style == cx.look.style(Role::Highlight));
-    let widths = highlights.map(|last| joined_width(notes[..=last].iter().filter_map(|note| note.wordings.last())));
-    widths.filter(|width| *width <= MOST_WIDTH_FOR_HIGHLIGHTS).max().unwrap_or(0)
+    let shown = notes.iter().rposition(|note| note.style == cx.look.style(Role::Highlight)).map_or(0, |last| last + 1);
+    joined_width(notes[..shown].iter().filter_map(|note| note.wordings.last()))
 }
 
 /// The width of these notes with commas between them.
@@ -150,24 +147,21 @@ fn within(notes: &[Note], room: usize, wordings: usize) -> Option<Cell> {
 }
 
 /// The most important first. A narrow column has room for one or two.
-fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note> {
+fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note> {
     let (plain, highlight) = (cx.look.style(Role::Text), cx.look.style(Role::Highlight));
     let lost = lost(group).filter(|_| !cx.is_print);
     let lost = lost.map(|lost| Note::new(cx.look.style(Role::Critical), format!("lost {}", count(lost))));
     let storm = rebalance::storm(group, cx.look).map(|(count, time)| {
         let mut wordings = vec![format!("{count} rebalances in {time}"), format!("{count} rebalances/{time}")];
         // Only another highlight is worth more than the period.
-        if group.idle > 0 || has_metadata_news {
+        if group.idle > 0 || group.has_metadata_news() {
             wordings.push(format!("{count} rebalances"));
         }
         Note { style: highlight, wordings }
     });
     let idle = (group.idle > 0).then(|| Note::new(highlight, format!("{} idle", group.idle)));
-    let hash = has_metadata_news.then(|| hash_note(group, cx));
-    let cause = (group.is_in_live_trouble() && !cx.is_print)
-        .then(|| cause(group))
-        .flatten()
-        .map(|words| Note::new(plain, words));
+    let hash = group.has_metadata_news().then(|| hash_note(group, cx));
+    let cause = (!cx.is_print).then(|| cause(group)).flatten().map(|words| Note::new(plain, words));
     let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(plain, LAG_GROWS));
     let silence = group.severity_assessment().reported_time_without_new_records().map(|time| Note {
         style: if group.is_in_live_trouble() { cx.look.style(Role::Warn) } else { plain },
@@ -179,10 +173,10 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &CellConte
     // The verdict of a row with old data is UNKNOWN, whatever it was.
     let old = (!cx.is_fresh).then(|| Note::new(plain, OLD_DATA));
     let reason = if old.is_some() { None } else { reason };
-    [old, lost, storm, idle, cause, silence, hash, reason, grows, excuse].into_iter().flatten().collect()
+    [old, lost, storm, idle, hash, cause, silence, reason, grows, excuse].into_iter().flatten().collect()
 }
 
-/// Why a group is UNKNOWN, or OK but not green, unless another note says that.
+/// Why a group is UNKNOWN, or OK with a remark, unless another note says that.
 fn reason(group: &GroupView) -> Option<String> {
     let judgement = &group.judgement;
     let is_explained =
@@ -235,7 +229,7 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
         || noted_excuse(group)
             .is_some_and(|granted| accepts(granted.earliest_expiring_excuse.excuse.json_name_and_label().1))
         || reason(group).is_some_and(|words| accepts(&words))
-        || (group.newest_metadata_change_number().is_some() && accepts(metadata::HASH_CHANGED))
+        || (group.has_metadata_news() && accepts(metadata::HASH_CHANGED))
         || (group.is_in_live_trouble() && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
 }
 
@@ -251,7 +245,11 @@ fn hash_note(group: &GroupView, cx: &CellContext<'_>) -> Note {
     Note { style: cx.look.style(Role::Highlight), wordings: vec![format!("{what}{time}"), what.to_owned()] }
 }
 
-fn cause(group: &GroupView) -> Option<&'static str> {
+/// The cause of a group's trouble, in a word or two.
+pub(super) fn cause(group: &GroupView) -> Option<&'static str> {
+    if !group.is_in_live_trouble() {
+        return None;
+    }
     let first = group.root_cause_advice()?;
     if (first.is_from_remedy(&MORE_MEMBERS) || first.is_from_remedy(&SKEWED_LAG))
         && first.supporting_fact_kind() == SupportingFactKind::Load

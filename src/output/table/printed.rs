@@ -99,7 +99,7 @@ impl Printed {
         let sentences = self.columns.last().filter(|last| last.is_sentence && width.is_some());
         let (columns, width) = (&self.columns[..self.columns.len() - usize::from(sentences.is_some())], width);
         let width = width.unwrap_or(usize::MAX / 2);
-        let essential = columns.iter().filter(|column| !matches!(column.priority, Priority::Optional(_)));
+        let essential = columns.iter().filter(|column| column.priority < Priority::Optional(0));
         let left = width.saturating_sub(essential.map(|column| column.width() + GAP).sum());
         let beside = sentences.filter(|_| left >= NARROWEST_SENTENCE);
         let reserved = beside.map_or(0, |it| GAP + it.width().min(width * 2 / 5).clamp(NARROWEST_SENTENCE, left));

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use crate::diagnosis::evidence::NoDrain;
-use crate::diagnosis::evidence::Outlook;
 use crate::diagnosis::evidence::{Drain, MemberForecast, Rate};
 pub(crate) use crate::model::figures::{and_more, byte_size, capital, count, duration, plural};
 use crate::output::look::Look;
@@ -92,15 +91,6 @@ pub(crate) fn round_time(time: Duration) -> String {
     duration(Duration::from_secs((time.as_secs().saturating_add(step / 2) / step).max(1) * step))
 }
 
-/// The largest lag of a member some time ahead, such as `~4.5M, max/mean 5.0`. The `~` marks an assumed capacity.
-pub(crate) fn outlook(ahead: Outlook) -> String {
-    let sign = if ahead.assumed { "~" } else { "" };
-    match ahead.over_mean {
-        Some(_) => format!("{sign}{}, max/mean {}", count(ahead.largest_lag), ratio(ahead.over_mean)),
-        None => format!("{sign}no lag"),
-    }
-}
-
 /// A ratio with at most one decimal, such as `3.1` or `120`.
 pub(crate) fn ratio(value: Option<f64>) -> String {
     match value {
@@ -108,11 +98,6 @@ pub(crate) fn ratio(value: Option<f64>) -> String {
         Some(value) if value < 99.95 => format!("{value:.1}"),
         Some(value) => format!("{value:.0}"),
     }
-}
-
-/// A coefficient of variation, with two decimals.
-pub(crate) fn variation(value: Option<f64>) -> String {
-    value.map_or_else(|| "-".to_owned(), |value| format!("{value:.2}"))
 }
 
 /// A poll interval. Whole seconds have no decimals.

@@ -99,7 +99,7 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     }
 }
 
-/// Whether a fact mostly says again what Why says.
+/// Whether a fact mostly says again what the title or Why says.
 fn repeats(group: &GroupView, why: &str, kind: SupportingFactKind, fact: &str) -> bool {
     fn words(text: &str) -> impl Iterator<Item = &str> {
         text.split(' ').map(|word| word.trim_end_matches([':', ',', ';', '.']))
@@ -110,6 +110,10 @@ fn repeats(group: &GroupView, why: &str, kind: SupportingFactKind, fact: &str) -
             let mut rates = words(fact).filter(|word| word.ends_with("/s")).peekable();
             let has_no_consumers = group.members.is_empty() && group.judgement.verdict == Verdict::Stopped;
             has_no_consumers || (rates.peek().is_some() && rates.all(is_in_why))
+        }
+        // The title counts them, and Why has their cause.
+        SupportingFactKind::Rebalances => {
+            group.judgement.verdict == Verdict::Rebalancing && group.rebalance_count_in_storm().is_some()
         }
         // This fact begins with the member that has most of the lag.
         SupportingFactKind::Load => words(fact).next().is_some_and(is_in_why),
@@ -419,6 +423,10 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
         }
         // The summary already says how much data the verdict is based on.
         Reason::Distance(Distance::WatchedShortly { .. }) => group.judgement.completeness < 1.0,
+        // The title says how far behind the group is.
+        Reason::Distance(_) | Reason::Unresolved(_) => {
+            lead.is_some_and(|lead| matches!(lead.reason, Reason::Distance(_) | Reason::Unresolved(_)))
+        }
         _ => false,
     };
     let mut others: Vec<&Finding> = Vec::new();

@@ -10,17 +10,13 @@ use crate::output::wording::hash_changes::is_hashed;
 /// The greatest width of a name.
 const PART: usize = 40;
 
-fn last_outcome(group: &GroupView) -> Option<&Outcome> {
-    group.metadata.changes.iter().find(|outcome| outcome.consequence != Consequence::None)
-}
-
 /// The one name of the highlight. A classic group has no hash, and gets it for the changes that would give it a new one.
 pub(crate) const HASH_CHANGED: &str = "hash changed";
 
 /// When the last change that matters to the group was made.
 pub(crate) fn last_change_time(group: &GroupView) -> Option<Wall> {
     let unwatched = group.rebalances_caused_by_metadata().next().map(|(rebalance, _)| rebalance.began);
-    unwatched.or_else(|| last_outcome(group)?.change.wall)
+    unwatched.or_else(|| group.metadata.newest_with_consequence()?.change.wall)
 }
 
 /// A change that only a rebalance shows.
@@ -40,7 +36,7 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
     if let Some((_, cause)) = group.rebalances_caused_by_metadata().next() {
         return Some(format!("{}{when}, {which} rebalanced this group", of_cause(cause, look)));
     }
-    let Outcome { change, consequence } = last_outcome(group)?;
+    let Outcome { change, consequence } = group.metadata.newest_with_consequence()?;
     let subject = look.name(&change.what.subject(), PART);
     let what = match &change.what {
         Noticed::Metadata(Change::Topic { change: TopicChange::Partitions { from, to }, .. }) => {
@@ -107,6 +103,6 @@ mod tests {
                 && told.ends_with(", which rebalanced this group"),
             "{told}"
         );
-        assert_eq!(late.newest_metadata_change_number(), Some(0));
+        assert!(late.has_metadata_news());
     }
 }

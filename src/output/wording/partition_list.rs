@@ -48,8 +48,13 @@ pub(crate) fn all_named(partitions: &[ListedPartition<'_>], room: usize, look: &
     let mut list = Vec::new();
     for of_topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
         let numbers = of_topic.iter().enumerate().map(|(index, partition)| {
-            let gap = if index > 0 || partition.topic.is_some() { " " } else { "" };
-            Words { text: format!("{gap}{}", partition.number), is_late: partition.is_late }
+            let prefix = match partitions.len() {
+                _ if index > 0 || partition.topic.is_some() => " ",
+                // A lone number would read as a count.
+                1 => "no. ",
+                _ => "",
+            };
+            Words { text: format!("{prefix}{}", partition.number), is_late: partition.is_late }
         });
         let numbers: Vec<Words> = numbers.collect();
         if let Some(topic) = of_topic[0].topic {
@@ -80,6 +85,7 @@ mod tests {
         let lists = [30, 20, 12, 9].map(|room| plain(&partitions, room, &Look::plain()));
         assert_eq!(lists, ["refunds 0 1, transactions 59", "refunds 0 and 2 more", "3 partitions", "3 parts"]);
         assert_eq!(plain(&partitions[2..], 11, &Look::plain()), "transac~ 59");
+        assert_eq!(plain(&[ListedPartition { topic: None, number: 9, is_late: false }], 9, &Look::plain()), "no. 9");
     }
 
     #[test]

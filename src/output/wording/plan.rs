@@ -73,9 +73,8 @@ pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> [String; 2] {
         Drain::Done => only(moves),
         drain => match (partial, drain) {
             (Some(partial), _) => {
-                let verb = if partial.recovering_partition_count == 1 { "catches" } else { "catch" };
                 let (share, time) = (cured_share(partial), cure_time(partial));
-                [format!("{moves}; {share} {verb} up in {time}"), format!("{moves}; {share} in {time}")]
+                [format!("{moves}; {share} catch up in {time}"), format!("{moves}; {share} in {time}")]
             }
             (None, Drain::In(time)) => {
                 let time = likely_time(group.planned_drain_range().unwrap_or((time, time)));
@@ -86,9 +85,9 @@ pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> [String; 2] {
     }
 }
 
-/// The late partitions that catch up, such as `7 of 8`.
+/// The partitions that catch up, such as `all but 1`.
 pub(crate) fn cured_share(partial: &PartialRecovery) -> String {
-    format!("{} of {}", partial.recovering_partition_count, partial.late_partition_count)
+    format!("all but {}", partial.partitions_staying_behind.partition_count)
 }
 
 /// When they do, rounded.

@@ -13,7 +13,7 @@ fn do_names_the_cure_for_the_others_and_then_the_step_for_the_hot_partition() {
     let name = "hot-key/order-service";
     let during_skew = |holds: &dyn Fn(&GroupView) -> bool| throughout(name, "08:03:40", "08:04:40", holds);
     during_skew(&begins_with("hot_partition"));
-    during_skew(&says("Apply the lag-balanced plan with lagtop's Java assignor: 7 of 8 late partitions catch up in"));
+    during_skew(&says("Apply the lag-balanced plan with lagtop's Java assignor: all partitions but 1 catch up in"));
     during_skew(&says("Then spread the keys of orders-41, which still grows by 12/s."));
     during_skew(&|group: &GroupView| group.would_gain());
     // By now the hot partition has a member of its own.
@@ -23,9 +23,9 @@ fn do_names_the_cure_for_the_others_and_then_the_step_for_the_hot_partition() {
 #[test]
 #[ignore = "long: replays whole recordings"]
 fn so_it_does_under_kip_848_and_where_one_partition_only_takes_longer() {
-    throughout("hot-key/order-service-848", "08:03:40", "08:04:40", says("7 of 8 late partitions catch up in"));
+    throughout("hot-key/order-service-848", "08:03:40", "08:04:40", says("all partitions but 1 catch up in"));
     throughout("hot-key/tenant-sync", "08:03:40", "08:04:40", begins_with("skewed_lag"));
-    at("hot-key/tenant-sync", "08:04:00", says("3 of 4 late partitions catch up in"));
+    at("hot-key/tenant-sync", "08:04:00", says("all partitions but 1 catch up in"));
     at("hot-key/tenant-sync", "08:04:00", says("But tenants-17 takes 55m."));
 }
 

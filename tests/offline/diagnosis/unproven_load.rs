@@ -87,8 +87,8 @@ fn no_output_recommends_the_option_that_waits_for_the_check() {
     let screen =
         |size| words(&output("snapshot", &["--format", "svg", "--size", size, "--screen", "group:index-load"]));
     for (text, expected) in [
-        (screen("80x24"), "If the check finds nothing: 9 members."),
-        (screen("160x50"), "If the check finds nothing: 9 members, "),
+        (screen("80x24"), "Options, if the check finds nothing"),
+        (screen("160x50"), "Options, if the check finds nothing OPTION DRAINS IN MOVES WHAT IT TAKES ▶ 9 members"),
         (output("plan", &[]), "9 members (after a check)"),
         (output("plan", &[]), "First check the database"),
     ] {

@@ -354,7 +354,7 @@ impl GroupHashTracker {
                 Arc::new(TopicMetadata { name: topic.clone(), presence: Presence::Unknown, ..TopicMetadata::default() })
             })
         };
-        let view = GroupMetadata {
+        let mut view = GroupMetadata {
             state: self.hash_state(topics, at),
             computed: self.computed_hash,
             stored: self.current_stored_hash().map(|stored| stored.hash),
@@ -362,7 +362,10 @@ impl GroupHashTracker {
             topics: self.topics().iter().map(shown).collect(),
             far: cross_rack_members(&group.members_and_assignments, topics),
             changes: self.metadata_change_outcomes.iter().cloned().collect(),
+            highlighted_until: None,
         };
+        let end = view.newest_with_consequence().map(|outcome| outcome.change.at.plus(GroupMetadata::HIGHLIGHTED_FOR));
+        view.highlighted_until = end.filter(|end| at < *end);
         let has_changed = *self.view != view;
         if has_changed {
             self.view = Arc::new(view);

@@ -39,6 +39,8 @@ pub struct MetadataWatch {
     /// The groups for which lagtop waits for its metadata to catch up with the coordinator's hash. Every update checks
     /// them again, because the wait can time out.
     groups_awaiting_metadata_refresh: BTreeSet<Name>,
+    /// When the highlight of a group ends. Nothing else may touch the group then.
+    highlight_ends: BTreeSet<(At, Name)>,
     changes_by_number: BTreeMap<u64, Arc<MetadataLine>>,
     /// The sequence number of the newest change.
     last_change_number: u64,
@@ -123,6 +125,9 @@ impl MetadataWatch {
         let mut touched: BTreeSet<Name> = look.groups.clone();
         self.report_changes(changes, look);
         touched.append(&mut self.groups_awaiting_metadata_refresh);
+        while self.highlight_ends.first().is_some_and(|(end, _)| *end <= look.at) {
+            touched.extend(self.highlight_ends.pop_first().map(|(_, name)| name));
+        }
         self.compute_group_hashes(&mut touched);
         // Only a group with a stored hash can differ from it.
         let hashed =
@@ -145,6 +150,7 @@ impl MetadataWatch {
                 && memory.rebuild_view(group, &self.topics, look.at)
             {
                 changed_groups.insert(name.clone());
+                self.highlight_ends.extend(memory.view.highlighted_until.map(|end| (end, name.clone())));
                 self.update_group_effects_in_change_list(name);
             }
         }

@@ -252,7 +252,7 @@ fn a_stopped_broker_changes_nothing_until_a_stored_hash_says_that_it_is_unregist
     assert_eq!((effect, consequence), (Effect::KeepsHash, Consequence::None));
     assert!(words.contains("stopped, last seen with rack c"), "{words}");
     assert_eq!(world.of("g").topics[0].last_seen, BTreeSet::from([3]));
-    assert_eq!(world.of("g").newest(), None);
+    assert_eq!(world.of("g").newest_with_consequence(), None);
 
     world.log("g", 2, hash(7, &[&["a", "b"], &["b"]]));
     world.look(1000);
@@ -364,4 +364,20 @@ fn the_feed_is_bounded_and_keeps_what_changes_a_hash() {
     assert_eq!(world.of("g").changes.last().unwrap().consequence, Consequence::WouldBump);
     let partitions = Change::Topic { topic: "orders".into(), change: TopicChange::Partitions { from: 2, to: 3 } };
     assert_eq!(world.watch.feed().last().unwrap().change.what, Noticed::Metadata(partitions));
+}
+
+#[test]
+fn a_highlight_ends_after_an_hour_although_nothing_touches_the_group() {
+    let mut world = World::new();
+    world.group("g", GroupKind::Consumer, None);
+    world.look(1000);
+    world.facts.topics.insert("orders".into(), more());
+    world.look(1000);
+    let is_highlighted = [59, 61].map(|minutes| {
+        let (at, nothing) = (At(world.now + minutes * 60_000), BTreeSet::new());
+        world.watch.look(&world.facts, Look { at, wall: None, topics: Some(&nothing), groups: &nothing });
+        world.of("g").highlighted_until.is_some()
+    });
+    assert_eq!(is_highlighted, [true, false]);
+    assert_eq!(world.of("g").changes.len(), 1, "the change stays on the group's tab");
 }

@@ -17,7 +17,7 @@ use crate::diagnosis::forecast::Pace;
 use crate::diagnosis::plan::solver::{Solution, Solver};
 use crate::diagnosis::tuning::HOT_PARTITION_INPUT_FACTOR;
 use crate::model::Name;
-use crate::model::figures::{and_more, plural, rate};
+use crate::model::figures::{and_more, rate};
 
 /// A partition that drains too slowly counts as hot (in need of a member of its own) only if its drain time is at least
 /// this multiple of the next slowest partition's.
@@ -360,15 +360,11 @@ impl RecoveryForecast {
 }
 
 impl PartialRecovery {
-    /// Describes the partitions that catch up, such as `7 of 8 late partitions catch up in 9m`.
+    /// Describes the partitions that catch up, such as `all partitions but 1 catch up in 9m`. It counts those that stay
+    /// behind, because the others include partitions whose backlog is not late yet.
     pub(crate) fn describe_partitions_catching_up(&self) -> String {
-        let verb = if self.recovering_partition_count == 1 { "catches" } else { "catch" };
-        format!(
-            "{} of {} {verb} up in {}",
-            self.recovering_partition_count,
-            plural(self.late_partition_count, "late partition"),
-            self.catch_up_time
-        )
+        let behind = self.partitions_staying_behind.partition_count;
+        format!("all partitions but {behind} catch up in {}", self.catch_up_time)
     }
 }
 

@@ -196,10 +196,13 @@ impl Options {
         self.all_rows.iter().find(|row| row.change == *change)
     }
 
-    /// The options to display. A switch of the assignor that would move no partition is left out.
+    /// The options to display. One that is no use is listed only if a user would ask for it: more members, or the
+    /// lag-balanced plan if that moves anything.
     pub(crate) fn options_to_display(&self) -> impl Iterator<Item = &PlanOption> {
-        self.all_rows.iter().filter(|row| {
-            row.moved_partition_count > 0 || row.helps() || !matches!(row.change, PlannedChange::Assignor(_, 0))
+        self.all_rows.iter().filter(|row| match row.change {
+            PlannedChange::Assignor(Assignor::LagBalanced, _) => row.moved_partition_count > 0 || row.helps(),
+            PlannedChange::Assignor(..) => row.is_advisable(),
+            _ => true,
         })
     }
 

@@ -40,7 +40,7 @@ fn with_hot_partition(input: f64) -> Basis {
 #[test]
 fn a_row_says_what_it_cures_and_what_remains() {
     let basis = with_hot_partition(112.0);
-    let rest = "3 of 4 late partitions catch up in ~20s; t-0 still grows by 12/s";
+    let rest = "all partitions but 1 catch up in ~20s; t-0 still grows by 12/s";
     assert_eq!(recommendation(&basis, Program::JAVA), format!("lag-balanced assignor: {rest}"));
     assert_eq!(recommendation(&basis, Program::LIBRDKAFKA), format!("8 members: {rest}"));
     assert_eq!(
@@ -54,7 +54,7 @@ fn a_row_says_what_it_cures_and_what_remains() {
 fn an_assignor_that_makes_other_partitions_late_does_not_help() {
     let options = options(&with_hot_partition(112.0), Program::JAVA);
     let round_robin = options.option_for_change(&PlannedChange::Assignor(Assignor::RoundRobin, 0)).unwrap();
-    assert_eq!(round_robin.describe_effect(), "3 of 4 late partitions catch up in ~30s; t-0 and 1 more grow by 22/s");
+    assert_eq!(round_robin.describe_effect(), "all partitions but 2 catch up in ~30s; t-0 and 1 more grow by 22/s");
     assert_eq!(round_robin.outcome, Outcome::NoGain);
 }
 
@@ -83,13 +83,13 @@ fn each_pool_is_sized_by_its_own_input_and_capacity() {
 fn a_hopeless_pool_keeps_no_other_from_its_cure() {
     let hot = (group(1, &[(120.0, 9000)]), 100.0);
     let basis = pools(&[(group(2, &[(28.0, 1000); 12]), 100.0), hot]);
-    assert!(recommendation(&basis, Program::JAVA).starts_with("4 members for t0: 12 of 13 late partitions catch up"));
+    assert!(recommendation(&basis, Program::JAVA).starts_with("4 members for t0: all partitions but 1 catch up"));
     let skewed = (group(2, &[(70.0, 600), (60.0, 600), (5.0, 0), (5.0, 0)]), 100.0);
     let basis = pools(&[(group(2, &[(80.0, 1000); 4]), 100.0), skewed]);
     let options = options(&basis, Program::JAVA);
     let plan = options.option_for_change(&PlannedChange::Assignor(Assignor::LagBalanced, 0)).unwrap();
     assert_eq!(plan.outcome, Outcome::HelpsSomePartitions);
-    assert_eq!(plan.describe_effect(), "2 of 6 late partitions catch up in 24s; t0-3 and 3 more still grow by 120/s");
+    assert_eq!(plan.describe_effect(), "all partitions but 4 catch up in 24s; t0-3 and 3 more still grow by 120/s");
 }
 
 #[test]

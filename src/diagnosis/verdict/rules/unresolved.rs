@@ -89,9 +89,9 @@ impl fmt::Display for Unresolved {
         match (self.verdict, self.time) {
             (Verdict::Unknown, _) => write!(f, "cannot be read; in trouble for {}", duration(self.lasting)),
             (_, TimeLag::Known { .. }) => {
-                write!(f, "{}; not recovered yet", distance::describe_time_lag(self.time, None))
+                write!(f, "{}; in trouble for {}", distance::describe_time_lag(self.time, None), duration(self.lasting))
             }
-            _ => write!(f, "in trouble for {}; not recovered yet", duration(self.lasting)),
+            _ => write!(f, "in trouble for {}", duration(self.lasting)),
         }
     }
 }

@@ -31,16 +31,20 @@ pub struct GroupMetadata {
     pub far: Vec<FarMember>,
     /// Changes that concern the group, newest first, at most [`GroupMetadata::KEPT`].
     pub changes: Vec<Outcome>,
+    /// When the highlight for the newest change with a consequence ends. `None` if it has ended, or there was none.
+    pub highlighted_until: Option<At>,
 }
 
 impl GroupMetadata {
     /// The most metadata changes that lagtop keeps for one group.
     pub(crate) const KEPT: usize = 100;
 
-    /// The sequence number of the newest metadata change that has a consequence for the group, such as a new epoch or a
-    /// rebalance.
-    pub(crate) fn newest(&self) -> Option<u64> {
-        self.changes.iter().find(|change| change.consequence != Consequence::None).map(|change| change.change.number)
+    /// How long a change is highlighted. Rebalances are counted over the same time.
+    pub(crate) const HIGHLIGHTED_FOR: Duration = Duration::from_hours(1);
+
+    /// The newest change that has a consequence for the group, such as a new epoch or a rebalance.
+    pub(crate) fn newest_with_consequence(&self) -> Option<&Outcome> {
+        self.changes.iter().find(|change| change.consequence != Consequence::None)
     }
 }
 

@@ -12,7 +12,8 @@ impl GroupView {
     /// The group's rebalances that a metadata change caused, each with that cause, newest first. This is a fallback,
     /// and is empty if lagtop saw a change for this group directly in the cluster's metadata.
     pub(crate) fn rebalances_caused_by_metadata(&self) -> impl Iterator<Item = (&Rebalance, &Cause)> {
-        let rebalances = if self.metadata.newest().is_none() { &self.rebalances.list[..] } else { &[] };
+        let rebalances =
+            if self.metadata.newest_with_consequence().is_none() { &self.rebalances.list[..] } else { &[] };
         rebalances.iter().filter_map(|rebalance| {
             // Added partitions are the better cause to show, because that cause names the topic.
             let grown = rebalance.causes.iter().find(|cause| matches!(cause.kind, CauseKind::Partitions { .. }));
@@ -43,13 +44,17 @@ impl GroupView {
         })
     }
 
-    /// The sequence number of the newest metadata change that affects the group. Returns 0 if lagtop saw no such change
-    /// directly, but a rebalance in the last hour had one as its cause.
-    pub(crate) fn newest_metadata_change_number(&self) -> Option<u64> {
-        self.metadata.newest().or_else(|| {
-            let (rebalance, _) = self.rebalances_caused_by_metadata().next()?;
-            let oldest_of_hour = self.rebalances.list.iter().take(self.rebalances.frequency.per_hour).next_back()?;
-            (rebalance.began >= oldest_of_hour.began).then_some(0)
-        })
+    /// Whether the highlight "hash changed" is on: a metadata change affected the group within the last hour. lagtop saw
+    /// that change, or a rebalance had it as its cause.
+    pub(crate) fn has_metadata_news(&self) -> bool {
+        let oldest_of_hour = || self.rebalances.list.iter().take(self.rebalances.frequency.per_hour).next_back();
+        let is_recent =
+            |(rebalance, _): (&Rebalance, _)| oldest_of_hour().is_some_and(|it| rebalance.began >= it.began);
+        self.metadata.highlighted_until.is_some() || self.rebalances_caused_by_metadata().next().is_some_and(is_recent)
+    }
+
+    /// Whether the group has any of the three highlights.
+    pub(crate) fn is_highlighted(&self) -> bool {
+        self.idle > 0 || self.rebalance_count_in_storm().is_some() || self.has_metadata_news()
     }
 }

@@ -1,4 +1,4 @@
-//! Verdicts, time lags and the figures behind them, as JSON. docs/reference/health-rules.md has the rules.
+//! Verdicts, time lags and the figures behind them, as JSON. docs/reference/rules.md has the rules.
 
 use std::time::Duration;
 

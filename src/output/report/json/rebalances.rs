@@ -455,7 +455,7 @@ pub(super) fn figures(what: &GroupEventKind) -> Map<String, Value> {
             "partitions": partitions,
             "records": records,
         }),
-        GroupEventKind::Verdict { from, to, severity, reason, partition } => {
+        GroupEventKind::Verdict { from, to, severity, reason, partition, .. } => {
             let (topic, partition) = partition.as_ref().map(|(topic, partition)| (topic, *partition)).unzip();
             json!({
                 "from": from.word(),

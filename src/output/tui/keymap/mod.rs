@@ -219,8 +219,9 @@ pub(super) static BINDINGS: &[Binding] = &[
     .hint("try a change", &[Metadata]),
     bind(Command::Back, "back", &[Esc, Backspace, Left, Char('h')], "one step back, or clear the filter; never quits")
         .hint("back", &[Slices, Group, Problems, Rebalances, Events, Metadata, Page]),
-    bind(Command::Help, "help", &[Char('?'), Function(1)], "show this help").hint("help", ROWS),
-    bind(Command::Detail, "detail", &[Char('d')], "details of the selected row: full names and figures")
+    bind(Command::Help, "help", &[Char('?'), Function(1)], "the main keys and the verdicts; again: all keys and signs")
+        .hint("help", ROWS),
+    bind(Command::Detail, "detail", &[Char('d')], "details of the group, event or problem: full names and figures")
         .only(ROWS)
         .hint("details", &[Groups, Group, Rebalances, Events]),
     bind(Command::Sample, "keys", &[Char('K')], "read a partition's commonest keys, and the record at its commit")

@@ -19,7 +19,7 @@ pub(super) fn entries(state: &State, page: &Page) -> Vec<Entry> {
     let look = &state.look;
     let gone = || vec![Entry::text("No longer listed.")];
     match page {
-        Page::Help | Page::Log | Page::Metadata(_) | Page::WhatIf | Page::Sample(..) => Vec::new(),
+        Page::Help | Page::FullHelp | Page::Log | Page::Metadata(_) | Page::WhatIf | Page::Sample(..) => Vec::new(),
         Page::Group(id) => state.group(id).map_or_else(gone, |group| detail_group::entries(state, group)),
         Page::Member(id, member) => {
             let group = state.group(id);
@@ -105,7 +105,7 @@ fn of_member(state: &State, group: &GroupView, place: usize, look: &Look) -> Vec
         return entries;
     }
     entries.extend(detail_verdict::of_judgement(group, &member.judgement, state.is_fresh_group(group), look));
-    entries.extend(detail_advice::of_group(group, None, &[], look));
+    entries.extend(detail_advice::of_group(group, look));
     entries.push(Entry::title("Now"));
     entries.extend(held(state, group, member, look));
     if let Some((plan, planned)) = group.plan().and_then(|plan| Some((plan, plan.members.get(place)?))) {
@@ -218,6 +218,6 @@ fn of_partition(state: &State, group: &GroupView, place: usize, look: &Look) -> 
     entries.push(detail_verdict::of_thresholds(group));
     entries.push(detail_verdict::of_time_lag(partition.time_lag));
     entries.extend(detail_verdict::of_signs(partition, state.view.now));
-    entries.extend(detail_advice::of_group(group, None, &[], look));
+    entries.extend(detail_advice::of_group(group, look));
     entries
 }

@@ -1,6 +1,6 @@
 //! Details of advice: each piece with the settings that it is about, and its source.
 
-use crate::diagnosis::cause::Setting;
+use crate::diagnosis::cause::{Advice, Setting};
 use crate::diagnosis::plan::{Mark, PlannedChange};
 use crate::diagnosis::view::GroupView;
 use crate::model::{Tense, Wall};
@@ -8,14 +8,28 @@ use crate::output::look::Look;
 use crate::output::tui::pages::Entry;
 use crate::output::wording::{advice, plan, plan_properties};
 
-/// The start of a group's page.
-pub(super) fn first_step(group: &GroupView) -> Vec<Entry> {
-    let entries = advice::commands(group).into_iter().map(|(label, text)| match label {
+/// The start of a group's page: how to take the `action` that Do has, and the evidence for it.
+pub(super) fn next_step(group: &GroupView, action: Option<&str>, look: &Look) -> Vec<Entry> {
+    let commands = commands(group);
+    let title = if commands.is_empty() { "Next step" } else { "Next step (y copies it)" };
+    let Some(first) = group.advice().first() else { return Entry::section(title, commands) };
+    let text = advice::sentence(first, look);
+    let evidence = action.and_then(|action| without_action(&text, action)).unwrap_or(text);
+    let evidence: Vec<Entry> = (!evidence.is_empty()).then(|| Entry::text(evidence)).into_iter().collect();
+    let further = settings_and_commands(group, first, &commands);
+    // A plan's properties can fill the screen.
+    let parts = if has_properties(&commands) { [evidence, commands, further] } else { [commands, evidence, further] };
+    Entry::section(title, parts.concat())
+}
+
+/// What `y` copies.
+fn commands(group: &GroupView) -> Vec<Entry> {
+    let entry = |(label, text)| match label {
         // They read like the file that they go into.
         advice::PROPERTY => Entry::text(text),
         _ => Entry::new(label, text),
-    });
-    Entry::section("Next step (y copies it)", entries.collect())
+    };
+    advice::commands(group).into_iter().map(entry).collect()
 }
 
 /// How to make a change. For the plan on screen, that is no command: `lagtop plan` would make a new one.
@@ -41,44 +55,61 @@ pub(super) fn what_changed(group: &GroupView, now: Option<Wall>, look: &Look) ->
 /// The text of a piece of advice without the sentence or clause `action`.
 fn without_action(text: &str, action: &str) -> Option<String> {
     let (before, after) = text.split_once(action.trim_end_matches('.'))?;
-    let rest = format!("{before}{}", after.strip_prefix(['.', ':'])?.trim_start());
-    Some(if rest.is_empty() { "see Do".to_owned() } else { rest.trim_end().to_owned() })
+    Some(format!("{before}{}", after.strip_prefix(['.', ':'])?.trim_start()).trim_end().to_owned())
 }
 
-/// What would help the group, without the `action` that Do has, and the commands and settings that `next_step` has.
-pub(super) fn of_group(group: &GroupView, action: Option<&str>, next_step: &[Entry], look: &Look) -> Vec<Entry> {
-    let is_new = |words: &str| {
-        !next_step.iter().any(|entry| matches!(entry, Entry::Text(line) | Entry::Pair(_, line) if line == words))
+/// All that would help the group.
+pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
+    [Entry::section("What would help the group", steps(group, 0, &[], look)), options(group, false)].concat()
+}
+
+/// The same without what [`next_step`] has.
+pub(super) fn after_next_step(group: &GroupView, look: &Look) -> Vec<Entry> {
+    let commands = commands(group);
+    let steps = Entry::section("What else would help", steps(group, 1, &commands, look));
+    [steps, options(group, has_properties(&commands))].concat()
+}
+
+fn has_properties(commands: &[Entry]) -> bool {
+    commands.iter().any(|entry| matches!(entry, Entry::Text(_)))
+}
+
+fn steps(group: &GroupView, skipped: usize, said: &[Entry], look: &Look) -> Vec<Entry> {
+    let step = |(advice, number): (&Advice, usize)| {
+        let text = Entry::new(format!("step {number}"), advice::sentence(advice, look));
+        [text].into_iter().chain(settings_and_commands(group, advice, said))
     };
-    let has_properties = next_step.iter().any(|entry| matches!(entry, Entry::Text(_)));
-    let mut entries = Vec::new();
-    for advice in group.advice() {
-        let text = advice::sentence(advice, look);
-        entries
-            .push(Entry::new(advice.remedy, action.and_then(|action| without_action(&text, action)).unwrap_or(text)));
-        // The properties of the next step set the assignor.
-        let is_in_properties =
-            has_properties && advice.advised_option().and_then(PlannedChange::question_for_assignor_switch).is_some();
-        let is_repeated = |setting: &Setting| {
-            setting
-                .value
-                .as_ref()
-                .is_some_and(|value| is_in_properties || !is_new(&group.program().statement(setting.name, value)))
-        };
-        let settings = advice.found.settings.iter().filter(|setting| !is_repeated(setting));
-        entries.extend(settings.map(|setting| Entry::new(format!("  {}", setting.name), value(setting))));
-        let is_shown_plan = advice.advised_option().is_some_and(PlannedChange::needs_custom_java_assignor)
-            && plan_properties::applicable(group).is_some();
-        let command = if is_shown_plan { None } else { advice.command() };
-        for (label, command) in [("  check first", advice.check_command()), ("  command", command)] {
-            entries.extend(command.filter(|command| is_new(command)).map(|command| Entry::new(label, command)));
-        }
-        let configuration = advice.suggested_config_lines().filter(|lines| lines.lines().any(is_new));
-        let lines = configuration.into_iter().flat_map(str::lines).enumerate();
-        entries.extend(lines.map(|(index, line)| Entry::new(if index == 0 { "  config.toml" } else { " " }, line)));
-        entries.push(Entry::new("  source", advice.source));
+    group.advice().iter().zip(1..).skip(skipped).flat_map(step).collect()
+}
+
+/// What a piece of advice takes, and its source, without the lines that are already `said`.
+fn settings_and_commands(group: &GroupView, advice: &Advice, said: &[Entry]) -> Vec<Entry> {
+    let is_new = |words: &str| {
+        !said.iter().any(|entry| matches!(entry, Entry::Text(line) | Entry::Pair(_, line) if line == words))
+    };
+    // The properties of the next step set the assignor.
+    let is_in_properties =
+        has_properties(said) && advice.advised_option().and_then(PlannedChange::question_for_assignor_switch).is_some();
+    let is_repeated = |setting: &Setting| {
+        setting
+            .value
+            .as_ref()
+            .is_some_and(|value| is_in_properties || !is_new(&group.program().statement(setting.name, value)))
+    };
+    let settings = advice.found.settings.iter().filter(|setting| !is_repeated(setting));
+    let mut entries: Vec<Entry> =
+        settings.map(|setting| Entry::new(format!("  {}", setting.name), value(setting))).collect();
+    let is_shown_plan = advice.advised_option().is_some_and(PlannedChange::needs_custom_java_assignor)
+        && plan_properties::applicable(group).is_some();
+    let command = if is_shown_plan { None } else { advice.command() };
+    for (label, command) in [("  check first", advice.check_command()), ("  command", command)] {
+        entries.extend(command.filter(|command| is_new(command)).map(|command| Entry::new(label, command)));
     }
-    [Entry::section("What would help the group", entries), options(group, has_properties)].concat()
+    let configuration = advice.suggested_config_lines().filter(|lines| lines.lines().any(is_new));
+    let lines = configuration.into_iter().flat_map(str::lines).enumerate();
+    entries.extend(lines.map(|(index, line)| Entry::new(if index == 0 { "  config.toml" } else { " " }, line)));
+    entries.push(Entry::new("  source", advice.source));
+    entries
 }
 
 /// With `has_properties`, the page already has the settings of the marked option.

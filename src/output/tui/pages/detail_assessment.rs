@@ -17,7 +17,7 @@ pub(super) fn of_group(group: &GroupView, view: &View, look: &Look) -> Vec<Entry
         Entry::new("1 limit", limit(group)),
         Entry::new("2 late", lateness(group, look)),
     ];
-    steps.extend(excuses(group, view, look).into_iter().map(|excuse| Entry::new("  excuse", excuse)));
+    steps.extend(excuses(group, view, look).into_iter().map(|excuse| Entry::new("  accepted", excuse)));
     steps.push(Entry::new("3 severity", format!("{}: {}", group.judgement.severity.name(), ground(group))));
     steps.extend(cause(group).map(|cause| Entry::new("4 cause", cause)));
     steps
@@ -36,7 +36,7 @@ fn excuses(group: &GroupView, view: &View, look: &Look) -> Vec<String> {
     });
     let overdue = group.severity_assessment().missed_drain_deadline.map(time);
     let overdue =
-        overdue.map(|due| format!("none for a drain: one was due at {due}, and the backlog has had no new low"));
+        overdue.map(|due| format!("no longer: it should have caught up by {due}, and the backlog has had no new low"));
     granted.chain(overdue).collect()
 }
 
@@ -48,7 +48,7 @@ fn cause(group: &GroupView) -> Option<String> {
         CauseProvenance::Inferred => "inferred from offsets and speeds",
         CauseProvenance::Unknown => "unknown",
     };
-    Some(format!("{how} (remedy {})", cause.remedy))
+    Some(how.to_owned())
 }
 
 fn limit(group: &GroupView) -> String {
@@ -97,10 +97,9 @@ fn ground(group: &GroupView) -> String {
             // A remark does not lead, but it makes a note of a group that is OK.
             let judgement = &group.judgement;
             let gravest = judgement.reasons.iter().find(|finding| finding.severity == judgement.severity);
-            gravest.or(judgement.lead()).map_or_else(
-                || "nothing was found".to_owned(),
-                |finding| format!("{} (rule {})", finding.reason, finding.reason.rule()),
-            )
+            gravest
+                .or(judgement.lead())
+                .map_or_else(|| "nothing was found".to_owned(), |finding| finding.reason.to_string())
         }
         SeverityReason::OpenIncident(lasting) => {
             format!("it cannot be judged now, and its incident has been open for {}", duration(lasting))
@@ -136,7 +135,7 @@ fn ground(group: &GroupView) -> String {
             let partition = group.partitions.get(index).map_or_else(|| "a partition".to_owned(), PartitionView::name);
             format!("it catches up, but the backlog of {partition} has not yet fallen clearly for a minute")
         }
-        SeverityReason::Unexcused(_) => "records are late, and nothing excuses that".to_owned(),
+        SeverityReason::Unexcused(_) => "records are late, and no harmless reason for that is known".to_owned(),
         SeverityReason::Unrecovered(_) => format!(
             "it was late a moment ago, and must stay on time for {} or get below half its limit",
             duration(RECOVERS_AFTER)

@@ -14,10 +14,13 @@ use crate::output::wording::{advice, group_summary, rebalance, verdict};
 
 pub(super) fn entries(state: &State, group: &GroupView) -> Vec<Entry> {
     let (look, is_fresh) = (&state.look, state.is_fresh_group(group));
-    let next_step = if is_fresh { detail_advice::first_step(group) } else { Vec::new() };
-    let action = advice::next_step(group, look).filter(|_| is_fresh).map(|step| step.action);
-    let advice = detail_advice::of_group(group, action.as_deref(), &next_step, look);
-    let mut entries = [next_step, beyond_summary(state, group), advice].concat();
+    let mut entries = if is_fresh {
+        let action = advice::next_step(group, look).map(|step| step.action);
+        let next_step = detail_advice::next_step(group, action.as_deref(), look);
+        [next_step, beyond_summary(state, group), detail_advice::after_next_step(group, look)].concat()
+    } else {
+        [beyond_summary(state, group), detail_advice::of_group(group, look)].concat()
+    };
     entries.extend(detail_advice::what_changed(group, state.wall(), look));
     // Old figures must not read as an answer.
     if is_fresh {

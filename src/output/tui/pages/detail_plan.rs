@@ -2,12 +2,12 @@
 
 use crate::assign::metrics::Metrics;
 use crate::diagnosis::evidence::DrainView;
-use crate::diagnosis::forecast::{AHEAD, LagSum};
+use crate::diagnosis::forecast::LagSum;
 use crate::diagnosis::plan::{Fit, PlanView, PlannedChange};
 use crate::diagnosis::view::GroupView;
 use crate::output::look::Look;
 use crate::output::tui::pages::{Entry, detail_advice};
-use crate::output::wording::figures::{duration, likely_time, outlook, ratio, round_time, variation};
+use crate::output::wording::figures::{duration, likely_time, ratio, round_time};
 use crate::output::wording::{member, plan};
 
 pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
@@ -18,17 +18,16 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
     let both = |figure: fn(&Metrics) -> String| joined(figure(now), plan.map(|plan| figure(&plan.metrics)));
     let lag = |lag: LagSum| lag.cell(look.glyphs().at_least, |records| records.to_string());
     let largest = joined(lag(largest_now), plan.map(|plan| lag(plan.largest_member_lag())));
-    let (skew, spread) =
-        (both(|metrics| ratio(metrics.lag_over_mean)), both(|metrics| variation(metrics.lag_variation)));
+    let skew = both(|metrics| ratio(metrics.lag_over_mean));
     let evenness = if largest_now.is_lower_bound {
         "unknown, as is the lag of some partitions".to_owned()
     } else {
-        format!("max/mean {skew}; variation (cv) {spread}")
+        format!("{skew} times as much")
     };
     let mut entries = vec![
         Entry::title(joined("Assignment now".to_owned(), plan.map(|plan| format!("under {}", plan.assignor)))),
         Entry::new("largest member lag", format!("{largest}; no assignment gets below {}", now.lower_bound)),
-        Entry::new("evenness", evenness),
+        Entry::new("compared with the mean", evenness),
     ];
     if now.idle > 0 || plan.is_some_and(|plan| plan.metrics.idle > 0) {
         entries.push(Entry::new("idle members", both(|metrics| metrics.idle.to_string())));
@@ -36,15 +35,6 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
     // The plan's forecast takes the members' speeds as they are, and the diagnosis may say that those would change.
     let forecast = if group.is_plan_ruled_out() { None } else { plan.map(|plan| &plan.drains) };
     if let Some(drains) = &group.drains {
-        for (index, time) in AHEAD.into_iter().enumerate() {
-            let later = |drains: &DrainView| drains.ahead[index].map_or_else(|| "unknown".to_owned(), outlook);
-            if drains.ahead[index].is_some() || forecast.is_some_and(|planned| planned.ahead[index].is_some()) {
-                entries.push(Entry::new(
-                    format!("largest in {}", duration(time)),
-                    joined(later(drains), forecast.map(later)),
-                ));
-            }
-        }
         let time = match plan::advised_wait(group) {
             Some(time) => format!("about {} if the rates hold", round_time(time)),
             None => group.drain_range.map_or_else(|| drains.group.to_string(), likely_time),

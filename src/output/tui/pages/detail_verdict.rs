@@ -1,4 +1,4 @@
-//! Details of a verdict: every finding with its rule, how complete the evidence is, and the figures behind the verdict.
+//! Details of a verdict: every finding, how complete the evidence is, and the figures behind the verdict.
 
 use crate::diagnosis::evidence::{PartitionView, Rewound, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -49,10 +49,7 @@ fn of_finding(group: &GroupView, finding: &Finding, look: &Look) -> Entry {
         group_summary::partition(group, finding, look).map_or_else(String::new, |place| format!(", {place}{more}"));
     let reason =
         group_summary::reason_with_member(group, &finding.reason, look).unwrap_or_else(|| finding.reason.to_string());
-    Entry::new(
-        format!("  {}", finding.reason.rule()),
-        format!("{}{place}: {reason}", rated(finding.verdict, finding.severity)),
-    )
+    Entry::new("  finding", format!("{}{place}: {reason}", rated(finding.verdict, finding.severity)))
 }
 
 /// A verdict, with its severity unless that says the same.

@@ -28,7 +28,7 @@ impl FittedSummary {
     pub(in crate::output::tui) fn of(state: &State, group: &GroupView, panel: Rect) -> Self {
         let (look, is_fresh) = (&state.look, state.is_fresh_group(group));
         let mut summary = summary(group, is_fresh, state.wall(), look);
-        if state.has_metadata_news(group) {
+        if group.has_metadata_news() && !matches!(state.tab(), Some((Tab::TopicHash, _))) {
             summary.also.splice(0..0, metadata::last_change(group, state.wall(), look));
         }
         if state.travel.moment.is_some_and(|moment| !moment.whole) {

@@ -34,6 +34,10 @@ pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Me
         last.row = folded;
     }
     table.subject = format!("{} {}", group.id, plan.is_some());
+    // The figure next to a meter is the one that it shows.
+    if measure(state, group) == BarQuantity::Lag {
+        table.swapped = &[("load", "lag"), ("planned-load", "planned-lag")];
+    }
     // Two bars leave room for one figure each: the one that they show.
     table.priorities = match (plan, measure(state, group)) {
         (None, _) => &[],

@@ -6,6 +6,7 @@ use crate::diagnosis::view::View;
 use crate::output::look::theme::Role;
 use crate::output::table::events::{EventRow, Events};
 use crate::output::tui::canvas::{Canvas, Label, Panel};
+use crate::output::tui::keymap::Command;
 use crate::output::tui::layout;
 use crate::output::tui::screens::page;
 use crate::output::tui::state::columns::Table;
@@ -16,12 +17,17 @@ use crate::output::wording::figures::plural;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let (areas, table, muted) = (layout::of_list(state, area), table(state), canvas.look.style(Role::Muted));
-    let listed = plural(state.events.len(), "event");
+    let folded: usize = state.event_series.values().map(|series| series.count - 1).sum();
+    let listed = plural(state.events.len() + folded, "event");
     let title = match state.view.events_forgotten {
         0 => listed,
         older => format!("{listed}, {older} older not listed"),
     };
-    let panel = Panel { top_right: Label(from(&state.view).to_owned(), muted), ..Panel::titled(title) };
+    let top_right = match folded {
+        0 => from(&state.view).to_owned(),
+        _ => format!("repeats are folded; a filter ({}) lists each", state.keymap.key(Command::Filter)),
+    };
+    let panel = Panel { top_right: Label(top_right, muted), ..Panel::titled(title) };
     let inner = table.frame(canvas, areas.table, panel, &state.events);
     if state.events.is_empty() {
         let nothing = match state.events.filter.is_empty() {
@@ -36,7 +42,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
 }
 
 pub(super) fn table(state: &State) -> Listed<'_, Events> {
-    let row = |index: usize| Some(EventRow { event: Event::of(state.view.events.get(index)?), index });
+    let row = |index: usize| {
+        let row = EventRow::new(Event::of(state.view.events.get(index)?), index);
+        Some(EventRow { series: state.event_series.get(&index).copied(), ..row })
+    };
     let rows =
         state.events.visible().filter_map(|(_, index, selected)| Some((row(index)?, state.is_fresh(), selected)));
     Listed::new(state, rows).of_list(Focus::Events, state.event_sort, Some(Table::Events))

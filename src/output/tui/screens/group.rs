@@ -83,7 +83,7 @@ fn titles(state: &State, group: &GroupView, open: Tab, width: u16) -> [(String, 
                 "Rebal.",
                 rebalance::storm(group, look).map(|(count, time)| format!("{count} in {time}")),
             ),
-            Tab::TopicHash => ("Topic hash", "Hash", state.has_metadata_news(group).then(|| "changed".to_owned())),
+            Tab::TopicHash => ("Topic hash", "Hash", group.has_metadata_news().then(|| "changed".to_owned())),
             Tab::Details => ("Details", "Details", None),
         };
         let words = match (form, &highlight) {

@@ -1,18 +1,22 @@
 //! The list of groups, and the selected one below it: which one is in trouble, why, and whether another assignment would
 //! help.
 
+use std::ops::Range;
+
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
 use crate::diagnosis::view::{GroupHealthCounts, GroupView, NO_GROUPS, TallyPart};
 use crate::model::GroupState;
 use crate::output::look::text;
 use crate::output::look::theme::Role;
-use crate::output::table::Priority;
+use crate::output::table::fit::Placed;
 use crate::output::table::groups::{GroupRow, Groups, PLAN_COLUMN, listed};
 use crate::output::table::sorting::Sort;
-use crate::output::tui::canvas::{Canvas, Label, Panel};
+use crate::output::table::{CellContext, Priority, Table as _, notes};
+use crate::output::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::output::tui::keymap::Command;
 use crate::output::tui::layout;
 use crate::output::tui::screens::{group, start, tally};
@@ -25,16 +29,18 @@ use crate::output::wording::figures::plural;
 use crate::output::wording::selection::{NO_READERS, suggestion};
 use crate::output::wording::verdict::ShownVerdict;
 
-/// From this width on, names and the trend give way to the main figures.
+/// From this width on, the main figures come before the other columns.
 const WITH_MAIN_FIGURES: u16 = 120;
-/// The priorities from that width on. The first column is a main figure only if some group has rebalanced.
+/// The priorities from that width on. The first is left out unless that column has a highlight that the notes lack.
 static MAIN_FIGURES: [(&str, Priority); 5] = [
     ("rebalances", Priority::Essential(4)),
     (PLAN_COLUMN, Priority::Essential(5)),
-    ("members", Priority::Essential(6)),
-    ("drains", Priority::Essential(7)),
-    ("trend", Priority::AfterHighlights),
+    ("rebalances", Priority::AfterNames(0)),
+    ("drains", Priority::AfterNames(1)),
+    ("members", Priority::AfterNames(2)),
 ];
+/// What names keep from that width on. It holds the last two parts of most dotted names.
+const LEAST_NAME_WIDTH: usize = 28;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let areas = layout::of_list(state, area);
@@ -43,25 +49,64 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     }
     tally::draw(canvas, areas.above, state);
     let (table, muted) = (table(state), canvas.look.style(Role::Muted));
-    let panel = Panel {
+    let mut panel = Panel {
         top_right: Label(tally::totals(state), muted),
         footer: Label(rest(state, &table).unwrap_or_default(), muted),
         ..Panel::titled(title(state))
     };
+    let (window, red) = (state.groups.window(), canvas.look.style(Role::Critical).patch(BOLD));
+    if let above @ 1.. = critical_rows(state, 0..window.start) {
+        // Only a title is sure of its room.
+        panel.title = Label(format!("{above} critical above"), red);
+    }
+    if let below @ 1.. = critical_rows(state, window.end..state.groups.len()) {
+        panel.footer = Label(format!("{} more, {below} critical", state.groups.len() - window.end), red);
+    }
     if state.groups.is_empty() {
         let inner = panel.draw(canvas, areas.table.union(areas.below));
         return canvas.paragraph(inner, &nothing(state), Style::new());
     }
     let inner = table.frame(canvas, areas.table, panel, &state.groups);
-    table.draw_with(canvas, inner, |canvas, row, index, _| {
-        let group = table.rows[index].row.group;
-        if state.index.is_folded_row(&group.id) {
+    table.draw_with(canvas, inner, |canvas, row, index, columns| {
+        let shown = &table.rows[index];
+        if state.index.is_folded_row(&shown.row.group.id) {
             draw_dormant_groups(canvas, row, state);
+        } else {
+            draw_highlights_over_trend(canvas, row, shown.row, columns, &shown.context(&table.context()));
         }
     });
     super::highlights::draw(canvas, areas.highlights, state);
     if let Some(group) = state.selected_group() {
         group::draw_in(canvas, &layout::below_list(state, areas.below), state, group);
+    }
+}
+
+/// How many of these rows would be red.
+fn critical_rows(state: &State, rows: Range<usize>) -> usize {
+    state.critical_rows.iter().filter(|row| rows.contains(row) && state.is_fresh()).count()
+}
+
+/// A row whose highlights do not fit into their column gives them the room of its trend. The other rows keep theirs.
+fn draw_highlights_over_trend(
+    canvas: &mut Canvas<'_>,
+    area: Rect,
+    row: GroupRow<'_>,
+    columns: &[Placed],
+    context: &CellContext<'_>,
+) {
+    let name = |placed: &Placed| Groups::COLUMNS[placed.index].name;
+    let Some([trend, notes]) = columns.last_chunk().filter(|[a, b]| [name(a), name(b)] == ["trend", "notes"]) else {
+        return;
+    };
+    if row.group.is_highlighted() && notes::width_for_highlights(row, context) > notes.width {
+        let place = Rect { x: area.x + trend.x as u16, width: (notes.x + notes.width - trend.x) as u16, ..area };
+        canvas.clear(place);
+        canvas.line(
+            place.x,
+            place.y,
+            place.width,
+            &notes::cell(row, &context.with_room(place.width.into())).spans.into(),
+        );
     }
 }
 
@@ -111,19 +156,19 @@ pub(super) fn table_of<'a>(
     let has_default_columns =
         state.columns.of(Table::Groups).is_none() && state.columns.page == 0 && state.group_sort == Sort::default();
     let row = |(group, is_selected): (&'a GroupView, bool)| {
-        let (is_marked, has_metadata_news) = (state.marked.contains(&group.id), state.has_metadata_news(group));
+        let is_marked = state.marked.contains(&group.id);
         let omits_state = has_default_columns && group.state == GroupState::Stable;
-        (
-            GroupRow { is_marked, omits_state, has_metadata_news, ..GroupRow::of(group) },
-            state.is_fresh_group(group),
-            is_selected,
-        )
+        (GroupRow { is_marked, omits_state, ..GroupRow::of(group) }, state.is_fresh_group(group), is_selected)
     };
     let mut table = Listed::new(state, groups.map(row)).of_list(Focus::Groups, state.group_sort, Some(Table::Groups));
     table.field = Some(Field::Group);
     if state.size.0 >= WITH_MAIN_FIGURES {
-        let has_rebalances = state.view.groups.iter().any(|group| group.rebalances.frequency.per_hour > 0);
-        table.priorities = &MAIN_FIGURES[usize::from(!has_rebalances)..];
+        let rebalances_often = state.view.groups.iter().any(|group| {
+            group.rebalances.frequency.per_hour >= FREQUENT_REBALANCES_PER_HOUR
+                && group.rebalance_count_in_storm().is_none()
+        });
+        table.priorities = &MAIN_FIGURES[usize::from(!rebalances_often)..];
+        table.least_name_width = LEAST_NAME_WIDTH;
     }
     table
 }

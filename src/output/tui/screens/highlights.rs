@@ -10,7 +10,7 @@ use crate::output::look::theme::Role;
 use crate::output::look::{bar, text};
 use crate::output::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::output::tui::state::State;
-use crate::output::wording::figures::plural;
+use crate::output::wording::figures::{duration, plural};
 use crate::output::wording::{member, metadata, rebalance};
 
 /// The minutes of the sparkline of rebalances.
@@ -28,9 +28,11 @@ struct WorstCase<'a> {
 pub(super) fn counts(state: &State, is_short: bool) -> impl Iterator<Item = String> {
     let (idle, changed) = (state.counts.idle_members, state.groups_with_metadata_news().count());
     let rebalances = storms(state).map(|(_, count)| count).sum();
+    let period = storms(state).next().map(|(group, _)| duration(group.storm.window)).unwrap_or_default();
+    let within = if is_short { "/" } else { " in " };
     let counts = [
         (idle, if is_short { format!("{idle} idle") } else { plural(idle, "idle member") }),
-        (rebalances, plural(rebalances, "rebalance")),
+        (rebalances, format!("{}{within}{period}", plural(rebalances, "rebalance"))),
         (changed, format!("{changed} {}", metadata::HASH_CHANGED)),
     ];
     counts.into_iter().filter(|(count, _)| *count > 0).map(|(_, words)| words)

@@ -7,7 +7,7 @@ use ratatui::text::Line;
 use ratatui::widgets::{Row, Table};
 
 use crate::diagnosis::evidence::Drain;
-use crate::diagnosis::plan::{Outcome, PlanOption, PlannedChange};
+use crate::diagnosis::plan::{Mark, Outcome, PlanOption, PlannedChange};
 use crate::diagnosis::view::GroupView;
 use crate::output::look::text;
 use crate::output::look::theme::Role;
@@ -30,10 +30,19 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     let shown = fitting(&all, marked, inner.height.into());
     let has_titles = shown.len() < usize::from(inner.height);
     let hidden = all.len() - shown.len();
+    let title = match group.plan_options().mark() {
+        // The mark alone would read as advice. The line below the two halves has the same caveat.
+        Mark::AfterCheck if state.recommended_instead(group).is_none() => "Options, if the check finds nothing",
+        Mark::Provisional if state.recommended_instead(group).is_none() => {
+            "Options, provisional until the cause is known"
+        }
+        _ if has_titles => "Options",
+        _ => "Options, and when each drains the lag",
+    };
     Panel {
         top_right: Label(if hidden > 0 { format!("{hidden} more") } else { String::new() }, muted),
         footer: Label(keys(state), muted),
-        ..Panel::titled(if has_titles { "Options" } else { "Options, and when each drains the lag" })
+        ..Panel::titled(title)
     }
     .draw(canvas, area);
 

@@ -19,7 +19,11 @@ use crate::output::wording::hash_changes;
 /// Draws a page that the user scrolls.
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, open: &Page) {
     let panel = match open {
-        Page::Help => Panel::titled("Help"),
+        Page::Help => {
+            let more = format!("Press {} again for all keys, filters and signs", state.keymap.key(Command::Help));
+            Panel { footer: Label(more, Style::new()), ..Panel::titled("Help") }
+        }
+        Page::FullHelp => Panel::titled("All keys, filters and signs"),
         Page::Log => Panel::titled("Log"),
         Page::Sample(..) => Panel::titled("Sample of records"),
         Page::WhatIf => Panel::titled("What if"),

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::diagnosis::rank::Severity;
 use crate::diagnosis::view::{GroupView, View};
 use crate::model::Problem;
 use crate::output::table::slices::SliceRow;
@@ -53,6 +54,10 @@ impl State {
             let rows = self.index.rows(&self.view.groups, &self.groups.filter, &self.marked);
             self.groups.replace(rows, hold_groups);
         }
+        let is_critical =
+            |index: usize| self.view.groups.get(index).is_some_and(|it| it.judgement.severity == Severity::Critical);
+        self.critical_rows =
+            (0..).zip(self.groups.indexes()).filter_map(|(row, index)| is_critical(index).then_some(row)).collect();
         // A group that appears later must not take the cursor from the user.
         if let Some(id) = self.start_at.take_if(|id| self.view.progress.all_seen || self.view.group(id).is_some())
             && self.view.group(&id).is_some()
@@ -91,7 +96,8 @@ impl State {
                 self.problems.replace(self.problem_sort.sorted(rows.into_iter()), false);
             }
             Some(Screen::Events) => {
-                let rows = event_rows::feed(&self.view, self.event_sort, &self.events.filter);
+                let (rows, series) = event_rows::feed(&self.view, self.event_sort, &self.events.filter);
+                self.event_series = series;
                 self.events.replace(rows, false);
             }
             _ => {}

@@ -1,6 +1,5 @@
 //! What `y` copies. The footer and the key both ask here.
 
-use crate::assign::Assignor;
 use crate::diagnosis::view::GroupView;
 use crate::output::tui::state::{Screen, State, Tab};
 use crate::output::wording::{advice, plan_properties};
@@ -9,7 +8,7 @@ use crate::output::wording::{advice, plan_properties};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::output::tui) enum Copied {
     Plan,
-    Setting(Assignor),
+    Setting,
     Step,
 }
 
@@ -17,7 +16,7 @@ impl Copied {
     pub(in crate::output::tui) fn name(self) -> &'static str {
         match self {
             Self::Plan => "the plan",
-            Self::Setting(assignor) => assignor.name(),
+            Self::Setting => "the setting",
             Self::Step => "the step",
         }
     }
@@ -35,8 +34,8 @@ impl State {
             None if is_on_list => (self.selected_group()?, false),
             _ => return None,
         };
-        let copied = if let Some(assignor) = advice::built_in_step(group) {
-            Copied::Setting(assignor)
+        let copied = if advice::built_in_step(group).is_some() {
+            Copied::Setting
         } else if self.drawn_plan(group).is_some() && plan_properties::applicable(group).is_some() {
             Copied::Plan
         } else if is_on_details && advice::has_commands(group) {

@@ -8,6 +8,7 @@ use crate::diagnosis::view::{GroupView, View};
 use crate::model::{Name, Wall};
 use crate::output::table::events::{EventRow, Events, Rebalances};
 use crate::output::table::sorting::Sort;
+use crate::output::tui::state::event_series::{SeriesByIndex, folded};
 use crate::output::tui::state::filter::Filter;
 use crate::output::wording::event::Event;
 
@@ -85,7 +86,7 @@ pub(crate) fn lines(
     let events = events_of_group(group);
     filter.resolve::<Event<'_>>(&events.iter());
     let shown = events.iter().enumerate().filter(|(_, event)| filter.is_empty() || filter.accepts(*event));
-    let rows = shown.map(|(index, event)| ((event, index), EventRow { event: *event, index }));
+    let rows = shown.map(|(index, event)| ((event, index), EventRow::new(*event, index)));
     let mut lines = Vec::new();
     for (event, place) in sort.sorted(rows) {
         let key = EventKey::of(event);
@@ -95,12 +96,15 @@ pub(crate) fn lines(
     lines
 }
 
-/// The rows of the events screen, each with its index in the view.
-pub(crate) fn feed(view: &View, sort: Sort<Events>, filter: &Filter) -> Vec<(EventKey, usize)> {
+/// The rows of the events screen, each with its index in the view, and the series that some of them stand for. A user who
+/// filters is looking for single events.
+pub(crate) fn feed(view: &View, sort: Sort<Events>, filter: &Filter) -> (Vec<(EventKey, usize)>, SeriesByIndex) {
     filter.resolve::<Event<'_>>(&view.events.iter().map(|happening| Event::of(happening)));
-    let events = view.events.iter().enumerate().map(|(place, happening)| (Event::of(happening), place));
-    let shown = events.filter(|(event, _)| filter.is_empty() || filter.accepts(event));
-    sort.sorted(shown.map(|(event, index)| ((EventKey::of(&event), index), EventRow { event, index })))
+    let (indexes, series) =
+        if filter.is_empty() { folded(&view.events) } else { ((0..view.events.len()).collect(), SeriesByIndex::new()) };
+    let rows = indexes.into_iter().map(|index| EventRow::new(Event::of(&view.events[index]), index));
+    let shown = rows.filter(|row| filter.is_empty() || filter.accepts(&row.event));
+    (sort.sorted(shown.map(|row| ((EventKey::of(&row.event), row.index), row))), series)
 }
 
 /// The event with this identity.

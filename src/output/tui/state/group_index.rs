@@ -24,7 +24,7 @@ struct Known {
     /// What a filter searches, once one has asked for it.
     texts: OnceCell<Option<Box<str>>>,
     tally: TallyPart,
-    metadata_news: Option<u64>,
+    has_metadata_news: bool,
     observed_at: Option<At>,
 }
 
@@ -35,7 +35,7 @@ impl Known {
             found: filter.finds_in(&**group, || None, &|accepts| notes::any(group, accepts)),
             texts: OnceCell::new(),
             tally: TallyPart::of(group),
-            metadata_news: group.newest_metadata_change_number(),
+            has_metadata_news: group.has_metadata_news(),
             observed_at: group.observed_at(),
         }
     }
@@ -201,9 +201,9 @@ impl GroupIndex {
         self.known.iter().map(|known| &known.tally).collect()
     }
 
-    /// [`GroupView::newest_metadata_change_number`] of each group of the view.
-    pub(crate) fn metadata_news(&self) -> impl Iterator<Item = Option<u64>> {
-        self.known.iter().map(|known| known.metadata_news)
+    /// [`GroupView::has_metadata_news`] of each group of the view.
+    pub(crate) fn metadata_news(&self) -> impl Iterator<Item = bool> {
+        self.known.iter().map(|known| known.has_metadata_news)
     }
 
     /// When any group was last read.

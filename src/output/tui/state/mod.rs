@@ -10,6 +10,7 @@ pub(super) mod columns;
 pub(super) mod copying;
 pub(super) mod cursor;
 pub(super) mod event_rows;
+mod event_series;
 pub(super) mod filter;
 pub(super) mod foresight;
 pub(super) mod freshness;
@@ -30,7 +31,7 @@ pub(super) mod travel;
 pub(super) mod what_if;
 pub(super) mod widths;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -55,6 +56,7 @@ use crate::output::tui::keymap::action::Invocation;
 use crate::output::tui::keymap::map::Keymap;
 use crate::output::tui::state::columns::{Columns, Table};
 use crate::output::tui::state::event_rows::{EventKey, EventLineKey};
+use crate::output::tui::state::event_series::SeriesByIndex;
 use crate::output::tui::state::filter::Filter;
 use crate::output::tui::state::foresight::Foreseen;
 use crate::output::tui::state::group_index::GroupIndex;
@@ -90,7 +92,10 @@ pub(crate) type ProblemKey = (Scope, Missing);
 /// A page over a screen.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Page {
+    /// The main keys and the verdicts, on one screen.
     Help,
+    /// All keys, the terms of a filter, and the signs.
+    FullHelp,
     /// lagtop's own warnings.
     Log,
     Group(Name),
@@ -197,6 +202,8 @@ pub struct State {
     /// The row of the last click, and its time. A second click soon after opens the row.
     pub(in crate::output::tui) clicked: Option<(u16, Duration)>,
     pub groups: List<Name>,
+    /// The positions of the critical groups in that list. Groups of the next view arrive ahead of it, off screen.
+    pub(in crate::output::tui) critical_rows: Vec<usize>,
     /// The rows of the open breakdown.
     pub(in crate::output::tui) slices: (Vec<Slice>, List<Name>),
     pub(in crate::output::tui) summing: breakdown::Summing,
@@ -208,6 +215,7 @@ pub struct State {
     pub problems: List<ProblemKey>,
     pub rebalances: List<EventLineKey>,
     pub events: List<EventKey>,
+    pub(in crate::output::tui) event_series: SeriesByIndex,
     /// The unfolded events on the rebalances screen.
     pub expanded: BTreeSet<EventKey>,
     /// What is known of each group until it changes.
@@ -236,8 +244,6 @@ pub struct State {
     pub(in crate::output::tui) rebalance_causes: Vec<(usize, String)>,
     /// How many lanes its current and former members have.
     pub(in crate::output::tui) lane_count: usize,
-    /// For each group, the number of the newest metadata change that the user has looked at.
-    pub(in crate::output::tui) seen_metadata: BTreeMap<Name, u64>,
     /// The requested poll interval in milliseconds.
     pub interval_ms: u64,
     /// The source is a recording.
@@ -301,6 +307,7 @@ impl State {
             marked: BTreeSet::new(),
             clicked: None,
             groups: List::default(),
+            critical_rows: Vec::new(),
             slices: (Vec::new(), List::default()),
             summing: breakdown::Summing::Inline,
             members: List::default(),
@@ -310,6 +317,7 @@ impl State {
             problems: List::default(),
             rebalances: List::default(),
             events: List::default(),
+            event_series: SeriesByIndex::new(),
             expanded: BTreeSet::new(),
             index: GroupIndex::default(),
             group_sort: Sort::default(),
@@ -329,7 +337,6 @@ impl State {
             lane_count: 0,
             overview: clusters::Overview::None,
             has_switched_tabs: false,
-            seen_metadata: BTreeMap::new(),
             interval_ms,
             replay: false,
             travel: Travel::default(),
@@ -361,30 +368,9 @@ impl State {
         self.open_group_id().and_then(|id| self.group(id))
     }
 
-    /// Whether the group's metadata changed in a way that matters, and the user has not looked at the change yet.
-    pub(crate) fn has_metadata_news(&self, group: &GroupView) -> bool {
-        group.newest_metadata_change_number() > self.seen_metadata.get(&group.id).copied()
-    }
-
-    /// The number of groups with such news.
+    /// The groups with the highlight "hash changed".
     pub(in crate::output::tui) fn groups_with_metadata_news(&self) -> impl Iterator<Item = &GroupView> {
-        let news = self.index.metadata_news().zip(&self.view.groups);
-        let unseen = news.filter(|(news, group)| news.is_some() && *news > self.seen_metadata.get(&group.id).copied());
-        unseen.map(|(_, group)| &**group)
-    }
-
-    /// Remembers that the user has looked at the metadata on screen.
-    pub(in crate::output::tui) fn see_metadata(&mut self) {
-        let groups: Vec<&Arc<GroupView>> = match &self.page {
-            Some(Page::Metadata(Some(id))) => self.view.group(id).into_iter().collect(),
-            Some(Page::Metadata(None)) => self.view.groups.iter().collect(),
-            _ => return,
-        };
-        let seen: Vec<_> = groups
-            .iter()
-            .filter_map(|group| Some((group.id.clone(), group.newest_metadata_change_number()?)))
-            .collect();
-        self.seen_metadata.extend(seen);
+        self.index.metadata_news().zip(&self.view.groups).filter_map(|(has_news, group)| has_news.then_some(&**group))
     }
 
     /// The list that has the focus.

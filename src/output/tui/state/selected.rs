@@ -25,12 +25,9 @@ impl State {
 
     /// Moves the cursor to the next such group, or to the one before.
     pub(in crate::output::tui) fn select_highlighted(&mut self, is_forward: bool) {
-        let is_highlighted = |group: &GroupView| {
-            group.idle > 0 || group.rebalances.frequency.storm.is_some() || self.has_metadata_news(group)
-        };
         let found = {
             let groups = self.groups.others_in_turn().filter_map(|(_, index)| self.view.groups.get(*index));
-            let mut ids = groups.filter(|group| is_highlighted(group)).map(|group| group.id.clone());
+            let mut ids = groups.filter(|group| group.is_highlighted()).map(|group| group.id.clone());
             if is_forward { ids.next() } else { ids.next_back() }
         };
         match found {

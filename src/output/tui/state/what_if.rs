@@ -9,7 +9,7 @@ use crate::model::Name;
 use crate::output::tui::keymap::Change;
 use crate::output::tui::state::breakdown::Summing;
 use crate::output::tui::state::{Screen, State, Tab};
-use crate::output::wording::plan_effect::shown_plan;
+use crate::output::wording::plan_effect::{has_lag_to_balance, shown_plan};
 use crate::output::wording::verdict::is_quiet;
 
 /// A question about the open group, and the view that answers it.
@@ -40,11 +40,12 @@ impl State {
         asked.filter(|asked| asked.id == group.id).unwrap_or_else(|| group.with_recommended_plan())
     }
 
-    /// The plan in the right half. The list has that half only if the plan would help, and the tab if it changes something.
+    /// The plan in the right half. A group that is behind has that half only if the plan would help. The tab of any other
+    /// group has it if the plan changes something.
     pub(in crate::output::tui) fn drawn_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
         // Without any lag, a plan has nothing to go by.
-        let has_lag = group.shown_lag().is_some();
-        let on_tab = if has_lag && matches!(self.tab(), Some((Tab::Assignment, _))) { group.plan() } else { None };
+        let is_on_time = group.shown_lag().is_some() && !has_lag_to_balance(group);
+        let on_tab = if is_on_time && matches!(self.tab(), Some((Tab::Assignment, _))) { group.plan() } else { None };
         on_tab.filter(|plan| plan.members.iter().any(|member| member.gained > 0)).or_else(|| shown_plan(group))
     }
 

@@ -74,6 +74,9 @@ fn drawn_meters(bench: &Bench) -> Vec<(f64, f64)> {
         }
         let Some((now, then)) = line.split_once("││") else { continue };
         for (side, half) in [(AssignmentSide::Current, now), (AssignmentSide::Planned, then)] {
+            if half.contains('▶') {
+                continue;
+            }
             let value = chart.member_load_or_lag(member, side).abs().min(chart.value_at_full_width());
             meters.push((half.matches('■').count() as f64, value));
         }
@@ -110,7 +113,7 @@ fn one_scale_fits_all_meters_of_both_halves() {
 fn at_every_size_one_scale_fits_all_meters_of_both_halves() {
     let mut random = fastrand::Rng::with_seed(112);
     let views = [with_real_names(LEDGER, (80, 24)).state.view, incident::view()];
-    let checked: usize = views.iter().map(|view| check_scales(view, &mut random, 10)).sum();
+    let checked: usize = views.iter().map(|view| check_scales(view, &mut random, 12)).sum();
     assert!(checked > 200, "{checked}");
 }
 

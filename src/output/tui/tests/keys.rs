@@ -244,7 +244,7 @@ fn every_key_works_on_every_screen() {
 #[test]
 fn a_page_scrolls_and_stops_at_its_end() {
     let mut bench = Bench::new((80, 12));
-    bench.press("?");
+    bench.press("??");
     let first = bench.text();
     bench.press("j");
     assert_ne!(bench.text(), first);
@@ -358,14 +358,10 @@ fn the_mouse_selects_and_opens() {
 }
 
 #[test]
-fn help_lists_the_keys_of_the_screen_after_the_main_ones() {
+fn help_begins_with_the_keys_of_the_screen() {
     let mut bench = Bench::new((80, 26));
-    bench.press("?");
-    assert!(
-        bench.lines()[23].contains("All keys here") && bench.lines()[24].contains("more below"),
-        "{}",
-        bench.text()
-    );
+    bench.press("??");
+    assert!(bench.lines()[2].contains("All groups") && bench.lines()[24].contains("more below"), "{}", bench.text());
     bench.press("G");
     assert!(!bench.text().contains("more below"));
     bench.key(Key::Esc);

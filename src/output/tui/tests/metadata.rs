@@ -59,7 +59,7 @@ fn enter_lists_the_groups_of_a_topic() {
 }
 
 #[test]
-fn metadata_that_was_looked_at_is_marked_no_more() {
+fn looking_at_a_change_does_not_erase_its_highlight() {
     let mut bench = Bench::with(incident::metadata_view(), (120, 40));
     let marks = |bench: &Bench| bench.lines().iter().filter(|line| line.contains("hash changed 22:")).count();
     let before = marks(&bench);
@@ -67,10 +67,10 @@ fn metadata_that_was_looked_at_is_marked_no_more() {
     bench.state.groups.select_key(&Name::new("orders-enrich"));
     bench.press("m");
     bench.key(Key::Esc);
-    assert_eq!(marks(&bench), before - 1);
+    assert_eq!(marks(&bench), before);
     bench.press("mm");
     bench.key(Key::Esc);
-    assert_eq!(marks(&bench), 0);
+    assert_eq!(marks(&bench), before);
 }
 
 #[test]

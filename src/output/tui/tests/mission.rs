@@ -8,7 +8,7 @@ use crate::input::recording::Stream;
 use crate::output::look::theme::Role;
 
 /// The dashboard at a time of day in a recording, with the cursor on a group.
-fn recorded(recording: &str, time: &str, group: &str, size: (u16, u16)) -> Bench {
+pub(super) fn recorded(recording: &str, time: &str, group: &str, size: (u16, u16)) -> Bench {
     let path = format!("{}/tests/data/recordings/{recording}.lagtop", env!("CARGO_MANIFEST_DIR"));
     let (mut stream, mut monitor) = (Stream::open(std::fs::File::open(path).unwrap()).unwrap(), Monitor::default());
     let until = 1000 * time.split(':').fold(0, |sum, part| 60 * sum + part.parse::<i64>().unwrap());
@@ -60,7 +60,11 @@ impl Bench {
 fn the_list_draws_the_plan_beside_another_step_and_a_and_y_follow_the_options() {
     let mut bench = recorded("assignment/new-group-backlog", "12:11:50", "billing", (80, 24));
     bench.assert_shows(&["Switch to the roundrobin", "Lag now: range", "Lag if lag-balanced", "▶ roundrobin", "3 4 5"]);
-    assert!(bench.line_with("3 4 5").trim_end().ends_with("3 4 5  0"), "it keeps three and gets one: {}", bench.text());
+    assert!(
+        bench.line_with("3 4 5").trim_end().ends_with("3 4 5  no. 0"),
+        "it keeps three and gets one: {}",
+        bench.text()
+    );
     bench.assert_shows(&["Recommended", "roundrobin", "needs only a setting", "Press a to draw that"]);
     assert!(!bench.text().contains("0%"));
     assert!(bench.copy().to_lowercase().contains("roundrobin"));
@@ -166,7 +170,7 @@ fn y_copies_no_plan_while_another_row_is_marked() {
     bench.assert_shows(&["▶ leave it", "if lag-balanced"]);
     assert!(!bench.text().contains("roundrobin  "), "it would move nothing: {}", bench.text());
     assert!(!bench.copy().contains("lagtop.plan."));
-    bench.press("aa");
+    bench.press("a");
     bench.assert_shows(&["▶ lag-balanced"]);
     assert!(bench.copy().contains("lagtop.plan."));
 }
@@ -175,9 +179,9 @@ fn y_copies_no_plan_while_another_row_is_marked() {
 #[ignore = "long: replays whole recordings"]
 fn a_plan_that_cures_a_part_is_drawn_and_named() {
     let mut bench = recorded("assignment/hot-key", "08:04:00", "order-service", (80, 24));
-    bench.assert_shows(&["Load if lag-balanced", "7 moves; 7 of 8 catch up in 11m", "then spread"]);
+    bench.assert_shows(&["Load if lag-balanced", "7 moves; all but 1 catch up in 11m", "then spread"]);
     bench.act(Action::Resize(120, 40));
-    bench.assert_shows(&["7 moves; 7 of 8 catch up in 11m", "▶ lag-balanced  7 of 8 in 11m"]);
+    bench.assert_shows(&["7 moves; all but 1 catch up in 11m", "▶ lag-balanced  all but 1 in 11m"]);
     assert!(bench.copy().contains("orders-41 still grows by 12/s"));
 }
 

@@ -16,6 +16,7 @@ mod glance;
 mod keys;
 mod metadata;
 mod mission;
+mod night;
 mod on_call;
 mod packed;
 mod plain_words;

@@ -21,14 +21,11 @@ impl Bench {
 #[test]
 fn real_names_leave_room_for_the_main_figures_and_short_details() {
     let mut bench = with_real_names(LARGE, (120, 40));
-    let titles = bench.line_with("GROUP");
-    for title in ["DRAINS", "MEMBERS", "REBAL/h", "BALANCE BY LAG", "NOTES"] {
-        assert!(titles.contains(title), "{}", bench.text());
-    }
+    bench.assert_shows(&["10 MIN", "BALANCE BY LAG", "audit-archiver-eu-west-1.v1"]);
     assert!(bench.line_with("fraud-scoring").contains("8 rebalances"), "{}", bench.text());
-    // The trend gives way to a highlight, and comes back as soon as there is room for both.
-    assert!(bench.line_with("reconciler.v2").contains("stuck offset, hash changed"), "{}", bench.text());
-    assert!(with_real_names(LARGE, (132, 40)).line_with("GROUP").contains("10 MIN"));
+    assert!(bench.line_with("reconciler.v2").contains("hash changed, stuck offset"), "{}", bench.text());
+    let titles = with_real_names(LARGE, (160, 40)).line_with("GROUP");
+    assert!(["DRAINS", "MEMBERS", "REBAL/h"].iter().all(|title| titles.contains(title)), "{titles}");
 
     bench.press("d");
     let lines = usize::from(bench.state.page_rows) + bench.state.page_below;
@@ -66,7 +63,7 @@ fn a_drain_time_in_do_is_in_the_other_panels_too() {
     let group = Arc::make_mut(view.groups.iter_mut().find(|group| group.id.raw() == id).unwrap());
     group.drains.as_mut().unwrap().group.drain = Drain::None(NoDrain::Uncertain);
     group.direction = Direction::Flat;
-    let mut bench = Bench::with(view, (120, 40));
+    let mut bench = Bench::with(view, (160, 40));
     bench.select(id);
     bench.assert_shows(&["the backlog drains in 12m", "about 12m if the rates hold"]);
     assert!(bench.line_with("catalog-indexer").contains("~12m"), "{}", bench.text());
@@ -78,6 +75,8 @@ fn a_drain_time_in_do_is_in_the_other_panels_too() {
 fn a_plan_that_would_not_cure_the_cause_promises_no_loads() {
     let mut bench = with_real_names("prod.orders.fulfilment-service.v3", (160, 40));
     bench.key(Key::Enter);
+    bench.assert_shows(&["no assignment would cure the cause"]);
+    bench.press("a");
     bench.assert_shows(&["would not cure the cause", "Lag if lag-balanced"]);
     let titles = bench.line_with("GETS");
     let (now, then) = titles.split_once("││").unwrap();

@@ -44,9 +44,20 @@ fn names_come_before_optional_columns_and_never_look_alike() {
 }
 
 #[test]
+fn at_120_columns_names_come_before_members_and_drain_times() {
+    bench((120, 36)).assert_shows(&[
+        "notifications.email-sender.v1 ",
+        "orders.audit-archiver-eu-west-1.v1",
+        "10 MIN",
+        "BALANCE BY LAG",
+        "6 rebalances, hash changed",
+    ]);
+}
+
+#[test]
 fn the_three_highlights_show_at_80_columns() {
     let table = bench((80, 24)).lines()[4..10].join("\n");
-    assert!(table.contains("3 idle") && table.contains(" rebalances/5m") && table.contains(", …"), "{table}");
+    assert!(table.contains("3 idle") && table.contains("6 rebalances, hash changed"), "{table}");
 }
 
 #[test]
@@ -87,10 +98,15 @@ fn the_copy_for_a_channel_has_time_cluster_group_and_summary() {
 }
 
 #[test]
-fn the_help_begins_with_the_main_keys_and_all_verdicts() {
+fn the_help_has_the_main_keys_and_all_verdicts_on_one_screen_and_then_everything() {
     let mut bench = bench((80, 24));
     bench.press("?");
     assert!(bench.lines()[2].contains("All groups") && bench.lines()[21].starts_with("UNKNOWN"), "{}", bench.text());
+    assert_eq!(bench.state.page_below, 0);
+    bench.press("?");
+    bench.assert_shows(&["All keys", "more below"]);
+    bench.press("?");
+    assert_eq!(bench.state.page, None);
 }
 
 #[test]

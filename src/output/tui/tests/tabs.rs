@@ -33,7 +33,7 @@ fn the_copied_plan_is_the_one_on_screen() {
     bench.open("billing");
     assert!(bench.text().contains("y copy the plan"), "that is what Do says: {}", bench.text());
     bench.go(":assignor roundrobin\n");
-    assert!(bench.text().contains("y copy roundrobin"), "{}", bench.text());
+    assert!(bench.text().contains("y copy the setting"), "{}", bench.text());
     bench.go(":assignor lag-balanced\n");
     assert!(bench.lines().iter().any(|line| line.contains("pay-7f3") && line.contains("→ pay-f00")));
     assert!(bench.text().contains("1 move; catches up in 9m to 30m"));

@@ -57,7 +57,7 @@ fn the_worst_is_first() {
         let rank = |place: usize| {
             let group = &bench.state.view.groups[place];
             // A highlight lifts a group above those that are plainly OK.
-            let is_lifted = group.judgement.severity == Severity::Ok && group.newest_metadata_change_number().is_some();
+            let is_lifted = group.judgement.severity == Severity::Ok && group.has_metadata_news();
             let severity = if is_lifted { Severity::Note } else { group.judgement.severity };
             let lag = if crate::output::wording::verdict::is_quiet(group) { None } else { group.shown_lag() };
             ((severity, group.judgement.verdict), std::cmp::Reverse(lag))
@@ -294,8 +294,7 @@ fn a_member_to_which_nothing_arrives_says_so() {
     let id = bench.state.open_group().unwrap().members[2].id.clone();
     bench.state.members.select_key(&id);
     bench.key(Key::Enter);
-    let line = bench.lines().into_iter().find(|line| line.contains("nothing_arrives")).unwrap();
-    assert!(line.contains("pay-9c1 owns only partitions without new records"), "{line}");
+    bench.assert_shows(&["pay-9c1 owns only partitions without new records"]);
 }
 
 #[test]

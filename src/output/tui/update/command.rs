@@ -111,7 +111,10 @@ pub(super) fn obey(state: &mut State, command: Command, effects: &mut Vec<Effect
         Command::Metadata => show_metadata(state),
         Command::WhatIf => ask_about_metadata(state),
         Command::Rebalances => open_rebalances(state),
-        Command::Help => toggle(state, Page::Help),
+        Command::Help => {
+            let is_open = matches!(state.page, Some(Page::Help | Page::FullHelp));
+            toggle(state, if is_open { Page::FullHelp } else { Page::Help });
+        }
         Command::Log => toggle(state, Page::Log),
         Command::Up => step(state, -1),
         Command::Down => step(state, 1),

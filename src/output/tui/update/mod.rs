@@ -121,7 +121,6 @@ pub fn update(state: &mut State, action: Action, now: Duration) -> Vec<Effect> {
         state.behind_cursor = 0;
     }
     state.sample.take_if(|_| !matches!(state.page, Some(Page::Sample(..))));
-    state.see_metadata();
     state.follow_selection();
     layout::fit(state);
     screens::measure(state);

@@ -36,6 +36,10 @@ pub(crate) struct Listed<'a, T: Table> {
     pub field: Option<Field>,
     /// The columns that matter more or less than usual for these rows.
     pub priorities: &'static [(&'static str, Priority)],
+    /// No other column shortens the names of the rows below this.
+    pub least_name_width: usize,
+    /// Pairs of columns that change places for these rows.
+    pub swapped: &'static [(&'static str, &'static str)],
     /// The widths of rows that the state has not measured.
     widths: Option<Vec<NeededWidth>>,
 }
@@ -67,6 +71,8 @@ impl<'a, T: Table> Listed<'a, T> {
             subject: String::new(),
             field: None,
             priorities: &[],
+            least_name_width: 0,
+            swapped: &[],
             widths: None,
         }
     }
@@ -80,8 +86,14 @@ impl<'a, T: Table> Listed<'a, T> {
         Self { widths: Some(self.measure().widths), ..self }
     }
 
-    fn context(&self) -> CellContext<'a> {
+    pub(crate) fn context(&self) -> CellContext<'a> {
         CellContext::new(&self.state.look, &self.state.view, self.state.stream_now(), usize::from(self.state.size.0))
+    }
+
+    fn position_of(&self, index: usize) -> usize {
+        let mut both_ways = self.swapped.iter().flat_map(|(a, b)| [(a, b), (b, a)]);
+        let partner = both_ways.find(|(name, _)| **name == T::COLUMNS[index].name);
+        partner.and_then(|(_, other)| T::COLUMNS.iter().position(|column| column.name == *other)).unwrap_or(index)
     }
 
     fn offers(&self) -> Vec<Offer> {
@@ -93,6 +105,7 @@ impl<'a, T: Table> Listed<'a, T> {
             let title =
                 title_width(&column.title(&self.rows, &context), self.sort.is_some_and(|sort| sort.by == index));
             let offer = column.offer(index, NeededWidth { full: needed.full.max(title), ..needed }, &context);
+            let offer = if offer.priority == Priority::Name { offer.at_least(self.least_name_width) } else { offer };
             // An order that the user has chosen cannot be read without its column.
             let is_sorted = self.sort.is_some_and(|sort| sort != Sort::default() && sort.by == index);
             let (position, priority) = if let Some(chosen) = chosen {
@@ -105,7 +118,7 @@ impl<'a, T: Table> Listed<'a, T> {
                     return None;
                 }
                 let changed = self.priorities.iter().find(|(name, _)| *name == column.name);
-                (offer.position, changed.map_or(offer.priority, |(_, priority)| *priority))
+                (self.position_of(index), changed.map_or(offer.priority, |(_, priority)| *priority))
             };
             let priority = match offer.priority {
                 Priority::Fixed | Priority::Name => offer.priority,

@@ -28,11 +28,18 @@ fn an_event_has_its_figures_beside_its_words() {
     assert!(told["text"].as_str().unwrap().contains("moved back from 90 to 10"), "{told:#}");
     let (from, to, severity) = (Verdict::Ok, Verdict::CatchingUp, Severity::Note);
     let partition = Some(("t".into(), 1));
-    let told =
-        figures_of(GroupEventKind::Verdict { from, to, severity, reason: Reason::from(Distance::CaughtUp), partition });
+    let told = figures_of(GroupEventKind::Verdict {
+        from,
+        to,
+        severity,
+        severity_before: severity,
+        reason: Reason::from(Distance::CaughtUp),
+        partition,
+    });
     assert_eq!((&told["from"], &told["to"], &told["severity"]), (&json!("OK"), &json!("CATCHING UP"), &json!("note")));
     assert_eq!((&told["rule"], &told["topic"], &told["partition"]), (&json!("caught_up"), &json!("t"), &json!(1)));
     let told = figures_of(GroupEventKind::Verdict {
+        severity_before: severity,
         from,
         to,
         severity,
