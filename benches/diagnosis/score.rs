@@ -231,8 +231,7 @@ impl Trial<'_> {
             }
             times
         });
-        let restart =
-            treatment.plan.as_ref().map(|(_, ms)| format!(", restart of {} s", ms / 1000)).unwrap_or_default();
+        let restart = treatment.plan.as_ref().map_or_default(|(_, ms)| format!(", restart of {} s", ms / 1000));
         format!("{}{restart} | {} | {}", treatment.action, if cured { "yes" } else { "no" }, times.unwrap_or_default())
     }
 }

@@ -130,7 +130,7 @@ pub(super) fn is_address(word: &str) -> bool {
 /// Replaces clap's guess by spelling, where the meaning of a wrong word is known.
 pub(super) fn with_hint(mut error: clap::Error) -> clap::Error {
     let word = error.get(ContextKind::InvalidArg).or_else(|| error.get(ContextKind::InvalidSubcommand));
-    let hint = match word.map(ToString::to_string).unwrap_or_default().as_str() {
+    let hint = match word.map_or_default(ToString::to_string).as_str() {
         _ if matches!(error.kind(), ErrorKind::InvalidValue | ErrorKind::ValueValidation) => return error,
         "--brokers" | "--broker" | "--broker-list" | "--bootstrap-servers" | "--bootstrap" => {
             "name the brokers with -b HOST:PORT".to_owned()

@@ -14,7 +14,7 @@ use crate::model::name::safe;
 const SHORTEST: Duration = Duration::from_millis(500);
 
 /// The longest time to wait, and the longest history to keep.
-const DAY: Duration = Duration::from_secs(24 * 3600);
+const DAY: Duration = Duration::from_hours(24);
 
 /// A poll interval.
 pub(super) fn interval(text: &str) -> Result<Duration, String> {

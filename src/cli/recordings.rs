@@ -203,7 +203,7 @@ pub(super) fn readings_at(
 
 /// The selected groups at one time of a recording.
 pub(super) fn reading_at(settings: &Settings, time: Option<&String>) -> Result<Reading, UsageError> {
-    let (mut readings, _) = readings_at(settings, time.map(std::slice::from_ref).unwrap_or_default(), None)?;
+    let (mut readings, _) = readings_at(settings, time.map_or_default(std::slice::from_ref), None)?;
     Ok(readings.pop().unwrap_or_else(|| View::default().into()))
 }
 

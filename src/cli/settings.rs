@@ -277,7 +277,7 @@ impl<'a> CommonFlags<'a> {
     }
 
     fn of_monitoring(args: &'a mut Watched, recorded: Option<&'a Recorded>) -> Self {
-        let (files, utc) = recorded.map(|recorded| (&recorded.files[..], recorded.utc)).unwrap_or_default();
+        let (files, utc) = recorded.map_or_default(|recorded| (&recorded.files[..], recorded.utc));
         Self { files, utc, ..common_flags!(args: cluster, demo, watch, judging, log) }
     }
 

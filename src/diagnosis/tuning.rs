@@ -204,7 +204,7 @@ pub(crate) const EVENT_DEBOUNCE_TIME: Duration = seconds(5);
 /// Rebalances that follow each other this closely are one change. A rollout waits for each pod to be ready.
 pub(crate) const MAX_GAP_WITHIN_ROLLOUT: Duration = seconds(90);
 /// The time within which a lag should be gone, by default.
-pub const DRAIN_WITHIN: Duration = Duration::from_secs(1800);
+pub const DRAIN_WITHIN: Duration = Duration::from_mins(30);
 /// How long before an incident a change may have happened and still count as a possible cause.
 pub(crate) const MAX_CHANGE_TO_INCIDENT_DELAY: Duration = seconds(900);
 /// The longest time over which the throughput before a change is measured.

@@ -271,7 +271,7 @@ fn topic_changes(was: &TopicState, now: &TopicState, before: &Observation, after
         changes.push(TopicChange::Partitions { from, to });
     }
     changes.extend(racks.into_iter().map(|(causes, partitions)| TopicChange::Racks { causes, partitions }));
-    let mut keep = |some: bool, change| changes.extend(Some(change).filter(|_| some));
+    let mut keep = |some: bool, change| changes.extend(some.then_some(change));
     keep(!within.is_empty(), TopicChange::MovedWithinRacks { partitions: within });
     keep(!order.is_empty(), TopicChange::ReplicaOrder { partitions: order });
     keep(!leader.is_empty(), TopicChange::Leader { partitions: leader });

@@ -121,7 +121,7 @@ mod tests {
         for (millis, written) in cases {
             assert_eq!(duration(Duration::from_millis(millis)), written);
         }
-        assert_eq!(duration(Duration::from_secs(6 * 3600 + 300)), "6h05m");
-        assert_eq!(duration(Duration::from_secs(100 * 3600)), "4d4h");
+        assert_eq!(duration(Duration::from_mins(365)), "6h05m");
+        assert_eq!(duration(Duration::from_hours(100)), "4d4h");
     }
 }

@@ -149,7 +149,7 @@ mod tests {
         let sampled = SampledRecords::of(None, &keys.map(record));
         assert_eq!((sampled.count, sampled.distinct_keys), (6, 5));
         let head = Name::new("k".repeat(MAX_SHOWN_CHARS));
-        assert!(sampled.commonest_keys[0] == (RecordKey::Text { head, bytes: 100_001 }, 2));
+        assert_eq!(sampled.commonest_keys[0], (RecordKey::Text { head, bytes: 100_001 }, 2));
         assert!(sampled.commonest_keys.contains(&(RecordKey::Binary { head: "000001ff".into(), bytes: 4 }, 1)));
         assert!(sampled.commonest_keys.contains(&(RecordKey::Null, 1)));
         assert!(!format!("{sampled:?}").contains("kkk"));

@@ -374,7 +374,7 @@ fn a_log_that_goes_back_is_read_anew_and_counts_are_lower_bounds() {
     let live = Frames::live(&kafka, "*");
     let past = |frames: &Frames| {
         let view = frames.view();
-        view.group(&id.into()).map(|group| group.rebalances.clone()).unwrap_or_default()
+        view.group(&id.into()).map_or_default(|group| group.rebalances.clone())
     };
     let agree = |what: &str, frames: &Frames| {
         wait_until(&format!("the group to be told as it is, {what}"), DEADLINE, || {

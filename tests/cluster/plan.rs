@@ -199,7 +199,7 @@ fn people_get_a_table_or_markdown() {
 fn the_java_assignor_passes_the_vectors() {
     let vectors =
         std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/vectors/lag_based.jsonl")).unwrap();
-    assert!(!vectors.is_empty());
+    assert_ne!(vectors, "");
     for line in vectors.lines() {
         let vector: Value = serde_json::from_str(line).unwrap();
         assert_eq!(shared().call("lag_based", vector.clone()), vector["expected"], "{line}");

@@ -104,7 +104,7 @@ fn a_kip_848_group_changes_its_topic_and_vanishes() {
     members.remove(0).close();
     kafka.wait_stable(&spec, 0);
     kafka.delete_group(id);
-    assert!(collector.poll().groups.is_empty());
+    assert_eq!(collector.poll().groups, [] as [std::sync::Arc<lagtop::internal::diagnosis::GroupView>; 0]);
 }
 
 /// The fewest requests of each kind in a few polls. The first ones also ask for what is read only once.

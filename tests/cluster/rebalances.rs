@@ -433,7 +433,7 @@ fn slow_poll(spec: &GroupSpec, id: &str) {
     kafka.wait_stable(&spec, 2);
 
     let view = watching.until("the return", |view| {
-        let list = view.groups.first().map(|group| Arc::clone(&group.rebalances.list)).unwrap_or_default();
+        let list = view.groups.first().map_or_default(|group| Arc::clone(&group.rebalances.list));
         let gone = list.iter().position(|rebalance| rebalance.gone.count > 0);
         gone.is_some_and(|place| list[..place].iter().any(|rebalance| rebalance.joined.count > 0))
     });

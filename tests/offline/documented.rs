@@ -92,8 +92,7 @@ fn the_page_of_the_metrics_is_up_to_date() {
             labels.contains_key(name) || !(name.contains("group_") || name.ends_with("_info")),
             "{name} lacks its labels"
         );
-        writeln!(page, "| `{name}` | {} | {help} |", labels.get(name).map(|it| it.join(", ")).unwrap_or_default())
-            .unwrap();
+        writeln!(page, "| `{name}` | {} | {help} |", labels.get(name).map_or_default(|it| it.join(", "))).unwrap();
     }
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/reference/metrics.md");
     if std::env::var_os("UPDATE_DOCS").is_some() {

@@ -295,8 +295,7 @@ fn serve(client: &TcpStream, broker: &TcpStream, connection: usize, seen: &Mutex
                 let bytes = if is_tls { Some(bytes) } else { change(&mut seen, connection, bytes) };
                 if let Some(bytes) = bytes.filter(|_| !is_lost) {
                     let key = (!is_tls && std::ptr::eq(from, client)).then(|| i16::from_be_bytes([bytes[4], bytes[5]]));
-                    let work =
-                        key.map(|key| seen.slow.get(&key).copied().unwrap_or(seen.answer_time)).unwrap_or_default();
+                    let work = key.map_or_default(|key| seen.slow.get(&key).copied().unwrap_or(seen.answer_time));
                     let _ = sender.send((Instant::now() + seen.round_trip / 2, work, bytes));
                 }
             }

@@ -61,8 +61,8 @@ fn every_question_has_a_short_answer() {
     terminal.shows("1 shown");
     terminal.press("\x1b");
     terminal.shows("╭ billing: ");
-    terminal.press("?");
-    let mut help = terminal.shows("All groups");
+    terminal.press("??");
+    let mut help = terminal.shows("All keys, filters and signs");
     let position = |page: &str| page.lines().find(|line| line.contains("more below")).map(str::to_owned);
     let mut before = position(&help);
     while before.is_some() {

@@ -305,7 +305,7 @@ impl<'a> Packing<'a> {
     /// What the receiver of a step gains and its giver loses.
     fn transfer(&self, step: Step) -> Demand {
         let demand = |partition: u32| self.of.demands[partition as usize];
-        demand(step.partition) - step.back.map(demand).unwrap_or_default()
+        demand(step.partition) - step.back.map_or_default(demand)
     }
 
     fn put(&mut self, partition: u32, to: u32) {

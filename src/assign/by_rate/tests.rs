@@ -241,7 +241,7 @@ fn every_plan_is_sound_and_keeps_to_its_limit_of_moves() {
             hot: &hot,
             spreads_topics: case % 3 == 0,
         };
-        let limit = Some(dice.below(8) as u32).filter(|_| case % 5 < 2);
+        let limit = (case % 5 < 2).then_some(dice.below(8) as u32);
         let (planned, _) = plan(&group, &rates, limit);
         crate::assign::dice::check_sound(Assignor::LagBalanced, &group, &planned);
         let moves = Moves::between(&group, &planned);

@@ -78,7 +78,7 @@ mod tests {
 
     #[test]
     fn a_reset_by_duration_is_read_as_java_reads_it() {
-        let expected = OffsetReset::ByDuration(Duration::from_secs(26 * 3600));
+        let expected = OffsetReset::ByDuration(Duration::from_hours(26));
         assert_eq!(offset_reset("by_duration:P1DT2H"), Some(expected));
         for refused in ["by_duration", "by_duration:-PT1H", "by_duration:P1M"] {
             assert_eq!(offset_reset(refused), None, "{refused}");

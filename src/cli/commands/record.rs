@@ -157,7 +157,7 @@ impl Recording<'_> {
         let cause = self.availability.outage().unwrap_or("no answer yet");
         ensure!(self.availability.was_read(), "nothing was read from the cluster: {cause}");
         say(&format!("recorded {} to {name}: {}", duration(self.began.elapsed()), byte_size(status.written)));
-        let cause = status.failure.map(|cause| format!(": {cause}")).unwrap_or_default();
+        let cause = status.failure.map_or_default(|cause| format!(": {cause}"));
         ensure!(!status.incomplete, "{name} is not complete: a part could not be written{cause}");
         Ok(())
     }

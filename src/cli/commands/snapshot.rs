@@ -103,7 +103,7 @@ fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode
     }
     let mut pseudonyms = settings.anonymize.pseudonyms()?;
     let (readings, tape) = readings_at(settings, &args.at, pseudonyms.as_mut())?;
-    let logs = readings.last().map(|reading| reading.logs.clone()).unwrap_or_default();
+    let logs = readings.last().map_or_default(|reading| reading.logs.clone());
     let views: Vec<View> = readings.into_iter().map(|reading| reading.view).collect();
     let outcome = Outcome::of_past(views.last().cloned().unwrap_or_default());
     let screen = args.shown(pseudonyms.as_ref());

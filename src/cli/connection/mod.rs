@@ -304,7 +304,7 @@ impl Connection {
         } else if value == "prompt" && self.may_prompt {
             let wrong =
                 |error| UsageError::Other(format!("property {key}: there is no terminal to ask for it: {error}"));
-            let profile = self.profile.as_ref().map(|name| format!("profile {}, ", safe(name))).unwrap_or_default();
+            let profile = self.profile.as_ref().map_or_default(|name| format!("profile {}, ", safe(name)));
             rpassword::prompt_password(format!("{profile}{}: ", safe(key))).map_err(wrong)?
         } else {
             value.strip_prefix("text:").unwrap_or(value).to_owned()

@@ -130,7 +130,7 @@ fn flags_are_over_the_file() {
     assert_eq!((typed.screen.theme.as_deref(), typed.screen.mouse, typed.screen.utc), (Some("default"), false, false));
     let preferences = typed.preferences;
     let expected =
-        Thresholds { lag: Some(4), time_lag: Duration::from_secs(5), abandoned_after: Duration::from_secs(1200) };
+        Thresholds { lag: Some(4), time_lag: Duration::from_secs(5), abandoned_after: Duration::from_mins(20) };
     assert_eq!(
         (preferences.keep.as_secs(), typed.rules.settings_for_group(&Name::new("o")).thresholds),
         (10800, expected)

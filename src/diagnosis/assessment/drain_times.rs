@@ -145,7 +145,7 @@ fn lag_trend_of_worst_partition<'a>(partitions: impl Iterator<Item = JudgedRow<'
         };
         ((severity, judgement.verdict, order), direction)
     });
-    ranked.min_by_key(|(rank, _)| *rank).map(|(_, direction)| direction).unwrap_or_default()
+    ranked.min_by_key(|(rank, _)| *rank).map_or_default(|(_, direction)| direction)
 }
 
 /// Returns the forecast, or withholds its drain time if the range is too wide or the observed lag trend contradicts it.

@@ -245,7 +245,7 @@ mod tests {
 
     #[test]
     fn a_saved_history_decides_at_once_unless_the_restart_took_long() {
-        let age = TimeLag::Known { time: Duration::from_secs(1200), error: Duration::ZERO };
+        let age = TimeLag::Known { time: Duration::from_mins(20), error: Duration::ZERO };
         let mut history = BacklogHistory::default();
         (0..=900).step_by(5).for_each(|second| history.observe(age, 5000, At(1000 * second)));
         let saved = history.to_saved(At(900_000)).unwrap();

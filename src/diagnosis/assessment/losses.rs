@@ -67,7 +67,7 @@ fn finding_about(
 impl SeverityReasoning {
     /// The ranges of the current incident, and what retention has deleted beyond the commits of a group with these totals.
     pub(crate) fn unread_counts(&self, totals: &LagTotals) -> UnreadCounts {
-        let mut counts = self.ledger.as_ref().map(|ledger| ledger.counts()).unwrap_or_default();
+        let mut counts = self.ledger.as_ref().map_or_default(|ledger| ledger.counts());
         counts.add(UnreadKind::Gone, u64::try_from(totals.lost).unwrap_or(u64::MAX));
         counts
     }

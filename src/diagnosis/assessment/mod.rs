@@ -167,7 +167,7 @@ fn assess_poll(
         || conditions.rules.settings_for_group(&group.id).time_lag_limit(),
         |index| partitions[index].time_lag_limit,
     );
-    let lateness = most_late_partition.map(lateness_of).unwrap_or_default();
+    let lateness = most_late_partition.map_or_default(lateness_of);
     memory.incidents.late_period.record_timeliness(worst_partition_timeliness(&group), now);
     let backlog = if memory.hidden_topics.is_empty() { total_backlog_if_complete(&group) } else { None };
     let drain_deadline = memory.incidents.late_period.drain_deadline(backlog, drain_within, now);

@@ -158,8 +158,7 @@ impl ExplainedGroup {
     /// The attempts to cure the group, oldest first.
     pub(crate) fn attempts(&self) -> &[Attempt] {
         self.cache.attempts.get_or_init(|| {
-            let (now, monotonic_now) =
-                self.advice_context.as_ref().map(|it| (it.now, it.monotonic_now)).unwrap_or_default();
+            let (now, monotonic_now) = self.advice_context.as_ref().map_or_default(|it| (it.now, it.monotonic_now));
             let timeouts =
                 [Timeout::Session, Timeout::PollInterval].into_iter().flat_map(|kind| self.raises_of(kind, now));
             let partitions = self.added_partitions.iter().map(|added| {

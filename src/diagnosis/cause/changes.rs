@@ -87,12 +87,8 @@ impl GroupHistory<'_> {
     }
 
     fn unmeasured_changes_since(&self, since: Wall) -> Vec<Change> {
-        let ongoing = self
-            .rebalances
-            .ongoing
-            .as_ref()
-            .map(|rebalance| (rebalance.joined.count, rebalance.gone.count))
-            .unwrap_or_default();
+        let ongoing =
+            self.rebalances.ongoing.as_ref().map_or_default(|rebalance| (rebalance.joined.count, rebalance.gone.count));
         let mut members = (self.member_count + ongoing.1).saturating_sub(ongoing.0);
         let mut changes = Vec::new();
         for chain in

@@ -33,7 +33,7 @@ impl LossDeadline {
             // Kafka Streams moves the start of such a log itself, right behind its commit.
             let log = logs.partition_history(&row.topic, row.partition);
             let kept = log.filter(|_| !is_repartition_topic(&row.topic, &group.id)).and_then(LogHistory::kept);
-            Self::of_partition(row, topic.map(Retention::of).unwrap_or_default(), kept, now)
+            Self::of_partition(row, topic.map_or_default(Retention::of), kept, now)
         };
         group.partitions.iter().filter(is_behind).map(of_row).reduce(Self::earlier)
     }

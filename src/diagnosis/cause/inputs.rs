@@ -243,7 +243,7 @@ fn advice_context(
     let retention = topics.filter_map(|topic| Some((topic.clone(), Retention::of(metadata.topics.get(topic)?))));
     let has_unread_records = group.reasoning.ledger.is_some() || group.totals.lost > 0;
     AdviceContext {
-        now: context.started.map(|started| started.at(now)).unwrap_or_default(),
+        now: context.started.map_or_default(|started| started.at(now)),
         monotonic_now: now,
         last_disturbance: memory.last_disturbance,
         may_pause_by_design: tracker.may_intentionally_lag_for(group.thresholds.time_lag)

@@ -289,7 +289,7 @@ impl ExplainedGroup {
 
     fn advice_even_if_hidden(&self) -> &[Advice] {
         let advise = |context| Case::new(self, context, self.program(), self.lag_forecast(), self).advise();
-        self.cache.advice.get_or_init(|| self.advice_context.as_ref().map(advise).unwrap_or_default())
+        self.cache.advice.get_or_init(|| self.advice_context.as_ref().map_or_default(advise))
     }
 
     fn lag_forecast(&self) -> LagForecast<'_> {

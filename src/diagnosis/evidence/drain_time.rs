@@ -10,7 +10,7 @@ use std::time::Duration;
 use super::Drain;
 
 /// The longest drain time that is forecast. A backlog that takes longer counts as never draining.
-const MAX_DRAIN_TIME: Duration = Duration::from_secs(100 * 365 * 86_400);
+const MAX_DRAIN_TIME: Duration = Duration::from_hours(100 * 365 * 24);
 /// Rates are rounded, so a capacity within this multiple of the input leaves nothing to spare.
 const MIN_CAPACITY_OVER_INPUT: f64 = 1.002;
 

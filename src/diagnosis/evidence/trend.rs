@@ -57,7 +57,7 @@ pub(crate) mod tests {
 
     pub(crate) fn samples(values: impl IntoIterator<Item = (i64, i64)>) -> Samples {
         let mut ring = Samples::default();
-        let all = Duration::from_secs(86_400);
+        let all = Duration::from_hours(24);
         for (seconds, lag) in values {
             ring.push(At(seconds * 1000), lag, all, 128);
         }

@@ -178,7 +178,7 @@ impl Monitor {
 
     /// The produce and consume rates of a group over time, oldest first.
     pub(crate) fn produce_and_consume_rate_history(&self, group: &Name) -> Vec<(At, ProduceConsumeRates)> {
-        self.group_memories.get(group).map(|memory| memory.cause.lag_history.mean_rates_over_time()).unwrap_or_default()
+        self.group_memories.get(group).map_or_default(|memory| memory.cause.lag_history.mean_rates_over_time())
     }
 
     /// Applies one frame, and updates the view.

@@ -77,10 +77,8 @@ impl Monitor {
                 let mut tracker = memory.evidence_tracker.for_replay();
                 // Losses do not depend on timestamps.
                 tracker.ledger = std::mem::take(&mut memory.evidence_tracker.ledger).without_running_total();
-                let incidents = memory
-                    .incidents_from_previous_process(self.view.started)
-                    .map(|(_, resumed)| resumed)
-                    .unwrap_or_default();
+                let incidents =
+                    memory.incidents_from_previous_process(self.view.started).map_or_default(|(_, resumed)| resumed);
                 **memory = GroupMemory {
                     rebalances_checked_at: memory.rebalances_checked_at,
                     evidence_tracker: tracker,

@@ -21,7 +21,7 @@ const MAX_IDLE_TOPIC_VERIFICATION_TIME: Duration = Duration::from_secs(60);
 /// Only then does lagtop reconstruct the lag history of a running group that reads the topic.
 const TIME_TO_CONFIRM_TOPIC_IS_IDLE: Duration = Duration::from_secs(5);
 /// A group counts as running if its committed offset advanced within this time.
-const MAX_COMMIT_AGE_OF_RUNNING_GROUP: Duration = Duration::from_secs(660);
+const MAX_COMMIT_AGE_OF_RUNNING_GROUP: Duration = Duration::from_mins(11);
 /// How far the clocks of producers and coordinators may differ.
 const MAX_CLOCK_SKEW: Duration = Duration::from_secs(30);
 

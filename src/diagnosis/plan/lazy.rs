@@ -218,7 +218,7 @@ impl PlannedGroup {
     pub(crate) fn current_member_loads(&self) -> &MemberLoads {
         self.lazy_plan
             .current_member_loads
-            .get_or_init(|| Box::new(self.basis.as_ref().map(|basis| basis.current_member_loads()).unwrap_or_default()))
+            .get_or_init(|| Box::new(self.basis.as_ref().map_or_default(|basis| basis.current_member_loads())))
     }
 
     /// The load of each member under the plan, in the order of [`PlanView::members`].
@@ -239,8 +239,7 @@ impl PlannedGroup {
     /// Sentences on the plan's lasting disadvantages, such as reads across racks.
     pub(crate) fn plan_drawbacks(&self) -> Vec<String> {
         self.plan_with_partition_owners()
-            .map(|mapped_plan| mapped_plan.drawbacks.sentences(&|id| self.member_name_by_id(id)))
-            .unwrap_or_default()
+            .map_or_default(|mapped_plan| mapped_plan.drawbacks.sentences(&|id| self.member_name_by_id(id)))
     }
 
     /// The display name of the member with this id, or the id itself if the group has no such member.
@@ -310,7 +309,7 @@ impl PlannedGroup {
 impl PlannedGroup {
     /// The current lag of the member at `index`. If there is a plan, this is the figure that the plan is compared with.
     pub(crate) fn member_lag(&self, index: usize) -> LagSum {
-        let totals = self.members.get(index).map(|member| member.totals).unwrap_or_default();
+        let totals = self.members.get(index).map_or_default(|member| member.totals);
         let load = self.metrics.as_ref().and_then(|metrics| metrics.loads.get(index));
         LagSum { records: load.map_or(totals.lag, |load| load.lag), is_lower_bound: totals.has_unknown() }
     }

@@ -175,7 +175,7 @@ impl ForecastTracker {
             else {
                 continue;
             };
-            match group.members.get(owner).map(|member| member.drain.drain).unwrap_or_default() {
+            match group.members.get(owner).map_or_default(|member| member.drain.drain) {
                 Drain::Never => late.push((cured, owner)),
                 Drain::In(time) if time > time_left => late.push((cured, owner)),
                 Drain::In(_) | Drain::Done => {}

@@ -20,7 +20,7 @@ pub(crate) const COMPARED: [Assignor; 5] =
 const MAX_GROUP_SIZE_TO_SIMULATE: usize = 5_000;
 /// The maximum age of a group's measured consume and produce rates for estimating the cost of a rebalance. Old rates
 /// are needed because a group that rebalances constantly is never stable for long enough to measure new ones.
-const MAX_AGE_OF_RATES_FOR_COST: Duration = Duration::from_secs(900);
+const MAX_AGE_OF_RATES_FOR_COST: Duration = Duration::from_mins(15);
 
 /// The number of partitions that each simulated assignor would move, in the order of [`COMPARED`].
 pub(crate) type Compared = [u32; COMPARED.len()];

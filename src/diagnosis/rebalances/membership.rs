@@ -68,8 +68,7 @@ pub(crate) fn count_owners_in_crash_loop(
         if owner.is_none() && !unseen {
             continue;
         }
-        let (cause, poll_interval) =
-            owner.map(|owner| (owner.why.verdict, owner.why.rebalance_timeout)).unwrap_or_default();
+        let (cause, poll_interval) = owner.map_or_default(|owner| (owner.why.verdict, owner.why.rebalance_timeout));
         let poll_interval =
             poll_interval.or_else(|| Program::of_group([&owner?.who.client_id], assignor).library.batch_timeout());
         let assigned = rebalances[index + 1..].iter().find(|earlier| {

@@ -38,7 +38,7 @@ impl Tape {
         // A dashboard that records to one file twice repeats what it has kept. The longest copy stays.
         blocks.sort_by_key(|block| (block.started.at(block.at), block.number, Reverse(block.size())));
         blocks.dedup_by(|later, earlier| later.is_same(earlier));
-        let started = blocks.first().map(|block| block.started).unwrap_or_default();
+        let started = blocks.first().map_or_default(|block| block.started);
         Self { blocks: blocks.into(), dropped: 0, started }
     }
 

@@ -59,7 +59,7 @@ impl Availability {
         if let Some(problem) =
             problems.iter().filter(blocks).min_by_key(|problem| problem.missing != Missing::Connection)
         {
-            let remedy = problem.remedy().map(|remedy| format!(" ({remedy})")).unwrap_or_default();
+            let remedy = problem.remedy().map_or_default(|remedy| format!(" ({remedy})"));
             return self.lose(snapshot.at, format!("{}{remedy}", problem.cause), problem.lasting);
         }
         if let Some(outage) = self.outage.take_if(|_| self.has_listed_groups) {

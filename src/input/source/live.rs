@@ -122,7 +122,7 @@ impl Keeper {
             let death = match self.start_collector().await {
                 Ok(process) => self.attend(process).await,
                 Err(error) => {
-                    let program = self.launch.command.first().map(String::as_str).unwrap_or_default();
+                    let program = self.launch.command.first().map_or_default(String::as_str);
                     let text = format!("cannot start collector \"{}\": {error}", name::safe(program));
                     if self.greeted { Death::Lost(Name::from(text)) } else { Death::Final(Name::from(text)) }
                 }

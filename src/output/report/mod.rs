@@ -387,7 +387,7 @@ pub(crate) fn verdict(outcome: &Outcome) -> (u8, Option<String>) {
         return (1, Some(format!("no group matches the selection among {listed} listed groups: {}", gap(view))));
     }
     if view.groups.is_empty() && listing.total > 0 && outcome.gone.is_empty() {
-        let near = suggestion(view).map(|remedy| format!("; {remedy}")).unwrap_or_default();
+        let near = suggestion(view).map_or_default(|remedy| format!("; {remedy}"));
         return (1, Some(format!("none of the {} groups matches the selection{near}", listing.total)));
     }
     let read = |group: &GroupView| group.described_at.is_some() || group.commits_at.is_some();
@@ -417,7 +417,7 @@ pub(crate) fn gap(view: &View) -> String {
         view.problems.iter().find(|problem| problem.scope == Scope::Cluster && wanted.contains(&problem.missing))
     };
     let problem = of_cluster(&[Missing::Groups, Missing::SomeGroups]).or_else(|| of_cluster(&[Missing::Connection]));
-    let why = problem.map(|problem| format!(", {problem}")).unwrap_or_default();
+    let why = problem.map_or_default(|problem| format!(", {problem}"));
     format!("the list is not complete{why}")
 }
 

@@ -121,11 +121,13 @@ impl Table for Rebalances {
             })
             .figures(5),
         R::new("why", "WHY", Essential(0), what).up('w', by_what).sentences(48),
-        R::new("moved", "MOVED", Optional(1), |it, _| it.finished().map(rebalance::moved).unwrap_or_default().into())
-            .down('m', |it| {
+        R::new("moved", "MOVED", Optional(1), |it, _| it.finished().map_or_default(rebalance::moved).into()).down(
+            'm',
+            |it| {
                 let moves = it.finished().and_then(|rebalance| rebalance.moves.as_ref());
                 SortKey::number(moves.map(|moves| moves.moved + moves.taken + moves.dropped))
-            }),
+            },
+        ),
     ];
 }
 

@@ -96,11 +96,9 @@ impl Table for Groups {
             .width(6)
             .only(Medium::Screen),
         C::new("group", "GROUP", RowName, name).up('g', |it| SortKey::text(&it.group.id)).shrinks_to(19),
-        C::new("owner", "OWNER", Optional(1), |it, cx| {
-            it.group.owning_team().map(|owner| cx.name(owner)).unwrap_or_default()
-        })
-        .up('w', |it| it.group.owning_team().map_or_else(SortKey::default, SortKey::text))
-        .shrinks_to(10),
+        C::new("owner", "OWNER", Optional(1), |it, cx| it.group.owning_team().map_or_default(|owner| cx.name(owner)))
+            .up('w', |it| it.group.owning_team().map_or_else(SortKey::default, SortKey::text))
+            .shrinks_to(10),
         C::new("type", "TYPE", Spare(2), |it, cx| when(!it.omits_state, || cx.text(&it.group.kind.to_string())))
             .up('p', |it| SortKey::text(&Name::new(it.group.kind.to_string())))
             .shrinks_to(9),
@@ -344,7 +342,7 @@ fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
         };
     }
     let if_used = group.plan().filter(|plan| plan.if_used && group.would_gain());
-    let condition = if_used.map(|plan| format!("if it used {}: ", plan.assignor)).unwrap_or_default();
+    let condition = if_used.map_or_default(|plan| format!("if it used {}: ", plan.assignor));
     (condition + &effect.words(cx.look)).into()
 }
 

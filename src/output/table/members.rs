@@ -329,11 +329,9 @@ impl Table for Members {
         })
         .shrinks_to(16),
         C::new("id", "MEMBER ID", Optional(8), |it, cx| cx.name(&it.member.id)).only(Medium::Print),
-        C::new("remark", "NOTE", Essential(8), |it, cx| {
-            cx.text(&it.remark(cx.look).map(|it| it.0).unwrap_or_default())
-        })
-        .sentences(0)
-        .only(Medium::Print),
+        C::new("remark", "NOTE", Essential(8), |it, cx| cx.text(&it.remark(cx.look).map_or_default(|it| it.0)))
+            .sentences(0)
+            .only(Medium::Print),
     ];
 }
 

@@ -215,7 +215,7 @@ fn excuse_note(group: &GroupView, style: Style) -> Option<Note> {
     }
     let records = count(waiting.records);
     let age = waiting.oldest_record_age;
-    let lasting = age.at_least().map(|_| format!(" {age}")).unwrap_or_default();
+    let lasting = age.at_least().map_or_default(|_| format!(" {age}"));
     Some(Note { style, wordings: vec![format!("{why}: {records} wait{lasting}"), format!("{why} {records}")] })
 }
 
@@ -241,7 +241,7 @@ fn lost(group: &GroupView) -> Option<u64> {
 fn hash_note(group: &GroupView, cx: &CellContext<'_>) -> Note {
     let what = metadata::HASH_CHANGED;
     let time = metadata::last_change_time(group).filter(|_| !cx.is_print);
-    let time = time.map(|wall| format!(" {}", cx.look.zone.minute(wall, cx.view.wall(cx.now)))).unwrap_or_default();
+    let time = time.map_or_default(|wall| format!(" {}", cx.look.zone.minute(wall, cx.view.wall(cx.now))));
     Note { style: cx.look.style(Role::Highlight), wordings: vec![format!("{what}{time}"), what.to_owned()] }
 }
 

@@ -19,7 +19,7 @@ pub(super) fn title(clusters: &Clusters) -> String {
     let state = clusters.state();
     let profile = state.profile.as_ref().map(|(name, _)| name);
     let name = clusters.title.as_ref().or(profile).unwrap_or_else(|| state.cluster());
-    let caveat = clusters.states.iter().find_map(caveat).map(|caveat| format!("{caveat}: ")).unwrap_or_default();
+    let caveat = clusters.states.iter().find_map(caveat).map_or_default(|caveat| format!("{caveat}: "));
     format!("{caveat}{} - {} - lagtop", counts(&clusters.states), state.look.name(name, MAX_NAME_WIDTH))
 }
 

@@ -289,7 +289,7 @@ impl Dashboard {
                 Some(happening) = happenings.recv() => self.happened(happening)?,
                 Some(typed) = keys.recv(), if !is_lent => self.typed(typed)?,
                 Some(ended) = end_of(&mut self.foreground) => {
-                    let name = self.foreground.take().map(|command| command.name.clone()).unwrap_or_default();
+                    let name = self.foreground.take().map_or_default(|command| command.name.clone());
                     self.take_terminal_back(&name, ended)?
                 }
                 () = self.terminal.idle(), if awaits_terminal => Next::Draw,

@@ -51,7 +51,7 @@ fn describe_change(what: &TimelineEventKind, look: &Look) -> String {
     let (TimelineEventKind::Members { change, are_static }, to) = (what, look.glyphs().to) else {
         return what.to_string();
     };
-    let effect = change.describe_consume_rate_change(to).map(|effect| format!(": {effect}")).unwrap_or_default();
+    let effect = change.describe_consume_rate_change(to).map_or_default(|effect| format!(": {effect}"));
     format!("{}{}{effect}", change.describe(to), if *are_static { " (static)" } else { "" })
 }
 

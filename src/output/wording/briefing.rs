@@ -21,8 +21,8 @@ pub(crate) fn impact(group: &GroupView, is_fresh: bool) -> String {
         _ if group.is_dormant() => "is no longer in use",
         (Severity::Note | Severity::Ok, _) => "is within its limits",
     };
-    let backlog = backlog(group).map(|backlog| format!(": {backlog}")).unwrap_or_default();
-    let lost = group.lost_records().map(|lost| format!(" It has lost {} records.", count(lost))).unwrap_or_default();
+    let backlog = backlog(group).map_or_default(|backlog| format!(": {backlog}"));
+    let lost = group.lost_records().map_or_default(|lost| format!(" It has lost {} records.", count(lost)));
     format!("{id} {condition}{backlog}.{lost}")
 }
 

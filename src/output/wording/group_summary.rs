@@ -337,7 +337,7 @@ pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
     let reason = needs(&group.kind).map(str::to_owned);
     let reason = reason.or_else(|| group.excuse_to_show_in_summary().map(ToString::to_string));
     let reason = reason.or_else(|| overall_lag(group, verdict::bound(&group.totals, look)));
-    let loss = group.describe_additional_data_loss().map(|loss| format!("{loss}; ")).unwrap_or_default();
+    let loss = group.describe_additional_data_loss().map_or_default(|loss| format!("{loss}; "));
     reason.or_else(|| lead(group).map(|lead| main_reason(group, lead, look))).map(|reason| loss + &reason)
 }
 

@@ -120,7 +120,7 @@ fn stored_hashes(rebalance: &Rebalance, cause: &Cause, look: &Look) -> Option<St
 
 fn old_to_new((before, after): (i64, i64), epochs: Option<(i32, i32)>, look: &Look) -> String {
     let arrow = look.glyphs().to;
-    let epochs = epochs.map(|(from, to)| format!(", epoch {from} {arrow} {to}")).unwrap_or_default();
+    let epochs = epochs.map_or_default(|(from, to)| format!(", epoch {from} {arrow} {to}"));
     format!("{} {arrow} {}{epochs}", hash(before), hash(after))
 }
 

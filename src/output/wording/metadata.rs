@@ -31,7 +31,7 @@ pub(super) fn of_cause(cause: &Cause, look: &Look) -> String {
 
 /// Such as `orders grew from 6 to 12 partitions at 05:00, which changed its hash and rebalanced this group`.
 pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> Option<String> {
-    let when = last_change_time(group).map(|wall| format!(" at {}", look.zone.time(wall, now))).unwrap_or_default();
+    let when = last_change_time(group).map_or_default(|wall| format!(" at {}", look.zone.time(wall, now)));
     let which = if is_hashed(group) { "which changed its hash and" } else { "which" };
     if let Some((_, cause)) = group.rebalances_caused_by_metadata().next() {
         return Some(format!("{}{when}, {which} rebalanced this group", of_cause(cause, look)));

@@ -170,7 +170,7 @@ impl Cause<'_> {
 
     /// Its partition, or else its topic.
     fn place(&self) -> Option<String> {
-        let partition = self.count("partition").map(|number| format!("-{number}")).unwrap_or_default();
+        let partition = self.count("partition").map_or_default(|number| format!("-{number}"));
         Some(self.look.name(self.name("topic")?, NAME_WIDTH) + &partition)
     }
 

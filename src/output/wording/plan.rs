@@ -109,7 +109,7 @@ fn outcome(forecast: MemberForecast, range: Option<(Duration, Duration)>) -> Str
 
 /// Such as `Load now: range`.
 pub(crate) fn title_now(group: &GroupView, measure: BarQuantity, look: &Look) -> String {
-    let assignor = group.assignor.as_ref().map(|name| format!(": {}", look.name(name, 24))).unwrap_or_default();
+    let assignor = group.assignor.as_ref().map_or_default(|name| format!(": {}", look.name(name, 24)));
     format!("{} now{assignor}", measure.title())
 }
 
@@ -149,7 +149,7 @@ pub(crate) fn recommended_instead(group: &GroupView, marked: &PlanOption) -> [St
 
 /// What follows the label of an option in a list, such as ` (provisional)`. It is empty for an option without a mark.
 pub(crate) fn mark_suffix(options: &Options, option: &PlanOption) -> String {
-    options.mark_of(option).map(|mark| format!(" ({})", mark.words())).unwrap_or_default()
+    options.mark_of(option).map_or_default(|mark| format!(" ({})", mark.words()))
 }
 
 /// What to do before the marked option, for an output that lists options without the advice.

@@ -163,7 +163,7 @@ pub(crate) fn sentence(group: &GroupView, now: Option<Wall>, look: &Look) -> Opt
             (", the last while it was not watched".to_owned(), cause::of_finished(group, last, LONGEST, look))
         }
         (None, Some(last)) => {
-            let ago = now.map(|now| format!(", the last {} ago", duration(now.since(last.began)))).unwrap_or_default();
+            let ago = now.map_or_default(|now| format!(", the last {} ago", duration(now.since(last.began))));
             (ago, cause::of_finished(group, last, LONGEST, look))
         }
         (None, None) => Default::default(),

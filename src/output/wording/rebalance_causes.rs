@@ -77,9 +77,9 @@ fn tally_of(tallies: &mut Vec<Tally>, group: &GroupView, rebalance: &Rebalance) 
             ("the same members joined again".to_owned(), Vec::new())
         }
         other => (
-            other
-                .map(|(cause, _)| cause.with_member_display_name(|who| group.short_member_name(who)).to_string())
-                .unwrap_or_default(),
+            other.map_or_default(|(cause, _)| {
+                cause.with_member_display_name(|who| group.short_member_name(who)).to_string()
+            }),
             Vec::new(),
         ),
     };

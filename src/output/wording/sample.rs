@@ -86,7 +86,7 @@ fn outline(
         Some(now) => format!("{}, {} ago", zone.time(time, Some(now)), duration(now.since(time))),
         None => zone.time(time, now),
     });
-    let usual = usual_bytes.map(|bytes| format!("; the usual size is {}", byte_size(bytes as u64))).unwrap_or_default();
+    let usual = usual_bytes.map_or_default(|bytes| format!("; the usual size is {}", byte_size(bytes as u64)));
     let headers: Vec<String> = record.header_names.iter().map(ToString::to_string).collect();
     let pairs = [
         ("offset", offset),
@@ -99,7 +99,7 @@ fn outline(
 }
 
 fn key_text(key: &RecordKey) -> String {
-    let rest = key.length_if_cut().map(|bytes| format!("… ({})", byte_size(bytes as u64))).unwrap_or_default();
+    let rest = key.length_if_cut().map_or_default(|bytes| format!("… ({})", byte_size(bytes as u64)));
     match key {
         RecordKey::Null => "no key".to_owned(),
         RecordKey::Text { head, .. } => format!("\"{head}\"{rest}"),

@@ -9,7 +9,7 @@ use crate::diagnosis::monitor::Monitor;
 use crate::model::{At, Name};
 
 /// The snapshots show an age only to within the five minutes between them, and they are not exactly on time.
-const AGE_ERROR: Duration = Duration::from_secs(6 * 60);
+const AGE_ERROR: Duration = Duration::from_mins(6);
 
 struct Delay {
     /// At the last snapshot.

@@ -27,7 +27,7 @@ use crate::model::group_id::is_throwaway;
 use crate::model::{At, GroupState, Name};
 
 /// Every poll of this time before a moment is judged. Rates, capacities and storms need less.
-pub(crate) const STRETCH: Duration = Duration::from_secs(30 * 60);
+pub(crate) const STRETCH: Duration = Duration::from_mins(30);
 /// So is the beginning of a tape, which has the history that lagtop read at its start.
 const FIRST_LOOK: Duration = Duration::from_secs(60);
 /// A past of fewer bytes is judged in about two seconds, so nothing is left out.

@@ -139,7 +139,7 @@ fn a_long_tape_is_explored_in_leaps() {
 fn recordings_in_a_row_are_one_and_the_pause_shows() {
     let mut second = FRAMES.clone();
     // It begins half an hour after the first one.
-    second[0] = Frames::hello(STARTED.plus(Duration::from_secs(1800)));
+    second[0] = Frames::hello(STARTED.plus(Duration::from_mins(30)));
     let blocks = tape(&second).into_blocks().chain(tape(&FRAMES).into_blocks()).collect();
     let mut player = Player::new(Tape::of(blocks), Monitor::default(), None);
     while player.improve().is_some() {}

@@ -22,7 +22,7 @@ use crate::support::text_file;
 /// Enough for the most groups that a frame may have.
 const MAX_FILE_BYTES: u64 = 256 << 20;
 /// A `check` from cron must report a loss more than once, or its scheduler would never notify anybody.
-const LOSS_IS_NEWS_FOR: Duration = Duration::from_secs(24 * 3600);
+const LOSS_IS_NEWS_FOR: Duration = Duration::from_hours(24);
 /// What a killed process leaves in `FILE.new`. After a crash of the machine, that can be zeros.
 const UNFINISHED_STATE: FileKind = FileKind {
     name: "a state file",

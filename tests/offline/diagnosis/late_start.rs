@@ -78,7 +78,7 @@ fn a_review_counts_a_stop_from_its_start() {
 #[test]
 fn a_page_that_has_lost_its_exact_age_leads_with_an_estimate() {
     throughout("opened-age/span-index", "07:40:00", "07:40:20", |group| {
-        let lead = group.judgement.lead().map(|lead| lead.reason.to_string()).unwrap_or_default();
+        let lead = group.judgement.lead().map_or_default(|lead| lead.reason.to_string());
         group.judgement.severity == Severity::Critical && lead.contains("of input unread")
     });
 }

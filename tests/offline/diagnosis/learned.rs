@@ -237,7 +237,7 @@ fn lag_divided_by_input_neither_pages_nor_is_an_age() {
         simulation.observer = Observer::default();
         let polls = simulation.watch(56);
         for group in &polls {
-            let text = group.judgement.lead().map(|lead| lead.reason.to_string()).unwrap_or_default();
+            let text = group.judgement.lead().map_or_default(|lead| lead.reason.to_string());
             assert!(
                 !is_critical(group) && !is_calm(group) && !text.contains("behind by"),
                 "{text}: {}",

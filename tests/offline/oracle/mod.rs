@@ -5,8 +5,6 @@
 //! `tests/vectors/README.md` says where the vectors come from and what must be equal. Each subject has a file here,
 //! with a function that checks a case, and a line in [`SUBJECTS`].
 
-#![expect(clippy::expect_used, clippy::panic, reason = "a test program")]
-
 mod classic;
 mod client_files;
 mod consumer_protocol;
@@ -68,7 +66,7 @@ fn jsonl_files(folder: &Path) -> Vec<PathBuf> {
 }
 
 fn name(file: &Path) -> String {
-    file.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default()
+    file.file_name().map_or_default(|name| name.to_string_lossy().into_owned())
 }
 
 /// Runs one file. Returns true if no case failed.

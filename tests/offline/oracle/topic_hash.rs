@@ -24,5 +24,5 @@ pub(super) fn check(case: &Json) -> Result<(), String> {
 }
 
 fn racks(partition: &Json) -> Vec<Option<&str>> {
-    partition.as_array().map(|racks| racks.iter().map(Json::as_str).collect()).unwrap_or_default()
+    partition.as_array().map_or_default(|racks| racks.iter().map(Json::as_str).collect())
 }

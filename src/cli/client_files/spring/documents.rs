@@ -91,7 +91,7 @@ impl<'a> Files<'a> {
 
     /// The documents in the files of a profile, or in those for all profiles. A later one wins.
     pub(super) fn documents(&mut self, profile: Option<&str>) -> Result<Vec<Document>, SpringError> {
-        let suffix = profile.map(|profile| format!("-{profile}")).unwrap_or_default();
+        let suffix = profile.map_or_default(|profile| format!("-{profile}"));
         let paths: Vec<PathBuf> = if has_spring_name(self.named) {
             // Spring also reads properties in XML. lagtop does not, but must say that it leaves them out.
             let extensions = EXTENSIONS.iter().chain(&["xml"]);
@@ -135,7 +135,7 @@ impl<'a> Files<'a> {
 /// `kafka-prod.yml` for `kafka.yml`.
 pub(super) fn with_profile(path: &Path, profile: &str) -> PathBuf {
     let stem = path.file_stem().unwrap_or_default().display();
-    let extension = path.extension().map(|it| format!(".{}", it.display())).unwrap_or_default();
+    let extension = path.extension().map_or_default(|it| format!(".{}", it.display()));
     path.with_file_name(format!("{stem}-{profile}{extension}"))
 }
 

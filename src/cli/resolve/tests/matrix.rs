@@ -92,8 +92,7 @@ fn each_layer_sets_each_setting_and_overrides_those_below() {
                 [set, overridden, None, overridden],
                 [overridden, set, None, set],
             ] {
-                let words =
-                    format!("-P p {} {command}", typed.map(|value| format!("--{flag}={value}")).unwrap_or_default());
+                let words = format!("-P p {} {command}", typed.map_or_default(|value| format!("--{flag}={value}")));
                 let words: Vec<&str> = words.split_whitespace().collect();
                 let text = format!("{}\n[profile.p]\n{}", line(file), line(profile));
                 let mut args =

@@ -96,6 +96,6 @@ fn a_drain_that_has_only_begun_is_not_called_slow() {
     };
     // 50 records a second are gained, so these take 20 and 40 minutes.
     assert_eq!(reasons(60_000), [SeverityReason::UnprovenDrain(0)]);
-    let slow = SeverityReason::SlowDrain(Duration::from_secs(1800));
+    let slow = SeverityReason::SlowDrain(Duration::from_mins(30));
     assert_eq!(reasons(120_000), [SeverityReason::UnprovenDrain(0), slow]);
 }

@@ -74,7 +74,7 @@ fn a_first_look_finds_a_silence_in_the_past() {
 
 #[test]
 fn a_group_with_a_limit_is_not_ok_before_any_input_was_seen() {
-    let mut simulation = busy(Some(Duration::from_secs(3 * 3600)));
+    let mut simulation = busy(Some(Duration::from_hours(3)));
     simulation.run(600);
     simulation.input = 0.0;
     simulation.run(2 * 3600);

@@ -144,7 +144,7 @@ fn lag_on_a_compacted_topic_is_an_upper_bound() {
 fn a_sentence_says_at_most_where_its_column_does() {
     let mut scene = Scene::new(&[]);
     scene.commits = vec![Some(0)];
-    let said = |group: &GroupView| group.judgement.lead().map(|lead| lead.reason.to_string()).unwrap_or_default();
+    let said = |group: &GroupView| group.judgement.lead().map_or_default(|lead| lead.reason.to_string());
     let group = scene.look();
     assert_eq!((group.totals.at_most(), said(&group).as_str()), (false, "no consumers; backlog 1k"));
     scene.compacted = Some(true);

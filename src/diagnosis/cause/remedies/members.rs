@@ -40,7 +40,7 @@ pub(in crate::diagnosis::cause) fn surplus_members(case: &Case<'_>) -> Option<Fo
             _ => None,
         })?;
     let topics = idle.subscription.as_ref().filter(|topics| has_pools && !topics.is_empty());
-    let pool = topics.map(|topics| format!(" for {}{}", topics[0], and_more(topics.len() - 1))).unwrap_or_default();
+    let pool = topics.map_or_default(|topics| format!(" for {}{}", topics[0], and_more(topics.len() - 1)));
     let surplus = members.checked_sub(most).filter(|surplus| *surplus > 0)?;
     let are = if surplus == 1 { "is" } else { "are" };
     let fewer = case

@@ -15,7 +15,7 @@ pub(super) fn advise_more_partitions(case: &Case<'_>, topics: &str, partitions: 
         return Found::from_cause_and_action(why, "Check whether the producers use them, and what the members share");
     }
     let needed = partitions_needed(case, partitions);
-    let number = needed.map(|needed| format!(", to {needed} of each")).unwrap_or_default();
+    let number = needed.map_or_default(|needed| format!(", to {needed} of each"));
     let step = format!("Add partitions and members{topics}{number}, or speed up the consumers: {reason}.");
     let mut found = match host_of_all_late_members(case) {
         Some((host, idle)) => {

@@ -14,7 +14,7 @@ use crate::model::figures::rate;
 
 /// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer may hang. That is
 /// not certain, because clusters that serve Flink raise the limit to an hour.
-const DEFAULT_MAX_TRANSACTION_TIMEOUT: Duration = Duration::from_secs(900);
+const DEFAULT_MAX_TRANSACTION_TIMEOUT: Duration = Duration::from_mins(15);
 const TRANSACTION_ABORT_WARNING: &str =
     ". Flink's may last an hour, and an abort loses their records. Abort it only if this lists it";
 

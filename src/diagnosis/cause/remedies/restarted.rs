@@ -16,7 +16,7 @@ use crate::model::figures::{and_more, duration};
 const MIN_RESTARTS_TO_SUSPECT_FENCING: usize = 4;
 /// How far back lagtop counts the replacements of a static member. Kubernetes restarts a failing pod at least every
 /// 5 min, so four restarts fit into this time.
-const STATIC_MEMBER_RESTART_WINDOW: Duration = Duration::from_secs(900);
+const STATIC_MEMBER_RESTART_WINDOW: Duration = Duration::from_mins(15);
 
 /// A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. The
 /// remedy does not apply if three owners have stopped at the same offset, or if the commit was already stuck before the

@@ -115,7 +115,7 @@ pub(super) fn may_delete_more(case: &Case<'_>, partition: &PartitionView) -> boo
         return true;
     }
     let trend = case.context.log_start_trends.iter().find(|(topic, _)| *topic == partition.topic);
-    match trend.map(|(_, trend)| *trend).unwrap_or_default() {
+    match trend.map_or_default(|(_, trend)| *trend) {
         LogStartTrend::Advancing => true,
         LogStartTrend::StillSinceRetentionWasRaised => false,
         // It was raised before lagtop started, if the oldest record of the log is far younger than the only limit.
@@ -130,7 +130,7 @@ pub(super) fn may_delete_more(case: &Case<'_>, partition: &PartitionView) -> boo
 /// Without the topic's configuration, each limit is unknown.
 fn retention_of(case: &Case<'_>, partition: &PartitionView) -> Retention {
     let known = case.context.retention_by_topic.iter().find(|(topic, _)| *topic == partition.topic);
-    known.map(|(_, retention)| *retention).unwrap_or_default()
+    known.map_or_default(|(_, retention)| *retention)
 }
 
 fn step_to_keep_records(limits: &[(String, Setting)]) -> String {

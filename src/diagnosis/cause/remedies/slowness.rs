@@ -283,10 +283,10 @@ pub(in crate::diagnosis::cause) fn slow_member(case: &Case<'_>) -> Option<Found>
         ])
         .with_figure("capacity", speed)
         .with_figure("peer_rate", peers.median_peer_consume_rate);
-    let rows = case.basis.as_ref().map(|basis| basis.slow_member_options(&peers)).unwrap_or_default();
+    let rows = case.basis.as_ref().map_or_default(|basis| basis.slow_member_options(&peers));
     let without = rows.iter().find(|option| matches!(option.change, plan::PlannedChange::Without(_)));
     let found = Found { advised_option: rows.first().map(|replace| replace.change.clone()), ..found };
-    Some(match without.map(|option| option.drain.drain).unwrap_or_default() {
+    Some(match without.map_or_default(|option| option.drain.drain) {
         drain @ Drain::In(time) if !matches!(case.forecast.drain_time, Drain::In(now) if now <= time) => found
             .with_appended_sentence(&format!("Without it, the lag drains in {drain}."))
             .with_figure("drain_without_ms", time),

@@ -18,7 +18,7 @@ use crate::model::Name;
 use crate::model::figures::rate;
 
 /// A shorter past may lie wholly within the incident, and then says nothing about the group's usual state.
-const MIN_LONG_PAST: Duration = Duration::from_secs(30 * 60);
+const MIN_LONG_PAST: Duration = Duration::from_mins(30);
 /// A commit leaves out the batch in progress. In a past of fewer batches, that would hide a fall.
 const MIN_BATCHES_IN_PAST: u32 = 20;
 

@@ -399,7 +399,7 @@ impl TimelineEventKind {
     pub(crate) fn describe(&self, tense: Tense) -> String {
         match (self, tense) {
             (Self::Rebalancing { lasting, waits_for, .. }, Tense::Past) => {
-                let waited = waits_for.as_ref().map(|member| format!(", and waited for {member}")).unwrap_or_default();
+                let waited = waits_for.as_ref().map_or_default(|member| format!(", and waited for {member}"));
                 format!("a rebalance began that took at least {}{waited}", duration(*lasting))
             }
             _ => self.to_string(),

@@ -21,7 +21,7 @@ use crate::model::{Name, Wall};
 const MAX_SAVED_MEMBER_SPEEDS: usize = 8;
 /// How long a saved group with an open incident is kept. Time alone closes no incident: this limit only keeps the file
 /// from growing for ever.
-const OPEN_INCIDENT_RETENTION: Duration = Duration::from_secs(366 * 24 * 3600);
+const OPEN_INCIDENT_RETENTION: Duration = Duration::from_hours(8784);
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[allow(clippy::struct_excessive_bools)] // each is a field of the stored format

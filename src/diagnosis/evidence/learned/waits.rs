@@ -32,7 +32,7 @@ const MIN_ON_TIME_RUNS_TO_BE_SERVICE: u32 = 5;
 /// A group that consumes new records on time this many times in a row counts as started by arriving records, not by a
 /// clock. The same number of runs is needed to infer a job's period.
 const MIN_ON_TIME_RUNS_TO_BE_EVENT_DRIVEN: u32 = 3;
-pub(super) const DAY: Duration = Duration::from_secs(24 * 3600);
+pub(super) const DAY: Duration = Duration::from_hours(24);
 
 /// The cause of a period in which records wait too long. If several causes apply, the variant listed last counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

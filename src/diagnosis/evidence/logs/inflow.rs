@@ -11,7 +11,7 @@ const MIN_IDLE_TIME_FOR_PRODUCER_STOP: Duration = Duration::from_secs(60);
 /// written every ten minutes never counts as stopped.
 const PRODUCER_STOP_TO_LONGEST_PAUSE_RATIO: u32 = 2;
 /// How long the longest pause of a topic's producers is remembered.
-const LONGEST_PRODUCER_PAUSE_RETENTION: Duration = Duration::from_secs(24 * 3600);
+const LONGEST_PRODUCER_PAUSE_RETENTION: Duration = Duration::from_hours(24);
 /// Producers count as stopped only if their earlier rate would have yielded at least this many records in the meantime.
 /// A shorter pause may be chance.
 const MIN_MISSED_RECORDS_FOR_PRODUCER_STOP: f64 = 20.0;

@@ -83,8 +83,7 @@ pub(super) fn update_backlog_direction(
             recovery.has_reached_all_partitions |= do_all_gain && was_tested;
         }
     }
-    let on_time_soon =
-        pace.map(|pace| forecast_catch_up(assigned, evidence, workload, pace, context)).unwrap_or_default();
+    let on_time_soon = pace.map_or_default(|pace| forecast_catch_up(assigned, evidence, workload, pace, context));
     for reading in assigned {
         let evidence = &mut evidence[reading.index];
         evidence.catch_up_forecast = on_time_soon;

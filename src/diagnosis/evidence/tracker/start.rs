@@ -144,7 +144,7 @@ mod tests {
             retention: None,
         }];
         let start = |(shown, assigned): (StartPosition, i64)| {
-            shown.resolve_reset_by_duration(Duration::from_secs(900), &partitions, minute(assigned))
+            shown.resolve_reset_by_duration(Duration::from_mins(15), &partitions, minute(assigned))
         };
         assert_eq!(
             [

@@ -74,6 +74,8 @@ fn slowing_down(second: i64) -> Facts {
     Facts { commit, ..keeping_up(second) }
 }
 
+type Change = fn(Facts) -> Facts;
+
 #[test]
 fn a_group_that_keeps_up_is_judged_every_ten_seconds() {
     let turns = judged(&watch_in_turns(keeping_up), 100..END);
@@ -101,7 +103,7 @@ fn a_critical_group_that_catches_up_is_judged_at_once() {
 #[test]
 fn news_that_may_change_a_verdict_does_not_wait_for_the_turn() {
     assert!(judged(&watch_in_turns(keeping_up), CHANGE_AT..CHANGE_AT + 1).is_empty());
-    let changes: [(&str, fn(Facts) -> Facts); 5] = [
+    let changes: [(&str, Change); 5] = [
         ("the member leaves", |facts| Facts { has_member: false, ..facts }),
         ("the log start passes the commit", |facts| Facts { start: facts.ends[0] - 5, ..facts }),
         ("the commit goes back", |facts| Facts { commit: facts.commit - 200, ..facts }),

@@ -552,10 +552,8 @@ impl PlanOption {
             _ => format!("largest member lag {}", self.largest_member_lag),
         };
         let headroom = if self.outcome == Outcome::NoHeadroom { ", without headroom" } else { "" };
-        let doubt = self
-            .failing_library
-            .map(|library| format!(", not with {} (--assume-client)", library.title))
-            .unwrap_or_default();
+        let doubt =
+            self.failing_library.map_or_default(|library| format!(", not with {} (--assume-client)", library.title));
         format!("{effect}{headroom}{doubt}{}", if self.is_forecast_approximate { ", approximate" } else { "" })
     }
 }

@@ -52,7 +52,7 @@ impl SubscriptionScaleOut {
 
     /// Names the subscription by its topics, such as `orders and 2 more`.
     pub(crate) fn topics_label(&self) -> String {
-        self.topics.first().map(|first| format!("{first}{}", and_more(self.topics.len() - 1))).unwrap_or_default()
+        self.topics.first().map_or_default(|first| format!("{first}{}", and_more(self.topics.len() - 1)))
     }
 
     /// Describes the scale-out, such as `from 6 to 12 members for rebates`.

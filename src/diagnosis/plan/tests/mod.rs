@@ -51,7 +51,7 @@ fn without_rates(protocol: Protocol) -> Basis {
 }
 
 fn terms(program: &'static Program) -> OptionRatingSettings {
-    OptionRatingSettings { program, drain_within: Duration::from_secs(1800) }
+    OptionRatingSettings { program, drain_within: Duration::from_mins(30) }
 }
 
 fn asked(assignor: Assignor) -> Question {
@@ -295,7 +295,7 @@ fn a_member_count_has_headroom() {
     basis.input.members.truncate(2);
     // Three members would get 11.8 records a second each, and can read 12.
     basis.pace.written = vec![vec![Some(5.9); 6]];
-    assert_eq!(basis.needed(Duration::from_secs(86_400)).unwrap().to_fall, Some(6));
+    assert_eq!(basis.needed(Duration::from_hours(24)).unwrap().to_fall, Some(6));
 }
 
 #[test]

@@ -44,7 +44,7 @@ fn a_row_says_what_it_cures_and_what_remains() {
     assert_eq!(recommendation(&basis, Program::JAVA), format!("lag-balanced assignor: {rest}"));
     assert_eq!(recommendation(&basis, Program::LIBRDKAFKA), format!("8 members: {rest}"));
     assert_eq!(
-        basis.needed(Duration::from_secs(1800)).map(|needed| (needed.to_fall, needed.in_time)),
+        basis.needed(Duration::from_mins(30)).map(|needed| (needed.to_fall, needed.in_time)),
         Some((None, None))
     );
     assert!(recommendation(&with_hot_partition(98.0), Program::JAVA).ends_with("; t-0 takes 1h15m"));
@@ -102,7 +102,7 @@ fn a_number_of_members_for_a_sticky_assignor_does_not_rest_on_the_order_in_which
         partitions[busy + 2 + case / 6 % 2] = (60.0, 900);
         let mut basis = group(3, &partitions);
         (basis.protocol, basis.assignor) = (Some(Protocol::Consumer), Some("uniform".into()));
-        let members = basis.needed(Duration::from_secs(1800)).unwrap().in_time.unwrap();
+        let members = basis.needed(Duration::from_mins(30)).unwrap().in_time.unwrap();
         let mut grown = basis.input.clone();
         while grown.members.len() < members {
             let id = Name::new(format!("{:x}", xxhash_rust::xxh3::xxh3_64(&[case as u8, grown.members.len() as u8])));
@@ -138,7 +138,7 @@ fn a_cheaper_row_that_is_late_may_take_twice_as_long_as_the_best() {
         let rows =
             [row(PlannedChange::Assignor(Assignor::RoundRobin, 0), minutes), row(PlannedChange::Members(12), 31)];
         let rows = std::iter::once(PlanOption::default()).chain(rows).collect();
-        Options::from_rated_options(rows, Duration::from_secs(1800)).marked().unwrap().label()
+        Options::from_rated_options(rows, Duration::from_mins(30)).marked().unwrap().label()
     };
     assert_eq!([62, 63, 660].map(recommended), ["roundrobin assignor", "12 members", "12 members"]);
 }

@@ -216,7 +216,7 @@ impl History {
     /// Marks the events of a truncated partition of `__consumer_offsets` as missing, up to the latest event that was
     /// read.
     fn mark_truncated_events_missing(&mut self, partition: i32) {
-        let until = self.latest_event_by_partition.get(&partition).map(|(wall, _)| *wall).unwrap_or_default();
+        let until = self.latest_event_by_partition.get(&partition).map_or_default(|(wall, _)| *wall);
         self.mark_events_missing(partition, HistoryGap::Cut, until);
     }
 

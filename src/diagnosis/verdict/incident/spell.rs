@@ -82,7 +82,7 @@ mod tests {
         let (minute, mut spell) = (|minute: i64| At(60_000 * minute), OverTimeLagLimitPeriod::default());
         let mut deadline = |(now, backlog, timeliness)| {
             spell.record_timeliness(timeliness, minute(now));
-            let deadline = spell.drain_deadline(Some(backlog), Duration::from_secs(1800), minute(now));
+            let deadline = spell.drain_deadline(Some(backlog), Duration::from_mins(30), minute(now));
             spell.update_drain_deadline(Some(backlog), (timeliness == Timeliness::Late).then_some(deadline));
             deadline.0 / 60_000
         };

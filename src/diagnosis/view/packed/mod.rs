@@ -110,7 +110,7 @@ impl GroupView {
         let Some(packed) = &mut self.packed else { return };
         packed.end_offsets_read_at = update.topics.iter().map(|logs| logs.read_at).max();
         update.time_since_rows_built +=
-            packed.update_since_packing.as_ref().map(|earlier| earlier.time_since_rows_built).unwrap_or_default();
+            packed.update_since_packing.as_ref().map_or_default(|earlier| earlier.time_since_rows_built);
         packed.update_since_packing = Some(update);
         self.drop_derived_views();
     }

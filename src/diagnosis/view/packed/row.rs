@@ -111,7 +111,7 @@ packed!(
 impl PackedPartitions {
     pub(crate) fn of(partitions: &[PartitionView]) -> Self {
         let (mut backlogs, mut whole_rows) = (Vec::new(), Vec::new());
-        let time_lag_limit = partitions.first().map(|row| row.time_lag_limit).unwrap_or_default();
+        let time_lag_limit = partitions.first().map_or_default(|row| row.time_lag_limit);
         let rows = partitions.iter().enumerate().map(|(index, partition)| {
             let packed = PackedRow::try_pack(partition).filter(|_| partition.time_lag_limit == time_lag_limit);
             let Some((row, backlog)) = packed else {

@@ -22,8 +22,8 @@ impl LogGroup {
             let subscription = consumers.then(|| Subscription::decode(&member.subscription.0).ok()).flatten();
             let joined_from = subscription.as_ref().and_then(generation_of);
             let member = classic_member(member, subscription, consumers);
-            let since = previous.remove(&member.id).map(|old| old.since.clone()).unwrap_or_default();
-            let since = member.held.as_ref().map(|held| since.reassigned(held, around.wall)).unwrap_or_default();
+            let since = previous.remove(&member.id).map_or_default(|old| old.since.clone());
+            let since = member.held.as_ref().map_or_default(|held| since.reassigned(held, around.wall));
             kept.push(ClassicMember { joined_from, since, ..ClassicMember::new(member.clone()) });
             members.push(member);
         }

@@ -385,7 +385,7 @@ impl LogState {
     pub(super) fn take_past(&mut self, group: &Name) -> GroupTrail {
         let commits = self.past.remove(group);
         let known = self.group(group);
-        let held = known.map(LogGroup::held_since).unwrap_or_default();
+        let held = known.map_or_default(LogGroup::held_since);
         GroupTrail { commits, held, empty: known.and_then(|known| known.empty_since) }
     }
 

@@ -54,8 +54,8 @@ impl LogGroup {
         let LogMember { who, current, .. } = member;
         let streams = self.kind == GroupKind::Streams;
         // A member has a partition until it reports that it gave it up. The coordinator describes it in the same way.
-        let (held, held_ids) = current.as_ref().map(|current| names.named(&self.owned(current))).unwrap_or_default();
-        let (pending, pending_ids) = current.as_ref().map(|current| names.named(&current.pending)).unwrap_or_default();
+        let (held, held_ids) = current.as_ref().map_or_default(|current| names.named(&self.owned(current)));
+        let (pending, pending_ids) = current.as_ref().map_or_default(|current| names.named(&current.pending));
         let target = if streams {
             member.target_tasks.as_ref().map(|tasks| names.named(&self.topics_of(&tasks.active)))
         } else {

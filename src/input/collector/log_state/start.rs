@@ -223,7 +223,7 @@ mod tests {
     #[test]
     fn a_long_log_is_read_from_the_time_on() {
         let bounds = BTreeMap::from([(0, (0, 600_000)), (1, (50, 200_050)), (2, (0, 7))]);
-        assert_eq!(limits(SIX_HOURS).needs_times(&bounds), Some(Duration::from_secs(6 * 3600)));
+        assert_eq!(limits(SIX_HOURS).needs_times(&bounds), Some(Duration::from_hours(6)));
         assert_eq!(limits(History::All).needs_times(&bounds), None);
         let since = BTreeMap::from([(0, 590_000), (1, 3)]);
         let bounded = plan(&bounds, &limits(History::Last(1)), &since, &NONE);

@@ -237,7 +237,7 @@ impl GroupTable {
     }
 
     pub(super) fn kind(&self, group: &Name) -> GroupKind {
-        self.get(group).map(|entry| entry.kind.clone()).unwrap_or_default()
+        self.get(group).map_or_default(|entry| entry.kind.clone())
     }
 
     pub(super) fn follows_log(&self, group: &Name) -> bool {

@@ -102,7 +102,7 @@ impl Listing {
     /// Reports how complete the list is, by the newest Metadata. Asks again when a partition has a leader again.
     pub(super) fn publish(&mut self, calls: &mut Calls, state: &mut ClusterState) {
         let partitions = state.partitions.get(Log::Groups.topic());
-        let leaderless = partitions.map(|partitions| Leaderless::of(partitions)).unwrap_or_default();
+        let leaderless = partitions.map_or_default(|partitions| Leaderless::of(partitions));
         let before = std::mem::replace(&mut self.leaderless, leaderless);
         if before.0.keys().any(|partition| !self.leaderless.0.contains_key(partition)) {
             calls.repeat(&Call::Listing);

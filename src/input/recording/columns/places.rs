@@ -82,7 +82,7 @@ impl Places {
             let found = self.indexes.find(place, |index| self.last[*index as usize].0 == place);
             self.next = found.map_or(self.last.len(), |index| *index as usize);
         }
-        self.last.get(self.next).map(|(_, last)| *last).unwrap_or_default()
+        self.last.get(self.next).map_or_default(|(_, last)| *last)
     }
 
     /// Remembers the figure at a place, by its difference from the last one.

@@ -44,7 +44,7 @@ fn the_same_seed_gives_the_same_frames() {
     };
     let first = watch(7, 1);
     assert!(first.len() > 10, "{}", first.len());
-    assert!(first == watch(7, 1));
+    assert_eq!(first, watch(7, 1));
     assert_ne!(first, watch(8, 1));
     let end = |step| {
         let mut frames = frames("storm", Options::default());

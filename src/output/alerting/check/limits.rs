@@ -103,7 +103,7 @@ impl Limit {
             (Some(count), _) => count.to_string(),
         };
         let [warning, critical] =
-            [self.warning, self.critical].map(|limit| limit.map(|limit| limit.to_string()).unwrap_or_default());
+            [self.warning, self.critical].map(|limit| limit.map_or_default(|limit| limit.to_string()));
         format!("{}={value};{warning};{critical};0", self.measure.name())
     }
 }

@@ -84,7 +84,7 @@ impl Check {
         let worst = worst.map(|(outcome, group)| {
             let share =
                 format!("{} of {} {}", count(outcome.status), plural(groups.len(), "group"), outcome.status.name());
-            let owner = group.ownership().map(Ownership::owner_and_runbook_suffix).unwrap_or_default();
+            let owner = group.ownership().map_or_default(Ownership::owner_and_runbook_suffix);
             Outcome::settled(outcome.status, format!("{}: {}{owner} ({share})", group.id, outcome.text))
         });
         let mut outcome = match (worst, self.selection_gap(reading)) {
@@ -194,7 +194,7 @@ fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
         let partition = instead.map(|excuse| excuse.earliest_expiring_partition).or_else(|| lead?.partition);
         let partition = partition.and_then(|index| view.partitions.get(index));
         let place = partition.map(|partition| format!(" at {}-{}", partition.topic, partition.partition));
-        let loss = view.describe_additional_data_loss().map(|loss| format!("{loss}; ")).unwrap_or_default();
+        let loss = view.describe_additional_data_loss().map_or_default(|loss| format!("{loss}; "));
         let reason = if instead.is_some() { None } else { lead.map(|lead| lead.reason.to_string()) };
         let reasons = reason.into_iter().chain(view.lateness_excuses().iter().map(ToString::to_string));
         let reason = reasons.reduce(|all, next| format!("{all}; {next}")).map(|reasons| format!(", {loss}{reasons}"));

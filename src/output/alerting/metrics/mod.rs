@@ -164,8 +164,7 @@ impl Scrape {
         // Two offsets of one partition have the same labels, and Prometheus refuses a series that comes twice.
         let mut shared: BTreeMap<(&str, String), usize> = BTreeMap::new();
         for cause in &causes {
-            let subject =
-                Some(cause.culprit_name()).filter(|it| !it.is_empty()).map(|it| it.to_string()).unwrap_or_default();
+            let subject = Some(cause.culprit_name()).filter(|it| !it.is_empty()).map_or_default(|it| it.to_string());
             *shared.entry((cause.kind_name(), subject)).or_default() += cause.affected_group_count;
         }
         let shared = shared.into_iter().map(|((cause, subject), groups)| {

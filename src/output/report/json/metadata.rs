@@ -86,7 +86,7 @@ impl Metadata {
 
     /// How the hash compares with the stored one, for people.
     pub(crate) fn verdict(&self) -> String {
-        let stored = self.stored_hash.as_deref().map(|hash| format!(" {hash}")).unwrap_or_default();
+        let stored = self.stored_hash.as_deref().map_or_default(|hash| format!(" {hash}"));
         match (self.state, &self.reason) {
             ("equal", _) => "equal".to_owned(),
             ("no_log", _) => "unknown (no coordinator log)".to_owned(),

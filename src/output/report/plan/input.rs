@@ -440,7 +440,7 @@ pub(crate) fn unknown_keys(text: &str) -> Vec<String> {
         }
     }
 
-    crate::output::report::saved::<UnknownKeys>(text).map(|keys| keys.0).unwrap_or_default()
+    crate::output::report::saved::<UnknownKeys>(text).map_or_default(|keys| keys.0)
 }
 
 /// The index of each topic.

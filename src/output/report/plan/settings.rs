@@ -31,7 +31,7 @@ impl PlanReport<'_> {
         };
         Some(match self.options.helpful_options_best_first().next() {
             Some(best) => {
-                let check = check_before_options(&self.options).map(|check| format!(" {check}")).unwrap_or_default();
+                let check = check_before_options(&self.options).map_or_default(|check| format!(" {check}"));
                 format!("{why}.{check} The best that it can do: {}", self.option(best))
             }
             None if self.options.all_rows().is_empty() => why,

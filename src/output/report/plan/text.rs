@@ -196,7 +196,7 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
 
 /// When a group drains its lag. If that is never or unknown, the reason follows.
 fn drains(page: &Page, drains: &DrainView, members: &[&Name]) -> String {
-    let why = drains.why(|place| members.get(place).map(|id| page.name(id)).unwrap_or_default());
+    let why = drains.why(|place| members.get(place).map_or_default(|id| page.name(id)));
     match why {
         Some(why) => format!("{} ({why})", drains.group),
         None => drains.group.to_string(),
@@ -324,7 +324,7 @@ fn moves(page: &mut Page, report: &PlanReport<'_>) {
     for moved @ Moved { topic, id, from, to } in moves.iter().take(LISTED) {
         let from = from.map_or_else(|| "unassigned".to_owned(), |from| page.name(report.members.names.name(from)));
         let (topic, to) = (page.name(topic), page.name(report.members.names.name(to)));
-        let input = input(moved).map(|rate| format!(", {rate:.1}/s in")).unwrap_or_default();
+        let input = input(moved).map_or_default(|rate| format!(", {rate:.1}/s in"));
         let backlog = if rates.lacks_lag_of(&[*id]) { "unknown".to_owned() } else { rates.backlog(*id).to_string() };
         let line = format!("{topic}-{}  {from} -> {to}  (backlog {backlog}{input})", id.partition);
         page.item(&line);

@@ -58,7 +58,7 @@ fn limit(group: &GroupView) -> String {
         TimeLagLimit::Own(_) => "the group's own, which nothing raises".to_owned(),
         TimeLagLimit::Raised(raised) => format!("raised from {} because {raised}", duration(thresholds.time_lag)),
     };
-    let records = thresholds.lag.map(|lag| format!("; and {lag} records in a partition")).unwrap_or_default();
+    let records = thresholds.lag.map_or_default(|lag| format!("; and {lag} records in a partition"));
     format!("{}, {source}{records}", duration(limit.max_time_lag()))
 }
 

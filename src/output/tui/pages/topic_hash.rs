@@ -10,7 +10,7 @@ pub(super) fn entries(state: &State, id: Option<&Name>) -> Vec<Entry> {
     let group = id.and_then(|id| state.view.group(id)).map(AsRef::as_ref);
     let mut entries = Vec::new();
     for change in hash_changes::changes(&state.view, group, &state.look).list {
-        let time = change.time.map(|wall| state.look.zone.time(wall, state.wall())).unwrap_or_default();
+        let time = change.time.map_or_default(|wall| state.look.zone.time(wall, state.wall()));
         entries.push(Entry::new(time, change.sentence));
         entries.extend(change.hashes.into_iter().map(|hashes| Entry::new("", hashes)));
     }
@@ -24,7 +24,7 @@ pub(super) fn entries(state: &State, id: Option<&Name>) -> Vec<Entry> {
 fn topics(state: &State, group: &GroupView) -> Vec<Entry> {
     let metadata = &group.metadata;
     let (title, remark) = if is_hashed(group) {
-        let epoch = metadata.epoch.or(group.epoch).map(|epoch| format!(", in epoch {epoch}")).unwrap_or_default();
+        let epoch = metadata.epoch.or(group.epoch).map_or_default(|epoch| format!(", in epoch {epoch}"));
         let value = metadata.stored.or(metadata.computed).map(|value| format!(" {}{epoch}", hash(value)));
         (format!("What goes into its hash{}", value.unwrap_or_default()), detail_metadata::doubt(state, group))
     } else {

@@ -174,7 +174,7 @@ pub(super) fn for_channel(state: &State, buffer: &Buffer) -> String {
         // Text has no colours.
         let severity =
             if shown.severity <= Severity::Warn { format!(" ({})", shown.severity.name()) } else { String::new() };
-        let owner = group.ownership().map(Ownership::owner_and_runbook_suffix).unwrap_or_default();
+        let owner = group.ownership().map_or_default(Ownership::owner_and_runbook_suffix);
         let _ = writeln!(head, "{}  {}{severity}{owner}", group.id, shown.verdict);
         for (label, text) in summary(group, is_fresh, state.wall(), look).fields().filter(|(label, _)| *label != "Also")
         {

@@ -16,7 +16,7 @@ const INDENT: u16 = 9;
 /// The changes that have room in the panel.
 pub(super) fn listed(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView) -> Vec<RecentChange> {
     let rows = usize::from(canvas.frames.inner(area).height).min(MAX_LISTED);
-    state.wall().filter(|_| rows > 0).map(|now| recent(group, rows, now, canvas.look)).unwrap_or_default()
+    state.wall().filter(|_| rows > 0).map_or_default(|now| recent(group, rows, now, canvas.look))
 }
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, changes: &[RecentChange]) {

@@ -28,7 +28,7 @@ struct WorstCase<'a> {
 pub(super) fn counts(state: &State, is_short: bool) -> impl Iterator<Item = String> {
     let (idle, changed) = (state.counts.idle_members, state.groups_with_metadata_news().count());
     let rebalances = storms(state).map(|(_, count)| count).sum();
-    let period = storms(state).next().map(|(group, _)| duration(group.storm.window)).unwrap_or_default();
+    let period = storms(state).next().map_or_default(|(group, _)| duration(group.storm.window));
     let within = if is_short { "/" } else { " in " };
     let counts = [
         (idle, if is_short { format!("{idle} idle") } else { plural(idle, "idle member") }),
@@ -96,9 +96,7 @@ fn newest_hash(state: &State) -> Option<WorstCase<'_>> {
     Some(WorstCase {
         title: "Hash changed",
         group,
-        figure: metadata::last_change_time(group)
-            .map(|wall| format!("at {}", look.zone.minute(wall, now)))
-            .unwrap_or_default(),
+        figure: metadata::last_change_time(group).map_or_default(|wall| format!("at {}", look.zone.minute(wall, now))),
         explanation: metadata::last_change(group, now, look).unwrap_or_default(),
     })
 }

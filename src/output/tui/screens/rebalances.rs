@@ -65,12 +65,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, areas: &GroupAreas, state: &State, g
 
 /// The table has a row for each line of an unfolded event, too.
 pub(super) fn table(state: &State) -> Listed<'_, Rebalances> {
-    let events = state.open_group().map(event_rows::events_of_group).unwrap_or_default();
+    let events = state.open_group().map_or_default(event_rows::events_of_group);
     let row = |index: usize| Some(EventRow::new(*events.get(index)?, index));
     let rows =
         state.rebalances.visible().filter_map(|(_, index, selected)| Some((row(index)?, state.is_fresh(), selected)));
     let mut table = Listed::new(state, rows).of_list(Focus::Rebalances, state.rebalance_sort, Some(Table::Rebalances));
-    table.subject = state.open_group_id().map(ToString::to_string).unwrap_or_default();
+    table.subject = state.open_group_id().map_or_default(ToString::to_string);
     table
 }
 

@@ -109,7 +109,7 @@ pub(crate) fn feed(view: &View, sort: Sort<Events>, filter: &Filter) -> (Vec<(Ev
 
 /// The event with this identity.
 pub(crate) fn find<'a>(view: &'a View, key: &EventKey) -> Option<Event<'a>> {
-    let group = view.group(&key.group).map(|group| events_of_group(group)).unwrap_or_default();
+    let group = view.group(&key.group).map_or_default(|group| events_of_group(group));
     let found = group.into_iter().find(|event| EventKey::of(event) == *key);
     found.or_else(|| view.events.iter().map(|happening| Event::of(happening)).find(|event| EventKey::of(event) == *key))
 }

@@ -62,7 +62,7 @@ impl State {
             filters: [&self.members.filter, &self.partitions.filter].map(|it| (it.text().to_owned(), it.only_trouble)),
         };
         if query != self.group_rows.query || group.as_ref().is_none_or(|group| !group.ptr_eq(&self.group_rows.group)) {
-            let members = shown.map(MemberRow::all).unwrap_or_default();
+            let members = shown.map_or_default(MemberRow::all);
             self.members.filter.resolve::<MemberRow<'_>>(&members.iter());
             let members = members.into_iter().map(|row| MemberRow { plan, ..row });
             let members = members.filter(|row| self.members.filter.accepts(row));
@@ -72,7 +72,7 @@ impl State {
             let rows = rows.filter(|row| self.partitions.filter.accepts(row));
             let rows = rows.map(|row| (((row.partition.topic.clone(), row.partition.partition), row.index), row));
             let partitions = self.partition_sort.sorted(rows);
-            self.topics = polled.map(topics_of).unwrap_or_default();
+            self.topics = polled.map_or_default(topics_of);
             self.group_rows = GroupRows { group: group.unwrap_or_default(), query, members, partitions };
         }
         self.members.replace(self.group_rows.members.clone(), hold_members);

@@ -154,7 +154,7 @@ fn with_values(state: &State, place: Place, wanted: &[String]) -> Vec<(u32, Entr
     for theme in Theme::names() {
         offer(format!("theme {theme}"), &|| Theme::what(theme).to_owned(), &|| Run::Theme(theme));
     }
-    let names = state.table().map(names_of).unwrap_or_default();
+    let names = state.table().map_or_default(names_of);
     for name in &names {
         offer(format!("sort {name}"), &|| "sort by this column".to_owned(), &|| Run::Sort(name));
     }
@@ -283,7 +283,7 @@ fn typed(state: &State, text: &str) -> Option<Entry> {
         "record" if !state.replay => Some(entry("record to this file", Run::Record(value.into()))),
         "interval" => {
             let time = humantime::parse_duration(value).ok().map(millis)?;
-            let sane = (INTERVALS[0]..=millis(Duration::from_secs(24 * 3600))).contains(&time);
+            let sane = (INTERVALS[0]..=millis(Duration::from_hours(24))).contains(&time);
             (sane && !INTERVALS.contains(&time)).then(|| entry("time between two polls", Run::Interval(time)))
         }
         _ => None,

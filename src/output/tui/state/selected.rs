@@ -43,7 +43,7 @@ impl State {
 
     /// The groups of the selected slice, in the order of the groups screen.
     pub(crate) fn slice_groups(&self) -> impl Iterator<Item = &GroupView> {
-        let places = self.selected_slice().map(|slice| slice.groups.as_slice()).unwrap_or_default();
+        let places = self.selected_slice().map_or_default(|slice| slice.groups.as_slice());
         let ordered = self.index.order().iter().filter(|place| places.binary_search(place).is_ok());
         ordered.filter_map(|place| self.view.groups.get(*place)).map(listed)
     }

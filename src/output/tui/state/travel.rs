@@ -7,7 +7,7 @@ use crate::model::At;
 use crate::output::tui::state::State;
 use crate::session::playback::{Moment, Speed, Timeline};
 
-const DAY: Duration = Duration::from_secs(24 * 3600);
+const DAY: Duration = Duration::from_hours(24);
 
 /// The part of the dashboard's state that is about time.
 #[derive(Debug, Clone, Default)]

@@ -90,7 +90,7 @@ pub(super) fn record(state: &mut State, path: Option<PathBuf>, effects: &mut Vec
         return effects.push(Effect::Travel(Control::Record(None)));
     }
     let path = path.unwrap_or_else(|| {
-        let now = state.wall().map(|wall| state.look.zone.file_name(wall)).unwrap_or_default();
+        let now = state.wall().map_or_default(|wall| state.look.zone.file_name(wall));
         format!("lagtop-{now}.lagtop").into()
     });
     state.say(format!("recording to {}", path.display()));

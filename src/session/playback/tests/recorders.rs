@@ -121,5 +121,5 @@ fn views_that_differ_only_in_an_assessment_are_not_equal() {
     }
     let mut other = monitor.view();
     std::sync::Arc::make_mut(&mut other.groups[0]).reasoning.missed_drain_deadline = Some(At(1));
-    assert!(other != monitor.view());
+    assert_ne!(other, monitor.view());
 }

@@ -11,7 +11,7 @@ use crate::diagnosis::tuning::NOISE_STANDARD_DEVIATIONS;
 use crate::model::At;
 
 /// How far back lagtop searches for cycles. Two bursts half an hour apart always fit.
-const CYCLE_LOOKBACK: Duration = Duration::from_secs(3900);
+const CYCLE_LOOKBACK: Duration = Duration::from_mins(65);
 /// A swing must be worth the mean input of this time. A smaller one makes no record late, and evens out within the
 /// window of a rate.
 const MIN_SWING: Duration = Duration::from_secs(60);
