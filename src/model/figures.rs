@@ -44,7 +44,11 @@ pub(crate) fn duration(duration: Duration) -> String {
 
 /// An amount of data, in kilobytes or megabytes.
 pub(crate) fn byte_size(bytes: u64) -> String {
-    if bytes <= 999_000 { format!("{} kB", bytes.div_ceil(1000)) } else { megabytes(bytes) }
+    match bytes {
+        ..1000 => format!("{bytes} B"),
+        1000..=999_000 => format!("{} kB", bytes.div_ceil(1000)),
+        _ => megabytes(bytes),
+    }
 }
 
 /// An amount of data, in megabytes.

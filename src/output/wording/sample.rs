@@ -55,12 +55,15 @@ fn conclusion(records: &SampledRecords, group: &GroupView, row: &PartitionView) 
         return Some("No record has a key, so the producers choose the partition.".to_owned());
     };
     let of_key = input * *count as f64 / records.count as f64;
-    let brings = format!("The commonest brings {}/s of {}/s", rate(of_key), rate(input));
     // A member that hangs shows no capacity.
     let owner = row.owner.and_then(|owner| group.members.get(owner)).filter(|it| !it.is_silent(&group.partitions));
-    let Some(capacity) = owner.and_then(|owner| owner.capacity).filter(|capacity| *capacity > 0.0) else {
-        return Some(format!("{brings}. What a member can read is not measured."));
-    };
+    Some(beside_capacity(of_key, input, owner.and_then(|owner| owner.capacity).filter(|capacity| *capacity > 0.0)))
+}
+
+/// All three are records per second: of the commonest key, of the whole partition, and what its owner can read.
+fn beside_capacity(of_key: f64, input: f64, capacity: Option<f64>) -> String {
+    let brings = format!("The commonest brings {} of {}", rate(of_key), rate(input));
+    let Some(capacity) = capacity else { return format!("{brings}. What a member can read is not measured.") };
     let follows = if of_key > capacity {
         "More partitions will not help: split that key, or make its records cheaper"
     } else if input > capacity {
@@ -68,7 +71,7 @@ fn conclusion(records: &SampledRecords, group: &GroupView, row: &PartitionView) 
     } else {
         "One member can read all of this partition"
     };
-    Some(format!("{brings}, and a member reads {}/s. {follows}.", rate(capacity)))
+    format!("{brings}, and a member reads {}. {follows}.", rate(capacity))
 }
 
 fn outline(
@@ -104,5 +107,22 @@ fn key_text(key: &RecordKey) -> String {
         RecordKey::Null => "no key".to_owned(),
         RecordKey::Text { head, .. } => format!("\"{head}\"{rest}"),
         RecordKey::Binary { head, .. } => format!("0x{head}{rest}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn more_partitions_help_only_if_no_key_exceeds_the_capacity() {
+        let [too_hot, spreadable, enough, unknown] =
+            [Some(20.0), Some(30.0), Some(50.0), None].map(|capacity| beside_capacity(24.0, 42.0, capacity));
+        let beginning = "The commonest brings 24/s of 42/s, and a member reads 20/s. More partitions will not help";
+        assert!(too_hot.starts_with(beginning), "{too_hot}");
+        assert!(spreadable.ends_with("more partitions can help."), "{spreadable}");
+        assert!(enough.ends_with("can read all of this partition."), "{enough}");
+        assert!(unknown.ends_with("is not measured."), "{unknown}");
+        assert_eq!([104, 1000, 120_001].map(byte_size), ["104 B", "1 kB", "121 kB"]);
     }
 }

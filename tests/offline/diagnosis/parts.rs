@@ -73,3 +73,12 @@ fn each_row_counts_its_own_moves_out_of_the_rack() {
     assert!(row("roundrobin assignor (recommended)").ends_with("; 8 moves out of the reader's rack"), "{text}");
     assert!(row("lag-balanced assignor").ends_with("; 1 move out of the reader's rack"), "{text}");
 }
+
+/// Three librdkafka members read 1,000 partitions, of which one gets twice what a member can read.
+#[test]
+fn hundreds_of_members_are_not_advised_to_leave_a_hot_partition_alone() {
+    let table = output("snapshot", "hot-in-wide-topic", &[]);
+    assert!(table.contains("Spread its keys over 3 partitions") && !table.contains("1000 members"), "{table}");
+    let plan = output("plan", "hot-in-wide-topic", &["-g", "svc-hotwide"]);
+    assert!(plan.contains("OPTION") && !plan.contains("members (recommended)"), "{plan}");
+}

@@ -32,6 +32,9 @@ pub(super) const WORTHWHILE_NEW_TO_OLD_DRAIN_RATIO: f64 = 0.85;
 /// Among changes that all miss `--drain-within`, a cheaper one is preferred only if it takes at most this many times as
 /// long as the quickest.
 const MAX_SLOWDOWN_OF_CHEAPER_OPTION: u32 = 2;
+/// An assignor that is blind to load leaves a hot partition alone only with a member for nearly every partition. In a
+/// wide topic that takes hundreds, and spreading the keys is needed anyway.
+const MAX_ADDED_PER_MEMBER_FOR_PARTIAL_CURE: usize = 5;
 
 /// How much a change is forecast to help. Ordered from best to worst.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -425,8 +428,10 @@ impl<'a> OptionRater<'a> {
         let basis = self.solver.basis;
         let solved = self.solver.solve(question).ok()?;
         let row = PlanOption::of(basis.to_planned_change(choice), &self.solver, &solved);
+        let is_out_of_proportion = row.recovery_forecast.partial_recovery.is_some()
+            && choice.more_members > MAX_ADDED_PER_MEMBER_FOR_PARTIAL_CURE * basis.input.members.len();
         Some(PlanOption {
-            outcome: self.outcome(&row, &solved),
+            outcome: if is_out_of_proportion { Outcome::NoGain } else { self.outcome(&row, &solved) },
             obstacle: row
                 .change
                 .question_for_assignor_switch()

@@ -134,7 +134,9 @@ pub(super) fn draw_recommendation(canvas: &mut Canvas<'_>, area: Rect, state: &S
     let (sentence, key) = (plan::recommended_instead(group, other), state.keymap.key(Command::Ask(Change::Assignor)));
     let can_draw = !key.is_empty() && group.what_if_question_for(other).is_some();
     let with_key = |form: &String| if can_draw { format!("{form} Press {key} to draw that.") } else { form.clone() };
-    let words = text::first_fitting(sentence.iter().map(with_key).chain(sentence.clone()), area.width.into());
+    let cut = text::head(&sentence[1], area.width.into(), canvas.look.glyphs().ellipsis).into_owned();
+    let words =
+        text::first_fitting(sentence.iter().map(with_key).chain(sentence.clone()).chain([cut]), area.width.into());
     canvas.put(area.x, area.y, area.width, &canvas.look.text(&words), Style::new());
 }
 
