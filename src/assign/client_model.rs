@@ -90,7 +90,7 @@ impl Client {
             (Assignor::RoundRobin, Self::KafkaGo) => {
                 deal_each_topic(group, |index, members, partitions| (index..partitions, members))
             }
-            // sarama sorts partitions as text: orders-1, orders-10, orders-11, orders-2.
+            // Up to 1.62, sarama sorts partitions as text: orders-1, orders-10, orders-11, orders-2.
             (Assignor::RoundRobin, Self::Sarama) => {
                 let mut partitions = by_name();
                 partitions.sort_by_cached_key(|tp| {
@@ -105,6 +105,13 @@ impl Client {
             (Assignor::RoundRobin, _) => deal_in_turn(by_name()),
             _ => assignor.assign(group)?,
         })
+    }
+
+    /// Whether newer versions of the library give this group another assignment than [`Self::assign`]. Since 1.63, sarama's
+    /// round robin sorts partitions by number, as aiokafka's does.
+    pub(crate) fn depends_on_version(self, assignor: Assignor, group: &GroupInput) -> bool {
+        let assigned = |client: Self| client.assign(assignor, group).ok().map(partition_sets);
+        (self, assignor) == (Self::Sarama, Assignor::RoundRobin) && assigned(self) != assigned(Self::Aiokafka)
     }
 
     /// Whether lagtop has no model of its assignor of this name. Each library has a sticky algorithm of its own, and several

@@ -26,6 +26,11 @@ impl Basis {
                 Program::of_library(model.client).title
             ));
         }
+        // A group that uses the assignor has shown its version.
+        if is_switch && model.client.depends_on_version(assignor, &self.input) {
+            let library = Program::of_library(model.client).title;
+            return Some(format!("the newest versions of {library} assign differently with {assignor}"));
+        }
         let own = self.current_assignor()?;
         (!model.fits).then(|| format!("no known client's {own} gives the group's current assignment"))
     }

@@ -321,6 +321,20 @@ fn no_option_blames_a_member_that_one_more_commit_would_clear() {
 }
 
 #[test]
+fn a_switch_to_saramas_round_robin_is_approximate_where_its_versions_disagree() {
+    use crate::assign::client::Client;
+    use crate::assign::client_model::ClientModel;
+    let is_approximate = |partitions: u32, client| {
+        let mut basis = basis(Protocol::Classic);
+        (basis.input.topics[0].partitions, basis.input.topics[0].lags) =
+            (Some(partitions), vec![1; partitions as usize]);
+        basis.why_plan_is_approximate(Assignor::RoundRobin, ClientModel { client, fits: true }).is_some()
+    };
+    assert!(is_approximate(12, Client::Sarama));
+    assert!(!is_approximate(6, Client::Sarama) && !is_approximate(12, Client::Java));
+}
+
+#[test]
 fn a_what_if_is_approximate_if_the_current_assignment_is_not_reproduced() {
     let mut basis = basis(Protocol::Classic);
     let approximate = |basis: &Basis, assignor| basis.answer(&asked(assignor)).unwrap().plan.approximate;
