@@ -46,9 +46,18 @@ impl Java {
         let _lock = locked(&home);
         let pom = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/java/old.xml");
         let lib = home.join(format!("lib-{version}"));
-        fetch(&pom, &lib, &[&format!("-Dkafka.version={version}")]);
-        let ours = home.join("harness.jar");
-        let jars = std::iter::once(ours).chain(jars(&lib)).map(|jar| jar.display().to_string());
+        let jars_wanted = fetch(&pom, &lib, &[&format!("-Dkafka.version={version}")]);
+        // These replace the classes of that version which do not run on this Java.
+        let (sources, replacements) = (files(&pom.with_file_name("old")), home.join(format!("classes-{version}")));
+        make(&home.join(format!("classes-{version}.stamp")), &hash(&sources, &jars_wanted), || {
+            let mut javac = self.jdk_tool("javac");
+            run(
+                javac.arg("-proc:none").arg("-cp").arg(lib.join("*")).arg("-d").arg(&replacements).args(&sources),
+                MISSING,
+            );
+        });
+        let ours = [home.join("harness.jar"), replacements];
+        let jars = ours.into_iter().chain(jars(&lib)).map(|jar| jar.display().to_string());
         // The archive was made for other jars.
         Self { classpath: jars.collect::<Vec<_>>().join(":"), archive: PathBuf::from("/nowhere"), ..self.clone() }
     }

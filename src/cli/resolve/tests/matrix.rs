@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::cli::sources::{Polling, launch};
+use crate::input::source::member_names::NameSource;
 use crate::model::frame::order;
 
 // A command line for each command. The empty one is the dashboard.
@@ -39,6 +40,7 @@ const CASES: &[Case] = &[
     ("bootstrap-server", "a:1", "b:1", CONNECT, |s| has_property(s, "bootstrap.servers", "a:1")),
     ("broker-map", "a:1=b:2", "c:1=d:2", CONNECT, |s| has_property(s, "lagtop.broker.map", "a:1=b:2")),
     ("kafka-client", "librdkafka", "auto", CONNECT, |s| has_property(s, "lagtop.client", "librdkafka")),
+    ("member-names", "dns", "/a", CONNECT, |s| matches!(s.cluster.member_names, Some(NameSource::Dns))),
     ("groups", "a", "b", SELECT, |s| orders(s).groups == ["a"]),
     ("exclude-groups", "a", "b", SELECT, |s| orders(s).exclude_groups == ["a"]),
     ("topics", "a", "b", POLL, |s| orders(s).topics == ["a"]),
