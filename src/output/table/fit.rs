@@ -37,8 +37,8 @@ impl Offer {
         let for_highlights = self.for_highlights - self.least;
         match (self.priority, later.priority) {
             (Priority::Optional(_) | Priority::Spare(_), _) => 0,
-            (_, Priority::Spare(_)) if !self.has_words => self.wanted - self.least,
-            (_, Priority::Optional(_) | Priority::Spare(_)) => self.reserved.max(for_highlights),
+            (_, Priority::Spare(_)) => self.wanted - self.least,
+            (_, Priority::Optional(_)) => self.reserved.max(for_highlights),
             (Priority::Name, Priority::AfterNames(_)) => self.wanted.min(LONG_NAME).saturating_sub(self.least),
             (_, Priority::AfterNames(_)) => for_highlights,
             _ => 0,

@@ -52,7 +52,7 @@ pub(crate) enum Priority {
     /// It is essential unless it would shorten a name, or hide a highlight in another column.
     AfterNames(u8),
     Optional(u8),
-    /// It is shown only once the names are whole, and the trend has its full width.
+    /// It is shown only once the essential columns have their full widths.
     Spare(u8),
 }
 

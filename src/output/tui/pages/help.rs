@@ -6,12 +6,11 @@ use crate::output::tui::pages::Entry;
 use crate::output::tui::state::State;
 
 /// What the help offers on every screen, after the keys of the focused panel.
-const MAIN_KEYS: [(Command, &str); 3] = [
+const MAIN_KEYS: [(Command, &str); 2] = [
     (Command::Save(SavedAs::Clipboard), "copy a summary for the incident channel"),
-    (Command::Palette, "find any command by its name"),
     (Command::Quit, "one step back; on the list of groups, quit"),
 ];
-/// With more, the verdicts would not fit on one screen at 80x24.
+/// With more, the verdicts would not fit on one screen at 80x24, above the timeline of a replay.
 const PANEL_KEYS: usize = 4;
 /// How many of those may be the user's own actions.
 const PANEL_ACTIONS: usize = 2;
@@ -73,9 +72,10 @@ pub(super) fn brief(state: &State) -> Vec<Entry> {
     let built_in = keys(state, |binding| !works_everywhere(binding) && binding.hint.1.contains(&here));
     let mut entries = vec![Entry::title(here.name())];
     entries.extend(own.chain(built_in).take(PANEL_KEYS));
+    let palette = state.keymap.key(Command::Palette);
     entries.push(Entry::new(
-        format!("{}at 03:12", state.keymap.key(Command::Palette)),
-        "go to a time; -20m is 20 minutes earlier",
+        &palette,
+        format!("find any command; {palette}at 03:12 or {palette}at -20m goes back in time"),
     ));
     entries.extend(MAIN_KEYS.map(|(command, help)| Entry::new(state.keymap.key(command), help)));
     entries.extend(Entry::section("Verdicts", pairs(VERDICTS)));

@@ -101,7 +101,7 @@ fn the_copy_for_a_channel_has_time_cluster_group_and_summary() {
 fn the_help_has_the_main_keys_and_all_verdicts_on_one_screen_and_then_everything() {
     let mut bench = bench((80, 24));
     bench.press("?");
-    assert!(bench.lines()[2].contains("All groups") && bench.lines()[21].starts_with("UNKNOWN"), "{}", bench.text());
+    assert!(bench.lines()[2].contains("All groups") && bench.lines()[20].starts_with("UNKNOWN"), "{}", bench.text());
     assert_eq!(bench.state.page_below, 0);
     bench.press("?");
     bench.assert_shows(&["All keys", "more below"]);
@@ -138,4 +138,13 @@ fn the_cursor_starts_at_the_group_of_the_clients_file() {
     bench.state.start_at.clone_from(&own);
     bench.state.arrange(true);
     assert_eq!((Some(selected(&bench)), bench.state.groups.len()), (own, rows));
+}
+
+#[test]
+fn since_comes_only_after_the_whole_trend() {
+    let titles = |width| bench((width, 24)).line_with("GROUP");
+    for titles in (120..=240).step_by(10).map(titles) {
+        assert!(!titles.contains("SINCE") || titles.contains("10 MIN        "), "{titles}");
+    }
+    assert!(titles(240).contains("SINCE"));
 }
