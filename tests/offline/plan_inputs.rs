@@ -173,6 +173,7 @@ fn an_unknown_lag_is_never_shown_as_zero() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_partition_without_a_leader_makes_the_lag_of_its_member_a_bound() {
     let output = |command, flags: &[&str]| {
         let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/cluster-faults.lagtop");

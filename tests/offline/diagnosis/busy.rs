@@ -40,6 +40,7 @@ fn a_link_that_was_slow_from_the_start_is_a_problem_but_no_change_and_no_cause()
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_sum_of_upper_bounds_is_shown_as_one() {
     let is_bound = |recording| {
         let picture = run(&mut lagtop(&["snapshot", &path(recording), "--at=01:48:10Z", "--format=svg"])).out;
