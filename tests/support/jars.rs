@@ -50,11 +50,7 @@ impl Java {
         // These replace the classes of that version which do not run on this Java.
         let (sources, replacements) = (files(&pom.with_file_name("old")), home.join(format!("classes-{version}")));
         make(&home.join(format!("classes-{version}.stamp")), &hash(&sources, &jars_wanted), || {
-            let mut javac = self.jdk_tool("javac");
-            run(
-                javac.arg("-proc:none").arg("-cp").arg(lib.join("*")).arg("-d").arg(&replacements).args(&sources),
-                MISSING,
-            );
+            compile(&self.program, &sources, &lib, &replacements);
         });
         let ours = [home.join("harness.jar"), replacements];
         let jars = ours.into_iter().chain(jars(&lib)).map(|jar| jar.display().to_string());
@@ -131,11 +127,7 @@ impl Java {
         let classes_wanted = hash(&sources, &jars_wanted);
         make(&home.join("classes.stamp"), &classes_wanted, || {
             let classes = home.join("classes");
-            let _ = fs::remove_dir_all(&classes);
-            fs::create_dir_all(&classes).expect("target/kafka-harness/classes");
-            let mut javac = Command::new(java.with_file_name("javac"));
-            javac.args(["--release", "25", "-encoding", "UTF-8", "-cp"]).arg(lib.join("*")).arg("-d").arg(&classes);
-            run(javac.args(&sources), MISSING);
+            compile(&java, &sources, &lib, &classes);
             let mut archiver = Command::new(java.with_file_name("jar"));
             run(archiver.arg("cf").arg(&jar).arg("-C").arg(&classes).arg("."), MISSING);
         });
@@ -223,6 +215,15 @@ fn fetch(pom: &Path, lib: &Path, properties: &[&str]) -> String {
         run(maven.arg(format!("-DoutputDirectory={}", lib.display())), MISSING);
     });
     wanted
+}
+
+/// Compiles `sources` against the jars in `lib`. `classes` holds nothing else afterwards.
+fn compile(java: &Path, sources: &[PathBuf], lib: &Path, classes: &Path) {
+    let _ = fs::remove_dir_all(classes);
+    fs::create_dir_all(classes).expect("a folder in target/kafka-harness");
+    let mut javac = Command::new(java.with_file_name("javac"));
+    javac.args(["--release", "25", "-encoding", "UTF-8", "-cp"]).arg(lib.join("*")).arg("-d").arg(classes);
+    run(javac.args(sources), MISSING);
 }
 
 fn jars(lib: &Path) -> Vec<PathBuf> {
