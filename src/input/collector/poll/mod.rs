@@ -90,6 +90,7 @@ pub(super) struct Poller {
     configs: Configs,
     probe: Probe,
     standstill: Standstill,
+    normal_answer_times: slowness::NormalAnswerTimes,
 }
 
 impl Poller {
@@ -117,6 +118,7 @@ impl Poller {
             configs: Configs::default(),
             probe: if settings.probe_time { Probe::Wanted } else { Probe::Over },
             standstill: Standstill::default(),
+            normal_answer_times: slowness::NormalAnswerTimes::default(),
             state: ClusterState::new(settings, selection, clock, errors, is_batched),
         }
     }
@@ -164,7 +166,7 @@ impl Poller {
         }
         self.past.tell_commits(&mut self.state);
 
-        slowness::publish(&self.calls, &mut self.state);
+        slowness::publish(&self.calls, &mut self.normal_answer_times, &mut self.state);
         refusals::publish(&self.calls, &mut self.state);
         self.standstill.ask(&self.configs.topics, &mut self.calls, &mut self.state);
         if !self.probe.is_over() && self.has_seen_all() {

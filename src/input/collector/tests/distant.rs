@@ -78,3 +78,17 @@ async fn a_slow_broker_stays_reported_only_while_its_answers_are_slow() {
         assert!((50..90).all(|second| is_reported(second) == stays_reported), "{usual:?}: {:?}", seen.problems(89));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn late_answers_over_a_link_that_was_always_slow_are_reported_only_while_they_last() {
+    let usual = Duration::from_millis(600);
+    let mut cluster = Scripted::new(readers(), move |api, _, now| {
+        let is_queued = api == Api::OffsetFetch && (At(100_000)..At(110_000)).contains(&now);
+        Fate { before: if is_queued { seconds(4) } else { usual }, ..Fate::default() }
+    });
+    cluster.answer_time = usual;
+    let seen = watch_for(cluster, 150).await;
+    let is_reported = |second| seen.problems(second).iter().any(|problem| problem.contains("is slow"));
+    assert!(!is_reported(99) && (100..120).any(is_reported), "{:?}", seen.problems(99));
+    assert!(!(130..150).any(is_reported), "{:?}", seen.problems(149));
+}
