@@ -98,6 +98,7 @@ const SLOWDOWN_CAUSES: &[RemedyWithDetector] = &[
     (&catalog::COSTLY_RECORDS, slowness::partition_with_slow_records),
     (&catalog::WHERE_TO_LOOK, slowness::ambiguous_slow_member),
     (&catalog::SLOW_MEMBER, slowness::slow_member),
+    (&catalog::WHERE_TO_LOOK, slowness::slow_replacement),
     (&catalog::SHARED_BOTTLENECK, slowness::all_members_slowed),
     (&catalog::SHARED_BOTTLENECK, late_start::group_reads_less),
     (&catalog::WHERE_TO_LOOK, late_start::member_reads_less),

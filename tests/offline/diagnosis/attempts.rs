@@ -45,6 +45,17 @@ fn a_member_that_dies_before_its_first_commit_is_no_slow_poller() {
 }
 
 #[test]
+fn a_slow_replacement_beside_a_fast_peer_is_no_shared_limit() {
+    // With DESCRIBE alone. One of two librdkafka members reads 5 records a second, and the other 25. The slow one is replaced
+    // at 12:14:48 by one that is as slow, and that gets the other partitions. It is mended at 12:19:20.
+    throughout("slow-replacement/price-cache", "12:13:40", "12:14:45", begins_with("slow_member"));
+    throughout("slow-replacement/price-cache", "12:16:40", "12:19:15", says("The replacement is slow too"));
+    throughout("slow-replacement/price-cache", "0", END, |group| {
+        lacks("shared_limit")(group) && never_says("add members")(group)
+    });
+}
+
+#[test]
 fn a_longer_session_is_advised_once() {
     // A member crashes every half minute. The session was raised at 14:21:41 and at 14:24:36.
     at("shop/fraud-scoring", "14:20:00", begins_with("session_timeout"));

@@ -144,7 +144,8 @@ pub(in crate::diagnosis::cause) fn all_members_slowed(case: &Case<'_>) -> Option
             &format!("all members slowed together, from {} to {}", rate(output.before), rate(output.now)),
             Some(output),
         ),
-        // The rows for one slow member come first, and decline only after a replacement.
+        // The rows for one slow member come first, and decline only after a replacement. That includes `slow_replacement`,
+        // so no faster peer speaks against a limit that all share.
         Slowdown::One { .. } => shared_bottleneck_advice(
             case,
             "a new member was as slow as the one that it replaced",
@@ -249,6 +250,36 @@ pub(in crate::diagnosis::cause) fn ambiguous_slow_member(case: &Case<'_>) -> Opt
     )
 }
 
+/// Whether the member joined the group as part of `change`.
+fn has_joined_with(case: &Case<'_>, change: &Change, member: usize) -> bool {
+    let rebalances =
+        case.rebalances.list.iter().filter(|rebalance| (change.began..=change.ended).contains(&rebalance.began));
+    rebalances.flat_map(|rebalance| &rebalance.joined.list).any(|new| new.id == case.members[member].id)
+}
+
+/// The replacement of a slow member is slow too, while its peers are faster and keep up. A database or a quota would
+/// slow them all, and added members leave the slow one a share of the partitions. So neither is the next step.
+pub(in crate::diagnosis::cause) fn slow_replacement(case: &Case<'_>) -> Option<Found> {
+    let slowdown = case.member_speeds.slowdown?;
+    let Slowdown::One { member, speed, reference: reference @ SlownessEvidence::Peers(peers) } = slowdown else {
+        return None;
+    };
+    let is_replacement =
+        case.attempted_changes().any(|change| change.replaced == 1 && has_joined_with(case, change, member));
+    if !is_replacement || !peers.peers_keep_up {
+        return None;
+    }
+    let label = case.member_name(Some(member));
+    let why = format!(
+        "The replacement is slow too: {label} reads {}, {}",
+        rate(speed),
+        describe_slowness_evidence(reference)
+    );
+    let action = format!("Check the host, the CPU limit and the records of {}", case.member_name_with_host(member));
+    let found = Found::from_cause_and_action(why, action).with_names_to_shorten([&label]);
+    Some(found.with_cause_and_alternative(&SLOW_MEMBER, &COSTLY_RECORDS))
+}
+
 pub(in crate::diagnosis::cause) fn slow_member(case: &Case<'_>) -> Option<Found> {
     let slowdown = case.member_speeds.slowdown?;
     let Slowdown::One { member, speed, reference: reference @ SlownessEvidence::Peers(peers) } = slowdown else {
@@ -256,13 +287,8 @@ pub(in crate::diagnosis::cause) fn slow_member(case: &Case<'_>) -> Option<Found>
     };
     let label = case.member_name(Some(member));
     // Another replacement only helps if it is of another member, and the rest can handle their input.
-    let is_spent = |change: &Change| {
-        let rebalances =
-            case.rebalances.list.iter().filter(|rebalance| (change.began..=change.ended).contains(&rebalance.began));
-        let is_newcomer =
-            rebalances.flat_map(|rebalance| &rebalance.joined.list).any(|new| new.id == case.members[member].id);
-        change.replaced == 1 && (is_newcomer || !peers.peers_keep_up)
-    };
+    let is_spent =
+        |change: &Change| change.replaced == 1 && (has_joined_with(case, change, member) || !peers.peers_keep_up);
     if case.attempted_changes().any(is_spent) {
         return None;
     }
@@ -270,7 +296,7 @@ pub(in crate::diagnosis::cause) fn slow_member(case: &Case<'_>) -> Option<Found>
         format!("Probably a slow member: {label} reads {}, {}", rate(speed), describe_slowness_evidence(reference));
     let who = format!("{}{}", case.member_name_with_host(member), and_more(peers.other_slow_members));
     let found = Found::from_cause_and_action(why, format!("Check or replace {who}"))
-        .with_appended_sentence("If its replacement is as slow, the cause is in the records.")
+        .with_appended_sentence("If its replacement is as slow, the cause is in its host or its records.")
         .with_alternative_cause(&COSTLY_RECORDS);
     let (id, host) = (case.members.get(member), case.member_host(member));
     let found = case

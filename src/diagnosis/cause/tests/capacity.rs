@@ -229,6 +229,10 @@ fn a_replacement_is_not_replaced_but_another_slow_member_is() {
         scene.says("slow_member").is_some()
     });
     assert_eq!(is_blamed, [true, false]);
+    let check = scene.says("where_to_look").unwrap();
+    assert!(check.starts_with("The replacement is slow too: ") && !check.contains("add members"), "{check}");
+    scene.slow_member = scene.slow_member.map(|slow| SlowMember { peers_keep_up: false, ..slow });
+    assert_eq!(scene.remedies(), ["shared_limit"], "the peers are behind too");
 }
 
 #[test]

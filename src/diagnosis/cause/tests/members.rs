@@ -63,7 +63,7 @@ fn a_slow_member_is_named_instead_of_asking_for_more() {
     assert_eq!(
         scene.says("slow_member").unwrap(),
         "Probably a slow member: a reads 4/s, the others at least 8/s. Check or replace a on 10.0.0.7. If its \
-         replacement is as slow, the cause is in the records."
+         replacement is as slow, the cause is in its host or its records."
     );
     assert_eq!(scene.remedies(), ["slow_member"]);
 }
