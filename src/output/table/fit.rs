@@ -17,6 +17,8 @@ pub(crate) struct Offer {
     /// The width that shows its highlights. It lies between `least` and `wanted`.
     pub for_highlights: usize,
     pub wanted: usize,
+    /// The width beyond which more room would stay blank. It is `wanted`, unless the cells are shortened in steps.
+    pub useful: usize,
     pub is_right: bool,
     /// It has words, which are cut below `wanted`.
     pub has_words: bool,
@@ -105,7 +107,7 @@ fn grow(shown: &mut [Offer], width: usize, gap: usize) {
         |offer| if offer.has_words { offer.wanted } else { 0 },
         |offer| offer.wanted,
     ];
-    for limits in turns.map(|limit| shown.iter().map(limit).collect::<Vec<_>>()) {
+    for limits in turns.map(|limit| shown.iter().map(|offer| limit(offer).min(offer.useful)).collect::<Vec<_>>()) {
         let mut growing: Vec<(usize, &mut Offer)> = limits.into_iter().zip(shown.iter_mut()).collect();
         loop {
             growing.retain(|(limit, offer)| offer.least < *limit);
@@ -149,6 +151,7 @@ mod tests {
             least,
             for_highlights: least,
             wanted,
+            useful: wanted,
             is_right: false,
             has_words: true,
             reserved: wanted - least,

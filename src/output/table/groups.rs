@@ -349,8 +349,10 @@ fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
 fn why(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let gone = row.gone_for.map(|time| format!("gone for up to {}; before that: ", duration(time)));
     let reason = group_summary::reason(row.group, cx.look).map(|symptom| match notes::cause(row.group) {
-        Some(cause) if !symptom.contains(cause) => format!("{cause}; {symptom}"),
-        _ => symptom,
+        Some(cause) if symptom.contains(cause) => symptom,
+        Some(cause) if cause.ends_with('?') => format!("{cause} {symptom}"),
+        Some(cause) => format!("{cause}; {symptom}"),
+        None => symptom,
     });
     when(gone.is_some() || reason.is_some(), || cx.text(&(gone.unwrap_or_default() + reason.as_deref().unwrap_or("-"))))
 }

@@ -196,6 +196,7 @@ impl<T: Table> Column<T> {
             least,
             for_highlights: needed.for_highlights.clamp(least, width),
             wanted: width,
+            useful: width,
             reserved: self.reserved.min(width - least),
             is_right,
             has_words,

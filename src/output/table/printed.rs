@@ -113,6 +113,7 @@ impl Printed {
                 least,
                 for_highlights: least,
                 wanted,
+                useful: wanted,
                 is_right,
                 reserved: wanted - least,
                 has_words: priority == Priority::Name,

@@ -3,6 +3,7 @@
 use crate::diagnosis::cause::{Advice, Setting};
 use crate::diagnosis::plan::{Mark, PlannedChange};
 use crate::diagnosis::view::GroupView;
+use crate::model::figures::capital;
 use crate::model::{Tense, Wall};
 use crate::output::look::Look;
 use crate::output::tui::pages::Entry;
@@ -14,11 +15,12 @@ pub(super) fn next_step(group: &GroupView, action: Option<&str>, look: &Look) ->
     let title = if commands.is_empty() { "Next step" } else { "Next step (y copies it)" };
     let Some(first) = group.advice().first() else { return Entry::section(title, commands) };
     let text = advice::sentence(first, look);
-    let evidence = action.and_then(|action| without_action(&text, action)).unwrap_or(text);
+    let evidence = action.and_then(|action| without_action(first, &text, action)).unwrap_or(text);
     let evidence: Vec<Entry> = (!evidence.is_empty()).then(|| Entry::text(evidence)).into_iter().collect();
     let further = settings_and_commands(group, first, &commands);
-    // A plan's properties can fill the screen.
-    let parts = if has_properties(&commands) { [evidence, commands, further] } else { [commands, evidence, further] };
+    // A plan's properties can fill the screen. A command may skip records, and only the sentences say when to run it.
+    let is_evidence_first = has_properties(&commands) || first.command().is_some();
+    let parts = if is_evidence_first { [evidence, commands, further] } else { [commands, evidence, further] };
     Entry::section(title, parts.concat())
 }
 
@@ -52,10 +54,15 @@ pub(super) fn what_changed(group: &GroupView, now: Option<Wall>, look: &Look) ->
     Entry::section("What changed", entries.collect())
 }
 
-/// The text of a piece of advice without the sentence or clause `action`.
-fn without_action(text: &str, action: &str) -> Option<String> {
+/// The `text` of a piece of advice without `action`; `None` if the rest would not be whole sentences.
+fn without_action(advice: &Advice, text: &str, action: &str) -> Option<String> {
     let (before, after) = text.split_once(action.trim_end_matches('.'))?;
-    Some(format!("{before}{}", after.strip_prefix(['.', ':'])?.trim_start()).trim_end().to_owned())
+    let rest = match after.strip_prefix(": ") {
+        // An option's forecast follows its colon. Other clauses may begin with a name, which must keep its case.
+        Some(forecast) if advice.advised_option().is_some() => capital(forecast),
+        _ => after.strip_prefix('.')?.trim_start().to_owned(),
+    };
+    Some(format!("{before}{rest}").trim_end().to_owned())
 }
 
 /// All that would help the group.

@@ -34,6 +34,7 @@ pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Me
         last.row = folded;
     }
     table.subject = format!("{} {}", group.id, plan.is_some());
+    table.has_tight_names = true;
     // The figure next to a meter is the one that it shows.
     if measure(state, group) == BarQuantity::Lag {
         table.swapped = &[("load", "lag"), ("planned-load", "planned-lag")];

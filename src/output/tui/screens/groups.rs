@@ -72,7 +72,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         if state.index.is_folded_row(&shown.row.group.id) {
             draw_dormant_groups(canvas, row, state);
         } else {
-            draw_highlights_over_trend(canvas, row, shown.row, columns, &shown.context(&table.context()));
+            draw_highlights_over_figures(canvas, row, shown.row, columns, &shown.context(&table.context()));
         }
     });
     super::highlights::draw(canvas, areas.highlights, state);
@@ -86,8 +86,9 @@ fn critical_rows(state: &State, rows: Range<usize>) -> usize {
     state.critical_rows.iter().filter(|row| rows.contains(row) && state.is_fresh()).count()
 }
 
-/// A row whose highlights do not fit into their column gives them the room of its trend. The other rows keep theirs.
-fn draw_highlights_over_trend(
+/// A row whose highlights do not fit into their column gives them the room of its trend. All three highlights also need
+/// the room of its time lag, which the panel below the list repeats. The other rows keep their figures.
+fn draw_highlights_over_figures(
     canvas: &mut Canvas<'_>,
     area: Rect,
     row: GroupRow<'_>,
@@ -95,19 +96,22 @@ fn draw_highlights_over_trend(
     context: &CellContext<'_>,
 ) {
     let name = |placed: &Placed| Groups::COLUMNS[placed.index].name;
-    let Some([trend, notes]) = columns.last_chunk().filter(|[a, b]| [name(a), name(b)] == ["trend", "notes"]) else {
+    let Some((notes, before)) = columns.split_last().filter(|(last, _)| name(last) == "notes") else { return };
+    if !row.group.is_highlighted() {
         return;
-    };
-    if row.group.is_highlighted() && notes::width_for_highlights(row, context) > notes.width {
-        let place = Rect { x: area.x + trend.x as u16, width: (notes.x + notes.width - trend.x) as u16, ..area };
-        canvas.clear(place);
-        canvas.line(
-            place.x,
-            place.y,
-            place.width,
-            &notes::cell(row, &context.with_room(place.width.into())).spans.into(),
-        );
     }
+    let needed = notes::width_for_highlights(row, context);
+    if needed <= notes.width {
+        return;
+    }
+    let end = notes.x + notes.width;
+    let mut coverable = before.iter().rev().take_while(|placed| matches!(name(placed), "trend" | "behind"));
+    // If even both columns are too little, the time lag stays.
+    let trend = before.last().filter(|placed| name(placed) == "trend");
+    let Some(first) = coverable.find(|placed| end - placed.x >= needed).or(trend) else { return };
+    let place = Rect { x: area.x + first.x as u16, width: (end - first.x) as u16, ..area };
+    canvas.clear(place);
+    canvas.line(place.x, place.y, place.width, &notes::cell(row, &context.with_room(place.width.into())).spans.into());
 }
 
 fn draw_dormant_groups(canvas: &mut Canvas<'_>, row: Rect, state: &State) {

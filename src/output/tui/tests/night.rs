@@ -60,6 +60,27 @@ fn details_begin_with_the_step_and_have_no_names_of_rules() {
 
 #[test]
 #[ignore = "long: replays whole recordings"]
+fn details_have_whole_sentences_and_the_condition_of_a_reset_comes_before_its_command() {
+    let mut bench = recorded("many-groups/shop", "14:21:00", "checkout-payments", (80, 24));
+    bench.press("d");
+    bench.assert_shows(&["│ Drains in "]);
+    bench.key(Key::Esc);
+    bench.open("stock-sync");
+    bench.press("d");
+    assert!(bench.find("Only if").1 < bench.find("--reset-offsets").1, "{}", bench.text());
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn the_meters_get_the_room_that_shortened_pod_names_leave() {
+    let mut bench = recorded("many-groups/shop", "14:21:00", "checkout-payments", (80, 24));
+    bench.key(Key::Enter);
+    let overloaded = bench.line_with("■|■");
+    assert!(overloaded.contains("0c562 ■■■■■■■"), "{}", bench.text());
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
 fn a_plan_that_gains_nothing_gets_no_right_half_until_the_user_asks() {
     let mut bench = recorded("many-groups/shop", "14:23:35", "checkout-payments", (120, 36));
     bench.key(Key::Enter);

@@ -61,6 +61,15 @@ fn the_three_highlights_show_at_80_columns() {
 }
 
 #[test]
+fn one_group_shows_all_three_highlights_at_80_columns() {
+    let mut view = VIEW.clone();
+    let group = Arc::make_mut(view.groups.iter_mut().find(|group| group.id.raw().contains("fraud")).unwrap());
+    group.idle = 2;
+    let bench = Bench::with(view, (80, 24));
+    assert!(bench.line_with("fraud-scoring").contains("6 rebalances, 2 idle, hash changed"), "{}", bench.text());
+}
+
+#[test]
 fn members_are_called_by_their_hosts_and_topics_come_before_partitions() {
     for size in [(80, 24), (160, 50)] {
         let mut bench = bench(size);

@@ -38,6 +38,9 @@ pub(crate) struct Listed<'a, T: Table> {
     pub priorities: &'static [(&'static str, Priority)],
     /// No other column shortens the names of the rows below this.
     pub least_name_width: usize,
+    /// Whether shortened names leave the room that they do not fill to the other columns. The widths then depend on the
+    /// rows on screen, so this suits only tables whose names are alike.
+    pub has_tight_names: bool,
     /// Pairs of columns that change places for these rows.
     pub swapped: &'static [(&'static str, &'static str)],
     /// The widths of rows that the state has not measured.
@@ -72,6 +75,7 @@ impl<'a, T: Table> Listed<'a, T> {
             field: None,
             priorities: &[],
             least_name_width: 0,
+            has_tight_names: false,
             swapped: &[],
             widths: None,
         }
@@ -132,7 +136,17 @@ impl<'a, T: Table> Listed<'a, T> {
 
     pub(crate) fn fit(&self, width: u16) -> Vec<Placed> {
         let gap = if self.state.size.0 >= WITH_WIDE_GAPS { 2 } else { 1 };
-        fit(self.offers(), usize::from(width), gap, self.choice.map_or(0, |_| self.state.columns.page))
+        let page = self.choice.map_or(0, |_| self.state.columns.page);
+        let mut offers = self.offers();
+        let columns = fit(offers.clone(), usize::from(width), gap, page);
+        let names = offers.iter_mut().find(|offer| self.has_tight_names && offer.priority == Priority::Name);
+        let Some(names) = names else { return columns };
+        let shortened = columns.iter().find(|placed| placed.index == names.index && placed.width < names.wanted);
+        let Some(shortened) = shortened else { return columns };
+        // Names lose whole words, so `…7d9f8b6c5-0c562` may be all that a column of 23 cells shows.
+        let cells = T::COLUMNS[names.index].cells(&self.rows, &self.context(), shortened.width);
+        names.useful = cells.iter().map(Cell::width).max().unwrap_or(0);
+        fit(offers, usize::from(width), gap, page)
     }
 
     pub(crate) fn has_focus(&self) -> bool {
