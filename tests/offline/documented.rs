@@ -84,7 +84,7 @@ fn the_page_of_the_metrics_is_up_to_date() {
         labels.insert(name, rest.split("\",").filter_map(|pair| Some(pair.split_once("=\"")?.0)).collect());
     }
     let mut page = format!(
-        "# Metrics\n\n<!-- generated: {UPDATE} -->\n[monitoring.md](../monitoring.md#exporter) says when a series exists.\n\n"
+        "# Metrics\n\n<!-- generated: {UPDATE} -->\nThese are the metrics of [`lagtop exporter`](../monitoring.md#exporter).\n\n"
     );
     page += "| metric | labels | meaning |\n| --- | --- | --- |\n";
     for (name, help) in text.lines().filter_map(|line| line.strip_prefix("# HELP ")?.split_once(' ')) {

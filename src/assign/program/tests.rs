@@ -136,7 +136,7 @@ fn the_manual_has_the_table_of_programs() {
     let or = |items: Vec<String>, none: &str| if items.is_empty() { none.to_owned() } else { items.join(", ") };
     let code = |name: Option<&str>| name.map_or_else(|| "none".to_owned(), |name| format!("`{name}`"));
     let mut facts = vec![
-        "| `--assume-client` | program | client id | library | starts at | assignors | ran beside lagtop |".to_owned(),
+        "| `--assume-client` | program | client id | library | starts at | assignors | tested with lagtop |".to_owned(),
     ];
     let mut names = vec!["| `--assume-client` | more members | assignor | batch size | poll interval | session timeout | static member | offset reset |".to_owned()];
     facts.push("| --- ".repeat(7) + "|");

@@ -90,11 +90,12 @@ pub(crate) const RETENTION: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "Retention has deleted unread records, or will delete some within 15 min. Raise the topic's retention, and \
-           if records are already gone, run the given offset reset before the consumers start. Figures: `topic`, \
-           `partition`, `consumed`, `needed` (the records per second that would save them), `time_to_loss_ms`, \
-           `gone`, `readable`, `repeated`. Settings: `auto.offset.reset`; `retention.ms` and `retention.bytes`, if \
-           they have a limit, with values that keep everything until the lag is gone.",
+    docs: "Retention has deleted unread records, or will delete some within 15 min. Raise the topic's retention. If \
+           records are already gone, also run the given offset reset before you start the consumers, so that they do \
+           not skip the remaining records. Figures: `topic`, `partition`, `consumed`, `needed` (the throughput that \
+           would prevent the loss), `time_to_loss_ms`, `gone`, `readable`, `repeated`. Settings: `auto.offset.reset`; \
+           `retention.ms` and `retention.bytes`, if they have a limit, with values that keep everything until the lag \
+           is gone.",
 };
 
 pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
@@ -104,11 +105,11 @@ pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
     // The reset needs a stopped group, and its command must stay on screen then.
     addressed_rules: AddressedRules::Only(&[&rules::SKIPPED, &rules::MAYBE_SKIPPED, &rules::NO_MEMBERS]),
     #[cfg(test)]
-    docs: "A commit has [passed unread records](health-rules.md#lost-records), or may have. If the skip \
-           is only possible, make the given check first. To read the skipped records that are still in the log, stop \
-           the group and run the given reset. Figures: `topic`, `partition`, `records`, how many of those are `gone`, \
-           `readable` and only `possibly_skipped`, and how many later records the reset makes the group read again \
-           (`repeated`), or may (`maybe_repeated`). Settings: `retention.ms`, `auto.offset.reset`.",
+    docs: "The group has [skipped records](health-rules.md#lost-records). If lagtop is not sure of that, the advice \
+           first says how to check. To read the skipped records that are still in the log, stop the group and run the \
+           given reset. Figures: `topic`, `partition`, `records`, `gone`, `readable`, `possibly_skipped`, `repeated` \
+           and `maybe_repeated` (records that the group will or may read twice after the reset). Settings: \
+           `retention.ms`, `auto.offset.reset`.",
 };
 
 pub(crate) const VANISHED_BACKLOG: Remedy = Remedy {
@@ -129,8 +130,8 @@ pub(crate) const NO_INPUT: Remedy = Remedy {
     addressed_rules: AddressedRules::Only(&[&rules::NO_INPUT]),
     #[cfg(test)]
     docs: "A busy topic has stopped receiving records, or the group has had no input for longer than its \
-           `max-silence`. Check the producers. Figures: `topic`, `before` (records per second), if lagtop saw the \
-           input stop.",
+           [`max-silence`](../fleet.md#input-that-stops). Check the producers. Figures: `topic`, `before` (the input \
+           before it stopped).",
 };
 
 pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
@@ -173,8 +174,9 @@ pub(crate) const BLOCKED_REBALANCE: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: SLOWNESS_AND_REBALANCE_RULES,
     #[cfg(test)]
-    docs: "A classic group has been rebalancing for over 30 s, because a member has not polled. Wait while that \
-           member may still be in an ordinary batch, and then look for a consumer that hangs. Figures: `lasting_ms`.",
+    docs: "A classic group has been rebalancing for over 30 s, because a member has not polled. At first, lagtop \
+           advises you to wait for that member's batch. If the rebalance goes on, look for a consumer that hangs. \
+           Figures: `lasting_ms`.",
 };
 
 pub(crate) const SHARED_INSTANCE_ID: Remedy = Remedy {
@@ -293,9 +295,9 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(NO_READER_RULES),
     #[cfg(test)]
-    docs: "Records are waiting in partitions that no member owns. Start the missing consumers, or make the running \
-           ones rejoin if they have not found new partitions. Figures: `partitions`, `topic`, `held`. Settings: \
-           `auto.offset.reset`, or `time-lag` if it may be a job.",
+    docs: "Records are waiting in partitions that no member owns. Start the missing consumers. If the partitions were \
+           added recently, make the running consumers rejoin the group. Figures: `partitions`, `topic`, `held`. \
+           Settings: `auto.offset.reset`, or `time-lag` if it may be a job.",
 };
 
 pub(crate) const CRASH_LOOP: Remedy = Remedy {
@@ -304,9 +306,9 @@ pub(crate) const CRASH_LOOP: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "A member has left three times or more, each time soon after it joined. Find out why it dies: waiting cures \
-           nothing, and a longer session only lengthens each stop. Figures: `rounds`, `period_ms`, `pause_ms` (for how long \
-           the group rebalances in a round), and `cause` if a record may be to blame.",
+    docs: "A member has left three times or more, each time soon after it joined. Find out why the member dies. A \
+           longer session timeout would only leave its partitions unread for longer. Figures: `rounds` (the number of \
+           crashes), `period_ms`, `pause_ms` (the time spent rebalancing after each), `cause`.",
 };
 
 pub(crate) const AUTOSCALER: Remedy = Remedy {
@@ -315,8 +317,9 @@ pub(crate) const AUTOSCALER: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The number of members has gone down and up three times or more, and the members leave cleanly. Each change is \
-           a rebalance, so make the autoscaler scale down later. Figures: `rounds`, `period_ms`, `pause_ms`, `fewest`, `most`.",
+    docs: "The number of members has gone down and up three times or more, and the members leave cleanly. Each change \
+           is a rebalance, so make the autoscaler wait longer before it scales down. Figures: `rounds`, `period_ms`, \
+           `pause_ms`, `fewest`, `most`.",
 };
 
 pub(crate) const PARTITION_LEFT_BEHIND: Remedy = Remedy {
@@ -346,7 +349,7 @@ pub(crate) const BACKLOG_DRAINING: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "The group is still a warning or critical, but its backlog has begun to drain. Wait. Figures: `drain_ms`.",
+    docs: "The backlog has begun to shrink, so wait. Figures: `drain_ms`.",
 };
 
 pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
@@ -356,8 +359,8 @@ pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
     docs: "The members, their speed or the assignment have just changed, and lagtop has not measured the effect yet. \
-           Make no further change for the moment. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the \
-           change), and `held` (the records in new partitions). Settings: `auto.offset.reset`.",
+           Make no further change for the moment. Figures: `ago_ms`, `cause` (the remedy that still seems to apply), \
+           `held` (the records in new partitions). Settings: `auto.offset.reset`.",
 };
 
 pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
@@ -416,7 +419,7 @@ pub(crate) const HOT_PARTITION: Remedy = Remedy {
     #[cfg(test)]
     docs: "One partition receives more than any member can read, so neither another assignment nor more members will \
            cure it. Spread its keys over more partitions. Figures: `topic`, `partition`, `share_of_lag`, `written`, \
-           `capacity`, `spread_over` (the partitions that its keys need).",
+           `capacity`, `spread_over` (how many partitions the hot partition's input needs).",
 };
 
 pub(crate) const SKEWED_LAG: Remedy = Remedy {
@@ -427,9 +430,9 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
     #[cfg(test)]
     docs: "Some members receive more than they can read, while others have capacity to spare. Apply the recommended \
            [option](#options), which is usually another assignor. Figures: `assignor`, `moves`, `more_members`, \
-           `largest_lag`, `planned_largest_lag`, `nearest_largest_lag` (under the best built-in assignor), `cured` \
-           and `late` (partitions, if it cures a part). Settings: `partition.assignment.strategy`, \
-           `group.remote.assignor`.",
+           `largest_lag`, `planned_largest_lag`, `nearest_largest_lag` (under the best built-in assignor), `late` \
+           (the number of late partitions), `cured` (how many of them would catch up). Settings: \
+           `partition.assignment.strategy`, `group.remote.assignor`.",
 };
 
 pub(crate) const MORE_MEMBERS: Remedy = Remedy {
@@ -439,12 +442,12 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
     docs: "The members receive more than they can read, and no cheaper [option](#options) clears the lag in time. \
-           Scale to the advised number of members. Figures: `members`, `most`, `drain_within_ms`, `to_fall` and \
-           `in_time` (the members that shrink the lag, and that clear it in time), `first_step` (the number at which \
-           the throughput must have risen), `target` (the number that Do names), `topic` (of the pool), `cured` and \
-           `late` (partitions, if it cures a part), `partitions_needed` (if no partition is left for another member) and \
-           `host` (if all late members share one, and the others are idle). Settings: those that add members to the \
-           [program](programs.md), such as `tasks.max`, and `auto.offset.reset` before new partitions.",
+           Scale to the advised number of members. Figures: `members`, `most`, `drain_within_ms`, `topic`, `late`, \
+           `cured`, `partitions_needed` (if the topic needs more partitions), `host` (if all late members run on one \
+           host). Four more fields are numbers of members: `target` is the advised number, `to_fall` would shrink the \
+           lag, and `in_time` would clear it in time. Once you have `first_step` members, check that the throughput \
+           has risen. Settings: those that add members to the [program](programs.md), such as `tasks.max`, and \
+           `auto.offset.reset` before new partitions.",
 };
 
 pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
@@ -453,12 +456,12 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
-    docs: "Members have repeatedly lost their sessions and come back. Check whether they crashed, and otherwise raise \
-           the session timeout as advised. lagtop advises that once at most. Figures: `expired`, `longest_ms`, \
-           `session_ms`. Settings: `session.timeout.ms` and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other protocols \
-           have `consumer.session.timeout.ms`, `share.session.timeout.ms` or `streams.session.timeout.ms`, which need \
-           more than 1 min in `group.consumer.max.session.timeout.ms`, `group.share.max.session.timeout.ms` or \
-           `group.streams.max.session.timeout.ms`.",
+    docs: "Members have repeatedly lost their sessions and come back. Check whether they crashed. If they did not \
+           crash, raise the session timeout to the advised value. Figures: `expired`, `longest_ms`, `session_ms`. \
+           Settings: `session.timeout.ms` and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other \
+           protocols have `consumer.session.timeout.ms`, `share.session.timeout.ms` or `streams.session.timeout.ms`, \
+           which need more than 1 min in `group.consumer.max.session.timeout.ms`, \
+           `group.share.max.session.timeout.ms` or `group.streams.max.session.timeout.ms`.",
 };
 
 pub(crate) const RESTARTS: Remedy = Remedy {

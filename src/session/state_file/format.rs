@@ -1,4 +1,5 @@
-//! The text of a state file: JSON, with a line for each group. docs/reference/state.md describes it.
+//! The text of a state file: JSON, with a line for each group. The file's object is a [`Section`] with the version in
+//! `lagtop_state`, and `others` lists the sections of other clusters and other `--topic` patterns.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};

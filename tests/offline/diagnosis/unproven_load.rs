@@ -64,7 +64,11 @@ fn without_a_past_a_rise_and_a_slowdown_get_the_same_check_and_then_the_cure() {
         assert_no_cure_for_load(&polls);
         let last = polls.last().expect("a poll");
         assert!(is_told_to_check_first(last), "{}", first_text(last));
-        assert!(first_text(last).contains("If it is as fast as ever: Scale from 3 to "), "{}", first_text(last));
+        assert!(
+            first_text(last).contains("If the members are as fast as usual: Scale from 3 to "),
+            "{}",
+            first_text(last)
+        );
         let outcome = lagtop::internal::report::Outcome::of_past(simulation.observer.monitor.view().unpacked());
         let json = serde_json::to_value(lagtop::internal::report::json::snapshot(&outcome)).expect("JSON");
         let options = json["groups"][0]["all_options"].as_array().expect("options");

@@ -47,7 +47,9 @@ pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, cure: Advi
         Doubt::Fall(RateChange { before, now }) => {
             format!("Late members read {}, and their partitions were probably once read at {}", rate(now), rate(before))
         }
-        Doubt::NoRise | Doubt::UnknownPast => "No rise of its input is known, nor its usual speed".to_owned(),
+        Doubt::NoRise | Doubt::UnknownPast => {
+            "lagtop saw no rise in input, and does not know the members' usual speed".to_owned()
+        }
     };
     let mut check = Found::from_cause_and_action(why, "Check the database, deployments and lost members");
     if matches!(doubt, Doubt::Fall(_)) {
@@ -55,7 +57,7 @@ pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, cure: Advi
     }
     let check = case
         .with_quota_hint(check)
-        .with_appended_sentence(&format!("If it is as fast as ever: {}", cure.text()))
+        .with_appended_sentence(&format!("If the members are as fast as usual: {}", cure.text()))
         .with_figure("cause", &Name::new(SHARED_BOTTLENECK.name))
         .with_figure("alternative", &Name::new(cure.remedy));
     // The forecasts rest on the present speeds, so the cure's option stays marked and its plan stays on the screen.

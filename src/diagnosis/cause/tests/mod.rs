@@ -261,7 +261,7 @@ fn assert_parses(advice: &Advice) {
 
 #[test]
 fn the_manual_has_a_section_for_each_remedy() {
-    let (mut sections, mut table) = (Vec::new(), vec!["| remedy | figures |\n| --- | --- |\n".to_owned()]);
+    let (mut sections, mut table) = (Vec::new(), vec!["| remedy | further fields |\n| --- | --- |\n".to_owned()]);
     for Remedy { name, docs, .. } in REMEDIES {
         // The advice itself names its settings and its source.
         let (meaning, figures) = docs.split(" Settings: ").next().unwrap().split_once(" Figures: ").unwrap();

@@ -28,12 +28,16 @@ const OPEN_INCIDENT_RETENTION: Duration = Duration::from_hours(8784);
 pub(crate) struct SavedGroup {
     /// When lagtop last read the group.
     pub seen: Wall,
+    /// When lagtop last saw a consumer in the group.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     alive: Option<Wall>,
+    /// Whether the group has ever committed the end offset of a partition.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     reached_end: bool,
+    /// Whether lagtop has seen the group commit on time, which a backfill never does.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     was_on_time: bool,
+    /// Whether the group has had members, and now commits without any.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     assigns_itself: bool,
     /// When the group last had 15 minutes of commits on time behind it, as a service has.

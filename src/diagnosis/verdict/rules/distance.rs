@@ -15,35 +15,39 @@ use crate::model::figures::{count, duration};
 use crate::model::millis;
 
 declare! {
-    CAUGHT_UP = "caught_up", "OK",
-        "no lag";
+    CAUGHT_UP = "caught_up", "OK", "ok",
+        "The group has no lag.";
     // Either the records are young and no more numerous than usual, or the last commit left no backlog and the next one
     // is not due yet. After an outage, the records must also be no older than the group's commit rhythm explains.
-    IN_FLIGHT = "in_flight", "OK",
-        "the unread records are only waiting for the group's next regular commit";
-    WITHIN = "within", "OK",
-        "the records are within `--time-lag` and `--lag`, by their age or by the estimate from lag ÷ input";
-    USUAL_PEAK = "usual_peak", "OK, note",
-        "records are older than `--time-lag`, but within [a learned limit](#the-limit), and the backlog does not grow";
+    IN_FLIGHT = "in_flight", "OK", "ok",
+        "The lag will disappear with the group's next regular commit.";
+    // If the records' age is unknown, lagtop estimates it as lag ÷ input.
+    WITHIN = "within", "OK", "ok",
+        "The group has lag, but is not late.";
+    // The backlog must not grow.
+    USUAL_PEAK = "usual_peak", "OK", "note",
+        "The records are older than `--time-lag`, but lagtop has [learned](#the-limit) that this delay is usual for \
+         the group.";
     // The group is a warning until the recovery is confirmed and has reached the partitions with each member's oldest
-    // records, and while the rest would take longer than `--drain-within`.
-    CATCHING_UP = "catching_up", "CATCHING UP; note, or warn for the group",
-        "records are late, and the lag falls. The group is a warning until its [drain is excused](#excuses)";
-    STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
-        "records are late, but their age is [steady](#growing-and-draining)";
+    // records, and while the rest would take longer than `--drain-within`. The partition's own finding is only a note.
+    CATCHING_UP = "catching_up", "CATCHING UP", "warn",
+        "The group is late, and its lag is falling. The warning ends once lagtop expects the lag to be gone within \
+         `--drain-within`.";
+    STEADILY_BEHIND = "steadily_behind", "LAGGING", "warn",
+        "The group is late, and its backlog is [steady](#growing-and-draining).";
     // The group stays a warning while it is within a learned limit, or while the age is only estimated from lag ÷
     // input.
-    BEHIND = "behind", "LAGGING, warn; critical once it has grown",
-        "records are late. The group is critical once the backlog [has grown](#growing-and-draining) beyond any \
-         learned limit";
-    BEHIND_BY = "behind_by", "as for `behind`",
-        "the partition has more unread records than `--lag`";
-    NO_TREND = "no_trend", "LAGGING for the group, UNKNOWN for the partition; warn",
-        "records are late, and lagtop has seen too few commits to tell whether the backlog drains";
+    BEHIND = "behind", "LAGGING", "critical",
+        "The group is late. It is critical if its backlog [grows](#growing-and-draining).";
+    BEHIND_BY = "behind_by", "LAGGING", "critical",
+        "The partition has more unread records than `--lag` allows. The group is critical if its backlog grows.";
+    NO_TREND = "no_trend", "LAGGING", "warn",
+        "The group is late, and lagtop has seen too few commits to tell whether the backlog is shrinking. The \
+         partition's verdict is UNKNOWN.";
     // Records wait and their age is not known yet, or they are only old because of an outage. A group that never had
     // members also gets this rule until a commit is overdue, because only commits show whether its consumer runs.
-    WATCHED_SHORTLY = "watched_shortly", "UNKNOWN",
-        "records wait, and lagtop has not watched the group for long enough to judge it";
+    WATCHED_SHORTLY = "watched_shortly", "UNKNOWN", "unknown",
+        "Records are waiting, but lagtop has not watched the group for long enough to judge it.";
 }
 
 /// A partition that was watched for less than this time is described as having only one sample.

@@ -29,9 +29,9 @@ pub(crate) use unused::declared::*;
 pub(crate) struct Rule {
     /// The rule's name in JSON, such as `in_flight`. Scripts rely on it, so a name keeps its meaning.
     pub name: &'static str,
-    /// Two Markdown cells for the manual: the verdict and severity that the rule leads to, and when the rule applies.
+    /// Three Markdown cells for the manual: the rule's verdict, its worst severity, and its meaning.
     #[cfg(test)]
-    pub docs: [&'static str; 2],
+    pub docs: [&'static str; 3],
 }
 
 impl PartialEq for Rule {
@@ -40,12 +40,13 @@ impl PartialEq for Rule {
     }
 }
 
-/// Declares a family of rules. Each rule has a constant, a name for JSON, and two cells for the table in the manual.
+/// Declares a family of rules. Each rule has a constant, a name for JSON, and three cells for the manual's table.
+/// Thresholds that no user can set belong in a comment above the rule.
 macro_rules! declare {
-    ($($constant:ident = $name:literal, $leads_to:literal, $when:literal;)*) => {
+    ($($constant:ident = $name:literal, $verdict:literal, $severity:literal, $meaning:literal;)*) => {
         pub(super) mod declared {
             use crate::diagnosis::verdict::rules::Rule;
-            $(pub(crate) static $constant: Rule = Rule { name: $name, #[cfg(test)] docs: [$leads_to, $when] };)*
+            $(pub(crate) static $constant: Rule = Rule { name: $name, #[cfg(test)] docs: [$verdict, $severity, $meaning] };)*
         }
 
         #[cfg(test)]
@@ -64,16 +65,14 @@ mod tests {
             ("The age of the oldest record", [distance::RULES, unresolved::RULES].concat()),
             ("Nothing to read", [unreadable::RULES, unused::RULES].concat()),
             ("Consumption has stopped", [silence::RULES, readers::RULES, uncommitted::RULES].concat()),
-            ("Offsets in a bad place", position::RULES.to_vec()),
+            ("Lost records and misplaced offsets", position::RULES.to_vec()),
             ("Rebalances and remarks", [rebalancing::RULES, remarks::RULES].concat()),
-            ("Facts that are missing", unread::RULES.to_vec()),
+            ("Missing data", unread::RULES.to_vec()),
         ];
         let tables = families.map(|(title, rules)| {
-            let rows = rules
-                .iter()
-                .map(|Rule { name, docs: [leads_to, when] }| format!("| `{name}` | {leads_to} | {when} |\n"));
+            let rows = rules.iter().map(|Rule { name, docs }| format!("| `{name}` | {} |\n", docs.join(" | ")));
             format!(
-                "### {title}\n\n| rule | verdict, severity | when |\n| --- | --- | --- |\n{}",
+                "### {title}\n\n| rule | verdict | worst severity | meaning |\n| --- | --- | --- | --- |\n{}",
                 rows.collect::<String>()
             )
         });

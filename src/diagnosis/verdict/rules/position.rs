@@ -15,25 +15,30 @@ use crate::model::figures::{count, duration};
 use crate::model::millis;
 
 declare! {
-    PAST_END = "past_end", "STALLED, warn",
-        "the commit is past the end of the log in two polls in a row";
-    LOST = "lost", "LAGGING or STOPPED, critical",
-        "retention has deleted unread records, or a topic [was deleted](#incidents) during an incident";
-    MAYBE_LOST = "maybe_lost", "OK, note",
-        "exactly one offset expired: a transaction marker, a commit that is one too low, or one record";
+    // Two polls in a row must show that.
+    PAST_END = "past_end", "STALLED", "warn",
+        "The committed offset is past the end of the log.";
+    LOST = "lost", "LAGGING or STOPPED", "critical",
+        "Retention has deleted unread records, or a topic [was deleted](#incidents) during an incident.";
+    // It may also be one real record, or the client may commit an offset that is one too low.
+    MAYBE_LOST = "maybe_lost", "OK", "note",
+        "Retention has deleted exactly one unread offset, which may be only a transaction marker.";
     // lagtop takes the pace from two advances of the log start, or from the records' age once that exceeds half of
     // `retention.ms`. The rule ignores a purge that follows the commit, as in the repartition topics of Kafka Streams.
-    NEAR_LOSS = "near_loss", "LAGGING, critical",
-        "retention will delete unread records within 15 min at the current pace";
+    NEAR_LOSS = "near_loss", "LAGGING", "critical",
+        "Retention will delete unread records within 15 min.";
     // The cause is `retention` if the log start had passed the commit, and `reset` if the group had no members or no
-    // commit. It is `leap` if a running consumer passed most of its backlog 20 times faster than it can read.
-    SKIPPED = "skipped", "LAGGING, warn; a note after 5 min",
-        "the group has [lost records](#lost-records). The finding's cause is `retention`, `reset`, `truncation`, or \
-         `leap` for a jump while the group was running";
-    MAYBE_SKIPPED = "maybe_skipped", "LAGGING, warn; a note after 5 min, and for a leap",
-        "a commit may have skipped records, but reading them would have left the same offsets";
-    REWOUND = "rewound", "REWOUND, warn",
-        "the commit moved back, and has not returned to where it was or to the end of the log";
+    // commit. It is `leap` if a running consumer passed most of its backlog 20 times faster than it can read. The
+    // finding becomes a note after 5 min.
+    SKIPPED = "skipped", "LAGGING", "warn",
+        "The group has [skipped records](#lost-records). The field `cause` is `retention`, `reset`, `truncation` or \
+         `leap`. A `leap` is a jump of a running consumer.";
+    // Reading them would have left the same offsets. The finding is a note for a leap, and otherwise after 5 min.
+    MAYBE_SKIPPED = "maybe_skipped", "LAGGING", "warn",
+        "The group has [possibly skipped records](#lost-records).";
+    // The rule ends when the commit reaches its former place, or the end of the log.
+    REWOUND = "rewound", "REWOUND", "warn",
+        "The committed offset has moved back, and the group is reading records again.";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -16,26 +16,32 @@ use crate::model::figures::duration;
 use crate::model::millis;
 
 declare! {
-    NO_MEMBERS = "no_members", "STOPPED; note while the records are young, then critical",
-        "records wait, and the group has neither members nor new commits. It is only a warning while the records' age \
-         is unknown";
-    NO_OWNER = "no_owner", "as for `no_members`; OK, note without lag",
-        "a member subscribes to the topic, but the partition has no owner although the group is Stable. Without a \
-         commit, its whole log waits";
-    NOT_SUBSCRIBED = "not_subscribed", "STOPPED; note, then warn or critical",
-        "no member subscribes to the topic, but it is not abandoned yet. Critical if its last reader left while the \
-         other members stayed and none joined; a warning if a deployment may have dropped the topic";
-    STANDALONE = "standalone", "depends on the age of the records",
-        "the group has no members, but its commit advanced twice, so a consumer assigns itself the partition. One \
-         advance is enough if the group never had members";
-    BETWEEN_RUNS = "between_runs", "OK, note",
-        "the group has no members, but lagtop has [learned](#the-limit) that it is a job, and no record is late";
+    // The finding is a note while the records are young, and a warning while their age is unknown.
+    NO_MEMBERS = "no_members", "STOPPED", "critical",
+        "Records are waiting, but the group has no members and does not commit. The group is critical once it is \
+         late.";
+    // The group must be Stable. The severities are those of `no_members`. Without a commit, the whole log is unread.
+    NO_OWNER = "no_owner", "STOPPED", "critical",
+        "No member owns the partition, although the group subscribes to its topic. If the partition has no lag, the \
+         verdict stays OK.";
+    // Late records are critical if the last reader left while the other members stayed and none joined. They are a
+    // warning if a deployment may have dropped the topic.
+    NOT_SUBSCRIBED = "not_subscribed", "STOPPED", "critical",
+        "Records are waiting in a topic to which [no member subscribes any \
+         more](#dormant-groups-and-abandoned-topics).";
+    // The commit must have advanced twice, or once if the group never had members.
+    STANDALONE = "standalone", "any", "ok",
+        "The group commits although it has no members, so its consumers assign themselves their partitions. Other \
+         rules judge their lag.";
+    BETWEEN_RUNS = "between_runs", "OK", "note",
+        "The group has no members, but lagtop has [learned](#the-limit) that it is a job whose next run is not \
+         overdue.";
     // These ids count as generated: `console-consumer-`, `perf-consumer-`, `spark-kafka-source-`,
     // `spark-kafka-relation-`, `anonymous.`, transient ksqlDB queries, and an id with a UUID if a newer group reads the
     // same topics and its id differs only in the UUID.
-    DORMANT = "dormant", "STOPPED; warn, or a note for a generated id",
-        "records wait for a group that [has long been unused](#dormant-groups-and-abandoned-topics), or that is empty \
-         and has a generated id, like those of console consumers, Spark and transient ksqlDB queries";
+    DORMANT = "dormant", "STOPPED", "warn",
+        "Records are waiting for a [dormant](#dormant-groups-and-abandoned-topics) group. A group with a generated \
+         id, such as a console consumer, gets only a note.";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -16,14 +16,15 @@ use crate::model::millis;
 declare! {
     // The group is rebalancing, or waits up to 10 s for the second round of a cooperative rebalance. A rebalance that
     // was under way at lagtop's first poll is treated as a long one after only 10 s, if records are late and commits
-    // stand still.
-    REBALANCING = "rebalancing", "REBALANCING; note, warn after 30 s, critical with late records after `--time-lag`",
-        "the group is rebalancing. A group that is OK stays OK for the first 30 s";
+    // stand still. A group that is OK stays OK for the first 30 s. Only a group with late records becomes critical.
+    REBALANCING = "rebalancing", "REBALANCING", "critical",
+        "The group is rebalancing. It gets a warning after 30 s, and is critical if the rebalance lasts for longer \
+         than `--time-lag`.";
     // The second round of a cooperative rebalance does not count, and neither do the runs of a job that leaves when it
-    // has read everything, and stays away for 30 s.
-    STORM = "storm", "REBALANCING, warn; a note after a minute without a rebalance, if there is no backlog",
-        "the group has reached the threshold of `--storm`, by default 5 rebalances in 5 min. A whole deployment \
-         counts as one rebalance";
+    // has read everything, and stays away for 30 s. A group without a backlog has only a note after a minute without a
+    // rebalance.
+    STORM = "storm", "REBALANCING", "warn",
+        "The group rebalances more often than `--storm` allows. A whole deployment counts as one rebalance.";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

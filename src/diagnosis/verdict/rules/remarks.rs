@@ -12,23 +12,27 @@ use crate::model::figures::{duration, plural};
 use crate::model::millis;
 
 declare! {
-    OWNERS_UNKNOWN = "owners_unknown", "note",
-        "the assignment of a member cannot be decoded";
-    IDLE = "idle", "note",
-        "members without partitions, once the assignment is complete";
-    NOTHING_ARRIVES = "nothing_arrives", "note",
-        "members that only own partitions without new records, while other partitions receive some";
+    OWNERS_UNKNOWN = "owners_unknown", "any", "note",
+        "lagtop cannot decode the assignment of a member.";
+    // The assignment must be complete.
+    IDLE = "idle", "any", "note",
+        "Some members have no partitions.";
+    // Other partitions must receive records meanwhile.
+    NOTHING_ARRIVES = "nothing_arrives", "any", "note",
+        "Some members receive no records, because all their partitions are quiet.";
     // A topic has received nothing for a minute, and for twice as long as its longest pause of the last day. A group
     // with a `max-silence` is critical once all its topics have been silent for longer than that. Until then, it is
-    // UNKNOWN if lagtop does not know when the last record arrived.
-    NO_INPUT = "no_input", "note; EMPTY, critical; or UNKNOWN",
-        "a topic has been silent for much longer than usual. A group with a \
-         [`max-silence`](../fleet.md#input-that-stops) is critical once all its topics have been silent for that long";
-    UNEVEN = "uneven", "note",
-        "one member owns twice its fair share of the partitions, and at least two more than that share";
-    PROBLEMS = "problems", "note; or UNKNOWN, warn",
-        "some facts are unavailable. A warning if one of its topics is under `min.insync.replicas`: its consumers get \
-         no new records then, and have no lag";
+    // UNKNOWN if lagtop does not know when the last record arrived. A group that is critical for its silence is EMPTY.
+    NO_INPUT = "no_input", "any", "critical",
+        "A topic has had no new records for much longer than usual. This is only a note, unless you have set \
+         [`max-silence`](../fleet.md#input-that-stops) for the group.";
+    // It must also own at least two more than its share.
+    UNEVEN = "uneven", "any", "note",
+        "One member owns at least twice its share of the partitions.";
+    // The consumers of such a topic get no new records, so they have no lag.
+    PROBLEMS = "problems", "any", "warn",
+        "lagtop cannot read some of the group's data, which is a note. If a topic has fewer in-sync replicas than \
+         `min.insync.replicas`, the group is UNKNOWN with a warning.";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -15,21 +15,28 @@ use crate::model::figures::duration;
 use crate::model::millis;
 
 declare! {
-    SILENT = "silent", "STOPPED; note, critical when late",
-        "the commit is overdue, and its owner shows no sign of life";
-    STUCK = "stuck", "STALLED; warn, critical when late",
-        "the commit is overdue, although the owner has read newer records in its other partitions. An owner that is still \
-         working off other backlogs proves nothing";
-    REPEATS = "repeats", "STALLED; warn, critical when late",
-        "the commit is overdue, and the same offset is committed again and again (only `__consumer_offsets` shows \
-         this). The consumer may be paused, fail at a record, or be unable to fetch";
+    // Until the records are late, the finding is a note.
+    SILENT = "silent", "STOPPED", "critical",
+        "A member's commit is overdue, and nothing shows that the member is still working. The group is critical once \
+         it is late.";
+    // An owner that is still working off older records elsewhere may just not have reached this partition.
+    STUCK = "stuck", "STALLED", "critical",
+        "One partition's commit is overdue, although its owner reads newer records in other partitions. The group is \
+         critical once it is late.";
+    // The commit must be overdue, and only `__consumer_offsets` shows the repeats. The consumer may also be unable to
+    // fetch. The finding is a warning until the records are late.
+    REPEATS = "repeats", "STALLED", "critical",
+        "The consumer keeps committing the same offset, although records are waiting. It may have paused the \
+         partition, or may be failing at a record.";
     // Three owners in a row left or restarted at the same commit, which has stood still for at least 30 s. They went
     // too soon to have been evicted for a slow poll.
-    CRASH_LOOP = "crash_loop", "STALLED; warn, critical when late",
-        "three owners in a row left or restarted at the same commit, so one record probably crashes them";
-    // The rule no longer applies once lagtop has seen the group commit the end of a log.
-    LAST_RECORD = "last_record", "OK, note; STALLED, warn when overdue",
-        "exactly one record is unread. The consumer is stuck at that record, or commits one offset too low";
+    CRASH_LOOP = "crash_loop", "STALLED", "critical",
+        "Three owners in a row have left or restarted at the same offset, so one record probably crashes them.";
+    // The rule no longer applies once lagtop has seen the group commit the end of a log. The finding is a note until
+    // the commit is overdue.
+    LAST_RECORD = "last_record", "OK, then STALLED", "warn",
+        "Exactly one record is unread. Either the consumer is stuck at that record, or it commits an offset that is \
+         one too low.";
 }
 
 /// Why a commit counts as overdue. `silent` is how long lagtop has waited for the commit, and `patience` is how long a

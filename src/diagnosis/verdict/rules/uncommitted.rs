@@ -12,16 +12,18 @@ use crate::diagnosis::verdict::rules::{self, Rule, declare, distance, readers, s
 use crate::diagnosis::verdict::{Finding, Owner, Records, RuleInput, u128_to_json};
 
 declare! {
-    NEVER_CONSUMED = "never_consumed", "STALLED, critical",
-        "the partition has an owner and overdue records, but [no commit](#partitions-without-a-commit), although the \
-         group commits elsewhere";
-    COMMITS_NOTHING = "commits_nothing", "UNKNOWN",
-        "the group was never seen with a commit";
-    NO_COMMIT = "no_commit", "UNKNOWN, note",
-        "no commit, and no record is known to have waited too long. Such a partition affects the group's verdict only \
-         if [its owner has no commit at all](#partitions-without-a-commit)";
-    NOT_INITIALISED = "not_initialised", "UNKNOWN, note",
-        "a share group has no start offset yet: no member has read the partition";
+    NEVER_CONSUMED = "never_consumed", "STALLED", "critical",
+        "The partition has an owner and late records, but [no commit](#partitions-without-a-commit), although the \
+         group commits in other partitions.";
+    COMMITS_NOTHING = "commits_nothing", "UNKNOWN", "unknown",
+        "lagtop has never seen the group commit.";
+    // No record is known to have waited too long. The partition affects the group's verdict only if its owner has no
+    // commit at all.
+    NO_COMMIT = "no_commit", "UNKNOWN", "note",
+        "The partition has [no commit](#partitions-without-a-commit) yet, so its lag is unknown.";
+    // The group has no start offset there.
+    NOT_INITIALISED = "not_initialised", "UNKNOWN", "note",
+        "No member of the share group has read the partition yet.";
 }
 
 /// Why a partition has no commit. `held` is the number of records that the partition's log retains.

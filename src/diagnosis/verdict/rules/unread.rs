@@ -14,22 +14,24 @@ use crate::model::figures::{duration, plural};
 use crate::model::millis;
 
 declare! {
-    NOT_READ = "not_read", "UNKNOWN",
-        "the end, the commit or the members were not read yet, or cannot be read";
-    STALE = "stale", "UNKNOWN",
-        "the log end or the commit was not read recently, or the two were read too far apart. After 30 s, a stale \
-         partition makes a healthy group UNKNOWN";
-    NO_LEADER = "no_leader", "UNKNOWN, critical",
-        "the partition has no leader";
-    NO_OFFSETS = "no_offsets", "UNKNOWN",
-        "the group has members, but its protocol commits no offsets, as with the workers of Kafka Connect";
-    NEEDS_LOG = "needs_log", "UNKNOWN",
-        "the group is a share or streams group, lagtop polls with librdkafka, and it lacks READ on \
-         `__consumer_offsets`";
-    NOT_DECODABLE = "not_decodable", "UNKNOWN",
-        "the assignment of this member cannot be decoded, or the broker leaves it out, as Tansu does";
-    HIDDEN = "hidden", "UNKNOWN instead of OK and EMPTY",
-        "missing ACLs may hide something";
+    NOT_READ = "not_read", "UNKNOWN", "unknown",
+        "lagtop has not been able to read the log end, the commit or the members.";
+    // The rule also applies if the two were read too far apart. A stale partition makes a healthy group UNKNOWN after
+    // 30 s.
+    STALE = "stale", "UNKNOWN", "unknown",
+        "lagtop's last reading of the log end or the commit is too old.";
+    NO_LEADER = "no_leader", "UNKNOWN", "critical",
+        "The partition has no leader.";
+    NO_OFFSETS = "no_offsets", "UNKNOWN", "unknown",
+        "This kind of group commits no offsets. The workers of Kafka Connect are an example.";
+    NEEDS_LOG = "needs_log", "UNKNOWN", "unknown",
+        "lagtop needs READ on `__consumer_offsets` to read this share or streams group, because it [polls with \
+         librdkafka](requests.md#the-two-clients).";
+    // Tansu leaves assignments out.
+    NOT_DECODABLE = "not_decodable", "UNKNOWN", "unknown",
+        "lagtop cannot decode this member's assignment, or the broker did not send it.";
+    HIDDEN = "hidden", "UNKNOWN", "unknown",
+        "The group looks healthy, but missing ACLs [may hide some of its topics](#what-acls-may-hide).";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -13,16 +13,19 @@ use crate::diagnosis::verdict::{Finding, Records, RuleInput, u128_to_json};
 use crate::model::figures::count;
 
 declare! {
-    CONTROL_RECORD = "control_record", "OK",
-        "the lag is one record and nothing was written for 10 s: it may be a transaction marker";
-    NO_RECORDS = "no_records", "OK",
-        "lagtop read at the commit and found no committed record up to the end, as after aborted transactions";
+    // A partition is quiet if nothing was written to it for 10 s.
+    CONTROL_RECORD = "control_record", "OK", "ok",
+        "The lag is 1 in a quiet partition, so the last offset is probably a transaction marker.";
+    // lagtop has fetched at the commit, and found no committed record up to the log end.
+    NO_RECORDS = "no_records", "OK", "ok",
+        "The lag contains no records that a consumer would receive, for example because their transactions were \
+         aborted.";
     // With `--isolation read_committed`, the lag does not include the records that are held back. The group gets no
     // warning while those records are within the limit. When the transaction ends, the members get their usual time to
-    // commit.
-    OPEN_TRANSACTION = "open_transaction", "OK; note after `--time-lag`; STALLED, warn after 5 min, critical after 15 min",
-        "an open transaction keeps the consumers from reading the waiting records. A wait that is [usual](#the-limit) for \
-         the group stays a note";
+    // commit. The finding is a note from `--time-lag` on.
+    OPEN_TRANSACTION = "open_transaction", "OK, then STALLED", "critical",
+        "An open transaction keeps the consumers from reading. The group gets a warning after 5 min, and is critical \
+         after 15 min, unless such a wait is [usual](#the-limit) for the group.";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

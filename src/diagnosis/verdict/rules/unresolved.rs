@@ -15,8 +15,9 @@ use crate::model::millis;
 
 declare! {
     // A group that was late less than a minute ago, and is only just on time, is LAGGING with a warning.
-    UNRESOLVED = "unresolved", "as before; UNKNOWN while it is not read",
-        "the group was in trouble, and lagtop has not yet seen enough to [end the incident](#incidents)";
+    UNRESOLVED = "unresolved", "the earlier one", "critical",
+        "The group was in trouble, and lagtop has not yet seen it [recover](#incidents). While lagtop cannot read the \
+         group, the verdict is UNKNOWN.";
 }
 
 /// The verdict and severity that remain from earlier trouble, because nothing shows a recovery. `lasting` is how long

@@ -19,16 +19,17 @@ use crate::diagnosis::verdict::rules::{self, Rule, declare};
 use crate::diagnosis::verdict::{Finding, RuleInput};
 
 declare! {
-    NOTHING = "nothing", "EMPTY",
-        "no commit, and the log is empty";
-    TOPIC_GONE = "topic_gone", "EMPTY, note",
-        "there is a commit, but the topic no longer exists";
-    PARTITION_GONE = "partition_gone", "EMPTY, note",
-        "there is a commit, but the partition no longer exists";
+    NOTHING = "nothing", "EMPTY", "ok",
+        "The partition is empty, and the group has no commit in it.";
+    TOPIC_GONE = "topic_gone", "EMPTY", "note",
+        "The group has a commit in a topic that no longer exists.";
+    PARTITION_GONE = "partition_gone", "EMPTY", "note",
+        "The group has a commit in a partition that no longer exists.";
     // No member subscribes to the topic, and it has had neither an owner nor a commit for a day (`abandoned-after`).
     // All subscriptions must be known.
-    ABANDONED = "abandoned", "EMPTY, note",
-        "the group has [stopped reading the topic](#dormant-groups-and-abandoned-topics), but still has offsets there";
+    ABANDONED = "abandoned", "EMPTY", "note",
+        "The group has [stopped reading the topic](#dormant-groups-and-abandoned-topics), but still has offsets \
+         there.";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -15,42 +15,44 @@ type GroupGauge = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<f
 
 #[allow(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
 const GAUGES: [GroupGauge; 20] = [
-    ("lagtop_group_lag_records", "Lag, or the backlog of a share group.", |group| group.lag.records.exact()),
-    ("lagtop_group_lag_lower_bound_records", "Lag of the partitions that are known.", |group| {
-        group.lag.records.at_least()
-    }),
-    ("lagtop_group_time_lag_seconds", "Age of the oldest uncommitted record.", |group| group.lag.seconds.exact()),
-    ("lagtop_group_time_lag_lower_bound_seconds", "The part of the time lag that is known.", |group| {
+    ("lagtop_group_lag_records", "The group's lag.", |group| group.lag.records.exact()),
+    (
+        "lagtop_group_lag_lower_bound_records",
+        "The group's lag, without the partitions whose lag is unknown.",
+        |group| group.lag.records.at_least(),
+    ),
+    ("lagtop_group_time_lag_seconds", "Age of the group's oldest unread record.", |group| group.lag.seconds.exact()),
+    ("lagtop_group_time_lag_lower_bound_seconds", "The group's oldest unread record is at least this old.", |group| {
         group.lag.seconds.at_least()
     }),
-    (
-        "lagtop_group_time_lag_limit_seconds",
-        "The limit in force: --time-lag, or a higher one that was learned.",
-        |group| Some(group.view.severity_assessment().time_lag_limit.max_time_lag().as_secs_f64()),
-    ),
+    ("lagtop_group_time_lag_limit_seconds", "The time lag above which the group is late.", |group| {
+        Some(group.view.severity_assessment().time_lag_limit.max_time_lag().as_secs_f64())
+    }),
     ("lagtop_group_dormant", "Whether the group has long been unused, or has a generated id.", |group| {
         Some(group.view.is_dormant().into())
     }),
-    ("lagtop_group_lag_age_seconds", "Time since the oldest part of the lag was read.", |group| {
+    ("lagtop_group_lag_age_seconds", "Age of the oldest offset reading from which lagtop computed the lag.", |group| {
         group.lag.age.map(|age| age.as_secs_f64())
     }),
-    ("lagtop_group_lost_records", "Unread records that were deleted, until the group has moved on.", |group| {
-        let lost = group.view.totals.lost + group.view.records_in_deleted_topics();
-        (group.is_complete || lost > 0).then_some(lost as f64)
-    }),
+    (
+        "lagtop_group_lost_records",
+        "Unread records that Kafka has deleted. They count until the group commits past them.",
+        |group| {
+            let lost = group.view.totals.lost + group.view.records_in_deleted_topics();
+            (group.is_complete || lost > 0).then_some(lost as f64)
+        },
+    ),
     (
         "lagtop_group_possibly_skipped_records",
-        "Readable records that it may have skipped in the last 5 min.",
+        "Records that the group may have skipped in the last 5 min, and that Kafka still has.",
         |group| {
             let records = group.view.possibly_skipped_records();
             (group.is_complete || records > 0).then_some(records as f64)
         },
     ),
-    (
-        "lagtop_group_complete",
-        "Whether members and all offsets are current, and no records wait without a commit.",
-        |group| Some(group.is_wholly_known().into()),
-    ),
+    ("lagtop_group_complete", "Whether lagtop knows the group's current members and its whole lag.", |group| {
+        Some(group.is_wholly_known().into())
+    }),
     ("lagtop_group_unknown_partitions", "Partitions whose lag is unknown or stale.", |group| {
         Some(group.lag.unknown as f64)
     }),
@@ -62,8 +64,10 @@ const GAUGES: [GroupGauge; 20] = [
         group.view.listed_max_useful_members().filter(|_| group.is_complete).map(|most| most as f64)
     }),
     ("lagtop_group_idle_members", "Members without partitions.", |group| group.idle_members()),
-    ("lagtop_group_written_records_per_second", "Input of its partitions.", |group| group.written),
-    ("lagtop_group_consumed_records_per_second", "Throughput.", |group| group.consumed),
+    ("lagtop_group_written_records_per_second", "Records written to the group's partitions per second.", |group| {
+        group.written
+    }),
+    ("lagtop_group_consumed_records_per_second", "Records that the group commits per second.", |group| group.consumed),
     ("lagtop_group_drain_seconds", "Time until the backlog is gone, or +Inf if it grows.", |group| {
         match group.view.drains.filter(|_| group.is_complete)?.group.drain {
             Drain::Done => Some(0.0),
@@ -74,7 +78,7 @@ const GAUGES: [GroupGauge; 20] = [
     }),
     (
         "lagtop_group_time_to_loss_seconds",
-        "For a group that is behind, the least time until retention deletes unread records, or +Inf.",
+        "Time until retention may delete a lagging group's unread records, or +Inf if it will not.",
         |group| match group.view.loss_deadline.filter(|_| group.lag.unknown == 0)? {
             LossDeadline::From(then) => Some(then.since(group.now?).as_secs_f64()),
             LossDeadline::Never => group.is_complete.then_some(f64::INFINITY),
@@ -96,7 +100,9 @@ type GroupEnum = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<&'
 const ENUMS: [GroupEnum; 3] = [
     ("verdict", "The current verdict.", |group| Some(group.judgement().1.word())),
     ("severity", "The severity of the verdict.", |group| Some(group.judgement().0.name())),
-    ("state", "The state at the coordinator.", |group| group.is_described.then(|| group.view.state.name())),
+    ("state", "The group's state in Kafka, such as Stable.", |group| {
+        group.is_described.then(|| group.view.state.name())
+    }),
 ];
 
 pub(super) fn write(out: &mut Families<'_>, reading: &Reading, groups: &[GroupReading<'_>]) -> fmt::Result {

@@ -93,7 +93,7 @@ impl Scrape {
         let labels = [("bootstrap", (&view.cluster.name).into()), ("version", env!("CARGO_PKG_VERSION").into())];
         out.gauge("lagtop_info", "The bootstrap servers, and the version of lagtop.", [(labels, Some(1.0))])?;
         let id = view.cluster.id.iter().map(|id| ([("cluster_id", id.into())], Some(1.0)));
-        out.gauge("lagtop_cluster_info", "The id of the cluster that answered last.", id)?;
+        out.gauge("lagtop_cluster_info", "The id of the cluster.", id)?;
         out.scalar("lagtop_up", "Whether the cluster is being read.", Some(is_up.into()))?;
         let incomplete = view.groups.len() - groups.iter().filter(|group| group.is_wholly_known()).count();
         // Alerts take this for a fault of lagtop's access, which records without a commit are not.
@@ -103,7 +103,7 @@ impl Scrape {
         let is_complete = is_up && reading.has_all_groups() && self.has_all_topics && !selects_nothing && has_read_all;
         out.scalar(
             "lagtop_complete",
-            "Whether all selected groups are listed, and could be read in full.",
+            "Whether lagtop could read everything about all the groups that it watches.",
             Some(is_complete.into()),
         )?;
         out.scalar(
@@ -123,13 +123,13 @@ impl Scrape {
         out.scalar("lagtop_poll_duration_seconds", "Duration of the last poll.", poll)?;
         out.scalar(
             "lagtop_problems",
-            "Things that cannot be read, and slow brokers; lagtop doctor names them.",
+            "Number of lagtop's problems, such as missing ACLs and slow brokers. lagtop doctor lists them.",
             Some(view.problems.len() as f64),
         )?;
         let is_saved = self.is_state_saved.map(f64::from);
         out.scalar("lagtop_state_saved", "Whether the last write of the state file succeeded.", is_saved)?;
         let was_lost = is_saved.and(Some(reading.was_state_lost.into()));
-        out.scalar("lagtop_state_lost", "Whether an earlier state could not be read, within the last day.", was_lost)?;
+        out.scalar("lagtop_state_lost", "1 for a day after lagtop failed to read its state file.", was_lost)?;
         let is_recorded = self.recording.as_ref().map(|recording| recording.is_written.into());
         let path = self.recording.iter().map(|recording| ([("path", (&recording.path).into())], Some(1.0)));
         out.gauge("lagtop_recording_info", "The file of the recording.", path)?;
@@ -139,14 +139,14 @@ impl Scrape {
             .and_then(|recording| Some(view.wall(reading.now)?.since(recording.beginning?).as_secs_f64()));
         out.scalar(
             "lagtop_recording_reach_seconds",
-            "How far back the recording reaches, with its earlier part.",
+            "How far back the recording reaches, including its rotated file.",
             reach,
         )?;
         out.scalar("lagtop_recording_written", "Whether the last write of the recording succeeded.", is_recorded)?;
         let vanished = reading.vanished.iter().map(|group| ([("group", group.into())], Some(1.0)));
-        out.gauge("lagtop_group_vanished", "It vanished while it was critical, within the last day.", vanished)?;
+        out.gauge("lagtop_group_vanished", "1 for a day after a critical group was deleted.", vanished)?;
         let restarts = self.collector_restarts.map(|restarts| ([], restarts));
-        out.counter("lagtop_collector_restarts", "Restarts of the collector process.", restarts)
+        out.counter("lagtop_collector_restarts", "Restarts of lagtop's child process that polls the cluster.", restarts)
     }
 
     fn write_unmatched_patterns(&self, out: &mut Families<'_>, is_up: bool) -> fmt::Result {
@@ -156,7 +156,7 @@ impl Scrape {
         let unmatched = self.reading.unmatched_groups(patterns).map(Pattern::text).filter(|text| *text != "*");
         let unmatched: BTreeSet<Name> = unmatched.map(Name::new).collect();
         let series = unmatched.iter().map(|pattern| ([("pattern", pattern.into())], Some(1.0)));
-        out.gauge("lagtop_pattern_unmatched", "A pattern of --group that matches no selected group.", series)
+        out.gauge("lagtop_pattern_unmatched", "1 for each pattern of --group that matches no group.", series)
     }
 
     fn write_causes(&self, out: &mut Families<'_>, is_up: bool, groups: &[GroupReading<'_>]) -> fmt::Result {
@@ -172,7 +172,7 @@ impl Scrape {
         });
         out.gauge(
             "lagtop_shared_cause_groups",
-            "Groups that suffer from a shared cause, by its cause and subject.",
+            "Number of groups that a shared cause affects. The subject is the broker, host or topic at fault.",
             shared,
         )?;
         let troubled = groups.iter().map(|group| group.view).filter(|it| it.judgement.severity <= Severity::Warn);
@@ -189,10 +189,11 @@ impl Scrape {
         });
         out.gauge(
             "lagtop_group_diagnosis_info",
-            "The cause of a critical group in words, with its broker, partition or member.",
+            "Why a group is critical, in words. The subject is the broker, partition or member at fault.",
             worded,
         )?;
-        let help = "Why a group is at warn or critical. Only a critical one has a remedy.";
+        let help =
+            "The rule behind a group's warning or critical severity. The label remedy is set for critical groups.";
         out.gauge("lagtop_group_cause_info", help, explained)
     }
 
@@ -208,17 +209,25 @@ impl Scrape {
                 )
             })
         });
-        out.counter("lagtop_group_rebalances", "Rebalances that lagtop saw, by their first cause.", rebalances)?;
+        out.counter(
+            "lagtop_group_rebalances",
+            "Rebalances that lagtop saw. A rebalance with several causes counts only once.",
+            rebalances,
+        )?;
         let skipped = groups.clone().flat_map(|(group, counts)| {
             SkipCause::ALL.map(|cause| {
                 let records = counts.skipped_records.get(&cause).copied().unwrap_or(0);
                 ([("group", (&group.id).into()), ("cause", cause.name().into())], records)
             })
         });
-        out.counter("lagtop_group_skipped_records", "Records that commits leapt over, by cause.", skipped)?;
+        out.counter("lagtop_group_skipped_records", "Records that the group skipped, by cause.", skipped)?;
         let hashed = groups.filter(|(group, _)| has_hash(&group.kind) == Some(true));
         let changes = hashed.map(|(group, counts)| ([("group", (&group.id).into())], counts.metadata_changes));
-        out.counter("lagtop_group_hash_changes", "Changes of what goes into the topic hash (KIP-1101).", changes)
+        out.counter(
+            "lagtop_group_hash_changes",
+            "Changes to the partitions or racks of the group's topics, which change its topic hash (KIP-1101).",
+            changes,
+        )
     }
 }
 
@@ -235,13 +244,17 @@ impl Collector for Scrape {
         let gains = groups.iter().filter(|group| group.is_complete).map(|GroupReading { view, .. }| {
             ([("group", (&view.id).into())], self.suggestions.of(view).and_then(|it| Some(it.gain? as f64)))
         });
-        out.gauge("lagtop_group_plan_gain_records", "How much the plan lowers the largest member lag.", gains)?;
+        out.gauge(
+            "lagtop_group_plan_gain_records",
+            "How much less lag the worst member would have under lagtop's plan.",
+            gains,
+        )?;
         let needed = groups.iter().filter(|group| group.is_complete).map(|GroupReading { view, .. }| {
             ([("group", (&view.id).into())], self.suggestions.of(view).and_then(|it| Some(it.members_needed? as f64)))
         });
         out.gauge(
             "lagtop_group_members_needed",
-            "The members that would drain the lag within --drain-within.",
+            "Number of members that would clear the lag within --drain-within.",
             needed,
         )?;
         // An alert must keep its route while the cluster cannot be read.
