@@ -36,7 +36,8 @@ declare! {
     // Reading them would have left the same offsets. The finding is a note for a leap, and otherwise after 5 min.
     MAYBE_SKIPPED = "maybe_skipped", "LAGGING", "warn",
         "The group has [possibly skipped records](#lost-records).";
-    // The rule ends when the commit reaches its former place, or the end of the log.
+    // The rule ends when the commit reaches its former place, or the end of the log. A commit that has returned to one
+    // offset twice must also have stayed away from it for 5 min.
     REWOUND = "rewound", "REWOUND", "warn",
         "The committed offset has moved back, and the group is reading records again.";
 }
