@@ -312,6 +312,18 @@ fn the_open_waits_of_release_0_6_0_are_read() {
 }
 
 #[test]
+fn the_ledgers_and_backlog_histories_of_release_0_11_0_are_read() {
+    let released = include_str!("../../../tests/data/released/65be96d1.state.json");
+    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    let groups = &sections[0].groups;
+    let critical = groups.iter().filter(|(_, group)| group.was_critical() && group.recent_backlog.is_some());
+    assert_eq!(critical.map(|(id, _)| id.raw()).collect::<Vec<_>>(), ["checkout-payments", "loyalty-points"]);
+    assert_eq!(groups[&Name::new("search-indexer")].ledger.len(), 1);
+    encode(&mut written, &sections[0], &sections[1..]).unwrap();
+    assert_eq!(String::from_utf8(written).unwrap(), released);
+}
+
+#[test]
 fn the_incidents_and_promises_of_release_0_10_0_are_read() {
     let released = include_str!("../../../tests/data/released/86d01158.state.json");
     let (sections, mut written) = (decode(released).unwrap(), Vec::new());

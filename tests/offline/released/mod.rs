@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::support::{lagtop, run};
 
-const RECORDINGS: [&str; 13] = [
+const RECORDINGS: [&str; 14] = [
     "0030ae0.frames",
     "266deeb.frames",
     "266deeb.lagtop",
@@ -27,6 +27,7 @@ const RECORDINGS: [&str; 13] = [
     "14cac0ca.lagtop",
     "2c60c8a8.lagtop",
     "86d01158.lagtop",
+    "65be96d1.lagtop",
 ];
 /// The moment of a8913ff.lagtop that its plan shows.
 const A8913FF_AT: &str = "05:23:20 UTC";
@@ -95,6 +96,13 @@ fn recordings_have_the_same_groups_lags_and_events() {
     }
 }
 
+#[test]
+fn a_recording_keeps_the_names_of_members() {
+    let snapshot = snapshot("65be96d1.lagtop", "-0s");
+    let members = snapshot["groups"].as_array().unwrap().iter().flat_map(|group| group["members"].as_array().unwrap());
+    assert_eq!(members.map(|member| &member["host_name"]).collect::<Vec<_>>(), ["shop-node-1"; 4]);
+}
+
 fn assert_keeps_values(saved: &Value, now: &Value) {
     match (saved, now) {
         (Value::Object(saved), _) => saved.iter().for_each(|(key, value)| assert_keeps_values(value, &now[key])),
@@ -131,6 +139,7 @@ fn a_saved_plan_opens_with_every_json_path() {
         ("14cac0ca", "skewed", "-0s"),
         ("2c60c8a8", "mail-send", "-0s"),
         ("86d01158", "mail-send", "-0s"),
+        ("65be96d1", "checkout-payments", "-0s"),
     ] {
         let (file, recording) = (format!("{release}.plan.json"), path(&format!("{release}.lagtop")));
         let plan = run(&mut lagtop(&["plan", "--input", &path(&file), "--format", "json"])).json();
@@ -152,7 +161,7 @@ fn plan_properties_have_their_keys() {
 fn configuration_keys_and_themes_are_read() {
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("client.properties"), "client.id=from-the-file").unwrap();
-    for release in ["266deeb", "a8913ff", "7b0f94a", "8f09a03b", "14cac0ca"] {
+    for release in ["266deeb", "a8913ff", "7b0f94a", "8f09a03b", "14cac0ca", "65be96d1"] {
         fs::write(folder.path().join("config.toml"), read(&format!("{release}.config.toml"))).unwrap();
         let mut show = lagtop(&["config", "show", "--config", "config.toml", "-P", "test"]);
         let ran = run(show.current_dir(&folder).env("KAFKA_PASSWORD", "p"));
