@@ -1,6 +1,7 @@
 mod at_rest;
 mod caches;
 mod fast_paths;
+mod rewinds;
 mod turns;
 
 use std::time::Duration;
@@ -297,32 +298,6 @@ fn a_share_group_has_not_moved_back_when_only_its_start_offset_is_known() {
     };
     assert!(!moves_back_with(50));
     assert!(moves_back_with(0), "a reset leaves nothing done");
-}
-
-#[test]
-fn a_commit_that_keeps_returning_to_one_offset_is_rewound_until_it_has_stayed_away() {
-    // The commit of t-1 is at the log end, except in the polls of `returns`.
-    let is_rewound_by_poll = |returns: [(i64, i64); 2]| {
-        let mut monitor = Monitor::default();
-        monitor.fold(hello());
-        let is_rewound = |number: i64| {
-            let Frame::Partial(Stamped { at, mut body }) = poll(number, "b") else { panic!("no poll") };
-            if let Some((_, offset)) = returns.iter().find(|(when, _)| *when == number) {
-                let commits = body.groups.get_mut("g").unwrap().commits.as_mut().unwrap();
-                let offsets = (0..).zip([100 * number, *offset]);
-                let offsets = offsets.map(|(partition, offset)| (partition, Commit { offset, ..Commit::default() }));
-                commits.topics.insert("t".into(), offsets.collect());
-            }
-            monitor.fold(Frame::Partial(Stamped { at, body }));
-            monitor.view().groups[0].rows().nth(1).unwrap().judgement.verdict == Verdict::Rewound
-        };
-        (0..200).map(is_rewound).collect::<Vec<bool>>()
-    };
-    let bouncing = is_rewound_by_poll([(10, 50), (20, 50)]);
-    assert!(bouncing[10] && !bouncing[11], "one rewind ends at the log end");
-    assert!(bouncing[20..=170].iter().all(|is_rewound| *is_rewound) && !bouncing[172]);
-    assert!(!is_rewound_by_poll([(10, 50), (20, 150)])[21], "another offset is another rewind");
-    assert!(!is_rewound_by_poll([(10, 50), (180, 50)])[181], "so is the same offset after more than 5 min");
 }
 
 #[test]

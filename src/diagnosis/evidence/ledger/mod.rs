@@ -11,11 +11,13 @@
 //! | `range` | an unread range, and its kinds |
 //! | `jump` | a step that waits for a read of the log start |
 //! | `bookmark` | where the group stood when its commit expired, its log was replaced, or lagtop stopped |
+//! | `rewind` | a commit that keeps returning to one offset |
 //! | `saved` | the stored form |
 
 mod bookmark;
 mod jump;
 mod range;
+mod rewind;
 pub(crate) mod saved;
 #[cfg(test)]
 mod tests;
@@ -27,6 +29,8 @@ pub(crate) use bookmark::{Bookmark, BookmarkKind, KnownTopic, LastSeen, Partitio
 pub(crate) use jump::{Jump, StartAtEnd, UnreadOffsets};
 pub(crate) use range::{SkipReason, UnreadCounts, UnreadKind, UnreadRange};
 use range::{intersection, subtract};
+pub(crate) use rewind::CommitRead;
+use rewind::LastRewind;
 
 use super::Skip;
 use super::logs::history::NewLog;
@@ -51,6 +55,7 @@ struct PartitionEntry {
     /// The jumps that no read of the log start has followed yet, oldest first.
     open_jumps: Vec<Jump>,
     bookmark: Option<Bookmark>,
+    last_rewind: Option<LastRewind>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -180,6 +185,7 @@ impl Ledger {
             *offsets = offsets.start.min(first_new)..offsets.end.min(first_new);
         }
         entry.open_jumps.clear();
+        entry.last_rewind = None;
     }
 
     pub(crate) fn keep_open(&mut self, topic: &Name, partition: i32, jump: Jump) {
@@ -266,6 +272,7 @@ impl Ledger {
                 bookmark.kind.waits_since().is_some_and(is_old) && log_start(topic, *partition).is_none()
             });
             entry.open_jumps.retain(|jump| now.since(jump.at) <= SKIP_WARNING_DURATION);
+            entry.last_rewind.take_if(|last| is_old(last.away_since));
             *entry != PartitionEntry::default()
         });
         self.deleted_topics.retain(|_, backlog| backlog.at >= incident_since);
@@ -292,6 +299,7 @@ impl Ledger {
             if own.read_ahead.is_empty() && own.maybe_read_ahead.is_empty() {
                 (own.read_ahead, own.maybe_read_ahead) = (found.read_ahead, found.maybe_read_ahead);
             }
+            own.last_rewind = own.last_rewind.or(found.last_rewind);
             if own.ranges.is_empty() {
                 found.ranges.into_iter().for_each(|range| self.add_range(&topic, partition, range));
             }

@@ -6,7 +6,8 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Bookmark, BookmarkKind, KnownTopic, LastSeen, Ledger, PartitionUse, UnreadKind, UnreadRange};
+use super::{Bookmark, BookmarkKind, KnownTopic, LastRewind, LastSeen, Ledger, PartitionUse, UnreadKind, UnreadRange};
+use crate::diagnosis::evidence::Rewound;
 use crate::diagnosis::evidence::logs::history::{NewLog, TopicTag};
 use crate::model::{Name, Wall};
 
@@ -43,6 +44,19 @@ pub(crate) struct SavedTopic {
     /// The same for a range that it had possibly skipped.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     maybe_read_ahead: Vec<(i32, i64, i64)>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    repeated_rewinds: Vec<SavedRewind>,
+}
+
+/// The last rewind of a commit that keeps returning to one offset.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+struct SavedRewind {
+    partition: i32,
+    from: i64,
+    to: i64,
+    at: Wall,
+    /// When the commit was last at `to`.
+    away_since: Wall,
 }
 
 /// A commit from the log before the present one.
@@ -153,6 +167,14 @@ impl Ledger {
             let stored = |offsets: &Range<i64>| (partition, offsets.start, offsets.end);
             saved.read_ahead.extend(entry.read_ahead.iter().map(stored));
             saved.maybe_read_ahead.extend(entry.maybe_read_ahead.iter().map(stored));
+            let repeated = entry.last_rewind.filter(|last| last.rewind.is_repeated);
+            saved.repeated_rewinds.extend(repeated.map(|LastRewind { rewind, away_since }| SavedRewind {
+                partition,
+                from: rewind.from,
+                to: rewind.to,
+                at: started.at(rewind.at),
+                away_since: started.at(away_since),
+            }));
             saved.unread.extend(entry.ranges.iter().map(|range| SavedRange {
                 partition,
                 kind: range.kind,
@@ -193,6 +215,11 @@ impl Ledger {
             }
             for &(partition, from, until) in &saved.maybe_read_ahead {
                 self.entry(topic, partition).maybe_read_ahead.push(from..until);
+            }
+            for &SavedRewind { partition, from, to, at, away_since } in &saved.repeated_rewinds {
+                let rewind = Rewound { from, to, at: started.when(at), is_repeated: true };
+                self.entry(topic, partition).last_rewind =
+                    Some(LastRewind { rewind, away_since: started.when(away_since) });
             }
             for &SavedRange { partition, kind, records, offsets: (from, until), at } in &saved.unread {
                 let range = UnreadRange { kind, records, offsets: from..until, at: started.when(at) };

@@ -227,6 +227,8 @@ pub struct Rewound {
     pub to: i64,
     /// When lagtop saw the commit move back.
     pub at: At,
+    /// Whether the rewind before it led to the same offset. The commit's advances then show no recovery.
+    pub is_repeated: bool,
 }
 
 /// An outage: a time in which lagtop could not read the group's commits. `since` is how long ago it ended.

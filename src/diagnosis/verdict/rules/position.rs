@@ -85,7 +85,7 @@ pub(in crate::diagnosis::verdict) fn find_imminent_retention_loss(partition: &Ru
 }
 
 pub(in crate::diagnosis::verdict) fn find_commit_rewind(partition: &RuleInput<'_>) -> Option<Finding> {
-    let Rewound { from, to, at } = partition.signs.rewound?;
+    let Rewound { from, to, at, .. } = partition.signs.rewound?;
     let reason = Position::Rewound { from, to, ago: partition.context.now.since(at) };
     Some(Finding::new(Severity::Warn, Verdict::Rewound, reason))
 }

@@ -268,7 +268,7 @@ fn a_loss_that_comes_near_is_told_before() {
 
 #[test]
 fn a_rewound_commit_is_told_beside_what_else_is_wrong() {
-    let rewound = Some(Rewound { from: 900, to: 100, at: At(3_590_000) });
+    let rewound = Some(Rewound { from: 900, to: 100, at: At(3_590_000), is_repeated: false });
     let back = Scene { commit: CommitSigns { rewound, ..moving() }, ..signs() };
     assert_eq!(of(&back), (Verdict::Rewound, Severity::Warn, "rewound"));
     assert_eq!(judge(&back).reasons[0].reason.to_string(), "committed offset moved back from 900 to 100, 10s ago");

@@ -162,7 +162,7 @@ pub(super) fn of_signs(partition: &PartitionView, now: At) -> Vec<Entry> {
     if partition.subscribed == Some(false) {
         entries.push(Entry::new("subscribed", "by no member"));
     }
-    if let Some(Rewound { from, to, at }) = signs.rewound {
+    if let Some(Rewound { from, to, at, .. }) = signs.rewound {
         entries.push(Entry::new("rewound", format!("from {from} to {to}, {} ago", duration(now.since(at)))));
     }
     if let Some(distance) = partition.to_log_start() {

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use super::trouble::RewindTarget;
 use super::{CommitAdvance, PartitionReading, PartitionTrack};
 use crate::diagnosis::evidence::LogHistory;
 use crate::diagnosis::evidence::progress::CommitTime;
@@ -32,9 +31,7 @@ impl PartitionTrack {
         }
         let first = self.anomalies.log_end_when_seen_without_commit.filter(|from| *from < commit.offset);
         self.anomalies.update_if_present(|anomalies| {
-            if !anomalies.is_commit_bouncing() {
-                anomalies.rewound.take_if(|rewound| commit.offset >= rewound.from);
-            }
+            anomalies.rewound = anomalies.rewound.filter(|rewound| commit.offset < rewound.from);
             anomalies.log_end_when_seen_without_commit = None;
         });
         let from = last.map(|(offset, _)| offset).or(first).filter(|from| *from != commit.offset)?;
@@ -51,10 +48,8 @@ impl PartitionTrack {
             }
             let from = self.anomalies.rewound.map_or(from, |before| before.from.max(from));
             let trouble = self.lagging_or_unassigned_state.to_mut();
-            let anomalies = self.anomalies.to_mut();
-            let is_repeated = anomalies.last_rewind.is_some_and(|last| last.offset == commit.offset);
-            anomalies.last_rewind = Some(RewindTarget { offset: commit.offset, at: commit.seen, is_repeated });
-            anomalies.rewound = Some(Rewound { from, to: commit.offset, at: commit.seen });
+            self.anomalies.to_mut().rewound =
+                Some(Rewound { from, to: commit.offset, at: commit.seen, is_repeated: false });
             // The old lag says nothing about the trend from here on.
             (trouble.backlog, trouble.time_lag_plateau, trouble.last_step_on_backlog, trouble.backlog_extremes) =
                 (BacklogState::NONE, None, None, None);

@@ -17,7 +17,7 @@ use crate::diagnosis::evidence::logs::history::TopicTag;
 use crate::diagnosis::evidence::progress::CommitTime;
 use crate::diagnosis::evidence::{LogHistory, PartitionFacts, PartitionLag, Reset, TimeLag};
 use crate::diagnosis::rebalances::membership;
-use crate::diagnosis::tuning::{CHECKPOINT_TIME_DIVISOR, COMMIT_GRACE, MIN_ABSENCE, ONGOING_LOSS_DURATION, PATIENCE};
+use crate::diagnosis::tuning::{CHECKPOINT_TIME_DIVISOR, COMMIT_GRACE, MIN_ABSENCE, ONGOING_LOSS_DURATION};
 use crate::model::{At, GroupKind, Name, Wall};
 use ages::RecordAge;
 use continuity::PlaceInOldLog;
@@ -221,10 +221,10 @@ impl PartitionTrack {
         }
         self.anomalies.update_if_present(|anomalies| {
             anomalies.overtaken_by_retention_at.take_if(|at| !is_recent(*at, ONGOING_LOSS_DURATION));
-            anomalies.last_rewind.take_if(|rewind| !is_recent(rewind.at, PATIENCE));
             // At the end of the log there is nothing to read again. A reset of a commit past the end leads there.
-            let has_read_again = lag.behind() == Some(0) && !anomalies.is_commit_bouncing();
-            anomalies.rewound.take_if(|rewound| has_read_again || !is_recent(rewound.at, group.history_retention));
+            anomalies.rewound = anomalies
+                .rewound
+                .filter(|rewound| lag.behind() != Some(0) && is_recent(rewound.at, group.history_retention));
             anomalies.last_outage =
                 anomalies.last_outage.filter(|(ended, _)| is_recent(*ended, group.history_retention));
         });

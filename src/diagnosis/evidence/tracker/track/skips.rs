@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use super::trouble::ReadingStep;
 use super::{CommitAdvance, PartitionReading, PartitionTrack};
-use crate::diagnosis::evidence::ledger::{Jump, Ledger, SkipReason, StartAtEnd, UnreadKind, UnreadOffsets};
+use crate::diagnosis::evidence::ledger::{CommitRead, Jump, Ledger, SkipReason, StartAtEnd, UnreadKind, UnreadOffsets};
 use crate::diagnosis::evidence::tracker::{PartitionPoll, PollContext, StartPosition};
 use crate::diagnosis::evidence::{PartitionLag, Reset};
 use crate::diagnosis::tuning::{
@@ -188,9 +188,26 @@ impl PartitionReading<'_> {
             Some(step) if step.to < step.from => ledger.rewind(topic, partition, step.to..step.from),
             _ => {}
         }
+        self.follow_rewinds(ledger, context);
         self.remember_log_at_commit();
         self.recent_loss = ledger.recent_loss(topic, partition, context.poll.now);
         shows_start_at_oldest
+    }
+
+    fn follow_rewinds(&mut self, ledger: &mut Ledger, context: &PollContext<'_>) {
+        let PartitionPoll { topic, partition, .. } = *self.poll;
+        if let Some(offset) = self.committed_offset {
+            let has_moved_back = self.commit_step.is_some_and(|step| step.to < step.from);
+            let read = CommitRead {
+                offset,
+                is_at_log_end: self.lag_in_records() == 0,
+                at: context.commits_read_at,
+                new_rewind: self.rewound.filter(|_| has_moved_back),
+                outage: context.outage_before_poll.unwrap_or_default(),
+            };
+            ledger.follow_rewinds(topic, partition, read);
+        }
+        self.rewound = ledger.repeated_rewind(topic, partition).or(self.rewound);
     }
 
     fn judge_advance(&mut self, step: CommitStep, ledger: &mut Ledger, speed: ReadingSpeed, context: &PollContext<'_>) {

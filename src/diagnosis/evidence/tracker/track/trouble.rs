@@ -54,8 +54,6 @@ pub(in crate::diagnosis::evidence::tracker) struct CommitAnomalies {
     pub blocked_by_transaction_at: Option<At>,
     pub(in crate::diagnosis::evidence::tracker) past_end: Option<CommitPastLogEnd>,
     pub rewound: Option<Rewound>,
-    /// It outlasts `rewound` by some minutes, to recognize a commit that keeps returning.
-    pub last_rewind: Option<RewindTarget>,
     /// The first offset that the group is meant to read in a partition without a commit, if lagtop knows one.
     pub expected_start: Option<i64>,
     /// Whether that is the log start, as soon as lagtop has read it.
@@ -71,31 +69,12 @@ pub(in crate::diagnosis::evidence::tracker) struct CommitAnomalies {
     pub log_end_when_seen_without_commit: Option<i64>,
 }
 
-/// The offset to which a commit has moved back.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::diagnosis::evidence::tracker) struct RewindTarget {
-    pub offset: i64,
-    pub at: At,
-    /// Whether the rewind before this one led to the same offset.
-    pub is_repeated: bool,
-}
-
-impl CommitAnomalies {
-    /// Whether the commit keeps returning to one offset, so that its advances show no progress. Java's KIP-848 client
-    /// auto-commits what it has fetched. If its application seeks back to a failing record, the commit alternates between
-    /// that record and the log end.
-    pub(super) fn is_commit_bouncing(&self) -> bool {
-        self.last_rewind.is_some_and(|rewind| rewind.is_repeated)
-    }
-}
-
 impl HasEmptyValue for CommitAnomalies {
     const EMPTY: &'static Self = &Self {
         owner_changes: None,
         blocked_by_transaction_at: None,
         past_end: None,
         rewound: None,
-        last_rewind: None,
         expected_start: None,
         is_expected_at_log_start: false,
         has_missed_commits: false,
