@@ -74,6 +74,25 @@ fn a_group_that_returns_at_the_log_end_after_it_expired_may_have_skipped_records
 }
 
 #[test]
+fn a_commit_that_moves_before_the_new_members_have_partitions_may_be_a_reset() {
+    let possibly_skipped = |waiting_polls: u64, state_at_commit: GroupState| {
+        let mut scene = stopped(Scene::new(&[&[0]]), 200);
+        (scene.members, scene.state) = (vec![vec![]], GroupState::PreparingRebalance);
+        (0..waiting_polls).for_each(|_| drop(scene.look()));
+        if state_at_commit == GroupState::Stable {
+            (scene.members, scene.state) = (vec![vec![0]], state_at_commit);
+        }
+        scene.read_all();
+        scene.look();
+        (scene.members, scene.state) = (vec![vec![0]], GroupState::Stable);
+        let group = scene.for_seconds(20, |_, _| ());
+        (group.unread_counts().possibly_skipped, verdict(&group).1)
+    };
+    assert_eq!(possibly_skipped(0, GroupState::PreparingRebalance), (2000, Severity::Warn));
+    assert_eq!(possibly_skipped(1, GroupState::Stable).0, 0, "an owner may have read them");
+}
+
+#[test]
 fn a_job_that_commits_without_joining_gets_no_reset() {
     let advises_reset = |simple| {
         let mut scene = Scene { simple, commits: vec![Some(100)], starts: vec![400], ..Scene::new(&[]) };

@@ -66,7 +66,7 @@ use crate::assign::program::Program;
 use crate::diagnosis::tuning::{
     COMMIT_GRACE, MAX_RECONNECT_TIME, PAGES_AFTER, SHORTEST, SKIP_WARNING_DURATION, THROUGHPUT_DROP_RATIO,
 };
-use crate::model::{At, GroupKind, Name, Wall};
+use crate::model::{At, GroupKind, GroupState, Name, Wall};
 use comparison::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
 use consumer::ConsumerTracker;
 pub(crate) use input::recent_produce_rate;
@@ -103,6 +103,8 @@ pub(crate) struct Tracker {
     longest_job: Option<LongestJob>,
     /// Whether the members have last left without reading all that was waiting when they came.
     has_unfinished_run: bool,
+    /// Whether the group has no members, or only new ones that still wait for their first assignment.
+    has_no_assignment_since_stop: bool,
     pub learned: LearnedBehavior,
     pub usage: GroupUsage,
     pub start_position: StartPosition,
@@ -159,6 +161,8 @@ struct PollContext<'a> {
     was_critical_until: Option<At>,
     /// Whether the group had stopped by then.
     was_stopped_before_restart: bool,
+    /// Whether the members of a stopped group are back, but have not been assigned any partition yet.
+    awaits_first_assignment: bool,
     /// Whether the group is known to commit without members.
     assigns_itself: bool,
     has_ever_committed_log_end: bool,
@@ -339,6 +343,9 @@ impl Tracker {
         self.last_read_at = poll.commits_read_at.or(self.last_read_at);
         self.learned.forget_expired_observations(poll.wall_time_at(poll.now));
         self.learned.time_between_job_runs = self.observe_job_schedule(poll, partitions);
+        let awaits_first_assignment =
+            self.has_no_assignment_since_stop && poll.description.state == GroupState::PreparingRebalance;
+        self.has_no_assignment_since_stop = awaits_first_assignment || poll.have_all_members_left();
         let resumed = self.learned.state_before_restart.as_deref();
         PollContext {
             poll,
@@ -360,6 +367,7 @@ impl Tracker {
                 .filter(|saved| saved.was_critical())
                 .map(|saved| poll.session_start_time.unwrap_or_default().when(saved.seen)),
             was_stopped_before_restart: resumed.is_some_and(SavedGroup::was_stopped),
+            awaits_first_assignment,
             assigns_itself: poll.description.simple
                 || self.learned.assigns_itself
                 || poll.configured_program.is_some_and(|program| program.keeps_own_position),
