@@ -16,7 +16,7 @@ use crate::output::table::fit::Placed;
 use crate::output::table::groups::{GroupRow, Groups, PLAN_COLUMN, listed};
 use crate::output::table::sorting::Sort;
 use crate::output::table::{CellContext, Priority, Table as _, notes};
-use crate::output::tui::canvas::{BOLD, Canvas, Label, Panel};
+use crate::output::tui::canvas::{BOLD, Canvas, Frames, Label, Panel};
 use crate::output::tui::keymap::Command;
 use crate::output::tui::layout;
 use crate::output::tui::screens::{group, start, tally};
@@ -39,6 +39,10 @@ static MAIN_FIGURES: [(&str, Priority); 5] = [
     ("drains", Priority::AfterNames(1)),
     ("members", Priority::AfterNames(2)),
 ];
+/// From this width on, one row can show all three highlights beside its time lag.
+const WITH_ALL_HIGHLIGHTS: u16 = 80;
+/// The priorities while a row needs that room. The time lag says more than the lag in records.
+static LAG_GIVES_WAY: [(&str, Priority); 1] = [("lag", Priority::Optional(0))];
 /// What names keep from that width on. It holds the last two parts of most dotted names.
 const LEAST_NAME_WIDTH: usize = 28;
 
@@ -72,7 +76,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         if state.index.is_folded_row(&shown.row.group.id) {
             draw_dormant_groups(canvas, row, state);
         } else {
-            draw_highlights_over_figures(canvas, row, shown.row, columns, &shown.context(&table.context()));
+            draw_highlights_over_trend(canvas, row, shown.row, columns, &shown.context(&table.context()));
         }
     });
     super::highlights::draw(canvas, areas.highlights, state);
@@ -86,32 +90,38 @@ fn critical_rows(state: &State, rows: Range<usize>) -> usize {
     state.critical_rows.iter().filter(|row| rows.contains(row) && state.is_fresh()).count()
 }
 
-/// A row whose highlights do not fit into their column gives them the room of its trend. All three highlights also need
-/// the room of its time lag, which the panel below the list repeats. The other rows keep their figures.
-fn draw_highlights_over_figures(
+/// A row whose highlights do not fit into their column gives them the room of its trend. The other rows keep theirs.
+fn draw_highlights_over_trend(
     canvas: &mut Canvas<'_>,
     area: Rect,
     row: GroupRow<'_>,
     columns: &[Placed],
     context: &CellContext<'_>,
 ) {
-    let name = |placed: &Placed| Groups::COLUMNS[placed.index].name;
-    let Some((notes, before)) = columns.split_last().filter(|(last, _)| name(last) == "notes") else { return };
-    if !row.group.is_highlighted() {
-        return;
+    let Some([trend, notes]) = trend_and_notes(columns) else { return };
+    if row.group.is_highlighted() && notes::width_for_highlights(row, context) > notes.width {
+        let place = Rect { x: area.x + trend.x as u16, width: (notes.x + notes.width - trend.x) as u16, ..area };
+        canvas.clear(place);
+        let cell = notes::cell(row, &context.with_room(place.width.into()));
+        canvas.line(place.x, place.y, place.width, &cell.spans.into());
     }
-    let needed = notes::width_for_highlights(row, context);
-    if needed <= notes.width {
-        return;
-    }
-    let end = notes.x + notes.width;
-    let mut coverable = before.iter().rev().take_while(|placed| matches!(name(placed), "trend" | "behind"));
-    // If even both columns are too little, the time lag stays.
-    let trend = before.last().filter(|placed| name(placed) == "trend");
-    let Some(first) = coverable.find(|placed| end - placed.x >= needed).or(trend) else { return };
-    let place = Rect { x: area.x + first.x as u16, width: (end - first.x) as u16, ..area };
-    canvas.clear(place);
-    canvas.line(place.x, place.y, place.width, &notes::cell(row, &context.with_room(place.width.into())).spans.into());
+}
+
+/// The last two columns, if they are the trend and the notes.
+fn trend_and_notes(columns: &[Placed]) -> Option<[Placed; 2]> {
+    let is_pair = |pair: &[Placed; 2]| pair.map(|placed| Groups::COLUMNS[placed.index].name) == ["trend", "notes"];
+    columns.last_chunk().copied().filter(is_pair)
+}
+
+/// Whether the highlights of a row would be cut, even with the room of its trend.
+fn cuts_highlights(table: &Listed<'_, Groups>, state: &State) -> bool {
+    let (context, screen) = (table.context(), Rect::new(0, 0, state.size.0, state.size.1));
+    let highlighted = table.rows.iter().filter(|shown| shown.row.group.is_highlighted());
+    let needed = highlighted.map(|shown| notes::width_for_highlights(shown.row, &shown.context(&context))).max();
+    needed.is_some_and(|needed| {
+        trend_and_notes(&table.fit(Frames::at(state.size).inner(screen).width))
+            .is_some_and(|[trend, notes]| notes.x + notes.width - trend.x < needed)
+    })
 }
 
 fn draw_dormant_groups(canvas: &mut Canvas<'_>, row: Rect, state: &State) {
@@ -149,7 +159,12 @@ fn rest(state: &State, table: &Listed<'_, Groups>) -> Option<String> {
 
 pub(super) fn table(state: &State) -> Listed<'_, Groups> {
     let rows = state.groups.visible();
-    table_of(state, rows.filter_map(|(_, index, selected)| Some((listed(state.view.groups.get(index)?), selected))))
+    let groups = rows.filter_map(|(_, index, selected)| Some((listed(state.view.groups.get(index)?), selected)));
+    let mut table = table_of(state, groups);
+    if (WITH_ALL_HIGHLIGHTS..WITH_MAIN_FIGURES).contains(&state.size.0) && cuts_highlights(&table, state) {
+        table.priorities = &LAG_GIVES_WAY;
+    }
+    table
 }
 
 /// A table of these groups, each with whether it is selected.

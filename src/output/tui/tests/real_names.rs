@@ -66,7 +66,9 @@ fn one_group_shows_all_three_highlights_at_80_columns() {
     let group = Arc::make_mut(view.groups.iter_mut().find(|group| group.id.raw().contains("fraud")).unwrap());
     group.idle = 2;
     let bench = Bench::with(view, (80, 24));
-    assert!(bench.line_with("fraud-scoring").contains("6 rebalances, 2 idle, hash changed"), "{}", bench.text());
+    let row = bench.line_with("fraud-scoring");
+    assert!(row.contains("6 rebalances, 2 idle, hash changed") && row.contains("0.4s"), "{}", bench.text());
+    insta::assert_snapshot!("three_highlights_80x24", bench.text());
 }
 
 #[test]
