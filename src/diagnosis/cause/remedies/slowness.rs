@@ -144,8 +144,8 @@ pub(in crate::diagnosis::cause) fn all_members_slowed(case: &Case<'_>) -> Option
             &format!("all members slowed together, from {} to {}", rate(output.before), rate(output.now)),
             Some(output),
         ),
-        // The rows for one slow member come first, and decline only after a replacement. That includes `slow_replacement`,
-        // so no faster peer speaks against a limit that all share.
+        // The rows for one slow member come first. They decline only after a replacement, and only if no peer is faster
+        // and keeps up.
         Slowdown::One { .. } => shared_bottleneck_advice(
             case,
             "a new member was as slow as the one that it replaced",
@@ -260,13 +260,11 @@ fn has_joined_with(case: &Case<'_>, change: &Change, member: usize) -> bool {
 /// The replacement of a slow member is slow too, while its peers are faster and keep up. A database or a quota would
 /// slow them all, and added members leave the slow one a share of the partitions. So neither is the next step.
 pub(in crate::diagnosis::cause) fn slow_replacement(case: &Case<'_>) -> Option<Found> {
-    let slowdown = case.member_speeds.slowdown?;
-    let Slowdown::One { member, speed, reference: reference @ SlownessEvidence::Peers(peers) } = slowdown else {
-        return None;
-    };
+    let Slowdown::One { member, speed, reference } = case.member_speeds.slowdown? else { return None };
+    let has_healthy_peers = matches!(reference, SlownessEvidence::Peers(peers) if peers.peers_keep_up);
     let is_replacement =
         case.attempted_changes().any(|change| change.replaced == 1 && has_joined_with(case, change, member));
-    if !is_replacement || !peers.peers_keep_up {
+    if !(is_replacement && has_healthy_peers) {
         return None;
     }
     let label = case.member_name(Some(member));

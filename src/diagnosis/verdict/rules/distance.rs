@@ -42,7 +42,7 @@ declare! {
     BEHIND_BY = "behind_by", "LAGGING", "critical",
         "The partition has more unread records than `--lag` allows. The group is critical if its backlog grows.";
     NO_TREND = "no_trend", "LAGGING", "warn",
-        "The group is late, and lagtop has seen too few commits to tell whether the backlog is shrinking. The \
+        "The group is late, and lagtop has seen too few commits to know if the backlog is shrinking. The \
          partition's verdict is UNKNOWN.";
     // Records wait and their age is not known yet, or they are only old because of an outage. A group that never had
     // members also gets this rule until a commit is overdue, because only commits show whether its consumer runs.

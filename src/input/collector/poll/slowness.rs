@@ -82,8 +82,10 @@ pub(super) fn publish(calls: &Calls, normal: &mut NormalAnswerTimes, state: &mut
         slow.iter().filter_map(|slow| subject(slow.call, state).map(|(scope, request)| of_slow(scope, request, slow)));
     let throttles = calls.throttles().into_iter().map(|(broker, pause)| of_throttle(broker, pause));
     // The last cause of a broker stays: its throttle, or else its slowest call, or else its usual time.
-    let mut causes: BTreeMap<Scope, Cause> = still_slow(calls, normal, state).chain(causes).chain(throttles).collect();
-    for (broker, time) in calls.answer_times() {
+    let answer_times = calls.answer_times();
+    let mut causes: BTreeMap<Scope, Cause> =
+        still_slow(&answer_times, normal, state).chain(causes).chain(throttles).collect();
+    for (broker, time) in answer_times {
         if !causes.contains_key(&Scope::Broker(broker)) {
             normal.add(broker, time);
         }
@@ -100,8 +102,12 @@ pub(super) fn publish(calls: &Calls, normal: &mut NormalAnswerTimes, state: &mut
 
 /// The brokers that were reported as slow, and have not recovered. At a second for each answer, a call is late or not
 /// by how many others it queues behind. Without this, the banner would come and go with every poll.
-fn still_slow(calls: &Calls, normal: &NormalAnswerTimes, state: &ClusterState) -> impl Iterator<Item = (Scope, Cause)> {
-    calls.answer_times().into_iter().filter_map(|(broker, time)| {
+fn still_slow(
+    answer_times: &BTreeMap<i32, Duration>,
+    normal: &NormalAnswerTimes,
+    state: &ClusterState,
+) -> impl Iterator<Item = (Scope, Cause)> {
+    answer_times.iter().filter_map(|(&broker, &time)| {
         let reported = state.problems.get(Scope::Broker(broker), Missing::TimelyAnswers)?;
         let is_still_slow = reported.slow_broker().is_some() && time > normal.recovered_at(broker);
         is_still_slow.then(|| slow_because(Scope::Broker(broker), &format!("an answer takes {}s", whole_seconds(time))))
