@@ -327,10 +327,11 @@ pub(crate) const PARTITION_LEFT_BEHIND: Remedy = Remedy {
     source: MANAGING_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
     // Owners that keep failing soon make a storm, and their commit becomes overdue. The cause is still the same.
-    addressed_rules: AddressedRules::Slowness(&[&rules::SILENT, &rules::STORM, &rules::UNRESOLVED]),
+    addressed_rules: AddressedRules::Slowness(&[&rules::REWOUND, &rules::SILENT, &rules::STORM, &rules::UNRESOLVED]),
     #[cfg(test)]
-    docs: "One partition stands still, although its owner keeps up with its other partitions. Look in the owner's log \
-           for a failing record or a paused partition. Figures: `cause`, `topic`, `partition`, `offset`.",
+    docs: "One partition stands still although its owner keeps up with its other partitions, or its commit keeps \
+           returning to one offset. Look in the owner's log for a failing record or a paused partition. Figures: \
+           `cause`, `topic`, `partition`, `offset`.",
 };
 
 pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {

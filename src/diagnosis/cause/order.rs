@@ -77,6 +77,7 @@ const INFERRED_CAUSES: &[RemedyWithDetector] = &[
     (&catalog::REPEATING_MEMBERS, stop_timing::all_stopped_at_once),
     (&catalog::STUCK_RECORD, offsets::stuck_record),
     (&catalog::SILENT_MEMBERS, stopped::silent_members),
+    (&catalog::PARTITION_LEFT_BEHIND, offsets::commit_keeps_returning),
     (&catalog::PARTITION_LEFT_BEHIND, offsets::partition_left_behind),
     // What needs no action comes next, because a needless restart or rebalance slows a group down.
     (&catalog::LONG_BATCH, waiting::wait_for_fetched_batch),

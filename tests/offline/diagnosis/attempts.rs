@@ -56,6 +56,17 @@ fn a_slow_replacement_beside_a_fast_peer_is_no_shared_limit() {
 }
 
 #[test]
+fn a_commit_that_keeps_returning_blames_its_record_until_it_stays_away() {
+    // With DESCRIBE alone. A Java member of a KIP-848 group auto-commits, and seeks back to a failing record from 15:21:47 to
+    // 15:39:47. Its commit moves back to offset 300 five times, the second time at 15:23:33.
+    let name = "returning-commit/points-java";
+    throughout(name, "15:23:35", "15:44:45", says("offset 300"));
+    throughout(name, "15:23:35", END, |group| lacks("shared_limit")(group) && lacks("shared_group_id")(group));
+    throughout(name, "15:24:00", "15:44:45", |group| group.judgement.severity == Severity::Critical);
+    throughout(name, "15:45:05", END, |group| is_calm(group) && lacks("left_behind")(group));
+}
+
+#[test]
 fn a_longer_session_is_advised_once() {
     // A member crashes every half minute. The session was raised at 14:21:41 and at 14:24:36.
     at("shop/fraud-scoring", "14:20:00", begins_with("session_timeout"));

@@ -93,6 +93,18 @@ fn a_commit_that_moves_before_the_new_members_have_partitions_may_be_a_reset() {
 }
 
 #[test]
+fn two_resets_to_one_offset_are_no_commit_that_keeps_returning() {
+    let mut scene = stopped(Scene::new(&[&[0]]), 10);
+    for _ in 0..2 {
+        (scene.members, scene.state, scene.commits) = (Vec::new(), GroupState::Empty, vec![Some(100)]);
+        assert!(rules(&scene.for_seconds(10, |_, _| ())).contains(&"rewound"));
+        (scene.members, scene.state) = (vec![vec![0]], GroupState::Stable);
+        let group = scene.for_seconds(30, |scene, _| scene.read_all());
+        assert!(!rules(&group).contains(&"rewound"), "{:?}", rules(&group));
+    }
+}
+
+#[test]
 fn a_job_that_commits_without_joining_gets_no_reset() {
     let advises_reset = |simple| {
         let mut scene = Scene { simple, commits: vec![Some(100)], starts: vec![400], ..Scene::new(&[]) };

@@ -182,7 +182,9 @@ pub(in crate::diagnosis::cause) fn shared_group_id(case: &Case<'_>) -> Option<Fo
         events.filter(|event| matches!(event.what, GroupEventKind::CommitsBack { .. }) && is_calm(event.wall)).count();
     let why = format!("Commits moved back {rewinds} times in {}: probably two writers", duration(REWIND_COUNT_WINDOW));
     let is_trouble = case.finding_and_worst_partition(&rules::REWOUND).is_some();
-    (rewinds >= MIN_REWINDS_TO_SUSPECT_SHARED_ID && is_trouble).then(|| {
+    // Two writers both advance, so their commits do not return to one offset.
+    let has_one_target = case.partitions.iter().any(|partition| partition.signs.repeated_rewind().is_some());
+    (rewinds >= MIN_REWINDS_TO_SUSPECT_SHARED_ID && is_trouble && !has_one_target).then(|| {
         separating(why)
             .with_appended_sentence("If there is only one application, it commits out of order.")
             .with_figure("rewinds", rewinds)

@@ -8,13 +8,13 @@ use super::late_start::stands_still_since_start;
 use super::reset::with_reset;
 use super::stop_timing::replacement_that_ended_commits;
 use crate::diagnosis::cause::attempts::Attempt;
-use crate::diagnosis::cause::catalog::{COSTLY_RECORDS, RESTARTS, SILENT_MEMBERS, STUCK_RECORD};
+use crate::diagnosis::cause::catalog::{COSTLY_RECORDS, RESTARTS, SHARED_GROUP_ID, SILENT_MEMBERS, STUCK_RECORD};
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::Change;
-use crate::diagnosis::tuning::MIN_CRASH_LOOP_OWNERS;
+use crate::diagnosis::tuning::{MIN_CRASH_LOOP_OWNERS, PATIENCE};
 use crate::diagnosis::verdict::rules;
 use crate::model::Name;
 use crate::model::figures::{and_more, capital, count, duration};
@@ -230,6 +230,24 @@ pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>) -> Opt
             .with_figure("partition", partition.partition)
             .with_figure("offset", offset),
     )
+}
+
+/// A commit that keeps returning to one offset. Its jumps in between spoil the member's speed, so this must come before
+/// every cause that is inferred from speeds. The record is only suspected, so no reset is offered.
+pub(in crate::diagnosis::cause) fn commit_keeps_returning(case: &Case<'_>) -> Option<Found> {
+    let (partition, rewind) = case.partitions.iter().find_map(|it| Some((it, it.signs.repeated_rewind()?)))?;
+    let (offset, log) = (rewind.to, case.where_to_check_status_or("the consumer's log"));
+    let why = format!("The commit of {} keeps returning to offset {offset}", partition.name());
+    let action = format!("Search {log} for offset {offset}: it probably seeks back to a failing record");
+    let found = Found::from_cause_and_action(why, action)
+        .with_appended_sentence(&format!(
+            "If you have fixed that, the alarm ends once the commit has stayed away for {}.",
+            duration(PATIENCE)
+        ))
+        .with_cause_and_alternative(&STUCK_RECORD, &SHARED_GROUP_ID)
+        .with_names_to_shorten([&partition.topic])
+        .with_figure("topic", &partition.topic);
+    Some(found.with_figure("partition", partition.partition).with_figure("offset", offset))
 }
 
 pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Option<Found> {

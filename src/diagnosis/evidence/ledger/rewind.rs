@@ -22,7 +22,7 @@ pub(crate) struct CommitRead {
     pub offset: i64,
     pub is_at_log_end: bool,
     pub at: At,
-    /// Set if the commit has moved back since the previous read.
+    /// Set if a member has moved the commit back since the previous read.
     pub new_rewind: Option<Rewound>,
     /// For how long before this read lagtop could not read the commit.
     pub outage: Duration,

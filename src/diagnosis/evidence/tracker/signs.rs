@@ -100,6 +100,11 @@ impl CommitSigns {
     pub(crate) fn is_alive(&self) -> bool {
         self.repeats || self.owner_moves
     }
+
+    /// The last rewind, if the commit keeps returning to that offset.
+    pub(crate) fn repeated_rewind(&self) -> Option<Rewound> {
+        self.rewound.filter(|rewind| rewind.is_repeated)
+    }
 }
 
 /// How the age of a partition's oldest record develops.

@@ -467,7 +467,7 @@ impl TroubledPartition {
         };
         // A limit that lagtop learns in the middle of a stop must not end its page. It may end a mere warning.
         let is_limit_trusted = has_moved || self.severity != Severity::Critical;
-        let keeps_returning = evidence.signs.rewound.is_some_and(|rewind| rewind.is_repeated);
+        let keeps_returning = evidence.signs.repeated_rewind().is_some();
         let has_recovered =
             !keeps_returning && (!new.may_exceed_time_lag_limit(is_limit_trusted) || (has_turned && !stands_still));
         let verdict = match new.verdict {

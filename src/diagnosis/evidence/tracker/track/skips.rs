@@ -197,12 +197,14 @@ impl PartitionReading<'_> {
     fn follow_rewinds(&mut self, ledger: &mut Ledger, context: &PollContext<'_>) {
         let PartitionPoll { topic, partition, .. } = *self.poll;
         if let Some(offset) = self.committed_offset {
-            let has_moved_back = self.commit_step.is_some_and(|step| step.to < step.from);
+            // An operator may repeat a reset, which needs a group without members.
+            let has_owner_moved_back =
+                self.poll.owner_member_index.is_some() && self.commit_step.is_some_and(|step| step.to < step.from);
             let read = CommitRead {
                 offset,
                 is_at_log_end: self.lag_in_records() == 0,
                 at: context.commits_read_at,
-                new_rewind: self.rewound.filter(|_| has_moved_back),
+                new_rewind: self.rewound.filter(|_| has_owner_moved_back),
                 outage: context.outage_before_poll.unwrap_or_default(),
             };
             ledger.follow_rewinds(topic, partition, read);
