@@ -56,6 +56,7 @@ impl Skips {
                 format!("A truncation of the log deleted at least {} unread records", count(gone))
             }
             (true, 0, _) => format!("The {} skipped records are gone from the log", count(gone)),
+            (true, _, 0) if self.readable.possibly_skipped > 0 => format!("Up to {readable}"),
             (true, _, 0) => format!("The {readable}"),
             (true, ..) => format!("{readable}, and {} are gone", count(gone)),
             (false, 0, _) => format!("It may have skipped {} records that are gone", count(self.all.possibly_skipped)),
