@@ -93,6 +93,20 @@ fn a_commit_that_moves_before_the_new_members_have_partitions_may_be_a_reset() {
 }
 
 #[test]
+fn a_certain_and_a_possible_skip_add_up_to_a_bound() {
+    let mut scene = stopped(Scene::new(&[&[0]]), 200);
+    (scene.members, scene.state) = (vec![vec![]], GroupState::PreparingRebalance);
+    scene.read_all();
+    scene.look();
+    (scene.members, scene.state) = (vec![vec![0]], GroupState::Stable);
+    let mut scene = stopped(scene, 300);
+    scene.read_all();
+    let group = scene.for_seconds(10, |_, _| ());
+    let texts: Vec<_> = group.advice().iter().map(|advice| advice.text().to_string()).collect();
+    assert!(texts.iter().any(|text| text.starts_with("Up to 5k skipped records are still in the log")), "{texts:?}");
+}
+
+#[test]
 fn two_resets_to_one_offset_are_no_commit_that_keeps_returning() {
     let mut scene = stopped(Scene::new(&[&[0]]), 10);
     for _ in 0..2 {

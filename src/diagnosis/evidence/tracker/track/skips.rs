@@ -202,7 +202,7 @@ impl PartitionReading<'_> {
                 self.poll.owner_member_index.is_some() && self.commit_step.is_some_and(|step| step.to < step.from);
             let read = CommitRead {
                 offset,
-                is_at_log_end: self.lag_in_records() == 0,
+                is_at_log_end: self.lag_in_records() == 0 || self.lag_may_be_transaction_marker,
                 at: context.commits_read_at,
                 new_rewind: self.rewound.filter(|_| has_owner_moved_back),
                 outage: context.outage_before_poll.unwrap_or_default(),
