@@ -324,6 +324,15 @@ fn the_ledgers_and_backlog_histories_of_release_0_11_0_are_read() {
 }
 
 #[test]
+fn the_repeated_rewinds_of_release_0_11_0_are_read() {
+    let released = include_str!("../../../tests/data/released/7929b029.state.json");
+    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    encode(&mut written, &sections[0], &sections[1..]).unwrap();
+    assert!(released.contains("repeated_rewinds"));
+    assert_eq!(String::from_utf8(written).unwrap(), released);
+}
+
+#[test]
 fn the_incidents_and_promises_of_release_0_10_0_are_read() {
     let released = include_str!("../../../tests/data/released/86d01158.state.json");
     let (sections, mut written) = (decode(released).unwrap(), Vec::new());
