@@ -189,6 +189,7 @@ impl Ledger {
     /// Continues from what an earlier process saved, which last read the group at `seen`. That process has counted these
     /// losses, so the running total leaves them out.
     pub(crate) fn restore(&mut self, topics: &[SavedTopic], seen: Wall, started: Wall) {
+        let downtime = started.since(seen);
         for saved in topics {
             let (topic, tag, at) = (&saved.topic, saved.tag, started.when(saved.seen.unwrap_or(seen)));
             if let Some(partition_count) = saved.partitions {
@@ -218,8 +219,8 @@ impl Ledger {
             }
             for &SavedRewind { partition, from, to, at, away_since } in &saved.repeated_rewinds {
                 let rewind = Rewound { from, to, at: started.when(at), is_repeated: true };
-                self.entry(topic, partition).last_rewind =
-                    Some(LastRewind { rewind, away_since: started.when(away_since) });
+                let last = LastRewind { rewind, away_since: started.when(away_since) };
+                self.entry(topic, partition).last_rewind = Some(last.after_restart(downtime));
             }
             for &SavedRange { partition, kind, records, offsets: (from, until), at } in &saved.unread {
                 let range = UnreadRange { kind, records, offsets: from..until, at: started.when(at) };

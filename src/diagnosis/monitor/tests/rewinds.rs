@@ -66,6 +66,18 @@ fn the_next_process_knows_it() {
 }
 
 #[test]
+fn one_long_restart_does_not_end_it_but_five_short_runs_do() {
+    let mut monitor = started(Monitor::default());
+    rewound_by_poll(&mut monitor, 0..30, TWO_RETURNS);
+    let mut run_after = |hours: i64| {
+        monitor = Monitor::default().resuming_from_saved_states(vec![monitor.saved_state().unwrap()], true);
+        monitor.fold(Frame::Hello(Hello { started: Wall(STARTED + hours * 3_600_000), ..Hello::default() }));
+        rank_after(&mut monitor, 0, None).1 == Verdict::Rewound
+    };
+    assert_eq!([1, 2, 3, 4, 5].map(&mut run_after), [true, true, true, true, false]);
+}
+
+#[test]
 fn its_page_lasts_through_each_advance_and_ends_after_the_last_return() {
     let mut monitor = started(Monitor::default());
     // The commit returns twice, stands until it pages, and is then at the log end in 3 of every 20 polls.
