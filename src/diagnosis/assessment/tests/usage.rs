@@ -101,9 +101,15 @@ fn a_certain_and_a_possible_skip_add_up_to_a_bound() {
     (scene.members, scene.state) = (vec![vec![0]], GroupState::Stable);
     let mut scene = stopped(scene, 300);
     scene.read_all();
-    let group = scene.for_seconds(10, |_, _| ());
-    let texts: Vec<_> = group.advice().iter().map(|advice| advice.text().to_string()).collect();
-    assert!(texts.iter().any(|text| text.starts_with("Up to 5k skipped records are still in the log")), "{texts:?}");
+    let assert_says = |scene: &mut Scene, words: &str| {
+        let group = scene.for_seconds(10, |_, _| ());
+        let texts: Vec<_> = group.advice().iter().map(|advice| advice.text().to_string()).collect();
+        assert!(texts.iter().any(|text| text.starts_with(words)), "{texts:?}");
+    };
+    assert_says(&mut scene, "Up to 5k skipped records are still in the log");
+    // The possible skip is from offset 1300 to 3300, and the certain one from 3600 to 6600.
+    scene.starts = vec![2300];
+    assert_says(&mut scene, "Up to 4k skipped records are still in the log");
 }
 
 #[test]

@@ -51,14 +51,14 @@ impl Skips {
         };
         let readable =
             format!("{} skipped records are still in the log", count(self.readable.lost_or_possibly_skipped()));
+        let bound = (self.readable.possibly_skipped > 0).then_some("Up to ");
         match (self.leading_kind.is_lost(), self.readable.lost_or_possibly_skipped(), gone) {
             (true, 0, _) if self.leading_kind == UnreadKind::CutOff => {
                 format!("A truncation of the log deleted at least {} unread records", count(gone))
             }
             (true, 0, _) => format!("The {} skipped records are gone from the log", count(gone)),
-            (true, _, 0) if self.readable.possibly_skipped > 0 => format!("Up to {readable}"),
-            (true, _, 0) => format!("The {readable}"),
-            (true, ..) => format!("{readable}, and {} are gone", count(gone)),
+            (true, _, 0) => format!("{}{readable}", bound.unwrap_or("The ")),
+            (true, ..) => format!("{}{readable}, and {} are gone", bound.unwrap_or_default(), count(gone)),
             (false, 0, _) => format!("It may have skipped {} records that are gone", count(self.all.possibly_skipped)),
             (false, _, 0) => format!("If {condition}, {readable}"),
             (false, ..) => format!("{} records are gone; if {condition}, {readable}", count(gone)),
