@@ -260,84 +260,69 @@ fn the_open_incidents_of_release_0_5_0_are_read_from_its_file_and_its_recording(
     }
 }
 
-#[test]
-fn each_section_of_release_0_6_0_is_read() {
-    let released = include_str!("../../../tests/data/released/c1e4d6b9.state.json");
+/// Decodes the file of a release, and checks that encoding it again gives the same text.
+#[track_caller]
+fn decode_without_loss(released: &str) -> Vec<Section> {
     let (sections, mut written) = (decode(released).unwrap(), Vec::new());
-    assert_eq!(sections.iter().map(|section| section.topics.join(" ")).collect::<Vec<_>>(), ["payments", ""]);
-    assert!(sections.iter().all(|section| section.groups[&Name::new("billing")].incident.is_some()));
     encode(&mut written, &sections[0], &sections[1..]).unwrap();
     assert_eq!(String::from_utf8(written).unwrap(), released);
+    sections
+}
+
+#[test]
+fn each_section_of_release_0_6_0_is_read() {
+    let sections = decode_without_loss(include_str!("../../../tests/data/released/c1e4d6b9.state.json"));
+    assert_eq!(sections.iter().map(|section| section.topics.join(" ")).collect::<Vec<_>>(), ["payments", ""]);
+    assert!(sections.iter().all(|section| section.groups[&Name::new("billing")].incident.is_some()));
 }
 
 #[test]
 fn the_incidents_and_sections_of_release_0_7_0_are_read() {
-    let released = include_str!("../../../tests/data/released/42db74e0.state.json");
-    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    let sections = decode_without_loss(include_str!("../../../tests/data/released/42db74e0.state.json"));
     assert_eq!(sections.iter().map(|section| section.topics.join(" ")).collect::<Vec<_>>(), ["", "tickets"]);
     let in_trouble = sections[0].groups.iter().filter(|(_, group)| group.incident.is_some());
     assert_eq!(in_trouble.map(|(id, _)| id.raw()).collect::<Vec<_>>(), ["billing", "tickets"]);
-    encode(&mut written, &sections[0], &sections[1..]).unwrap();
-    assert_eq!(String::from_utf8(written).unwrap(), released);
 }
 
 #[test]
 fn the_incidents_and_waits_of_release_0_8_0_are_read() {
-    let released = include_str!("../../../tests/data/released/14cac0ca.state.json");
-    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    let sections = decode_without_loss(include_str!("../../../tests/data/released/14cac0ca.state.json"));
     let in_trouble = sections[0].groups.iter().filter(|(_, group)| group.incident.is_some());
     assert_eq!(in_trouble.map(|(id, _)| id.raw()).collect::<Vec<_>>(), ["ledger", "skewed"]);
-    encode(&mut written, &sections[0], &sections[1..]).unwrap();
-    assert_eq!(String::from_utf8(written).unwrap(), released);
 }
 
 #[test]
 fn the_incidents_and_speeds_of_release_0_9_0_are_read() {
-    let released = include_str!("../../../tests/data/released/2c60c8a8.state.json");
-    let sections = decode(released).unwrap();
+    let sections = decode_without_loss(include_str!("../../../tests/data/released/2c60c8a8.state.json"));
     let critical = sections[0].groups.iter().filter(|(_, group)| group.was_critical());
     assert_eq!(critical.map(|(id, _)| id.raw()).collect::<Vec<_>>(), ["ledger-dead", "mail-send"]);
-    let mut written = Vec::new();
-    encode(&mut written, &sections[0], &sections[1..]).unwrap();
-    assert_eq!(String::from_utf8(written).unwrap(), released);
 }
 
 #[test]
 fn the_open_waits_of_release_0_6_0_are_read() {
-    let released = include_str!("../../../tests/data/released/c1e4d6b9-2.state.json");
-    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    let sections = decode_without_loss(include_str!("../../../tests/data/released/c1e4d6b9-2.state.json"));
     assert_eq!(sections.iter().map(|section| section.groups.len()).collect::<Vec<_>>(), [4, 4]);
-    encode(&mut written, &sections[0], &sections[1..]).unwrap();
-    assert_eq!(String::from_utf8(written).unwrap(), released);
 }
 
 #[test]
 fn the_ledgers_and_backlog_histories_of_release_0_11_0_are_read() {
-    let released = include_str!("../../../tests/data/released/65be96d1.state.json");
-    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    let sections = decode_without_loss(include_str!("../../../tests/data/released/65be96d1.state.json"));
     let groups = &sections[0].groups;
     let critical = groups.iter().filter(|(_, group)| group.was_critical() && group.recent_backlog.is_some());
     assert_eq!(critical.map(|(id, _)| id.raw()).collect::<Vec<_>>(), ["checkout-payments", "loyalty-points"]);
     assert_eq!(groups[&Name::new("search-indexer")].ledger.len(), 1);
-    encode(&mut written, &sections[0], &sections[1..]).unwrap();
-    assert_eq!(String::from_utf8(written).unwrap(), released);
 }
 
 #[test]
 fn the_repeated_rewinds_of_release_0_11_0_are_read() {
     let released = include_str!("../../../tests/data/released/7929b029.state.json");
-    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
-    encode(&mut written, &sections[0], &sections[1..]).unwrap();
+    decode_without_loss(released);
     assert!(released.contains("repeated_rewinds"));
-    assert_eq!(String::from_utf8(written).unwrap(), released);
 }
 
 #[test]
 fn the_incidents_and_promises_of_release_0_10_0_are_read() {
-    let released = include_str!("../../../tests/data/released/86d01158.state.json");
-    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    let sections = decode_without_loss(include_str!("../../../tests/data/released/86d01158.state.json"));
     let in_trouble = sections[0].groups.iter().filter(|(_, group)| group.incident.is_some());
     assert_eq!(in_trouble.map(|(id, _)| id.raw()).collect::<Vec<_>>(), ["batch-cure", "ledger-dead", "mail-send"]);
-    encode(&mut written, &sections[0], &sections[1..]).unwrap();
-    assert_eq!(String::from_utf8(written).unwrap(), released);
 }

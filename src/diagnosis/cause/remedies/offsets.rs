@@ -33,6 +33,12 @@ fn still_stuck_partition<'a>(case: &'a Case<'_>) -> Option<&'a PartitionView> {
     })
 }
 
+/// Adds the figures that locate the offset which a consumer does not get past.
+fn with_stuck_offset(found: Found, partition: &PartitionView, offset: i64) -> Found {
+    let found = found.with_figure("topic", &partition.topic).with_figure("partition", partition.partition);
+    found.with_figure("offset", offset)
+}
+
 /// Reports a record that blocks a partition, even right after a rebalance or a similar disturbance. That is safe if
 /// successive owners stop at one offset, or if the commit was already stuck before the disturbance.
 pub(in crate::diagnosis::cause) fn stuck_record_despite_disturbance(case: &Case<'_>) -> Option<Found> {
@@ -77,8 +83,7 @@ pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found
     let why = format!("{} offset {offset} of {name}", if crashes.is_some() { capital(&who) } else { who.clone() });
     let found = Found::new(format!("Check {log}: {who} offset {offset} of {name}."));
     let found = found.with_cause_and_action_summary(why, format!("Search {log} for offset {offset}"));
-    let found = found.with_names_to_shorten([&partition.topic, &label]).with_figure("topic", &partition.topic);
-    let found = found.with_figure("partition", partition.partition).with_figure("offset", offset);
+    let found = with_stuck_offset(found.with_names_to_shorten([&partition.topic, &label]), partition, offset);
     let found = found.with_figure("partitions", count);
     let found = found.with_check_command(case.kafka_tools().and_then(|tools| tools.read_record(partition.at(offset))));
     if *rule != rules::CRASH_LOOP
@@ -224,12 +229,7 @@ pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>) -> Opt
     let found = Found::from_cause_and_action(why, action)
         .with_cause_and_alternative(&STUCK_RECORD, &COSTLY_RECORDS)
         .with_names_to_shorten([&partition.topic]);
-    Some(
-        found
-            .with_figure("topic", &partition.topic)
-            .with_figure("partition", partition.partition)
-            .with_figure("offset", offset),
-    )
+    Some(with_stuck_offset(found, partition, offset))
 }
 
 /// A commit that keeps returning to one offset. Its jumps in between spoil the member's speed, so this must come before
@@ -245,9 +245,8 @@ pub(in crate::diagnosis::cause) fn commit_keeps_returning(case: &Case<'_>) -> Op
             duration(PATIENCE)
         ))
         .with_cause_and_alternative(&STUCK_RECORD, &SHARED_GROUP_ID)
-        .with_names_to_shorten([&partition.topic])
-        .with_figure("topic", &partition.topic);
-    Some(found.with_figure("partition", partition.partition).with_figure("offset", offset))
+        .with_names_to_shorten([&partition.topic]);
+    Some(with_stuck_offset(found, partition, offset))
 }
 
 pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Option<Found> {

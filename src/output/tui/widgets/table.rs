@@ -137,11 +137,11 @@ impl<'a, T: Table> Listed<'a, T> {
     pub(crate) fn fit(&self, width: u16) -> Vec<Placed> {
         let gap = if self.state.size.0 >= WITH_WIDE_GAPS { 2 } else { 1 };
         let page = self.choice.map_or(0, |_| self.state.columns.page);
-        let columns = fit(self.offers(), usize::from(width), gap, page);
-        if !self.has_tight_names {
-            return columns;
-        }
         let mut offers = self.offers();
+        if !self.has_tight_names {
+            return fit(offers, usize::from(width), gap, page);
+        }
+        let columns = fit(offers.clone(), usize::from(width), gap, page);
         let names = offers.iter_mut().find(|offer| offer.priority == Priority::Name);
         let Some(names) = names else { return columns };
         let shortened = columns.iter().find(|placed| placed.index == names.index && placed.width < names.wanted);
