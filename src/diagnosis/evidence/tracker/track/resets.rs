@@ -81,8 +81,8 @@ impl PartitionReading<'_> {
     /// Whether the commit has passed much of a late backlog at once, in a group that lagtop has not seen stop, or while
     /// lagtop could not watch it. A job that ran in such a gap leaves the same offsets, but it was in no trouble.
     ///
-    /// A script may also reset the offsets and start the consumers between two polls. Those then still wait for their
-    /// first assignment, unless the brokers have no initial rebalance delay.
+    /// A script may also reset the offsets and start the consumers between two polls. The new members then still wait for
+    /// their first assignment, unless the brokers have no initial rebalance delay.
     fn may_be_offset_reset(&self, offsets: u64, context: &PollContext<'_>) -> bool {
         let written = self.commit_step.and_then(|step| self.log.write_time_of(step.from));
         let was_late = written.is_some_and(|at| context.poll.now.since(at.latest) > context.poll.thresholds.time_lag);
