@@ -37,6 +37,9 @@ pub struct Topic {
     /// bound. `None` means unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub compacted: Option<bool>,
+    /// Whether `cleanup.policy` contains `delete`, without which the limits below delete nothing. `None` means unknown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub deletes: Option<bool>,
     /// `retention.ms`; −1 means that there is no limit. `None` means unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retention_ms: Option<i64>,

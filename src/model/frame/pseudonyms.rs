@@ -244,6 +244,7 @@ impl Pseudonyms {
                 id,
                 partitions: _,
                 compacted: _,
+                deletes: _,
                 retention_ms: _,
                 retention_bytes: _,
                 segment_bytes: _,

@@ -185,10 +185,13 @@ impl Configs {
         self.denied.remove(&resource);
         match resource {
             Resource::Topic(topic) => {
-                let compacts = |policy: &Name| policy.raw().split(',').any(|policy| policy.trim() == "compact");
+                let has_policy = |wanted: &str| {
+                    values.get(CLEANUP).map(|policies| policies.raw().split(',').any(|policy| policy.trim() == wanted))
+                };
                 let number = |key: &str| values.get(key).and_then(|value| value.raw().parse().ok());
                 let configs = TopicConfigs {
-                    compacted: values.get(CLEANUP).map(compacts),
+                    compacted: has_policy("compact"),
+                    deletes: has_policy("delete"),
                     retention_ms: number(RETENTION_MS),
                     retention_bytes: number(RETENTION_BYTES),
                     segment_bytes: number(SEGMENT_BYTES),

@@ -183,11 +183,12 @@ impl Metadata {
         let changed = state.topics_of_interest().filter_map(|name| {
             let presence = Some(state.presence(name.raw())).filter(|presence| *presence != Presence::Unknown)?;
             let partitions = state.partitions.get(name).map_or(&[][..], Vec::as_slice);
-            let TopicConfigs { compacted, retention_ms, retention_bytes, segment_bytes, .. } =
+            let TopicConfigs { compacted, deletes, retention_ms, retention_bytes, segment_bytes, .. } =
                 configs.get(name).copied().unwrap_or_default();
             let id = self.topics.get(name)?.1;
             let is_same = |old: &Topic| {
                 (old.presence, old.id, old.compacted, &old.partitions[..]) == (presence, id, compacted, partitions)
+                    && old.deletes == deletes
                     && [old.retention_ms, old.retention_bytes, old.segment_bytes]
                         == [retention_ms, retention_bytes, segment_bytes]
             };
@@ -201,6 +202,7 @@ impl Metadata {
                 id,
                 partitions,
                 compacted,
+                deletes,
                 retention_ms,
                 retention_bytes,
                 segment_bytes,

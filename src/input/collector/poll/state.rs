@@ -64,6 +64,7 @@ pub(super) enum ListStatus {
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct TopicConfigs {
     pub compacted: Option<bool>,
+    pub deletes: Option<bool>,
     pub retention_ms: Option<i64>,
     pub retention_bytes: Option<i64>,
     pub segment_bytes: Option<i64>,

@@ -80,6 +80,7 @@ pub(super) fn topic(topic: &Topic, at: At) -> model::Topic {
         id: Some(topic.id),
         partitions: partitions.collect(),
         compacted: Some(false),
+        deletes: Some(true),
         retention_ms: Some(-1),
         retention_bytes: Some(topic.role.kept * RECORD),
         segment_bytes: Some(topic.role.kept * RECORD / SEGMENTS),
