@@ -56,6 +56,8 @@ pub enum What {
     /// Soon after a member left, another one committed further in one of its partitions. So records were waiting there,
     /// or arrived soon. This event is sent only if no log end offset was known when the member left.
     WentOn { member: Name },
+    /// A record that cannot be decoded. The group's later records give no events, because they build on this one.
+    Undecodable,
 }
 
 /// A GroupMetadata record with members.

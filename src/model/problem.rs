@@ -101,6 +101,12 @@ missing! {
     CoordinatorLog "coordinator log (history, epochs, share and streams groups)"
     /// Partitions of `__consumer_offsets` cannot be read.
     GroupsOfPartitions "groups of some partitions"
+    /// Records of `__consumer_offsets` cannot be decoded: those of a group, or those whose group is not known.
+    GroupRecords "complete history"
+    /// For a group: the assignment of a member cannot be decoded.
+    Assignments "assignments of some members"
+    /// Records of `__share_group_state` cannot be decoded.
+    ShareRecords "complete share group offsets"
     ShareOffsets "share group offsets"
     /// Partitions of `__share_group_state` cannot be read.
     ShareOffsetsOfPartitions "share group offsets of some partitions"

@@ -306,7 +306,10 @@ fn an_assignment_that_is_none_is_not_an_empty_one() {
             assert_eq!((&member["idle"], &member["verdict"]), (&Value::Null, &json!("UNKNOWN")), "{member:#}");
             let said = &member["reasons"][0]["text"];
             assert_eq!(said, &json!(format!("cannot decode its assignment ({bytes} bytes)")), "{log}");
-            assert_eq!((&row["plan"], &row["lag"], &row["problems"]), (&Value::Null, &json!(6), &json!([])), "{row:#}");
+            assert_eq!((&row["plan"], &row["lag"]), (&Value::Null, &json!(6)), "{row:#}");
+            let problems: Vec<_> =
+                row["problems"].as_array().expect("problems").iter().map(|it| &it["missing"]).collect();
+            assert_eq!(problems, ["assignments of some members"]);
             let reasons = row["reasons"].as_array().expect("reasons");
             let rules: Vec<_> = reasons.iter().map(|reason| reason["rule"].as_str().expect("a rule")).collect();
             assert!(rules.contains(&"owners_unknown") && !rules.contains(&"no_owner"), "{rules:?}");

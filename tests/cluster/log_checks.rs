@@ -87,8 +87,8 @@ fn foreign_records_do_not_cover_their_group(kafka: &Cluster, members: &mut FakeM
     let string = |text: &str| [&(text.len() as i16).to_be_bytes(), text.as_bytes()].concat();
     let key = [vec![0, 2], string(ids[0])].concat();
     let head = [vec![0, 3], string("consumer"), vec![0, 0, 0, 9], string("range"), string("m"), vec![0; 8]];
-    // Redpanda writes a version before each member.
-    let member = [vec![0, 3], string("member"), vec![255, 255], string("client"), string("host"), vec![0; 16]];
+    // No broker writes this version before each member.
+    let member = [vec![0, 9], string("member"), vec![255, 255], string("client"), string("host"), vec![0; 16]];
     let value = [head.concat(), vec![0, 0, 0, 1], member.concat()].concat();
     let mut config = rdkafka::ClientConfig::new();
     // Brokers let this client id write to internal topics.

@@ -35,6 +35,7 @@ mod polling;
 mod rebalance_counts;
 mod rebalances;
 mod recording;
+mod redpanda;
 mod requests;
 mod rights;
 mod secrets;

@@ -29,6 +29,7 @@ fn words(what: &What) -> String {
         What::MemberGone(departure) => format!("gone {}", departure.member.id),
         What::GroupGone => "deleted".to_owned(),
         What::WentOn { member } => format!("what {member} had goes on"),
+        What::Undecodable => "undecodable".to_owned(),
         What::CommitBack { topic, partition, from, to } => format!("{topic}-{partition} from {from} to {to}"),
     }
 }

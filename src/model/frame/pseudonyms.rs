@@ -446,7 +446,7 @@ impl Pseudonyms {
                 self.kind(kind);
                 self.group_hash(hash);
             }
-            What::AssignmentEpoch { epoch: _ } | What::GroupGone => {}
+            What::AssignmentEpoch { epoch: _ } | What::GroupGone | What::Undecodable => {}
             What::Member(member) => self.event_member(member),
             What::MemberEpoch { member, epoch: _, settled: _, held, unnamed } => {
                 self.member_id(member);

@@ -8,10 +8,13 @@ use crate::model::{GroupDefaults, GroupKind, Missing, Problem, Scope, Snapshot};
 /// What lagtop shows, and which facts it is made of.
 const FEATURES: [(&str, &[Missing]); 9] = [
     ("list of groups", &[Missing::Groups, Missing::SomeGroups, Missing::OtherGroups]),
-    ("members and commits", &[Missing::Members, Missing::Commits, Missing::SomeCommits, Missing::TopicNames]),
+    (
+        "members and commits",
+        &[Missing::Members, Missing::Commits, Missing::SomeCommits, Missing::TopicNames, Missing::Assignments],
+    ),
     ("lag", &[Missing::Metadata, Missing::Topic, Missing::LogEnds, Missing::LogStarts]),
-    ("history", &[Missing::CoordinatorLog, Missing::GroupsOfPartitions]),
-    ("progress of share groups", &[Missing::ShareOffsets, Missing::ShareOffsetsOfPartitions]),
+    ("history", &[Missing::CoordinatorLog, Missing::GroupsOfPartitions, Missing::GroupRecords]),
+    ("progress of share groups", &[Missing::ShareOffsets, Missing::ShareOffsetsOfPartitions, Missing::ShareRecords]),
     ("racks, topic hashes", &[Missing::Racks, Missing::TopicIds]),
     ("crashes told from clean exits", &[Missing::BrokerConfigs, Missing::GroupConfigs]),
     ("lag of compacted topics", &[Missing::TopicConfigs]),

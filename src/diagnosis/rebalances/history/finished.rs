@@ -8,7 +8,7 @@ use crate::diagnosis::rebalances::{
     Cause, CauseKind, Certainty, DepartedMember, DepartureEvidence, GroupEvent, GroupEventKind, MemberIdentity,
     Rebalance,
 };
-use crate::model::{GroupDefaults, GroupKind, Name};
+use crate::model::{GroupDefaults, GroupKind, Name, Wall};
 
 /// The most rebalances that the history of one group keeps.
 pub(crate) const MAX_REBALANCES: usize = 500;
@@ -58,6 +58,14 @@ impl FinishedRebalances {
         let rebalance = Arc::new(rebalance);
         out.push(rebalance_event(group, &rebalance));
         self.list.push_back(rebalance);
+    }
+
+    /// Forgets the rebalances that ended before `since`, and no longer counts them.
+    pub(super) fn forget_before(&mut self, since: Wall) {
+        self.list.retain(|rebalance| rebalance.ended >= since);
+        self.member_and_move_entry_count =
+            self.list.iter().map(|rebalance| rebalance.member_and_move_entry_count()).sum();
+        self.count_including_dropped = self.list.len();
     }
 
     /// Infers again why members left, now that the brokers' session timeout is known.

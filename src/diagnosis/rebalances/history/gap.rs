@@ -11,6 +11,8 @@ pub enum HistoryGap {
     Cut,
     /// lagtop skipped records in the group's partition of `__consumer_offsets`, because they were deleted or too many.
     Skipped,
+    /// lagtop cannot decode one of the group's records, and uses none after it.
+    Undecodable,
 }
 
 impl fmt::Display for HistoryGap {
@@ -19,6 +21,7 @@ impl fmt::Display for HistoryGap {
             Self::Dropped => "events were dropped: the stream's reader was too slow",
             Self::Cut => "records were lost in an unclean leader election",
             Self::Skipped => "part of the log was skipped: deleted, or too long",
+            Self::Undecodable => "a record cannot be decoded",
         })
     }
 }

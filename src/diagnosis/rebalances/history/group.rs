@@ -156,7 +156,16 @@ impl GroupHistory {
             What::WentOn { member } => {
                 self.amend_last_departure(event, member, DepartureEvidence::record_commit_by_next_owner, out);
             }
+            What::Undecodable => self.fall_back_to_polls(event.wall),
         }
+    }
+
+    /// Makes polls the source of the history, as for a group without the log. The records before the one that was
+    /// written at `undecodable_at` may be hours old, so they say nothing about the group's present.
+    fn fall_back_to_polls(&mut self, undecodable_at: Wall) {
+        self.mark_events_missing(HistoryGap::Undecodable, undecodable_at);
+        (self.first_event_at, self.newest_event_at) = (None, None);
+        self.polled.continue_after_log(std::mem::take(&mut self.finished_rebalances));
     }
 
     /// Discards the rebalance causes that were collected from earlier record batches, as long as no group epoch is

@@ -30,7 +30,7 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use super::{GroupEvent, GroupEventKind, HistoryGap, Pace, Poll, ReadAt};
-use crate::model::{Event, FlatGroup, GroupDefaults, Name, Wall};
+use crate::model::{Event, FlatGroup, GroupDefaults, Name, Wall, What};
 use finished::FinishedRebalances;
 use group::GroupHistory;
 
@@ -131,7 +131,7 @@ impl History {
         let defaults =
             with_group_session_timeout(self.broker_defaults, self.session_timeout_ms_by_group.get(&event.group));
         let group = self.groups.entry(event.group.clone()).or_default();
-        if !group.polled.finished_rebalances.list.is_empty() {
+        if !group.polled.finished_rebalances.list.is_empty() && event.what != What::Undecodable {
             // From here on the log covers the group, and replaces what polls saw.
             group.polled.finished_rebalances = FinishedRebalances::default();
             let polled = |line: &GroupEvent| {

@@ -329,6 +329,17 @@ impl PollHistory {
         }
     }
 
+    /// Takes over those of the `logged` rebalances that ended while lagtop was polling.
+    pub(super) fn continue_after_log(&mut self, mut logged: FinishedRebalances) {
+        let Some(since) = self.first_poll_at else { return };
+        // Polls derived no rebalances while the log covered the group.
+        self.may_have_missed_rebalances = true;
+        logged.forget_before(since);
+        if !logged.list.is_empty() {
+            self.finished_rebalances = logged;
+        }
+    }
+
     /// Whether the group epochs prove that polls saw every rebalance.
     pub(super) fn has_seen_every_rebalance(&self) -> bool {
         !self.may_have_missed_rebalances && self.last_stable.as_ref().is_some_and(|stable| stable.epoch.is_some())

@@ -139,7 +139,8 @@ impl History {
             frequency.storm.map(|count| count.saturating_sub(excused)).filter(|count| *count >= asked.storm.count);
         let from_the_beginning = by_log && (group.covers_group_creation || asked.reach == Reach::Whole);
         let reaches_back = from_the_beginning || since.is_some_and(|since| now.since(since) >= HOUR);
-        let missing = if by_log { group.missing_events_until } else { None };
+        // Polls lack nothing that the log has lost, but the user should see why they stand in for it.
+        let missing = group.missing_events_until.filter(|(why, _)| by_log || *why == HistoryGap::Undecodable);
         let missing_lately = missing.is_some_and(|(_, until)| now.since(until) < HOUR);
         let overflown =
             list.len() == MAX_REBALANCES && list.front().is_some_and(|oldest| now.since(oldest.began) < HOUR);
@@ -157,7 +158,10 @@ impl History {
                 || missing_lately,
             total,
             total_lower_bound: if by_log {
-                !group.covers_group_creation || missing.is_some() || list.back().is_some_and(|last| last.log.is_none())
+                !group.covers_group_creation
+                    || asked.gap
+                    || missing.is_some()
+                    || list.back().is_some_and(|last| last.log.is_none())
             } else {
                 !group.polled.has_seen_every_rebalance()
             },

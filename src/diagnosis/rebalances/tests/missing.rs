@@ -39,6 +39,16 @@ fn dropped_events_make_lower_bounds_and_say_why() {
 }
 
 #[test]
+fn an_undecodable_record_leaves_no_exact_count_and_no_rebalance_under_way() {
+    let mut log = two();
+    log.at(3000, [joins("c"), epoch(2), What::Undecodable]);
+    let polled = Asked { told_by_log: false, gap: true, ..asked(4000) };
+    let summary = log.history.summary(&log.group, polled, &RebalanceSummary::default());
+    assert_eq!((summary.evidence, summary.missing), (crate::model::Evidence::Admin, Some(HistoryGap::Undecodable)));
+    assert_eq!((summary.total_lower_bound, summary.since, summary.ongoing), (true, None, None));
+}
+
+#[test]
 fn generations_go_on_after_a_gap() {
     let mut log = Log::new();
     log.at(0, [created(), generation(1, vec![holding("a", &[0])], &[])]);

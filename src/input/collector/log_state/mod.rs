@@ -27,7 +27,7 @@ use crate::input::collector::wall_now;
 use crate::input::kafka::records::{Key, Value, partition_of};
 use crate::input::kafka::{Log, Message, Position, Record};
 use crate::model::{
-    At, CommitTable, Commits, Description, Event, GroupKind, GroupState, LogGap, Name, ShareOffsets, Wall,
+    At, CommitTable, Commits, Description, Event, GroupKind, GroupState, LogGap, Name, ShareOffsets, Wall, What,
 };
 
 pub(super) use group::Sequence;
@@ -176,7 +176,7 @@ impl LogState {
                     if let Some(begin @ None) = self.begins.get_mut(&at.partition) {
                         *begin = Some(at.wall);
                     }
-                    if !live {
+                    if !live && !key.group_id().is_some_and(|group| self.is_undecodable(group)) {
                         self.past.read(&key, value.as_ref(), at.wall, now);
                     }
                     self.apply(at, live, &key, value, end);
@@ -209,8 +209,16 @@ impl LogState {
                 self.partitioner = Partitioner::JavaHash;
             }
         }
-        group.undecodable |= matches!(value, Some(Value::Unknown { .. }));
         if group.undecodable {
+            return;
+        }
+        if matches!(value, Some(Value::Unknown { .. })) {
+            group.undecodable = true;
+            // Commits without their members would be replayed as those of a group that had none.
+            self.past.remove(name);
+            let what = What::Undecodable;
+            let event = Event { group: name.clone(), wall: at.wall, log: (at.partition, at.offset), what };
+            self.events.push_back(Waiting { event, held: None, since: Instant::now() });
             return;
         }
         let tombstone = value.is_none();
@@ -294,6 +302,11 @@ impl LogState {
             Some(LogGroup { partition: Some(partition), .. }) => self.trust.gap(*partition),
             _ => self.trust.gap(self.partition(group)?),
         }
+    }
+
+    /// Whether a record of this group could not be decoded.
+    pub(super) fn is_undecodable(&self, group: &Name) -> bool {
+        self.group(group).is_some_and(|known| known.undecodable)
     }
 
     /// Whether the group's partition was read from its first record.
@@ -397,7 +410,7 @@ impl LogState {
 
     /// Forgets what no tombstone removes of a group that no longer exists.
     pub(super) fn forget(&mut self, group: &Name) {
-        if self.groups.get(group).is_some_and(|known| known.undecodable) {
+        if self.is_undecodable(group) {
             self.groups.remove(group);
         }
         self.past.remove(group);

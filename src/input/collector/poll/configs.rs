@@ -27,13 +27,15 @@ const SEGMENT_BYTES: &str = "segment.bytes";
 const MIN_ISR: &str = "min.insync.replicas";
 const REMOTE: &str = "remote.storage.enable";
 const REDPANDA_REMOTE: &str = "redpanda.remote.read";
+const REDPANDA_MODE: &str = "redpanda.storage.mode";
 const CONSUMER_SESSION: &str = "group.consumer.session.timeout.ms";
 const SHARE_SESSION: &str = "group.share.session.timeout.ms";
 const STREAMS_SESSION: &str = "group.streams.session.timeout.ms";
 const CLASSIC_LEAST: &str = "group.min.session.timeout.ms";
 
 /// What lagtop asks for about a topic, and about a broker.
-const OF_TOPIC: &[&str] = &[CLEANUP, RETENTION_MS, RETENTION_BYTES, SEGMENT_BYTES, MIN_ISR, REMOTE, REDPANDA_REMOTE];
+const OF_TOPIC: &[&str] =
+    &[CLEANUP, RETENTION_MS, RETENTION_BYTES, SEGMENT_BYTES, MIN_ISR, REMOTE, REDPANDA_REMOTE, REDPANDA_MODE];
 const OF_BROKER: &[&str] = &[CONSUMER_SESSION, SHARE_SESSION, STREAMS_SESSION, CLASSIC_LEAST];
 
 /// DescribeConfigs.
@@ -196,10 +198,7 @@ impl Configs {
                     retention_bytes: number(RETENTION_BYTES),
                     segment_bytes: number(SEGMENT_BYTES),
                     min_insync_replicas: values.get(MIN_ISR).and_then(|value| value.raw().parse().ok()),
-                    remote: [REMOTE, REDPANDA_REMOTE]
-                        .iter()
-                        .filter_map(|key| values.get(*key))
-                        .any(|remote| remote.raw() == "true"),
+                    remote: has_remote_storage(&values),
                 };
                 self.topics.insert(topic, configs);
             }
@@ -263,6 +262,16 @@ impl Configs {
     }
 }
 
+/// Whether a topic with this configuration may serve old records from object storage.
+fn has_remote_storage(values: &BTreeMap<String, Name>) -> bool {
+    let value = |key: &str| values.get(key).map(Name::raw);
+    // Since Redpanda 26.1, a storage mode overrides `redpanda.remote.read`.
+    match value(REDPANDA_MODE) {
+        None | Some("unset") => value(REMOTE) == Some("true") || value(REDPANDA_REMOTE) == Some("true"),
+        Some(mode) => mode != "local",
+    }
+}
+
 /// Whether groups of this kind have a configuration of their own (KIP-848, KIP-932, KIP-1071).
 fn has_own(kind: &GroupKind) -> bool {
     matches!(kind, GroupKind::Consumer | GroupKind::Share | GroupKind::Streams)
@@ -283,4 +292,27 @@ fn tell_denied(missing: Missing, text: String, permission: Permission, resource:
     let remedy = state.problems.authorizer().remedy(permission, resource);
     let cause = Cause { text: Name::from(text), remedy: Some(remedy), lasting: true };
     state.problems.set(Scope::Cluster, missing, cause, state.clock.now());
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn redpandas_storage_mode_decides_if_it_is_set() {
+        for (configs, is_remote) in [
+            (&[(REMOTE, "true")][..], true),
+            (&[(REMOTE, "false")], false),
+            (&[(REDPANDA_REMOTE, "true")], true),
+            (&[(REDPANDA_MODE, "unset"), (REDPANDA_REMOTE, "true")], true),
+            (&[(REDPANDA_MODE, "unset"), (REDPANDA_REMOTE, "false")], false),
+            (&[(REDPANDA_MODE, "local"), (REDPANDA_REMOTE, "true")], false),
+            (&[(REDPANDA_MODE, "tiered"), (REDPANDA_REMOTE, "false")], true),
+            (&[(REDPANDA_MODE, "cloud"), (REDPANDA_REMOTE, "false")], true),
+        ] {
+            let values = configs.iter().map(|(key, value)| ((*key).to_owned(), Name::new(*value))).collect();
+            assert_eq!(has_remote_storage(&values), is_remote, "{configs:?}");
+            assert!(configs.iter().all(|(key, _)| OF_TOPIC.contains(key)));
+        }
+    }
 }

@@ -208,6 +208,30 @@ impl<'a> Merger<'a> {
         } else {
             self.publish_polled(name, group, polled, gap);
         }
+        self.report_undecodable(name, group);
+    }
+
+    /// Makes a problem of the group's records and assignments that cannot be decoded.
+    fn report_undecodable(&mut self, name: &Name, group: &GroupEntry) {
+        let mut members = group.outline().into_iter().flat_map(|outline| &outline.members);
+        let lacks_assignment = group.kind.reads_partitions() && members.any(|member| member.undecodable.is_some());
+        let lacks_records = group.existence == Existence::Exists && self.log.is_undecodable(name);
+        for (missing, is_missing, text) in [
+            (Missing::Assignments, lacks_assignment, "lagtop cannot decode them, or the broker does not report them"),
+            (
+                Missing::GroupRecords,
+                lacks_records,
+                "lagtop cannot decode its records in __consumer_offsets, so it sees only what polls show",
+            ),
+        ] {
+            let scope = Scope::Group(name.clone());
+            if is_missing {
+                let cause = Cause { text: Name::new(text), remedy: None, lasting: false };
+                self.problems.set(scope, missing, cause, self.now);
+            } else {
+                self.problems.cleared(scope, &missing);
+            }
+        }
     }
 
     /// Turns the errors in a response into problems.

@@ -219,7 +219,8 @@ impl Poller {
         }
         self.log.supervise(&mut self.calls, &mut self.state);
 
-        merge::publish_groups(self.log.skipped_share_records(), &mut self.state);
+        merge::publish_groups(self.log.has_skipped_records(Log::Shares), &mut self.state);
+        self.log.report_skipped_records(&mut self.state);
         self.log.publish_progress((requested_at, answered_at), &mut self.state);
     }
 
@@ -268,7 +269,7 @@ impl Poller {
     /// Publishes the groups that answered after their poll, with log end offsets that are read now. The next poll's
     /// would be up to an interval newer than these commits. Returns `None` if there are no such groups.
     pub(super) async fn poll_late_groups(&mut self) -> Option<SharedSnapshot> {
-        if !merge::publish_late_groups(self.log.skipped_share_records(), &mut self.state) {
+        if !merge::publish_late_groups(self.log.has_skipped_records(Log::Shares), &mut self.state) {
             return None;
         }
         self.calls.begin_poll();

@@ -115,6 +115,8 @@ pub(crate) struct Counts {
     pub unknown: AtomicU64,
     /// Records that could not be decoded.
     pub damaged: AtomicU64,
+    /// Those of the unknown and damaged records that are not sent, so that no group shows their loss.
+    pub skipped: AtomicU64,
     /// The time spent looking at keys and decoding, in nanoseconds, estimated from a sample.
     pub decoding: AtomicU64,
 }
@@ -341,7 +343,7 @@ impl Reader {
 /// The record in a message, if it belongs to a wanted group and its key can be decoded.
 fn record(log: Log, message: &BorrowedMessage<'_>, wanted: &Wanted, counts: &Counts) -> Option<Record> {
     counts.read.fetch_add(1, Ordering::Relaxed);
-    let key = message.key()?;
+    let key = message.key().unwrap_or_default();
     let at = Position {
         partition: message.partition(),
         offset: message.offset(),
@@ -366,7 +368,7 @@ fn record(log: Log, message: &BorrowedMessage<'_>, wanted: &Wanted, counts: &Cou
             }
         })
     })();
-    match outcome {
+    let undecoded = match outcome {
         Ok(record) => {
             let unknown = match &record {
                 Some(Record::Group { key, value, .. }) => {
@@ -378,10 +380,10 @@ fn record(log: Log, message: &BorrowedMessage<'_>, wanted: &Wanted, counts: &Cou
                 }
                 None => false,
             };
-            if unknown {
-                counts.unknown.fetch_add(1, Ordering::Relaxed);
-                return record.filter(|_| log == Log::Groups);
+            if !unknown {
+                return record;
             }
+            counts.unknown.fetch_add(1, Ordering::Relaxed);
             record
         }
         Err(error) => {
@@ -389,10 +391,18 @@ fn record(log: Log, message: &BorrowedMessage<'_>, wanted: &Wanted, counts: &Cou
             if counts.damaged.fetch_add(1, Ordering::Relaxed) == 0 {
                 tracing::warn!("{}-{} at {}: {error}", log.topic(), at.partition, at.offset);
             }
-            let key = Key::decode(key).ok().filter(|_| log == Log::Groups)?;
-            let version = message.payload()?.first_chunk().map_or(-1, |bytes| i16::from_be_bytes(*bytes));
-            let value = Some(Value::Unknown { record_type: key.record_type(), version });
-            Some(Record::Group { at, key, value })
+            let version =
+                message.payload().and_then(<[u8]>::first_chunk).map_or(-1, |bytes| i16::from_be_bytes(*bytes));
+            Key::decode(key).ok().map(|key| {
+                let value = Some(Value::Unknown { record_type: key.record_type(), version });
+                Record::Group { at, key, value }
+            })
         }
+    };
+    let has_group = matches!(&undecoded, Some(Record::Group { key, .. }) if key.group_id().is_some());
+    if log == Log::Groups && has_group {
+        return undecoded;
     }
+    counts.skipped.fetch_add(1, Ordering::Relaxed);
+    None
 }

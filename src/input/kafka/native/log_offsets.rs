@@ -39,9 +39,9 @@ pub(super) async fn are_tiered(pool: &Pool, leader: i32, partitions: &[(Name, i3
         Ok(connection) => connection.versions.negotiate(Api::LIST_OFFSETS).unwrap_or_default(),
         Err(error) => return fail_all(partitions.len(), &error),
     };
-    // Tiered storage came with the version that shows the local log start.
+    // An older version does not rule tiered storage out: Redpanda has it, and its ListOffsets ends at version 6.
     if version < min_version(EARLIEST_LOCAL) {
-        return vec![Ok(false); partitions.len()];
+        return fail_all(partitions.len(), &CallError::unsupported("the broker does not show its local log starts"));
     }
     let ask = async |timestamp| {
         let lookups: Vec<_> = partitions.iter().map(|(topic, partition)| (topic, *partition, timestamp)).collect();

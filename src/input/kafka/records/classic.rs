@@ -51,11 +51,38 @@ impl GroupMetadataValue {
             protocol: Field::read(r)?,
             leader: Field::read(r)?,
             current_state_timestamp: if version >= 2 { Field::read(r)? } else { None },
-            members: r.array_of(MemberMetadata::MIN, |r| MemberMetadata::read(r, version))?,
+            members: read_members(r, version)?,
         };
         r.tags(|_, _| Ok(false))?;
         Ok(value)
     }
+}
+
+/// The only version that Redpanda writes.
+const REDPANDA_VERSION: i16 = 3;
+
+/// Reads the members in Apache Kafka's layout, or else in Redpanda's. Nothing in a record says which one it has.
+fn read_members(r: &mut Reader<'_>, version: i16) -> Result<Vec<MemberMetadata>, DecodeError> {
+    let at_members = r.clone();
+    let members = r.array_of(MemberMetadata::MIN, |r| MemberMetadata::read(r, version));
+    // In a large record of Redpanda, Apache's layout may find lengths that fit. It then leaves bytes over.
+    if version != REDPANDA_VERSION || (members.is_ok() && r.remaining() == 0) {
+        return members;
+    }
+    read_redpanda_members(at_members).map_or(members, Ok)
+}
+
+/// Redpanda repeats the version before each member (`member_state::encode` in its group_metadata.cc). Returns `None`
+/// unless that layout accounts for every byte.
+fn read_redpanda_members(mut r: Reader<'_>) -> Option<Vec<MemberMetadata>> {
+    let members = r.array_of(MemberMetadata::MIN, |r| {
+        let has_version = r.i16()? == REDPANDA_VERSION;
+        has_version.then(|| MemberMetadata::read(r, REDPANDA_VERSION)).transpose()
+    });
+    if r.remaining() > 0 {
+        return None;
+    }
+    members.ok()?.into_iter().collect()
 }
 
 impl MemberMetadata {

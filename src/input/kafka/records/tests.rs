@@ -36,6 +36,29 @@ fn unknown_types_and_versions_are_not_errors() {
     assert!(Value::decode(&key, Some(&[])).is_err());
 }
 
+/// A group record in version 3 with two members, each after `prefix`.
+fn classic_group(prefix: &[u8]) -> Result<Value, DecodeError> {
+    let string = |text: &str| [&(text.len() as i16).to_be_bytes(), text.as_bytes()].concat();
+    let head = [vec![0, 3], string("consumer"), vec![0, 0, 0, 9], string("range"), string("pay-1"), vec![0; 8]];
+    let member = |id: &str| {
+        let timeouts = [300_000_i32, 45_000].map(i32::to_be_bytes).concat();
+        let protocol = vec![0, 0, 0, 1, 7, 0, 0, 0, 2, 8, 9];
+        [prefix.to_vec(), string(id), vec![255, 255], string("pay"), string("10.0.0.7"), timeouts, protocol].concat()
+    };
+    let value = [head.concat(), vec![0, 0, 0, 2], member("pay-1"), member("pay-2")].concat();
+    let key = Key::GroupMetadata(GroupKey { group: "g".into() });
+    Ok(Value::decode(&key, Some(&value))?.unwrap().value)
+}
+
+#[test]
+fn redpandas_group_record_has_the_same_members_as_kafkas() {
+    let Ok(Value::GroupMetadata(group)) = classic_group(&[0, 3]) else { panic!("not decoded") };
+    let members: Vec<_> = group.members.iter().map(|member| (member.member_id.raw(), member.session_timeout)).collect();
+    assert_eq!(members, [("pay-1", 45_000), ("pay-2", 45_000)]);
+    assert_eq!(classic_group(&[]), Ok(Value::GroupMetadata(group)));
+    assert!(classic_group(&[0, 4]).is_err(), "a later version of a member may have other fields");
+}
+
 #[test]
 fn names_keep_their_raw_text_and_print_escaped() {
     let key = Key::decode(b"\0\x02\0\x05a\x1b[2J").unwrap();

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use super::outcome::{Outcome, Status};
-use crate::model::Evidence;
 use crate::model::figures::duration;
+use crate::model::{Evidence, LogGap};
 use crate::output::alerting::reading::{Figure, GroupReading, Reading};
 
 const REBALANCE_WINDOW: Duration = Duration::from_secs(300);
@@ -66,7 +66,9 @@ impl Measure {
                 let covers_window =
                     now.zip(history.since).is_some_and(|(now, since)| now.since(since) >= REBALANCE_WINDOW);
                 let is_logged = history.evidence == Evidence::Log && !history.lower_bound;
-                Figure::new(Some(history.frequency.per_5min as f64), is_logged || covers_window || group.view.simple)
+                // However far back a log reaches, it says nothing about the time since it failed.
+                let is_whole = (is_logged || covers_window) && group.view.log_gap != Some(LogGap::Failed);
+                Figure::new(Some(history.frequency.per_5min as f64), is_whole || group.view.simple)
             }
         })
     }
@@ -84,7 +86,11 @@ impl Limit {
                 return Some(Outcome::settled(status, text));
             }
         }
-        let remedy = if measure == Measure::Rebalances { " (needs READ on __consumer_offsets)" } else { "" };
+        let remedy = match (measure, group.view.log_gap) {
+            (Measure::Rebalances, Some(LogGap::Failed)) => " (its records in __consumer_offsets are not readable)",
+            (Measure::Rebalances, _) => " (needs READ on __consumer_offsets)",
+            _ => "",
+        };
         figure
             .exact()
             .is_none()

@@ -24,7 +24,7 @@ fn gap_sentence(gap: LogGap) -> &'static str {
     match gap {
         LogGap::CatchingUp => "still reading its partition of the log; showing the admin calls until then",
         LogGap::Held => "an open transaction holds its partition of the log; showing the admin calls until it ends",
-        LogGap::Failed => "cannot read its partition of the log; showing the admin calls",
+        LogGap::Failed => "cannot read or decode its records in the log; showing the admin calls",
     }
 }
 

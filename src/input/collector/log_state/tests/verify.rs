@@ -53,7 +53,8 @@ fn an_undecodable_record_ends_the_coverage_and_the_events_of_its_group() {
     let mut log = Writer::new(true);
     log.generation(1, &[("a", &[0])]);
     assert_eq!(log.state.gap(&"g".into()), None);
-    assert_eq!(log.write(Key::GroupMetadata(group()), Some(Value::Unknown { record_type: 2, version: 3 })), []);
+    let unknown = Value::Unknown { record_type: 2, version: 3 };
+    assert_eq!(log.write(Key::GroupMetadata(group()), Some(unknown)), [What::Undecodable]);
     assert_eq!(log.generation(3, &[]), []);
     assert_eq!(log.state.gap(&"g".into()), Some(LogGap::Failed));
 }

@@ -443,10 +443,22 @@ impl Readers {
         })
     }
 
-    /// Whether the reader skipped records of the share log because they could not be decoded.
-    pub(in crate::input::collector::poll) fn skipped_share_records(&self) -> bool {
-        let counts = self.shares.running.as_ref().map(|running| running.reader.counts());
-        counts.is_some_and(|counts| counts.unknown.load(Relaxed) + counts.damaged.load(Relaxed) > 0)
+    /// Whether the reader of `log` skipped records that could not be decoded, and whose group it does not know.
+    pub(in crate::input::collector::poll) fn has_skipped_records(&self, log: Log) -> bool {
+        self.of(log).running.as_ref().is_some_and(|running| running.reader.counts().skipped.load(Relaxed) > 0)
+    }
+
+    /// Makes a problem of those records.
+    pub(in crate::input::collector::poll) fn report_skipped_records(&self, state: &mut ClusterState) {
+        for (log, missing) in [(Log::Groups, Missing::GroupRecords), (Log::Shares, Missing::ShareRecords)] {
+            let scope = Scope::Topic(Name::new(log.topic()));
+            if self.has_skipped_records(log) {
+                let text = Name::new("lagtop cannot decode some of its records");
+                state.problems.set(scope, missing, Cause { text, remedy: None, lasting: false }, state.clock.now());
+            } else {
+                state.problems.cleared(scope, &missing);
+            }
+        }
     }
 
     /// Reports how far `__consumer_offsets` was read. `polled` is when this poll asked for the groups, and when it had
