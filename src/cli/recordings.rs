@@ -192,6 +192,7 @@ pub(super) fn readings_at(
         Reading {
             view,
             now,
+            readers_of_other_topics: Vec::new(),
             vanished: vanished.collect(),
             hidden_group_count: if now == last { monitor.hidden_group_count() } else { 0 },
             was_state_lost,

@@ -184,7 +184,7 @@ pub(super) fn watch_prepared<T>(
     let (state_file, monitor) = settings.monitor(say)?;
     block_on(async {
         let shutdown = signals::shutdown(hangup)?;
-        let mut watcher = Watcher::new(start(), monitor, state_file);
+        let mut watcher = Watcher::new(start(), monitor, state_file, settings.selects_topics());
         let result = tokio::select! {
             result = task(&mut watcher) => result.map(Some),
             () = shutdown => Ok(None),

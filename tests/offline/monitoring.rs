@@ -118,6 +118,27 @@ fn an_exporter_whose_topic_matches_nothing_is_incomplete() {
 }
 
 #[test]
+fn a_critical_group_of_other_topics_is_not_counted_as_ok() {
+    const SELECTION: &str = "--demo -g audit,rep* -t audit-log";
+    assert_eq!(run_line("check --demo -g reports").code, Some(2));
+    let ran = run_line(&format!("check {SELECTION}"));
+    assert!(ran.code == Some(3) && ran.out.contains("that reads a selected topic matches rep*"), "{ran:?}");
+    let ran = run_line("check --demo -g {audit,reports} -t audit-log");
+    assert!(ran.code == Some(0) && ran.out.contains("groups_ok=1;"), "{ran:?}");
+
+    let exporter = Exporter::start(lagtop(&["exporter", "--compat", "kafka-exporter"]).args(SELECTION.split(' ')));
+    let printed = run_line(&format!("snapshot {SELECTION} --format prometheus --compat kafka-exporter")).out;
+    for text in [exporter.wait_for("lagtop_complete", 1), printed] {
+        let of_other_group: Vec<String> =
+            samples(&text).into_keys().filter(|series| series.contains("\"rep")).collect();
+        assert_eq!(
+            of_other_group,
+            [r#"kafka_consumergroup_members{consumergroup="reports"}"#, r#"lagtop_pattern_unmatched{pattern="rep*"}"#]
+        );
+    }
+}
+
+#[test]
 fn a_pattern_without_a_match_has_its_own_metric_and_hides_no_gap() {
     const UNMATCHED: &str = "lagtop_pattern_unmatched";
     let exporter = Exporter::start(&mut lagtop(&["exporter", "--demo", "-g", "billing,batch-*", "-g", "batch-*"]));

@@ -113,7 +113,7 @@ pub struct Watch {
     #[arg(long = "exclude-group", value_name = "GLOB")]
     pub exclude_groups: Vec<String>,
     /// Count only the partitions of these topics (globs, repeatable). Groups that read none of them are left out of the
-    /// dashboard and the table.
+    /// dashboard, the table, the metrics and `check`.
     #[arg(short = 't', long = "topic", value_name = "GLOB")]
     pub topics: Vec<String>,
     /// Time between two polls, such as 2s or 1m; at least 500ms.

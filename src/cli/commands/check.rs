@@ -21,7 +21,8 @@ pub(in crate::cli) fn run(args: &args::Check, settings: &Settings) -> anyhow::Re
     let outcome = if settings.files.is_empty() {
         of_cluster(args, (&check, settings), sources::prepare(settings, Polling::every(settings.interval()))?)?
     } else {
-        check.evaluate(&reading_at(settings, args.at.as_ref())?)
+        let reading = reading_at(settings, args.at.as_ref())?;
+        check.evaluate(&if settings.selects_topics() { reading.without_readers_of_other_topics() } else { reading })
     };
     Ok(print(&outcome))
 }

@@ -37,7 +37,7 @@ fn of_cluster(format: EventFormat, settings: &Settings) -> anyhow::Result<()> {
             if let Some(change) = watcher.advance().await? {
                 say(&change.to_string());
             }
-            let view = watcher.reading().view;
+            let view = watcher.view();
             if !was_read
                 && view.listing.is_some()
                 && view.groups.is_empty()

@@ -132,8 +132,9 @@ fn print(
             let text = if args.format == SnapshotFormat::Svg {
                 draw()
             } else {
+                let reading = Reading { logs, ..outcome.view.clone().into() };
                 Ok(render_once(
-                    Reading { logs, ..outcome.view.clone().into() },
+                    if settings.selects_topics() { reading.without_readers_of_other_topics() } else { reading },
                     args.series.extras(settings.selects_groups()),
                     // A pattern would give a real name away, and matches no pseudonym.
                     if settings.anonymize.is_wanted() { Vec::new() } else { matchers(&settings.watch.groups)? },

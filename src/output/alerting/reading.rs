@@ -1,5 +1,6 @@
 //! The figures of a view that are current and whole.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use crate::diagnosis::assessment::UnreadRecords;
@@ -10,6 +11,7 @@ use crate::diagnosis::view::{Feed, GroupView, View};
 use crate::model::figures::duration;
 use crate::model::pattern::Pattern;
 use crate::model::{At, GroupKind, GroupState, Missing, Name, Problem, Scope, Snapshot, Wall};
+use crate::output::wording::selection::may_read_selected_topics;
 
 /// The list of groups and their members are not read in every poll. They may be this much older than offsets.
 const SLOW_REFRESH: Duration = Duration::from_secs(60);
@@ -20,6 +22,8 @@ pub(crate) struct Reading {
     pub view: View,
     /// Later than the view if no frame has arrived since.
     pub now: At,
+    /// The groups that are not in the view, because they read none of the topics of `--topic`.
+    pub readers_of_other_topics: Vec<Arc<GroupView>>,
     /// The groups that vanished while they were critical.
     pub vanished: Vec<Name>,
     /// How many groups of the view the brokers no longer list, probably because of an ACL.
@@ -35,6 +39,7 @@ impl From<View> for Reading {
         Self {
             now: view.now,
             view,
+            readers_of_other_topics: Vec::new(),
             vanished: Vec::new(),
             hidden_group_count: 0,
             was_state_lost: false,
@@ -96,6 +101,16 @@ pub(super) struct GroupReading<'a> {
 }
 
 impl Reading {
+    /// Takes the groups out of the view that only seem fine because `--topic` leaves out all their topics. lagtop has
+    /// measured nothing about them, and they may be dead. A group in trouble stays: its topic may just have been deleted.
+    pub(crate) fn without_readers_of_other_topics(mut self) -> Self {
+        let only_seems_fine = |group: &mut Arc<GroupView>| {
+            group.judgement.severity > Severity::Unknown && !may_read_selected_topics(group)
+        };
+        self.readers_of_other_topics = self.view.groups.extract_if(.., only_seems_fine).collect();
+        self
+    }
+
     /// Whether something that each poll reads is current, if it was last read at `at`.
     pub(super) fn is_current(&self, at: Option<At>) -> bool {
         let progress = &self.view.progress;
@@ -109,7 +124,8 @@ impl Reading {
 
     /// When the cluster last answered.
     pub(super) fn observed_at(&self) -> Option<At> {
-        self.view.groups.iter().filter_map(|group| group.observed_at()).chain(self.view.listed_at()).max()
+        let groups = self.view.groups.iter().chain(&self.readers_of_other_topics);
+        groups.filter_map(|group| group.observed_at()).chain(self.view.listed_at()).max()
     }
 
     /// The problem that keeps lagtop from reading any group.

@@ -4,6 +4,7 @@ use thiserror::Error;
 
 use super::reading::Reading;
 use crate::diagnosis::monitor::Monitor;
+use crate::diagnosis::view::View;
 use crate::input::source::availability::{Availability, AvailabilityChange};
 use crate::input::source::{Input, Source};
 use crate::model::frame::Frame;
@@ -25,10 +26,12 @@ pub(crate) struct Watcher {
     availability: Availability,
     since_last_view: Clock,
     collectors: u64,
+    /// Whether `--topic` leaves out any topic.
+    selects_topics: bool,
 }
 
 impl Watcher {
-    pub(crate) fn new(source: Source, monitor: Monitor, state_file: StateFile) -> Self {
+    pub(crate) fn new(source: Source, monitor: Monitor, state_file: StateFile, selects_topics: bool) -> Self {
         Self {
             source,
             monitor,
@@ -37,6 +40,7 @@ impl Watcher {
             availability: Availability::default(),
             since_last_view: Clock::start(),
             collectors: 0,
+            selects_topics,
         }
     }
 
@@ -74,16 +78,22 @@ impl Watcher {
         }
     }
 
+    pub(crate) fn view(&self) -> View {
+        self.monitor.view()
+    }
+
     pub(crate) fn reading(&self) -> Reading {
         let now = self.monitor.now().plus(self.since_last_view.elapsed());
-        Reading {
-            view: self.monitor.view(),
+        let reading = Reading {
+            view: self.view(),
             now,
+            readers_of_other_topics: Vec::new(),
             vanished: self.monitor.vanished_critical_groups(),
             hidden_group_count: self.monitor.hidden_group_count(),
             was_state_lost: self.state_file.was_lost(),
             logs: Snapshot::default(),
-        }
+        };
+        if self.selects_topics { reading.without_readers_of_other_topics() } else { reading }
     }
 
     pub(super) fn reading_with_logs(&self) -> Reading {

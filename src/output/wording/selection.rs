@@ -1,6 +1,7 @@
 //! What the selection of groups and topics leaves to show.
 
 use crate::diagnosis::view::{GroupView, View};
+use crate::model::Missing;
 
 /// The groups that the user may have meant by a pattern that matches none.
 pub(crate) fn suggestion(view: &View) -> Option<String> {
@@ -14,5 +15,7 @@ pub(crate) const NO_READERS: &str = "No selected group reads a topic that matche
 /// Whether a group has partitions of the selected topics, or may have some that lagtop could not read.
 pub(crate) fn may_read_selected_topics(group: &GroupView) -> bool {
     let is_read = group.described_at.is_some() && (group.progress_read || !group.kind.reads_partitions());
-    group.partition_count() > 0 || !is_read || !group.problems.is_empty()
+    // Polls show all that a group reads now, whatever its history lacks.
+    let may_hide_topics = group.problems.iter().any(|problem| problem.missing != Missing::GroupRecords);
+    group.partition_count() > 0 || !is_read || may_hide_topics
 }

@@ -137,7 +137,10 @@ impl Check {
         if !reading.has_all_groups() {
             return Some("not all groups could be listed and read in time (see lagtop doctor)".to_owned());
         }
-        self.unmatched_patterns(reading).or_else(|| reading.topic_gap(&self.topics))
+        // A misspelt topic leaves no group, and is the cause to name then.
+        let has_readers_of_other_topics = !reading.readers_of_other_topics.is_empty();
+        let (groups, topics) = (self.unmatched_patterns(reading), reading.topic_gap(&self.topics));
+        if has_readers_of_other_topics { topics.or(groups) } else { groups.or(topics) }
     }
 
     fn unmatched_patterns(&self, reading: &Reading) -> Option<String> {
@@ -145,7 +148,8 @@ impl Check {
         let unmatched = unmatched.reduce(|all, next| all + ", " + &next)?;
         let hint =
             reading.view.unmatched_group_patterns_problem().and_then(Problem::remedy).map(|hint| format!(" ({hint})"));
-        Some(format!("no visible group matches {unmatched}{}", hint.unwrap_or_default()))
+        let readers = if reading.readers_of_other_topics.is_empty() { "" } else { " that reads a selected topic" };
+        Some(format!("no visible group{readers} matches {unmatched}{}", hint.unwrap_or_default()))
     }
 
     fn judge(&self, group: &GroupReading<'_>, reading: &Reading) -> Outcome {

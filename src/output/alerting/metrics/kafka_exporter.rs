@@ -61,7 +61,9 @@ pub(super) fn write(
 }
 
 fn write_groups(out: &mut Families<'_>, reading: &Reading, groups: &[GroupReading<'_>]) -> fmt::Result {
-    let sizes = groups.iter().map(|group| ([(GROUP, (&group.view.id).into())], members(group)));
+    // kafka_exporter's filter of topics does not apply to this series.
+    let others: Vec<_> = reading.readers_of_other_topics.iter().map(|group| reading.group(group)).collect();
+    let sizes = groups.iter().chain(&others).map(|group| ([(GROUP, (&group.view.id).into())], members(group)));
     out.gauge("kafka_consumergroup_members", "Members of a group.", sizes)?;
     let sums = topics(groups, GROUP).map(|(labels, lag)| (labels, lag.records.exact()));
     out.gauge("kafka_consumergroup_lag_sum", "Lag of a group in a topic.", sums)?;

@@ -99,7 +99,8 @@ impl Scrape {
         // Alerts take this for a fault of lagtop's access, which records without a commit are not.
         let has_read_all = groups.iter().all(|group| group.is_complete);
         // A pattern such as `batch-*` may match nothing for days. If that counted, it would hide every real gap.
-        let selects_nothing = view.groups.is_empty() && view.unmatched_group_patterns_problem().is_some();
+        let selects_nothing = view.groups.is_empty()
+            && (view.unmatched_group_patterns_problem().is_some() || !reading.readers_of_other_topics.is_empty());
         let is_complete = is_up && reading.has_all_groups() && self.has_all_topics && !selects_nothing && has_read_all;
         out.scalar(
             "lagtop_complete",
