@@ -17,6 +17,7 @@
 //! | [`facts`], [`context`], [`preferences`] | the input: a group's newest data, and what all groups share |
 //! | [`memory`] | what the stages remember about a group between polls |
 //! | [`partitions`], [`pairing`], [`adapters`], [`hidden`], [`observe`] | from those facts to the evidence |
+//! | [`first_look`] | the verdicts that wait for lagtop's first fetch at a commit |
 //! | [`display`], [`events`] | the output: the group's view, and the events that it gives rise to |
 //! | [`rest`], [`turns`] | the polls in which a group only gets new lags |
 //! | [`unpacking`] | the way back from a packed view |
@@ -26,6 +27,7 @@ pub(super) mod context;
 mod display;
 pub(super) mod events;
 pub(super) mod facts;
+mod first_look;
 mod hidden;
 pub(super) mod memory;
 mod observe;
@@ -46,6 +48,7 @@ use super::forecast::{self, ForecastInput};
 use super::plan::{self, PlanSettings, PlannedGroup};
 use super::rank::Severity;
 use super::rebalances::{GroupEvent, History, Reach, RebalanceSummary};
+use super::verdict::incident::Incidents;
 use super::verdict::{self, JudgementContext};
 use super::view::packed::{MAX_PACKED_PARTITIONS, UnpackInputs};
 use super::view::{GroupMetadata, GroupView, View};
@@ -111,8 +114,11 @@ impl Pipeline<'_> {
         let input = forecast_input(&observed, &evidence, facts, &context);
         let forecast = forecast::forecast(input, &mut memory.consumer_observations, now);
         let conditions = context.assessment_context();
-        let assessment =
-            assessment::assess(&observed, &evidence, &forecast, &findings, &mut memory.for_assessment(), &conditions);
+        let (mut remembered, mut no_incidents) = (memory.for_assessment(), Incidents::default());
+        if first_look::are_incidents_unproven(remembered.incidents, &observed.partitions) {
+            remembered.incidents = &mut no_incidents;
+        }
+        let assessment = assessment::assess(&observed, &evidence, &forecast, &findings, &mut remembered, &conditions);
         let judgement_context = findings.context;
         let assessed = AssessedGroup::new(observed, forecast, findings, assessment);
         let planned = plan::prepare(assessed, &mut memory.stable_plan_inputs, self.plan_settings(), now);

@@ -65,7 +65,8 @@ pub struct Group {
     /// The records at its commits, if the user asked for them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub probes: Option<Probes>,
-    /// Where offsets after its commits are known to contain no committed record.
+    /// Where offsets after its commits are known to contain no committed record. The first value, even an empty one, says
+    /// that lagtop has read at the group's commits in quiet logs, as far as it may.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub no_records: Option<BTreeMap<Name, BTreeMap<i32, NoRecords>>>,
     /// The configuration of a KIP-848, share or streams group (`GroupConfig`), including the brokers' defaults. `None`

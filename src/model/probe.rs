@@ -7,6 +7,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::{Name, Wall};
 
+/// A log that has not grown for this long may end in an aborted transaction. The collector fetches at a commit there at
+/// once, and the diagnosis waits for that.
+pub(crate) const MIN_QUIET_TIME: Duration = Duration::from_secs(10);
+
 /// The records at a group's commits, for partitions with lag. If a partition is missing, a problem says why.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]

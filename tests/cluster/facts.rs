@@ -12,7 +12,7 @@ use lagtop::internal::model::{Name, Probe, Scope};
 use serde_json::{Value, json};
 
 use crate::support::{
-    Cluster, Collector, DEADLINE, Frames, GroupSpec, Told, group, lagtop, partition, run, shared, snapshot,
+    Cluster, Collector, DEADLINE, Frames, GroupSpec, Proxy, Told, group, lagtop, partition, run, shared, snapshot,
     wait_committed, wait_until,
 };
 
@@ -168,6 +168,56 @@ fn a_consumer_with_nothing_to_read_has_not_stopped() {
     let seen = &view.groups[0];
     assert_eq!((seen.judgement.verdict, seen.totals.lag), (Verdict::Ok, 1464), "{:?}", seen.judgement);
     assert!(seen.totals.at_most(), "{:?}", seen.totals);
+}
+
+#[test]
+#[ignore = "long: waits until records are late"]
+fn a_first_check_tells_an_aborted_tail_from_a_stuck_consumer() {
+    const FETCH: i16 = 1;
+    let kafka = shared();
+    let [healthy, stuck] = ["f.tail.aborted", "f.tail.committed"];
+    let _members = [healthy, stuck].map(|id| {
+        kafka.create_topic(id, 1);
+        let spec = GroupSpec::classic(id, "range").topics(&[id]).config("isolation.level", "read_committed");
+        let members = kafka.start_group(&spec, 1);
+        // A consumer with a known rhythm is overdue after a minute.
+        let mut watching = Collector::of_group(&kafka.bootstrap(), id);
+        for _ in 0..12 {
+            let next = kafka.produce(id, 0, 3) + 1;
+            members[0].commit_offsets(&[(id, 0, next)]);
+            watching.until("the commit", |view| view.groups[0].partitions[0].commit == Some(next));
+        }
+        let transaction = kafka.begin(id);
+        transaction.produce(id, 0, 40);
+        if id == healthy {
+            transaction.abort();
+        } else {
+            transaction.commit();
+        }
+        members
+    });
+    let check = |id: &str, args: &[&str]| run(lagtop(&["check", "-g", id]).args(args));
+    let broker = format!("-b{}", kafka.bootstrap());
+    Collector::of_group(&kafka.bootstrap(), stuck)
+        .until("late records", |view| view.groups[0].time_lag.at_least() > Some(Duration::from_secs(70)));
+
+    let of_stuck = check(stuck, &[&broker]);
+    assert!(of_stuck.code == Some(2) && of_stuck.out.contains("STOPPED"), "{of_stuck:?}");
+    let report = snapshot(&kafka.bootstrap(), &["-g", stuck]);
+    assert_eq!(group(&report, stuck)["verdict"], "STOPPED", "a snapshot waits for the fetch and the past: {report:#}");
+    for log in ["auto", "off"] {
+        let of_healthy = check(healthy, &[&broker, "--coordinator-log", log]);
+        assert!(of_healthy.code == Some(0) && of_healthy.out.contains("nothing to read"), "{log}: {of_healthy:?}");
+        let report = snapshot(&kafka.bootstrap(), &["-g", healthy, "--coordinator-log", log]);
+        let row = group(&report, healthy);
+        assert_eq!((&row["verdict"], &row["incidents"]), (&json!("OK"), &json!([])), "{log}: {row:#}");
+    }
+    // A fetch that fails excuses nothing. Without the log, the time of the last commit is unknown, so there is no page yet.
+    let proxy = Proxy::tunnel(kafka.bootstrap());
+    proxy.swallow(FETCH);
+    let report = snapshot(&proxy.address(), &["-g", stuck, "--coordinator-log", "off", &proxy.broker_map()]);
+    assert_eq!((&group(&report, stuck)["verdict"], &report["complete"]), (&json!("LAGGING"), &json!(true)));
+    assert!(proxy.requests().contains_key(&FETCH));
 }
 
 #[test]

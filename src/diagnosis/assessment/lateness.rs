@@ -79,6 +79,8 @@ impl Lateness {
         let UnreadRecords { records, oldest_record_age: age } = UnreadRecords::of(&row);
         if has_no_record || row.lag_may_be_transaction_marker {
             Self::NothingWaits
+        } else if row.signs.awaits_fetch {
+            Self::Unknown
         } else if age.at_least() > Some(limit) || max_records.is_some_and(|max| records > max.into()) {
             Self::Late(BacklogTrend::of(row))
         } else if row.rates.in_flight || age.is_at_most(limit) {

@@ -222,6 +222,7 @@ impl Backfill<'_> {
                 described_at: Some(now),
                 commits: Some(commits),
                 commits_at: Some(now),
+                no_records: self.group.offset_ranges_without_records.clone(),
                 ..Group::default()
             });
             let started = Some(self.stream_start_on_coordinator_clock);

@@ -8,7 +8,7 @@ use super::context::GroupBuildContext;
 use super::facts::GroupFacts;
 use super::memory::GroupMemory;
 use super::partitions::PolledPartitions;
-use super::{adapters, hidden};
+use super::{adapters, first_look, hidden};
 use crate::assign::client::is_cooperative;
 use crate::diagnosis::evidence::{
     GroupEvidence, Hidden, ObservedGroup, PartitionPoll, PartitionView, RebalanceDuration, StartPosition, TimeLag,
@@ -31,8 +31,9 @@ pub(super) fn gather_evidence(
     let description = &facts.members_and_assignments.outline;
     // This comes first, because the tracker forgets the lag of a log that is gone.
     observe_missing_topics(facts, &polled.partition_polls, memory, context);
-    let (evidence, of_partitions) =
+    let (evidence, mut of_partitions) =
         adapters::update_tracker(memory, (id, facts), &polled.partition_polls, &rebalances, context);
+    first_look::mark_unfetched_commits(facts, &polled.partition_polls, &mut of_partitions, memory, context);
     let start_position = match (context.configured_reset(id), settings.auto_offset_reset_duration) {
         (Some(reset), _) => StartPosition::Given(reset),
         (None, Some(duration)) => memory.evidence_tracker.start_position.resolve_reset_by_duration(

@@ -123,7 +123,7 @@ fn merge_rebalance_findings(findings: &mut Vec<Finding>) {
 fn prevents_ok_verdict(finding: &Finding) -> bool {
     match finding.reason {
         Reason::Distance(Distance::WatchedShortly { .. } | Distance::NoTrend { .. }) | Reason::Unresolved(_) => true,
-        Reason::Unread(Unread::NotRead) => finding.partition.is_some(),
+        Reason::Unread(Unread::NotRead | Unread::NotFetched) => finding.partition.is_some(),
         Reason::Unread(Unread::Stale { since }) => since > MAX_STALE_OFFSETS_TIME,
         _ => false,
     }

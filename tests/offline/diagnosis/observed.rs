@@ -1,7 +1,7 @@
 //! What was seen comes before what is inferred: everyday situations of real clients, a drill on three brokers, and scripted
 //! clusters in which a guess is wrong. The right answers are model-labelled.
 
-use lagtop::internal::diagnosis::{GroupView, Verdict};
+use lagtop::internal::diagnosis::{GroupView, Severity, Verdict};
 use serde_json::Value;
 
 use super::production::is_critical;
@@ -90,6 +90,15 @@ fn the_cheapest_cure_comes_first_and_alone() {
     throughout("small-topics/logstash-audit", "19:30:47", "19:31:07", begins_with("small_topics"));
     throughout("two-assignors/sms-gateway", "19:30:17", "19:31:17", |it| remedies(it) == ["skewed_lag"]);
     at("slow-database-first/ledger-writer", END, says("Probably a shared limit"));
+}
+
+#[test]
+fn a_log_that_ends_in_an_aborted_transaction_is_not_judged_before_the_fetch() {
+    for name in ["aborted-tail/payout-log", "aborted-tail-off/payout-log"] {
+        throughout(name, "0", END, |group| group.judgement.severity > Severity::Warn && lacks("silent_members")(group));
+        at(name, "18:49:20", |group| is(group, Verdict::Unknown));
+        at(name, END, |group| is(group, Verdict::Ok));
+    }
 }
 
 #[test]

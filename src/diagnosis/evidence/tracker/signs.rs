@@ -84,6 +84,8 @@ pub struct CommitSigns {
     /// a lag of one record this is false if the group has ever committed a log end offset, which rules out an
     /// off-by-one bug.
     pub record_found: bool,
+    /// Whether lagtop is about to fetch at the committed offset. Until then, it is unknown whether any record waits.
+    pub awaits_fetch: bool,
     /// The last gap in lagtop's reads of the commit, if that gap falls within the partition's time lag.
     pub away: Option<Away>,
     /// Whether records arrived in the log within [`ARRIVES`](crate::diagnosis::tuning::ARRIVES).

@@ -15,7 +15,8 @@ use crate::model::millis;
 
 declare! {
     NOT_READ = "not_read", "UNKNOWN", "unknown",
-        "lagtop has not been able to read the log end, the commit or the members.";
+        "lagtop has not been able to read the log end, the commit or the members, or is about to look whether a \
+         record waits at the commit.";
     // The rule also applies if the two were read too far apart. A stale partition makes a healthy group UNKNOWN after
     // 30 s.
     STALE = "stale", "UNKNOWN", "unknown",
@@ -38,6 +39,8 @@ declare! {
 pub enum Unread {
     /// lagtop has not read the offsets or members yet, or lacks the permission to read them.
     NotRead,
+    /// The lag is old, but it may consist of aborted transactions, and lagtop has not fetched at the commit yet.
+    NotFetched,
     /// The log end offset, or the group's commits, were last read this long ago.
     Stale {
         since: Duration,
@@ -62,6 +65,7 @@ pub(in crate::diagnosis::verdict) fn find_unavailable_offsets(partition: &RuleIn
             (Severity::Unknown, Unread::Stale { since: partition.context.now.since(since) })
         }
         PartitionLag::NoLeader => (Severity::Critical, Unread::NoLeader),
+        _ if partition.signs.awaits_fetch => (Severity::Unknown, Unread::NotFetched),
         _ => return None,
     };
     Some(Finding::new(severity, Verdict::Unknown, reason))
@@ -80,7 +84,7 @@ pub(in crate::diagnosis::verdict) fn find_unavailable_group_data(signs: &GroupSi
 impl Explains for Unread {
     fn rule(&self) -> &'static Rule {
         match self {
-            Self::NotRead => &rules::NOT_READ,
+            Self::NotRead | Self::NotFetched => &rules::NOT_READ,
             Self::Stale { .. } => &rules::STALE,
             Self::NoLeader => &rules::NO_LEADER,
             Self::NoOffsets => &rules::NO_OFFSETS,
@@ -94,7 +98,9 @@ impl Explains for Unread {
         match *self {
             Self::Stale { since } => json!({ "since_ms": millis(since) }),
             Self::NotDecodable { bytes } => json!({ "bytes": bytes }),
-            Self::NotRead | Self::NoLeader | Self::NoOffsets | Self::NeedsLog | Self::Hidden(_) => Value::Null,
+            Self::NotRead | Self::NotFetched | Self::NoLeader | Self::NoOffsets | Self::NeedsLog | Self::Hidden(_) => {
+                Value::Null
+            }
         }
     }
 
@@ -107,6 +113,7 @@ impl fmt::Display for Unread {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::NotRead => f.write_str("not read yet, or not readable"),
+            Self::NotFetched => f.write_str("looking whether a record waits at the commit"),
             Self::Stale { since } => write!(f, "not read for {}", duration(since)),
             Self::NoLeader => f.write_str("no leader, so it cannot be read"),
             Self::NoOffsets => f.write_str("such groups commit no offsets"),

@@ -123,6 +123,11 @@ impl GroupEntry {
         self.outline().is_some_and(|description| !description.members.is_empty())
     }
 
+    /// Whether it has members, and frames have not said yet where no record waits for them.
+    pub(super) fn awaits_first_look(&self) -> bool {
+        self.has_members() && self.no_records().is_none()
+    }
+
     pub(super) fn follows_log(&self) -> bool {
         self.outline().is_some_and(Description::follows_log)
     }

@@ -164,18 +164,20 @@ impl Poller {
             // A quick broker has the ages at once, which saves the first screen from a moment of UNKNOWN.
             self.wait_for(|call| matches!(call, Call::Tiering(_) | Call::Past(_)), past::MAX_WAIT).await;
         }
+        self.standstill.ask(self.past.is_settled(&self.calls), &self.configs.topics, &mut self.calls, &mut self.state);
         self.past.tell_commits(&mut self.state);
+        // A record that arrives after this line counts in the next poll, which reports the commits that waited for it.
+        let awaits_records = self.first_look != FirstLook::Complete && standstill::is_any_first_look_due(&self.state);
 
         slowness::publish(&self.calls, &mut self.normal_answer_times, &mut self.state);
         refusals::publish(&self.calls, &mut self.state);
-        self.standstill.ask(&self.configs.topics, &mut self.calls, &mut self.state);
         if !self.probe.is_over() && self.has_seen_all() {
             self.probe.ask(&mut self.calls, &self.state);
         }
         self.wait_for(|call| matches!(call, Call::Probe), probe::MAX_WAIT).await;
 
         self.polls += 1;
-        let all_seen = self.has_seen_all() && self.probe.is_over();
+        let all_seen = self.has_seen_all() && self.probe.is_over() && !awaits_records;
         self.first_look = match self.first_look {
             _ if all_seen => FirstLook::Complete,
             FirstLook::Complete => FirstLook::Complete,
@@ -394,11 +396,12 @@ impl Poller {
             && !(self.interval.is_zero() && slowness::is_undecided(calls, state))
     }
 
-    /// Whether the start of a coordinator log, its history, or the past of a log is on its way.
+    /// Whether the start of a coordinator log, its history, the past of a log, or the record at a commit is on its way.
     fn awaits_history(&self) -> bool {
         log::is_reading_history(&self.state)
             || self.calls.unanswered().any(|(call, _)| matches!(call, Call::LogStart(_)))
             || !self.past.is_settled(&self.calls)
+            || self.standstill.is_taking_first_look()
     }
 
     /// Whether the history that the first look was waiting for has arrived. The next poll is due at once then.

@@ -1,6 +1,9 @@
 //! Commits that stand still: whether a record waits there at all. An aborted transaction leaves its records and a
 //! marker in the log. A consumer with `read_committed` gets none of them, so it has nothing to commit. lagtop reads one
 //! record at such a commit, if it is allowed to and the record is not in tiered storage.
+//!
+//! A commit must stand still for a while to be read. But a verdict also rests on the time before lagtop started, so each
+//! group gets a *first look* at once: at its commits in the logs whose past shows that they have stopped growing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -10,9 +13,11 @@ use tokio::time::Instant;
 use uuid::Uuid;
 
 use super::calls::{Answer, Call, Calls};
+use super::group_table::GroupEntry;
 use super::schedule;
 use super::state::{ClusterState, Lagging, TopicConfigs};
 use crate::input::kafka::{self, CallError, ClusterClient, Place, Probed};
+use crate::model::frame::order::PastMode;
 use crate::model::{Name, NoRecords, Probe};
 
 /// The shortest time between two checks of all commits.
@@ -30,6 +35,8 @@ pub(super) struct Standstill {
     looked: Option<Instant>,
     /// What is being read: for which place, from where, and where its log ended.
     reading: Vec<Reading>,
+    /// The groups whose first look is among those places.
+    first_looks: Vec<Name>,
 }
 
 /// Those of one topic.
@@ -95,11 +102,21 @@ struct Reading {
 }
 
 impl Standstill {
-    /// Reads one record at each commit that stands still, if a check is due.
-    pub(super) fn ask(&mut self, configs: &BTreeMap<Name, TopicConfigs>, calls: &mut Calls, state: &mut ClusterState) {
+    /// Reads one record at each commit that stands still, if a check or a first look is due. A first look waits
+    /// for the search of the past.
+    pub(super) fn ask(
+        &mut self,
+        is_past_settled: bool,
+        configs: &BTreeMap<Name, TopicConfigs>,
+        calls: &mut Calls,
+        state: &mut ClusterState,
+    ) {
+        if calls.is_in_flight(&Call::Standstill) {
+            return;
+        }
         let now = Instant::now();
-        let lately = self.looked.is_some_and(|looked| now.duration_since(looked) < EVERY);
-        if lately || calls.is_in_flight(&Call::Standstill) {
+        let unchecked = if is_past_settled { self.begin_first_looks(state) } else { BTreeSet::new() };
+        if unchecked.is_empty() && self.looked.is_some_and(|looked| now.duration_since(looked) < EVERY) {
             return;
         }
         self.looked = Some(now);
@@ -109,11 +126,11 @@ impl Standstill {
                 self.stands.entry(topic.clone()).or_default().see(id, commits, group.has_members(), now);
             }
         }
-        self.reading = self.due(now);
+        self.reading = self.due(&unchecked, now);
         // If the log was replaced, what was reported about the old one must go.
         self.tell(state);
         if self.reading.is_empty() {
-            return;
+            return end_first_looks(std::mem::take(&mut self.first_looks), state);
         }
         let properties = state.settings.properties.clone();
         let mut by_leader: BTreeMap<i32, Vec<(Place, bool)>> = BTreeMap::new();
@@ -144,10 +161,30 @@ impl Standstill {
             }
         }
         self.tell(state);
+        end_first_looks(std::mem::take(&mut self.first_looks), state);
     }
 
-    /// Ends a check: forgets the places that it has not seen. Returns those where one record must be read.
-    fn due(&mut self, now: Instant) -> Vec<Reading> {
+    /// Whether the records of a first look are being read.
+    pub(super) fn is_taking_first_look(&self) -> bool {
+        !self.first_looks.is_empty()
+    }
+
+    /// Returns the places that the groups without a first look need. A group that needs none has had its look.
+    fn begin_first_looks(&mut self, state: &mut ClusterState) -> BTreeSet<Place> {
+        let (mut places, mut finished) = (BTreeSet::new(), Vec::new());
+        self.first_looks.clear();
+        for (name, group) in state.groups.iter().filter(|(_, group)| is_first_look_due(group, state)) {
+            let mut unchecked = state.unchecked_commits(group).peekable();
+            if unchecked.peek().is_some() { &mut self.first_looks } else { &mut finished }.push(name.clone());
+            places.extend(unchecked);
+        }
+        end_first_looks(finished, state);
+        places
+    }
+
+    /// Ends a check: forgets the places that it has not seen. Returns those where one record must be read. The
+    /// `unchecked` ones need not have stood still.
+    fn due(&mut self, unchecked: &BTreeSet<Place>, now: Instant) -> Vec<Reading> {
         let mut due = Vec::new();
         self.stands.retain(|topic, stands| {
             let is_denied = self.denied.contains(topic);
@@ -156,7 +193,9 @@ impl Standstill {
                 // Without members, old records need no explanation.
                 let matters = has_members || end > stand.end;
                 let waits = end > stand.until && !stand.found && !is_denied;
-                if waits && matters && due.len() < MOST && now.duration_since(stand.since) >= schedule::STANDSTILL {
+                let stands_still = now.duration_since(stand.since) >= schedule::STANDSTILL
+                    || unchecked.contains(&(topic.clone(), partition, offset));
+                if waits && matters && stands_still && due.len() < MOST {
                     stand.since = now;
                     let [place, from] = [offset, stand.until].map(|offset| (topic.clone(), partition, offset));
                     due.push(Reading { place, from, end });
@@ -211,6 +250,24 @@ impl Standstill {
     }
 }
 
+pub(super) fn is_any_first_look_due(state: &ClusterState) -> bool {
+    state.groups.iter().any(|(_, group)| is_first_look_due(group, state))
+}
+
+/// Whether a group waits for its first look, and the past of its logs was asked for.
+fn is_first_look_due(group: &GroupEntry, state: &ClusterState) -> bool {
+    group.awaits_first_look() && (group.is_past_queued || state.settings.past == PastMode::Off)
+}
+
+/// Tells the diagnosis that it need not wait for these groups, even if the look was denied or has failed.
+fn end_first_looks(groups: Vec<Name>, state: &mut ClusterState) {
+    for name in groups {
+        if state.groups.get(&name).is_some_and(|group| group.no_records().is_none()) {
+            state.groups.update(&name, |delta| delta.no_records = Some(BTreeMap::new()));
+        }
+    }
+}
+
 /// The places that a leader can serve without tiered storage. Each comes with whether its topic is known to be tiered.
 async fn on_local_disk(client: &dyn ClusterClient, leader: i32, places: Vec<(Place, bool)>) -> Vec<Place> {
     let mut partitions: Vec<(Name, i32)> = places.iter().map(|(place, _)| (place.0.clone(), place.1)).collect();
@@ -251,7 +308,7 @@ mod tests {
             let commit = Lagging { partition: 0, next, readable, records: readable - next };
             let stands = self.stands.entry("t".into()).or_default();
             stands.see(Some(Uuid::from_u128(id)), [commit].into_iter(), has_members, now);
-            self.due(now)
+            self.due(&BTreeSet::new(), now)
         }
 
         fn check(&mut self, commit: (i64, i64, bool), now: Instant) -> Vec<Reading> {

@@ -8,7 +8,7 @@ use crate::input::collector::log_state::LogState;
 use crate::input::collector::permissions::Authorizer;
 use crate::input::collector::shared_snapshot::SharedSnapshot;
 use crate::input::collector::{LATELY, Selection};
-use crate::input::kafka::{CallError, ClientErrors, OffsetSpec, TopicAnswer};
+use crate::input::kafka::{CallError, ClientErrors, OffsetSpec, Place, TopicAnswer};
 use crate::model::frame::Settings;
 use crate::model::{At, Column, CommitTable, Missing, Name, Partition, Presence, Scope, Snapshot};
 use crate::support::clock::Clock;
@@ -43,6 +43,8 @@ pub(super) struct ClusterState {
     /// All visible topics that are selected, if an exporter wants their replicas and offsets.
     pub exported_topics: Option<BTreeSet<Name>>,
     pub log: LogState,
+    /// The partitions that had stopped growing when their past was searched.
+    pub quiet_logs: BTreeSet<(Name, i32)>,
     /// Whether there is a share group whose lag no request returns.
     pub needs_share_log: bool,
     /// Whether a coordinator has stored another group hash since the last Metadata request.
@@ -113,6 +115,7 @@ impl ClusterState {
             partitions: BTreeMap::new(),
             missing_topics: BTreeMap::new(),
             log: LogState::default(),
+            quiet_logs: BTreeSet::new(),
             needs_share_log: false,
             group_hash_changed: false,
             has_group_responses: false,
@@ -246,6 +249,19 @@ impl ClusterState {
                 (next < end).then(|| Lagging { partition, next, readable, records: end.saturating_sub(next) })
             });
             (topic, lagging)
+        })
+    }
+
+    /// The commits of a group that lagtop has yet to take its first look at: those with lag in quiet logs, which may end in
+    /// aborted transactions. A lag of 1 raises no alarm, because it is usually a transaction marker.
+    pub(super) fn unchecked_commits<'a>(&'a self, group: &'a GroupEntry) -> impl Iterator<Item = Place> {
+        let topics = group.awaits_first_look().then(|| self.lagging(group)).into_iter().flatten();
+        topics.flat_map(|(topic, commits)| {
+            let unchecked = commits.filter(|commit| {
+                commit.readable.saturating_sub(commit.next) > 1
+                    && self.quiet_logs.contains(&(topic.clone(), commit.partition))
+            });
+            unchecked.map(|commit| (topic.clone(), commit.partition, commit.next))
         })
     }
 }

@@ -28,6 +28,7 @@ use super::schedule;
 use super::state::{ClusterState, TopicConfigs};
 use crate::input::kafka::{CallError, OffsetSpec};
 use crate::model::frame::order::PastMode;
+use crate::model::probe::MIN_QUIET_TIME;
 use crate::model::{At, Name, NoPast, Past, Wall};
 use backlog::Backlog;
 use dating::Dating;
@@ -147,6 +148,7 @@ impl PastFacts {
         }
         if !new.is_empty() {
             self.asked.retain(|(topic, _)| state.partitions.contains_key(topic));
+            state.quiet_logs.retain(|(topic, _)| state.partitions.contains_key(topic));
             self.triage.retain(|name| state.groups.contains(name));
         }
         // A few groups get their past in any case: it shows an incident that has just ended.
@@ -330,8 +332,9 @@ impl PastFacts {
         leader: i32,
         answer: Result<PastEnds, CallError>,
         configs: &Configs,
-        state: &ClusterState,
+        state: &mut ClusterState,
     ) {
+        note_quiet_logs(answer.iter().flatten(), state);
         let on_our_clock = |ends| on_stream_clock(ends, state);
         if self.triage.awaits(leader) {
             let ends = answer.into_iter().flatten().map(|(log, ends)| (log, on_our_clock(ends.unwrap_or_default())));
@@ -400,6 +403,8 @@ impl PastFacts {
                 [] => is_unwanted || has_read_all(name, state),
                 _ => {
                     !backlogs.iter().any(|it| is_awaited(&it.log))
+                        // A replay would find an incident in offsets that may have no records.
+                        && state.unchecked_commits(group).next().is_none()
                         && !state.log.moved_lately(name).any(|log| is_awaited(&log))
                 }
             };
@@ -432,6 +437,23 @@ impl PastFacts {
     /// What was found since the last call.
     pub(super) fn take_found(&mut self) -> Option<Past> {
         Some(std::mem::take(&mut self.found)).filter(|found| !found.is_empty())
+    }
+}
+
+/// Notes which of these searched logs have stopped growing.
+fn note_quiet_logs<'a>(
+    searched: impl Iterator<Item = (&'a Log, &'a Result<Vec<(Wall, i64)>, NoPast>)>,
+    state: &mut ClusterState,
+) {
+    let quiet_since = state.clock.wall().minus(MIN_QUIET_TIME);
+    for (log, ends) in searched {
+        let Some(end) = offset_of(log, OffsetSpec::Latest, state) else { continue };
+        // The search dates the newest record, which is one offset below the end.
+        if ends.iter().flatten().any(|(at, end_then)| *at <= quiet_since && end_then.saturating_add(1) >= end) {
+            state.quiet_logs.insert(log.clone());
+        } else {
+            state.quiet_logs.remove(log);
+        }
     }
 }
 

@@ -50,9 +50,9 @@ fn a_topic_that_may_not_be_described_hides_only_itself() {
 
 #[test]
 fn a_leader_that_does_not_answer_is_asked_three_times() {
-    let (mut past, state) = (wanted(), state(Some(1)));
+    let (mut past, mut state) = (wanted(), state(Some(1)));
     let mut left = |leader| {
-        past.take(leader, Err(CallError::Timeout), &Configs::new(), &state);
+        past.take(leader, Err(CallError::Timeout), &Configs::new(), &mut state);
         attempts(&past)
     };
     assert_eq!([left(2), left(1), left(1), left(1)], [Some(0), Some(1), Some(2), None]);
