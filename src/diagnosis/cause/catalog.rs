@@ -296,7 +296,8 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
     addressed_rules: AddressedRules::Only(NO_READER_RULES),
     #[cfg(test)]
     docs: "Records are waiting in partitions that no member owns. Start the missing consumers. If the partitions were \
-           added recently, make the running consumers rejoin the group. Figures: `partitions`, `topic`, `held`. \
+           added recently, make the running consumers rejoin the group. To change where they start in the new \
+           partitions, stop all members first. Figures: `partitions`, `topic`, `held`. \
            Settings: `auto.offset.reset`, or `time-lag` if it may be a job.",
 };
 

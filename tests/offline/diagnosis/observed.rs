@@ -105,6 +105,7 @@ fn a_log_that_ends_in_an_aborted_transaction_is_not_judged_before_the_fetch() {
 #[ignore = "long: replays whole recordings"]
 fn no_step_does_harm_unannounced() {
     throughout("new-partitions/presence", "19:29:17", "19:31:37", says("records may be skipped"));
+    throughout("new-partitions/presence", "19:29:17", "19:31:37", says("Stop all members"));
     throughout("autoscaled/thumbnailer", "19:30:17", "19:37:37", lacks("restarts"));
     throughout("clicks/clicks", "19:53:14", "19:53:54", lacks("session_timeout"));
     at("static-gone/fare-stream", "19:31:17", says("until its session"));

@@ -240,8 +240,11 @@ fn unsubscribed_topic_advice(case: &Case<'_>, partition: &PartitionView) -> Foun
 /// A phrase that tells the user how to force a rebalance. It is the given phrase `restart`, unless all members are
 /// static: a static member that returns within its session gets its old assignment without a rebalance.
 fn describe_how_to_force_rebalance(case: &Case<'_>, restart: &'static str) -> &'static str {
-    let are_static = case.kind == GroupKind::Classic && case.members.iter().all(|member| member.instance_id.is_some());
-    if are_static { "add a member, or stop a static one until its session ends" } else { restart }
+    if are_all_static(case) { "add a member, or stop a static one until its session ends" } else { restart }
+}
+
+fn are_all_static(case: &Case<'_>) -> bool {
+    case.kind == GroupKind::Classic && case.members.iter().all(|member| member.instance_id.is_some())
 }
 
 /// Creates the advice for partitions that have neither an owner nor a commit, and so are probably new. Their first
@@ -260,21 +263,31 @@ pub(super) fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Fou
     }
     let needs_rejoin = new.iter().any(|partition| partition.least_record_age() > DEFAULT_METADATA_MAX_AGE);
     let may_skip = !case.resumes_at_oldest();
-    let precaution = format!("{reset} to the oldest record, or {} records may be skipped", count(records));
+    // The first restart of a rollout starts a rebalance, which hands the new partitions to members with the old setting.
+    let precaution = format!("then set {reset} to the oldest record, or {} records may be skipped", count(records));
     let action = match (needs_rejoin, may_skip) {
-        (true, true) => {
-            format!("Set {precaution}; then {}", describe_how_to_force_rebalance(case, "restart the members"))
-        }
+        (true, true) => format!("Stop all members first, {precaution}"),
         (true, false) => {
             format!(
                 "{}: they find it only when they rejoin",
                 capital(describe_how_to_force_rebalance(case, "restart a member"))
             )
         }
-        (false, true) => format!("Set {precaution} within minutes, even without a restart"),
+        (false, true) => format!("Stop all members within minutes, {precaution}"),
         (false, false) => "Wait: members find new partitions within 5 min".to_owned(),
     };
-    let found = Found::from_cause_and_action(why, action).with_appended_sentence(
+    let mut found = Found::from_cause_and_action(why, action);
+    if may_skip {
+        let start = if are_all_static(case) {
+            "Keep each stopped until its session ends, and then start them all"
+        } else {
+            "Then start them all"
+        };
+        found = found.with_appended_sentence(&format!(
+            "{start}. A rolling restart gives the new partitions to members with the old setting."
+        ));
+    }
+    let found = found.with_appended_sentence(
 "Most clients look for new partitions every 5 min, and start at their end (auto.offset.reset=latest). If one has \
          skipped the records, stop the group and reset those partitions with --to-earliest.");
     Some(found.with_figure("held", records).with_setting(Setting::without_value(reset)))
