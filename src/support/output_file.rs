@@ -3,10 +3,10 @@
 //! A file's kind is known by its first bytes, because names say little: a recording may be called `night.lagtop.1`.
 //! Each writer declares a [`FileKind`] beside the code that knows its format.
 
-use std::fs::{File, Metadata, OpenOptions};
+use std::fs::{self, File, Metadata, OpenOptions};
 use std::io::{self, ErrorKind, Read, Write};
 use std::os::fd::AsFd;
-use std::os::unix::fs::{FileTypeExt, MetadataExt, OpenOptionsExt};
+use std::os::unix::fs::{FileExt, FileTypeExt, MetadataExt, OpenOptionsExt, fchown};
 use std::path::{Path, PathBuf};
 
 use rustix::fs::{Access, AtFlags, CWD, accessat};
@@ -80,13 +80,40 @@ impl FileKind {
         check_access(file.parent().filter(|folder| folder.is_dir()).ok_or(Refusal::NoFolder)?)
     }
 
-    /// Replaces the content, so an existing file keeps its mode, its owner and the links to it.
+    /// Replaces the content. An existing file keeps its mode, its owner and the links to it. If the disk is full, it also
+    /// keeps its content.
     pub(crate) fn replace(&self, path: &Path, content: &[u8]) -> io::Result<()> {
         if let Some(mut stream) = standard_stream(path) {
             return stream.write_all(content);
         }
         self.check(path)?;
-        private().create(true).write(true).truncate(true).open(path)?.write_all(content)
+        let mut file = match File::options().write(true).open(path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => return write_new(&behind_links(path), content),
+            file => file?,
+        };
+        let about = file.metadata()?;
+        if !about.is_file() {
+            return file.write_all(content);
+        }
+        // A rename would cut off a hard link, and only root can give the new file to another user.
+        let user = rustix::process::geteuid();
+        if about.nlink() != 1 || !(user.is_root() || user.as_raw() == about.uid()) {
+            return overwrite(&file, about.len(), content);
+        }
+        let path = behind_links(path);
+        let temporary = path.with_file_name(format!(".lagtop-{:016x}.new", fastrand::u64(..)));
+        match replace_in_one_step(&path, &temporary, |mut new| new.write_all(content)) {
+            // The folder may be closed to new files, or a container may have mounted the file alone.
+            Err(error)
+                if matches!(
+                    error.kind(),
+                    ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem | ErrorKind::ResourceBusy
+                ) =>
+            {
+                overwrite(&file, about.len(), content)
+            }
+            result => result,
+        }
     }
 
     /// Opens a file to add to it, and only for that: a pipe that was also open for reading would never fail when its
@@ -104,9 +131,48 @@ fn private() -> OpenOptions {
     options
 }
 
-/// Fails if anything has that name, even a link.
-pub(crate) fn create_new(path: &Path) -> io::Result<File> {
-    private().write(true).create_new(true).open(path)
+/// Creates a file with this content. Fails if anything has that name, even a link.
+pub(crate) fn write_new(path: &Path, content: &[u8]) -> io::Result<()> {
+    create_whole(path, |mut file| file.write_all(content))
+}
+
+/// Creates a file, and removes it again if `write` fails. Half a file would pass for a whole one, and keep a disk full.
+fn create_whole(path: &Path, write: impl FnOnce(&File) -> io::Result<()>) -> io::Result<()> {
+    let file = private().write(true).create_new(true).open(path)?;
+    write(&file).inspect_err(|_| drop(fs::remove_file(path)))
+}
+
+/// Writes a new file under the name `temporary`, and then renames it to `path`. So `path` always has a whole content, the
+/// old one or the new one. It keeps its mode.
+pub(crate) fn replace_in_one_step(
+    path: &Path,
+    temporary: &Path,
+    write: impl FnOnce(&File) -> io::Result<()>,
+) -> io::Result<()> {
+    create_whole(temporary, |file| {
+        if let Ok(before) = path.metadata() {
+            // A run as root must not take the file away from its user. Others may not change owners.
+            let _ = fchown(file, Some(before.uid()), Some(before.gid()));
+            file.set_permissions(before.permissions())?;
+        }
+        write(file)?;
+        // Without this, a crash of the machine could leave an empty file under the new name.
+        file.sync_all()?;
+        fs::rename(temporary, path)
+    })
+}
+
+/// Replaces the content of a file that cannot be renamed over. The part beyond its `old_length` is written first, because
+/// only that part needs more room. A copy-on-write file system needs room for the rest, too.
+fn overwrite(file: &File, old_length: u64, content: &[u8]) -> io::Result<()> {
+    let (head, tail) = content.split_at(usize::try_from(old_length).unwrap_or(usize::MAX).min(content.len()));
+    // A network file system may report a full disk only when it syncs.
+    if let Err(error) = file.write_all_at(tail, old_length).and_then(|()| file.sync_data()) {
+        file.set_len(old_length)?;
+        return Err(error);
+    }
+    file.write_all_at(head, 0)?;
+    file.set_len(content.len() as u64)
 }
 
 /// Opens a file that is only locked, and never written. It is not private: another user's process must open it, at

@@ -4,6 +4,7 @@
 use std::fs::{self, File, Permissions};
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::Path;
+use std::process::Command;
 
 use tempfile::TempDir;
 
@@ -80,6 +81,45 @@ fn a_report_that_fails_leaves_no_file() {
     let folder = tempfile::tempdir().unwrap();
     assert_eq!(run_in(&folder, "report RECORDING -g no-such-group -o r.html").code, Some(1));
     assert_eq!(fs::read_dir(&folder).unwrap().count(), 0);
+}
+
+/// Writes a report while no file may grow beyond a few kilobytes. A write then fails halfway, as it does on a full disk.
+fn report_on_full_disk(folder: &TempDir, name: &str) {
+    let script = r#"trap '' XFSZ; ulimit -f 2; exec "$0" report "$1" -o "$2""#;
+    let mut shell = Command::new("sh");
+    shell.args(["-c", script, env!("CARGO_BIN_EXE_lagtop"), RECORDING, name]).env_clear().current_dir(folder);
+    let ran = run(&mut shell);
+    assert!(ran.code == Some(1) && ran.err.contains("cannot be written: File too large"), "{ran:?}");
+}
+
+#[test]
+fn a_full_disk_leaves_the_earlier_report_and_no_other_file() {
+    const EARLIER: &str = "# Consumer groups of prod\n\nThe earlier report.\n";
+    let folder = tempfile::tempdir().unwrap();
+    let path = |name: &str| folder.path().join(name);
+    for name in ["plain", "linked"] {
+        fs::write(path(name), EARLIER).unwrap();
+    }
+    fs::hard_link(path("linked"), path("other-name")).unwrap();
+    for name in ["plain", "linked", "new"] {
+        report_on_full_disk(&folder, name);
+    }
+    let contents: Vec<String> =
+        fs::read_dir(&folder).unwrap().map(|entry| fs::read_to_string(entry.unwrap().path()).unwrap()).collect();
+    assert_eq!(contents, [EARLIER; 3]);
+}
+
+#[test]
+fn a_report_with_a_hard_link_is_replaced_under_both_names() {
+    let folder = tempfile::tempdir().unwrap();
+    File::create(folder.path().join("review")).unwrap();
+    fs::hard_link(folder.path().join("review"), folder.path().join("other-name")).unwrap();
+    // The second report is longer than the first, and the third is shorter.
+    for format in ["markdown", "html", "markdown"] {
+        let report = format!("report RECORDING --format {format}");
+        assert_succeeds(&folder, &format!("{report} -o review"));
+        assert_eq!(fs::read_to_string(folder.path().join("other-name")).unwrap(), run_in(&folder, &report).out);
+    }
 }
 
 #[test]

@@ -3,7 +3,7 @@
 
 use std::fs::File;
 use std::future::poll_fn;
-use std::io::{self, Write};
+use std::io;
 use std::os::fd::{AsFd, OwnedFd};
 use std::process::ExitStatus;
 use std::task::Poll;
@@ -487,7 +487,7 @@ impl Dashboard {
         let stem = format!("lagtop-{}", state.look.zone.file_name(Wall::from(SystemTime::now())));
         let write = |kind: &str, content: &str| {
             let name = format!("{stem}.{kind}");
-            output_file::create_new(name.as_ref())?.write_all(content.as_bytes())?;
+            output_file::write_new(name.as_ref(), content.as_bytes())?;
             io::Result::Ok(name)
         };
         let copied = state.copied().filter(|_| self.clusters.is_open && format == SavedAs::Text);

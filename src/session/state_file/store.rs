@@ -1,7 +1,7 @@
 //! The file on disk: its lock, reading it, setting it aside, and replacing it in one step.
 
 use std::fs::{self, File, TryLockError};
-use std::io::{self, BufWriter, ErrorKind};
+use std::io::{self, BufWriter, ErrorKind, Write};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
@@ -120,13 +120,7 @@ impl Store {
         self.entries.update(state);
         let temporary = beside(&self.path, "new");
         clear_temporary(&temporary)?;
-        let written =
-            write(&temporary, &self.path, &self.entries.sections).and_then(|()| fs::rename(&temporary, &self.path));
-        if written.is_err() {
-            // Half a file would only keep a full disk full.
-            let _ = fs::remove_file(&temporary);
-        }
-        Ok(written?)
+        Ok(output_file::replace_in_one_step(&self.path, &temporary, |file| write(file, &self.entries.sections))?)
     }
 
     /// The lock is on a file of its own, because each save replaces the state file.
@@ -213,17 +207,9 @@ fn read(path: &Path) -> Result<Vec<Section>, ReadError> {
     if format::is_state(&text) { Ok(format::decode(&text)?) } else { Err(ReadError::NoState) }
 }
 
-/// The new file gets the mode of the one that it `replaces`. A first one is private, since it names groups and topics.
-fn write(path: &Path, replaces: &Path, sections: &[Section]) -> io::Result<()> {
+fn write(file: &File, sections: &[Section]) -> io::Result<()> {
     let (first, others) = sections.split_first().ok_or(ErrorKind::InvalidInput)?;
-    let file = output_file::create_new(path)?;
-    if let Ok(before) = replaces.metadata() {
-        // A run as root must not take the file away from the exporter's user. Others may not change owners.
-        let _ = std::os::unix::fs::fchown(&file, Some(before.uid()), Some(before.gid()));
-        file.set_permissions(before.permissions())?;
-    }
     let mut out = BufWriter::new(file);
     format::encode(&mut out, first, others)?;
-    // Without this, a crash of the machine could leave an empty file under the new name.
-    out.into_inner()?.sync_all()
+    out.flush()
 }
