@@ -459,7 +459,9 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     addressed_rules: AddressedRules::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
     docs: "Members have repeatedly lost their sessions and come back. Check whether they crashed. If they did not \
-           crash, raise the session timeout to the advised value. Figures: `expired`, `longest_ms`, `session_ms`. \
+           crash, raise the session timeout to the advised value. If a rollout replaces members that do not leave, \
+           close the consumer on SIGTERM. With the cooperative-sticky assignor, librdkafka reliably leaves only since \
+           version 2.17. Figures: `expired`, `longest_ms`, `session_ms`. \
            Settings: `session.timeout.ms` and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other \
            protocols have `consumer.session.timeout.ms`, `share.session.timeout.ms` or `streams.session.timeout.ms`, \
            which need more than 1 min in `group.consumer.max.session.timeout.ms`, \

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::diagnosis::cause::attempts::{AttemptOutcome, Timeout};
 use crate::diagnosis::cause::case::absences::{Absence, HOUR, MAX_TIME_AWAY_TO_COUNT_AS_REJOIN};
@@ -300,7 +301,20 @@ pub(in crate::diagnosis::cause) fn advise_graceful_shutdown(case: &Case<'_>) -> 
     let why = format!(
         "{members} members vanished without leaving as they were replaced, so the group waited for their sessions"
     );
-    let found = Found::from_cause_and_action(why, "Close the consumer when its process gets SIGTERM");
+    let close = "Close the consumer when its process gets SIGTERM";
+    // Before librdkafka 2.17, a cooperative member sends no LeaveGroup if it closes without partitions, or without a
+    // rebalance callback (confluentinc/librdkafka#5613). No request shows a client's version.
+    let is_cooperative = case.assignor() == Some(Assignor::CooperativeSticky);
+    let old_versions = "With cooperative-sticky, older versions may not leave when they close.";
+    let found = match case.program.library {
+        Client::Librdkafka if is_cooperative => {
+            Found::from_cause_and_action(why, format!("{close}, and use librdkafka 2.17 or later"))
+                .with_appended_sentence(old_versions)
+        }
+        Client::Unknown if is_cooperative => Found::from_cause_and_action(why, close)
+            .with_appended_sentence(&format!("If it uses librdkafka, use 2.17 or later. {old_versions}")),
+        _ => Found::from_cause_and_action(why, close),
+    };
     (killed.len() >= MIN_KILLS_TO_BLAME_ROLLOUT)
         .then(|| found.with_figure("expired", members).with_supporting_fact_kind(SupportingFactKind::Rebalances))
 }

@@ -77,6 +77,27 @@ fn a_short_absence_needs_a_longer_session() {
 }
 
 #[test]
+fn cooperative_members_that_never_leave_may_need_a_newer_librdkafka() {
+    let mut scene = Scene::new();
+    for (old, new) in [("pay-1", "pay-4"), ("pay-2", "pay-5"), ("pay-3", "pay-6")] {
+        scene.went(old, DepartureCause::Crashed, &DepartureEvidence::default());
+        let rebalance = Arc::make_mut(Arc::make_mut(&mut scene.rebalances.list).last_mut().unwrap());
+        let successor = Arc::new(MemberIdentity { client_id: new.into(), ..MemberIdentity::default() });
+        (rebalance.joined, rebalance.ended) = (Members { count: 1, list: vec![successor] }, rebalance.began);
+    }
+    for (library, assignor, names_upgrade) in [
+        (Client::Librdkafka, "cooperative-sticky", true),
+        (Client::Unknown, "cooperative-sticky", true),
+        (Client::Librdkafka, "range", false),
+        (Client::Java, "cooperative-sticky", false),
+    ] {
+        (scene.extras.program, scene.assignor) = (Program::of_library(library), Some(assignor.into()));
+        let said = scene.says("session_timeout").unwrap();
+        assert!(said.contains("SIGTERM") && said.contains("2.17 or later") == names_upgrade, "{library:?}: {said}");
+    }
+}
+
+#[test]
 fn restarts_need_static_members() {
     let left = |session| DepartureEvidence {
         back_after: Some(seconds(41)),
