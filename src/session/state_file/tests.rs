@@ -314,6 +314,14 @@ fn the_ledgers_and_backlog_histories_of_release_0_11_0_are_read() {
 }
 
 #[test]
+fn the_incidents_and_skipped_records_of_96762d89_are_read() {
+    let sections = decode_without_loss(include_str!("../../../tests/data/released/96762d89.state.json"));
+    let in_trouble = sections[0].groups.iter().filter(|(_, group)| group.incident.is_some());
+    assert_eq!(in_trouble.map(|(id, _)| id.raw()).collect::<Vec<_>>(), ["billing", "mail-send", "scan-index"]);
+    assert_eq!(sections[0].groups[&Name::new("mail-send")].ledger.len(), 1);
+}
+
+#[test]
 fn the_repeated_rewinds_of_release_0_11_0_are_read() {
     let released = include_str!("../../../tests/data/released/7929b029.state.json");
     decode_without_loss(released);

@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::support::{lagtop, run};
 
-const RECORDINGS: [&str; 14] = [
+const RECORDINGS: [&str; 16] = [
     "0030ae0.frames",
     "266deeb.frames",
     "266deeb.lagtop",
@@ -28,6 +28,8 @@ const RECORDINGS: [&str; 14] = [
     "2c60c8a8.lagtop",
     "86d01158.lagtop",
     "65be96d1.lagtop",
+    "96762d89.frames",
+    "96762d89.lagtop",
 ];
 /// The moment of a8913ff.lagtop that its plan shows.
 const A8913FF_AT: &str = "05:23:20 UTC";
@@ -140,6 +142,7 @@ fn a_saved_plan_opens_with_every_json_path() {
         ("2c60c8a8", "mail-send", "-0s"),
         ("86d01158", "mail-send", "-0s"),
         ("65be96d1", "checkout-payments", "-0s"),
+        ("96762d89", "billing", "-0s"),
     ] {
         let (file, recording) = (format!("{release}.plan.json"), path(&format!("{release}.lagtop")));
         let plan = run(&mut lagtop(&["plan", "--input", &path(&file), "--format", "json"])).json();
@@ -155,6 +158,15 @@ fn plan_properties_have_their_keys() {
         |text: &str| text.lines().filter_map(|line| Some(line.split_once('=')?.0.to_owned())).collect::<Vec<_>>();
     let plan = ["plan", &path("a8913ff.lagtop"), "-g", "skew", "--at", A8913FF_AT, "--format", "properties"];
     assert_eq!(keys(&run(&mut lagtop(&plan)).out), keys(&read("7b0f94a.plan.properties")));
+    let plan = ["plan", "--input", &path("96762d89.plan.json"), "--format", "properties"];
+    assert_eq!(keys(&run(&mut lagtop(&plan)).out), keys(&read("96762d89.plan.properties")));
+}
+
+#[test]
+fn a_snapshot_and_its_events_have_every_json_path() {
+    assert_has_paths_of("96762d89.snapshot.json", &[snapshot("96762d89.lagtop", "-0s")]);
+    let events = run(&mut lagtop(&["events", &path("96762d89.lagtop"), "--format", "json"])).out;
+    assert_has_paths_of("96762d89.events.jsonl", &json_values(&events));
 }
 
 #[test]
