@@ -10,7 +10,7 @@ use bytes::{Buf, Bytes, BytesMut};
 use kafka_protocol::messages::{FetchResponse, ListOffsetsResponse};
 use kafka_protocol::protocol::{Decodable, HeaderVersion};
 use kafka_protocol::records::{Compression, RecordBatchDecoder, RecordBatchEncoder, RecordEncodeOptions};
-use lagtop::internal::diagnosis::{Severity, View};
+use lagtop::internal::diagnosis::{Severity, Verdict, View};
 use serde_json::{Value, json};
 
 use crate::support::{Collector, DEADLINE, GroupSpec, Proxy, group, lagtop, run, shared, snapshot, wait_until};
@@ -146,7 +146,7 @@ fn a_crash_loop_shows_in_redpandas_records_and_in_polls_if_the_records_are_undec
         let is_found = judgement.reasons.iter().any(|finding| finding.reason.rule() == "crash_loop");
         if is_found && judgement.severity <= Severity::Warn { Ok(()) } else { Err(format!("{judgement:?}")) }
     });
-    let _last = kafka.start_group(&spec, 1);
+    let last = kafka.start_group(&spec, 1);
 
     let read = |args: &[&str]| run(lagtop(&["snapshot", "--format", "json"]).args(args)).json();
     let report = read(&of_redpanda);
@@ -162,11 +162,15 @@ fn a_crash_loop_shows_in_redpandas_records_and_in_polls_if_the_records_are_undec
     let row = group(&report, ID);
     assert_eq!((count(row), &row["rebalances"]["evidence"]), (json!([0, true]), &json!("polling")), "{row:#}");
     assert_eq!(report["problems"][0]["missing"], "complete history", "{report:#}");
-    assert_ne!(row["severity"], "ok");
+    assert_ne!(row["verdict"], "OK", "{row:#}");
     let history = history_feature(&undecodable);
     assert!(history["works"] == "partly" && history["needs"].to_string().contains("cannot decode"), "{history}");
     let checked = run(lagtop(&["check", "--critical-rebalances", "1000", "--timeout", "5s"]).args(undecodable));
     assert!(checked.code != Some(0) && checked.out.contains("rebalances=U;"), "{checked:?}");
+
+    // Once the loop has ended, polls are enough to call the group healthy.
+    last[0].commit_offsets(&[(ID, 0, kafka.ends(ID, 0).1)]);
+    polling.until("the recovery", |view| view.groups[0].judgement.verdict == Verdict::Ok);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::verdict::{
     GroupSigns, Grouped, Judgement, Reason, Rebalancing, Remark, Unread, is_quiet, judge_group, judge_member,
 };
-use crate::model::{GroupKind, Name};
+use crate::model::{GroupKind, Missing, Name};
 
 pub(super) struct CombinedFindings {
     /// In the order of the members.
@@ -87,6 +87,7 @@ fn group_facts_for_rules(group: &JudgedGroup<'_>, quiet: &[usize]) -> GroupSigns
         rebalancing,
         storm: group.rebalances.frequency.count_in_storm(group.storm).map(|count| (count, group.storm.window)),
         undecodable: group.membership.undecodable_assignment_count,
+        lacks_history: group.problems.iter().any(|problem| problem.missing == Missing::GroupRecords),
         problems: group.problems.len(),
         hidden: group.hidden,
     }

@@ -11,6 +11,7 @@ use crate::diagnosis::tuning::MAX_STALE_OFFSETS_TIME;
 
 /// The facts about a whole group that decide its verdict, besides the verdicts on its partitions.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(crate) struct GroupSigns {
     /// Whether lagtop has read the group's members and state.
     pub described: bool,
@@ -37,6 +38,8 @@ pub(crate) struct GroupSigns {
     pub storm: Option<(usize, Duration)>,
     /// The number of members whose assignment cannot be decoded.
     pub undecodable: usize,
+    /// Whether the group's records in `__consumer_offsets` cannot be decoded.
+    pub lacks_history: bool,
     /// How many pieces of information about the group lagtop failed to get from the cluster.
     pub problems: usize,
     /// The part of the group that lagtop may be unable to see for lack of ACLs; `None` if nothing is hidden.
@@ -69,6 +72,7 @@ pub(crate) fn judge_member<'a>(assigned: impl IntoIterator<Item = Grouped<'a>>, 
 /// - A partition that is empty, gone or abandoned never decides.
 /// - A remark raises the severity to a note, but does not change the verdict.
 /// - If missing ACLs may hide something, OK and EMPTY become UNKNOWN.
+/// - If the group's history cannot be decoded, OK is UNKNOWN until polls have watched the group for a minute.
 pub(crate) fn judge_group<'a>(signs: &GroupSigns, partitions: impl IntoIterator<Item = Grouped<'a>>) -> Judgement {
     let (mut findings, completeness) = merge_partition_findings(partitions);
     let known = signs.described && signs.reads_partitions && signs.hidden.is_none();
@@ -84,6 +88,11 @@ pub(crate) fn judge_group<'a>(signs: &GroupSigns, partitions: impl IntoIterator<
         && verdict == Verdict::Unknown
     {
         findings.push(Finding::new(Severity::Unknown, verdict, Unread::Hidden(hidden)));
+    }
+    // In a single poll, a crash loop looks like a healthy group.
+    if signs.lacks_history && completeness < 1.0 && verdict == Verdict::Ok {
+        (verdict, severity) = (Verdict::Unknown, Severity::Unknown);
+        findings.push(Finding::new(severity, verdict, Unread::HistoryNotDecodable));
     }
     if verdict == Verdict::Empty && !findings.is_empty() {
         let reason = Readers::NoMembers { lag: Records::default(), growing: false };

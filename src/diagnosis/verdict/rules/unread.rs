@@ -30,7 +30,8 @@ declare! {
          librdkafka](requests.md#the-two-clients).";
     // Tansu leaves assignments out.
     NOT_DECODABLE = "not_decodable", "UNKNOWN", "unknown",
-        "lagtop cannot decode this member's assignment, or the broker did not send it.";
+        "lagtop cannot decode this member's assignment, or the broker did not send it. A group whose [history cannot be \
+         decoded](coordinator-log.md#records-that-lagtop-cannot-decode) is also UNKNOWN for the first minute.";
     HIDDEN = "hidden", "UNKNOWN", "unknown",
         "The group looks healthy, but missing ACLs [may hide some of its topics](#what-acls-may-hide).";
 }
@@ -54,6 +55,8 @@ pub enum Unread {
     NotDecodable {
         bytes: usize,
     },
+    /// The group's records in `__consumer_offsets` cannot be decoded, and polls have not replaced them yet.
+    HistoryNotDecodable,
     /// Missing ACLs may hide a part of the group.
     Hidden(Hidden),
 }
@@ -89,7 +92,7 @@ impl Explains for Unread {
             Self::NoLeader => &rules::NO_LEADER,
             Self::NoOffsets => &rules::NO_OFFSETS,
             Self::NeedsLog => &rules::NEEDS_LOG,
-            Self::NotDecodable { .. } => &rules::NOT_DECODABLE,
+            Self::NotDecodable { .. } | Self::HistoryNotDecodable => &rules::NOT_DECODABLE,
             Self::Hidden(_) => &rules::HIDDEN,
         }
     }
@@ -98,9 +101,13 @@ impl Explains for Unread {
         match *self {
             Self::Stale { since } => json!({ "since_ms": millis(since) }),
             Self::NotDecodable { bytes } => json!({ "bytes": bytes }),
-            Self::NotRead | Self::NotFetched | Self::NoLeader | Self::NoOffsets | Self::NeedsLog | Self::Hidden(_) => {
-                Value::Null
-            }
+            Self::NotRead
+            | Self::NotFetched
+            | Self::HistoryNotDecodable
+            | Self::NoLeader
+            | Self::NoOffsets
+            | Self::NeedsLog
+            | Self::Hidden(_) => Value::Null,
         }
     }
 
@@ -120,6 +127,7 @@ impl fmt::Display for Unread {
             Self::NeedsLog => f.write_str("needs READ on __consumer_offsets"),
             Self::NotDecodable { bytes: 0 } => f.write_str("the broker does not report its assignment"),
             Self::NotDecodable { bytes } => write!(f, "cannot decode its assignment ({})", plural(bytes, "byte")),
+            Self::HistoryNotDecodable => f.write_str("cannot decode its history, and has polled it for less than 1m"),
             Self::Hidden(hidden) => hidden.fmt(f),
         }
     }
