@@ -29,6 +29,7 @@ mod recorded_limits;
 mod recordings;
 mod resolve;
 pub mod run;
+mod secret_variables;
 mod settings;
 mod signals;
 mod sources;

@@ -18,6 +18,7 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     super::signals::survive_file_size_limit()?;
     super::signals::stay_mortal()?;
     let settings = &Settings::of(&mut args)?;
+    settings.provenance.secret_variables.withhold();
     let clusters = &clusters::several(&mut args, settings)?;
     outputs::check_distinct(args.command.as_ref(), settings)?;
     for settings in clusters.iter().filter_map(|(_, settings)| settings.as_ref().ok()) {

@@ -1,5 +1,6 @@
 //! Starts what the settings say to watch: a collector, or a simulated cluster.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -8,7 +9,6 @@ use anyhow::Context;
 use super::connection::Connection;
 use super::error::UsageError;
 use super::logging::{say, warn_on_screen};
-use super::property::is_secret;
 use super::settings::Settings;
 use super::signals::{self, Hangup};
 use crate::input::source::live::{self, Launch};
@@ -47,19 +47,12 @@ pub(super) fn prepare(settings: &Settings, polling: Polling) -> Result<Start, Us
         return Ok(Box::new(|| demo::start(options)));
     }
     let launch = launch(settings, &Connection::of(&settings.cluster)?, polling)?;
-    let names = member_names(settings, &launch)?;
+    let names = member_names(settings)?;
     Ok(Box::new(|| live::start(launch).with_member_names(names, say)))
 }
 
-/// The environment variables that a command of the user must not get. A client's file may take a secret from any of them.
-pub(super) fn secret_variables(launch: &Launch) -> Vec<String> {
-    let secrets = || launch.settings.properties.iter().filter(|(key, secret)| is_secret(key) && !secret.is_empty());
-    let with_secret = std::env::vars_os().filter(|(_, value)| secrets().any(|(_, secret)| value == secret.as_str()));
-    with_secret.filter_map(|(name, _)| name.into_string().ok()).chain(launch.hide.clone()).collect()
-}
-
-fn member_names(settings: &Settings, launch: &Launch) -> Result<Option<Lookup>, UsageError> {
-    let lookup = settings.cluster.member_names.clone().map(|source| Lookup::new(source, secret_variables(launch)));
+fn member_names(settings: &Settings) -> Result<Option<Lookup>, UsageError> {
+    let lookup = settings.cluster.member_names.clone().map(Lookup::new);
     lookup
         .transpose()
         .map_err(|error| UsageError::Other(format!("member-names: {error} (write a file, command:COMMAND or dns)")))
@@ -67,7 +60,7 @@ fn member_names(settings: &Settings, launch: &Launch) -> Result<Option<Lookup>, 
 
 /// Starts a collector for the dashboard, inside a runtime. A command of the user's first gets the terminal for its prompts.
 pub(super) fn for_dashboard(settings: &Settings, launch: Launch) -> Result<Start, UsageError> {
-    let names = member_names(settings, &launch)?;
+    let names = member_names(settings)?;
     let Some(program) = settings.cluster.collector.as_ref().and(launch.command.first()).cloned() else {
         return Ok(Box::new(|| live::start(launch).with_member_names(names, warn_on_screen)));
     };
@@ -112,6 +105,7 @@ pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Poll
         rules.set_command_config(config);
     }
     let mut properties = connection.expose_properties();
+    check_no_descriptor(&properties)?;
     if let Some(mut own) = connection.consumer.as_ref().map(|consumer| consumer.group.clone()) {
         let flags = settings.provenance.consumer_flags;
         own.auto_offset_reset.take_if(|_| flags.reset);
@@ -151,7 +145,18 @@ pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Poll
         vec![own.to_string_lossy().into_owned()]
     };
     command.extend(["collect".to_owned(), "--orders".to_owned()]);
-    Ok(Launch { command, hide: connection.secret_variables.clone(), settings })
+    Ok(Launch { command, settings })
+}
+
+/// The collector opens these files, and gets none of lagtop's descriptors.
+fn check_no_descriptor(properties: &BTreeMap<String, String>) -> Result<(), UsageError> {
+    for (key, path) in properties {
+        let Some(subject) = key.strip_suffix(".location").filter(|_| path.starts_with("/dev/fd/")) else { continue };
+        let has_pem_form = ["ssl.ca", "ssl.certificate", "ssl.key", "https.ca"].contains(&subject);
+        let or_pem = if has_pem_form { format!(", or write {subject}.pem=@{}", safe(path)) } else { String::new() };
+        return Err(UsageError::Other(format!("{key}: the collector cannot read a descriptor: name a file{or_pem}")));
+    }
+    Ok(())
 }
 
 pub(super) fn runtime() -> anyhow::Result<tokio::runtime::Runtime> {

@@ -11,7 +11,6 @@ use super::clusters::{self, Each};
 use super::error::UsageError;
 use super::logging::{say, warn_on_screen};
 use super::recordings::start_recorder;
-use super::resolve::environment::secret_variables;
 use super::settings::Settings;
 use super::sources::{Start, runtime};
 use crate::diagnosis::monitor::Monitor;
@@ -46,7 +45,6 @@ pub(super) fn watched(
         selects_topics: settings.selects_topics(),
         reselection: None,
         has_bell: settings.screen.bell,
-        secret_variables: secret_variables(),
     }
 }
 
@@ -60,13 +58,12 @@ pub(super) fn show(start: impl FnOnce() -> tui::Watched, options: tui::Options) 
     finish(runtime, vec![cluster], None, options)
 }
 
-/// Opens the dashboard on several clusters, below an overview with this title. `prepare` also returns the variables with a
-/// cluster's secrets.
+/// Opens the dashboard on several clusters, below an overview with this title.
 pub(super) fn show_several(
     shared: &Settings,
     all: &[Each<Settings>],
     title: Name,
-    prepare: impl Fn(&Settings) -> anyhow::Result<(Start, Vec<String>)>,
+    prepare: impl Fn(&Settings) -> anyhow::Result<Start>,
     options: tui::Options,
 ) -> anyhow::Result<ExitCode> {
     let prepared = clusters::prepare(all, |settings| {
@@ -78,10 +75,10 @@ pub(super) fn show_several(
     for (name, prepared) in prepared {
         let _inside = runtime.enter();
         clusters.push(match prepared {
-            Ok((settings, (start, secret_variables), deck, monitor)) => {
+            Ok((settings, start, deck, monitor)) => {
                 let label = Name::new(settings.provenance.profiles.get(name.raw()).map_or("", String::as_str));
                 let profile = Some((name, settings.screen.profile_color));
-                tui::Watched { profile, secret_variables, ..watched(settings, label, start(), deck, monitor) }
+                tui::Watched { profile, ..watched(settings, label, start(), deck, monitor) }
             }
             Err(cause) => {
                 let deck = deck(&Recording::default(), Monitor::default())?;

@@ -34,7 +34,6 @@ impl Watch {
         let command = command.into_iter().chain([env!("CARGO_BIN_EXE_lagtop"), "collect", "--orders"]);
         let launch = live::Launch {
             command: command.map(str::to_owned).collect(),
-            hide: Vec::new(),
             settings: Settings { properties, groups: vec![groups.into()], interval_ms: 500, ..Settings::default() },
         };
         let runtime = tokio::runtime::Runtime::new().expect("a runtime");

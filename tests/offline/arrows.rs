@@ -37,7 +37,7 @@ const WINGS: &[(&str, &[&str])] = &[
 
 /// The modules of a wing in layers. A module may use only those of earlier layers.
 const LAYERS: &[(&str, &str)] = &[
-    ("support", "background_writer clock generated_docs journal output_file set_aside text_file"),
+    ("support", "background_writer clock generated_docs journal output_file set_aside subprocess text_file"),
     ("input", "kafka recording → collector → source"),
     (
         "diagnosis",
@@ -183,6 +183,17 @@ fn no_family_of_remedies_depends_on_itself() {
         families.remove(&lowest.0.clone());
     }
     assert!(families.is_empty(), "{families:?}");
+}
+
+/// Any other way to start a program would pass secrets on to it.
+#[test]
+fn one_function_starts_every_program() {
+    let starts = sources().into_iter().filter(|(_, text)| without_test_modules(text).contains("Command::new("));
+    // The dashboard also replaces its own process, to switch profiles.
+    assert_eq!(
+        BTreeSet::from_iter(starts.map(|(place, _)| place)),
+        ["cli/terminal", "support/subprocess"].map(String::from).into()
+    );
 }
 
 #[test]

@@ -200,7 +200,7 @@ impl Frames {
         let mut properties = settings.properties.clone();
         properties.entry("bootstrap.servers".to_owned()).or_insert_with(|| kafka.bootstrap());
         let settings = Settings { properties, groups: vec![groups.into()], interval_ms: 500, ..settings };
-        let launch = live::Launch { command: command.map(str::to_owned).collect(), hide: Vec::new(), settings };
+        let launch = live::Launch { command: command.map(str::to_owned).collect(), settings };
         let runtime = tokio::runtime::Runtime::new().expect("a runtime");
         let folded: Arc<Mutex<Folded>> = Arc::default();
         let shared = Arc::clone(&folded);

@@ -14,6 +14,7 @@ mod kcat;
 mod names;
 pub(super) mod pem;
 mod providers;
+mod secrets;
 mod spring;
 mod stores;
 mod syntax;
@@ -39,6 +40,7 @@ use crate::input::kafka::is_known_property;
 use crate::model::name::safe;
 use crate::support::text_file::read_bytes;
 
+pub(super) use secrets::withhold_secret_variables;
 pub(super) use translation::{Consumer, Overrides};
 
 /// Properties of librdkafka's clients that lagtop has no use for. It joins no group, and has no schemas.
@@ -62,6 +64,7 @@ pub(super) fn read(
     let name = safe(&file.path().to_string_lossy()).into_owned();
     let bytes = File::open(file.path()).and_then(|file| read_bytes(file, MAX_FILE_BYTES));
     let bytes = bytes.map_err(|error| UsageError::Other(format!("the file {name} cannot be read: {error}")))?;
+    withhold_secret_variables(file.path(), &bytes);
     let malformed = |error: Malformed| UsageError::Other(format!("{name}, line {}: {}", error.line, error.cause));
     let default = if matches!(file, ClientFile::Any(_)) { Dialect::Java } else { Dialect::Librdkafka };
     let folder = file.path().parent().unwrap_or(Path::new(""));

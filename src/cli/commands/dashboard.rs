@@ -28,24 +28,18 @@ pub(in crate::cli) fn run(
     if !clusters.is_empty() {
         let options = tui::Options { profiles, ..screen(settings, journal, false)? };
         let title = Name::new(settings.provenance.profile.clone().unwrap_or_default());
-        let prepare = |settings: &Settings| {
-            let launch = launch_of(settings)?;
-            let secret_variables = sources::secret_variables(&launch);
-            Ok((sources::for_dashboard(settings, launch)?, secret_variables))
-        };
+        let prepare = |settings: &Settings| Ok(sources::for_dashboard(settings, launch_of(settings)?)?);
         return show_several(settings, clusters, title, prepare, options);
     }
     let launch = launch_of(settings)?;
     let options = tui::Options { profiles, ..screen(settings, journal, false)? };
     let label = Name::new(launch.settings.cluster());
-    let secret_variables = sources::secret_variables(&launch);
     let source = sources::for_dashboard(settings, launch)?;
     let profile = settings.provenance.profile.as_ref().map(|name| (Name::new(name), settings.screen.profile_color));
     let deck = deck(&settings.recording, settings.blank_monitor())?;
     let monitor = settings.monitor(warn_on_screen)?;
     let is_valid = |patterns: &str| matchers(&[patterns.to_owned()]).is_ok();
     let reselection = Some(tui::Reselection::new(settings.watch.groups.clone(), is_valid));
-    let start =
-        || tui::Watched { profile, reselection, secret_variables, ..watched(settings, label, source(), deck, monitor) };
+    let start = || tui::Watched { profile, reselection, ..watched(settings, label, source(), deck, monitor) };
     show(start, options)
 }

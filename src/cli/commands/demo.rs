@@ -33,7 +33,7 @@ pub(in crate::cli) fn run(
     let options = screen(settings, journal, false)?;
     let label = Name::new("demo");
     if !clusters.is_empty() {
-        return show_several(settings, clusters, label, |settings| Ok((prepare(settings)?, Vec::new())), options);
+        return show_several(settings, clusters, label, prepare, options);
     }
     let deck = deck(&settings.recording, settings.blank_monitor())?;
     let start = prepare(settings)?;

@@ -7,12 +7,13 @@ use serde::Deserialize;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::keys::{Key, Kind};
+use super::keys::{COMMAND_CONFIG, Key, Kind};
 use super::tables::Tables;
 use super::variables::{Environment, expand};
 use crate::cli::error::UsageError;
 use crate::cli::input::{expand_home, locate, locate_property};
 use crate::cli::property::{ConnectionLayer, Property, PropertyValue, is_secret};
+use crate::cli::secret_variables::SecretVariables;
 use crate::model::name::safe;
 use crate::model::nearest::did_you_mean;
 
@@ -66,7 +67,7 @@ impl<'a> Document<'a> {
                 (Kind::Switch, toml::Value::Boolean(switch)) => switch.to_string(),
                 (Kind::Count, toml::Value::Integer(count)) => count.to_string(),
                 (kind, toml::Value::String(text)) if kind != Kind::Switch => {
-                    match expand(&text, false, self.environment, &mut Vec::new()) {
+                    match expand(&text, false, self.environment) {
                         Ok(text) if kind == Kind::Path => {
                             expand_home(&locate(&text, self.folder())).display().to_string()
                         }
@@ -101,23 +102,37 @@ impl<'a> Document<'a> {
             DeValue::Integer(_) | DeValue::Boolean(_) => plain(value).to_string(),
             _ => return Err(self.error(value, format!("{key}: write \"VALUE\", \"@FILE\" or \"env:NAME\""))),
         };
-        let mut variables = Vec::new();
-        let expanded = match expand(&text, is_secret(key), self.environment, &mut variables) {
+        let expanded = match expand(&text, is_secret(key), self.environment) {
             Ok(text) => {
                 let of_file = text.strip_prefix('@').map(|file| format!("@{}", locate(file, self.folder())));
                 PropertyValue::Reference(of_file.unwrap_or_else(|| locate_property(key, &text, self.folder())).into())
             }
             Err(cause) => PropertyValue::Unavailable(self.error(value, format!("{key}: {cause}")).to_string()),
         };
-        if is_secret(key) {
-            layer.secret_variables.extend(variables);
-        }
         layer.properties.push(Property {
             key: key.to_owned(),
             value: expanded,
             origin: self.origin(value.span().start),
         });
         Ok(())
+    }
+
+    /// Adds what the top of the file or a profile says about secrets. This cannot fail, because it may not be in use.
+    pub(super) fn add_secret_variables(&self, section: &DeTable<'_>, secrets: &mut SecretVariables) {
+        let mut open = Vec::from_iter(section.get("properties").map(|table| (String::new(), table)));
+        while let Some((key, value)) = open.pop() {
+            match value.get_ref() {
+                DeValue::String(written) => secrets.add_property(key.trim_start_matches('.'), written),
+                DeValue::Table(table) => {
+                    open.extend(table.iter().map(|(name, value)| (format!("{key}.{}", name.get_ref()), value)));
+                }
+                _ => {}
+            }
+        }
+        let file = section.get(COMMAND_CONFIG.name).map(|written| self.arguments(&COMMAND_CONFIG, written));
+        if let Some(Ok(Arguments::Ready(path))) = file {
+            secrets.client_files.push(path.concat().into());
+        }
     }
 
     fn folder(&self) -> &Path {
@@ -139,7 +154,7 @@ impl<'a> Document<'a> {
         let at = Spanned::new(value.span(), ());
         match value.get_mut() {
             DeValue::String(text) => {
-                let expanded = expand(text, false, self.environment, &mut Vec::new());
+                let expanded = expand(text, false, self.environment);
                 *text = expanded.map_err(|cause| self.error(&at, cause))?.into();
                 Ok(())
             }

@@ -15,6 +15,7 @@ use toml::de::DeTable;
 
 use super::error::UsageError;
 use super::property::{ClientFile, ConnectionLayer, Property, PropertyValue};
+use super::secret_variables::SecretVariables;
 use crate::model::name::safe;
 use crate::model::nearest::did_you_mean;
 use crate::support::text_file;
@@ -62,6 +63,8 @@ pub(super) struct Provenance {
     /// Whether a flag, a variable or the file sets `assume-reset`.
     pub has_reset: bool,
     pub consumer_flags: ConsumerFlags,
+    /// Those of the environment and of the whole file, also of the profiles that are not in use.
+    pub secret_variables: SecretVariables,
 }
 
 /// A setting as it is written, without the values of variables.
@@ -120,11 +123,13 @@ impl Config {
         config.provenance.path = Some(document.path.clone());
         config.provenance.profile = profile.map(str::to_owned);
         config.add_section(document, &root)?;
+        document.add_secret_variables(&root, &mut config.provenance.secret_variables);
         let no_table = |value| document.error(value, "profile: write a table: [profile.NAME]");
         let profiles =
             root.get("profile").map(|all| all.get_ref().as_table().ok_or_else(|| no_table(all))).transpose()?;
         for (name, value) in profiles.into_iter().flatten() {
             let section = value.get_ref().as_table().ok_or_else(|| no_table(value))?;
+            document.add_secret_variables(section, &mut config.provenance.secret_variables);
             let places = [(section, BOOTSTRAP_SERVER), (section, COMMAND_CONFIG), (&root, BOOTSTRAP_SERVER)];
             let cluster = places.iter().find_map(|(table, key)| table.get(key.name)?.get_ref().as_str());
             config.provenance.profiles.insert(name.get_ref().to_string(), cluster.unwrap_or_default().to_owned());

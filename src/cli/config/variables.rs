@@ -19,13 +19,8 @@ pub(super) enum VariableError {
     NotUnicode,
 }
 
-/// Replaces each `${NAME}`, and adds the names to `used`. `$${` is a plain `${`. Any other `${` is text.
-pub(super) fn expand(
-    text: &str,
-    is_secret: bool,
-    environment: Environment<'_>,
-    used: &mut Vec<String>,
-) -> Result<String, VariableError> {
+/// Replaces each `${NAME}`. `$${` is a plain `${`. Any other `${` is text.
+pub(super) fn expand(text: &str, is_secret: bool, environment: Environment<'_>) -> Result<String, VariableError> {
     let (mut expanded, mut rest) = (String::new(), text);
     while let Some((before, after)) = rest.split_once("${") {
         expanded += before;
@@ -37,7 +32,6 @@ pub(super) fn expand(
         let (name, after) = after.split_once('}').unwrap_or_default();
         if let Some(value) = environment(name) {
             expanded += value.to_str().ok_or(VariableError::NotUnicode)?;
-            used.push(name.to_owned());
             rest = after;
         } else if !is_identifier(name) {
             expanded += "${";
@@ -61,7 +55,7 @@ mod tests {
     #[test]
     fn only_well_formed_references_are_replaced() {
         let environment = |name: &str| ["B", "E"].contains(&name).then(|| format!("<{name}>").into());
-        let expand = |text, is_secret| expand(text, is_secret, &environment, &mut Vec::new());
+        let expand = |text, is_secret| expand(text, is_secret, &environment);
         assert_eq!(expand("a${B}c$d${${E}", false).unwrap(), "a<B>c$d${<E>");
         assert_eq!(expand("$${B}$$", false).unwrap(), "${B}$$");
         for text in ["${B", "a${", "${}", "${1a}", "${a b}", "x${#!}y"] {

@@ -22,10 +22,11 @@ use super::property::{
     ClientFile, ConnectionLayer, KafkaClient, Property, PropertyValue, canonical, is_conventional_variable,
     is_property_name, is_secret,
 };
+use super::secret_variables::SecretVariables;
 use crate::diagnosis::evidence::limits::rule_book::CommandConfig;
 use crate::input::kafka::Properties;
 use crate::model::name::safe;
-use crate::support::text_file;
+use crate::support::{subprocess, text_file};
 use sources::Chosen;
 
 const MAX_PROPERTY_BYTES: u64 = 1 << 20;
@@ -62,8 +63,6 @@ pub(super) struct Connection {
     properties: BTreeMap<String, Setting>,
     /// The layer that is being added.
     layer: usize,
-    /// The environment variables that secrets came from.
-    pub secret_variables: Vec<String>,
     /// Properties in a client's file that lagtop has no use for.
     pub unused: Vec<String>,
     pub consumer: Option<Consumer>,
@@ -81,13 +80,24 @@ impl Connection {
     /// Merges what was typed with the layers below it. The first that names a property wins.
     pub(super) fn of(cluster: &Cluster) -> Result<Self, UsageError> {
         let connection = Self::merge(cluster, true)?;
+        connection.withhold_secrets(&typed_layer(cluster)?);
         if connection.properties.contains_key(SERVERS) {
             return Ok(connection);
         }
         Err(connection.file.map_or(UsageError::NoCluster, UsageError::NoServers))
     }
 
-    /// The same for display: it asks for no password, and needs no servers.
+    /// Keeps the secrets from the programs that lagtop starts. Only those of the flags are not known from the start.
+    fn withhold_secrets(&self, typed: &ConnectionLayer) {
+        let mut variables = SecretVariables::default();
+        variables.add_layer(typed);
+        variables.withhold();
+        for secret in self.properties.keys().filter(|key| is_secret(key)).filter_map(|key| self.get(key)) {
+            subprocess::withhold_copies_of(secret);
+        }
+    }
+
+    /// The connection for display: it asks for no password, and needs no servers.
     pub(super) fn without_prompts(cluster: &Cluster) -> Result<Self, UsageError> {
         Self::merge(cluster, false)
     }
@@ -201,7 +211,6 @@ impl Connection {
 
     fn add_layer(&mut self, layer: &ConnectionLayer) -> Result<(), UsageError> {
         layer.servers.iter().try_for_each(|servers| self.add(servers))?;
-        self.secret_variables.extend(layer.secret_variables.iter().cloned());
         if self.file.is_some() {
             return Ok(());
         }
@@ -276,7 +285,7 @@ impl Connection {
 
     /// The value of a property: a file's contents, an environment variable, what the user types, or the text itself.
     /// `text:` stands before a text that begins like one of the others.
-    fn dereference(&mut self, key: &str, value: &str) -> Result<String, UsageError> {
+    fn dereference(&self, key: &str, value: &str) -> Result<String, UsageError> {
         // A password may begin with `@`, so an error repeats only what is surely a path or a variable.
         let printable = |name: &str, is_sure: bool| {
             if is_sure || !is_secret(key) {
@@ -298,9 +307,7 @@ impl Connection {
                 key: key.to_owned(),
                 variable: printable(variable, is_conventional_variable(variable)),
             };
-            let secret = std::env::var(variable).map_err(|_| unset())?;
-            self.secret_variables.push(variable.to_owned());
-            secret
+            std::env::var(variable).map_err(|_| unset())?
         } else if value == "prompt" && self.may_prompt {
             let wrong =
                 |error| UsageError::Other(format!("property {key}: there is no terminal to ask for it: {error}"));

@@ -21,7 +21,6 @@ fn properties_come_from_text_file_and_environment() {
     assert_eq!(read.expose_properties()["sasl.password"], "a,b\"c;d=e\\");
     assert_eq!(read.expose_properties()["x"], "a=b");
     assert_eq!(read.expose_properties()["home"], std::env::var("PATH").unwrap());
-    assert_eq!(read.secret_variables, ["PATH"]);
 }
 
 #[test]

@@ -30,6 +30,16 @@ pub(super) fn is_conventional_variable(name: &str) -> bool {
     name.bytes().all(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit() || byte == b'_')
 }
 
+/// The names in a shell's `$NAME` and `${NAME}`, in Spring's `${NAME:default}`, and in a config provider's `${env:NAME}`.
+/// The last two look alike, so both of their parts count.
+pub(super) fn referenced_names(text: &str) -> impl Iterator<Item = &str> {
+    let names = text.split('$').skip(1).flat_map(|rest| match rest.strip_prefix('{') {
+        Some(braced) => braced.split('}').take(1).flat_map(|inner| inner.split(':')).collect::<Vec<_>>(),
+        None => rest.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').take(1).collect(),
+    });
+    names.filter(|name| !name.is_empty())
+}
+
 /// Whether a text has the form of a librdkafka property's name.
 pub(super) fn is_property_name(name: &str) -> bool {
     !name.is_empty()
@@ -104,8 +114,6 @@ pub struct ConnectionLayer {
     pub(super) file: Option<ClientFile>,
     /// Why the path of `file` is not known. This is an error only if the file is used.
     pub(super) file_error: Option<String>,
-    /// The environment variables that hold secrets. The collector does not inherit them.
-    pub(super) secret_variables: Vec<String>,
 }
 
 /// Which client polls the cluster.

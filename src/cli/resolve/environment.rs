@@ -10,6 +10,7 @@ use crate::cli::config::Environment;
 use crate::cli::error::UsageError;
 use crate::cli::parse::{check_servers, switch};
 use crate::cli::property::{ClientFile, ConnectionLayer, Property};
+use crate::cli::secret_variables::SecretVariables;
 
 /// Flags whose variables are not turned into flags. A client file that was typed overrides those of the connection.
 const NOT_AS_FLAGS: [&str; 10] = [
@@ -56,14 +57,20 @@ pub(super) fn values(arg: &Arg, environment: Environment<'_>) -> Result<Option<V
     }))
 }
 
-/// lagtop's own variables that may hold secrets.
-pub(in crate::cli) fn secret_variables() -> Vec<String> {
-    ["property", "token-command", "anonymize"].map(variable_name).into()
+/// Adds lagtop's own variables that may hold secrets, and those that they name.
+pub(super) fn add_secret_variables(secrets: &mut SecretVariables, environment: Environment<'_>) {
+    secrets.names.extend(["property", "token-command", "anonymize"].map(variable_name));
+    if let Ok(layer) = connection(environment) {
+        secrets.add_layer(&layer);
+    }
+    if let Ok(Some(command)) = text("LAGTOP_TOKEN_COMMAND", environment) {
+        secrets.add_property("sasl.oauthbearer.token.command", &command);
+    }
 }
 
 /// What the environment says about the connection.
 pub(super) fn connection(environment: Environment<'_>) -> Result<ConnectionLayer, UsageError> {
-    let mut layer = ConnectionLayer { secret_variables: secret_variables(), ..ConnectionLayer::default() };
+    let mut layer = ConnectionLayer::default();
     if let Some(servers) = text("LAGTOP_BOOTSTRAP_SERVER", environment)? {
         check_servers(&servers).map_err(|error| UsageError::Other(format!("LAGTOP_BOOTSTRAP_SERVER: {error}")))?;
         layer.servers = Some(Property::literal("bootstrap.servers", servers, "LAGTOP_BOOTSTRAP_SERVER"));

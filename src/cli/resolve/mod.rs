@@ -302,5 +302,6 @@ fn add_tables(args: &mut Args, config: Config, environment: Environment<'_>) -> 
     };
     args.dashboard.profiles = config.provenance.profiles.keys().map(profile).collect();
     args.provenance = config.provenance;
+    environment::add_secret_variables(&mut args.provenance.secret_variables, environment);
     Ok(())
 }

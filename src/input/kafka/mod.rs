@@ -30,7 +30,7 @@ pub(crate) use connecting::connect_error::ConnectError;
 pub(crate) use connecting::dial::reach_issuer;
 pub(crate) use connecting::dial::{Certificate, Reached, Step, reach};
 pub(crate) use connecting::obstacle::Obstacle;
-pub(crate) use connecting::properties::Properties;
+pub(crate) use connecting::properties::{Properties, TOKEN_COMMAND};
 pub(crate) use connecting::token::CHECK_IAM_POLICY;
 pub(crate) use error::{CallError, ErrorKind};
 pub(crate) use librdkafka::admin::Admin;

@@ -16,19 +16,19 @@ use super::keyboard::{Keyboard, Refusal};
 use super::reselection::Reselection;
 use super::watchdog::{POLL_TIMEOUT, Watchdog};
 use super::{Input, Source};
+use crate::input::kafka::TOKEN_COMMAND;
 use crate::model::figures::duration;
 use crate::model::frame::{Decoder, Frame, Level, Order, Settings, Stamped};
 use crate::model::sample::{Sample, SampleRequest};
 use crate::model::{At, Name, name};
 use crate::support::clock::Clock;
+use crate::support::subprocess::{self, Purpose};
 
 /// How a collector is started.
 #[derive(Debug, Clone)]
 pub struct Launch {
     /// The program and its arguments, including `collect --orders`.
     pub command: Vec<String>,
-    /// Environment variables that the child must not inherit, because they hold secrets.
-    pub hide: Vec<String>,
     /// The settings, which are the first order.
     pub settings: Settings,
 }
@@ -146,12 +146,12 @@ impl Keeper {
 
     fn spawn(&self) -> std::io::Result<Child> {
         let (program, arguments) = self.launch.command.split_first().ok_or(std::io::ErrorKind::NotFound)?;
-        let mut command = Command::new(program);
+        // The collector passes its environment on to the token command.
+        let token_command = self.launch.settings.properties.get(TOKEN_COMMAND);
+        let commands: Vec<&str> = self.launch.command.iter().chain(token_command).map(String::as_str).collect();
+        let mut command = Command::from(subprocess::command(program, Purpose::Login(&commands)));
         self.keyboard.restrict(&mut command);
         command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true);
-        for variable in &self.launch.hide {
-            command.env_remove(variable);
-        }
         command.spawn()
     }
 

@@ -95,6 +95,4 @@ pub(crate) struct Watched {
     pub reselection: Option<super::Reselection>,
     /// Whether the bell rings when one of its groups becomes critical.
     pub has_bell: bool,
-    /// The environment variables with its secrets, which the user's actions do not get.
-    pub secret_variables: Vec<String>,
 }

@@ -76,11 +76,7 @@ pub(crate) async fn run(
     let (tell_keys, pressed) = mpsc::unbounded_channel();
     let watch = SignalWatch::start(rustix::io::dup(&keys)?, guard.clone(), tell_happenings)?;
     guard.enter().context("cannot set up the terminal")?;
-    let lender = Lender {
-        terminal: keys.try_clone()?,
-        reader: input::start(keys, tell_keys)?,
-        secret_variables: watched.iter().flat_map(|it| it.secret_variables.clone()).collect(),
-    };
+    let lender = Lender { terminal: keys.try_clone()?, reader: input::start(keys, tell_keys)? };
     let look = Look { theme: options.theme, charset: options.charset, zone: options.zone };
     let (mut states, mut links) = (Vec::new(), Vec::new());
     for Watched {
@@ -94,7 +90,6 @@ pub(crate) async fn run(
         selects_topics,
         reselection,
         has_bell,
-        secret_variables: _,
     } in watched
     {
         states.push(State {
@@ -206,7 +201,6 @@ async fn next_update(links: &mut [Link], last: usize) -> (usize, Update) {
 struct Lender {
     terminal: OwnedFd,
     reader: Reader,
-    secret_variables: Vec<String>,
 }
 
 /// Waits for the end of the command, if there is one.
@@ -506,7 +500,7 @@ impl Dashboard {
         self.lender.reader.set_paused(true);
         self.guard.restore();
         let name = invocation.name.clone();
-        match Foreground::start(invocation, &self.lender.terminal, &self.lender.secret_variables) {
+        match Foreground::start(invocation, &self.lender.terminal) {
             Ok(command) => self.foreground = Some(command),
             Err(error) => _ = self.take_terminal_back(&name, Err(error))?,
         }

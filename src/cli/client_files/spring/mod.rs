@@ -54,6 +54,17 @@ pub(super) fn is_spring(path: &Path, bytes: &[u8]) -> bool {
     !has_own_connection && (has(|key| key.starts_with("spring.")) || has_spring_name(path) && !has(is_connection))
 }
 
+/// The keys and values in all files of the application, whichever profile is active. What cannot be read is left out.
+pub(super) fn written_settings(path: &Path, bytes: &[u8]) -> Vec<(String, String)> {
+    let mut files = Files::new(path, bytes);
+    let profiles = Vec::from_iter(files.profiles());
+    let of_files = [None].into_iter().chain(profiles.iter().map(|profile| Some(profile.as_str())));
+    let own: Vec<Document> = of_files.flat_map(|profile| files.documents(profile).unwrap_or_default()).collect();
+    let environment = Environment { documents: own.iter().collect(), variables: &|name| std::env::var(name).ok() };
+    let imported = imports::follow(&mut files, &environment, Some(&profiles)).documents;
+    own.iter().chain(&imported).flatten().map(|(key, setting)| (key.clone(), setting.value.clone())).collect()
+}
+
 /// Reads the file at `path`, whose contents are `bytes`, with its siblings.
 pub(super) fn read(
     path: &Path,

@@ -12,7 +12,7 @@ const SERVERS: &str = "bootstrap.servers";
 const CLIENT: &str = "lagtop.client";
 const BROKER_MAP: &str = "lagtop.broker.map";
 pub(in crate::input::kafka) const TOKEN: &str = "sasl.oauthbearer.token";
-pub(in crate::input::kafka) const TOKEN_COMMAND: &str = "sasl.oauthbearer.token.command";
+pub(crate) const TOKEN_COMMAND: &str = "sasl.oauthbearer.token.command";
 /// The file that the token was read from, if the collector can read it again.
 pub(in crate::input::kafka) const TOKEN_FILE: &str = "lagtop.token.file";
 const EXTENSIONS: &str = "sasl.oauthbearer.extensions";

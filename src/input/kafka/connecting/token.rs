@@ -8,7 +8,7 @@ mod proxy;
 
 use std::fs::File;
 use std::io::{ErrorKind, Read};
-use std::process::{Child, Command, ExitStatus, Stdio};
+use std::process::{Child, ExitStatus, Stdio};
 use std::sync::{Arc, Mutex, Weak, mpsc};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -21,6 +21,7 @@ use super::connect_error::ConnectError;
 use super::properties::{Properties, TOKEN, TOKEN_COMMAND, TOKEN_FILE};
 use crate::input::kafka::lock;
 use crate::model::{Name, Wall};
+use crate::support::subprocess::{self, Purpose};
 use crate::support::text_file;
 
 /// The lifetime of a token that does not state one.
@@ -234,7 +235,8 @@ fn read(path: &str) -> Result<String, TokenError> {
 /// Starts the command in a shell. The container image has none, and there a program with plain arguments runs by itself.
 fn spawn(command: &str, shell: &str) -> Result<Child, TokenError> {
     let start = |program: &str, arguments: &[String]| {
-        Command::new(program).args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()
+        let mut process = subprocess::command(program, Purpose::Login(&[command]));
+        process.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()
     };
     let not_started = |cause: String| TokenError::NotStarted(cause.into());
     match start(shell, &["-c".to_owned(), command.to_owned()]) {

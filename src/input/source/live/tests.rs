@@ -13,7 +13,7 @@ async fn a_frozen_collector_is_replaced_and_the_user_is_told() {
     encode(&Frame::Hello(Hello { format: FORMAT, ..Hello::default() }), &mut hello).unwrap();
     std::fs::write(&file, hello).unwrap();
     let command = ["sh", "-c", "cat \"$0\"; kill -STOP $$", &file.path().to_string_lossy()].map(str::to_owned);
-    let mut source = start(Launch { command: command.into(), hide: Vec::new(), settings: Settings::default() });
+    let mut source = start(Launch { command: command.into(), settings: Settings::default() });
     let mut next = async || match tokio::time::timeout(Duration::from_secs(600), source.inputs.recv()).await {
         Ok(Some(Input::Frame(frame))) => frame,
         other => panic!("{other:?}"),
@@ -46,7 +46,7 @@ async fn older_collector(script: &str, folder: &std::path::Path) -> Source {
     encode(&Frame::Full(Stamped { at: At(1), body: Snapshot::default() }), &mut frames).unwrap();
     std::fs::write(&path, frames).unwrap();
     let command = ["sh", "-c", script, &path.to_string_lossy()].map(str::to_owned);
-    let mut source = start(Launch { command: command.into(), hide: Vec::new(), settings: Settings::default() });
+    let mut source = start(Launch { command: command.into(), settings: Settings::default() });
     assert!(!next_snapshot_announces_a_change(&mut source).await);
     source
         .orders

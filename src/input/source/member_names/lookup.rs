@@ -5,13 +5,11 @@ use std::fs::File;
 use std::io;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
-use std::process::{ExitStatus, Stdio};
+use std::process::{ExitStatus, Output};
 use std::str::FromStr;
 use std::time::{Duration, Instant};
 
-use tokio::io::AsyncReadExt;
-use tokio::process::Command;
-
+use super::command;
 use crate::model::Name;
 use crate::model::figures::duration;
 use crate::model::name::safe;
@@ -99,17 +97,15 @@ pub(super) fn parse_address(text: &str) -> Option<IpAddr> {
 #[derive(Debug, Clone)]
 pub(crate) struct Lookup {
     source: NameSource,
-    /// The environment variables with lagtop's secrets, which a command does not get.
-    hidden_variables: Vec<String>,
 }
 
 impl Lookup {
     /// Fails for a file that cannot be used, so that a slip shows before the dashboard opens.
-    pub(crate) fn new(source: NameSource, hidden_variables: Vec<String>) -> Result<Self, LookupError> {
+    pub(crate) fn new(source: NameSource) -> Result<Self, LookupError> {
         if let NameSource::File(path) = &source {
             read_file(path)?;
         }
-        Ok(Self { source, hidden_variables })
+        Ok(Self { source })
     }
 
     pub(super) fn lists_all_names(&self) -> bool {
@@ -124,7 +120,7 @@ impl Lookup {
     pub(super) async fn run(self, addresses: BTreeSet<IpAddr>) -> Result<Names, LookupError> {
         let lookup = async {
             match self.source {
-                NameSource::Command(words) => run_command(&words, &self.hidden_variables).await,
+                NameSource::Command(words) => run_command(&words).await,
                 NameSource::File(path) => unblocked(move || read_file(&path)).await?,
                 NameSource::Dns => unblocked(move || ask_dns(addresses)).await,
             }
@@ -142,21 +138,8 @@ fn read_file(path: &Path) -> Result<Names, LookupError> {
     Names::parse(&text.map_err(|error| LookupError::File(path.to_owned(), error))?)
 }
 
-async fn run_command(words: &[String], hidden_variables: &[String]) -> Result<Names, LookupError> {
-    let (program, arguments) = words.split_first().ok_or(io::Error::from(io::ErrorKind::NotFound))?;
-    let mut command = Command::new(program);
-    command.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true);
-    // In the background, it cannot take the dashboard's keys for a prompt.
-    command.process_group(0);
-    for variable in hidden_variables {
-        command.env_remove(variable);
-    }
-    let mut child = command.spawn()?;
-    let (stdout, stderr) = child.stdout.take().zip(child.stderr.take()).ok_or(io::Error::other("it has no pipes"))?;
-    let (mut list, mut errors) = (Vec::new(), Vec::new());
-    let (mut stdout, mut stderr) = (stdout.take(MAX_LIST_BYTES), stderr.take(MAX_LIST_BYTES));
-    tokio::try_join!(stdout.read_to_end(&mut list), stderr.read_to_end(&mut errors))?;
-    let status = child.wait().await?;
+async fn run_command(words: &[String]) -> Result<Names, LookupError> {
+    let Output { status, stdout: list, stderr: errors } = command::run(words, MAX_LIST_BYTES as usize).await?;
     if !status.success() {
         let last_words = Name::new(text_file::decode_lossy(&errors).lines().next_back().unwrap_or("no message"));
         return Err(LookupError::Failed { status, last_words });

@@ -6,8 +6,10 @@
 //! | entry | subject |
 //! | --- | --- |
 //! | `lookup` | the file, the command or the DNS that knows the names |
+//! | `command` | runs the command, and ends its children |
 //! | `roster` | which members have a name, and which wait for one |
 
+mod command;
 mod lookup;
 mod roster;
 

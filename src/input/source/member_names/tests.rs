@@ -58,9 +58,9 @@ fn an_unknown_address_is_looked_up_three_times() {
 }
 
 /// A source with these names, and a function that passes a snapshot through it.
-fn named(source: &str, hidden_variables: &[&str]) -> impl AsyncFnMut(Snapshot) -> Snapshot + use<> {
+fn named(source: &str) -> impl AsyncFnMut(Snapshot) -> Snapshot + use<> {
     let ((sender, inputs), (orders, _)) = (mpsc::channel(1), mpsc::channel(1));
-    let lookup = Lookup::new(source.parse().unwrap(), hidden_variables.iter().map(|it| (*it).to_owned()).collect());
+    let lookup = Lookup::new(source.parse().unwrap());
     let mut source = Source { inputs, orders }.with_member_names(Some(lookup.unwrap()), |warning| panic!("{warning}"));
     async move |body| {
         sender.send(Input::Frame(Frame::Partial(Stamped { at: At(0), body }))).await.unwrap();
@@ -74,7 +74,7 @@ async fn polls_pass_while_a_lookup_hangs_and_its_names_follow() {
     let folder = tempfile::tempdir().unwrap();
     let list = folder.path().join("list");
     let script = format!("until [ -s {0} ]; do sleep 0.05; done; cat {0}", list.display());
-    let mut pass = named(&format!("command:sh -c '{script}'"), &[]);
+    let mut pass = named(&format!("command:sh -c '{script}'"));
     for _ in 0..3 {
         assert!(pass(poll(&[("a", "/10.0.0.1")])).await.member_names.is_empty());
     }
@@ -89,9 +89,8 @@ async fn polls_pass_while_a_lookup_hangs_and_its_names_follow() {
 }
 
 #[tokio::test]
-async fn a_report_waits_for_the_names_and_the_command_gets_no_secret() {
-    let mut pass =
-        named("command:sh -c 'echo 10.0.0.1 x${CARGO_MANIFEST_DIR}${HOME}'", &["CARGO_MANIFEST_DIR", "HOME"]);
+async fn a_report_waits_for_the_names() {
+    let mut pass = named("command:echo 10.0.0.1 x");
     let progress = Some(Progress { all_seen: true, ..Progress::default() });
     let names = pass(Snapshot { progress, ..poll(&[("a", "/10.0.0.1")]) }).await.member_names;
     assert_eq!(names[&Name::new("g")][&Name::new("a")].raw(), "x");
@@ -99,6 +98,6 @@ async fn a_report_waits_for_the_names_and_the_command_gets_no_secret() {
 
 #[test]
 fn a_missing_file_is_an_error_at_once() {
-    let error = Lookup::new("/no/such/file".parse().unwrap(), Vec::new()).unwrap_err();
+    let error = Lookup::new("/no/such/file".parse().unwrap()).unwrap_err();
     assert!(error.to_string().starts_with("the file /no/such/file cannot be read"), "{error}");
 }

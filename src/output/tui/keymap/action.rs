@@ -1,6 +1,10 @@
 //! The user's own commands: `[[action]]` in the configuration file. Their placeholders take names from the cluster, which
-//! anyone who can start a consumer chooses. So no shell sees them, and none can become an option or the program.
+//! anyone who can start a consumer chooses. Each program has a syntax of its own: vim runs `+!touch x`, and ssh hands its
+//! arguments to a shell. So only a plain name is passed on, and never as a command.
 
+use std::net::IpAddr;
+
+use crate::model::Name;
 use crate::model::name::safe;
 use crate::model::nearest::did_you_mean;
 use crate::output::tui::keymap::key::Key;
@@ -75,12 +79,79 @@ pub(crate) enum ActionError {
     LoneBrace,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Refusal {
     #[error("this row has no {{{0}}}")]
     NoValue(&'static str),
-    #[error("its {{{0}}} begins with -, and would be read as an option")]
-    LooksLikeOption(&'static str),
+    #[error("{{{0}}} is not a plain name: {1}")]
+    NotPlain(&'static str, Name),
+    #[error("{{{0}}} would be run as a command: make it the argument of one")]
+    AsCommand(&'static str),
+}
+
+/// The options of ssh that take a value.
+const SSH_OPTIONS_WITH_VALUE: &str = "BbcDEeFIiJLlmOoPpQRSWw";
+
+/// Whether no program takes this value for more than a name: not for an option, a command, a pattern or another folder.
+fn is_plain_name(value: &str) -> bool {
+    let is_word = |text: &str| {
+        text.starts_with(|c: char| c.is_alphanumeric() || c == '_')
+            && text.chars().all(|c| c.is_alphanumeric() || "._-:".contains(c))
+            && !text.contains("..")
+    };
+    match value.split_once('%') {
+        Some((address, zone)) => address.parse::<IpAddr>().is_ok() && is_word(zone),
+        None => value.parse::<IpAddr>().is_ok() || is_word(value),
+    }
+}
+
+/// The arguments that `program` hands to a shell: the remote command of ssh, or the script of `sh -c`.
+fn shell_script<'a>(program: &str, arguments: &'a [Vec<Part>]) -> &'a [Vec<Part>] {
+    let options = |argument: &[Part]| {
+        let text = argument.iter().map(|part| if let Part::Text(character) = part { *character } else { '?' });
+        text.collect::<String>().strip_prefix('-').map(str::to_owned)
+    };
+    match program.rsplit('/').next() {
+        Some("ssh") => {
+            let (mut index, mut has_host) = (0, false);
+            while let Some(argument) = arguments.get(index) {
+                match options(argument) {
+                    Some(letters) => {
+                        let value_from = letters.find(|letter| SSH_OPTIONS_WITH_VALUE.contains(letter));
+                        index += usize::from(value_from.is_some_and(|at| at + 1 == letters.len()));
+                    }
+                    None if has_host => return &arguments[index..],
+                    None => has_host = true,
+                }
+                index += 1;
+            }
+            &[]
+        }
+        Some("sh" | "bash" | "dash" | "zsh") => {
+            let is_c = |letters: String| !letters.starts_with('-') && letters.contains('c');
+            let flag = arguments.iter().position(|argument| options(argument).is_some_and(is_c));
+            flag.and_then(|flag| arguments.get(flag + 1..=flag + 1)).unwrap_or_default()
+        }
+        _ => &[],
+    }
+}
+
+/// The first placeholder that a shell would take for the name of a command. `reboot` is a plain name, too.
+fn placeholder_as_command(script: &[Vec<Part>]) -> Option<&'static str> {
+    let (mut is_first_word, mut has_begun, mut is_assignment) = (true, false, false);
+    for part in script.iter().flat_map(|argument| argument.iter().chain(&[Part::Text(' ')])) {
+        match part {
+            Part::Value(name, _) if is_first_word && !is_assignment => return Some(name),
+            Part::Text(';' | '|' | '&' | '\n') => (is_first_word, has_begun, is_assignment) = (true, false, false),
+            Part::Text(' ' | '\t') => {
+                is_first_word &= !has_begun || is_assignment;
+                (has_begun, is_assignment) = (false, false);
+            }
+            Part::Text('=') => is_assignment = true,
+            _ => has_begun = true,
+        }
+    }
+    None
 }
 
 fn parse_argument(mut text: &str) -> Result<Vec<Part>, ActionError> {
@@ -132,6 +203,9 @@ impl UserAction {
     }
 
     pub(crate) fn invocation(&self, value_of: impl Fn(Placeholder) -> Option<String>) -> Result<Invocation, Refusal> {
+        if let Some(name) = placeholder_as_command(shell_script(&self.program, &self.arguments)) {
+            return Err(Refusal::AsCommand(name));
+        }
         let fill = |parts: &Vec<Part>| {
             let mut argument = String::new();
             for part in parts {
@@ -139,8 +213,9 @@ impl UserAction {
                     Part::Text(character) => argument.push(character),
                     Part::Value(name, placeholder) => {
                         let value = value_of(placeholder).filter(|it| !it.is_empty()).ok_or(Refusal::NoValue(name))?;
-                        if argument.is_empty() && value.starts_with('-') {
-                            return Err(Refusal::LooksLikeOption(name));
+                        // The user has chosen the profile's name.
+                        if placeholder != Placeholder::Profile && !is_plain_name(&value) {
+                            return Err(Refusal::NotPlain(name, Name::new(value)));
                         }
                         argument.push_str(&value);
                     }
@@ -154,40 +229,4 @@ impl UserAction {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn action(command: &[&str]) -> Result<UserAction, ActionError> {
-        UserAction::new(Key::Function(2), "logs", &command.iter().map(|it| (*it).to_owned()).collect::<Vec<_>>())
-    }
-
-    fn arguments(command: &[&str], member: &str) -> Result<Vec<String>, Refusal> {
-        let value_of = |placeholder| (placeholder == Placeholder::Member).then(|| member.to_owned());
-        action(command).unwrap().invocation(value_of).map(|it| it.arguments)
-    }
-
-    #[test]
-    fn a_value_stays_inside_its_argument() {
-        for hostile in ["a b", "$(id); `id` | x", "{group}", "'\"\\", "x\n--all", "\x1b]0;x\x07", "*"] {
-            let expected = [hostile.to_owned(), format!("--pod={hostile}"), "{.name}".to_owned()];
-            assert_eq!(arguments(&["run", "{member}", "--pod={member}", "{{.name}}"], hostile).unwrap(), expected);
-        }
-    }
-
-    #[test]
-    fn a_value_never_becomes_an_option() {
-        assert_eq!(arguments(&["ssh", "{member}"], "-oProxyCommand=id"), Err(Refusal::LooksLikeOption("member")));
-        assert_eq!(arguments(&["ssh", "{member}.x"], "-F"), Err(Refusal::LooksLikeOption("member")));
-        assert_eq!(arguments(&["ssh", "{member}-x"], ""), Err(Refusal::NoValue("member")));
-        assert_eq!(arguments(&["ssh", "me@{member}"], "-F").unwrap(), ["me@-F"]);
-    }
-
-    #[test]
-    fn slips_are_named() {
-        let error = |command: &[&str]| action(command).unwrap_err().to_string();
-        assert!(error(&["run", "{membr}"]).contains("did you mean member?"));
-        assert!(error(&["run", "{member"]).contains("no partner"));
-        assert!(error(&["kubectl logs {member}"]).contains("each argument"));
-        assert!(error(&[]).contains("empty"));
-    }
-}
+mod tests;

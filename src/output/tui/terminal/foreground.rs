@@ -4,7 +4,7 @@
 use std::io;
 use std::os::fd::OwnedFd;
 use std::os::unix::process::{CommandExt, ExitStatusExt};
-use std::process::{Command, ExitStatus};
+use std::process::ExitStatus;
 
 use nix::sys::signal::{SigSet, SigmaskHow, Signal as MaskedSignal};
 use rustix::process::{Pid, Signal, WaitOptions, getpgrp, kill_process_group, waitpid};
@@ -12,6 +12,7 @@ use rustix::termios::{OptionalActions, Termios, tcgetattr, tcsetattr, tcsetpgrp}
 use tokio::task::JoinHandle;
 
 use crate::output::tui::keymap::action::Invocation;
+use crate::support::subprocess::{self, Purpose};
 
 /// A running command. Dropping this hangs it up.
 pub(crate) struct Foreground {
@@ -22,14 +23,11 @@ pub(crate) struct Foreground {
 
 impl Foreground {
     /// The terminal must be in the state in which the shell has left it.
-    pub(crate) fn start(invocation: Invocation, terminal: &OwnedFd, hidden_variables: &[String]) -> io::Result<Self> {
+    pub(crate) fn start(invocation: Invocation, terminal: &OwnedFd) -> io::Result<Self> {
         let (terminal, settings) = (terminal.try_clone()?, tcgetattr(terminal)?);
-        let mut command = Command::new(&invocation.program);
+        let mut command = subprocess::command(&invocation.program, Purpose::Tool);
         // lagtop's own stdin may carry frames, and its stderr may be a file.
         command.args(&invocation.arguments).stdin(terminal.try_clone()?).stderr(io::stdout()).process_group(0);
-        for variable in hidden_variables {
-            command.env_remove(variable);
-        }
         let group = Pid::from_child(&command.spawn()?);
         let ended = tokio::task::spawn_blocking(move || attend(group, &terminal, &settings));
         Ok(Self { name: invocation.name, group, ended })

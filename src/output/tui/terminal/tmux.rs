@@ -1,7 +1,9 @@
 //! Copies through tmux, which by default ignores the clipboard sequence (OSC 52) of an application.
 
 use std::io::{self, Write};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
+
+use crate::support::subprocess::{self, Purpose};
 
 /// Whether lagtop runs in tmux, and that has taken the text.
 pub(crate) fn load_buffer(text: &str) -> bool {
@@ -11,7 +13,7 @@ pub(crate) fn load_buffer(text: &str) -> bool {
 }
 
 fn run(arguments: &[&str], text: &str) -> io::Result<bool> {
-    let mut tmux = Command::new("tmux")
+    let mut tmux = subprocess::command("tmux", Purpose::Tool)
         .arg("load-buffer")
         .args(arguments)
         .stdin(Stdio::piped())

@@ -14,6 +14,7 @@ use ureq::http::{Request, Response};
 use ureq::tls::RootCerts;
 
 use crate::input::kafka::connecting::token::{COMMAND_TIMEOUT, proxy};
+use crate::support::subprocess::{self, Purpose};
 
 const SERVICE_TIMEOUT: Duration = Duration::from_secs(15);
 /// The credential endpoints of an instance or a container answer at once, or are not there.
@@ -41,8 +42,9 @@ impl FileRead for Host {
 
 impl CommandExecute for Host {
     async fn command_execute(&self, program: &str, args: &[&str]) -> Result<CommandOutput> {
+        let mut command = tokio::process::Command::from(subprocess::command(program, Purpose::Login(args)));
         // The collector's own input carries its orders.
-        let output = tokio::process::Command::new(program).args(args).stdin(Stdio::null()).kill_on_drop(true).output();
+        let output = command.args(args).stdin(Stdio::null()).kill_on_drop(true).output();
         let output = tokio::time::timeout(COMMAND_TIMEOUT, output).await.map_err(failed)?.map_err(failed)?;
         Ok(CommandOutput { status: output.status.code().unwrap_or(-1), stdout: output.stdout, stderr: output.stderr })
     }
