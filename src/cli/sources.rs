@@ -29,6 +29,8 @@ pub(super) struct Polling {
     pub named_topics: Vec<Name>,
     /// Whether to read the replicas and offsets of every visible topic.
     pub all_topics: bool,
+    /// Whether a poll with a new member waits for its name.
+    pub awaits_names: bool,
 }
 
 impl Polling {
@@ -46,8 +48,9 @@ pub(super) fn prepare(settings: &Settings, polling: Polling) -> Result<Start, Us
         let options = simulation(settings, polling)?;
         return Ok(Box::new(|| demo::start(options)));
     }
+    let is_awaited = polling.awaits_names;
     let launch = launch(settings, &Connection::of(&settings.cluster)?, polling)?;
-    let names = member_names(settings)?;
+    let names = member_names(settings)?.map(|lookup| lookup.awaited(is_awaited));
     Ok(Box::new(|| live::start(launch).with_member_names(names, say)))
 }
 
@@ -177,7 +180,8 @@ pub(super) fn watch<T>(
     settings: &Settings,
     task: impl AsyncFnOnce(&mut Watcher) -> anyhow::Result<T>,
 ) -> anyhow::Result<Option<T>> {
-    watch_prepared(settings, prepare(settings, Polling::every(settings.interval()))?, Hangup::Ends, task)
+    let polling = Polling { awaits_names: true, ..Polling::every(settings.interval()) };
+    watch_prepared(settings, prepare(settings, polling)?, Hangup::Ends, task)
 }
 
 pub(super) fn watch_prepared<T>(

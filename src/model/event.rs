@@ -4,7 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{GroupKind, MemberEpoch, Name, PartitionsById, TopicPartitions, TopicSet, Wall};
+use crate::model::{GroupKind, HostName, MemberEpoch, Name, PartitionsById, TopicPartitions, TopicSet, Wall};
 
 /// An event. Ordinary commits are not events.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,7 +85,7 @@ pub struct EventMember {
     pub host: Name,
     /// The name that a lookup has found for `host`. Frames carry it in [`Snapshot::member_names`](super::Snapshot).
     #[serde(skip)]
-    pub host_name: Option<Name>,
+    pub host_name: Option<HostName>,
     pub rack: Option<Name>,
     /// The subscribed topics, or `None` if the record does not contain them.
     pub subscription: Option<TopicSet>,

@@ -6,7 +6,7 @@ use std::fmt;
 use serde::{Deserialize, Deserializer, Serialize};
 use uuid::Uuid;
 
-use crate::model::{At, Commits, Name, NoRecords, Probes, ShareOffsets, TopicSet};
+use crate::model::{At, Commits, HostName, Name, NoRecords, Probes, ShareOffsets, TopicSet};
 
 /// Partitions by topic, in ascending order.
 pub type TopicPartitions = BTreeMap<Name, Vec<i32>>;
@@ -296,7 +296,7 @@ pub struct Member {
     pub host: Name,
     /// The name that a lookup has found for `host`. Frames carry it in [`Snapshot::member_names`](super::Snapshot).
     #[serde(skip)]
-    pub host_name: Option<Name>,
+    pub host_name: Option<HostName>,
     pub rack: Option<Name>,
     /// The subscribed topics, or `None` if they are unknown.
     pub subscription: Option<TopicSet>,
@@ -323,9 +323,9 @@ pub struct Member {
 }
 
 impl Member {
-    /// The name of its host if a lookup has found one, and else the address.
+    /// The name of its own host if a lookup has found one, and else the address.
     pub(crate) fn named_host(&self) -> &Name {
-        self.host_name.as_ref().unwrap_or(&self.host)
+        self.host_name.as_ref().and_then(HostName::own).unwrap_or(&self.host)
     }
 
     /// The number of its partitions that are missing from its assignment.

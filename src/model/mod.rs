@@ -10,6 +10,7 @@ mod flat;
 pub(crate) mod frame;
 pub(crate) mod group;
 pub(crate) mod group_id;
+pub(crate) mod host_name;
 pub(crate) mod if_known;
 pub(crate) mod input_rise;
 mod interner;
@@ -37,6 +38,7 @@ pub(crate) use group::{
     Description, Evidence, Group, GroupState, LogGap, Member, MemberEpoch, MemberLog, PartitionsById, Tasks,
     TopicPartitions, Unnamed,
 };
+pub(crate) use host_name::{FoundBy, HostName};
 pub use name::Name;
 pub(crate) use offsets::{Column, Commit, Commits, ShareOffsets, SharePartition, TopicOffsets};
 pub(crate) use past::{GroupPast, NoPast, Past, PastCommit, PastEnds};

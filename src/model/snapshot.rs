@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{At, Cluster, Group, Name, Problem, Topic, TopicOffsets};
+use crate::model::{At, Cluster, Group, HostName, Name, Problem, Topic, TopicOffsets};
 
 /// Facts as observed. In a *partial* snapshot, a missing map entry or a `None` means that nothing changed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,7 +28,7 @@ pub struct Snapshot {
 }
 
 /// The names of the hosts of members, as `--member-names` found them when each member appeared. By group and member id.
-pub(crate) type MemberNames = BTreeMap<Name, BTreeMap<Name, Name>>;
+pub(crate) type MemberNames = BTreeMap<Name, BTreeMap<Name, HostName>>;
 
 /// The list of groups. Only the selected ones become [`Group`]s.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]

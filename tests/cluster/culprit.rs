@@ -19,7 +19,6 @@ use crate::support::{Cluster, ClusterSpec, DEADLINE, LAGTOP, group, lagtop, run,
 const F2: &str = "\x1bOQ";
 const POLL: Duration = Duration::from_secs(1);
 const HOT_KEY: &str = "customer-4711";
-const HOSTILE_NAME: &str = "$(touch${IFS}pwned);`id`|*";
 
 /// Two members, on 127.0.0.2 and 127.0.0.3. One does not read its partition, which is number 1.
 fn group_with_hanging_member(kafka: &Cluster, id: &str) -> FakeMembers {
@@ -61,26 +60,31 @@ fn a_recording_keeps_the_names_of_members_and_anonymize_replaces_them() {
     let hidden = run(&mut lagtop(&["snapshot", &recording, "--format", "json", "--anonymize"])).out;
     assert!(hidden.contains(r#""host_name": "host-"#) && !hidden.contains("pay-"), "{hidden}");
 
+    let empty = write(folder.path(), "empty", "");
+    let ran = run(&mut lagtop(&["snapshot", "-b", &kafka.bootstrap(), "-g", id, "--member-names", &empty]));
+    assert!(ran.code == Some(0) && ran.err.contains("the file has no names"), "{ran:?}");
     let failing = ["snapshot", "-b", &kafka.bootstrap(), "-g", id, "--member-names", "command:false"];
     let ran = run(&mut lagtop(&failing));
     assert_eq!((ran.code, ran.err.matches("member-names: the command ended").count()), (Some(0), 1), "{ran:?}");
 }
 
 #[test]
-fn one_key_runs_an_action_on_the_late_member_whose_name_stays_text() {
+fn one_key_runs_an_action_on_the_late_member() {
     let (kafka, id, folder) = (shared(), "culprit-action", tempfile::tempdir().unwrap());
     let _members = group_with_hanging_member(kafka, id);
     let report = snapshot(&kafka.bootstrap(), &["-g", id]);
     let mut members = group(&report, id)["members"].as_array().unwrap().iter();
     let late = members.find(|member| member["lag"] == 43).unwrap()["host"].as_str().unwrap().trim_start_matches('/');
     let other = if late == "127.0.0.2" { "127.0.0.3" } else { "127.0.0.2" };
-    let hosts = write(folder.path(), "hosts", &format!("{other} other\n{late} {HOSTILE_NAME}\n"));
+    let pods =
+        format!("test other 1/1 Running 0 2d {other} node\nshop pay-7d4b9 1/1 Running 3 (5m ago) 2d {late} node\n");
+    let hosts = write(folder.path(), "pods", &pods);
     let script = write(
         folder.path(),
         "show",
         r#"printf '[%s]' "$@" "$PASSWORD"; echo ready; read -r typed; echo "got $typed"; read -r status; exit "$status""#,
     );
-    let command = json!(["sh", script, "{member}", "{host}", "{topic}-{partition}@{offset}"]);
+    let command = json!(["sh", script, "{namespace}/{member}", "{host}", "{topic}-{partition}@{offset}"]);
     let config = write(folder.path(), "config", &format!("[[action]]\nkey = 'F2'\nname = 'logs'\ncommand = {command}"));
     let recording = folder.path().join("action.lagtop");
     let flags = ["-b", &kafka.bootstrap(), "-g", id, "-i", "500ms", "--time-lag", "1s", "--member-names", &hosts];
@@ -91,14 +95,16 @@ fn one_key_runs_an_action_on_the_late_member_whose_name_stays_text() {
     let collector = first_child(terminal.pid());
 
     terminal.press(F2);
-    terminal.shows(&format!("[{HOSTILE_NAME}][{late}][{id}-1@7][]ready"));
+    terminal.shows(&format!("[shop/pay-7d4b9][{late}][{id}-1@7][]ready"));
     terminal.press("q\r");
     terminal.shows("got q");
     let size = || fs::metadata(&recording).unwrap().len();
     let before = size();
     wait_until("the recording to grow", DEADLINE, || if size() > before { Ok(()) } else { Err(before) });
     terminal.press("3\r");
-    terminal.shows("logs failed with exit status 3");
+    assert!(terminal.shows("logs failed with exit status 3. Press a key").contains("got q"));
+    terminal.press("q");
+    terminal.shows("F2 logs");
 
     terminal.press(F2);
     terminal.wait("the second run", |text| text.matches("ready").count() == 2);
@@ -112,6 +118,50 @@ fn one_key_runs_an_action_on_the_late_member_whose_name_stays_text() {
     assert_eq!(terminal.ended(), 0);
     assert_eq!(terminal.written().matches("ready").count(), 2);
     terminal.restored();
+}
+
+#[test]
+fn no_command_gets_a_secret_of_any_profile_or_a_descriptor() {
+    let (kafka, id, folder) = (shared(), "culprit-secrets", tempfile::tempdir().unwrap());
+    let _members = group_with_hanging_member(kafka, id);
+    let path = |name: &str| folder.path().join(name).display().to_string();
+    write(folder.path(), "pw", "hidden-in-file");
+    write(folder.path(), "client.properties", "sasl.jaas.config=${env:JAAS}");
+    let config = "[profile.test.properties]\nsasl.password = '@/dev/fd/3'\nssl.key.password = '@${HOME}/pw'\n\
+                  [profile.prod.properties]\nsasl.password = '${PROD}'\n\
+                  [profile.java]\ncommand-config = 'client.properties'";
+    let config = write(folder.path(), "config", config);
+    let spy = write(folder.path(), "spy", r#"{ env; cat <&3; } > "$1.part"; mv "$1.part" "$1"; shift; exec "$@""#);
+    let lookup = format!("command:sh {spy} {} echo 127.0.0.2 pod", path("lookup"));
+    let collector = format!("sh {spy} {} {LAGTOP}", path("collector"));
+    let mut command = std::process::Command::new("sh");
+    command.args(["-c", r#"exec "$@" 3< "$HOME/pw""#, "sh", LAGTOP, "snapshot", "--config", &config, "-P", "test"]);
+    command.args(["-b", &kafka.bootstrap(), "-g", id, "--member-names", &lookup, "--collector", &collector]);
+    command.envs([("HOME", &*path("")), ("PROD", "hidden-1"), ("JAAS", "hidden-2"), ("OTHER", "kept")]);
+    assert_eq!(run(&mut command).code, Some(0));
+    for child in ["lookup", "collector"] {
+        let seen = wait_until("the command's report", DEADLINE, || fs::read_to_string(path(child)));
+        let has = |start: &str| seen.lines().any(|line| line.starts_with(start));
+        assert!(has("HOME=") && has("OTHER=kept") && !seen.contains("hidden-"), "{child}");
+    }
+}
+
+#[test]
+fn the_members_behind_a_gateway_do_not_get_its_name() {
+    let (kafka, folder) = (shared(), tempfile::tempdir().unwrap());
+    let id = |number: usize| format!("culprit-gateway-{number}");
+    kafka.create_topic("culprit-gateway", 1);
+    kafka.produce("culprit-gateway", 0, 50);
+    let mut members = FakeMembers::connect_from(&kafka.bootstrap(), &["127.0.0.9"]);
+    for number in 0..11 {
+        let mut formed = members.form(&id(number), "culprit-gateway", 1);
+        assert!(members.commit(&mut formed, 7));
+    }
+    let hosts = write(folder.path(), "hosts", "127.0.0.9 edge-proxy\n");
+    let flags = ["-g", "culprit-gateway-*", "--member-names", &hosts];
+    let report = snapshot(&kafka.bootstrap(), &flags);
+    let first = group(&report, &id(0));
+    assert_eq!((&first["members"][0]["via"], &first["members"][0]["host_name"]), (&json!("edge-proxy"), &Value::Null));
 }
 
 /// Writes 1,000 compressed records in ten transactions, of which 600 have the hot key. The first is large.

@@ -1,10 +1,9 @@
 //! The member and the partition that a group's trouble is about, so that the user can go on from there.
 
-use super::catalog::CRASH_LOOP;
 use super::{ExplainedGroup, Figure};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
-use crate::diagnosis::rebalances::{MemberIdentity, RhythmKind};
+use crate::diagnosis::rebalances::MemberIdentity;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Culprit {
@@ -21,19 +20,19 @@ impl ExplainedGroup {
         named.or_else(|| self.partitions.iter().max_by_key(|row| row.lag.behind()))
     }
 
-    /// Those that the cause names. Otherwise, the partition that the verdict names, and its owner.
+    /// Those that the cause names. Otherwise, the partition that the verdict names, and its owner or the last member to leave.
     pub(crate) fn culprit(&self) -> Culprit {
         let cause = self.root_cause_advice();
         let figure = |name| cause.and_then(|cause| cause.figure(name));
-        if cause.is_some_and(|cause| cause.is_from_remedy(&CRASH_LOOP))
-            && let Some(RhythmKind::Loop { who, .. }) = self.rebalances.rhythm().map(|rhythm| &rhythm.kind)
-        {
-            return Culprit { member: Some(MemberIdentity::clone(who)), partition: None };
-        }
-        let named_member = match figure("member") {
-            Some(Figure::Name(id)) => self.members.iter().position(|member| member.id == *id),
-            _ => None,
+        let named = cause.and_then(|cause| cause.found.named_member.as_ref());
+        let named_id = match figure("member") {
+            Some(Figure::Name(id)) => Some(id),
+            _ => named.map(|who| &who.id),
         };
+        let named_member = named_id.and_then(|id| self.members.iter().position(|member| member.id == *id));
+        if named.is_some() && named_member.is_none() {
+            return Culprit { member: named.cloned(), partition: None };
+        }
         let named_partition = match (figure("topic"), figure("partition")) {
             (Some(Figure::Name(topic)), Some(Figure::Count(number))) => self
                 .partitions
@@ -45,6 +44,16 @@ impl ExplainedGroup {
         let is_in_trouble = self.judgement.severity <= Severity::Note;
         let partition = named_partition.or_else(|| judgement.lead().filter(|_| is_in_trouble)?.partition);
         let member = named_member.or_else(|| self.partitions.get(partition?)?.owner);
-        Culprit { member: member.and_then(|member| self.members.get(member)).map(MemberIdentity::from), partition }
+        let present = member.and_then(|member| self.members.get(member)).map(MemberIdentity::from);
+        Culprit { member: present.or_else(|| self.last_to_leave().filter(|_| is_in_trouble).cloned()), partition }
+    }
+
+    /// The member whose departure began the latest rebalance, or left the group empty.
+    fn last_to_leave(&self) -> Option<&MemberIdentity> {
+        let gone = match &self.rebalances.ongoing {
+            Some(ongoing) if ongoing.gone.count > 0 => &ongoing.gone,
+            _ => &self.rebalances.list.first()?.gone,
+        };
+        gone.list.first().map(|gone| &*gone.who)
     }
 }

@@ -64,6 +64,7 @@ pub(crate) mod what_changed;
 
 use crate::assign::program::Program;
 use crate::diagnosis::plan::PlannedChange;
+use crate::diagnosis::rebalances::MemberIdentity;
 use crate::diagnosis::verdict::rules::{self, Rule};
 use crate::model::Name;
 use remedies::unproven_load::Doubt;
@@ -159,6 +160,8 @@ pub struct Found {
     command: Option<String>,
     check_command: Option<String>,
     suggested_config_lines: Option<String>,
+    /// The member that the text names, if no figure has its id. It may have left the group.
+    named_member: Option<MemberIdentity>,
     /// The change that the advice recommends, such as more members or another assignor.
     advised_option: Option<PlannedChange>,
     /// The kind of supporting fact that the group's summary shows if the advice has no sentence about the cause.
@@ -327,6 +330,10 @@ impl Found {
         figures.into_iter().fold(self, |found, (name, value)| {
             value.into_iter().fold(found, |found, value| found.with_figure(name, value))
         })
+    }
+
+    fn with_named_member(self, who: impl Into<MemberIdentity>) -> Self {
+        Self { named_member: Some(who.into()), ..self }
     }
 
     fn with_advised_option(self, change: PlannedChange) -> Self {

@@ -6,7 +6,7 @@ use crate::diagnosis::evidence::{Direction, LagTotals, MemberForecast, Partition
 use crate::diagnosis::rebalances::member_name::{NameForm, NameParts};
 use crate::diagnosis::rebalances::{IdleReason, MemberIdentity};
 use crate::diagnosis::verdict::{Judgement, Reason, Remark};
-use crate::model::{MemberLog, Name, TopicSet, Unnamed};
+use crate::model::{HostName, MemberLog, Name, TopicSet, Unnamed};
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct MemberView {
@@ -15,7 +15,7 @@ pub struct MemberView {
     pub client_id: Name,
     pub host: Name,
     /// The name that a lookup has found for `host`.
-    pub host_name: Option<Name>,
+    pub host_name: Option<HostName>,
     /// Which parts of the member's identity make up its short name. See [`Self::name`].
     pub name_form: NameForm,
     pub rack: Option<Name>,
@@ -78,9 +78,14 @@ impl From<&MemberView> for MemberIdentity {
 }
 
 impl MemberView {
-    /// The name of its host if a lookup has found one, and else the address.
+    /// The name of its own host if a lookup has found one, and else the address.
     pub(crate) fn named_host(&self) -> &Name {
-        self.host_name.as_ref().unwrap_or(&self.host)
+        self.host_name.as_ref().and_then(HostName::own).unwrap_or(&self.host)
+    }
+
+    /// The same for a column of hosts, which also has a gateway's name.
+    pub(crate) fn host_label(&self) -> Name {
+        self.host_name.as_ref().map_or_else(|| self.host.clone(), HostName::label)
     }
 
     /// The shortest name for the member that is unique in its group.
@@ -89,7 +94,7 @@ impl MemberView {
     }
 
     pub(crate) fn name_parts(&self) -> NameParts<'_> {
-        NameParts::new(&self.id, self.instance_id.as_ref(), &self.client_id, self.named_host())
+        NameParts::new(&self.id, self.instance_id.as_ref(), &self.client_id, &self.host, self.host_name.as_ref())
     }
 
     /// Whether the member is known to have no partitions. A streams member with an active task is not idle, even if

@@ -28,6 +28,17 @@ impl Monitor {
         name_members(&mut delta.groups, &delta.member_names);
     }
 
+    /// Names the members in the history. Call this before `names` become a part of the cluster's state.
+    pub(super) fn name_members_in_history(&mut self, names: &MemberNames) {
+        for (id, names) in names {
+            // A full snapshot repeats all names.
+            let known = self.cluster_state.member_names.get(id);
+            if names.iter().any(|(member, name)| known.and_then(|known| known.get(member)) != Some(name)) {
+                self.rebalance_and_event_history.name_members(id, names);
+            }
+        }
+    }
+
     pub(super) fn name_members_in_event(&self, event: &mut Event) {
         let Some(names) = self.cluster_state.member_names.get(&event.group) else { return };
         let name = |member: &mut EventMember| member.host_name = names.get(&member.id).cloned();

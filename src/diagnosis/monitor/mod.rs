@@ -207,6 +207,7 @@ impl Monitor {
                 self.reset_if_other_cluster(&body, at);
                 self.detect_selection_change(&mut body, Extent::Full, at);
                 self.forget_listed_groups(&body);
+                self.name_members_in_history(&body.member_names);
                 member_names::name_members(&mut body.groups, &body.member_names);
                 let groups = std::mem::take(&mut body.groups).into_iter();
                 self.groups.extend(groups.map(|(id, group)| (id, Box::new(group.into()))));
@@ -231,6 +232,7 @@ impl Monitor {
             Frame::Partial(Stamped { at, mut body }) => {
                 self.reset_if_other_cluster(&body, at);
                 self.detect_selection_change(&mut body, Extent::Partial, at);
+                self.name_members_in_history(&body.member_names);
                 self.name_members_in(&mut body);
                 let mut touched = self.groups_affected_by(&body);
                 self.keep_hidden_groups(&mut body, at);

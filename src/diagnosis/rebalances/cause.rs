@@ -109,16 +109,22 @@ impl Cause {
     /// supplies that name.
     pub(crate) fn with_member_display_name(&self, name: impl FnOnce(&MemberIdentity) -> Name) -> Self {
         let mut cause = self.clone();
-        if let CauseKind::Joined { first: who, .. }
-        | CauseKind::Left { first: who, .. }
-        | CauseKind::Subscription { first: who, .. }
-        | CauseKind::StaticAway(who)
-        | CauseKind::StaticBack(who)
-        | CauseKind::StaticExpired(who) = &mut cause.kind
-        {
+        if let Some(who) = cause.member_mut() {
             *who = Arc::new(MemberIdentity { id: name(who), ..MemberIdentity::default() });
         }
         cause
+    }
+
+    pub(super) fn member_mut(&mut self) -> Option<&mut Arc<MemberIdentity>> {
+        match &mut self.kind {
+            CauseKind::Joined { first: who, .. }
+            | CauseKind::Left { first: who, .. }
+            | CauseKind::Subscription { first: who, .. }
+            | CauseKind::StaticAway(who)
+            | CauseKind::StaticBack(who)
+            | CauseKind::StaticExpired(who) => Some(who),
+            _ => None,
+        }
     }
 }
 

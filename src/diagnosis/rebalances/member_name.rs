@@ -3,7 +3,7 @@
 
 use super::MemberIdentity;
 use crate::assign::program::Program;
-use crate::model::Name;
+use crate::model::{HostName, Name};
 
 /// The fewest characters of the member id that are appended to a member's name to make it unique.
 pub(crate) const MIN_ID_SUFFIX_CHARS: usize = 4;
@@ -30,12 +30,19 @@ pub(crate) struct NameParts<'a> {
 }
 
 impl<'a> NameParts<'a> {
-    pub(crate) fn new(id: &'a Name, instance_id: Option<&'a Name>, client_id: &'a Name, host: &'a Name) -> Self {
+    pub(crate) fn new(
+        id: &'a Name,
+        instance_id: Option<&'a Name>,
+        client_id: &'a Name,
+        address: &'a Name,
+        host_name: Option<&'a HostName>,
+    ) -> Self {
         let base = instance_id.into_iter().chain([client_id]).find(|name| !name.is_empty()).unwrap_or(id).raw();
         // Kafka Streams puts a UUID before the name of the thread, which no column has room for.
         let thread = base.rfind("-StreamThread-").and_then(|start| base[start + 1..].strip_suffix("-consumer"));
         let base = thread.unwrap_or(base);
-        let host = host.raw().trim_start_matches('/');
+        // Neither the name nor the address of a gateway says which member this is.
+        let host = host_name.map_or(Some(address), HostName::own).map_or("", |host| host.raw().trim_start_matches('/'));
         Self {
             base_name: if Program::is_default_id(base) && !host.is_empty() { host } else { base },
             host,
@@ -44,12 +51,13 @@ impl<'a> NameParts<'a> {
     }
 
     pub(crate) fn from_identity(who: &'a MemberIdentity) -> Self {
-        Self::new(&who.id, who.instance_id.as_ref(), &who.client_id, who.named_host())
+        Self::new(&who.id, who.instance_id.as_ref(), &who.client_id, &who.host, who.host_name.as_ref())
     }
 
     pub(crate) fn display_name(self, form: NameForm) -> Name {
         match form {
             NameForm::Plain => Name::new(self.base_name),
+            NameForm::WithHost if self.host.is_empty() => self.display_name(NameForm::WithSuffix(MIN_ID_SUFFIX_CHARS)),
             NameForm::WithHost => Name::new(format!("{}@{}", self.base_name, self.host)),
             NameForm::WithSuffix(length) => {
                 let start = self.member_id.char_indices().rev().take(length).last().map_or(0, |(start, _)| start);

@@ -60,6 +60,10 @@ impl UnassignedPartitions {
         self.last_owners.retain(|(topic, _), _| wanted(topic));
     }
 
+    pub(super) fn last_owners_mut(&mut self) -> impl Iterator<Item = &mut Arc<MemberIdentity>> {
+        self.last_owners.values_mut()
+    }
+
     fn remember_owner(&mut self, partition: (Name, i32), who: Arc<MemberIdentity>) {
         if self.last_owners.len() < MAX_UNASSIGNED_PARTITIONS {
             self.last_owners.insert(partition, who);

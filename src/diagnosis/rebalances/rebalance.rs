@@ -5,10 +5,10 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::member_name::{MIN_ID_SUFFIX_CHARS, NameForm, NameParts};
+use super::member_name::{MIN_ID_SUFFIX_CHARS, NameForm, NameParts, host_without_leading_slash};
 use super::{Cause, Cost, DepartureEvidence};
 use crate::assign::program::Program;
-use crate::model::{EventMember, Evidence, Member, MemberEpoch, Name, Wall};
+use crate::model::{EventMember, Evidence, HostName, Member, MemberEpoch, Name, Wall};
 
 /// A rebalance that has ended.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -120,13 +120,21 @@ pub struct MemberIdentity {
     pub client_id: Name,
     pub host: Name,
     /// The name that a lookup has found for `host`. It may come late, so it does not tell members apart.
-    pub host_name: Option<Name>,
+    pub host_name: Option<HostName>,
 }
 
 impl MemberIdentity {
-    /// The name of its host if a lookup has found one, and else the address.
+    /// The name of its own host if a lookup has found one, and else the address.
     pub(crate) fn named_host(&self) -> &Name {
-        self.host_name.as_ref().unwrap_or(&self.host)
+        self.host_name.as_ref().and_then(HostName::own).unwrap_or(&self.host)
+    }
+
+    /// The name or the address of the host on which the member runs; `None` if its address is a gateway's.
+    pub(crate) fn own_host(&self) -> Option<Name> {
+        if self.host_name.as_ref().and_then(HostName::gateway).is_some() {
+            return None;
+        }
+        host_without_leading_slash(self.named_host())
     }
 
     /// Whether both identities are the same owner of partitions. A static member keeps its partitions under a new
@@ -170,16 +178,21 @@ impl fmt::Display for MemberIdentity {
         if self.client_id.is_empty() && self.host.is_empty() {
             return write!(f, "{}", self.id);
         }
+        let via = self.host_name.as_ref().and_then(HostName::gateway).map(|gateway| format!(" via {gateway}"));
         if Program::is_default_id(self.client_id.raw()) && self.instance_id.is_none() {
+            let via = via.unwrap_or_default();
             return write!(
                 f,
-                "{}",
+                "{}{via}",
                 NameParts::from_identity(self).display_name(NameForm::WithSuffix(MIN_ID_SUFFIX_CHARS))
             );
         }
         write!(f, "{}", self.client_id)?;
         if let Some(instance) = &self.instance_id {
             write!(f, " ({instance})")?;
+        }
+        if let Some(via) = via {
+            return f.write_str(&via);
         }
         let host = self.named_host().safe();
         write!(f, " @{}", host.strip_prefix('/').unwrap_or(&host))

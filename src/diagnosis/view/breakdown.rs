@@ -177,7 +177,7 @@ impl View {
         let mut builders = BreakdownRowBuilders::default();
         for (index, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
             for member in group.members.iter().filter(|member| !member.host.is_empty()) {
-                let builder = builders.get_or_insert(member.named_host().clone());
+                let builder = builders.get_or_insert(member.host_label());
                 builder.add_group(index, &group);
                 builder.add_severity_and_verdict(&member.judgement);
                 builder.row.members += 1;

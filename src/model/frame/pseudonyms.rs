@@ -16,8 +16,8 @@ use uuid::Uuid;
 use super::{Frame, Gap, Hello, Note};
 use crate::model::{
     Broker, Cluster, Departure, Description, Event, EventMember, FetchQuota, Generation, Group, GroupKind, GroupPast,
-    Member, MemberLog, Missing, Name, PartitionsById, Past, Problem, ReplicaProblem, Scope, Snapshot, Tasks, Topic,
-    TopicSet, Unnamed, What,
+    HostName, Member, MemberLog, Missing, Name, PartitionsById, Past, Problem, ReplicaProblem, Scope, Snapshot, Tasks,
+    Topic, TopicSet, Unnamed, What,
 };
 
 /// The letters of a code, without those that look alike.
@@ -125,6 +125,13 @@ impl Pseudonyms {
         }
     }
 
+    fn host_names<'a>(&mut self, host_names: impl IntoIterator<Item = &'a mut HostName>) {
+        for HostName { name, namespace, found_by: _ } in host_names {
+            self.name("host", name);
+            self.names("namespace", namespace);
+        }
+    }
+
     /// Replaces the name of an assignor or a protocol, unless it is one that Kafka ships.
     fn own<'a>(&mut self, kind: &str, names: impl IntoIterator<Item = &'a mut Name>) {
         self.names(kind, names.into_iter().filter(|name| !OF_KAFKA.contains(&name.raw())));
@@ -212,7 +219,7 @@ impl Pseudonyms {
         for names in member_names.values_mut() {
             let hidden = std::mem::take(names).into_iter().map(|(mut id, mut name)| {
                 self.member_id(&mut id);
-                self.name("host", &mut name);
+                self.host_names([&mut name]);
                 (id, name)
             });
             *names = hidden.collect();
@@ -392,7 +399,7 @@ impl Pseudonyms {
             unnamed,
         } = member;
         self.identity(id, instance_id, client_id, host);
-        self.names("host", host_name);
+        self.host_names(host_name);
         self.joined(rack, subscription);
         for partitions in assignment.iter_mut().chain(target) {
             self.keys("topic", partitions);
@@ -482,7 +489,7 @@ impl Pseudonyms {
             unnamed,
         } = member;
         self.identity(id, instance_id, client_id, host);
-        self.names("host", host_name);
+        self.host_names(host_name);
         self.joined(rack, subscription);
         self.names("regex", regex);
         self.own("assignor", assignor);

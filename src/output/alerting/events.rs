@@ -115,5 +115,13 @@ fn take_new(seen: &mut Events, current: &Events, is_wanted: impl Fn(&GroupEvent)
 fn is_same(a: &GroupEvent, b: &GroupEvent) -> bool {
     // A rewind grows while more partitions move back.
     let is_rewind = |event: &GroupEvent| matches!(event.what, GroupEventKind::CommitsBack { .. });
-    (a.wall, a.log, &a.group) == (b.wall, b.log, &b.group) && (a.what == b.what || (is_rewind(a) && is_rewind(b)))
+    let is_same_kind = match (&a.what, &b.what) {
+        // A member may get the name of its host later.
+        (GroupEventKind::StaticAway(one), GroupEventKind::StaticAway(other))
+        | (GroupEventKind::StaticRestarted(Some(one)), GroupEventKind::StaticRestarted(Some(other))) => {
+            one.id == other.id
+        }
+        (one, other) => one == other || (is_rewind(a) && is_rewind(b)),
+    };
+    (a.wall, a.log, &a.group) == (b.wall, b.log, &b.group) && is_same_kind
 }

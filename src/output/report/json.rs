@@ -8,6 +8,7 @@ mod advice;
 mod brief;
 pub(crate) mod event_line;
 pub mod health;
+mod host_name;
 pub mod metadata;
 pub(super) mod options;
 mod partition;
@@ -24,6 +25,7 @@ use std::sync::Arc;
 use serde::Serialize;
 use uuid::Uuid;
 
+use self::host_name::HostNameRow;
 use super::{Outcome, VanishedGroup};
 use crate::diagnosis::evidence::LagTotals;
 use crate::diagnosis::forecast::MemberView;
@@ -212,9 +214,8 @@ struct Member {
     instance_id: Option<Name>,
     client_id: Name,
     host: Name,
-    /// From `--member-names`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    host_name: Option<Name>,
+    #[serde(flatten)]
+    host_name: HostNameRow,
     rack: Option<Name>,
     /// `null` if it is not known.
     subscription: Option<TopicSet>,
@@ -432,7 +433,7 @@ fn member_row(member: &MemberView, group: &GroupView) -> Member {
         instance_id: member.instance_id.clone(),
         client_id: member.client_id.clone(),
         host: member.host.clone(),
-        host_name: member.host_name.clone(),
+        host_name: member.host_name.as_ref().map_or_default(HostNameRow::from),
         rack: member.rack.clone(),
         subscription: member.subscription.clone(),
         partitions: member.partitions.as_ref().map(held),

@@ -34,7 +34,7 @@ use crate::output::tui::state::clusters::Clusters;
 use crate::output::tui::state::copying::Copied;
 use crate::output::tui::state::travel::Travel;
 use crate::output::tui::terminal::environment::Environment;
-use crate::output::tui::terminal::foreground::{self, Foreground};
+use crate::output::tui::terminal::foreground::{self, Foreground, Pause};
 use crate::output::tui::terminal::guard::{Guard, PanicHook};
 use crate::output::tui::terminal::input::{self, Reader, Typed};
 use crate::output::tui::terminal::output::{BACKGROUND, BELL, Output, Tty, clipboard};
@@ -119,6 +119,7 @@ pub(crate) async fn run(
         guard: guard.clone(),
         lender,
         foreground: None,
+        pause: None,
         clock: Clock::start(),
         journal: options.journal,
         resumed: false,
@@ -127,7 +128,7 @@ pub(crate) async fn run(
         background_until: options.ask_background.map(|within| Instant::now() + within),
     };
     let result = dashboard.run(happenings, pressed).await;
-    drop(dashboard.foreground);
+    drop((dashboard.foreground, dashboard.pause));
     // The workers end first: if the terminal hangs, a signal ends the process while it waits below.
     let endings: Vec<_> = dashboard.links.into_iter().map(|link| link.worker.end()).collect();
     // The rest of a picture must not land in the user's shell.
@@ -219,6 +220,8 @@ struct Dashboard {
     lender: Lender,
     /// The command that has the terminal. The loop goes on meanwhile, but draws nothing.
     foreground: Option<Foreground>,
+    /// The wait for a key after that command has failed. Nothing is drawn then, either.
+    pause: Option<Pause>,
     clock: Clock,
     journal: Journal,
     /// How long the terminal may still report its background. `None` if it was not asked, or has answered.
@@ -284,7 +287,7 @@ impl Dashboard {
                 Some(typed) = keys.recv(), if !is_lent => self.typed(typed)?,
                 Some(ended) = end_of(&mut self.foreground) => {
                     let name = self.foreground.take().map_or_default(|command| command.name.clone());
-                    self.take_terminal_back(&name, ended)?
+                    self.command_ended(foreground::failure(&name, ended))?
                 }
                 () = self.terminal.idle(), if awaits_terminal => Next::Draw,
                 () = sleep_until(drawn + FRAME), if due && !awaits_terminal => Next::Draw,
@@ -326,7 +329,7 @@ impl Dashboard {
                     }
                     return Ok(exit);
                 }
-                Next::Draw | Next::DrawLater if self.foreground.is_some() => (due, awaits_terminal) = (false, false),
+                Next::Draw | Next::DrawLater if !self.has_screen() => (due, awaits_terminal) = (false, false),
                 Next::DrawLater if drawn.elapsed() < FRAME => due = true,
                 // A terminal that has not taken the last picture gets only the newest one, when it is back.
                 Next::Draw | Next::DrawLater if !self.terminal.is_idle() => awaits_terminal = true,
@@ -359,7 +362,7 @@ impl Dashboard {
         match happening {
             TerminalEvent::Fatal(signal) => Ok(Next::End(Exit::Signal(signal))),
             TerminalEvent::Gone => Ok(Next::End(Exit::Gone)),
-            TerminalEvent::Suspend | TerminalEvent::Continued if self.foreground.is_some() => Ok(Next::DrawLater),
+            TerminalEvent::Suspend | TerminalEvent::Continued if !self.has_screen() => Ok(Next::DrawLater),
             TerminalEvent::Suspend => self.suspend(),
             TerminalEvent::Continued if std::mem::take(&mut self.resumed) => Ok(Next::DrawLater),
             TerminalEvent::Continued => {
@@ -376,6 +379,8 @@ impl Dashboard {
 
     fn typed(&mut self, typed: Typed) -> io::Result<Next> {
         let action = match typed {
+            Typed::Key(_) if self.pause.is_some() => return self.take_terminal_back(),
+            _ if self.pause.is_some() => return Ok(Next::DrawLater),
             Typed::Key(key) => Action::Key(key),
             Typed::Paste(text) => Action::Paste(text),
             Typed::Mouse(mouse) => Action::Mouse(mouse),
@@ -502,19 +507,33 @@ impl Dashboard {
         let name = invocation.name.clone();
         match Foreground::start(invocation, &self.lender.terminal) {
             Ok(command) => self.foreground = Some(command),
-            Err(error) => _ = self.take_terminal_back(&name, Err(error))?,
+            Err(error) => {
+                let shown = self.clusters.selected();
+                self.clusters.states[shown].say_until_key(format!("{name} cannot be run: {error}"));
+                self.take_terminal_back()?;
+            }
         }
         Ok(())
     }
 
-    fn take_terminal_back(&mut self, name: &str, ended: io::Result<ExitStatus>) -> io::Result<Next> {
+    fn has_screen(&self) -> bool {
+        self.foreground.is_none() && self.pause.is_none()
+    }
+
+    /// The output of a command that has failed says why, so it stays until a key is pressed.
+    fn command_ended(&mut self, failure: Option<String>) -> io::Result<Next> {
+        let Some(failure) = failure else { return self.take_terminal_back() };
+        self.pause = Some(Pause::begin(&self.lender.terminal)?);
+        self.lender.reader.set_paused(false);
+        self.output.send(format!("\r\n{failure}. Press a key to return to lagtop.\r\n").as_bytes())?;
+        Ok(Next::DrawLater)
+    }
+
+    fn take_terminal_back(&mut self) -> io::Result<Next> {
+        self.pause = None;
         self.guard.enter()?;
         self.lender.reader.set_paused(false);
         self.output.forget();
-        if let Some(failure) = foreground::failure(name, ended) {
-            let shown = self.clusters.selected();
-            self.clusters.states[shown].say_until_key(failure);
-        }
         // Only the command was told if the window changed.
         self.happened(TerminalEvent::Resized)
     }

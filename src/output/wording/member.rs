@@ -21,7 +21,7 @@ pub(crate) fn owners(group: &GroupView, moved: &Move) -> [Option<Name>; 2] {
 
 /// The name or the address of the member's host, without the slash that Java puts before an address.
 pub(crate) fn host(member: &MemberView) -> Name {
-    host_without_leading_slash(member.named_host()).unwrap_or_default()
+    host_without_leading_slash(&member.host_label()).unwrap_or_default()
 }
 
 /// Whether the member's name already says where it runs.

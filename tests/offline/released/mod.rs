@@ -105,6 +105,17 @@ fn a_recording_keeps_the_names_of_members() {
     assert_eq!(members.map(|member| &member["host_name"]).collect::<Vec<_>>(), ["shop-node-1"; 4]);
 }
 
+#[test]
+fn a_recording_keeps_namespaces_and_gateways_and_anonymize_replaces_them() {
+    let file = "../pod-names.lagtop";
+    let report = snapshot(file, "-0s");
+    let member = |id| &crate::support::group(&report, id)["members"][0];
+    let found = [&member("cart")["host_name"], &member("cart")["host_namespace"], &member("mail")["via"]];
+    assert_eq!(found, ["cart-5f6c-x7k2q", "edge", "gateway-0"]);
+    let hidden = run(&mut lagtop(&["snapshot", &path(file), "--format", "json", "--anonymize"])).out;
+    assert!(hidden.contains("\"via\": \"host-") && !hidden.contains("gateway") && !hidden.contains("\"edge\""));
+}
+
 fn assert_keeps_values(saved: &Value, now: &Value) {
     match (saved, now) {
         (Value::Object(saved), _) => saved.iter().for_each(|(key, value)| assert_keeps_values(value, &now[key])),

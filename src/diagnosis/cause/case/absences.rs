@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use crate::assign::client::Client;
 use crate::diagnosis::cause::ExplainedGroup;
-use crate::diagnosis::rebalances::member_name::host_without_leading_slash;
 use crate::diagnosis::rebalances::{CauseKind, DepartedMember, DepartureCause, Rebalance};
 use crate::diagnosis::tuning::DEFAULT_COMMIT_INTERVAL;
 use crate::diagnosis::verdict::rules;
@@ -83,7 +82,7 @@ pub(in crate::diagnosis::cause) fn step_for_short_lived_members(group: &Explaine
     let who = &recent.first()?.departed_member.who;
     let are_alike =
         recent.iter().all(|absence| absence.is_crash_loop() && absence.departed_member.who.host == who.host);
-    let (host, members) = (host_without_leading_slash(who.named_host())?, recent.len());
+    let (host, members) = (who.own_host()?, recent.len());
     (are_alike && members > 1).then(|| {
         format!("Look for a health check or a crash loop on {host}: {members} members from there stayed for seconds")
     })

@@ -26,7 +26,7 @@ use crate::diagnosis::evidence::{Drain, PartitionView, Reset, StartPosition};
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::plan::{Options, PlanOption, SlowMember};
 use crate::diagnosis::rank::Verdict;
-use crate::diagnosis::rebalances::member_name::host_without_leading_slash;
+use crate::diagnosis::rebalances::MemberIdentity;
 use crate::diagnosis::rebalances::{Change, RhythmKind};
 use crate::diagnosis::tuning::{COMPLETE, MAX_ASSUMED_COMMIT_INTERVAL, MAX_GAP_WITHIN_ROLLOUT};
 use crate::diagnosis::verdict::rules::{self, Rule};
@@ -344,8 +344,9 @@ impl<'a> Case<'a> {
         }
     }
 
+    /// Where the member runs. That is unknown behind a gateway.
     pub(super) fn member_host(&self, member: usize) -> Option<Name> {
-        host_without_leading_slash(self.members.get(member)?.named_host())
+        MemberIdentity::from(self.members.get(member)?).own_host()
     }
 
     /// A phrase for the fetch quota that applies to the members, or just "a fetch quota" if none is known.

@@ -21,7 +21,8 @@ pub(in crate::diagnosis::cause) fn await_effect(case: &Case<'_>) -> Option<Found
         Check::Change(change) => advice_after_change(case, change),
         Check::Disturbance { ago, disturbance } => advice_after_disturbance(case, ago, disturbance),
         Check::NewPace { member } => Found::from_cause_and_action(case.describe_pace_change()?, WAIT_FOR_COMMITS)
-            .with_names_to_shorten([&case.members[member].name()]),
+            .with_names_to_shorten([&case.members[member].name()])
+            .with_named_member(&case.members[member]),
     })
 }
 

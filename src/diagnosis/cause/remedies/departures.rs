@@ -156,6 +156,7 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     };
     let mut found = found.with_names_to_shorten(client_id_and_host(gone)).with_figure("removed", removed.len());
     if !is_outage {
+        found = found.with_named_member((*gone.who).clone());
         found.settings.extend(batch_size.map(Setting::without_value));
     }
     // One eviction may be an accident. But after a burst, the next owner gets the same full batch.
@@ -274,6 +275,7 @@ pub(in crate::diagnosis::cause) fn session_timeout(case: &Case<'_>) -> Option<Fo
     let found = caveat.iter().fold(found, |found, caveat| found.with_appended_sentence(caveat));
     let found = found
         .with_names_to_shorten(client_id_and_host(gone))
+        .with_named_member((*gone.who).clone())
         .with_figure("expired", expired.len())
         .with_supporting_fact_kind(SupportingFactKind::Rebalances);
     let mut found = with_longer_session_timeout(

@@ -138,6 +138,7 @@ pub(in crate::diagnosis::cause) fn member_reads_less(case: &Case<'_>) -> Option<
         Found::from_cause_and_action(why, action)
             .with_appended_sentence(EARLIER_OWNERS_HINT)
             .with_names_to_shorten([&label])
+            .with_named_member(&case.members[late.member_index])
             .with_cause_and_alternative(&SLOW_MEMBER, &SHARED_BOTTLENECK),
     )
 }

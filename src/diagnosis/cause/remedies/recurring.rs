@@ -71,7 +71,7 @@ pub(in crate::diagnosis::cause) fn crash_loop(case: &Case<'_>) -> Option<Found> 
     let step = of_health_check.unwrap_or_else(|| {
         format!("Find out why it {fate}: check {log} for a crash, a memory limit or a failed probe")
     });
-    let mut found = with_rhythm(case, rhythm, step);
+    let mut found = with_rhythm(case, rhythm, step).with_named_member((**who).clone());
     if let Some((timeout, AttemptOutcome::DidNotHelp(_))) = case.last_raise_of(Timeout::Session) {
         let failure = format!(
             "A session timeout of {} did not help, and makes each stop longer: set it back.",

@@ -245,6 +245,7 @@ pub(in crate::diagnosis::cause) fn ambiguous_slow_member(case: &Case<'_>) -> Opt
         case.with_quota_hint(
             Found::from_cause_and_action(why, action)
                 .with_names_to_shorten([&label])
+                .with_named_member(&case.members[member])
                 .with_cause_and_alternative(&SLOW_MEMBER, alternative),
         ),
     )
@@ -275,7 +276,7 @@ pub(in crate::diagnosis::cause) fn slow_replacement(case: &Case<'_>) -> Option<F
     );
     let action = format!("Check the host, the CPU limit and the records of {}", case.member_name_with_host(member));
     let found = Found::from_cause_and_action(why, action).with_names_to_shorten([&label]);
-    Some(found.with_cause_and_alternative(&SLOW_MEMBER, &COSTLY_RECORDS))
+    Some(found.with_named_member(&case.members[member]).with_cause_and_alternative(&SLOW_MEMBER, &COSTLY_RECORDS))
 }
 
 pub(in crate::diagnosis::cause) fn slow_member(case: &Case<'_>) -> Option<Found> {

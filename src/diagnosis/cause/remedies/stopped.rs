@@ -224,6 +224,7 @@ fn unsubscribed_topic_advice(case: &Case<'_>, partition: &PartitionView) -> Foun
         let why = format!("{who}, the last reader of {topic}, left while the other members stayed");
         Found::from_cause_and_action(why, format!("Check the log of {who} for a poll timeout, an error or a shutdown"))
             .with_names_to_shorten([&who])
+            .with_named_member((*listener.who).clone())
     } else {
         Found::new(format!(
             "Check whether the group should still read {topic}: a deployment dropped it, or its listener failed."

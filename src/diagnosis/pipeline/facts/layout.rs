@@ -34,7 +34,13 @@ impl GroupLayout {
         }
         let membership = Membership::from_group(&group.kind, &group.members_and_assignments);
         let names = outline.members.iter().map(|member| {
-            NameParts::new(&member.id, member.instance_id.as_ref(), &member.client_id, member.named_host())
+            NameParts::new(
+                &member.id,
+                member.instance_id.as_ref(),
+                &member.client_id,
+                &member.host,
+                member.host_name.as_ref(),
+            )
         });
         Self {
             topics: topics.into(),

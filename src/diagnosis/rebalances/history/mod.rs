@@ -8,6 +8,7 @@
 //! | `transition` | the step between two assignments, from two generations or two polls |
 //! | `members` | the current members and their topics |
 //! | `draft`, `finished` | the next rebalance, and those that have ended |
+//! | `naming` | puts the names of hosts on members afterwards |
 //! | `gap` | why a part of a history is missing |
 //! | `summary` | a group's history at one moment, for a view |
 
@@ -18,6 +19,7 @@ pub(super) mod finished;
 pub(super) mod gap;
 pub(super) mod group;
 pub(super) mod members;
+mod naming;
 mod observed;
 pub(super) mod polled;
 pub(super) mod polled_state;
@@ -245,7 +247,9 @@ impl History {
             with_group_session_timeout(self.broker_defaults, self.session_timeout_ms_by_group.get(poll.group));
         let mut out = Vec::new();
         group.apply_poll(poll, described, &mut out);
+        let has_recorded = !out.is_empty();
         self.add_to_events_of_all_groups(out);
+        self.name_members_after_poll(poll.group, has_recorded);
     }
 
     /// Records how fast a group consumes while it is stable, to estimate the cost of its next rebalance.

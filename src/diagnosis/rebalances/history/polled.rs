@@ -4,7 +4,7 @@
 //! `__consumer_offsets`, the rebalances themselves come from the differences between polls. All changes between two
 //! polls count as one rebalance, so their number is exact only while the group epoch rises one step at a time.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -22,8 +22,8 @@ use crate::diagnosis::rebalances::{
     Rebalance, Took,
 };
 use crate::model::{
-    At, Departure, Description, Event, FlatGroup, GroupDefaults, GroupKind, GroupState, LogGap, Member, MemberEpoch,
-    Name, PartitionTable, Wall,
+    At, Departure, Description, Event, FlatGroup, GroupDefaults, GroupKind, GroupState, HostName, LogGap, Member,
+    MemberEpoch, Name, PartitionTable, Wall,
 };
 
 /// What one poll showed of a group.
@@ -66,7 +66,10 @@ pub(super) struct PollHistory {
     last_stable: Option<StableSnapshot>,
     /// The group's latest commits, if polls are the only source for the group and the commits have been read.
     commits: Option<Arc<PolledCommits>>,
-    unassigned: UnassignedPartitions,
+    pub(super) unassigned: UnassignedPartitions,
+    /// The names that were found during the rebalance that polls see now. Those who left in it come from `last_stable`,
+    /// which is older.
+    pub(super) late_host_names: BTreeMap<Name, HostName>,
     pub(super) kind: Option<GroupKind>,
     /// When lagtop first polled the group.
     pub(super) first_poll_at: Option<Wall>,
@@ -305,16 +308,14 @@ impl GroupHistory {
     }
 
     /// Fills in the client id and host of members whose records have shown only the member id. That happens if lagtop
-    /// has not read `__consumer_offsets` from the beginning. Also fills in names, which are found after a member has joined.
+    /// has not read `__consumer_offsets` from the beginning.
     fn fill_in_member_identities(&mut self, description: &Description) {
-        if self.members.values().all(|known| !known.who.client_id.is_empty() || !known.who.host.is_empty())
-            && description.members.iter().all(|member| member.host_name.is_none())
-        {
+        if self.members.values().all(|known| !known.who.client_id.is_empty() || !known.who.host.is_empty()) {
             return;
         }
         for member in &description.members {
             if let Some(known) = self.members.get_mut(&member.id)
-                && (known.who.client_id.is_empty() || (member.host_name.is_some() && known.who.host_name.is_none()))
+                && known.who.client_id.is_empty()
             {
                 known.who = Arc::new(MemberIdentity::from(member));
             }

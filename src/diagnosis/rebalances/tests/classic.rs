@@ -274,3 +274,18 @@ fn a_storm_of_hundreds() {
     let strip = summary.frequency.strip.iter().sum::<u32>();
     assert!((102..=104).contains(&strip), "{strip}");
 }
+
+#[test]
+fn a_name_that_is_found_later_stands_in_the_rebalances_of_its_member() {
+    let mut log = Log::new();
+    log.at(1000, [created(), generation(1, vec![holding("a", &[0])], &[])]);
+    log.at(2000, [generation(2, vec![holding("b", &[0])], &["a"])]);
+    let pod = crate::model::HostName::of_address("pay-7d4b9".into());
+    log.history.name_members(&"g".into(), &[("a".into(), pod.clone())].into());
+    let [joined, left] = [0, 1].map(|index| Arc::clone(&log.list()[index]));
+    assert_eq!(causes(&joined), ["client-a @pay-7d4b9 joined"]);
+    assert_eq!(left.gone.list[0].who.host_name, Some(pod.clone()));
+    assert_eq!(left.moves.as_ref().unwrap().list[0].from.as_ref().unwrap().host_name, Some(pod));
+    assert_eq!(left.joined.list[0].host_name, None);
+    assert_eq!(log.history.feed().iter().filter(|event| event.what.to_string().contains("@pay-7d4b9")).count(), 2);
+}

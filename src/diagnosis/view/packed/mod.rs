@@ -23,7 +23,7 @@ use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::evidence::Workload;
 use crate::diagnosis::evidence::layout::GroupLayout;
 use crate::diagnosis::verdict::JudgementContext;
-use crate::model::{At, FlatGroup, Name, Snapshot, TopicSet};
+use crate::model::{At, FlatGroup, HostName, Name, Snapshot, TopicSet};
 use current::CurrentLag;
 use row::PackedPartitions;
 use update::PartitionRowsUpdate;
@@ -67,6 +67,7 @@ pub(crate) struct MemberSummary<'a> {
     pub client_id: &'a Name,
     pub host: &'a Name,
     pub named_host: &'a Name,
+    pub host_name: Option<&'a HostName>,
     pub rack: Option<&'a Name>,
     pub subscription: Option<&'a TopicSet>,
     pub subscription_regex: Option<&'a Name>,
@@ -133,6 +134,7 @@ impl GroupView {
                     client_id: &member.client_id,
                     host: &member.host,
                     named_host: member.named_host(),
+                    host_name: member.host_name.as_ref(),
                     rack: member.rack.as_ref(),
                     subscription: member.subscription.as_ref(),
                     subscription_regex: member.log.as_ref().and_then(|log| log.regex.as_ref()),

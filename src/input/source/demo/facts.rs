@@ -56,7 +56,8 @@ pub(super) fn pod_names(snapshot: &model::Snapshot) -> model::MemberNames {
         let suffix: String = (0..5).map(|_| char::from(LETTERS[rng.usize(..LETTERS.len())])).collect();
         let client = member.client_id.raw().trim_start_matches("consumer-");
         let service = client.rsplit_once('-').map_or(client, |(service, _)| service);
-        (member.id.clone(), Name::new(format!("{}-{suffix}", service.split('.').nth(2).unwrap_or(service))))
+        let name = Name::new(format!("{}-{suffix}", service.split('.').nth(2).unwrap_or(service)));
+        (member.id.clone(), model::HostName::of_address(name))
     };
     let described = snapshot.groups.iter().filter_map(|(id, group)| Some((id, group.description.as_ref()?)));
     described.map(|(id, description)| (id.clone(), description.members.iter().map(pod).collect())).collect()

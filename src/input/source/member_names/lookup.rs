@@ -7,9 +7,11 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Output};
 use std::str::FromStr;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use super::command;
+use super::list::{Host, Names};
 use crate::model::Name;
 use crate::model::figures::duration;
 use crate::model::name::safe;
@@ -17,8 +19,6 @@ use crate::support::text_file;
 
 /// A list of 150,000 pods, the most that Kubernetes supports, has about 10 MB.
 const MAX_LIST_BYTES: u64 = 32 << 20;
-/// The longest name that DNS and Kubernetes allow.
-const MAX_NAME_BYTES: usize = 253;
 const TIMEOUT: Duration = Duration::from_secs(20);
 /// The most reverse lookups between two pauses.
 const MAX_DNS_QUERIES: usize = 200;
@@ -54,58 +54,39 @@ pub(crate) enum LookupError {
     NotRun(#[from] io::Error),
     #[error("the command ended with {status}: {last_words}")]
     Failed { status: ExitStatus, last_words: Name },
-    #[error("no line has an address and a name, such as \"10.2.7.14 pay-7d4b9\"")]
+    #[error("no line has an address and a name, such as \"10.2.7.14 pay-7d4b9\" or a row of kubectl get pods -o wide")]
     NoNames,
     #[error("there was no answer within {}", duration(*.0))]
     Slow(Duration),
 }
 
-/// What one lookup has found.
-#[derive(Debug, Default)]
-pub(super) struct Names {
-    /// `None` for an address with several names, as pods on the network of their node have.
-    pub by_address: BTreeMap<IpAddr, Option<Name>>,
-    /// Whether it covers all addresses, and not only those in `by_address`.
-    pub is_complete: bool,
-}
-
-impl Names {
-    /// Reads lines as /etc/hosts has them. Others, such as titles and pods without an address, are left out.
-    pub(super) fn parse(text: &str) -> Result<Self, LookupError> {
-        let mut by_address = BTreeMap::new();
-        for line in text.lines() {
-            let mut words = line.split('#').next().unwrap_or_default().split_whitespace();
-            let Some((address, name)) = words.next().and_then(parse_address).zip(words.next()) else { continue };
-            let name = (name.len() <= MAX_NAME_BYTES).then(|| Name::new(name));
-            let known = by_address.entry(address).or_insert_with(|| name.clone());
-            known.take_if(|known| Some(&*known) != name.as_ref());
-        }
-        let has_entries = text.lines().any(|line| !line.trim().is_empty() && !line.trim_start().starts_with('#'));
-        if by_address.is_empty() && has_entries {
-            return Err(LookupError::NoNames);
-        }
-        Ok(Self { by_address, is_complete: true })
-    }
-}
-
-/// An address as a list or a broker writes it. Java puts a name and a slash before it, and a zone after it.
-pub(super) fn parse_address(text: &str) -> Option<IpAddr> {
-    let address: IpAddr = text.rsplit('/').next()?.split('%').next()?.parse().ok()?;
-    Some(address.to_canonical())
-}
-
 #[derive(Debug, Clone)]
 pub(crate) struct Lookup {
     source: NameSource,
+    /// The names from a pipe, which can be read only once.
+    of_pipe: Option<Arc<Names>>,
+    /// Whether the file has no names yet. It may get them later.
+    pub(super) starts_empty: bool,
+    /// Whether a poll with a new member waits for its name, because what is printed cannot be corrected later.
+    pub(super) is_awaited: bool,
 }
 
 impl Lookup {
     /// Fails for a file that cannot be used, so that a slip shows before the dashboard opens.
     pub(crate) fn new(source: NameSource) -> Result<Self, LookupError> {
-        if let NameSource::File(path) = &source {
-            read_file(path)?;
+        let (mut of_pipe, mut starts_empty) = (None, false);
+        match &source {
+            NameSource::File(path) if !path.is_file() || path.starts_with("/dev/fd") => {
+                of_pipe = Some(read_pipe(path)?);
+            }
+            NameSource::File(path) => starts_empty = read_file(path)?.by_name.is_empty(),
+            NameSource::Command(_) | NameSource::Dns => {}
         }
-        Ok(Self { source })
+        Ok(Self { source, of_pipe, starts_empty, is_awaited: false })
+    }
+
+    pub(crate) fn awaited(self, is_awaited: bool) -> Self {
+        Self { is_awaited, ..self }
     }
 
     pub(super) fn lists_all_names(&self) -> bool {
@@ -117,7 +98,10 @@ impl Lookup {
         Duration::from_secs(if matches!(self.source, NameSource::Command(_)) { 10 } else { 2 })
     }
 
-    pub(super) async fn run(self, addresses: BTreeSet<IpAddr>) -> Result<Names, LookupError> {
+    pub(super) async fn run(self, addresses: BTreeSet<IpAddr>) -> Result<Arc<Names>, LookupError> {
+        if let Some(names) = self.of_pipe {
+            return Ok(names);
+        }
         let lookup = async {
             match self.source {
                 NameSource::Command(words) => run_command(&words).await,
@@ -125,7 +109,7 @@ impl Lookup {
                 NameSource::Dns => unblocked(move || ask_dns(addresses)).await,
             }
         };
-        tokio::time::timeout(TIMEOUT, lookup).await.unwrap_or(Err(LookupError::Slow(TIMEOUT)))
+        tokio::time::timeout(TIMEOUT, lookup).await.unwrap_or(Err(LookupError::Slow(TIMEOUT))).map(Arc::new)
     }
 }
 
@@ -134,23 +118,42 @@ async fn unblocked<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static)
 }
 
 fn read_file(path: &Path) -> Result<Names, LookupError> {
-    let text = File::open(path).and_then(|file| text_file::read(file, MAX_LIST_BYTES));
-    Names::parse(&text.map_err(|error| LookupError::File(path.to_owned(), error))?)
+    let unreadable = |error| LookupError::File(path.to_owned(), error);
+    let file = File::open(path).map_err(unreadable)?;
+    let changed_at = file.metadata().and_then(|metadata| metadata.modified()).ok();
+    let unchanged_for = changed_at.and_then(|time| time.elapsed().ok()).unwrap_or_default();
+    Names::parse(&text_file::read(file, MAX_LIST_BYTES).map_err(unreadable)?, unchanged_for).ok_or(LookupError::NoNames)
+}
+
+fn read_pipe(path: &Path) -> Result<Arc<Names>, LookupError> {
+    /// With several profiles, each one asks for the same pipe.
+    static PIPES: Mutex<BTreeMap<PathBuf, Arc<Names>>> = Mutex::new(BTreeMap::new());
+    let mut pipes = PIPES.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(names) = pipes.get(path) {
+        return Ok(Arc::clone(names));
+    }
+    let names = Arc::new(read_file(path)?);
+    // Its writer has probably failed, and no names can follow. /dev/null is the way to ask for none.
+    if names.by_name.is_empty() && path != Path::new("/dev/null") {
+        return Err(LookupError::NoNames);
+    }
+    pipes.insert(path.to_owned(), Arc::clone(&names));
+    Ok(names)
 }
 
 async fn run_command(words: &[String]) -> Result<Names, LookupError> {
-    let Output { status, stdout: list, stderr: errors } = command::run(words, MAX_LIST_BYTES as usize).await?;
+    let Output { status, stdout, stderr } = command::run(words, MAX_LIST_BYTES as usize).await?;
     if !status.success() {
-        let last_words = Name::new(text_file::decode_lossy(&errors).lines().next_back().unwrap_or("no message"));
+        let last_words = Name::new(text_file::decode_lossy(&stderr).lines().next_back().unwrap_or("no message"));
         return Err(LookupError::Failed { status, last_words });
     }
-    Names::parse(&text_file::decode_lossy(&list))
+    Names::parse(&text_file::decode_lossy(&stdout), Duration::ZERO).ok_or(LookupError::NoNames)
 }
 
 /// The addresses that it does not get to stay wanted.
 fn ask_dns(addresses: BTreeSet<IpAddr>) -> Names {
     let began = Instant::now();
     let in_time = addresses.into_iter().take(MAX_DNS_QUERIES).take_while(|_| began.elapsed() < TIMEOUT / 10);
-    let by_address = in_time.map(|address| (address, dns_lookup::lookup_addr(&address).ok().map(Name::new))).collect();
-    Names { by_address, is_complete: false }
+    let host = |address| dns_lookup::lookup_addr(&address).ok().map(|name| Host::new(&name, Some(address)));
+    Names { by_address: in_time.map(|address| (address, host(address))).collect(), ..Names::default() }
 }

@@ -7,21 +7,27 @@
 //! | --- | --- |
 //! | `lookup` | the file, the command or the DNS that knows the names |
 //! | `command` | runs the command, and ends its children |
+//! | `list` | reads what the file has, or the command prints |
+//! | `matching` | which host a member runs on, and which addresses belong to a gateway |
 //! | `roster` | which members have a name, and which wait for one |
 
 mod command;
+mod list;
 mod lookup;
+mod matching;
 mod roster;
 
-use std::time::Duration;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
 
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until, timeout};
 
 use super::{Input, Source};
+use crate::model::Wall;
 use crate::model::frame::{Extent, Frame};
-use lookup::Names;
+use list::Names;
 pub(crate) use lookup::{Lookup, LookupError, NameSource};
 use roster::Roster;
 
@@ -29,12 +35,17 @@ use roster::Roster;
 const PAUSE_AFTER_FAILURE: Duration = Duration::from_secs(60);
 /// A report has no later poll that could bring the names, so it waits for them this long.
 const MAX_WAIT_OF_REPORT: Duration = Duration::from_secs(3);
+/// A file is read within this time, so a new member need not show by its address first.
+const MAX_WAIT_OF_POLL: Duration = Duration::from_millis(100);
 
 impl Source {
     /// The same source with the names that `lookup` finds for its members. `warn` gets its first failure.
     #[must_use]
     pub(crate) fn with_member_names(self, lookup: Option<Lookup>, warn: fn(&str)) -> Self {
         let Some(lookup) = lookup else { return self };
+        if lookup.starts_empty {
+            warn("member-names: the file has no names; members are shown by their addresses until it has");
+        }
         let (sender, inputs) = mpsc::channel(16);
         let naming = Naming {
             lookup,
@@ -53,7 +64,7 @@ struct Naming {
     lookup: Lookup,
     roster: Roster,
     /// At most one lookup, with the time at which it began.
-    running: JoinSet<(Instant, Result<Names, LookupError>)>,
+    running: JoinSet<(Instant, Result<Arc<Names>, LookupError>)>,
     /// The earliest time for the next one.
     next_at: Instant,
     has_failed: bool,
@@ -66,11 +77,14 @@ impl Naming {
         if self.lookup.lists_all_names() {
             self.begin();
         }
+        let mut is_event = false;
         loop {
-            let is_wanted = self.running.is_empty() && self.roster.wanted().next().is_some();
+            // Thousands of events arrive in a second while a history is read, and a snapshot follows them.
+            let is_wanted = !is_event && self.running.is_empty() && self.roster.wanted().next().is_some();
             tokio::select! {
                 input = inputs.recv() => {
                     let Some(mut input) = input else { return };
+                    is_event = matches!(input, Input::Frame(Frame::Event(_)));
                     self.name(&mut input).await;
                     if sender.send(input).await.is_err() {
                         return;
@@ -87,20 +101,34 @@ impl Naming {
         let (extent, snapshot) = match input {
             Input::Frame(Frame::Full(snapshot)) => (Extent::Full, &mut snapshot.body),
             Input::Frame(Frame::Partial(snapshot)) => (Extent::Partial, &mut snapshot.body),
+            Input::Frame(Frame::Event(event)) => {
+                let ago = Wall::from(SystemTime::now()).since(event.body.wall);
+                return self.roster.observe_event(&event.body, ago, Instant::now());
+            }
             _ => return,
         };
         self.roster.observe(snapshot, extent, Instant::now());
         let ends_report = snapshot.progress.is_some_and(|poll| poll.interval_ms == 0 && poll.all_seen);
-        if ends_report && !self.has_failed && self.roster.has_member_without_lookup() {
+        let may_begin = self.running.is_empty() && self.next_at <= Instant::now();
+        let wait = if ends_report || (self.lookup.is_awaited && (may_begin || !self.running.is_empty())) {
+            Some(MAX_WAIT_OF_REPORT)
+        } else {
+            may_begin.then_some(MAX_WAIT_OF_POLL)
+        };
+        if let Some(wait) = wait
+            && !self.has_failed
+            && self.roster.has_member_without_lookup()
+        {
             if self.running.is_empty() {
                 self.begin();
             }
-            match timeout(MAX_WAIT_OF_REPORT, self.running.join_next()).await {
+            match timeout(wait, self.running.join_next()).await {
                 Ok(Some(Ok(answer))) => self.take(answer),
-                _ => self.fail(&LookupError::Slow(MAX_WAIT_OF_REPORT)),
+                _ if ends_report => self.fail(&LookupError::Slow(wait)),
+                _ => {}
             }
         }
-        snapshot.member_names = self.roster.names_to_send(extent);
+        snapshot.member_names = self.roster.names_to_send(extent, Instant::now());
     }
 
     fn begin(&mut self) {
@@ -108,7 +136,7 @@ impl Naming {
         self.running.spawn(async move { (began, lookup.run(addresses).await) });
     }
 
-    fn take(&mut self, (began, answer): (Instant, Result<Names, LookupError>)) {
+    fn take(&mut self, (began, answer): (Instant, Result<Arc<Names>, LookupError>)) {
         match answer {
             Ok(names) => {
                 self.roster.take(names, began);

@@ -6,6 +6,7 @@
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
+use super::host_name::HostNameRow;
 use crate::diagnosis::rebalances::{
     COMPARED, Cause, CauseKind, Certainty, Compared, Cost, DepartedMember, DepartureEvidence, GroupEvent,
     GroupEventKind, HourlyCost, MemberIdentity, Members, Moves, Ongoing, Rebalance, RebalanceSummary, Took, Waiting,
@@ -147,9 +148,8 @@ struct WhoRow {
     instance_id: Option<Name>,
     client_id: Name,
     host: Name,
-    /// From `--member-names`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    host_name: Option<Name>,
+    #[serde(flatten)]
+    host_name: HostNameRow,
 }
 
 #[derive(Debug, Serialize)]
@@ -386,7 +386,7 @@ fn who(who: &MemberIdentity) -> WhoRow {
         instance_id: who.instance_id.clone(),
         client_id: who.client_id.clone(),
         host: who.host.clone(),
-        host_name: who.host_name.clone(),
+        host_name: who.host_name.as_ref().map_or_default(HostNameRow::from),
     }
 }
 

@@ -19,7 +19,7 @@ impl MemberNames {
         let host = Name::default();
         let parts = members.iter().zip(&clients);
         let parts: Vec<_> =
-            parts.map(|(it, client)| NameParts::new(&it.id, it.instance_id.as_ref(), client, &host)).collect();
+            parts.map(|(it, client)| NameParts::new(&it.id, it.instance_id.as_ref(), client, &host, None)).collect();
         let names = parts.iter().zip(shortest_unique_name_forms(&parts)).map(|(parts, form)| parts.display_name(form));
         Self(members.iter().map(|member| member.id.clone()).zip(names).collect())
     }

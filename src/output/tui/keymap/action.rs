@@ -14,6 +14,7 @@ pub(crate) enum Placeholder {
     Profile,
     Group,
     Member,
+    Namespace,
     ClientId,
     InstanceId,
     Host,
@@ -22,10 +23,11 @@ pub(crate) enum Placeholder {
     Offset,
 }
 
-const PLACEHOLDERS: [(&str, Placeholder); 9] = [
+const PLACEHOLDERS: [(&str, Placeholder); 10] = [
     ("profile", Placeholder::Profile),
     ("group", Placeholder::Group),
     ("member", Placeholder::Member),
+    ("namespace", Placeholder::Namespace),
     ("client-id", Placeholder::ClientId),
     ("instance-id", Placeholder::InstanceId),
     ("host", Placeholder::Host),
@@ -54,6 +56,8 @@ pub struct Invocation {
     pub name: String,
     pub program: String,
     pub arguments: Vec<String>,
+    /// Why the command may not reach what the user means. lagtop then asks first.
+    pub doubt: Option<String>,
 }
 
 impl Invocation {
@@ -83,6 +87,8 @@ pub(crate) enum ActionError {
 pub(crate) enum Refusal {
     #[error("this row has no {{{0}}}")]
     NoValue(&'static str),
+    #[error("no {{namespace}} is known for this member: list pods with -A -o wide")]
+    NoNamespace,
     #[error("{{{0}}} is not a plain name: {1}")]
     NotPlain(&'static str, Name),
     #[error("{{{0}}} would be run as a command: make it the argument of one")]
@@ -192,6 +198,13 @@ impl UserAction {
         Ok(Self { key, name: safe(name.trim()).into_owned(), program: program.clone(), arguments })
     }
 
+    pub(crate) fn uses(&self, wanted: Placeholder) -> bool {
+        self.arguments
+            .iter()
+            .flatten()
+            .any(|part| matches!(part, Part::Value(_, placeholder) if *placeholder == wanted))
+    }
+
     /// The command with its placeholders, for the help.
     pub(crate) fn template(&self) -> String {
         let part = |part: &Part| match part {
@@ -224,7 +237,7 @@ impl UserAction {
             Ok(argument)
         };
         let arguments = self.arguments.iter().map(fill).collect::<Result<_, _>>()?;
-        Ok(Invocation { name: self.name.clone(), program: self.program.clone(), arguments })
+        Ok(Invocation { name: self.name.clone(), program: self.program.clone(), arguments, doubt: None })
     }
 }
 

@@ -85,7 +85,11 @@ fn of_member(state: &State, group: &GroupView, place: usize, look: &Look) -> Vec
         entries.push(Entry::new("instance id", format!("{instance} (static member)")));
     }
     entries.push(Entry::new("client id", member.client_id.to_string()));
-    entries.extend(member.host_name.as_ref().map(|name| Entry::new("host name", name.to_string())));
+    if let Some(found) = &member.host_name {
+        let doubt = found.gateway().map_or_default(|_| ": members from other hosts seem to share its address");
+        entries.push(Entry::new("host name", format!("{}{doubt}", found.label())));
+        entries.extend(found.namespace.as_ref().map(|namespace| Entry::new("namespace", namespace.to_string())));
+    }
     entries.push(Entry::new("host", member.host.to_string()));
     entries.push(Entry::new("rack", or_unknown(member.rack.as_ref())));
     entries.push(Entry::new(

@@ -20,7 +20,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         return;
     }
     if let Some(invocation) = &state.unconfirmed {
-        let question = canvas.look.text(&format!("Not live. y runs: {}", invocation.shown())).into_owned();
+        let doubt = invocation.doubt.as_deref().unwrap_or_default();
+        let question = canvas.look.text(&format!("{doubt}. y runs: {}", invocation.shown())).into_owned();
         let question = text::shorten(&question, usize::from(area.width), canvas.look.glyphs().ellipsis).into_owned();
         canvas.put(area.x, area.y, area.width, &question, canvas.look.style(Role::Accent).patch(BOLD));
         return;

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{DepartedMember, MemberIdentity};
 use crate::diagnosis::view::{Breakdown, GroupView, Slice};
-use crate::model::{GroupKind, Name, Problem, Scope};
+use crate::model::{GroupKind, HostName, Name, Problem, Scope};
 use crate::output::table::members::MemberRow;
 use crate::output::table::partitions::PartitionRow;
 use crate::output::tui::state::filter::{Field, Searched};
@@ -35,7 +35,7 @@ impl Searched for GroupView {
                 self.coordinator.iter().chain(&self.distinct_leader_broker_ids()).any(|id| is(&id.to_string()))
             }
             Field::Host => {
-                self.member_summaries().any(|member| is_host(member.host, is) || is_host(member.named_host, is))
+                self.member_summaries().any(|member| is_host(member.host, is) || is_host_name(member.host_name, is))
             }
             Field::Client => self.member_summaries().any(|member| is_name(member.client_id, is)),
             Field::Member => self
@@ -61,7 +61,7 @@ impl Searched for MemberRow<'_> {
         let Self { group, member, .. } = self;
         match field {
             Field::Member => is(&member.name().safe()) || is_name(&member.id, is),
-            Field::Host => is_host(&member.host, is) || is_host(member.named_host(), is),
+            Field::Host => is_host(&member.host, is) || is_host_name(member.host_name.as_ref(), is),
             Field::Client => is_name(&member.client_id, is),
             Field::Topic => {
                 let held = member.partitions.iter().flatten().filter_map(|place| group.partitions.get(*place));
@@ -142,7 +142,7 @@ impl Searched for Event<'_> {
             Field::Group => is(&self.group().safe()),
             Field::Member => who(&|who| Some(&who.id)) || who(&|who| who.instance_id.as_ref()),
             Field::Client => who(&|who| Some(&who.client_id)),
-            Field::Host => who(&|who| Some(&who.host)) || who(&|who| who.host_name.as_ref()),
+            Field::Host => who(&|who| Some(&who.host)) || who(&|who| Some(&who.host_name.as_ref()?.name)),
             Field::Type => is(event::kind_of(self)),
             Field::Words => is(&event::what(self)),
             _ => false,
@@ -167,6 +167,10 @@ fn kind(kind: &GroupKind) -> Cow<'_, str> {
 fn is_host(host: &Name, is: &dyn Fn(&str) -> bool) -> bool {
     let shown = host.safe();
     !host.is_empty() && is(shown.strip_prefix('/').unwrap_or(&shown))
+}
+
+fn is_host_name(host_name: Option<&HostName>, is: &dyn Fn(&str) -> bool) -> bool {
+    host_name.is_some_and(|found| is_name(&found.name, is) || is_name(&found.label(), is))
 }
 
 /// A name that is empty never matches.

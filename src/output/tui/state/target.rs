@@ -2,9 +2,9 @@
 
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rebalances::MemberIdentity;
-use crate::diagnosis::rebalances::member_name::{NameForm, NameParts, host_without_leading_slash};
+use crate::diagnosis::rebalances::member_name::{NameForm, NameParts};
 use crate::diagnosis::view::GroupView;
-use crate::model::Name;
+use crate::model::{FoundBy, Name};
 use crate::output::tui::keymap::action::{Invocation, Placeholder, Refusal, UserAction};
 use crate::output::tui::state::{Focus, Page, Screen, State};
 
@@ -41,16 +41,31 @@ impl<'a> Target<'a> {
             Placeholder::Group => self.group?.id.clone(),
             // Without a lookup, a client id or an instance id is often the name of the pod.
             Placeholder::Member => member.map(|who| {
-                who.host_name.clone().unwrap_or(NameParts::from_identity(who).display_name(NameForm::Plain))
+                let found = who.host_name.as_ref().map(|found| found.name.clone());
+                found.unwrap_or_else(|| NameParts::from_identity(who).display_name(NameForm::Plain))
             })?,
+            Placeholder::Namespace => member?.host_name.as_ref()?.namespace.clone()?,
             Placeholder::ClientId => member?.client_id.clone(),
             Placeholder::InstanceId => member?.instance_id.clone()?,
-            Placeholder::Host => host_without_leading_slash(&member?.host)?,
+            // Java puts a slash before the address, and may put a name before that.
+            Placeholder::Host => return member?.host.raw().rsplit('/').next().map(str::to_owned),
             Placeholder::Topic => self.partition?.topic.clone(),
             Placeholder::Partition => return Some(self.partition?.partition.to_string()),
             Placeholder::Offset => return Some(self.partition?.commit?.to_string()),
         };
         Some(name.raw().to_owned())
+    }
+
+    /// Says so if the action would reach a gateway, and not the member.
+    fn doubt_about(&self, action: &UserAction) -> Option<String> {
+        let found = self.member.as_ref()?.host_name.as_ref()?;
+        let uses_host = action.uses(Placeholder::Host);
+        let uses_name = action.uses(Placeholder::Member) || action.uses(Placeholder::Namespace);
+        match found.found_by {
+            FoundBy::SharedAddress if uses_host || uses_name => Some("Probably a gateway".to_owned()),
+            FoundBy::Id if uses_host => Some(format!("Not the address of {}", found.name)),
+            _ => None,
+        }
     }
 }
 
@@ -79,7 +94,11 @@ impl State {
 
     pub(in crate::output::tui) fn invocation(&self, action: &UserAction) -> Result<Invocation, Refusal> {
         let (target, profile) = (self.target(), self.profile.as_ref().map(|(name, _)| name));
-        action.invocation(|placeholder| target.value(placeholder, profile))
+        match action.invocation(|placeholder| target.value(placeholder, profile)) {
+            Ok(invocation) => Ok(Invocation { doubt: target.doubt_about(action), ..invocation }),
+            Err(Refusal::NoValue("namespace")) if target.member.is_some() => Err(Refusal::NoNamespace),
+            Err(refusal) => Err(refusal),
+        }
     }
 
     /// The actions whose placeholders have values here.

@@ -8,7 +8,7 @@ use std::process::ExitStatus;
 
 use nix::sys::signal::{SigSet, SigmaskHow, Signal as MaskedSignal};
 use rustix::process::{Pid, Signal, WaitOptions, getpgrp, kill_process_group, waitpid};
-use rustix::termios::{OptionalActions, Termios, tcgetattr, tcsetattr, tcsetpgrp};
+use rustix::termios::{OptionalActions, QueueSelector, Termios, tcflush, tcgetattr, tcsetattr, tcsetpgrp};
 use tokio::task::JoinHandle;
 
 use crate::output::tui::keymap::action::Invocation;
@@ -47,6 +47,30 @@ impl Drop for Foreground {
     }
 }
 
+/// Leaves the output of a failed command on the screen, while the terminal passes on single keys. Dropping this ends that.
+pub(crate) struct Pause {
+    terminal: OwnedFd,
+    settings: Termios,
+}
+
+impl Pause {
+    pub(crate) fn begin(terminal: &OwnedFd) -> io::Result<Self> {
+        let pause = Self { terminal: terminal.try_clone()?, settings: tcgetattr(terminal)? };
+        let mut raw = pause.settings.clone();
+        raw.make_raw();
+        tcsetattr(terminal, OptionalActions::Now, &raw)?;
+        // What was typed for the command must not end the pause.
+        tcflush(terminal, QueueSelector::IFlush)?;
+        Ok(pause)
+    }
+}
+
+impl Drop for Pause {
+    fn drop(&mut self) {
+        let _ = tcsetattr(&self.terminal, OptionalActions::Now, &self.settings);
+    }
+}
+
 fn attend(group: Pid, terminal: &OwnedFd, settings: &Termios) -> io::Result<ExitStatus> {
     // A process in the background may take the terminal back only while it blocks this signal.
     let mask = SigSet::from(MaskedSignal::SIGTTOU).thread_swap_mask(SigmaskHow::SIG_BLOCK)?;
@@ -72,7 +96,7 @@ fn wait(group: Pid) -> io::Result<ExitStatus> {
     }
 }
 
-/// What the footer says about the end of a command; `None` if it has succeeded, or the user has ended it.
+/// What lagtop says about the end of a command; `None` if it has succeeded, or the user has ended it.
 pub(crate) fn failure(name: &str, ended: io::Result<ExitStatus>) -> Option<String> {
     let interrupt = Signal::INT.as_raw();
     match ended.map(|status| (status.code(), status.signal())) {

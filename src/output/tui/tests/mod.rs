@@ -1,5 +1,6 @@
 //! Tests of the screens, as text and with their most important styles.
 
+mod actions;
 pub(crate) mod answers;
 mod bars;
 mod breakdowns;

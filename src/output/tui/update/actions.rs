@@ -16,10 +16,13 @@ pub(super) fn press(state: &mut State, key: Key, effects: &mut Vec<Effect>) -> b
 }
 
 /// The names of another time may be those of other pods now, and a recording may come from anyone.
-pub(super) fn run(state: &mut State, invocation: Invocation, effects: &mut Vec<Effect>) {
-    if state.is_live() {
-        effects.push(Effect::Run(invocation));
-    } else {
+pub(super) fn run(state: &mut State, mut invocation: Invocation, effects: &mut Vec<Effect>) {
+    if !state.is_live() {
+        invocation.doubt = Some(invocation.doubt.map_or("Not live".to_owned(), |doubt| format!("Not live. {doubt}")));
+    }
+    if invocation.doubt.is_some() {
         state.unconfirmed = Some(invocation);
+    } else {
+        effects.push(Effect::Run(invocation));
     }
 }
