@@ -1,6 +1,8 @@
 //! A sample of one partition's records, which lagtop reads only on request. It has keys, which can be personal data. So it is
 //! no [`Frame`](super::frame::Frame), and never reaches the monitor or a recording. It has no values.
 
+mod excerpt;
+
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::fmt;
@@ -36,6 +38,12 @@ pub struct SampledRecords {
     pub at_commit: Option<RecordOutline>,
     /// How many of the newest records were read.
     pub count: usize,
+    /// The first and the last of their offsets. An older collector gives none.
+    #[serde(default)]
+    pub offsets: Option<(i64, i64)>,
+    /// The earliest and the latest of their timestamps.
+    #[serde(default)]
+    pub times: Option<(Wall, Wall)>,
     pub distinct_keys: usize,
     /// Each with its number of records, the commonest first.
     pub commonest_keys: Vec<(RecordKey, usize)>,
@@ -52,7 +60,7 @@ pub struct RecordOutline {
     pub header_names: Vec<Name>,
 }
 
-/// The beginning of a key, and the length of all of it.
+/// The beginning of a key, and the length of all of it. `excerpt` is what to show instead, if that beginning says little.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RecordKey {
@@ -60,11 +68,15 @@ pub enum RecordKey {
     Text {
         head: Name,
         bytes: usize,
+        #[serde(default)]
+        excerpt: Option<Name>,
     },
     /// `head` is in hexadecimal digits.
     Binary {
         head: Name,
         bytes: usize,
+        #[serde(default)]
+        excerpt: Option<Name>,
     },
 }
 
@@ -80,23 +92,24 @@ fn head_of(text: &str) -> Name {
 }
 
 impl RecordKey {
-    pub(crate) fn of(key: Option<&[u8]>) -> Self {
+    /// `others` are the keys that are shown beside it.
+    fn of(key: Option<&[u8]>, others: &[&[u8]]) -> Self {
         let Some(key) = key else { return Self::Null };
-        // A small number in binary is valid UTF-8, too.
-        if let Some(text) = str::from_utf8(key).ok().filter(|text| !text.contains(char::is_control)) {
-            return Self::Text { head: head_of(text), bytes: key.len() };
+        let (bytes, excerpt) = (key.len(), excerpt::of(key, others).map(Name::new));
+        match excerpt::as_text(key) {
+            Some(text) => Self::Text { head: head_of(text), bytes, excerpt },
+            None => {
+                Self::Binary { head: Name::new(excerpt::hex(&key[..bytes.min(MAX_SHOWN_CHARS / 2)])), bytes, excerpt }
+            }
         }
-        let digits = key.iter().take(MAX_SHOWN_CHARS / 2).flat_map(|byte| [byte >> 4, byte & 15]);
-        let digits: String = digits.filter_map(|digit| char::from_digit(digit.into(), 16)).collect();
-        Self::Binary { head: Name::new(digits), bytes: key.len() }
     }
 
     /// Its length, if only its beginning is kept.
     pub(crate) fn length_if_cut(&self) -> Option<usize> {
         match self {
             Self::Null => None,
-            Self::Text { head, bytes } => (head.raw().len() < *bytes).then_some(*bytes),
-            Self::Binary { head, bytes } => (head.raw().len() / 2 < *bytes).then_some(*bytes),
+            Self::Text { head, bytes, .. } => (head.raw().len() < *bytes).then_some(*bytes),
+            Self::Binary { head, bytes, .. } => (head.raw().len() / 2 < *bytes).then_some(*bytes),
         }
     }
 }
@@ -118,20 +131,30 @@ impl SampledRecords {
         }
         let mut counts: Vec<_> = counts.into_iter().collect();
         counts.sort_by_key(|(_, count)| Reverse(*count));
+        let shown = counts.iter().take(MAX_KEYS).map(|(key, _)| *key).chain(at_commit.map(|it| it.key.as_deref()));
+        let shown: Vec<&[u8]> = shown.flatten().collect();
+        let offsets = || newest.iter().map(|record| record.offset);
+        let times = || newest.iter().filter_map(|record| record.time);
         let mut sizes: Vec<usize> = newest.iter().map(|record| record.bytes).collect();
         sizes.sort_unstable();
         let outline = |record: &ReadRecord| RecordOutline {
             offset: record.offset,
             time: record.time,
             bytes: record.bytes,
-            key: RecordKey::of(record.key.as_deref()),
+            key: RecordKey::of(record.key.as_deref(), &shown),
             header_names: record.header_names.iter().take(MAX_HEADERS).map(|name| head_of(name)).collect(),
         };
         Self {
             at_commit: at_commit.map(outline),
             count: newest.len(),
+            offsets: offsets().min().zip(offsets().max()),
+            times: times().min().zip(times().max()),
             distinct_keys: counts.len(),
-            commonest_keys: counts.iter().take(MAX_KEYS).map(|(key, count)| (RecordKey::of(*key), *count)).collect(),
+            commonest_keys: counts
+                .iter()
+                .take(MAX_KEYS)
+                .map(|(key, count)| (RecordKey::of(*key, &shown), *count))
+                .collect(),
             median_bytes: sizes.get(sizes.len() / 2).copied(),
         }
     }
@@ -149,8 +172,13 @@ mod tests {
         let sampled = SampledRecords::of(None, &keys.map(record));
         assert_eq!((sampled.count, sampled.distinct_keys), (6, 5));
         let head = Name::new("k".repeat(MAX_SHOWN_CHARS));
-        assert_eq!(sampled.commonest_keys[0], (RecordKey::Text { head, bytes: 100_001 }, 2));
-        assert!(sampled.commonest_keys.contains(&(RecordKey::Binary { head: "000001ff".into(), bytes: 4 }, 1)));
+        let excerpt = Some(Name::new(format!("\"…{}b\"", "k".repeat(MAX_SHOWN_CHARS - 1))));
+        assert_eq!(sampled.commonest_keys[0], (RecordKey::Text { head, bytes: 100_001, excerpt }, 2));
+        assert!(
+            sampled
+                .commonest_keys
+                .contains(&(RecordKey::Binary { head: "000001ff".into(), bytes: 4, excerpt: None }, 1))
+        );
         assert!(sampled.commonest_keys.contains(&(RecordKey::Null, 1)));
         assert!(!format!("{sampled:?}").contains("kkk"));
     }

@@ -232,6 +232,24 @@ fn a_sample_has_the_hot_key_and_the_record_at_the_commit_and_no_file_gets_a_key(
     }
 }
 
+#[test]
+fn a_sample_of_large_records_is_from_the_end_of_the_log() {
+    let (kafka, id) = (shared(), "culprit-large");
+    kafka.create_topic(id, 1);
+    let mut config = ClientConfig::new();
+    let producer: BaseProducer = config.set("bootstrap.servers", kafka.bootstrap()).create().unwrap();
+    let value = vec![0; 50_000];
+    for number in 0..400 {
+        let record = BaseRecord::to(id).key(if number < 200 { "old" } else { HOT_KEY }).payload(&value);
+        producer.send(record).map_err(|(error, _)| error).unwrap();
+    }
+    producer.flush(DEADLINE).unwrap();
+    kafka.commit_standalone(id, &[(id, 0, 0)]);
+    let sample = &snapshot(&kafka.bootstrap(), &["-g", id, "--probe-keys"])["samples"][0];
+    assert_eq!((&sample["distinct_keys"], &sample["keys"][0]["key"]["text"]), (&json!(1), &json!(HOT_KEY)), "{sample}");
+    assert_eq!((&sample["first_offset"], &sample["last_offset"]), (&json!(233), &json!(399)));
+}
+
 fn login(user: &str) -> Vec<String> {
     let name = format!("sasl.username={user}");
     let properties = ["security.protocol=sasl_plaintext", "sasl.mechanism=PLAIN", "sasl.password=right", &name];

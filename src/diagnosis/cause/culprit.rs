@@ -2,6 +2,7 @@
 
 use super::{ExplainedGroup, Figure};
 use crate::diagnosis::evidence::PartitionView;
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::MemberIdentity;
 
@@ -13,11 +14,27 @@ pub(crate) struct Culprit {
     pub partition: Option<usize>,
 }
 
+fn furthest_behind<'a>(rows: impl Iterator<Item = &'a PartitionView>) -> Option<&'a PartitionView> {
+    rows.max_by_key(|row| row.lag.behind())
+}
+
 impl ExplainedGroup {
-    /// The culprit's partition, or else the one with the most lag.
+    /// The partition that is furthest behind, unless the cause is about another one, such as a stuck record.
     pub(crate) fn partition_to_sample(&self) -> Option<&PartitionView> {
-        let named = self.culprit().partition.and_then(|index| self.partitions.get(index));
-        named.or_else(|| self.partitions.iter().max_by_key(|row| row.lag.behind()))
+        let named = self.partition_named_by_cause().and_then(|index| self.partitions.get(index));
+        named.or_else(|| furthest_behind(self.partitions.iter()))
+    }
+
+    pub(crate) fn partition_to_sample_of(&self, member: &MemberView) -> Option<&PartitionView> {
+        furthest_behind(member.partitions.iter().flatten().filter_map(|index| self.partitions.get(*index)))
+    }
+
+    fn partition_named_by_cause(&self) -> Option<usize> {
+        let cause = self.root_cause_advice()?;
+        let (Figure::Name(topic), Figure::Count(number)) = (cause.figure("topic")?, cause.figure("partition")?) else {
+            return None;
+        };
+        self.partitions.iter().position(|row| row.topic == *topic && u128::try_from(row.partition) == Ok(*number))
     }
 
     /// Those that the cause names. Otherwise, the partition that the verdict names, and its owner or the last member to leave.
@@ -33,16 +50,10 @@ impl ExplainedGroup {
         if named.is_some() && named_member.is_none() {
             return Culprit { member: named.cloned(), partition: None };
         }
-        let named_partition = match (figure("topic"), figure("partition")) {
-            (Some(Figure::Name(topic)), Some(Figure::Count(number))) => self
-                .partitions
-                .iter()
-                .position(|row| row.topic == *topic && u128::try_from(row.partition) == Ok(*number)),
-            _ => None,
-        };
         let judgement = named_member.map_or(&self.judgement, |member| &self.members[member].judgement);
         let is_in_trouble = self.judgement.severity <= Severity::Note;
-        let partition = named_partition.or_else(|| judgement.lead().filter(|_| is_in_trouble)?.partition);
+        let partition =
+            self.partition_named_by_cause().or_else(|| judgement.lead().filter(|_| is_in_trouble)?.partition);
         let member = named_member.or_else(|| self.partitions.get(partition?)?.owner);
         let present = member.and_then(|member| self.members.get(member)).map(MemberIdentity::from);
         Culprit { member: present.or_else(|| self.last_to_leave().filter(|_| is_in_trouble).cloned()), partition }

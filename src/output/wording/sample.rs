@@ -26,7 +26,7 @@ pub(crate) fn sections(sample: &Sample, group: Option<&GroupView>, now: Option<W
         Some((group, rows.find(|row| row.topic == request.topic && row.partition == request.partition)?))
     });
     let conclusion = row.and_then(|(group, row)| conclusion(records, group, row));
-    let size = format!("The newest {} have {}.", plural(records.count, "record"), plural(records.distinct_keys, "key"));
+    let size = extent(records, now, zone);
     let share = |(key, count): &(RecordKey, usize)| {
         (format!("{:.1} %", 100.0 * *count as f64 / records.count as f64), key_text(key))
     };
@@ -47,6 +47,17 @@ pub(crate) fn sections(sample: &Sample, group: Option<&GroupView>, now: Option<W
     [keys].into_iter().chain(at_commit).collect()
 }
 
+/// Which records were read, and how many keys they have.
+fn extent(records: &SampledRecords, now: Option<Wall>, zone: &Zone) -> String {
+    let (count, keys) = (plural(records.count, "record"), plural(records.distinct_keys, "key"));
+    let have = if records.count == 1 { "has" } else { "have" };
+    // An older collector does not say what it has read, and may not have reached the end of the log.
+    let Some((first, last)) = records.offsets else { return format!("The sample of {count} has {keys}.") };
+    let times =
+        records.times.map_or_default(|(from, to)| format!(", {} to {}", zone.time(from, now), zone.time(to, now)));
+    format!("The newest {count} (offsets {first} to {last}{times}) {have} {keys}.")
+}
+
 /// Whether more partitions can spread the partition's input.
 fn conclusion(records: &SampledRecords, group: &GroupView, row: &PartitionView) -> Option<String> {
     let input = row.rates.written.map(|rate| rate.per_second).filter(|input| *input > 0.0)?;
@@ -54,22 +65,40 @@ fn conclusion(records: &SampledRecords, group: &GroupView, row: &PartitionView) 
     let Some((_, count)) = keyed else {
         return Some("No record has a key, so the producers choose the partition.".to_owned());
     };
-    let of_key = input * *count as f64 / records.count as f64;
+    let share = *count as f64 / records.count as f64;
+    // Two standard errors of a share in a random sample.
+    let error = 2.0 * (share * (1.0 - share) / records.count as f64).sqrt();
+    let of_key = KeyRate { likely: input * share, error: input * error };
     // A member that hangs shows no capacity.
     let owner = row.owner.and_then(|owner| group.members.get(owner)).filter(|it| !it.is_silent(&group.partitions));
     Some(beside_capacity(of_key, input, owner.and_then(|owner| owner.capacity).filter(|capacity| *capacity > 0.0)))
 }
 
-/// All three are records per second: of the commonest key, of the whole partition, and what its owner can read.
-fn beside_capacity(of_key: f64, input: f64, capacity: Option<f64>) -> String {
-    let brings = format!("The commonest brings {} of {}", rate(of_key), rate(input));
+/// Two measurements of a member's speed differ by this share, so a rate that close to it may be on either side.
+const SPEED_ERROR: f64 = 0.15;
+
+/// The records per second of the commonest key.
+#[derive(Clone, Copy)]
+struct KeyRate {
+    likely: f64,
+    error: f64,
+}
+
+/// `input` is the records per second of the whole partition, and `capacity` what its owner can read.
+fn beside_capacity(of_key: KeyRate, input: f64, capacity: Option<f64>) -> String {
+    let brings = format!("The commonest brings {} of {}", rate(of_key.likely), rate(input));
     let Some(capacity) = capacity else { return format!("{brings}. What a member can read is not measured.") };
-    let follows = if of_key > capacity {
+    let (low, high) = (capacity * (1.0 - SPEED_ERROR), capacity * (1.0 + SPEED_ERROR));
+    let follows = if of_key.likely - of_key.error > high {
         "More partitions will not help: split that key, or make its records cheaper"
-    } else if input > capacity {
+    } else if input < low {
+        "One member can read all of this partition"
+    } else if of_key.likely + of_key.error >= low {
+        "That key alone is at the limit of a member: split it, or make its records cheaper"
+    } else if input > high {
         "No key is too much for one member, so more partitions can help"
     } else {
-        "One member can read all of this partition"
+        "This partition is at the limit of a member, and more partitions can spread its keys"
     };
     format!("{brings}, and a member reads {}. {follows}.", rate(capacity))
 }
@@ -105,6 +134,9 @@ fn key_text(key: &RecordKey) -> String {
     let rest = key.length_if_cut().map_or_default(|bytes| format!("… ({})", byte_size(bytes as u64)));
     match key {
         RecordKey::Null => "no key".to_owned(),
+        RecordKey::Text { excerpt: Some(excerpt), .. } | RecordKey::Binary { excerpt: Some(excerpt), .. } => {
+            excerpt.to_string()
+        }
         RecordKey::Text { head, .. } => format!("\"{head}\"{rest}"),
         RecordKey::Binary { head, .. } => format!("0x{head}{rest}"),
     }
@@ -116,13 +148,22 @@ mod tests {
 
     #[test]
     fn more_partitions_help_only_if_no_key_exceeds_the_capacity() {
+        let of_key = KeyRate { likely: 24.0, error: 0.5 };
         let [too_hot, spreadable, enough, unknown] =
-            [Some(20.0), Some(30.0), Some(50.0), None].map(|capacity| beside_capacity(24.0, 42.0, capacity));
+            [Some(20.0), Some(30.0), Some(50.0), None].map(|capacity| beside_capacity(of_key, 42.0, capacity));
         let beginning = "The commonest brings 24/s of 42/s, and a member reads 20/s. More partitions will not help";
         assert!(too_hot.starts_with(beginning), "{too_hot}");
         assert!(spreadable.ends_with("more partitions can help."), "{spreadable}");
         assert!(enough.ends_with("can read all of this partition."), "{enough}");
         assert!(unknown.ends_with("is not measured."), "{unknown}");
         assert_eq!([104, 1000, 120_001].map(byte_size), ["104 B", "1 kB", "121 kB"]);
+    }
+
+    #[test]
+    fn near_the_capacity_neither_answer_is_given() {
+        let says = |likely, error, input| beside_capacity(KeyRate { likely, error }, input, Some(20.0));
+        for near in [says(19.0, 0.5, 42.0), says(21.0, 0.5, 42.0), says(26.0, 4.0, 42.0), says(2.0, 0.5, 21.0)] {
+            assert!(near.contains("at the limit") && !near.contains("help"), "{near}");
+        }
     }
 }

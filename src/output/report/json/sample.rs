@@ -14,6 +14,10 @@ pub(super) struct SampleRow {
     /// Why nothing was read. The other fields are then null or empty.
     error: Option<Name>,
     records: Option<usize>,
+    first_offset: Option<i64>,
+    last_offset: Option<i64>,
+    earliest_time: Option<String>,
+    latest_time: Option<String>,
     distinct_keys: Option<usize>,
     median_bytes: Option<usize>,
     keys: Vec<CountedKey>,
@@ -31,6 +35,7 @@ struct CountedKey {
 struct KeyRow {
     text: Option<Name>,
     hex: Option<Name>,
+    excerpt: Option<Name>,
     bytes: usize,
 }
 
@@ -46,8 +51,8 @@ struct RecordRow {
 fn key_row(key: &RecordKey) -> Option<KeyRow> {
     match key.clone() {
         RecordKey::Null => None,
-        RecordKey::Text { head, bytes } => Some(KeyRow { text: Some(head), hex: None, bytes }),
-        RecordKey::Binary { head, bytes } => Some(KeyRow { text: None, hex: Some(head), bytes }),
+        RecordKey::Text { head, bytes, excerpt } => Some(KeyRow { text: Some(head), hex: None, excerpt, bytes }),
+        RecordKey::Binary { head, bytes, excerpt } => Some(KeyRow { text: None, hex: Some(head), excerpt, bytes }),
     }
 }
 
@@ -61,12 +66,18 @@ pub(super) fn row(GroupSample { group, sample }: &GroupSample) -> SampleRow {
         key: key_row(&record.key),
         header_names: record.header_names.clone(),
     };
+    let (first_offset, last_offset) = read.and_then(|read| read.offsets).unzip();
+    let (earliest, latest) = read.and_then(|read| read.times).unzip();
     SampleRow {
         group: group.clone(),
         topic: sample.request.topic.clone(),
         partition: sample.request.partition,
         error: sample.records.as_ref().err().cloned(),
         records: read.map(|read| read.count),
+        first_offset,
+        last_offset,
+        earliest_time: earliest.and_then(rfc3339),
+        latest_time: latest.and_then(rfc3339),
         distinct_keys: read.map(|read| read.distinct_keys),
         median_bytes: read.and_then(|read| read.median_bytes),
         keys: keys.map(|(key, records)| CountedKey { key: key_row(key), records: *records }).collect(),

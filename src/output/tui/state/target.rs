@@ -12,26 +12,28 @@ use crate::output::tui::state::{Focus, Page, Screen, State};
 pub(in crate::output::tui) struct Target<'a> {
     pub group: Option<&'a GroupView>,
     member: Option<MemberIdentity>,
-    pub partition: Option<&'a PartitionView>,
+    partition: Option<&'a PartitionView>,
+    pub partition_to_sample: Option<&'a PartitionView>,
 }
 
 impl<'a> Target<'a> {
     fn culprit_of(group: &'a GroupView) -> Self {
         let culprit = group.culprit();
         let partition = culprit.partition.and_then(|index| group.partitions.get(index));
-        Self { group: Some(group), member: culprit.member, partition }
+        Self { group: Some(group), member: culprit.member, partition, partition_to_sample: group.partition_to_sample() }
     }
 
     fn member_of(group: &'a GroupView, id: &Name) -> Self {
         let member = group.members.iter().find(|member| member.id == *id);
         let partition = member.and_then(|member| group.partitions.get(member.judgement.lead()?.partition?));
-        Self { group: Some(group), member: member.map(MemberIdentity::from), partition }
+        let partition_to_sample = member.and_then(|member| group.partition_to_sample_of(member));
+        Self { group: Some(group), member: member.map(MemberIdentity::from), partition, partition_to_sample }
     }
 
     fn partition_of(group: &'a GroupView, topic: &Name, number: i32) -> Self {
         let partition = group.partitions.iter().find(|row| row.topic == *topic && row.partition == number);
         let member = partition.and_then(|row| group.members.get(row.owner?)).map(MemberIdentity::from);
-        Self { group: Some(group), member, partition }
+        Self { group: Some(group), member, partition, partition_to_sample: partition }
     }
 
     fn value(&self, placeholder: Placeholder, profile: Option<&Name>) -> Option<String> {

@@ -109,3 +109,16 @@ fn a_refused_value_is_named() {
     assert_eq!(command_of(&bench.key(Key::Function(2))), None);
     bench.find("logs: {client-id} is not a plain name: +!touch x;");
 }
+
+#[test]
+fn a_sample_of_a_member_is_of_its_partition_with_the_most_lag() {
+    let mut furthest = None;
+    let mut bench = on_member("true", |group| {
+        group.members[0].partitions = Some(vec![1, 2, 3]);
+        for (index, lag) in [(1, 5), (2, 9_000_000), (3, 7), (4, 9_999_999)] {
+            group.partitions[index].lag = crate::diagnosis::evidence::PartitionLag::Known(lag);
+        }
+        furthest = Some(group.partitions[2].sample_request());
+    });
+    assert!(bench.press("K").contains(&Effect::Order(Order::Sample(vec![furthest.unwrap()]))));
+}

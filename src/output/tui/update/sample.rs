@@ -11,10 +11,15 @@ pub(super) fn order(state: &mut State, effects: &mut Vec<Effect>) {
         return state.say("this is a recording: it has no records to read");
     }
     let target = state.target();
-    let row = target.partition.or_else(|| target.group?.partition_to_sample());
+    let row = target.partition_to_sample;
     let Some((group, request)) = target.group.zip(row).map(|(group, row)| (group.id.clone(), row.sample_request()))
     else {
-        return state.say("select a group or a partition first");
+        let why = if target.group.is_some() {
+            "this row has no partition to read"
+        } else {
+            "select a group, a member or a partition first"
+        };
+        return state.say(why);
     };
     show(state, Some(Page::Sample(group, request.topic.clone(), request.partition)));
     effects.push(Effect::Order(Order::Sample(vec![request.clone()])));
