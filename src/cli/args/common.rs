@@ -80,8 +80,8 @@ pub struct Cluster {
     /// Which client polls the cluster. `lagtop doctor` says which one is in use, and why.
     #[arg(long, value_enum, value_name = "CLIENT", default_value_t)]
     pub(in crate::cli) kafka_client: KafkaClient,
-    /// Show the names of the members' hosts, such as their pods. Each line of the file, or of the command's output, has an
-    /// address and a name.
+    /// Show the names of the members' hosts, such as their pods. The list has an address and a name on each line, or is
+    /// from `kubectl get pods -A -o wide`.
     #[arg(long, value_name = "FILE|command:COMMAND|dns")]
     pub(in crate::cli) member_names: Option<NameSource>,
     /// What the environment and the configuration file say, the first before the next.
