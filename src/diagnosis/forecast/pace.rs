@@ -2,7 +2,7 @@
 //!
 //! A member's capacity is its recent throughput under a backlog. A member that had no backlog is assumed to have the
 //! median capacity of the others, but at least a little more than it reads now. The drain time is `unknown` if no
-//! capacity or no write rate is known.
+//! capacity or no write rate is known. That includes a member without a backlog that a plan gives more than it reads now.
 
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
@@ -148,11 +148,17 @@ impl Pace {
         for (index, ((member, assigned), capacity)) in members.enumerate() {
             let own = self.capacity.get(&member.id).copied();
             forecast.measured += usize::from(own.is_some());
+            // Having no backlog now proves nothing about more input.
+            let is_unproven = || moves > 0 && !self.has_kept_up_with(&member.owned, assigned);
             let drain = match drain_time(assigned.iter().map(demand), capacity, pause) {
                 Drain::Done | Drain::In(_) if self.lacks_lag_of(assigned) => Drain::None(NoDrain::NotKnown),
+                Drain::Done if (capacity.is_none() || self.total_write_rate(assigned).is_none()) && is_unproven() => {
+                    Drain::Unknown
+                }
                 drain => drain,
             };
-            let assumed = own.is_none() && matches!(drain, Drain::In(_) | Drain::Never);
+            let assumed = own.is_none()
+                && (matches!(drain, Drain::In(_) | Drain::Never) || (drain == Drain::Done && is_unproven()));
             forecast.members.push(MemberForecast { drain, assumed });
             let (kind, time, overload) = match drain {
                 Drain::Done => (0, Duration::ZERO, 0.0),
@@ -185,8 +191,8 @@ impl Pace {
             forecast.group = forecast.group.withheld(Some(NoDrain::NotKnown));
         }
         // Any member with an estimate may turn out to be the slowest.
-        forecast.group.assumed |=
-            matches!(forecast.group.drain, Drain::In(_)) && forecast.members.iter().any(|member| member.assumed);
+        forecast.group.assumed |= matches!(forecast.group.drain, Drain::Done | Drain::In(_))
+            && forecast.members.iter().any(|member| member.assumed);
         for estimate in forecast.members.iter_mut().chain([&mut forecast.group]) {
             *estimate = estimate.withheld(self.none);
         }
@@ -200,6 +206,13 @@ impl Pace {
             return Some(0.0);
         }
         owned.iter().map(|tp| self.written(*tp)).sum()
+    }
+
+    /// Whether a member that keeps up with its `owned` partitions has thereby shown that it can read the `assigned` ones.
+    fn has_kept_up_with(&self, owned: &[TopicPartition], assigned: &[TopicPartition]) -> bool {
+        let rates = self.total_write_rate(assigned).zip(self.capacity_proven_by_keeping_up(owned));
+        // Rates are rounded.
+        rates.is_some_and(|(input, proven)| input <= 1.001 * proven) || assigned.iter().all(|tp| owned.contains(tp))
     }
 
     /// The first partition with a backlog that a member subscribes to but the plan does not assign.
@@ -312,6 +325,19 @@ mod tests {
         let piled = Assignment { members: vec![vec![tp(0)], vec![tp(1), tp(2)], Vec::new()] };
         let forecast = pace.forecast(&group, &piled, 1, &|_| None);
         assert_eq!((forecast.group.drain, forecast.last), (Drain::Never, Some(1)));
+    }
+
+    #[test]
+    fn without_a_measured_capacity_a_member_is_safe_only_with_what_it_reads_now() {
+        let (group, _) = group(&[0; 3]);
+        let forecast = |capacity: &[(&str, f64)], members: [&[u32]; 3]| {
+            let plan = Assignment { members: members.map(|own| own.iter().copied().map(tp).collect()).into() };
+            pace(&[0; 3], &[Some(4.0), Some(4.0), Some(0.0)], capacity).forecast(&group, &plan, 1, &|_| None).group
+        };
+        assert_eq!(forecast(&[], [&[0, 1, 2], &[], &[]]).to_string(), "unknown");
+        assert_eq!(forecast(&[], [&[1, 2], &[0], &[]]).to_string(), "0s");
+        assert_eq!(forecast(&[("a", 10.0)], [&[0, 1, 2], &[], &[]]).to_string(), "0s");
+        assert_eq!(forecast(&[("b", 10.0)], [&[0, 1, 2], &[], &[]]).to_string(), "~0s");
     }
 
     #[test]
