@@ -265,7 +265,7 @@ impl Pipeline<'_> {
             memory.last_turn = Turn::if_settled(&view, layout, memory.critical_since, context.now);
         }
         if let Some(metadata) = packing {
-            memory.inactive_group_offsets = InactiveGroupOffsets::capture_if_inactive(&view, layout, context);
+            memory.inactive_group_offsets = InactiveGroupOffsets::capture_if_inactive(&view, context);
             view.pack(UnpackInputs {
                 group_description: Arc::clone(&facts.members_and_assignments),
                 layout: Arc::clone(layout),

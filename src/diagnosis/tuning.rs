@@ -140,11 +140,11 @@ pub(crate) const TARGET_UTILIZATION: f64 = 0.85;
 pub(crate) const MAX_STEP_VARIATION: f64 = 1.25;
 /// A consumer without a valid offset has started at the end if it advances this many times further than it can read.
 pub(crate) const MIN_SKIP_STEP_FACTOR: f64 = 3.0;
-/// The records per second that a consumer of unknown capacity may read from one partition.
+/// The records per second that a consumer of unknown capacity may read.
 pub(crate) const MAX_PLAUSIBLE_READ_RATE: f64 = 100_000.0;
 /// A commit may have leapt over unread records if it advances this many times faster than before.
 pub(crate) const MIN_LEAP_SPEED_FACTOR: f64 = 20.0;
-/// The fewest records that a commit must pass to count as a leap over unread records.
+/// The fewest records that a member must pass, in all its partitions, to count as a leap over unread records.
 pub(crate) const MIN_LEAP_RECORDS: u64 = 1000;
 /// How long skipped records are a warning: long enough for an alert to fire.
 pub(crate) const SKIP_WARNING_DURATION: Duration = seconds(300);

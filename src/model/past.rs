@@ -12,6 +12,9 @@ use crate::model::{At, Name, Wall, millis};
 /// Log end offsets by topic and partition, oldest first.
 pub(crate) type PastEnds = BTreeMap<Name, BTreeMap<i32, Vec<(At, i64)>>>;
 
+/// By topic and partition, the newest timestamp among a log's records, and where the log ended when lagtop asked.
+pub(crate) type NewestTimestamps = BTreeMap<Name, BTreeMap<i32, (At, i64)>>;
+
 /// Samples of the past. They are facts about earlier times, not about now.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -24,6 +27,9 @@ pub struct Past {
     pub groups: BTreeMap<Name, GroupPast>,
     /// The coordinators' clock at the stream's time 0.
     pub coordinators: Wall,
+    /// Reported for logs with late commits whose newest record may be older by its timestamp than by its arrival.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub newest_timestamps: NewestTimestamps,
 }
 
 /// What a group did.
@@ -150,14 +156,17 @@ impl Past {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.ends.is_empty() && self.unknown.is_empty() && self.groups.is_empty()
+        self.ends.is_empty() && self.unknown.is_empty() && self.groups.is_empty() && self.newest_timestamps.is_empty()
     }
 
     /// Adds samples of other logs and groups. Those of the same ones are replaced.
     pub(crate) fn add(&mut self, newer: Self) {
-        let Self { ends, unknown, groups, coordinators } = newer;
+        let Self { ends, unknown, groups, coordinators, newest_timestamps } = newer;
         for (topic, partitions) in ends {
             self.ends.entry(topic).or_default().extend(partitions);
+        }
+        for (topic, partitions) in newest_timestamps {
+            self.newest_timestamps.entry(topic).or_default().extend(partitions);
         }
         self.unknown.extend(unknown);
         self.groups.extend(groups);
@@ -168,7 +177,8 @@ impl Past {
     pub(crate) fn shift(&mut self, by: Duration) {
         let shift = |at: &mut At| *at = at.plus(by);
         let ends = self.ends.values_mut().flat_map(BTreeMap::values_mut).flatten();
-        ends.for_each(|(at, _)| shift(at));
+        let timestamps = self.newest_timestamps.values_mut().flat_map(BTreeMap::values_mut);
+        ends.chain(timestamps).for_each(|(at, _)| shift(at));
         for group in self.groups.values_mut() {
             let commits = group.commits.values_mut().flat_map(BTreeMap::values_mut).flatten();
             commits.for_each(|commit| shift(&mut commit.at));

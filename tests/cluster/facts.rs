@@ -258,6 +258,7 @@ fn configurations_of_topics_and_brokers() {
             if compacted(policy) != Some(expected) {
                 return Err(format!("{policy}: {:?}", compacted(policy)));
             }
+            assert_eq!(read(policy).and_then(|topic| topic.deletes), Some(policy.contains("delete")), "{policy}");
             let retention = read(policy).map(|topic| (topic.retention_ms, topic.retention_bytes));
             assert_eq!(retention, Some((Some(-1), Some(5_000_000))), "{policy}");
             assert!(read(policy).is_some_and(|topic| topic.segment_bytes > Some(0)), "{policy}");

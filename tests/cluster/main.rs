@@ -11,6 +11,7 @@ mod connecting;
 mod coordinator_log;
 mod culprit;
 mod dashboard;
+mod deadlines;
 mod facts;
 mod features;
 mod guest;

@@ -123,7 +123,7 @@ fn candidate_excuses(group: &JudgedGroup<'_>, row: JudgedRow<'_>, terms: ExcuseC
         matches!(member.drain.drain, Drain::In(_) | Drain::Never)
             && !drains_within(member.drain.drain, terms.drain_within)
     });
-    let drain = (drains && !is_held_up).then_some(terms.draining_excuse);
+    let drain = (drains && !is_held_up && !row.loses_records_before_drain).then_some(terms.draining_excuse);
     // A backlog that is draining is excused only if it will be gone in time, whatever caused it.
     if row.judgement.verdict == Verdict::CatchingUp {
         return drain.into_iter().collect();

@@ -168,7 +168,10 @@ impl LateRecords {
 /// Whether a late partition shares in a recovery that will be on time within `--drain-within`. Under a limit of hours,
 /// that is long before the backlog is gone.
 fn drains_in_time(partition: &PartitionView) -> bool {
-    partition.recovery.is_some_and(|share| share.is_in_time || partition.catch_up_forecast == CatchUpForecast::Surely)
+    !partition.loses_records_before_drain
+        && partition
+            .recovery
+            .is_some_and(|share| share.is_in_time || partition.catch_up_forecast == CatchUpForecast::Surely)
 }
 
 /// Why a group's page keeps its late records critical, whatever the rules find in them.

@@ -39,6 +39,7 @@ impl UserSetLimitStatus {
             let awaits_first_turn = row.commit.is_none() && row.signs.in_turn;
             (awaits_first_turn || row.judgement.reasons.iter().any(|finding| finding.verdict == Verdict::CatchingUp))
                 && row.catch_up_forecast != CatchUpForecast::No
+                && !row.loses_records_before_drain
         };
         let late: Box<[usize]> = (0..group.partitions.len()).filter(is_late).collect();
         if late.is_empty() {

@@ -90,7 +90,7 @@ pub(crate) const RETENTION: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "Retention has deleted unread records, or will delete some within 15 min. Raise the topic's retention. If \
+    docs: "Retention has deleted unread records, or will delete some before the group reads them. Raise the topic's retention. If \
            records are already gone, also run the given offset reset before you start the consumers, so that they do \
            not skip the remaining records. Figures: `topic`, `partition`, `consumed`, `needed` (the throughput that \
            would prevent the loss), `time_to_loss_ms`, `gone`, `readable`, `repeated`. Settings: `auto.offset.reset`; \

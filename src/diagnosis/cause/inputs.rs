@@ -1,23 +1,23 @@
 //! The entry point of this stage. A poll records what the search for a cause will need, such as the rise of the lag and
 //! what changed around it. The search itself is costly, and waits until something shows the advice.
 
+use std::cmp::Reverse;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::attempts::{AddedPartitions, PartitionCounts};
-use super::deadline::LossDeadline;
 use super::input_past::InputPast;
 use super::lag_rise::{self, LagAndRateHistory, LagRise};
 use super::lazy::AdviceCache;
 use super::shared_cause::SharedCause;
 use super::shared_cause::search::SharedCauseTracker;
 use super::what_changed::{self, BrokerHistory, CoordinatorHistory, IncidentTimeline, TimelineInput};
-use super::{AdviceContext, Disturbance, Retention, changes};
+use super::{AdviceContext, Disturbance, changes, deadline};
 use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::limits::rule_book::CommandConfig;
 use crate::diagnosis::evidence::logs::LogHistories;
-use crate::diagnosis::evidence::{ObservedGroup, Tracker, runs_on_schedule};
+use crate::diagnosis::evidence::{LossDeadline, ObservedGroup, Retention, Tracker, runs_on_schedule};
 use crate::diagnosis::forecast::partition_limits::may_have_backlog;
 use crate::diagnosis::plan::{ForecastTracker, GroupAfterPoll, MissedForecast, PlannedGroup, StablePlanInputs};
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -79,6 +79,8 @@ pub struct ExplainedGroup {
     pub changes: Vec<Change>,
     /// `None` if the group is not behind.
     pub(crate) loss_deadline: Option<LossDeadline>,
+    /// Whether the group is in trouble, and that deadline is within the hour.
+    pub(crate) loses_records_soon: bool,
     pub(super) input_past: Option<Arc<InputPast>>,
     /// Set if the last of `changes` has missed its forecast.
     pub(super) last_missed_forecast: Option<Arc<MissedForecast>>,
@@ -90,6 +92,13 @@ pub struct ExplainedGroup {
     /// Set by `--advice=false`. lagtop then hides the advice, but still finds the cause.
     pub(super) is_advice_hidden: bool,
     pub(super) cache: AdviceCache,
+}
+
+impl ExplainedGroup {
+    /// The key by which lists put the worst group first: the severity, then a loss within the hour, then the verdict.
+    pub(crate) fn urgency(&self) -> (Severity, Reverse<bool>, Verdict) {
+        (self.judgement.severity, Reverse(self.loses_records_soon), self.judgement.verdict)
+    }
 }
 
 impl Deref for ExplainedGroup {
@@ -149,9 +158,10 @@ pub(crate) fn prepare(
             now,
         })
     });
+    let loss_deadline = deadline::of_group(group, now);
     ExplainedGroup {
-        loss_deadline: started
-            .and_then(|started| LossDeadline::of(group, context.metadata, context.logs, started.at(now))),
+        loss_deadline: loss_deadline.zip(started).map(|(deadline, started)| deadline.on_wall_clock(started)),
+        loses_records_soon: deadline::is_soon(group, loss_deadline, now),
         planned,
         lag_rise,
         changes,

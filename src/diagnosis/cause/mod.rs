@@ -71,13 +71,11 @@ use remedies::unproven_load::Doubt;
 use what_changed::TimelineEvent;
 
 pub(crate) use case::{AdviceContext, Case, LagForecast, lagtop_plan_command};
-pub(crate) use deadline::LossDeadline;
 pub(crate) use disturbance::Disturbance;
 pub use figure::Figure;
 pub(crate) use inputs::{AdviceSettings, CauseContext, CauseMemory, ExplainedGroup, prepare};
 pub(crate) use order::CauseProvenance;
 pub(crate) use planner::Planner;
-pub(crate) use remedies::retention::Retention;
 pub(crate) use remedies::unexplained::generic_first_step;
 pub(crate) use setting::Setting;
 
@@ -179,6 +177,8 @@ pub struct Found {
     is_secondary: bool,
     /// The advice would only make a harmless deployment cheaper, so the summary leaves it to the details page.
     is_tuning_tip: bool,
+    /// The advice is about a few records that the group may have read after all, so any other comes before it.
+    is_small_doubt: bool,
 }
 
 /// The kind of fact that a group's summary shows to support the advice.

@@ -12,6 +12,7 @@ use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind, catal
 use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
+use crate::diagnosis::verdict::rules;
 use crate::model::Name;
 
 /// How lagtop knows the cause of a group's trouble.
@@ -160,6 +161,9 @@ impl Case<'_> {
         let own =
             self.first_applicable_cause(OBSERVED_CAUSES, CauseProvenance::Observed).or_else(|| self.inferred_cause());
         let has_cause = shared.is_some() || own.is_some();
+        // A drain that retention cuts short is no reason to wait.
+        let nears_loss = self.finding_and_worst_partition(&rules::NEAR_LOSS).is_some();
+        let own = own.filter(|cause| !(nears_loss && cause.is_from_remedy(&catalog::BACKLOG_DRAINING)));
         let is_cleanly_deployed = self.has_only_rebalanced_in_one_rollout();
         let mut given: Vec<Advice> =
             shared.into_iter().chain(self.applicable_advice(DATA_LOSS_REMEDIES)).chain(own).collect();
@@ -187,7 +191,7 @@ impl Case<'_> {
         for advice in &mut given {
             advice.found.append_caveats(self.program);
         }
-        given.sort_by_key(|advice| (advice.is_tuning_tip(), advice.is_secondary()));
+        given.sort_by_key(|advice| (advice.is_tuning_tip(), advice.found.is_small_doubt, advice.is_secondary()));
         // A user who followed the last advice needs to know that it failed before following the next.
         if let Some((first, broken)) = given.first_mut().zip(self.missed_forecast()) {
             first.found =

@@ -2,8 +2,8 @@
 //! with offsets, so most polls reuse it.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
+use super::Retention;
 use crate::diagnosis::rebalances::member_name::NameForm;
 use crate::model::{FlatGroup, FlatMember, GroupKind, Name, PartitionTable, Presence, TopicSet};
 
@@ -27,8 +27,7 @@ pub(crate) struct TopicLayout {
     pub name: Name,
     pub presence: Presence,
     pub is_compacted: bool,
-    /// The topic's `retention.ms`; `None` unless the topic is known to delete records by age.
-    pub retention: Option<Duration>,
+    pub retention: Retention,
     pub has_subscriber: Option<bool>,
     /// The partitions that exist, and any others that the group's commits or assignments name, sorted by number.
     pub partitions: Box<[PartitionLayout]>,

@@ -18,6 +18,7 @@
 //! | `rate` | records per second, with the window of the measurement |
 //! | `trend` | the direction of a lag, and its sparkline |
 //! | `drain_time` | the one function that computes drain times |
+//! | `retention`, `loss_deadline` | what a topic keeps, and the one function that says when unread records are deleted |
 //! | `recovery` | the phase of a member's recovery, and of a group's |
 //! | `drain` | a drain time, or why there is none |
 //! | `freshness` | when facts become stale, and which gaps between reads are outages |
@@ -40,10 +41,12 @@ pub(crate) mod learned;
 pub(crate) mod ledger;
 pub(crate) mod limits;
 pub(crate) mod logs;
+mod loss_deadline;
 mod observed;
 pub(crate) mod progress;
 mod rate;
 pub(crate) mod recovery;
+pub(crate) mod retention;
 mod retry_topic;
 mod row;
 mod samples;
@@ -60,9 +63,11 @@ pub use lag::PartitionLag;
 pub use limits::reset::Reset;
 pub use limits::thresholds::Thresholds;
 pub(crate) use logs::history::LogHistory;
+pub(crate) use loss_deadline::LossDeadline;
 pub(crate) use observed::{Hidden, ObservedGroup};
 pub(crate) use observed::{RebalanceDuration, runs_on_schedule};
 pub(crate) use rate::Rate;
+pub(crate) use retention::Retention;
 pub(crate) use retry_topic::is_retry_topic;
 pub use row::PartitionView;
 pub(crate) use row::Rates;

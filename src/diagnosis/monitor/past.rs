@@ -45,7 +45,7 @@ impl Monitor {
         past.ends.retain(|topic, _| self.topics_without_history.get(topic) != Some(&NoPast::Older));
         let disproved = self.record_timestamp_validator.remove_unreliable_history(&mut past, &self.logs, now);
         let mut touched = self.discard_timestamp_history(&disproved);
-        let Past { ends, unknown, groups, coordinators } = past;
+        let Past { ends, unknown, groups, coordinators, newest_timestamps } = past;
         touched.extend(self.groups_reading(&ends.keys().collect()).cloned());
         for id in &touched {
             let memory = self.group_memories.entry(id.clone()).or_default();
@@ -55,6 +55,7 @@ impl Monitor {
             memory.require_verdict();
         }
         self.logs.backfill_log_end_offsets(&ends);
+        self.logs.record_newest_timestamps(&newest_timestamps);
         self.topics_without_history.retain(|topic, _| !ends.contains_key(topic));
         self.topics_without_history.extend(unknown);
         self.backfill(&groups, coordinators, now);

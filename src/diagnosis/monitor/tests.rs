@@ -1,6 +1,7 @@
 mod at_rest;
 mod caches;
 mod fast_paths;
+mod retention;
 mod rewinds;
 mod turns;
 

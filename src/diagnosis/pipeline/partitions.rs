@@ -6,7 +6,7 @@ use super::context::GroupBuildContext;
 use super::facts::GroupFacts;
 use super::pairing::{self, CommitAndEndOffsetPairing};
 use crate::diagnosis::evidence::{Committed, PartitionEvidence, PartitionFacts, PartitionPoll, PartitionView};
-use crate::model::{Column, GroupKind, Name, NoRecords, Presence, SharePartition};
+use crate::model::{Column, GroupKind, Name, NoPast, NoRecords, Presence, SharePartition};
 
 /// All partitions of a group, with their newest offsets.
 pub(crate) struct PolledPartitions<'a> {
@@ -60,6 +60,7 @@ impl<'a> PolledPartitions<'a> {
             let confirmed = if needs_pairing { confirmed } else { None };
             let no_records = group.offset_ranges_without_records.as_ref().and_then(|topics| topics.get(name));
             let past = past.and_then(|topics| topics.get(name));
+            let has_old_timestamps = context.topics_without_history.get(name) == Some(&NoPast::Older);
             polls.extend(topic.partitions.iter().map(|partition| {
                 let number = partition.number;
                 let commit = commits.next_if(|(committed, _)| *committed == number).map(|(_, commit)| commit);
@@ -112,7 +113,8 @@ impl<'a> PolledPartitions<'a> {
                     recordless_offsets_after_commit: no_records
                         .and_then(|known| count_offsets_without_records(known.get(&number)?, &facts)),
                     is_compacted: topic.is_compacted,
-                    retention: topic.retention,
+                    retention: &topic.retention,
+                    has_old_timestamps,
                     facts,
                 }
             }));

@@ -16,8 +16,7 @@ use super::facts::GroupFacts;
 use super::memory::GroupMemory;
 use super::{display, pairing};
 use crate::diagnosis::assessment::{JudgedRow, UnreadRecords};
-use crate::diagnosis::evidence::layout::GroupLayout;
-use crate::diagnosis::evidence::{PartitionLag, PartitionView, Rate, TimeLag, Tracker, recent_produce_rate};
+use crate::diagnosis::evidence::{PartitionLag, PartitionView, Rate, Tracker, recent_produce_rate};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::NEAR_LOSS;
 use crate::diagnosis::view::GroupView;
@@ -75,11 +74,7 @@ impl PolledTopic {
 impl InactiveGroupOffsets {
     /// Captures the offsets of a group that was just rebuilt; `None` unless the group is inactive and its verdict is
     /// settled.
-    pub(super) fn capture_if_inactive(
-        group: &GroupView,
-        layout: &GroupLayout,
-        context: &GroupBuildContext<'_>,
-    ) -> Option<Box<Self>> {
+    pub(super) fn capture_if_inactive(group: &GroupView, context: &GroupBuildContext<'_>) -> Option<Box<Self>> {
         let is_at_rest = group.members.is_empty()
             && group.kind.is_consumer()
             && group.state == GroupState::Empty
@@ -93,11 +88,7 @@ impl InactiveGroupOffsets {
             && group.drains.is_none()
             // A promise is broken by the passing of time.
             && group.severity_assessment().phase.promise().is_none()
-            && !group
-                .partitions
-                .iter()
-                .zip(layout.partitions())
-                .any(|(row, (topic, _))| topic.retention.is_some_and(|retention| may_lose_records(row, retention)));
+            && !group.partitions.iter().any(|row| may_soon_lose_records(row, context.now));
         if !is_at_rest {
             return None;
         }
@@ -168,16 +159,11 @@ impl InactiveGroupOffsets {
     }
 }
 
-/// Whether a record of this age may come within [`NEAR_LOSS`] of the topic's `retention.ms` before the next rebuild.
-pub(super) fn nears_retention(age: TimeLag, retention: Duration) -> bool {
-    age.at_least() > Some(retention.saturating_sub(NEAR_LOSS + INACTIVE_GROUP_REBUILD_INTERVAL))
-}
-
-/// A dormant group gets no warning of a loss, and neither does a commit that retention has already passed.
-fn may_lose_records(row: &PartitionView, retention: Duration) -> bool {
-    matches!(row.lag, PartitionLag::Known(1..))
-        && row.signs.dormancy.is_none()
-        && nears_retention(row.time_lag, retention)
+/// Whether the row may come within [`NEAR_LOSS`] of its deadline before the next rebuild. A dormant group gets no warning
+/// of a loss.
+fn may_soon_lose_records(row: &PartitionView, now: At) -> bool {
+    row.signs.dormancy.is_none()
+        && row.signs.time_to_loss(now).is_some_and(|time| time < NEAR_LOSS + INACTIVE_GROUP_REBUILD_INTERVAL)
 }
 
 /// Updates the lags and ages of an inactive group without computing a new verdict. Returns false if the group must be

@@ -13,11 +13,12 @@ use super::adapters::commits_confirmed_at;
 use super::context::GroupBuildContext;
 use super::facts::GroupFacts;
 use super::memory::GroupMemory;
-use super::rest::nears_retention;
 use crate::diagnosis::evidence::layout::GroupLayout;
 use crate::diagnosis::evidence::{PartitionLag, PartitionPoll, PartitionView, Thresholds, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::tuning::{MAX_TIME_BETWEEN_TURNS, MIN_CRITICAL_TIME_FOR_TURNS, NEAR_LOSS};
+use crate::diagnosis::tuning::{
+    BACKLOG_REVERSAL_DIVISOR, MAX_TIME_BETWEEN_TURNS, MIN_CRITICAL_TIME_FOR_TURNS, NEAR_LOSS,
+};
 use crate::diagnosis::view::GroupView;
 use crate::diagnosis::view::packed::current::CurrentLag;
 use crate::model::{At, GroupState};
@@ -29,6 +30,7 @@ pub(crate) struct Turn {
     /// Any change of the members, the assignment or the topics gives the group a new one.
     layout: Arc<GroupLayout>,
     was_late: bool,
+    lag: u128,
 }
 
 impl Turn {
@@ -41,7 +43,7 @@ impl Turn {
     ) -> Option<Self> {
         let is_routine = |row: &PartitionView| {
             matches!(row.lag, PartitionLag::Known(_) | PartitionLag::NoCommit { held: Some(0) })
-                && row.signs.time_to_loss.is_none_or(|time| time > NEAR_LOSS + MAX_TIME_BETWEEN_TURNS)
+                && row.signs.time_to_loss(now).is_none_or(|time| time > NEAR_LOSS + MAX_TIME_BETWEEN_TURNS)
         };
         let is_steady = group.kind.is_consumer()
             && group.state == GroupState::Stable
@@ -57,7 +59,12 @@ impl Turn {
             && !group.is_overloaded()
             && group.incident().is_none();
         let stays_critical = critical_since.is_some_and(|since| now.since(since) >= MIN_CRITICAL_TIME_FOR_TURNS);
-        (is_steady && (keeps_up || stays_critical)).then(|| Self { at: now, layout: Arc::clone(layout), was_late })
+        (is_steady && (keeps_up || stays_critical)).then(|| Self {
+            at: now,
+            layout: Arc::clone(layout),
+            was_late,
+            lag: group.totals.lag,
+        })
     }
 
     /// Whether the poll after this one would come too late for the next turn.
@@ -92,6 +99,7 @@ pub(super) fn lags_between_turns(
         return None;
     }
     let (mut lags, mut has_late_records) = (Vec::with_capacity(partitions.len()), false);
+    let mut total_lag = 0;
     for poll in partitions {
         let lag = PartitionLag::of(&poll.facts, now, max_data_age);
         // Only the tracker can pair a commit with a log end that was not read right after it.
@@ -104,11 +112,13 @@ pub(super) fn lags_between_turns(
             _ => return None,
         };
         let age = poll.log?.time_lag(poll.first_unread_offset()?, now, max_data_age);
-        if poll.retention.is_some_and(|retention| records > 0 && nears_retention(age, retention)) {
-            return None;
-        }
+        total_lag += u128::from(records);
         has_late_records |= is_late(records, age, thresholds) && !poll.may_lag_by_transaction_marker(lag, now);
         lags.push(Some(CurrentLag::new(poll.facts.commit?, poll.facts.end?, records, age)?));
+    }
+    // Only single polls tell a leap over a backlog from a quick recovery.
+    if turn.was_late && total_lag < turn.lag - turn.lag / u128::from(BACKLOG_REVERSAL_DIVISOR) {
+        return None;
     }
     let seen = commits_confirmed_at(facts, cluster_state)?;
     (has_late_records == turn.was_late && memory.evidence_tracker.note_unbroken_read(seen, now, max_data_age))

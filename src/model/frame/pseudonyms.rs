@@ -193,7 +193,8 @@ impl Pseudonyms {
     }
 
     fn past(&mut self, past: &mut Past) {
-        let Past { ends, unknown, groups, coordinators: _ } = past;
+        let Past { ends, unknown, groups, coordinators: _, newest_timestamps } = past;
+        self.keys("topic", newest_timestamps);
         self.keys("topic", ends);
         self.keys("topic", unknown);
         for GroupPast { commits, held, empty: _ } in groups.values_mut() {

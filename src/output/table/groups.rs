@@ -162,7 +162,7 @@ impl Table for Groups {
     ];
 }
 
-/// The worst severity, then the verdict, then the lag. A highlight lifts a group above those that are plainly OK.
+/// The worst severity, then a loss within the hour, then the verdict, then the lag. A highlight lifts a group above those that are plainly OK.
 fn by_verdict(group: &GroupView) -> SortKey {
     if group.has_dormant_backlog() {
         // Below all live trouble and the highlights, and above the groups that are fine.
@@ -175,7 +175,7 @@ fn by_verdict(group: &GroupView) -> SortKey {
     let is_highlighted = group.is_highlighted();
     let severity = if is_highlighted && severity == Severity::Ok { Severity::Note } else { severity };
     // Otherwise healthy groups keep the order of their names, whatever is in flight.
-    SortKey::verdict((severity, verdict)).then(if is_quiet(group) {
+    SortKey::urgency((severity, verdict), group.loses_records_soon).then(if is_quiet(group) {
         Some(u128::from(is_highlighted))
     } else {
         group.shown_lag()

@@ -1,4 +1,4 @@
-//! The notes of a group's row: lost records, the cause of its trouble or its excuse, and the three highlights.
+//! The notes of a group's row: lost records and their deadline, the cause of its trouble or its excuse, and the three highlights.
 
 use std::sync::Arc;
 
@@ -9,12 +9,13 @@ use super::{Cell, CellContext};
 use crate::diagnosis::assessment::{GrantedExcuse, LatenessExcuse};
 use crate::diagnosis::cause::catalog::{LONG_BATCH, MORE_MEMBERS, SKEWED_LAG};
 use crate::diagnosis::cause::{Figure, SupportingFactKind};
+use crate::diagnosis::evidence::LossDeadline;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::GroupView;
 use crate::model::Problem;
 use crate::output::look::text;
 use crate::output::look::theme::Role;
-use crate::output::wording::figures::{count, plural, round_time};
+use crate::output::wording::figures::{count, duration, plural, round_time};
 use crate::output::wording::{metadata, rebalance};
 
 /// Room for two short notes.
@@ -52,6 +53,7 @@ const MAYBE_LONG_BATCH: &str = "no commits";
 const TOO_FEW_PARTITIONS: &str = "too few partitions";
 const LAG_GROWS: &str = "lag grows";
 const NO_INPUT: &str = "no input";
+const LOSS: &str = "loss";
 const OLD_DATA: &str = "old data";
 const MISSING_ACL: &str = "missing ACL";
 
@@ -173,7 +175,21 @@ fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note
     // The verdict of a row with old data is UNKNOWN, whatever it was.
     let old = (!cx.is_fresh).then(|| Note::new(plain, OLD_DATA));
     let reason = if old.is_some() { None } else { reason };
-    [old, lost, storm, idle, hash, cause, silence, reason, grows, excuse].into_iter().flatten().collect()
+    let deadline = if lost.is_some() || old.is_some() { None } else { deadline_note(group, cx) };
+    [old, lost, storm, idle, hash, deadline, cause, silence, reason, grows, excuse].into_iter().flatten().collect()
+}
+
+/// When a group in trouble begins to lose records, if that is within the hour.
+fn deadline_note(group: &GroupView, cx: &CellContext<'_>) -> Option<Note> {
+    let deadline = group.loss_deadline.filter(|_| group.loses_records_soon)?;
+    let left = deadline.time()?.since(cx.view.wall(cx.now)?);
+    let when = match deadline {
+        _ if left.as_secs() == 0 => "now".to_owned(),
+        LossDeadline::FromOrSooner(_) => format!("within {}", duration(left)),
+        _ => format!("in {}", duration(left)),
+    };
+    let wordings = vec![format!("may lose records {when}"), format!("{LOSS} {when}")];
+    Some(Note { style: cx.look.style(Role::Critical), wordings })
 }
 
 /// Why a group is UNKNOWN, or OK with a remark, unless another note says that.
@@ -224,6 +240,7 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
     // A cause takes plans to find, so most searches must not ask for it.
     let mut causes = CAUSES.iter().map(|(_, words)| *words).chain([UNEVEN_LAG, TOO_FEW_PARTITIONS, MAYBE_LONG_BATCH]);
     (lost(group).is_some() && accepts("lost"))
+        || (group.loses_records_soon && accepts(LOSS))
         || (group.is_falling_behind() && accepts(LAG_GROWS))
         || (group.severity_assessment().reported_time_without_new_records().is_some() && accepts(NO_INPUT))
         || noted_excuse(group)

@@ -138,8 +138,13 @@ impl SortKey {
     }
 
     /// By severity, then by verdict. The worst counts as the largest.
-    pub(crate) fn verdict((severity, verdict): (Severity, Verdict)) -> Self {
-        Self::number(Some(-(severity as i128 * 100 + verdict as i128)))
+    pub(crate) fn verdict(rank: (Severity, Verdict)) -> Self {
+        Self::urgency(rank, false)
+    }
+
+    /// The same, but a row that soon loses records comes first within its severity.
+    pub(crate) fn urgency((severity, verdict): (Severity, Verdict), loses_records_soon: bool) -> Self {
+        Self::number(Some(-(severity as i128 * 100 + verdict as i128) + 50 * i128::from(loses_records_soon)))
     }
 
     /// By the time until the lag is gone. `never` counts as the longest.

@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-use crate::diagnosis::cause::LossDeadline;
-use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::evidence::{Drain, LossDeadline};
 use crate::diagnosis::verdict::Finding;
 use crate::diagnosis::view::GroupView;
 use crate::model::{Wall, Zone};
@@ -53,7 +52,7 @@ pub(crate) fn loss(group: &GroupView, now: Wall, zone: &Zone) -> Option<String> 
 /// The sentence for Why, if the deadline is within a day and no finding tells of a loss.
 pub(crate) fn loss_within_a_day(group: &GroupView, now: Wall, zone: &Zone) -> Option<String> {
     const DAY: Duration = Duration::from_hours(24);
-    let (LossDeadline::From(then) | LossDeadline::FromOrSooner(then)) = group.loss_deadline? else { return None };
+    let then = group.loss_deadline?.time()?;
     let is_told = group.judgement.reasons.iter().any(Finding::is_about_retention_loss);
     let when = loss(group, now, zone).filter(|_| then.since(now) <= DAY && !is_told)?;
     Some(format!("Retention may delete unread records {when}"))

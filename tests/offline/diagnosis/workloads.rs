@@ -229,7 +229,9 @@ fn rare_commits_are_judged_from_the_second_on() {
 fn a_log_start_that_follows_the_commit_is_no_loss() {
     for mut simulation in cases(0.8) {
         for _ in 0..5 {
-            always(&mut simulation, 30, |group| group.partitions.iter().all(|it| it.signs.time_to_loss.is_none()));
+            always(&mut simulation, 30, |group| {
+                group.judgement.reasons.iter().all(|it| it.reason.rule() != "near_loss")
+            });
             simulation.logs.iter_mut().for_each(|log| log.start = log.commits[log.commits.len() - 1].1);
         }
     }

@@ -165,7 +165,7 @@ fn retention_that_comes_near_is_told_before_it_is_too_late() {
     let group = scene.for_seconds(121, |scene, second| scene.starts = vec![second / 30 * 600]);
     let partition = &group.partitions[0];
     assert_eq!(partition.to_log_start(), Some(1600));
-    let time = partition.signs.time_to_loss.unwrap();
+    let time = partition.signs.time_to_loss(scene.monitor.view().now).unwrap();
     assert!((70..=90).contains(&time.as_secs()), "20 a second: {time:?}");
     assert_eq!((verdict(&group), rules(&group)[0]), ((Verdict::Lagging, Severity::Critical), "near_loss"));
     scene.starts = vec![4500];

@@ -51,7 +51,7 @@ fn the_age_announces_a_loss_before_the_log_start_moves() {
         let scene = Scene { retention_ms: Some(1_900_000), compacted: Some(compacted), ..Scene::new(&[&[0]]) };
         rules(&stopped(scene, seconds).look()).contains(&"near_loss")
     };
-    assert_eq!([warns(false, 990), warns(false, 1010), warns(true, 1010)], [false, true, false]);
+    assert_eq!([warns(false, 930), warns(false, 1010), warns(true, 1010)], [false, true, false]);
 }
 
 #[test]

@@ -15,11 +15,12 @@ use super::commands::{GroupCommands, GroupTool, KafkaTools, Location, shell_quot
 use super::lag_rise::RiseCause;
 use super::setting::timeout_with_margin;
 use super::what_changed::{ClusterTroubles, TimelineEvent, TimelineEventKind};
-use super::{Disturbance, Found, Planner, Retention, Setting};
+use super::{Disturbance, Found, Planner, Setting};
 use crate::assign::client::Client;
 use crate::assign::program::Program;
 use crate::assign::{Assignor, Protocol};
 use crate::diagnosis::cause::ExplainedGroup;
+use crate::diagnosis::evidence::Retention;
 use crate::diagnosis::evidence::limits::rule_book::CommandConfig;
 use crate::diagnosis::evidence::logs::LogStartTrend;
 use crate::diagnosis::evidence::{Drain, PartitionView, Reset, StartPosition};

@@ -4,8 +4,8 @@
 use super::reset::{WHY_NO_RESET, with_reset};
 use super::retention::may_delete_more;
 use crate::diagnosis::cause::{Case, Found, Setting};
-use crate::diagnosis::evidence::SkipCause;
 use crate::diagnosis::evidence::ledger::{SkipReason, UnreadCounts, UnreadKind};
+use crate::diagnosis::evidence::{PartitionView, SkipCause};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::verdict::rules;
 use crate::model::figures::{and_more, count};
@@ -104,6 +104,7 @@ pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Fo
     let has_other_trouble =
         case.judgement.severity <= Severity::Warn && case.rule_behind_verdict() != Some(&rules::MAYBE_SKIPPED);
     found.is_secondary = if is_stopped { !awaits_reset } else { !is_recent_loss && has_other_trouble };
+    found.is_small_doubt = skips.all.lost() == 0 && (skips.all.possibly_skipped as f64) < input_of_a_minute(case);
     let found = found.with_figure("topic", &partition.topic).with_figure("partition", partition.partition);
     let counts = [
         ("records", skips.all.lost_or_possibly_skipped()),
@@ -112,6 +113,12 @@ pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Fo
         ("possibly_skipped", skips.all.possibly_skipped),
     ];
     Some(counts.into_iter().fold(found, |found, (name, records)| found.with_figure(name, u128::from(records))))
+}
+
+/// The records that arrive within a minute in the partitions that have unread ranges.
+fn input_of_a_minute(case: &Case<'_>) -> f64 {
+    let affected = case.partitions.iter().filter(|row| !case.unread_ranges(row).is_empty());
+    60.0 * affected.filter_map(PartitionView::produce_rate).sum::<f64>()
 }
 
 fn step_after_skip(case: &Case<'_>, skips: &Skips) -> String {

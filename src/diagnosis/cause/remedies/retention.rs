@@ -7,53 +7,11 @@ use super::reset::{WHY_NO_RESET, with_reset};
 use crate::diagnosis::cause::setting::timeout_with_margin;
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::logs::LogStartTrend;
-use crate::diagnosis::evidence::{Drain, PartitionView, TimeLag};
+use crate::diagnosis::evidence::retention::Limit;
+use crate::diagnosis::evidence::{Drain, PartitionView, Retention, TimeLag};
 use crate::diagnosis::tuning::NEAR_LOSS;
 use crate::diagnosis::verdict::rules;
-use crate::model::Topic;
 use crate::model::figures::{capital, count, duration, rate};
-
-/// The topic settings that limit how much data a partition keeps.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Retention {
-    /// The topic's `retention.ms`, in milliseconds.
-    pub time: Limit,
-    /// The topic's `retention.bytes`, in bytes for each partition.
-    pub size: Limit,
-    /// The topic's `segment.bytes`. Kafka deletes whole segments, so a partition may exceed `retention.bytes` by this
-    /// much.
-    pub segment: Limit,
-}
-
-impl Retention {
-    pub(in crate::diagnosis::cause) fn of(topic: &Topic) -> Self {
-        Self {
-            time: Limit::of(topic.retention_ms),
-            size: Limit::of(topic.retention_bytes),
-            segment: Limit::of(topic.segment_bytes),
-        }
-    }
-}
-
-/// The value of a topic's retention setting, in milliseconds or bytes.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Limit {
-    #[default]
-    Unknown,
-    Unlimited,
-    At(u64),
-}
-
-impl Limit {
-    /// Converts a value from a topic's configuration, where −1 means unlimited. `None` becomes [`Self::Unknown`].
-    pub(crate) fn of(value: Option<i64>) -> Self {
-        value.map_or(Self::Unknown, |value| u64::try_from(value).map_or(Self::Unlimited, Self::At))
-    }
-
-    pub(in crate::diagnosis::cause) fn value(self) -> Option<u64> {
-        if let Self::At(value) = self { Some(value) } else { None }
-    }
-}
 
 /// This advice comes first, whatever the verdict. lagtop advises more retention until you have raised it. A consumer
 /// whose commit is below the log start also skips the rest of the log by default, so reset its offsets with the given
@@ -149,17 +107,25 @@ fn raise_retention(case: &Case<'_>) -> Option<Found> {
     let name = partition.name();
     let consumed = partition.consume_rate().unwrap_or(0.0);
     let limits = retention_settings_to_raise(case, partition);
-    let time = near.and(partition.signs.time_to_loss).filter(|time| time.as_secs() > 0);
-    let needed = time.map(|time| {
-        let left = partition.commit.zip(partition.start).map_or(0, |(commit, start)| commit.saturating_sub(start));
-        consumed + left.max(0) as f64 / time.as_secs_f64().max(1.0)
-    });
+    let time = near.and(partition.signs.time_to_loss(case.context.monotonic_now)).filter(|time| time.as_secs() > 0);
+    // Only reading all of the backlog by the deadline is sure to suffice: its records may all expire at once.
+    let needed = time
+        .zip(partition.lag.records())
+        .map(|(time, lag)| lag as f64 / time.as_secs_f64() + partition.produce_rate().unwrap_or(0.0));
     let step = step_to_keep_records(&limits);
-    let found = match time.zip(needed) {
-        Some((time, needed)) => Found::new(format!("{step}: unread records are deleted in about {}.", duration(time)))
-            .with_appended_sentence(&format!("Or read {name} at {} (now {}).", rate(needed), rate(consumed))),
-        None => Found::new(format!("{step} before {name} loses more records."))
-            .with_appended_sentence("Deleted records cannot be recovered."),
+    let found = if let Some(time) = time {
+        Found::new(format!("{step}: unread records are deleted in about {}.", duration(time)))
+    } else {
+        let has_lost = near.is_none() || case.unread_counts().gone > 0;
+        Found::new(format!("{step} before {name} loses {}records.", if has_lost { "more " } else { "" }))
+            .with_appended_sentence("Deleted records cannot be recovered.")
+    };
+    // The deadline leaves a margin, within which the consumer may be just fast enough.
+    let found = match needed.filter(|needed| *needed > consumed) {
+        Some(needed) => {
+            found.with_appended_sentence(&format!("Or read {name} at {} (now {}).", rate(needed), rate(consumed)))
+        }
+        None => found,
     };
     let found = if limits.is_empty() {
         found.with_appended_sentence("No retention limit is set, so only a program can delete them.")

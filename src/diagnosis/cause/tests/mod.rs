@@ -21,6 +21,7 @@ use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::program::Program;
 use crate::diagnosis::cause::catalog::REMEDIES;
+use crate::diagnosis::evidence::Retention;
 use crate::diagnosis::evidence::{Direction, Drain, LagTotals, PartitionLag, TimeLag};
 use crate::diagnosis::plan::{self, Needed, Options, Outcome, PlanOption, SlowMember};
 use crate::diagnosis::rank::{Severity, Verdict};

@@ -1,6 +1,6 @@
 use super::*;
-use crate::diagnosis::cause::remedies::retention::Limit;
 use crate::diagnosis::evidence::TimeLag;
+use crate::diagnosis::evidence::retention::Limit;
 use crate::diagnosis::verdict::{Position, Unread, Unreadable};
 
 #[test]
@@ -31,7 +31,7 @@ fn records_that_are_about_to_be_lost_need_a_faster_reader_or_a_longer_retention(
     (scene.partitions[1].time_to_loss, scene.drain) = (Some(time), Drain::In(seconds(3600)));
     scene.partitions[1].retention =
         Retention { time: Limit::At(6 * 3_600_000), size: Limit::Unlimited, segment: Limit::Unknown };
-    scene.partitions[1].start = Some(1000 - 600);
+    scene.partitions[1].lag = PartitionLag::Known(600);
     let said = scene.says("retention").unwrap();
     assert!(said.starts_with("Raise retention.ms to 9h (now 6h): unread records are deleted in about 10m."), "{said}");
     assert!(said.ends_with("Or read t-1 at 101/s (now 100/s)."), "{said}");

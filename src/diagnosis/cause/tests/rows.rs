@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use crate::assign::Assignor;
-use crate::diagnosis::cause::Retention;
 use crate::diagnosis::evidence::{
     CommitSigns, Drain, MemberForecast, PartitionEvidence, PartitionLag, PartitionRates, PartitionView, Rate, TimeLag,
 };
+use crate::diagnosis::evidence::{LossDeadline, Retention};
 use crate::diagnosis::forecast::{LagSum, MemberView};
 use crate::diagnosis::plan::{Outcome, PlanOption, PlannedChange};
 use crate::diagnosis::rebalances::IdleReason;
+use crate::model::At;
 use crate::model::Name;
 
 /// The best other assignment that the group can have.
@@ -80,7 +81,10 @@ impl Partition {
             evidence: PartitionEvidence {
                 lag,
                 open_transaction_age: open_for,
-                signs: CommitSigns { time_to_loss, ..CommitSigns::default() },
+                signs: CommitSigns {
+                    loss_deadline: time_to_loss.map(|time| LossDeadline::From(At(0).plus(time))),
+                    ..CommitSigns::default()
+                },
                 rates: PartitionRates { written, consumed, ..PartitionRates::default() },
                 ..PartitionEvidence::default()
             },

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::LogHistory;
+use crate::model::past::NewestTimestamps;
 use crate::model::{At, Column, Name, PastEnds, Snapshot, Topic};
 use inflow::ProducerActivity;
 
@@ -134,6 +135,17 @@ impl LogHistories {
             }
             // All partitions were asked about the same times.
             known.backfill_producer_activity(partitions.values().take(1).flatten().map(|(at, _)| *at).collect());
+        }
+    }
+
+    pub(crate) fn record_newest_timestamps(&mut self, timestamps: &NewestTimestamps) {
+        for (topic, partitions) in timestamps {
+            let Some(known) = self.topics.get_mut(topic) else { continue };
+            for (number, (timestamp, end)) in partitions {
+                if let Some(log) = usize::try_from(*number).ok().and_then(|number| known.partitions.get_mut(number)) {
+                    log.observe_newest_timestamp(*timestamp, *end);
+                }
+            }
         }
     }
 

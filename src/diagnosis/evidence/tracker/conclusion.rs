@@ -7,7 +7,7 @@ use super::consumer::{ConsumerKind, ConsumerState};
 use super::limit::AppliedLimit;
 use super::track::PartitionReading;
 use super::{AgeTrend, CommitSigns, PartitionEvidence, PartitionRates, PollContext};
-use crate::diagnosis::evidence::{Direction, PartitionLag, TimeLag};
+use crate::diagnosis::evidence::{Direction, TimeLag};
 use crate::diagnosis::rebalances::membership::{self, StalledPartition};
 use crate::diagnosis::tuning::{
     ARRIVES, COMMIT_GRACE, COMMIT_PAUSE_TOLERANCE_FACTOR, MIN_COMMIT_OVERDUE_TIME, MIN_CRASH_LOOP_OWNERS,
@@ -55,7 +55,6 @@ pub(super) fn partition_evidence(
             crash_loop_owner_count(reading, owner, stall.stalled_commit.unexplained_stall_time, context)
         },
         run_period: allowance.time_between_job_runs,
-        time_to_loss: observe_retention(reading, &rates, context),
         ..commit_signs(reading, owner, stall, context)
     };
     PartitionEvidence {
@@ -200,37 +199,6 @@ fn offsets_possibly_without_records(reading: &PartitionReading<'_>) -> u64 {
         (Some(lag), Some(offsets @ 1..)) => offsets.min(lag),
         (lag, _) => u64::from(lag.is_some() && reading.lag_may_be_transaction_marker),
     }
-}
-
-/// Records the log start offset, and returns how long retention will take to reach the commit; `None` if there is no
-/// such risk.
-fn observe_retention(
-    reading: &mut PartitionReading<'_>,
-    rates: &PartitionRates,
-    context: &PollContext<'_>,
-) -> Option<Duration> {
-    let pace = rates.consumed.map_or(0.0, |rate| rate.per_second);
-    reading.track.purge_evidence.observe(reading.poll.facts.start, reading.committed_offset, pace);
-    if reading.is_losing_records() && !rates.in_flight && matches!(reading.lag, PartitionLag::Known(_)) {
-        return Some(Duration::ZERO);
-    }
-    let is_safe =
-        rates.in_flight || reading.track.purge_evidence.log_start_follows_commit() || context.poll.is_history_replay;
-    if is_safe { None } else { time_until_retention_loss(reading, pace) }
-}
-
-/// How long until retention deletes the record at the committed offset. `pace` is the consume rate in records per
-/// second. The estimate uses the speed of the log start, and also the record's age once that exceeds half of
-/// `retention.ms`.
-fn time_until_retention_loss(reading: &PartitionReading<'_>, pace: f64) -> Option<Duration> {
-    let offset = reading.committed_offset.filter(|offset| reading.poll.facts.start <= Some(*offset))?;
-    let near = reading.poll.retention.zip(reading.time_lag.at_least()).filter(|(retention, age)| *age > *retention / 2);
-    let by_age = near.and_then(|(retention, age)| {
-        let ageing =
-            Some(1.0 - pace * age.as_secs_f64() / reading.lag_in_records() as f64).filter(|ageing| *ageing > 0.0)?;
-        Duration::try_from_secs_f64(retention.saturating_sub(age).as_secs_f64() / ageing).ok()
-    });
-    reading.log.time_to_loss(offset, pace).into_iter().chain(by_age).min()
 }
 
 /// How many members in a row got this partition and then left or restarted at the same committed offset; `None` unless

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::lag_trend::LagTrend;
 use super::silence::Silence;
-use super::track::{PartitionReading, ReadingSpeed};
+use super::track::{PartitionReading, PassedBacklog, ReadingSpeed};
 use super::{GroupPoll, MemberProgress, PartitionRates, PollContext, Workload};
 use crate::assign::program::Program;
 use crate::diagnosis::evidence::ledger::Ledger;
@@ -159,7 +159,11 @@ impl ConsumerTracker {
         if let Some(rate) = throughput.and(self.progress.sustained_produce_rate()) {
             self.kept_up_with = Some(rate.max(self.kept_up_with.unwrap_or(0.0)));
         }
+        for reading in readings.iter_mut() {
+            reading.restore_continuity(ledger, context);
+        }
         let speed = ReadingSpeed {
+            passed: PassedBacklog::of(readings),
             throughput,
             peak_throughput: self.peak_throughput,
             capacity: member.and(self.progress.capacity(group.now)),

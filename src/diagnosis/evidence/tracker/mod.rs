@@ -18,6 +18,7 @@
 //! | `course` | whether a late backlog has grown |
 //! | `phase` | whether a member recovers, and when that ends |
 //! | `recovery_share` | whether each of its partitions shares in that |
+//! | `retention_risk` | when retention reaches each of its backlogs |
 //! | `waits` | why a partition's records wait, and what lagtop learns from that |
 //! | `schedule` | whether a group that comes and goes is a scheduled job |
 //! | `limit` | the time lag limit that applies to a partition |
@@ -40,6 +41,7 @@ mod limit;
 mod phase;
 mod poll;
 mod recovery_share;
+mod retention_risk;
 mod schedule;
 mod signs;
 mod silence;
@@ -77,7 +79,6 @@ use phase::PhaseInput;
 pub(crate) use poll::{GroupEvidence, GroupPoll, HiddenTopic, PartitionEvidence, PartitionPoll};
 use silence::LongestJob;
 pub(crate) use start::StartPosition;
-pub(crate) use track::is_repartition_topic;
 use track::{Gain, PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
 pub(crate) use usage::{DeletedGroup, GroupUsage};
@@ -121,6 +122,8 @@ pub(crate) struct Tracker {
     /// The time since the group was last fully evaluated, during which polls only confirmed that its commits were
     /// unchanged.
     time_covered_by_idle_polls: Duration,
+    /// When the commits were last read in a poll that the tracker did not observe.
+    last_skipped_read_at: Option<At>,
     /// The start and the end of the latest period in which lagtop polled, but the brokers did not answer.
     broker_outage: Option<(At, At)>,
     /// When lagtop first read the group's commits.
@@ -143,6 +146,8 @@ struct PollContext<'a> {
     /// How long, up to the previous poll, the group was idle and [`Tracker::confirm_commits_unchanged`] only noted that
     /// its commits were unchanged.
     time_covered_by_idle_polls: Duration,
+    /// For how long after the previous poll the group waited for its turn, without a sudden fall of its backlog.
+    time_between_turns: Duration,
     /// The length of the outage just before this poll, in which lagtop could not read the commits.
     outage_before_poll: Option<Duration>,
     commits_stale_since: Option<At>,
@@ -245,6 +250,7 @@ impl Tracker {
                 has_backlog |= evidence[reading.index].signs.age_trend.is_some();
             }
             let mut workload = Workload::measure(owned, &evidence, &state, &context);
+            retention_risk::set_loss_deadlines(owned, &mut evidence, &workload, &context);
             let input = PhaseInput {
                 readings: owned,
                 evidence: &evidence,
@@ -352,6 +358,10 @@ impl Tracker {
             commits_read_at: self.last_read_at.unwrap_or(poll.now),
             previous_read_at,
             time_covered_by_idle_polls: std::mem::take(&mut self.time_covered_by_idle_polls),
+            time_between_turns: self
+                .last_skipped_read_at
+                .zip(previous_read_at)
+                .map_or_default(|(skipped, observed)| skipped.since(observed)),
             outage_before_poll,
             commits_stale_since: stale_since,
             newest_commit_timestamp: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
@@ -456,6 +466,7 @@ impl Tracker {
             commit_reads.look(Some(seen), fresh).is_none() && commit_reads.stale_since(now, fresh).is_none();
         if is_unbroken {
             self.commit_read_timing = commit_reads;
+            self.last_skipped_read_at = Some(seen);
         }
         is_unbroken
     }

@@ -7,7 +7,9 @@ use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, TimeLagLimi
 use crate::assign::client::Client;
 use crate::assign::program::Program;
 use crate::diagnosis::evidence::recovery::{GroupBacklog, GroupPhase, RecoveryShare};
-use crate::diagnosis::evidence::{Direction, LogHistory, PartitionFacts, PartitionLag, Reset, Thresholds, TimeLag};
+use crate::diagnosis::evidence::{
+    Direction, LogHistory, PartitionFacts, PartitionLag, Reset, Retention, Thresholds, TimeLag,
+};
 use crate::diagnosis::rebalances::Rebalance;
 use crate::diagnosis::tuning::SHORTEST;
 use crate::model::{At, Description, GroupKind, Name, Wall};
@@ -112,8 +114,9 @@ pub(crate) struct PartitionPoll<'a> {
     /// How many offsets after the commit have no committed record; `None` if lagtop has not read there.
     pub recordless_offsets_after_commit: Option<u64>,
     pub is_compacted: bool,
-    /// The topic's `retention.ms`, if the topic deletes old records.
-    pub retention: Option<Duration>,
+    pub retention: &'a Retention,
+    /// Whether the topic's timestamps are known to be older than its records.
+    pub has_old_timestamps: bool,
 }
 
 impl PartitionPoll<'_> {
@@ -160,6 +163,8 @@ pub struct PartitionEvidence {
     pub signs: CommitSigns,
     /// Set if the partition shares in its owner's recovery.
     pub(crate) recovery: Option<RecoveryShare>,
+    /// Whether its consumer gains on the backlog, but retention comes first. Such a drain excuses nothing.
+    pub loses_records_before_drain: bool,
     /// Whether it shared in one, and has stood still since while its owner read newer records.
     pub is_left_behind: bool,
     pub(crate) catch_up_forecast: CatchUpForecast,

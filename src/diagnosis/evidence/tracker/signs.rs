@@ -30,7 +30,7 @@
 
 use std::time::Duration;
 
-use crate::diagnosis::evidence::{Direction, Rate};
+use crate::diagnosis::evidence::{Direction, LossDeadline, Rate};
 use crate::model::figures::count;
 use crate::model::{At, Wall};
 
@@ -93,11 +93,16 @@ pub struct CommitSigns {
     pub rewound: Option<Rewound>,
     /// The records that the partition has lost, if its commit has passed some of them recently.
     pub skipped: Option<Skip>,
-    /// How long until retention reaches the commit.
-    pub time_to_loss: Option<Duration>,
+    /// When retention begins to delete unread records; `None` without a backlog, and once it has passed the commit.
+    pub loss_deadline: Option<LossDeadline<At>>,
 }
 
 impl CommitSigns {
+    /// How long until the deadline, if it has a time.
+    pub(crate) fn time_to_loss(&self, now: At) -> Option<Duration> {
+        Some(self.loss_deadline?.time()?.since(now))
+    }
+
     /// Whether the partition has an owner that still commits.
     pub(crate) fn is_alive(&self) -> bool {
         self.repeats || self.owner_moves

@@ -80,7 +80,7 @@ impl StartPosition {
         let is_covered = |partition: &PartitionPoll<'_>| {
             let oldest = partition.log.zip(partition.facts.start).and_then(|(log, start)| log.write_time_of(start));
             partition.facts.start == partition.facts.end.map(|(end, _)| end)
-                || partition.retention.is_some_and(|kept| kept <= duration)
+                || partition.retention.max_age().is_some_and(|kept| kept <= duration)
                 || oldest.is_some_and(|oldest| oldest.earliest >= Some(assigned.minus(duration)))
         };
         if partitions.iter().filter(|partition| partition.commit.is_none()).all(is_covered) {
@@ -141,7 +141,8 @@ mod tests {
             owner_member_index: Some(0),
             recordless_offsets_after_commit: None,
             is_compacted: false,
-            retention: None,
+            retention: &crate::diagnosis::evidence::Retention::default(),
+            has_old_timestamps: false,
         }];
         let start = |(shown, assigned): (StartPosition, i64)| {
             shown.resolve_reset_by_duration(Duration::from_mins(15), &partitions, minute(assigned))

@@ -207,8 +207,11 @@ fn a_resumed_incident_stays_open_until_the_group_is_read() {
     observer.monitor.fold(Frame::Full(Stamped { at: At(1000 * simulation.seconds()), body }));
     assert_eq!(observer.monitor.view.groups[0].judgement.severity, Severity::Critical);
     simulation.observer = observer;
+    // Nothing shows that it has read the backlog that went while lagtop was away.
     let group = simulation.watch(MINUTE).pop().unwrap();
-    assert_eq!((group.judgement.severity, group.incident()), (Severity::Ok, None));
+    assert_eq!((group.judgement.severity, group.judgement.reasons[0].reason.rule()), (Severity::Warn, "maybe_skipped"));
+    let group = simulation.watch(6 * MINUTE).pop().unwrap();
+    assert_eq!((group.judgement.severity, group.incident()), (Severity::Note, None));
 }
 
 #[test]

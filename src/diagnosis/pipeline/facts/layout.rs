@@ -1,9 +1,9 @@
 //! Derives the [`GroupLayout`] of a group from its commits, assignments and subscriptions.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
 use super::GroupFacts;
+use crate::diagnosis::evidence::Retention;
 use crate::diagnosis::evidence::layout::Membership;
 use crate::diagnosis::evidence::layout::{GroupLayout, PartitionLayout, TopicLayout};
 use crate::diagnosis::rebalances::member_name::{NameParts, shortest_unique_name_forms};
@@ -73,9 +73,7 @@ impl TopicLayout {
             name: name.clone(),
             presence: topic.map_or(Presence::Unknown, |topic| topic.presence),
             is_compacted: topic.is_some_and(|topic| topic.compacted == Some(true)),
-            retention: topic
-                .filter(|topic| topic.compacted == Some(false))
-                .and_then(|topic| Some(Duration::from_millis(topic.retention_ms?.try_into().ok()?))),
+            retention: topic.map_or_default(Retention::of),
             has_subscriber: subscribed.map(|topics| topics.binary_search(name).is_ok()),
             partitions: partitions.collect(),
         }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::diagnosis::evidence::{PartitionLag, Rewound, Skip, SkipCause};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::tuning::NEAR_LOSS;
+use crate::diagnosis::tuning::{NEAR_LOSS, PAGES_AFTER};
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
 use crate::diagnosis::verdict::{Finding, Records, RuleInput, u128_to_json};
@@ -23,10 +23,10 @@ declare! {
     // It may also be one real record, or the client may commit an offset that is one too low.
     MAYBE_LOST = "maybe_lost", "OK", "note",
         "Retention has deleted exactly one unread offset, which may be only a transaction marker.";
-    // lagtop takes the pace from two advances of the log start, or from the records' age once that exceeds half of
-    // `retention.ms`. The rule ignores a purge that follows the commit, as in the repartition topics of Kafka Streams.
-    NEAR_LOSS = "near_loss", "LAGGING", "critical",
-        "Retention will delete unread records within 15 min.";
+    // `evidence/loss_deadline.rs` gives the time.
+    NEAR_LOSS = "near_loss", "LAGGING", "warn or critical",
+        "Retention [is about to delete](../culprit.md#can-it-wait-until-morning) unread records, or will delete some \
+         before the backlog has drained.";
     // The cause is `retention` if the log start had passed the commit, and `reset` if the group had no members or no
     // commit. It is `leap` if a running consumer passed most of its backlog 20 times faster than it can read. The
     // finding becomes a note after 5 min.
@@ -48,7 +48,7 @@ pub enum Position {
     PastEnd { by: u128 },
     /// Records were deleted before they were read.
     Lost { records: Records },
-    /// Retention will soon delete unread records. `time` is the estimated time until then.
+    /// Retention will soon delete unread records. `time` is the time until the deadline.
     NearLoss { time: Duration },
     /// The committed offset moved backwards. `ago` is the time since then.
     Rewound { from: i64, to: i64, ago: Duration },
@@ -75,13 +75,13 @@ pub(in crate::diagnosis::verdict) fn find_lost_records(partition: &RuleInput<'_>
 }
 
 pub(in crate::diagnosis::verdict) fn find_imminent_retention_loss(partition: &RuleInput<'_>) -> Option<Finding> {
-    let time = partition.signs.time_to_loss.filter(|time| *time < NEAR_LOSS)?;
-    if partition.lag_may_be_transaction_marker
-        || u128::from(partition.without_records) >= partition.unread_records().count
-    {
-        return None;
-    }
-    Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::NearLoss { time }))
+    let time = partition.signs.time_to_loss(partition.context.now)?;
+    // In a topic that keeps records for ten minutes, every rebalance has a deadline within NEAR_LOSS. It counts once the
+    // records have waited for longer than they have left, or once a page would come too late.
+    let is_near = time < NEAR_LOSS && (partition.time_lag.at_least() > Some(time) || time <= PAGES_AFTER);
+    let precedes_drain = partition.exceeds_lag_or_time_lag_limit() && partition.loses_records_before_drain;
+    let severity = if is_near { Severity::Critical } else { precedes_drain.then_some(Severity::Warn)? };
+    Some(Finding::new(severity, Verdict::Lagging, Position::NearLoss { time }))
 }
 
 pub(in crate::diagnosis::verdict) fn find_commit_rewind(partition: &RuleInput<'_>) -> Option<Finding> {

@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use super::*;
-use crate::diagnosis::evidence::{CommitSigns, Direction, Hidden, PartitionLag, Rate, Rewound, Thresholds, TimeLag};
+use crate::diagnosis::evidence::{
+    CommitSigns, Direction, Hidden, LossDeadline, PartitionLag, Rate, Rewound, Thresholds, TimeLag,
+};
 use crate::diagnosis::tuning::NEAR_LOSS;
 use crate::model::At;
 
@@ -261,9 +263,15 @@ fn what_cannot_be_read_is_no_lag() {
 
 #[test]
 fn a_loss_that_comes_near_is_told_before() {
-    let near = |time| Scene { commit: CommitSigns { time_to_loss: Some(time), ..moving() }, ..signs() };
-    assert_eq!(of(&near(secs(899))), (Verdict::Lagging, Severity::Critical, "near_loss"));
-    assert_eq!(of(&near(NEAR_LOSS)), (Verdict::Ok, Severity::Ok, "within"));
+    let near = |left, waited| {
+        let loss_deadline = Some(LossDeadline::From(signs().now.plus(left)));
+        let time_lag = TimeLag::Known { time: waited, error: Duration::ZERO };
+        let scene = Scene { commit: CommitSigns { loss_deadline, ..moving() }, time_lag, ..signs() };
+        judge(&scene).reasons.iter().any(|it| (it.reason.rule(), it.severity) == ("near_loss", Severity::Critical))
+    };
+    assert!(near(secs(899), secs(900)) && near(secs(120), secs(20)));
+    assert!(!near(NEAR_LOSS, secs(9000)));
+    assert!(!near(secs(580), secs(20)), "a rebalance in a topic that keeps ten minutes");
 }
 
 #[test]

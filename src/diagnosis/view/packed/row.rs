@@ -5,8 +5,8 @@ use super::compact::{Compact, PackedCount, PackedMillis, PackedNanos, PackedOpti
 use crate::diagnosis::evidence::layout::GroupLayout;
 use crate::diagnosis::evidence::recovery::RecoveryShare;
 use crate::diagnosis::evidence::{
-    AgeTrend, CatchUpForecast, CommitSigns, Direction, Dormancy, PartitionEvidence, PartitionLag, PartitionView,
-    TimeLag, TimeLagLimit,
+    AgeTrend, CatchUpForecast, CommitSigns, Direction, Dormancy, LossDeadline, PartitionEvidence, PartitionLag,
+    PartitionView, TimeLag, TimeLagLimit,
 };
 use crate::model::At;
 
@@ -96,11 +96,13 @@ packed!(
         offsets_possibly_without_records: u64,
         delayed_lag_measurement: Option<(At, bool)>,
         may_delay_records_on_purpose: bool,
+        loses_records_before_drain: bool,
         recovery: Option<RecoveryShare>,
         catch_up_forecast: CatchUpForecast,
         owner_trend in signs: Option<Direction>,
         age_trend in signs: Option<AgeTrend>,
         dormancy in signs: Option<Dormancy>,
+        loss_deadline in signs: Option<LossDeadline<At>>,
         uncommitted in rates: u64,
         since_commit in rates: u64,
         slowest in rates: Option<f32>,
@@ -189,16 +191,7 @@ impl PackedRow {
             awaits_transaction: false,
             is_left_behind: false,
             is_late_only_by_interpolation: false,
-            signs:
-                CommitSigns {
-                    crash_loop: None,
-                    run_period: None,
-                    away: None,
-                    rewound: None,
-                    skipped: None,
-                    time_to_loss: None,
-                    ..
-                },
+            signs: CommitSigns { crash_loop: None, run_period: None, away: None, rewound: None, skipped: None, .. },
             ..
         } = row.evidence
         else {

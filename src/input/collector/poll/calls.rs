@@ -13,7 +13,7 @@ use super::schedule;
 use crate::input::collector::log_state::start::Plan;
 use crate::input::kafka::{
     CallError, ClusterClient, ClusterMetadata, GroupList, Limits, Log, OffsetSpec, Probed, Refusals, ResourceConfigs,
-    SLOW_ANSWER, TopicAnswer,
+    SLOW_ANSWER, TimedRecord, TopicAnswer,
 };
 use crate::model::{At, Name, NoPast, Wall};
 
@@ -54,6 +54,8 @@ pub(super) enum Call {
     Past(i32),
     /// The same for commits that have moved on. Nothing waits for it.
     Dating(i32),
+    /// ListOffsets for the newest timestamps at one leader. Nothing waits for it.
+    NewestTimestamps(i32),
     /// The records at the commits.
     Probe,
     /// The records at commits that do not move.
@@ -81,6 +83,7 @@ pub(super) enum Answer {
     /// What one leader said about the past of its logs.
     Past(i32, Result<PastEnds, CallError>),
     Dating(Result<PastEnds, CallError>),
+    NewestTimestamps(Vec<((Name, i32), TimedRecord)>),
     Probe(Result<Probed, Name>),
     Standstill(Probed),
     LogStart(Log, Result<LogStart, CallError>),
@@ -107,7 +110,7 @@ impl Answer {
             Self::Past(_, ends) | Self::Dating(ends) => lost(ends),
             Self::LogStart(_, start) => lost(start),
             Self::LogOffsets(.., offsets) => offsets.is_empty(),
-            Self::Quotas(_) | Self::Probe(_) | Self::Standstill(_) => false,
+            Self::Quotas(_) | Self::NewestTimestamps(_) | Self::Probe(_) | Self::Standstill(_) => false,
         }
     }
 }

@@ -326,7 +326,7 @@ impl Poller {
     /// A report ends with the first ages, so only a lagtop that keeps polling needs later commits dated.
     fn refine_ages(&mut self) {
         if !self.interval.is_zero() {
-            self.past.refine_ages(&self.configs.topics, &mut self.calls, &self.state);
+            self.past.refine_ages(self.offsets.topics_at_risk(), &self.configs.topics, &mut self.calls, &self.state);
         }
     }
 
@@ -362,6 +362,7 @@ impl Poller {
                 self.past.ask_next(&self.configs.topics, calls, state);
                 self.refine_ages();
             }
+            Answer::NewestTimestamps(records) => self.past.take_newest_timestamps(records, state),
             Answer::Dating(answer) => self.past.take_dating(answer, state),
             Answer::Probe(answer) => self.probe.take(answer, state),
             Answer::Standstill(answer) => self.standstill.take(&answer, state),
@@ -384,7 +385,7 @@ impl Poller {
             | Call::Coordinators
             | Call::Groups(_)
             | Call::Offsets(_, OffsetSpec::Latest) => true,
-            Call::Standstill | Call::Tiering(_) | Call::Past(_) | Call::Dating(_) => false,
+            Call::Standstill | Call::Tiering(_) | Call::Past(_) | Call::Dating(_) | Call::NewestTimestamps(_) => false,
             _ => waited < slowness::OVERDUE,
         };
         state.newest(|snapshot| snapshot.listing).is_some()

@@ -46,6 +46,8 @@ pub(super) const STANDSTILL: Duration = seconds(30);
 pub(super) const PAST_FAILED: Duration = FAILED;
 /// The thorough search of logs in which a late commit lies before lagtop's start.
 pub(super) const DATING: Duration = seconds(5);
+/// The newest timestamp of a log that grows while a commit in its topic is late.
+pub(super) const NEWEST_TIMESTAMP: Duration = seconds(60);
 /// Where to start in partitions of a coordinator log that are wanted and not read yet.
 pub(super) const LOG_START: Duration = seconds(2);
 

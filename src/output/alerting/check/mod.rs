@@ -78,7 +78,7 @@ impl Check {
         let groups: Vec<_> = consumers.map(|group| reading.group(group)).collect();
         let judged: Vec<_> = groups.iter().map(|group| (self.judge(group, reading), group.view)).collect();
         let worst = judged.iter().min_by_key(|(outcome, group)| {
-            (Reverse(outcome.status), group.is_dormant(), group.judgement.rank(), Reverse(group.shown_lag()))
+            (Reverse(outcome.status), group.is_dormant(), group.urgency(), Reverse(group.shown_lag()))
         });
         let count = |status: Status| judged.iter().filter(|(outcome, _)| outcome.status == status).count();
         let worst = worst.map(|(outcome, group)| {

@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::family::{Families, LabelValue, Labels};
-use crate::diagnosis::cause::LossDeadline;
-use crate::diagnosis::evidence::{Drain, PartitionView};
+use crate::diagnosis::evidence::{Drain, LossDeadline, PartitionView};
 use crate::model::name::safe;
 use crate::model::{Evidence, Name};
 use crate::output::alerting::reading::{GroupReading, Lag, Reading, has_whole_topics};

@@ -276,7 +276,7 @@ pub fn signs(partition: &PartitionView, now: At) -> SignsRow {
             age_ms: millis(now.since(rewound.at)),
         }),
         to_log_start: partition.to_log_start(),
-        time_to_loss_ms: signs.time_to_loss.map(millis),
+        time_to_loss_ms: signs.time_to_loss(now).map(millis),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Details of a verdict: every finding, how complete the evidence is, and the figures behind the verdict.
 
-use crate::diagnosis::evidence::{PartitionView, Rewound, TimeLag};
+use crate::diagnosis::evidence::{LossDeadline, PartitionView, Rewound, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{ARRIVES, COMPLETE};
 use crate::diagnosis::verdict::{Finding, Incident, Judgement};
@@ -166,11 +166,18 @@ pub(super) fn of_signs(partition: &PartitionView, now: At) -> Vec<Entry> {
         entries.push(Entry::new("rewound", format!("from {from} to {to}, {} ago", duration(now.since(at)))));
     }
     if let Some(distance) = partition.to_log_start() {
-        let loss = signs.time_to_loss.map_or_else(
-            || "retention is not getting closer".to_owned(),
-            |time| format!("retention reaches the commit in about {}", duration(time)),
-        );
-        entries.push(Entry::new("to log start", format!("{}; {loss}", plural_records(distance))));
+        let loss = match signs.loss_deadline {
+            None => String::new(),
+            Some(LossDeadline::From(at)) => {
+                format!("; retention reaches the commit in about {}", duration(at.since(now)))
+            }
+            Some(LossDeadline::FromOrSooner(at)) => {
+                format!("; retention reaches the commit in about {}, or sooner", duration(at.since(now)))
+            }
+            Some(LossDeadline::Never) => "; retention will not reach the commit at the present rates".to_owned(),
+            Some(LossDeadline::Unknown) => "; it is unknown when retention reaches the commit".to_owned(),
+        };
+        entries.push(Entry::new("to log start", format!("{}{loss}", plural_records(distance))));
     }
     if let Some(stable) = partition.stable {
         let open = partition.records_behind_open_transaction;

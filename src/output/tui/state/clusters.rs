@@ -93,7 +93,7 @@ impl State {
         let doubtful = |it: &&Arc<GroupView>| {
             it.judgement.severity <= Severity::Warn || it.judgement.severity == Severity::Unknown
         };
-        let rank = |it: &&Arc<GroupView>| (it.is_dormant(), it.judgement.rank(), Reverse(it.shown_lag()));
+        let rank = |it: &&Arc<GroupView>| (it.is_dormant(), it.urgency(), Reverse(it.shown_lag()));
         self.view.groups.iter().filter(doubtful).min_by_key(rank).map(|group| &**group.unpacked())
     }
 }

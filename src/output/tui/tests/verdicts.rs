@@ -315,7 +315,7 @@ fn the_detail_of_a_partition_tells_all_that_it_was_judged_by() {
     partition.time_lag = TimeLag::Known { time: 12 * MINUTE, error: Duration::from_secs(2) };
     partition.signs.silent = 3 * MINUTE;
     partition.signs.rewound = Some(Rewound { from: 90, to: 10, at: At(now.0 - 40_000), is_repeated: false });
-    partition.signs.time_to_loss = Some(5 * MINUTE);
+    partition.signs.loss_deadline = Some(crate::diagnosis::evidence::LossDeadline::From(now.plus(5 * MINUTE)));
     let mut bench = Bench::with(view, (110, 45));
     bench.open("billing").key(Key::Tab);
     let row = bench.lines().into_iter().rfind(|line| line.contains("payments-0")).unwrap();

@@ -5,6 +5,7 @@
 mod cycles;
 mod identity;
 mod kept;
+mod timestamp_lag;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -16,7 +17,9 @@ use crate::model::At;
 use cycles::CycleSearch;
 pub(crate) use cycles::InputCycle;
 pub(crate) use identity::{NewLog, TopicTag};
+use kept::Deletions;
 pub(crate) use kept::Kept;
+use timestamp_lag::TimestampLags;
 
 const MAX_END_SAMPLES: usize = 128;
 const MAX_START_SAMPLES: usize = 24;
@@ -33,7 +36,8 @@ pub(crate) struct LogHistory {
     start_offsets: Samples,
     /// Whether the log start has moved. Until then, no group needs to read its samples.
     has_start_moved: bool,
-    kept: Option<Box<Kept>>,
+    deletions: Option<Box<Deletions>>,
+    timestamp_lags: Option<Box<TimestampLags>>,
     /// When the last stable offset was read, its value, and whether it stayed unchanged below the log end for two
     /// polls.
     stable: Option<(At, i64, bool)>,
@@ -115,7 +119,7 @@ impl LogHistory {
         if newest.is_none_or(|(last, _)| at > last) {
             self.has_start_moved |= newest.is_some_and(|(_, before)| start != before);
             if let Some(before) = newest.filter(|(_, before)| start > *before) {
-                self.observe_deletion(before, start);
+                self.observe_deletion(before, (at, start));
             }
             self.start_offsets.push(at, start, keep, MAX_START_SAMPLES);
         }
@@ -128,7 +132,7 @@ impl LogHistory {
 
     /// Forgets how fast the log start has moved.
     pub(super) fn forget_start_offsets(&mut self) {
-        (self.start_offsets, self.has_start_moved, self.kept) = Default::default();
+        (self.start_offsets, self.has_start_moved, self.deletions) = Default::default();
     }
 
     /// Adds the last stable offset, which was read just before `end`. If that offset stays the same and below the end
@@ -187,7 +191,7 @@ impl LogHistory {
         self.last_replacement = Some(Box::new(log));
         self.end_offsets_mut().clear();
         self.start_offsets.clear();
-        (self.has_start_moved, self.kept) = (false, None);
+        (self.has_start_moved, self.deletions, self.timestamp_lags) = (false, None, None);
         self.stable = None;
         self.generation += 1;
     }
@@ -269,22 +273,11 @@ impl LogHistory {
         self.cycle_search.last_cycle(&self.end_offsets, now)
     }
 
-    /// How long until retention deletes the record at the group's committed offset, if the log start keeps its speed.
-    /// `pace` is the group's consume rate in records per second. `None` if the log start has moved less than twice, is
-    /// slower than the group, or has already passed the offset.
-    pub(crate) fn time_to_loss(&self, commit: i64, pace: f64) -> Option<Duration> {
-        if !self.has_start_moved {
-            return None;
-        }
-        let ((first, from), (last, to)) = (self.start_offsets.oldest()?, self.start_offsets.newest()?);
-        // Retention deletes whole segments, so a single step gives no speed.
-        let steps = self.start_offsets.iter().zip(self.start_offsets.iter().skip(1)).filter(|(a, b)| a.1 < b.1).count();
-        if steps < 2 || commit < to {
-            return None;
-        }
-        let speed = (to - from) as f64 / last.since(first).as_secs_f64().max(0.001);
-        let closer = speed - pace;
-        (closer > 0.0).then(|| Duration::try_from_secs_f64((commit - to) as f64 / closer).unwrap_or(Duration::MAX))
+    /// The records from `offset` on, in the batches between two samples: the earliest time at which each batch can have
+    /// arrived, and the offset after it. The offset must be within the history.
+    pub(crate) fn arrivals_from(&self, offset: i64) -> impl Iterator<Item = (At, i64)> + '_ {
+        let samples = || self.end_offsets.samples_since_last_at_or_below(offset);
+        samples().zip(samples().skip(1)).map(|((at, _), (_, end))| (at, end))
     }
 }
 
@@ -442,21 +435,13 @@ mod tests {
     }
 
     #[test]
-    fn the_log_start_comes_closer_or_not() {
+    fn the_log_start_has_a_speed_from_its_second_step() {
         let mut log = LogHistory::default();
-        for (seconds, start) in [(0, 0), (30, 0), (60, 1000), (90, 1000), (100, 2000)] {
+        let speeds = [(0, 0), (60, 1000), (90, 1000), (100, 2000)].map(|(seconds, start)| {
             log.start(At(seconds * 1000), start, HOUR);
-        }
-        // The log start moves by 20 a second.
-        assert_eq!(log.time_to_loss(3000, 0.0), Some(Duration::from_secs(50)));
-        assert_eq!(log.time_to_loss(3000, 10.0), Some(Duration::from_secs(100)));
-        assert_eq!(log.time_to_loss(3000, 20.0), None);
-        assert_eq!(log.time_to_loss(1999, 0.0), None, "it is lost already");
-        let mut still = LogHistory::default();
-        for (seconds, start) in [(0, 5), (30, 9)] {
-            still.start(At(seconds * 1000), start, HOUR);
-        }
-        assert_eq!(still.time_to_loss(100, 0.0), None, "one step tells no speed");
+            log.start_speed()
+        });
+        assert_eq!(speeds, [None, None, None, Some(20.0)]);
     }
 
     proptest! {

@@ -90,7 +90,11 @@ impl PartitionTrack {
 
 impl PartitionReading<'_> {
     /// Enters what the group has lost with the old log, and sets this poll's step if it continues from a bookmark.
-    pub(super) fn restore_continuity(&mut self, ledger: &mut Ledger, context: &PollContext<'_>) {
+    pub(in crate::diagnosis::evidence::tracker) fn restore_continuity(
+        &mut self,
+        ledger: &mut Ledger,
+        context: &PollContext<'_>,
+    ) {
         let PartitionPoll { topic, partition, .. } = *self.poll;
         if let Some((place, log)) = self.place_in_old_log.zip(self.log.last_replacement()) {
             self.leave_old_log(place, log, ledger, context);
@@ -240,7 +244,11 @@ impl PartitionReading<'_> {
             self.commit_step = Some(CommitStep {
                 is_first_commit: last.state == PartitionUse::Uncommitted,
                 follows_unseen_time: !(is_stopped && self.is_order_known_since(last.at, context)),
-                gap: Some(Gap { length: context.commits_read_at.since(last.at), log_end_before: last.log_end }),
+                gap: Some(Gap {
+                    length: context.commits_read_at.since(last.at),
+                    log_end_before: last.log_end,
+                    follows_stop: is_stopped && context.was_stopped_before_restart,
+                }),
                 reset: may_be_reset.then_some(UnreadKind::PossiblySkipped(SkipReason::OffsetReset)),
                 ..CommitStep::to_first_commit(from, to)
             });
@@ -258,6 +266,6 @@ impl PartitionReading<'_> {
 
 fn first_commit_after(first_due: i64, commit: i64, context: &PollContext<'_>) -> CommitStep {
     let follows_unseen_time = context.outage_before_poll.is_some_and(|outage| outage > MAX_GAP_WITH_KNOWN_ORDER);
-    let gap = context.outage_before_poll.map(|length| Gap { length, log_end_before: None });
+    let gap = context.outage_before_poll.map(|length| Gap { length, log_end_before: None, follows_stop: false });
     CommitStep { follows_unseen_time, gap, ..CommitStep::to_first_commit(first_due, commit) }
 }

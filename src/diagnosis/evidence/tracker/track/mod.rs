@@ -4,6 +4,7 @@
 pub(super) mod ages;
 mod commits;
 mod continuity;
+mod leaps;
 mod pauses;
 mod purge;
 mod resets;
@@ -21,8 +22,8 @@ use crate::diagnosis::tuning::{CHECKPOINT_TIME_DIVISOR, COMMIT_GRACE, MIN_ABSENC
 use crate::model::{At, GroupKind, Name, Wall};
 use ages::RecordAge;
 use continuity::PlaceInOldLog;
-use purge::PurgeEvidence;
-pub(crate) use purge::is_repartition_topic;
+pub(super) use leaps::PassedBacklog;
+use purge::{PurgeEvidence, is_repartition_topic};
 use resets::Unassigned;
 use skips::CommitStep;
 pub(super) use skips::{Gain, ReadingSpeed};

@@ -5,7 +5,7 @@ use crate::diagnosis::tuning::PURGE_DELAY_SECONDS;
 use crate::model::Name;
 
 /// Whether `topic` is a repartition topic of the Kafka Streams application `group`.
-pub(crate) fn is_repartition_topic(topic: &Name, group: &Name) -> bool {
+pub(super) fn is_repartition_topic(topic: &Name, group: &Name) -> bool {
     topic.raw().ends_with("-repartition")
         && topic.raw().strip_prefix(group.raw()).is_some_and(|suffix| suffix.starts_with('-'))
 }

@@ -10,7 +10,7 @@ use crate::diagnosis::tuning::{MAX_ASSUMED_COMMIT_INTERVAL, MAX_RESETS_IN_A_ROW,
 use crate::model::{At, Evidence};
 
 /// A step that leaves more than this many times its size unread is more like the commit of a consumer that is behind.
-const MAX_LAG_TO_RESET_RATIO: u64 = 4;
+pub(super) const MAX_LAG_TO_RESET_RATIO: u64 = 4;
 
 /// The time for which a partition has had no owner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

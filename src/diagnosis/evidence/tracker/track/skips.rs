@@ -9,17 +9,16 @@
 //! A consumer passes aborted records at once. So in a topic that has had an open transaction, a skip is only possible,
 //! unless lagtop has read a committed record at its beginning.
 
-use std::ops::Range;
 use std::time::Duration;
 
 use super::trouble::ReadingStep;
-use super::{CommitAdvance, PartitionReading, PartitionTrack};
+use super::{CommitAdvance, PartitionReading, PartitionTrack, PassedBacklog};
 use crate::diagnosis::evidence::ledger::{CommitRead, Jump, Ledger, SkipReason, StartAtEnd, UnreadKind, UnreadOffsets};
 use crate::diagnosis::evidence::tracker::{PartitionPoll, PollContext, StartPosition};
 use crate::diagnosis::evidence::{PartitionLag, Reset};
 use crate::diagnosis::tuning::{
-    MAX_GAP_WITH_KNOWN_ORDER, MAX_PLAUSIBLE_READ_RATE, MAX_STEP_VARIATION, MIN_ABSENCE, MIN_LEAP_RECORDS,
-    MIN_LEAP_SPEED_FACTOR, MIN_SKIP_STEP_FACTOR,
+    MAX_GAP_WITH_KNOWN_ORDER, MAX_PLAUSIBLE_READ_RATE, MAX_STEP_VARIATION, MIN_ABSENCE, MIN_LEAP_SPEED_FACTOR,
+    MIN_SKIP_STEP_FACTOR,
 };
 
 /// What is known about the speed of a partition's consumer, in records per second.
@@ -32,6 +31,7 @@ pub(in crate::diagnosis::evidence::tracker) struct ReadingSpeed {
     /// The highest input that it has kept up with.
     pub kept_up_with: Option<f64>,
     pub next_commit_late_after: Option<Duration>,
+    pub passed: PassedBacklog,
 }
 
 impl ReadingSpeed {
@@ -68,6 +68,8 @@ pub(in crate::diagnosis::evidence::tracker) struct CommitStep {
 pub(super) struct Gap {
     pub length: Duration,
     pub log_end_before: Option<i64>,
+    /// Whether the group was stopped before it. A job between two runs is not.
+    pub follows_stop: bool,
 }
 
 impl CommitStep {
@@ -162,7 +164,8 @@ impl PartitionTrack {
         });
         let is_first_commit = previous.is_none();
         let from = from.filter(|from| *from != commit.offset || is_first_commit)?;
-        let gap = context.outage_before_poll.map(|length| Gap { length, log_end_before: None });
+        let follows_stop = was_stopped && context.poll.has_lasting_incident;
+        let gap = context.outage_before_poll.map(|length| Gap { length, log_end_before: None, follows_stop });
         let step = CommitStep::to_first_commit(from, commit.offset);
         Some(CommitStep { is_first_commit, has_new_owner, follows_unseen_time, gap, ..step })
     }
@@ -170,7 +173,8 @@ impl PartitionTrack {
 
 impl PartitionReading<'_> {
     /// Enters what this poll's commit has passed without reading, and takes out what it will read again. Returns whether
-    /// the commit shows that a new owner had no valid offset, and began at the oldest record.
+    /// the commit shows that a new owner had no valid offset, and began at the oldest record. Call
+    /// [`Self::restore_continuity`] first.
     pub(in crate::diagnosis::evidence::tracker) fn update_ledger(
         &mut self,
         ledger: &mut Ledger,
@@ -178,10 +182,13 @@ impl PartitionReading<'_> {
         context: &PollContext<'_>,
     ) -> bool {
         let PartitionPoll { topic, partition, .. } = *self.poll;
-        self.restore_continuity(ledger, context);
         self.judge_open_jumps(ledger, context);
         let reset = self.observe_commit_without_owner(ledger, context);
-        let step = self.commit_step.map(|step| CommitStep { reset: step.reset.or(reset), ..step });
+        let step = self.commit_step.map(|step| {
+            let in_gap =
+                self.may_be_reset_in_gap(step, speed).then_some(UnreadKind::PossiblySkipped(SkipReason::OffsetReset));
+            CommitStep { reset: step.reset.or(reset).or(in_gap), ..step }
+        });
         let shows_start_at_oldest = step.is_some_and(|step| self.shows_start_at_oldest(step, context));
         match step {
             Some(step) if step.to > step.from => self.judge_advance(step, ledger, speed, context),
@@ -303,7 +310,7 @@ impl PartitionReading<'_> {
     }
 
     /// A poll sees a new owner only some time after it has joined.
-    fn longest_reading_time(&self, step: CommitStep, context: &PollContext<'_>) -> Duration {
+    pub(super) fn longest_reading_time(&self, step: CommitStep, context: &PollContext<'_>) -> Duration {
         self.reading_time(step, context) + context.poll.max_fresh_age
     }
 
@@ -457,37 +464,8 @@ impl PartitionReading<'_> {
         })
     }
 
-    /// A commit that passes most of an old backlog at once, although the consumer had a valid offset.
-    fn leap(
-        &self,
-        step: CommitStep,
-        speed: ReadingSpeed,
-        context: &PollContext<'_>,
-    ) -> Option<(UnreadKind, Range<i64>)> {
-        let last_step = self.track.lagging_or_unassigned_state.last_step_on_backlog?;
-        let elapsed = self.commit_advance?.time.longest_record_wait.max(Duration::from_secs(1));
-        let records = step.to.abs_diff(step.from);
-        let usual_records = last_step.records_per_second().max(speed.peak_throughput) * elapsed.as_secs_f64();
-        let is_leap = records as f64 > MIN_LEAP_SPEED_FACTOR * usual_records
-            && records >= MIN_LEAP_RECORDS
-            && records > self.lag_in_records()
-            && !self.poll.is_compacted
-            && context.commits_read_at.since(self.log.write_time_of(step.from)?.latest)
-                > context.poll.thresholds.time_lag;
-        if !is_leap {
-            return None;
-        }
-        // A sudden recovery looks the same, unless lagtop saw that the backlog began without a slowdown.
-        let speed = ReadingSpeed { capacity: speed.kept_up_with.and(speed.capacity), ..speed };
-        let is_certain =
-            self.most_offsets_read(elapsed, speed, MIN_LEAP_SPEED_FACTOR).is_some_and(|most| records > most)
-                && !self.log.may_be_aborted(step.from..step.to);
-        let read = speed.throughput.unwrap_or(0.0) * elapsed.as_secs_f64();
-        Some((UnreadKind::skipped(SkipReason::Leap, is_certain), step.from..step.to.saturating_sub(read as i64)))
-    }
-
     /// `None` in a compacted log, whose offsets have holes.
-    fn most_offsets_read(&self, time: Duration, speed: ReadingSpeed, factor: f64) -> Option<u64> {
+    pub(super) fn most_offsets_read(&self, time: Duration, speed: ReadingSpeed, factor: f64) -> Option<u64> {
         (!self.poll.is_compacted).then(|| (speed.upper_bound(factor) * time.as_secs_f64()) as u64)
     }
 }

@@ -58,6 +58,10 @@ impl LogStartsAtRisk {
         at_risk
     }
 
+    pub(super) fn last_topics(&self) -> &BTreeSet<Name> {
+        &self.before
+    }
+
     fn remember_ends(&mut self, state: &ClusterState) {
         let now = Instant::now();
         self.earlier_ends.retain(|topic, _| state.published.offsets.contains_key(topic));

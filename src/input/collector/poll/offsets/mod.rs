@@ -76,6 +76,11 @@ impl Offsets {
         self.ask_leaders(&topics, OffsetSpec::Stable, calls, state);
     }
 
+    /// The topics in which a commit is late, or close to the start of its log.
+    pub(super) fn topics_at_risk(&self) -> &BTreeSet<Name> {
+        self.log_starts_at_risk.last_topics()
+    }
+
     /// Asks for the log ends of every topic whose groups answered in this poll, and for the log starts that are due.
     pub(super) fn ask(&mut self, occasion: Occasion, calls: &mut Calls, state: &mut ClusterState) {
         self.end_problems(state);

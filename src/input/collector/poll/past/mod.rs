@@ -6,11 +6,13 @@
 //! and a group's results are reported together.
 //!
 //! `backlog` finds the logs, `triage` leaves out groups that keep up, `search` decides which times to ask for, `rounds`
-//! asks as fast as `tiering` allows, and `commits` decides how many commits are reported. `dating` follows late commits after the first search.
+//! asks as fast as `tiering` allows, and `commits` decides how many commits are reported. `dating` follows late commits after the first search,
+//! and `newest` finds timestamps that are older than their records.
 
 mod backlog;
 mod commits;
 mod dating;
+mod newest;
 mod rounds;
 mod search;
 mod tiering;
@@ -26,12 +28,13 @@ use super::calls::{Answer, Call, Calls, PastEnds};
 use super::group_table::GroupEntry;
 use super::schedule;
 use super::state::{ClusterState, TopicConfigs};
-use crate::input::kafka::{CallError, OffsetSpec};
+use crate::input::kafka::{CallError, OffsetSpec, TimedRecord};
 use crate::model::frame::order::PastMode;
 use crate::model::probe::MIN_QUIET_TIME;
 use crate::model::{At, Name, NoPast, Past, Wall};
 use backlog::Backlog;
 use dating::Dating;
+use newest::NewestTimestamps;
 use search::Search;
 use tiering::{Storage, Tiering};
 use triage::{Outcome, Triage};
@@ -101,6 +104,7 @@ pub(super) struct PastFacts {
     tiering: Tiering,
     triage: Triage,
     dating: Dating,
+    newest_timestamps: NewestTimestamps,
     /// Groups that lagtop could not watch for a while. They get their past however well they do now.
     missed: BTreeSet<Name>,
 }
@@ -168,10 +172,21 @@ impl PastFacts {
     }
 
     /// Searches logs with late commits more thoroughly, once no log waits for its first search.
-    pub(super) fn refine_ages(&mut self, configs: &Configs, calls: &mut Calls, state: &ClusterState) {
-        if self.queued_at.is_none() {
+    pub(super) fn refine_ages(
+        &mut self,
+        topics_at_risk: &BTreeSet<Name>,
+        configs: &Configs,
+        calls: &mut Calls,
+        state: &ClusterState,
+    ) {
+        if self.queued_at.is_none() && state.settings.past != PastMode::Off {
             self.dating.ask(configs, &self.tiering, calls, state);
+            self.newest_timestamps.ask(topics_at_risk, configs, calls, state);
         }
+    }
+
+    pub(super) fn take_newest_timestamps(&mut self, records: Vec<(Log, TimedRecord)>, state: &ClusterState) {
+        self.newest_timestamps.take(records, state, &mut self.found);
     }
 
     fn want_group(&mut self, rank: &Rank, backlogs: Vec<Backlog>, state: &ClusterState) {

@@ -30,7 +30,7 @@ const POLLS_TO_NOTICE: usize = 8;
 /// - It was rewound meanwhile, so the undoing of that counts as a loss.
 /// - It gained a topic meanwhile, and retention had deleted the first skipped records by the time that lagtop was back.
 /// - It was reset twice soon after lagtop started, and passed for a consumer that assigns itself.
-const KNOWN_MISSES: [u64; 8] = [66, 70, 108, 117, 122, 132, 194, 209];
+const KNOWN_MISSES: [u64; 7] = [70, 108, 117, 122, 132, 194, 209];
 
 fn monitor_for(scenario: &Scenario, saved: Option<SavedState>) -> Monitor {
     let start = if scenario.starts_at_end { Reset::Latest } else { Reset::Earliest };
