@@ -147,6 +147,20 @@ tests:
           - exp_labels: { bootstrap: b, group: reset, severity: critical }
             exp_annotations: { runbook_url: "", summary: Consumer group reset has lost or skipped records, command: lagtop -b 'b' --group='reset' }
 
+  - name: a skip fires although its counter never rose, as in a new pod
+    interval: 1m
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x30 }
+      - { series: 'lagtop_group_skipped_records_total{group="g",cause="reset"}', values: 900x30 }
+      - { series: 'lagtop_group_recently_skipped_records{group="g"}', values: 900x3 0x26 }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: KafkaConsumerGroupLostRecords
+        exp_alerts:
+          - exp_labels: { bootstrap: b, group: g, severity: critical }
+            exp_annotations: { runbook_url: "", summary: Consumer group g has lost or skipped records, command: lagtop -b 'b' --group='g' }
+      - { eval_time: 10m, alertname: KafkaConsumerGroupLostRecords, exp_alerts: [] }
+
   - name: an empty cluster answers at the same address
     interval: 1m
     input_series:

@@ -210,6 +210,7 @@ groups:
             (
               sum without (cause) (increase(lagtop_group_skipped_records_total[10m])) >= 2
               or max_over_time(lagtop_group_lost_records[10m]) >= 2
+              or max_over_time(lagtop_group_recently_skipped_records[5m]) >= 2
             )
             unless last_over_time(lagtop_group_dormant[11m]) == 1
           )

@@ -3,7 +3,7 @@
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::support::exporter::Exporter;
+use crate::support::exporter::{Exporter, samples};
 use crate::support::{DEADLINE, GroupSpec, group, lagtop, run, shared, snapshot, wait_until};
 
 #[test]
@@ -51,4 +51,36 @@ fn the_backlog_of_a_deleted_topic_is_lost_and_stays_so_after_a_restart() {
     exporter.process.wait().unwrap();
     let ran = run(lagtop(&["check"]).args(flags));
     assert!(ran.code == Some(2) && ran.out.contains("90 records were deleted"), "{ran:?}");
+}
+
+#[test]
+fn a_reset_and_a_start_while_the_exporter_is_down_reach_the_metrics_of_the_alerts() {
+    let (kafka, id) = (shared(), "losses-restart");
+    kafka.create_topic(id, 1);
+    let spec =
+        GroupSpec::classic(id, "range").topics(&[id]).config("auto.offset.reset", "earliest").commit_after_poll();
+    let folder = tempfile::tempdir().unwrap();
+    let state = folder.path().join("state.json").display().to_string();
+    let flags = ["-b", &kafka.bootstrap(), "-g", id, "--time-lag", "2s", "-i", "500ms", "--state", &state];
+    let start_exporter = || Exporter::start(lagtop(&["exporter"]).args(flags));
+    let members = kafka.start_group(&spec, 1);
+    kafka.produce(id, 0, 10);
+    let mut exporter = start_exporter();
+    exporter.wait_for(r#"lagtop_group_lag_records{group="losses-restart"}"#, 0);
+    drop(members);
+    exporter.wait_for(r#"lagtop_group_members{group="losses-restart"}"#, 0);
+    kafka.produce(id, 0, 900);
+    exporter.wait_for(r#"lagtop_group_verdict{group="losses-restart",verdict="STOPPED"}"#, 1);
+    kill_process(Pid::from_child(&exporter.process), Signal::TERM).unwrap();
+    exporter.process.wait().unwrap();
+    kafka.alter_offsets(id, &[(id, 0, 910)]);
+    let members = kafka.start_group(&spec, 1);
+    let exporter = start_exporter();
+    wait_until("the skipped records", DEADLINE, || {
+        let values = samples(&exporter.scrape());
+        let gauges = ["possibly", "recently"].map(|it| format!("lagtop_group_{it}_skipped_records{{group=\"{id}\"}}"));
+        let records: f64 = gauges.iter().filter_map(|gauge| values.get(gauge)).sum();
+        if records as u64 == 900 { Ok(()) } else { Err(exporter.scrape()) }
+    });
+    assert_eq!(members[0].info().polled, 0);
 }

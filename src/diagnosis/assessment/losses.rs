@@ -8,7 +8,7 @@ use crate::diagnosis::evidence::ledger::{Ledger, UnreadCounts, UnreadKind, Unrea
 use crate::diagnosis::evidence::logs::history::NewLog;
 use crate::diagnosis::evidence::{LagTotals, ObservedGroup, PartitionView};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::verdict::{Finding, Position, Reason};
+use crate::diagnosis::verdict::{Finding, Position};
 use crate::model::At;
 
 /// The finding about the unread ranges that no partition reports, for a group that otherwise has this severity and verdict.
@@ -85,15 +85,17 @@ impl AssessedGroup {
         self.severity_assessment().ledger.as_ref()?.log_after_commit(&row.topic, row.partition)
     }
 
-    /// The records that the group is warned to have possibly skipped.
-    pub(crate) fn possibly_skipped_records(&self) -> u128 {
-        let warned = self.judgement.reasons.iter().find_map(|finding| match finding.reason {
-            Reason::Position(Position::MaybeSkipped { records, .. }) if finding.severity == Severity::Warn => {
-                Some(records)
+    /// What the group's commits have passed unread in the last five minutes. Of the records that it has only possibly
+    /// skipped, those count that Kafka still has. `rows` are its partitions, which a packed group does not hold.
+    pub(crate) fn recently_unread_counts(&self, rows: &[PartitionView], now: At) -> UnreadCounts {
+        let mut counts = UnreadCounts::default();
+        for row in rows {
+            let recent = self.unread_ranges(row).iter().filter(|range| range.is_recent(now));
+            for range in recent.filter(|range| range.kind.is_lost() || range.readable_offsets(row.start).is_some()) {
+                counts.add(range.kind, range.records);
             }
-            _ => None,
-        });
-        warned.unwrap_or(0)
+        }
+        counts
     }
 
     /// What the group has not read in its current incident, and will not read by itself.

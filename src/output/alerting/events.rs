@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::diagnosis::rebalances::{GroupEvent, GroupEventKind, Rebalance};
+use crate::diagnosis::tuning::SKIP_WARNING_DURATION;
 use crate::diagnosis::view::{GroupView, View};
 use crate::model::{At, Name, Wall};
 
@@ -49,7 +50,7 @@ impl EventCursor {
             let first = || Position { not_before: start.max(self.forgotten_until), ..Position::default() };
             let position = self.groups.entry(group.id.clone()).or_insert_with(first);
             position.listed_at = view.now;
-            position.advance(group, &mut events);
+            position.advance(group, start, &mut events);
         }
         // A new collector knows no groups until it has reached the cluster.
         if view.progress.all_seen && view.listing.is_some_and(|listing| listing.complete) {
@@ -71,7 +72,7 @@ impl EventCursor {
 }
 
 impl Position {
-    fn advance(&mut self, group: &GroupView, events: &mut Vec<GroupEvent>) {
+    fn advance(&mut self, group: &GroupView, started: Option<Wall>, events: &mut Vec<GroupEvent>) {
         let (history, not_before) = (&group.rebalances, self.not_before);
         let last = self.rebalance.clone();
         let new =
@@ -83,7 +84,15 @@ impl Position {
                 events.push(GroupEvent { group: group.id.clone(), wall: rebalance.began, log: rebalance.log, what });
             }
         }
-        let is_wanted = |event: &GroupEvent| !has_no_listed_group(event) && Some(event.wall) >= not_before;
+        // A skip from just before the start is news: it is still a warning, and no process has seen it.
+        let is_fresh_skip = |event: &GroupEvent| {
+            matches!(event.what, GroupEventKind::Skipped { .. })
+                && not_before == started
+                && Some(event.wall.plus(SKIP_WARNING_DURATION)) >= started
+        };
+        let is_wanted = |event: &GroupEvent| {
+            !has_no_listed_group(event) && (Some(event.wall) >= not_before || is_fresh_skip(event))
+        };
         events.extend(take_new(&mut self.other_events, &history.side, is_wanted));
     }
 }

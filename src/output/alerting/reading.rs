@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use crate::diagnosis::assessment::UnreadRecords;
 use crate::diagnosis::evidence::freshness::fresh;
+use crate::diagnosis::evidence::ledger::UnreadCounts;
 use crate::diagnosis::evidence::{Hidden, LagTotals, PartitionLag, PartitionView, Rate, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{Feed, GroupView, View};
@@ -98,6 +99,7 @@ pub(super) struct GroupReading<'a> {
     /// Records per second, if every active partition has a rate.
     pub written: Option<f64>,
     pub consumed: Option<f64>,
+    pub recently_unread: UnreadCounts,
 }
 
 impl Reading {
@@ -197,7 +199,8 @@ impl Reading {
         let written = rate(view.rates.written, |partition| partition.rates.written);
         let consumed = rate(view.rates.consumed, |partition| partition.rates.consumed);
         let now = self.view.wall(self.view.now);
-        GroupReading { view, now, lag, is_described, is_complete, topics, written, consumed }
+        let recently_unread = view.recently_unread_counts(&partitions, self.view.now);
+        GroupReading { view, now, lag, is_described, is_complete, topics, written, consumed, recently_unread }
     }
 
     /// The lag of these partitions of `group`. Unless they `are_all` that belong in the sum, it is a lower bound.

@@ -1,5 +1,6 @@
 //! Records that a group will never read, and those that it can still get back.
 
+mod all_clear;
 mod ledger;
 
 use lagtop::internal::diagnosis::{Figure, GroupView, Severity, Verdict};

@@ -13,7 +13,7 @@ use crate::output::alerting::reading::{GroupReading, Lag, Reading, has_whole_top
 type GroupGauge = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<f64>);
 
 #[allow(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
-const GAUGES: [GroupGauge; 20] = [
+const GAUGES: [GroupGauge; 21] = [
     ("lagtop_group_lag_records", "The group's lag.", |group| group.lag.records.exact()),
     (
         "lagtop_group_lag_lower_bound_records",
@@ -42,10 +42,18 @@ const GAUGES: [GroupGauge; 20] = [
         },
     ),
     (
+        "lagtop_group_recently_skipped_records",
+        "Records that the group's commits have passed unread in the last 5 min, also while lagtop was away.",
+        |group| {
+            let records = group.recently_unread.lost();
+            (group.is_complete || records > 0).then_some(records as f64)
+        },
+    ),
+    (
         "lagtop_group_possibly_skipped_records",
         "Records that the group may have skipped in the last 5 min, and that Kafka still has.",
         |group| {
-            let records = group.view.possibly_skipped_records();
+            let records = group.recently_unread.possibly_skipped;
             (group.is_complete || records > 0).then_some(records as f64)
         },
     ),
