@@ -103,6 +103,7 @@ packed!(
         age_trend in signs: Option<AgeTrend>,
         dormancy in signs: Option<Dormancy>,
         loss_deadline in signs: Option<LossDeadline<At>>,
+        awaits_fetch in signs: bool,
         uncommitted in rates: u64,
         since_commit in rates: u64,
         slowest in rates: Option<f32>,
