@@ -274,9 +274,10 @@ fn the_deadline_is_never_later_than_the_first_loss_and_a_sample_names_its_acl() 
     let exporters =
         ["configs", "describe"].map(|user| Exporter::start(lagtop(&["exporter"]).args(flags).args(login(user))));
     let deadline = |exporter: &Exporter| {
+        let asked_at = Instant::now();
         let values = samples(&exporter.scrape());
         let (_, seconds) = values.iter().find(|(name, _)| name.starts_with("lagtop_group_time_to_loss_seconds"))?;
-        Some(Instant::now() + Duration::try_from_secs_f64(*seconds).ok()?)
+        Some(asked_at + Duration::try_from_secs_f64(*seconds).ok()?)
     };
     // The group keeps up until retention has deleted its first segments, and then stops.
     let (mut commit, mut deadlines) = (0, [Vec::new(), Vec::new()]);
@@ -294,7 +295,6 @@ fn the_deadline_is_never_later_than_the_first_loss_and_a_sample_names_its_acl() 
     });
     let lost_at = Instant::now();
     for (user, deadlines) in ["configs", "describe"].iter().zip(deadlines) {
-        // A scrape counts from the last poll.
         let latest = deadlines.iter().max().unwrap();
         assert!(*latest <= lost_at + POLL, "{user}: {:?} late", *latest - lost_at);
         let first = lost_at.saturating_duration_since(deadlines[0]);

@@ -30,7 +30,8 @@ fn a_burst_that_drains_too_slowly_is_critical_and_has_a_deadline_before_its_loss
     let burst_end = kafka.produce(id, 0, 3000);
     let (mut deadlines, mut last_scrape) = (Vec::new(), String::new());
     wait_until("retention to delete the burst", 5 * DEADLINE, || {
-        let (metrics, scraped_at) = (exporter.scrape(), Instant::now());
+        let scraped_at = Instant::now();
+        let metrics = exporter.scrape();
         // Kafka closes a segment only when a record arrives.
         kafka.produce(id, 0, 1);
         if kafka.ends(id, 0).0 >= burst_end {
@@ -45,7 +46,6 @@ fn a_burst_that_drains_too_slowly_is_critical_and_has_a_deadline_before_its_loss
     let lost_at = Instant::now();
     assert!(last_scrape.contains("severity=\"critical\"") && last_scrape.contains("near_loss"), "{last_scrape}");
     let latest = deadlines.into_iter().map(|deadline| deadline.expect("a time, and not +Inf")).max().unwrap();
-    // A scrape counts from the last poll.
     assert!(latest <= lost_at + POLL, "{:?} late", latest - lost_at);
     println!("the latest deadline was {:.1?} early", lost_at.saturating_duration_since(latest));
 }

@@ -87,7 +87,7 @@ pub(super) struct Lag {
 /// What is known of a group now.
 pub(super) struct GroupReading<'a> {
     pub view: &'a GroupView,
-    /// The time of the view.
+    /// The time of the reading. A deadline that counted from the last poll would be late by the age of that poll.
     pub now: Option<Wall>,
     pub lag: Lag,
     /// Whether its state and members are current.
@@ -198,7 +198,7 @@ impl Reading {
         };
         let written = rate(view.rates.written, |partition| partition.rates.written);
         let consumed = rate(view.rates.consumed, |partition| partition.rates.consumed);
-        let now = self.view.wall(self.view.now);
+        let now = self.view.wall(self.now);
         let recently_unread = view.recently_unread_counts(&partitions, self.view.now);
         GroupReading { view, now, lag, is_described, is_complete, topics, written, consumed, recently_unread }
     }
