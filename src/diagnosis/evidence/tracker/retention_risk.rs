@@ -23,7 +23,12 @@ pub(super) fn set_loss_deadlines(
         let row = &mut evidence[reading.index];
         let poll = reading.poll;
         let pace = row.rates.consumed.map_or(0.0, |rate| rate.per_second);
-        reading.track.purge_evidence.observe(poll.facts.start, reading.committed_offset, pace);
+        reading.track.purge_evidence.observe(
+            poll.facts.start,
+            reading.committed_offset,
+            reading.commit_advance.is_some(),
+            pace,
+        );
         let (PartitionLag::Known(records @ 1..), Some(first_unread)) = (reading.lag, poll.first_unread_offset()) else {
             continue;
         };

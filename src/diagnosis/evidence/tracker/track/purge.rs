@@ -14,6 +14,8 @@ pub(super) fn is_repartition_topic(topic: &Name, group: &Name) -> bool {
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct PurgeEvidence {
     last_log_start: Option<i64>,
+    /// Whether the commit has moved since the log start last did.
+    has_commit_moved: bool,
     /// A score that is positive if the application seems to delete the records it has consumed. It gains one when the
     /// log start moves to just behind the commit, and loses four for any other move, because retention can look alike
     /// briefly.
@@ -24,15 +26,35 @@ pub(crate) struct PurgeEvidence {
 
 impl PurgeEvidence {
     /// Records the newest log start offset and commit. The group consumes `pace` records per second.
-    pub(crate) fn observe(&mut self, start: Option<i64>, commit: Option<i64>, pace: f64) {
+    pub(crate) fn observe(&mut self, start: Option<i64>, commit: Option<i64>, has_commit_moved: bool, pace: f64) {
         let Some((start, commit)) = start.zip(commit) else { return };
+        self.has_commit_moved |= has_commit_moved;
         if self.last_log_start.replace(start).is_some_and(|before| start > before) {
-            let follows = start <= commit && commit.saturating_sub(start) as f64 <= pace * PURGE_DELAY_SECONDS;
+            // A purge reaches a commit that stands still in one step. Retention creeps up on it.
+            let is_near = std::mem::take(&mut self.has_commit_moved)
+                && commit.saturating_sub(start) as f64 <= pace * PURGE_DELAY_SECONDS;
+            let follows = start == commit || (start < commit && is_near);
             self.purge_score = self.purge_score.saturating_add(if follows { 1 } else { -4 }).min(8);
         }
     }
 
     pub(crate) fn log_start_follows_commit(self) -> bool {
         self.is_repartition_by_name || self.purge_score > 0
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_start_that_creeps_up_on_a_stopped_commit_is_no_purge() {
+        let is_purge = |steps: &[(i64, i64, bool)]| {
+            let mut evidence = PurgeEvidence::default();
+            steps.iter().for_each(|(start, commit, moved)| evidence.observe(Some(*start), Some(*commit), *moved, 10.0));
+            evidence.log_start_follows_commit()
+        };
+        assert!(is_purge(&[(0, 300, true), (300, 600, true), (600, 600, false)]));
+        assert!(!is_purge(&[(0, 300, true), (50, 600, true), (100, 600, false)]));
     }
 }
