@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::diagnosis::evidence::{PartitionLag, Rewound, Skip, SkipCause};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::tuning::{NEAR_LOSS, PAGES_AFTER};
+use crate::diagnosis::tuning::{COMMIT_GRACE, NEAR_LOSS, PAGES_AFTER};
 use crate::diagnosis::verdict::reason::Explains;
 use crate::diagnosis::verdict::rules::{self, Rule, declare};
 use crate::diagnosis::verdict::{Finding, Records, RuleInput, u128_to_json};
@@ -77,8 +77,10 @@ pub(in crate::diagnosis::verdict) fn find_lost_records(partition: &RuleInput<'_>
 pub(in crate::diagnosis::verdict) fn find_imminent_retention_loss(partition: &RuleInput<'_>) -> Option<Finding> {
     let time = partition.signs.time_to_loss(partition.context.now)?;
     // In a topic that keeps records for ten minutes, every rebalance has a deadline within NEAR_LOSS. It counts once the
-    // records have waited for longer than they have left, or once a page would come too late.
-    let is_near = time < NEAR_LOSS && (partition.time_lag.at_least() > Some(time) || time <= PAGES_AFTER);
+    // records have waited for longer than they have left. If a page would come too late by then, it counts as soon as they
+    // have waited for longer than a regular commit takes.
+    let least_wait = if time <= PAGES_AFTER { time.min(COMMIT_GRACE) } else { time };
+    let is_near = time < NEAR_LOSS && partition.time_lag.at_least().unwrap_or_default() >= least_wait;
     let precedes_drain = partition.exceeds_lag_or_time_lag_limit() && partition.loses_records_before_drain;
     let severity = if is_near { Severity::Critical } else { precedes_drain.then_some(Severity::Warn)? };
     Some(Finding::new(severity, Verdict::Lagging, Position::NearLoss { time }))

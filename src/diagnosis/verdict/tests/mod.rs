@@ -271,6 +271,7 @@ fn a_loss_that_comes_near_is_told_before() {
     };
     assert!(near(secs(899), secs(900)) && near(secs(120), secs(20)));
     assert!(!near(NEAR_LOSS, secs(9000)));
+    assert!(!near(secs(87), secs(3)), "a healthy group before lagtop knows its rhythm");
     assert!(!near(secs(580), secs(20)), "a rebalance in a topic that keeps ten minutes");
 }
 
