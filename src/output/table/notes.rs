@@ -189,7 +189,8 @@ fn deadline_note(group: &GroupView, cx: &CellContext<'_>) -> Option<Note> {
         _ => format!("in {}", duration(left)),
     };
     let wordings = vec![format!("may lose records {when}"), format!("{LOSS} {when}")];
-    Some(Note { style: cx.look.style(Role::Critical), wordings })
+    let role = if group.judgement.severity == Severity::Critical { Role::Critical } else { Role::Warn };
+    Some(Note { style: cx.look.style(role), wordings })
 }
 
 /// Why a group is UNKNOWN, or OK with a remark, unless another note says that.

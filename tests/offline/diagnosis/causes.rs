@@ -46,7 +46,7 @@ fn a_streams_application_that_restores_is_left_alone() {
 fn members_that_have_not_found_a_topic_must_rejoin() {
     let name = "topic-after-join/badge-worker";
     throughout(name, "12:05:00", END, lacks("small_topics"));
-    throughout(name, "12:11:00", "12:18:40", says("then restart the members"));
+    throughout(name, "12:11:00", "12:18:40", says("Then start them all"));
 }
 
 #[test]
