@@ -63,7 +63,7 @@ struct Arguments {
     /// first-lags, keys, past, quiet, training.
     #[arg(long, default_value = "100", value_delimiter = ',')]
     workload: Vec<String>,
-    /// How long the programs watch before they are measured. Critical groups take turns only after a minute.
+    /// How long the programs watch before they are measured.
     #[arg(long, default_value = "3m", value_parser = humantime::parse_duration)]
     warm_up: Duration,
     /// How long the programs watch, in seconds.

@@ -21,9 +21,12 @@ use crate::output::alerting::watcher::{SourceEnded, Watcher};
 
 /// What a command asks of its source, beyond the settings.
 #[derive(Debug, Clone, Default)]
+#[allow(clippy::struct_excessive_bools)] // each is a wish of its own
 pub(super) struct Polling {
     /// With zero, the source polls only on request.
     pub interval: Duration,
+    /// Whether a large selection gets a longer one.
+    pub is_interval_default: bool,
     pub probe_time: bool,
     /// Topics to read even if no selected group uses them.
     pub named_topics: Vec<Name>,
@@ -36,6 +39,12 @@ pub(super) struct Polling {
 impl Polling {
     pub(super) fn every(interval: Duration) -> Self {
         Self { interval, ..Self::default() }
+    }
+
+    /// For a command that runs until it is stopped.
+    pub(super) fn continuous(settings: &Settings) -> Self {
+        let is_interval_default = settings.provenance.origin_of("interval").is_none();
+        Self { is_interval_default, ..Self::every(settings.interval()) }
     }
 }
 
@@ -131,6 +140,7 @@ pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Poll
             polling.named_topics
         },
         interval_ms: millis(polling.interval),
+        is_interval_default: polling.is_interval_default,
         log: watch.coordinator_log,
         history: watch.log_history.unwrap_or_default(),
         isolation: watch.isolation,
@@ -180,7 +190,7 @@ pub(super) fn watch<T>(
     settings: &Settings,
     task: impl AsyncFnOnce(&mut Watcher) -> anyhow::Result<T>,
 ) -> anyhow::Result<Option<T>> {
-    let polling = Polling { awaits_names: true, ..Polling::every(settings.interval()) };
+    let polling = Polling { awaits_names: true, ..Polling::continuous(settings) };
     watch_prepared(settings, prepare(settings, polling)?, Hangup::Ends, task)
 }
 

@@ -8,9 +8,8 @@
 //! [`GroupMemory`], or for rebalances and shared causes in the memory of the whole cluster. `verdict` judges single
 //! partitions, and `assessment` decides the verdict and the severity of the group.
 //!
-//! A group whose verdict is settled skips the stages, and only gets new lags and ages: while it is *at rest*, without
-//! members and commits, and in a large selection between its *turns*. The dashboard and the exporter also *pack* their
-//! views into a compact form without member rows.
+//! A group *at rest*, without members and commits, skips the stages, and only gets new lags and ages. The dashboard and
+//! the exporter also *pack* their views into a compact form without member rows.
 //!
 //! | entry | subject |
 //! | --- | --- |
@@ -19,7 +18,7 @@
 //! | [`partitions`], [`pairing`], [`adapters`], [`hidden`], [`observe`] | from those facts to the evidence |
 //! | [`first_look`] | the verdicts that wait for lagtop's first fetch at a commit |
 //! | [`display`], [`events`] | the output: the group's view, and the events that it gives rise to |
-//! | [`rest`], [`turns`] | the polls in which a group only gets new lags |
+//! | [`rest`] | the polls in which a group only gets new lags |
 //! | [`unpacking`] | the way back from a packed view |
 
 pub(super) mod adapters;
@@ -35,7 +34,6 @@ mod pairing;
 mod partitions;
 pub(super) mod preferences;
 pub(super) mod rest;
-pub(super) mod turns;
 mod unpacking;
 
 use std::sync::Arc;
@@ -46,7 +44,6 @@ use super::cause::{self, AdviceSettings, CauseContext, ExplainedGroup};
 use super::evidence::{GroupEvidence, ObservedGroup, PartitionPoll};
 use super::forecast::{self, ForecastInput};
 use super::plan::{self, PlanSettings, PlannedGroup};
-use super::rank::Severity;
 use super::rebalances::{GroupEvent, History, Reach, RebalanceSummary};
 use super::verdict::incident::Incidents;
 use super::verdict::{self, JudgementContext};
@@ -60,7 +57,6 @@ use memory::GroupMemory;
 use pairing::CommitAndEndOffsetPairing;
 use partitions::PolledPartitions;
 use rest::{InactiveGroupOffsets, PolledTopicCache};
-use turns::Turn;
 
 /// What all groups share in one pass after a snapshot.
 pub(super) struct Pipeline<'a> {
@@ -76,8 +72,6 @@ pub(super) struct Pipeline<'a> {
     /// The brokers and topics that all packed groups share; `None` if the monitor packs no groups.
     pub metadata_for_packed_groups: Option<&'a Arc<Snapshot>>,
     pub topic_cache: PolledTopicCache,
-    /// Whether the groups have too many partitions to judge them all in every poll.
-    pub is_over_budget: bool,
     pub shared_causes: &'a mut SharedCauseTracker,
     pub history: &'a mut History,
     /// The events, such as new verdicts, that the groups have given rise to so far.
@@ -99,14 +93,7 @@ impl Pipeline<'_> {
         let context = self.context;
         let GroupBuildContext { now, stream_started_at: started, .. } = context;
         let polled = PolledPartitions::of((id, facts), &mut memory.commit_and_end_offset_pairing, &context);
-        let partitions = &polled.partition_polls;
-        if let Some(waiting) =
-            previous.take_if(|view| self.update_if_between_turns(id, facts, partitions, view, memory))
-        {
-            return waiting;
-        }
-
-        let rebalances = self.track_rebalances(id, facts, Some(partitions), previous.as_deref(), memory);
+        let rebalances = self.track_rebalances(id, facts, Some(&polled.partition_polls), previous.as_deref(), memory);
         // The new view can then reuse the memory of the old one.
         drop(previous);
         let (observed, evidence) = observe::gather_evidence(id, facts, polled, rebalances, memory, &context);
@@ -142,29 +129,6 @@ impl Pipeline<'_> {
         is_at_rest
     }
 
-    /// Updates the lags and ages of a group that waits for its [turn](turns). Returns false for any other.
-    fn update_if_between_turns(
-        &mut self,
-        id: &Name,
-        facts: &GroupFacts,
-        partitions: &[PartitionPoll<'_>],
-        view: &mut Arc<GroupView>,
-        memory: &mut GroupMemory,
-    ) -> bool {
-        let Some(lags) = turns::lags_between_turns(facts, partitions, view.thresholds, memory, &self.context) else {
-            return false;
-        };
-        // The next rebalance is dated by the last poll before it.
-        self.add_poll_to_rebalance_history(id, facts, Some(partitions), memory);
-        let view = Arc::make_mut(view);
-        (view.described_at, view.commits_at) = (facts.described_at, facts.commits_fetched_at);
-        view.set_current_lags(lags);
-        if let Some(read_at) = view.end_offsets_read_at() {
-            display::extend_lag_curve(view, read_at, memory, self.context.preferences.keep);
-        }
-        true
-    }
-
     /// `partitions` is `None` for a group at rest.
     fn track_rebalances(
         &mut self,
@@ -177,24 +141,14 @@ impl Pipeline<'_> {
         if partitions.is_some() {
             self.history.set_session_timeout(id, facts.session_timeout_ms);
         }
-        self.add_poll_to_rebalance_history(id, facts, partitions, memory);
-        match previous {
-            Some(previous) => self.rebalance_summary(id, facts, &previous.rebalances),
-            None => self.rebalance_summary(id, facts, &RebalanceSummary::default()),
-        }
-    }
-
-    fn add_poll_to_rebalance_history(
-        &mut self,
-        id: &Name,
-        facts: &GroupFacts,
-        partitions: Option<&[PartitionPoll<'_>]>,
-        memory: &mut GroupMemory,
-    ) {
         let poll =
             adapters::poll_for_rebalance_history((id, facts), partitions, memory, self.poll_times, &self.context);
         if let Some(poll) = poll {
             self.history.apply_poll(&poll, &facts.members_and_assignments);
+        }
+        match previous {
+            Some(previous) => self.rebalance_summary(id, facts, &previous.rebalances),
+            None => self.rebalance_summary(id, facts, &RebalanceSummary::default()),
         }
     }
 
@@ -258,12 +212,7 @@ impl Pipeline<'_> {
             let subscribed = layout.subscribed_topics.as_ref();
             self.events.extend(memory.event_reporter.new_events(&view, subscribed, context.now, started));
         }
-        let is_critical = view.judgement.severity == Severity::Critical;
-        memory.critical_since = is_critical.then(|| memory.critical_since.unwrap_or(context.now));
         memory.require_verdict();
-        if self.is_over_budget {
-            memory.last_turn = Turn::if_settled(&view, layout, memory.critical_since, context.now);
-        }
         if let Some(metadata) = packing {
             memory.inactive_group_offsets = InactiveGroupOffsets::capture_if_inactive(&view, context);
             view.pack(UnpackInputs {

@@ -178,13 +178,6 @@ pub(crate) const MAX_DEPLOYMENTS: usize = 2;
 
 // Incidents
 
-/// The most partitions of all selected groups that are judged in every poll. Beyond it, groups take turns.
-pub(crate) const PARTITION_BUDGET: usize = 1000;
-/// The longest that a group waits for its turn.
-pub(crate) const MAX_TIME_BETWEEN_TURNS: Duration = seconds(10);
-/// A critical group takes turns only after this time, in which lagtop measures the speeds that its cause depends on.
-pub(crate) const MIN_CRITICAL_TIME_FOR_TURNS: Duration = seconds(60);
-
 /// How long a group must be critical before it pages. This is the `for` of the shipped alert rule.
 pub(crate) const PAGES_AFTER: Duration = seconds(120);
 /// A group that is critical again within this time continues its last incident. This is the `keep_firing_for` of the

@@ -116,7 +116,7 @@ pub struct Watch {
     /// dashboard, the table, the metrics and `check`.
     #[arg(short = 't', long = "topic", value_name = "GLOB")]
     pub topics: Vec<String>,
-    /// Time between two polls, such as 2s or 1m; at least 500ms.
+    /// Time between polls, at least 500ms. Unset, it is 5s beyond 1,000 partitions.
     #[arg(short = 'i', long, value_name = "TIME", default_value = "2s", value_parser = interval)]
     pub interval: Option<Duration>,
     /// Whether to read the coordinator log, __consumer_offsets (needs READ on it). It shows history from before the

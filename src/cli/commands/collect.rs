@@ -19,7 +19,7 @@ use crate::input::source::{Input, Source, demo};
 use crate::model::frame::encode;
 
 pub(in crate::cli) fn run(args: &Collect, settings: &Settings) -> anyhow::Result<ExitCode> {
-    let polling = Polling::every(settings.interval());
+    let polling = Polling::continuous(settings);
     if settings.simulation.is_some() {
         return simulate(sources::simulation(settings, polling)?);
     }

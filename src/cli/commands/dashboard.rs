@@ -22,7 +22,7 @@ pub(in crate::cli) fn run(
     journal: Journal,
 ) -> anyhow::Result<ExitCode> {
     let launch_of = |settings: &Settings| -> anyhow::Result<live::Launch> {
-        Ok(sources::launch(settings, &Connection::of(&settings.cluster)?, Polling::every(settings.interval()))?)
+        Ok(sources::launch(settings, &Connection::of(&settings.cluster)?, Polling::continuous(settings))?)
     };
     let profiles = args.dashboard.profiles.clone();
     if !clusters.is_empty() {

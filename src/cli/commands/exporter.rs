@@ -20,7 +20,7 @@ pub(in crate::cli) fn run(args: &Exporter, settings: &Settings) -> anyhow::Resul
     let groups = matchers(&settings.watch.groups)?;
     let topics = matchers(&settings.watch.topics)?;
     let extras = args.series.extras(settings.selects_groups());
-    let polling = Polling { all_topics: extras.has_all_topics(), ..Polling::every(settings.interval()) };
+    let polling = Polling { all_topics: extras.has_all_topics(), ..Polling::continuous(settings) };
     let start = sources::prepare(settings, polling)?;
     let _stderr = NonBlockingStderr::start()?;
     sources::watch_prepared::<()>(settings, start, Hangup::EndsWithTerminal, async |watcher| {

@@ -24,7 +24,7 @@ use crate::model::name::safe;
 const STATUS_INTERVAL: Duration = Duration::from_secs(1);
 
 pub(in crate::cli) fn run(args: &Record, settings: &Settings) -> anyhow::Result<ExitCode> {
-    let start = sources::prepare(settings, Polling::every(settings.interval()))?;
+    let start = sources::prepare(settings, Polling::continuous(settings))?;
     let pseudonyms = settings.anonymize.pseudonyms()?;
     let mut recording = Recording {
         args,

@@ -43,10 +43,6 @@ impl ExplainedGroup {
     /// Replaces the group's shared cause after a search across all groups. The cached advice depends on it.
     pub(crate) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
         self.shared_cause = shared_cause;
-        self.forget_advice();
-    }
-
-    pub(crate) fn forget_advice(&mut self) {
         self.cache = AdviceCache::default();
     }
 

@@ -30,10 +30,7 @@ impl Monitor {
             };
             match changed {
                 GroupChangeExtent::ReadTimesOnly => {}
-                // New commits end a rest, but are what a group does between its turns.
-                GroupChangeExtent::OffsetsOrConfig => {
-                    self.group_memories.get_mut(&id).into_iter().for_each(|it| it.inactive_group_offsets = None);
-                }
+                GroupChangeExtent::OffsetsOrConfig => self.require_full_rebuild(&id),
                 GroupChangeExtent::Members => {
                     self.require_full_rebuild(&id);
                     self.groups_needing_metadata_check.insert(id);
@@ -59,7 +56,7 @@ impl Monitor {
     }
 
     /// Makes the next poll rebuild this group in full, with a new verdict. Otherwise, polls only adjust the lags of a
-    /// group that rests, or waits for its turn.
+    /// group that rests.
     pub(super) fn require_full_rebuild(&mut self, id: &Name) {
         self.group_memories.get_mut(id).into_iter().for_each(|memory| memory.require_verdict());
     }

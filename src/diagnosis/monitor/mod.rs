@@ -55,7 +55,6 @@ use crate::diagnosis::pipeline::facts::GroupsById;
 use crate::diagnosis::pipeline::memory::GroupMemory;
 use crate::diagnosis::pipeline::{Pipeline, adapters, events};
 use crate::diagnosis::rebalances::{History, Reach, ReadAt};
-use crate::diagnosis::tuning::PARTITION_BUDGET;
 use crate::diagnosis::view::{Caption, ClusterView, Feed, Switched, View};
 use crate::model::frame::{Extent, Frame, Gap, Level, Note, Stamped};
 use crate::model::{At, Name, NoPast, Past, Snapshot, What};
@@ -63,16 +62,6 @@ use refresh::{RebuiltGroupCallback, RefreshPass};
 
 pub use super::pipeline::preferences::Preferences;
 pub(crate) use resume::SavedState;
-
-/// The most partitions that are all judged in every poll. Beyond it, groups take [turns](super::pipeline::turns).
-#[derive(Debug, Clone, Copy)]
-struct PartitionBudget(usize);
-
-impl Default for PartitionBudget {
-    fn default() -> Self {
-        Self(PARTITION_BUDGET)
-    }
-}
 
 /// Turns the collector's stream of frames (snapshots and events) into the [`View`] that screens and reports show.
 #[derive(Debug, Clone, Default)]
@@ -111,7 +100,6 @@ pub struct Monitor {
     metadata_for_packed_groups: Option<Arc<Snapshot>>,
     /// The sorted ids of the groups that a screen shows.
     groups_on_screen: Vec<Name>,
-    partition_budget: PartitionBudget,
     view: View,
 }
 
@@ -136,12 +124,6 @@ impl Monitor {
     #[must_use]
     pub fn with_packed_groups(self) -> Self {
         Self { metadata_for_packed_groups: Some(Arc::new(brokers_and_topics_of(&self.cluster_state))), ..self }
-    }
-
-    /// Makes groups take turns beyond this many partitions.
-    #[must_use]
-    pub fn with_partition_budget(self, partitions: usize) -> Self {
-        Self { partition_budget: PartitionBudget(partitions), ..self }
     }
 
     /// Sets the sorted ids of the groups that are on screen. These groups are always rebuilt in full, even if they are
@@ -305,7 +287,6 @@ impl Monitor {
         let blank = Self::with_rules(std::mem::take(&mut self.preferences), Arc::clone(&self.rules));
         *self = Self {
             metadata_for_packed_groups: self.metadata_for_packed_groups.as_ref().map(|_| Arc::default()),
-            partition_budget: self.partition_budget,
             ..blank
         };
         self.view.now = at;
@@ -367,7 +348,6 @@ impl Monitor {
         let new_metadata = self.detect_metadata_changes(touched, topics);
         self.mark_superseded_groups(touched);
         let previous = std::mem::take(&mut self.view.groups);
-        let partition_count: usize = previous.iter().map(|group| group.partition_count()).sum();
         let Self {
             cluster_state,
             logs,
@@ -401,7 +381,6 @@ impl Monitor {
             coordinator_log_coverage: self.coordinator_log_coverage,
             metadata_for_packed_groups: self.metadata_for_packed_groups.as_ref(),
             topic_cache: BTreeMap::new(),
-            is_over_budget: partition_count > self.partition_budget.0,
             shared_causes: &mut self.shared_causes,
             history,
             events: Vec::new(),

@@ -3,7 +3,6 @@ mod caches;
 mod fast_paths;
 mod retention;
 mod rewinds;
-mod turns;
 
 use std::time::Duration;
 

@@ -3,7 +3,6 @@
 use super::events::EventReporter;
 use super::pairing::CommitAndEndOffsetPairing;
 use super::rest::InactiveGroupOffsets;
-use super::turns::Turn;
 use crate::diagnosis::assessment::{AssessmentMemory, BacklogHistory, VanishedBacklogs, VerdictSince};
 use crate::diagnosis::cause::CauseMemory;
 use crate::diagnosis::evidence::learned::saved::LastProducedRecord;
@@ -49,16 +48,12 @@ pub(crate) struct GroupMemory {
     /// The group's last offsets, stored while it has no members and no new commits. With them, a poll can update the
     /// group's lags without computing a new verdict.
     pub inactive_group_offsets: Option<Box<InactiveGroupOffsets>>,
-    /// Set while the group may wait for its next turn.
-    pub last_turn: Option<Turn>,
-    /// Since when the polls of this process have found the group critical without a break.
-    pub critical_since: Option<At>,
 }
 
 impl GroupMemory {
-    /// Makes the next poll judge the group, even if it rests or it is not its turn.
+    /// Makes the next poll judge the group, even if it rests.
     pub(crate) fn require_verdict(&mut self) {
-        (self.inactive_group_offsets, self.last_turn) = (None, None);
+        self.inactive_group_offsets = None;
     }
 
     pub(crate) fn for_assessment(&mut self) -> AssessmentMemory<'_> {

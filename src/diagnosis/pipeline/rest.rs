@@ -4,8 +4,7 @@
 //! Any other change ends the rest, and so does [`INACTIVE_GROUP_REBUILD_INTERVAL`], because verdicts also depend on
 //! time. A warning of a loss must not wait for that, so a group does not rest while retention nears its records.
 //!
-//! A rest changes no conclusion. A group with members never rests, because its forecasts move with every poll. It may take
-//! [turns](super::turns) instead.
+//! A rest changes no conclusion. A group with members never rests, because its forecasts move with every poll.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

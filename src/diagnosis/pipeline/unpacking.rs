@@ -16,7 +16,7 @@ impl GroupView {
         let Some(packed) = self.packed.take() else { return };
         let inputs = &packed.unpack_inputs;
         let mut group = take(&mut self.assessed);
-        group.partitions = packed.judged_partitions();
+        group.partitions = packed.partitions();
         let consumers = take(&mut group.consumers);
         let forecast = if group.membership.member_count == 0 {
             let standalone_drain_range = group.drain_range;
@@ -36,9 +36,6 @@ impl GroupView {
         self.assessed = group.with_rows(forecast, findings);
         // The packed view has found no plan.
         self.lazy_plan.clear_cached_results();
-        if let Some(lags) = packed.current_lags {
-            self.set_current_lags(lags);
-        }
     }
 
     /// By how many records the plan lowers the largest member lag, whether or not the group is packed.

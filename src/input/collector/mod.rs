@@ -31,6 +31,7 @@ use crate::model::frame::{Extent, FORMAT, Frame, Hello, Level, Note, Order, Sett
 use crate::model::{At, Cluster, Name, Snapshot, Wall};
 use crate::support::clock::Clock;
 use output::Sink;
+use poll::Interval;
 use shared_snapshot::SharedSnapshot;
 use trouble::Trouble;
 
@@ -67,7 +68,7 @@ pub(crate) async fn run(
         ..Hello::default()
     };
     output.send(Frame::Hello(hello.clone()));
-    let mut asked = Asked { interval: Duration::from_millis(settings.interval_ms), settings, orders, on_screen: None };
+    let mut asked = Asked { interval: Interval::of(&settings), settings, orders, on_screen: None };
     let ended = loop {
         let observed = async {
             // The client outlasts a change of the selection, and so does its login.
@@ -106,7 +107,7 @@ pub(crate) async fn run(
 struct Asked {
     settings: Settings,
     orders: mpsc::Receiver<Order>,
-    interval: Duration,
+    interval: Interval,
     on_screen: Option<Vec<Name>>,
 }
 
@@ -162,7 +163,7 @@ async fn observe(
             } else {
                 output.send_snapshot(Extent::Partial, at, partial);
             }
-            next_poll = (!asked.interval.is_zero()).then(|| (began + asked.interval).max(Instant::now()));
+            next_poll = (!poller.interval.is_zero()).then(|| (began + poller.interval.get()).max(Instant::now()));
         }
         while let Some(partial) = poller.poll_late_groups().await {
             if let Some(id) = poller.another_cluster() {
@@ -186,7 +187,7 @@ async fn observe(
                     poller.on_screen = groups;
                 }
                 Some(Order::Interval(millis)) => {
-                    asked.interval = Duration::from_millis(millis);
+                    asked.interval = Interval::Chosen(Duration::from_millis(millis));
                     poller.interval = asked.interval;
                     next_poll = (!asked.interval.is_zero()).then(Instant::now);
                 }

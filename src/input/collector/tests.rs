@@ -87,7 +87,7 @@ async fn watch(cluster: &Arc<Scripted>, interval: u64, meanwhile: impl Future<Ou
 }
 
 async fn watch_with(settings: Settings, cluster: &Arc<Scripted>, meanwhile: impl Future<Output = ()>) -> Seen {
-    let interval = Duration::from_millis(settings.interval_ms);
+    let interval = Interval::of(&settings);
     let (_sender, orders) = mpsc::channel(1);
     let mut asked = Asked { settings, orders, interval, on_screen: None };
     let seen = RefCell::<Seen>::default();
@@ -113,4 +113,16 @@ fn readers() -> Vec<Reader> {
         Reader::new("behind", 2, "t", Pace::Behind(30)),
         Reader::new("stopped", 3, "u", Pace::Stopped(600)),
     ]
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_large_selection_without_a_chosen_interval_is_polled_every_five_seconds() {
+    for (partitions, is_interval_default, expected_ms) in [(333, true, 2000), (334, true, 5000), (334, false, 2000)] {
+        let mut cluster = Scripted::new(readers(), |_, _, _| Fate::default());
+        cluster.partitions = partitions;
+        let settings = Settings { interval_ms: 2000, is_interval_default, ..Settings::default() };
+        let seen = watch_with(settings, &Arc::new(cluster), tokio::time::sleep(seconds(32))).await;
+        let (earlier, later) = (seen.at(11).progress, seen.at(31).progress);
+        assert_eq!((later.interval_ms, later.polls - earlier.polls), (expected_ms, 20_000 / expected_ms));
+    }
 }

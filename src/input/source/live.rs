@@ -178,7 +178,7 @@ impl Keeper {
     /// Remembers the orders that a new collector will need.
     fn remember(&mut self, order: &Order) {
         match order {
-            Order::Interval(millis) => self.launch.settings.interval_ms = *millis,
+            Order::Interval(millis) => self.launch.settings.choose_interval(*millis),
             Order::OnScreen(groups) => self.on_screen.clone_from(groups),
             Order::Settings(settings) => self.launch.settings.groups.clone_from(&settings.groups),
             Order::PollNow | Order::Sample(_) | Order::Stop => {}

@@ -41,6 +41,8 @@ pub struct Settings {
     pub named_topics: Vec<Name>,
     /// The poll interval in milliseconds. With 0 the collector polls only on request.
     pub interval_ms: u64,
+    /// Whether that interval is only a default, which the collector lengthens for a large selection.
+    pub is_interval_default: bool,
     /// Whether to read the coordinator log, and how far back.
     pub log: LogMode,
     pub history: History,
@@ -116,6 +118,7 @@ impl fmt::Debug for Settings {
             .field("topics", &self.topics)
             .field("named_topics", &self.named_topics)
             .field("interval_ms", &self.interval_ms)
+            .field("is_interval_default", &self.is_interval_default)
             .field("log", &self.log)
             .field("history", &self.history)
             .field("isolation", &self.isolation)
@@ -128,6 +131,11 @@ impl fmt::Debug for Settings {
 }
 
 impl Settings {
+    /// Applies [`Order::Interval`].
+    pub(crate) fn choose_interval(&mut self, millis: u64) {
+        (self.interval_ms, self.is_interval_default) = (millis, false);
+    }
+
     /// Among `named_topics`, this stands for every visible topic that `topics` selects. No topic can have this name.
     pub(crate) const ALL_TOPICS: &str = "*";
 

@@ -122,8 +122,6 @@ pub(crate) struct Tracker {
     /// The time since the group was last fully evaluated, during which polls only confirmed that its commits were
     /// unchanged.
     time_covered_by_idle_polls: Duration,
-    /// When the commits were last read in a poll that the tracker did not observe.
-    last_skipped_read_at: Option<At>,
     /// The start and the end of the latest period in which lagtop polled, but the brokers did not answer.
     broker_outage: Option<(At, At)>,
     /// When lagtop first read the group's commits.
@@ -146,8 +144,6 @@ struct PollContext<'a> {
     /// How long, up to the previous poll, the group was idle and [`Tracker::confirm_commits_unchanged`] only noted that
     /// its commits were unchanged.
     time_covered_by_idle_polls: Duration,
-    /// For how long after the previous poll the group waited for its turn, without a sudden fall of its backlog.
-    time_between_turns: Duration,
     /// The length of the outage just before this poll, in which lagtop could not read the commits.
     outage_before_poll: Option<Duration>,
     commits_stale_since: Option<At>,
@@ -358,10 +354,6 @@ impl Tracker {
             commits_read_at: self.last_read_at.unwrap_or(poll.now),
             previous_read_at,
             time_covered_by_idle_polls: std::mem::take(&mut self.time_covered_by_idle_polls),
-            time_between_turns: self
-                .last_skipped_read_at
-                .zip(previous_read_at)
-                .map_or_default(|(skipped, observed)| skipped.since(observed)),
             outage_before_poll,
             commits_stale_since: stale_since,
             newest_commit_timestamp: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
@@ -457,37 +449,19 @@ impl Tracker {
             .any(|track| track.anomalies.owner_changes.is_some_and(|handover| handover.was_stuck_under_previous_owner))
     }
 
-    /// Records that the group's commits were read at the time `seen`, in a poll that the tracker does not observe. Returns
-    /// false, and records nothing, if that read is stale or follows a gap in the polls. `fresh` is the age at which a read
-    /// becomes stale.
-    pub(crate) fn note_unbroken_read(&mut self, seen: At, now: At, fresh: Duration) -> bool {
+    /// Records that the group's commits were unchanged at the time `seen`, in a poll that the tracker does not observe.
+    /// Returns false, and records nothing, if that read is stale or follows a gap in the polls. `fresh` is the age at which
+    /// a read becomes stale.
+    pub(crate) fn confirm_commits_unchanged(&mut self, seen: At, now: At, fresh: Duration) -> bool {
         let mut commit_reads = self.commit_read_timing;
         let is_unbroken =
             commit_reads.look(Some(seen), fresh).is_none() && commit_reads.stale_since(now, fresh).is_none();
         if is_unbroken {
             self.commit_read_timing = commit_reads;
-            self.last_skipped_read_at = Some(seen);
-        }
-        is_unbroken
-    }
-
-    /// [`Self::note_unbroken_read`] for a read that found the commits unchanged.
-    pub(crate) fn confirm_commits_unchanged(&mut self, seen: At, now: At, fresh: Duration) -> bool {
-        let is_unbroken = self.note_unbroken_read(seen, now, fresh);
-        if is_unbroken {
             self.time_covered_by_idle_polls += seen.since(self.last_read_at.unwrap_or(seen));
             self.last_read_at = Some(seen);
         }
         is_unbroken
-    }
-
-    /// Whether the tracker may skip this poll, because no partition can have lost records since the last one that it
-    /// observed.
-    pub(crate) fn can_follow_later(&self, partitions: &[PartitionPoll<'_>]) -> bool {
-        partitions.chunk_by(|a, b| a.topic == b.topic).enumerate().all(|(hint, polls)| {
-            let tracks = search_by_name(&self.topics, polls[0].topic, hint).map_or(&[][..], |it| &self.topics[it].1);
-            tracks.len() == polls.len() && tracks.iter().zip(polls).all(|(track, poll)| track.continues_in(poll))
-        })
     }
 
     /// Adds the growth of each partition's log to its lag, after a poll in which the group's commits were unchanged.

@@ -12,16 +12,16 @@ use crate::model::{
 
 /// A group that reads a topic of two partitions, in one poll.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Facts {
-    pub start: i64,
-    pub ends: [i64; 2],
-    pub commit: i64,
-    pub has_member: bool,
-    pub is_unanswered: bool,
-    pub retention_ms: Option<i64>,
+struct Facts {
+    start: i64,
+    ends: [i64; 2],
+    commit: i64,
+    has_member: bool,
+    is_unanswered: bool,
+    retention_ms: Option<i64>,
 }
 
-pub(super) fn frame(second: i64, facts: Facts, before: Option<Facts>) -> Frame {
+fn frame(second: i64, facts: Facts, before: Option<Facts>) -> Frame {
     let at = At(second * 1000);
     let column = |values: [i64; 2]| Some(Column { at, values: values.map(Some).into(), ..Column::default() });
     let commit = Commit { offset: facts.commit, ..Commit::default() };

@@ -9,7 +9,6 @@
 //! has the same type as a complete one, because lists and metrics read both alike.
 
 mod compact;
-pub(crate) mod current;
 pub(crate) mod row;
 pub(crate) mod update;
 
@@ -24,7 +23,6 @@ use crate::diagnosis::evidence::Workload;
 use crate::diagnosis::evidence::layout::GroupLayout;
 use crate::diagnosis::verdict::JudgementContext;
 use crate::model::{At, FlatGroup, HostName, Name, Snapshot, TopicSet};
-use current::CurrentLag;
 use row::PackedPartitions;
 use update::PartitionRowsUpdate;
 
@@ -39,8 +37,6 @@ pub struct PackedRows {
     /// The newer offsets and rates to apply to `rows` when they are unpacked. Set only for an inactive group, which the
     /// monitor updates without rebuilding it.
     update_since_packing: Option<PartitionRowsUpdate>,
-    /// Set between two turns of the group.
-    pub(crate) current_lags: Option<Arc<[Option<CurrentLag>]>>,
     topics: Box<[TopicSummary]>,
     end_offsets_read_at: Option<At>,
     pub(crate) unpack_inputs: UnpackInputs,
@@ -81,8 +77,7 @@ pub(crate) struct TopicSummary {
 }
 
 impl PackedRows {
-    /// The rows to which the group's verdict belongs.
-    pub(crate) fn judged_partitions(&self) -> Vec<PartitionView> {
+    pub(crate) fn partitions(&self) -> Vec<PartitionView> {
         let mut partitions = self.rows.unpack(&self.unpack_inputs.layout);
         self.update_since_packing.iter().for_each(|update| update.apply(&mut partitions));
         partitions
@@ -96,7 +91,6 @@ impl GroupView {
         self.packed = Some(Box::new(PackedRows {
             rows: Arc::new(PackedPartitions::of(&self.partitions)),
             update_since_packing: None,
-            current_lags: None,
             topics: self.topic_summaries().into(),
             end_offsets_read_at: self.end_offsets_read_at(),
             unpack_inputs,
@@ -118,10 +112,7 @@ impl GroupView {
 
     /// The group's partition rows, whether or not it is packed.
     pub(crate) fn partition_rows(&self) -> Cow<'_, [PartitionView]> {
-        let Some(packed) = &self.packed else { return Cow::Borrowed(&self.partitions) };
-        let mut rows = packed.judged_partitions();
-        packed.current_lags.iter().for_each(|lags| current::write_into_rows(lags, &mut rows));
-        rows.into()
+        self.packed.as_ref().map_or(Cow::Borrowed(&self.partitions), |packed| packed.partitions().into())
     }
 
     pub(crate) fn member_summaries(&self) -> impl Iterator<Item = MemberSummary<'_>> {

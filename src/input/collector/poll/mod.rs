@@ -14,6 +14,7 @@ mod calls;
 mod configs;
 mod group_table;
 mod groups;
+mod interval;
 mod listing;
 mod log;
 mod merge;
@@ -44,6 +45,7 @@ use crate::support::clock::Clock;
 
 use calls::{Answer, Call, Calls, MAX_WAIT, Reply, SlowCall};
 use configs::Configs;
+pub(super) use interval::Interval;
 use listing::Listing;
 #[cfg(test)]
 pub(super) use log::Feed;
@@ -74,7 +76,7 @@ enum FirstLook {
 }
 
 pub(super) struct Poller {
-    pub interval: Duration,
+    pub interval: Interval,
     /// The groups on screen. `None` treats all groups alike.
     pub on_screen: Option<Vec<Name>>,
     polls: u64,
@@ -104,7 +106,7 @@ impl Poller {
         let errors = client.errors().clone();
         let is_batched = client.limits().max_groups_per_poll.is_none();
         Self {
-            interval: Duration::ZERO,
+            interval: Interval::of(&settings),
             on_screen: None,
             polls: 0,
             first_look: FirstLook::Incomplete,
@@ -152,10 +154,10 @@ impl Poller {
         self.log.ask(&mut self.calls, &mut self.state);
 
         let delay = slowness::delay(&self.calls);
-        if self.past.follows_silence(self.interval, delay, &mut self.state) {
+        if self.past.follows_silence(self.interval.get(), delay, &mut self.state) {
             self.log.reread_history(&mut self.calls, &mut self.state);
         }
-        self.past.ask(self.interval + delay, &self.configs.topics, &mut self.calls, &mut self.state);
+        self.past.ask(self.interval.get() + delay, &self.configs.topics, &mut self.calls, &mut self.state);
         self.refine_ages();
         if self.interval.is_zero() {
             // A report ends with the past, so another poll would take longer.
@@ -177,6 +179,7 @@ impl Poller {
         self.wait_for(|call| matches!(call, Call::Probe), probe::MAX_WAIT).await;
 
         self.polls += 1;
+        self.interval.follow_selection(&self.state);
         let all_seen = self.has_seen_all() && self.probe.is_over() && !awaits_records;
         self.first_look = match self.first_look {
             _ if all_seen => FirstLook::Complete,
@@ -187,7 +190,7 @@ impl Poller {
         self.state.delta.progress = Some(Progress {
             polls: self.polls,
             all_seen,
-            interval_ms: millis(self.interval),
+            interval_ms: millis(self.interval.get()),
             took_ms: millis(began.elapsed()),
             delay_ms: millis(slowness::delay(&self.calls)),
             read_committed: self.state.settings.isolation == Isolation::ReadCommitted,

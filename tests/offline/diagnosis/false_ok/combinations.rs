@@ -16,22 +16,13 @@ use crate::support::json_report;
 /// Longer than the longest batch that lagtop waits for, and than a period of the bursts.
 const TIME_TO_NOTICE: i64 = 15 * MINUTE;
 
-#[derive(Clone, Copy, PartialEq)]
-enum Judging {
-    EveryPoll,
-    /// Beyond a budget of one partition.
-    InTurns,
-}
+/// The default for a large selection. A step of the scenario then has two polls.
+const SLOW_DEFAULT_INTERVAL: i64 = 5;
 
-/// The view after the first poll of each step of an hour.
-fn each_poll(scenario: Scenario, judging: Judging, mut inspect: impl FnMut(&Run, View)) {
+/// The view after the first poll of each step of an hour. `interval` is in seconds.
+fn each_poll(scenario: Scenario, interval: i64, mut inspect: impl FnMut(&Run, View)) {
     let mut run = Run::new(scenario);
-    let monitor = Monitor::new(Preferences::default()).with_packed_groups();
-    let (mut monitor, interval) = match judging {
-        Judging::EveryPoll => (monitor, POLL_INTERVAL),
-        // Its turns then come every 9 s, and so drift against the steps.
-        Judging::InTurns => (monitor.with_partition_budget(1), 3),
-    };
+    let mut monitor = Monitor::new(Preferences::default()).with_packed_groups();
     monitor.fold(Frame::Hello(Hello::default()));
     while run.now < 60 * MINUTE {
         run.step();
@@ -39,15 +30,7 @@ fn each_poll(scenario: Scenario, judging: Judging, mut inspect: impl FnMut(&Run,
             continue;
         }
         for (number, frame) in run.polls(interval).enumerate() {
-            // A full snapshot ends every wait for a turn.
-            let is_partial = judging == Judging::InTurns && !monitor.view().groups.is_empty();
-            monitor.fold(match frame {
-                Frame::Full(mut poll) if is_partial => {
-                    poll.body.topics.clear();
-                    Frame::Partial(poll)
-                }
-                frame => frame,
-            });
+            monitor.fold(frame);
             if number == 0 {
                 inspect(&run, monitor.view().unpacked());
             }
@@ -56,7 +39,7 @@ fn each_poll(scenario: Scenario, judging: Judging, mut inspect: impl FnMut(&Run,
 }
 
 fn each_minute(scenario: Scenario, mut inspect: impl FnMut(&Run, View)) {
-    each_poll(scenario, Judging::EveryPoll, |run, view| {
+    each_poll(scenario, POLL_INTERVAL, |run, view| {
         if run.now % MINUTE == 0 {
             inspect(run, view);
         }
@@ -130,13 +113,13 @@ fn false_forecast(scenario: Scenario, run: &Run, view: View) -> Option<&'static 
 }
 
 /// Fails with the first fault of each scenario. Returns in how many polls the fourth guarantee applied.
-fn check_every_poll(scenarios: impl Iterator<Item = (u64, Scenario)>, judging: Judging) -> usize {
+fn check_every_poll(scenarios: impl Iterator<Item = (u64, Scenario)>, interval: i64) -> usize {
     let mut failures = Vec::new();
     let mut guaranteed_polls = 0;
     for (seed, scenario) in scenarios {
         let mut backlogs = Backlogs::default();
         let mut first_failure = None;
-        each_poll(scenario, judging, |run, view| {
+        each_poll(scenario, interval, |run, view| {
             let group = view.groups[0].clone();
             let gets_worse = backlogs.gets_worse(run, scenario.watched_from);
             guaranteed_polls += usize::from(gets_worse);
@@ -161,29 +144,13 @@ fn check_every_poll(scenarios: impl Iterator<Item = (u64, Scenario)>, judging: J
 #[test]
 #[ignore = "long: simulates days"]
 fn no_combination_gives_a_false_ok_or_a_false_forecast() {
-    assert!(check_every_poll(seeds(150).map(|seed| (seed, Scenario::draw(seed))), Judging::EveryPoll) > 1000);
+    assert!(check_every_poll(seeds(150).map(|seed| (seed, Scenario::draw(seed))), POLL_INTERVAL) > 1000);
 }
 
 #[test]
 #[ignore = "long: simulates days"]
-fn no_combination_gives_a_false_ok_or_a_false_forecast_in_turns() {
-    assert!(check_every_poll(seeds(150).map(|seed| (seed, Scenario::draw(seed))), Judging::InTurns) > 1000);
-}
-
-#[test]
-fn the_scenarios_do_take_turns() {
-    let scenario = Scenario { input: Input::Even, fault: Some(Fault::Slow { percent: 50 }), ..Scenario::draw(0) };
-    let polls_since_turn = |judging| {
-        let mut count = 0;
-        each_poll(scenario, judging, |_, view| {
-            let group = &view.groups[0];
-            // The members' loads are those of the last turn.
-            count += usize::from(group.metrics.as_ref().is_some_and(|metrics| metrics.total_lag != group.totals.lag));
-        });
-        count
-    };
-    assert_eq!(polls_since_turn(Judging::EveryPoll), 0);
-    assert!(polls_since_turn(Judging::InTurns) > 0);
+fn no_combination_gives_a_false_ok_or_a_false_forecast_at_the_interval_of_a_large_selection() {
+    assert!(check_every_poll(seeds(150).map(|seed| (seed, Scenario::draw(seed))), SLOW_DEFAULT_INTERVAL) > 1000);
 }
 
 #[test]
@@ -193,7 +160,7 @@ fn no_recovery_that_fails_gives_a_false_ok_or_hides_that_a_group_gets_worse() {
     let relapsing = seeds(80)
         .map(|seed| (seed, Scenario { fault: Some(Fault::draw_relapse(seed)), ..Scenario::draw(seed) }))
         .filter(|(_, scenario)| scenario.input != Input::Backfill);
-    assert!(check_every_poll(relapsing, Judging::EveryPoll) > 500);
+    assert!(check_every_poll(relapsing, POLL_INTERVAL) > 500);
 }
 
 /// Asserts that the group of a librdkafka client fulfils a condition from so many minutes after its fault.

@@ -14,7 +14,7 @@ use crate::diagnosis::evidence::ledger::{
 };
 use crate::diagnosis::evidence::logs::history::NewLog;
 use crate::diagnosis::evidence::tracker::{PartitionPoll, PollContext};
-use crate::diagnosis::evidence::{LogHistory, PartitionFacts, PartitionLag};
+use crate::diagnosis::evidence::{LogHistory, PartitionLag};
 use crate::diagnosis::tuning::MAX_GAP_WITH_KNOWN_ORDER;
 use crate::model::At;
 
@@ -35,16 +35,6 @@ impl PartitionTrack {
     fn keeps_up(&self) -> bool {
         let state = &self.lagging_or_unassigned_state;
         self.has_reader() && state.last_step_on_backlog.is_none() && state.open_wait.is_none()
-    }
-
-    /// Whether the poll shows the same log, which still has the track's commit, and a commit between that and the log end.
-    pub(in crate::diagnosis::evidence::tracker) fn continues_in(&self, poll: &PartitionPoll<'_>) -> bool {
-        let PartitionFacts { start, commit, end, .. } = poll.facts;
-        let is_in_order = match self.committed_offset() {
-            None => commit.is_none(),
-            known => start <= known && known <= commit && commit <= end.map(|(end, _)| end),
-        };
-        is_in_order && poll.log.is_some_and(|log| log.life() == self.log_generation)
     }
 
     /// Starts over if the partition has a new log, and returns where the group stood in the old one.

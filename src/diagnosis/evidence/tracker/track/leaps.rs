@@ -76,9 +76,7 @@ impl PartitionReading<'_> {
                 return Some((UnreadKind::PossiblySkipped(SkipReason::OffsetReset), step.from..step.to));
             }
         }
-        // The wait counts the time since the previous poll twice: as a standstill, and as the doubt about the commit's time.
-        let elapsed = advance.time.longest_record_wait.saturating_sub(2 * context.time_between_turns);
-        let elapsed = elapsed.max(Duration::from_secs(1));
+        let elapsed = advance.time.longest_record_wait.max(Duration::from_secs(1));
         let usual_records = passed.previous_speed.max(speed.peak_throughput) * elapsed.as_secs_f64();
         if passed.previous_speed == 0.0 || passed.records as f64 <= MIN_LEAP_SPEED_FACTOR * usual_records {
             return None;

@@ -202,7 +202,7 @@ async fn watch_run(
     let (_sender, orders) = mpsc::channel(1);
     let interval = seconds(TICK as u64);
     let settings = Settings { interval_ms: interval.as_millis() as u64, ..Settings::default() };
-    let mut asked = Asked { settings, orders, interval, on_screen: None };
+    let mut asked = Asked { settings, orders, interval: Interval::Chosen(interval), on_screen: None };
     let open_log: OpenLog = Box::new(|_, _, _, _| unreachable!("there is no coordinator log"));
     let mut collector = pin!(observe(Arc::clone(broker) as _, open_log, &mut asked, &seen, wall.restarted()));
     while broker.run().now < DURATION {
