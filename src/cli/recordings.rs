@@ -11,6 +11,7 @@ use super::help::is_address;
 use super::logging::say;
 use super::recorded_limits;
 use super::settings::Settings;
+use crate::diagnosis::monitor::{GroupFilter, Monitor};
 use crate::diagnosis::view::View;
 use crate::input::collector::Selection;
 use crate::input::recording::{
@@ -113,10 +114,10 @@ pub(super) fn open(
     Ok(Opened { tape, damage: warnings, settings, lacks_earlier_part: unread.is_some() })
 }
 
-/// Names the patterns of `--group` that match no group at any time of a recording.
-pub(super) fn warn_of_unmatched(selection: &Selection, tape: &Tape) {
-    if !selection.has_all_groups()
-        && let Some(problem) = selection.unmatched(group_ids(tape).iter().map(Name::raw), At::default())
+/// Names the patterns of `--group` that match none of the groups that a monitor has met in a recording.
+pub(super) fn warn_of_unmatched(selection: &Selection, monitor: &Monitor) {
+    if let Some(problem) = selection.unmatched(monitor.groups_met().map(Name::raw), At::default())
+        && !selection.has_all_groups()
     {
         say(&problem.to_string());
     }
@@ -166,13 +167,12 @@ pub(super) fn readings_at(
     if moments.is_empty() {
         moments.push(ends);
     }
-    let is_selected = &selects(&selection, pseudonyms.as_deref());
+    let is_selected = selects(&selection, pseudonyms.as_deref());
     let last = moments.iter().copied().max().unwrap_or(ends);
     let progress = &|at| progress::of_recording(at, (begins, last));
     let (state_file, monitor) = settings.monitor(say)?;
-    let some: Option<&dyn Fn(&Name) -> bool> = if selection.has_all_groups() { None } else { Some(is_selected) };
-    let query = Query { tape: &tape, monitor: &monitor, moments: &moments, is_selected: some, progress };
-    let Found { views, others, last: monitor } = query.run();
+    let monitor = narrowed(monitor, &selection, pseudonyms.as_deref());
+    let Found { views, last: monitor } = Query { tape: &tape, monitor: &monitor, moments: &moments, progress }.run();
     let was_state_lost = state_file.was_lost();
     state_file.close(&monitor);
     let reading = |(mut view, now): (View, At)| {
@@ -180,7 +180,7 @@ pub(super) fn readings_at(
             say(&format!("nothing was recorded at {}. This is from {}.", time(now), time(view.now)));
         }
         if pseudonyms.is_none() {
-            let ids = view.groups.iter().map(|group| &group.id).chain(&others);
+            let ids = view.groups.iter().map(|group| &group.id).chain(monitor.groups_left_out());
             if let Some(unmatched) = selection.unmatched(ids.map(Name::raw), view.now) {
                 // The recorder's own patterns matter less than the reader's.
                 let problems = Arc::make_mut(&mut view.problems);
@@ -209,10 +209,13 @@ pub(super) fn reading_at(settings: &Settings, time: Option<&String>) -> Result<R
 }
 
 /// Whether a group is selected. The user selects by names, also where pseudonyms have replaced them.
-pub(super) fn selects<'a>(
-    selection: &'a Selection,
-    pseudonyms: Option<&Pseudonyms>,
-) -> impl Fn(&Name) -> bool + use<'a> {
+pub(super) fn selects(selection: &Selection, pseudonyms: Option<&Pseudonyms>) -> GroupFilter {
+    let selection = selection.clone();
     let replaced = pseudonyms.map(|pseudonyms| pseudonyms.groups(|group| selection.group(group.raw())));
-    move |group| replaced.as_ref().map_or_else(|| selection.group(group.raw()), |all| all.contains(group))
+    Arc::new(move |group| replaced.as_ref().map_or_else(|| selection.group(group.raw()), |all| all.contains(group)))
+}
+
+/// Makes a new monitor judge only the selected groups of a recording.
+pub(super) fn narrowed(monitor: Monitor, selection: &Selection, pseudonyms: Option<&Pseudonyms>) -> Monitor {
+    if selection.has_all_groups() { monitor } else { monitor.judging_only(selects(selection, pseudonyms)) }
 }

@@ -9,7 +9,7 @@ use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use crate::cli::args::monitoring::{EventFormat, Events};
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
-use crate::cli::recordings::{Opened, open, warn_of_unmatched};
+use crate::cli::recordings::{Opened, narrowed, open, warn_of_unmatched};
 use crate::cli::settings::Settings;
 use crate::cli::sources;
 use crate::diagnosis::rebalances::GroupEvent;
@@ -60,15 +60,14 @@ fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> 
     for warning in &damage {
         say(warning);
     }
-    warn_of_unmatched(&selection, &tape);
     let (state_file, monitor) = settings.monitor(say)?;
     let (mut cursor, mut has_match) = (EventCursor::with_history(), false);
-    let is_selected = |event: &&GroupEvent| selection.group(event.group.raw()) || event.what.is_cluster_event();
-    let monitor = play_every_poll(&tape, monitor, |monitor| {
+    let monitor = play_every_poll(&tape, narrowed(monitor, &selection, None), |monitor| {
         let view = monitor.view();
-        has_match = has_match || view.groups.iter().any(|group| selection.group(group.id.raw()));
-        cursor.advance(&view).iter().filter(is_selected).try_for_each(|event| print(event, &view, format, settings))
+        has_match |= !view.groups.is_empty();
+        cursor.advance(&view).iter().try_for_each(|event| print(event, &view, format, settings))
     })?;
+    warn_of_unmatched(&selection, &monitor);
     state_file.close(&monitor);
     ensure!(has_match, "no group of the recording matches the selection");
     Ok(())

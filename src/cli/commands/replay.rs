@@ -92,5 +92,6 @@ fn find_group(pattern: &str, tape: &Tape, at: At, pseudonyms: Option<&Pseudonyms
     let selection = Watch { groups: vec![pattern.to_owned()], ..Watch::default() }.selection()?;
     let blocks = [at, tape.range().1].into_iter().filter_map(|at| tape.block(tape.block_at(at)).cloned());
     let ids = group_ids(&Tape::of(blocks.collect()));
-    Ok(ids.into_iter().filter(selects(&selection, pseudonyms)).min_by_key(|id| id.raw().len()))
+    let is_selected = selects(&selection, pseudonyms);
+    Ok(ids.into_iter().filter(|id| is_selected(id)).min_by_key(|id| id.raw().len()))
 }

@@ -11,14 +11,14 @@ use anyhow::Context;
 use crate::cli::args::{Report, ReportFormat};
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
-use crate::cli::recordings::{Opened, moment, open, selects, warn_of_unmatched};
+use crate::cli::recordings::{Opened, moment, narrowed, open, warn_of_unmatched};
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::diagnosis::monitor::Monitor;
 use crate::input::recording::{Encoder, Tape, Verify};
 use crate::input::source::Input;
+use crate::model::At;
 use crate::model::frame::{Frame, Pseudonyms};
-use crate::model::{At, Name};
 use crate::output::report::{self, Stay, incident, print_text, progress};
 use crate::output::tui::{Charset, Look, Theme};
 use crate::session::playback::play_between;
@@ -62,18 +62,12 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     for warning in &damage {
         say(warning);
     }
-    if !is_live && pseudonyms.is_none() {
-        warn_of_unmatched(&selection, &tape);
-    }
-    let selects = selects(&selection, pseudonyms.as_ref());
-    // A collector has applied the selection already.
-    let selects = |group: &Name| is_live || selects(group);
-    let selected: Option<&dyn Fn(&Name) -> bool> = if settings.watch.groups.is_empty() { None } else { Some(&selects) };
-    // With --group, the others still count in the totals.
-    let is_included = |group: &Name| selected.is_some() || selects(group);
     let (state_file, monitor) = settings.monitor(say)?;
+    // A collector has applied the selection already.
+    let monitor = if is_live { monitor } else { narrowed(monitor, &selection, pseudonyms.as_ref()) };
+    let (has_selection, mut left_out) = (!settings.watch.groups.is_empty(), 0);
     let look = Look { theme: Theme::mono(), charset: Charset::Unicode, zone };
-    let scope = incident::Scope { from, selected, look };
+    let scope = incident::Scope { from, has_selection, look };
     let time = (from.unwrap_or_default(), to.unwrap_or(At(i64::MAX)));
     let played = (tape.range().0, time.1.min(tape.ends()));
     let play = |look: &mut dyn FnMut(&Monitor, Duration)| {
@@ -81,13 +75,17 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
             progress::of_recording(monitor.now(), played);
             look(monitor, leap);
         });
+        if !is_live && pseudonyms.is_none() {
+            warn_of_unmatched(&selection, &monitor);
+        }
+        left_out = monitor.groups_left_out().count();
         state_file.close(&monitor);
     };
-    let incident = incident::review(play, scope, &is_included);
+    let incident = incident::review(play, scope);
     if incident.is_too_late() || to.is_some_and(|to| to < tape.range().0) {
         anyhow::bail!("nothing was recorded between --from and --to");
     }
-    match (incident.has_groups(), selected.is_some(), incident.groups()) {
+    match (incident.has_groups(), has_selection, incident.groups() + if has_selection { left_out } else { 0 }) {
         (false, true, _) if is_live => anyhow::bail!("no group of the cluster matches the selection"),
         (false, _, 0) => anyhow::bail!("{} has no groups", if is_live { "the cluster" } else { "the recording" }),
         (false, true, all) => anyhow::bail!("none of the {all} groups in the recording matches the selection"),

@@ -10,6 +10,7 @@
 //! | `timestamps` | checks the history that the timestamps of records give |
 //! | `resume` | saves state for the next process, and continues from saved state |
 //! | `selection` | groups that leave the selection and return |
+//! | `narrowing` | leaves out the groups of a recording that are not selected |
 //! | `succession` | groups that expire, or that a group with a newer generated id replaces |
 //! | `hidden_groups` | groups that leave the list because an ACL hides them |
 //! | `member_names` | puts the names of hosts on their members |
@@ -28,6 +29,7 @@ mod delta;
 mod hidden_groups;
 mod member_names;
 pub(crate) mod metadata;
+mod narrowing;
 mod parallel;
 mod past;
 pub(crate) mod recorded_limits;
@@ -45,7 +47,6 @@ use foldhash::HashMap;
 
 use crate::diagnosis::cause::lag_rise::ProduceConsumeRates;
 use crate::diagnosis::cause::shared_cause::search::SharedCauseTracker;
-use crate::diagnosis::cause::shared_cause::symptoms;
 use crate::diagnosis::evidence::freshness::freshness_limit_after;
 use crate::diagnosis::evidence::limits::rule_book::{GroupRule, RuleBook};
 use crate::diagnosis::evidence::logs;
@@ -61,6 +62,7 @@ use crate::model::{At, Name, NoPast, Past, Snapshot, What};
 use refresh::{RebuiltGroupCallback, RefreshPass};
 
 pub use super::pipeline::preferences::Preferences;
+pub(crate) use narrowing::GroupFilter;
 pub(crate) use resume::SavedState;
 
 /// Turns the collector's stream of frames (snapshots and events) into the [`View`] that screens and reports show.
@@ -79,6 +81,7 @@ pub struct Monitor {
     expired_groups: succession::ExpiredGroups,
     unlisted_groups: resume::UnlistedGroups,
     selection: selection::GroupSelectionTracker,
+    narrowing: Option<narrowing::Narrowing>,
     /// A saved state that will replace what the monitor has learned about its groups, and the time at which that
     /// happens. See [`Self::schedule_saved_state`].
     saved_state_to_apply_later: Option<(At, Arc<SavedState>)>,
@@ -171,12 +174,11 @@ impl Monitor {
     /// Applies one frame, and passes each group to `on_group` as soon as the group is rebuilt. A caller that keeps a
     /// view can then drop the old groups one by one, so that two complete views never exist at once.
     pub(crate) fn apply_frame_with_callback(&mut self, mut frame: Frame, on_group: RebuiltGroupCallback<'_>) {
-        // The collector selects by globs, and does not know which rule applies to a group.
-        if self.rules.has_owner_filter() {
-            frame.retain_groups(|id| self.rules.group_passes_owner_filter(id));
+        if self.narrowing.is_some() || self.rules.has_owner_filter() {
+            frame.retain_groups(|id| self.judges(id));
         }
         match frame {
-            Frame::Event(event) if !self.rules.group_passes_owner_filter(&event.body.group) => {}
+            Frame::Event(event) if !self.judges(&event.body.group) => {}
             Frame::Hello(hello) => {
                 if self.view.started.is_none() {
                     self.view.started = Some(hello.started);
@@ -314,17 +316,6 @@ impl Monitor {
             None if !matches!(self.view.feed, Feed::Failed { .. }) => self.view.feed = Feed::Ended,
             None => {}
         }
-    }
-
-    /// Whether the view of the groups that `is_selected` accepts may depend on other groups. That is so if a newer
-    /// group may have replaced one of them, or if one of them and another group have problems that may share a cause.
-    pub(crate) fn may_depend_on_other_groups(&self, is_selected: &dyn Fn(&Name) -> bool) -> bool {
-        let with_symptoms = || self.view.groups.iter().filter(|group| symptoms::may_have_symptoms(group));
-        (with_symptoms().any(|group| is_selected(&group.id)) && with_symptoms().count() > 1)
-            || self
-                .groups
-                .iter()
-                .any(|(id, group)| succession::may_be_replaced_by_newer_group(id, group) && is_selected(id))
     }
 
     /// Whether a committed offset is past its log end offset, and another poll is needed to confirm that.

@@ -32,11 +32,6 @@ impl ExpiredGroups {
     }
 }
 
-/// Whether a newer group may have replaced this group: the group is empty, and its id contains a UUID.
-pub(super) fn may_be_replaced_by_newer_group(id: &Name, group: &GroupFacts) -> bool {
-    group.state() == GroupState::Empty && around_uuid(id).is_some()
-}
-
 impl Monitor {
     /// Marks an empty group as superseded if a newer group reads the same topics, and the two ids differ only in their
     /// UUID. Checks only the groups in `touched`, which have new data.

@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use super::constant_delay::ConstantDelays;
 use super::cursor::Cursor;
-use super::relevance::OnTheirOwn;
+use super::relevance::RelevantTopics;
 use crate::diagnosis::evidence::learned::WaitKind;
 use crate::diagnosis::evidence::learned::saved::SavedGroup;
 use crate::diagnosis::monitor::{Monitor, SavedState};
@@ -44,11 +44,11 @@ pub(super) fn cross(tape: &Tape, blank: &Monitor, at: At, small: u64, adjust: &m
     };
     let view = cursor.monitor.view();
     let of_unfinished = view.groups.iter().filter(|group| unfinished.contains_key(&group.id));
-    let mut on_their_own = OnTheirOwn::of(of_unfinished);
+    let mut topics = RelevantTopics::of(of_unfinished);
     let only_those = &mut |frame: &mut Frame| {
         adjust(frame);
         frame.retain_groups(|id| unfinished.contains_key(id));
-        on_their_own.leave_out_other_topics(frame);
+        topics.leave_out_other_topics(frame);
     };
     let mut close =
         Shortcut::to(at, began, tape, small).map_or_else(from_start, |longer| longer.take(blank, only_those).0);

@@ -72,14 +72,6 @@ pub(crate) fn symptoms_of_group(
     })
 }
 
-/// Whether a group that lagtop has only sampled briefly might show symptoms if it were watched for longer: it has old
-/// unread records, a partly unknown lag, or a topic under `min.insync.replicas`.
-pub(crate) fn may_have_symptoms(group: &AssessedGroup) -> bool {
-    group.time_lag.at_least() >= Some(MIN_OVERTAKING_LEAD)
-        || group.totals.at_least()
-        || group.severity_assessment().severity_reason == SeverityReason::Starved
-}
-
 /// Whether records are being consumed: the consume rate is positive, or the oldest unread record is recent. The second
 /// test is needed because the first poll has no rates yet.
 pub(crate) fn is_being_consumed(consumed: Option<Rate>, age: TimeLag) -> bool {

@@ -35,11 +35,11 @@ use chart::Range;
 use story::Story;
 
 /// What to review.
-pub(crate) struct Scope<'a> {
+pub(crate) struct Scope {
     /// Where the incident begins; `None`: with the first view. Before that, lagtop only knows what records and commits show.
     pub from: Option<At>,
-    /// Whether a group was asked for; `None`: all that were in trouble.
-    pub selected: Option<&'a dyn Fn(&Name) -> bool>,
+    /// Whether the user named the groups, and so wants a section for each, also if it had no trouble.
+    pub has_selection: bool,
     /// How times and figures are written.
     pub look: Look,
 }
@@ -58,7 +58,7 @@ pub(crate) struct Incident {
     has_selection: bool,
     /// How many groups there were at any time.
     seen: usize,
-    /// The episodes of each group that had any, also if it was not asked for.
+    /// The episodes of each group that had any.
     counts: Vec<episode::Count>,
     causes: Vec<CauseSpan>,
     /// Oldest first.
@@ -68,20 +68,15 @@ pub(crate) struct Incident {
     look: Look,
 }
 
-/// Reviews what happened to the groups that `is_included` accepts. `play` shows the monitor after each snapshot, with the
+/// Reviews what happened to the monitor's groups. `play` shows the monitor after each snapshot, with the
 /// time of which polls were left out.
-pub(crate) fn review(
-    play: impl FnOnce(&mut dyn FnMut(&Monitor, Duration)),
-    scope: Scope<'_>,
-    is_included: &dyn Fn(&Name) -> bool,
-) -> Incident {
+pub(crate) fn review(play: impl FnOnce(&mut dyn FnMut(&Monitor, Duration)), scope: Scope) -> Incident {
     let mut timeline = Timeline::default();
     let (mut first, mut last) = (None, View::default());
     let mut all: BTreeMap<Name, Story> = BTreeMap::new();
     let (mut causes, mut outages, mut deleted) = (Vec::new(), BTreeMap::<Wall, Outage>::new(), BTreeSet::new());
     play(&mut |monitor, leap| {
-        let mut view = monitor.view();
-        view.groups.retain(|group| is_included(&group.id));
+        let view = monitor.view();
         causes::keep(&mut causes, monitor, &view);
         // When another cluster answers, the monitor forgets the outage that this has ended.
         if let Some(mut last) = outages.last_entry() {
@@ -116,7 +111,7 @@ pub(crate) fn review(
         story.episodes.finish(scope.from.unwrap_or(first.now));
     }
     let has_episodes = |story: &Story| story.episodes.worst().is_some();
-    let wanted = |story: &Story| scope.selected.map_or_else(|| has_episodes(story), |selected| selected(&story.id));
+    let wanted = |story: &Story| scope.has_selection || has_episodes(story);
     let seen = all.len();
     let counts = all.values().filter(|story| has_episodes(story)).map(|story| story.episodes.count()).collect();
     let mut stories: Vec<Story> = all.into_values().filter(wanted).collect();
@@ -147,7 +142,7 @@ pub(crate) fn review(
         last,
         timeline,
         stories,
-        has_selection: scope.selected.is_some(),
+        has_selection: scope.has_selection,
         seen,
         counts,
         causes,

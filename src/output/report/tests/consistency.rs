@@ -175,8 +175,8 @@ struct Findings {
 impl Findings {
     fn check(&mut self, source: &str, frames: impl Iterator<Item = Frame>) {
         let look = Look { theme: Theme::mono(), charset: Charset::Unicode, zone: Zone::default() };
-        let scope = Scope { from: None, selected: None, look: look.clone() };
-        let review = incident::review(|show| self.check_screens(source, frames, &look, show), scope, &|_| true);
+        let scope = Scope { from: None, has_selection: false, look: look.clone() };
+        let review = incident::review(|show| self.check_screens(source, frames, &look, show), scope);
         let parts = review.document(Vec::new()).parts;
         let table = parts.iter().find_map(|part| if let Part::Table(table) = part { Some(table) } else { None });
         for row in table.iter().flat_map(|table| &table.rows) {

@@ -1,16 +1,18 @@
 //! A moment that is reached over the shortcut must be judged as after every poll.
 
 use std::cell::Cell;
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::*;
 use crate::diagnosis::monitor::SavedState;
 use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::view::GroupView;
 use crate::input::recording::Encoder;
 use crate::model::frame::{FORMAT, Hello, Stamped};
 use crate::model::{
-    Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, NoRecords, Partition,
-    Presence, Progress, Snapshot, Topic, TopicOffsets, Wall,
+    Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, Name, NoRecords,
+    Partition, Presence, Progress, Snapshot, Topic, TopicOffsets, Wall,
 };
 use crate::session::playback::{Player, attachments};
 
@@ -104,7 +106,7 @@ type Judged = (Name, Severity, Verdict, Option<&'static str>);
 fn judged(tape: &Tape, moments: &[At], small: u64) -> (Vec<Vec<Judged>>, usize) {
     let frames = Cell::new(0);
     let (monitor, progress) = (&Monitor::default(), &|_| frames.set(frames.get() + 1));
-    let found = Query { tape, monitor, moments, is_selected: None, progress }.run_leaving_out(small);
+    let found = Query { tape, monitor, moments, progress }.run_leaving_out(small);
     let of_group = |group: &GroupView| {
         let remedy = group.advice().first().map(|advice| advice.remedy);
         (group.id.clone(), group.judgement.severity, group.judgement.verdict, remedy)
@@ -181,7 +183,7 @@ fn a_group_without_waits_also_gets_what_the_recorder_has_learned() {
     // The first moment is the beginning of a block.
     for second in [7 * HOUR, 7 * HOUR + 100] {
         let (monitor, moments) = (&Monitor::default(), &[At(1000 * second)]);
-        let found = Query { tape: &tape, monitor, moments, is_selected: None, progress: &|_| {} }.run_leaving_out(0);
+        let found = Query { tape: &tape, monitor, moments, progress: &|_| {} }.run_leaving_out(0);
         assert_eq!(found.views[0].groups[0].members[0].kept_up_with.map(f64::round), Some(500.0), "at {second}");
     }
 }
@@ -202,7 +204,7 @@ fn the_player_takes_the_same_shortcut_and_never_starts_from_a_copy_that_has_seen
     let tape = tape(&GROUPS, true);
     let of_command = |at: At| {
         let (monitor, moments) = (&Monitor::default(), &[at]);
-        Query { tape: &tape, monitor, moments, is_selected: None, progress: &|_| {} }.run_leaving_out(0).views
+        Query { tape: &tape, monitor, moments, progress: &|_| {} }.run_leaving_out(0).views
     };
     let verdicts = |view: &View| view.groups.iter().map(|it| it.judgement.clone()).collect::<Vec<_>>();
     let player = Player::new(tape.clone(), Monitor::default(), None);
@@ -233,37 +235,15 @@ fn the_first_format_of_what_a_recorder_has_learned_is_read() {
 
 #[test]
 #[ignore = "long: simulates hours of polls"]
-fn the_others_are_judged_only_if_one_of_them_may_share_the_trouble_and_the_tape_is_played_once() {
-    let at = At(1000 * (FAULT + 600));
-    let [dies, _, _, service, _] = GROUPS;
-    for (other, is_judged) in [(service, false), (("dies-too", dies.1), true)] {
-        let (tape, frames) = (tape(&[dies, other], true), Cell::new(0));
-        let (monitor, progress) = (&Monitor::default(), &|_| frames.set(frames.get() + 1));
-        let is_selected: Option<&dyn Fn(&Name) -> bool> = Some(&|id| id.raw() == "dies");
-        let found = Query { tape: &tape, monitor, moments: &[at], is_selected, progress }.run_leaving_out(0);
-        let (among_all, frames_for_all) = judged(&tape, &[at], 0);
-        let [group] = &found.views[0].groups[..] else { panic!("{:?}", found.views) };
-        assert_eq!((group.judgement.severity, group.judgement.verdict), (among_all[0][0].1, Verdict::Stopped));
-        assert_eq!((found.last.view().groups.len() == 2, frames.get()), (is_judged, frames_for_all), "{}", other.0);
-        assert_eq!(found.others, [Name::new(other.0)].into());
-    }
-}
-
-#[test]
-fn groups_that_keep_up_are_no_suspects_although_a_preview_leaves_out_most_polls() {
-    let groups: [(&str, Reader); 3] = [("dies", |second| (second.min(100), true)), GROUPS[3], ("too", GROUPS[3].1)];
-    let (mut encoder, mut tape) = (Encoder::default(), Tape::default());
-    let hello = Frame::Hello(Hello { format: FORMAT, started: STARTED, ..Hello::default() });
-    for mut frame in [hello].into_iter().chain((0..100).map(|poll| snapshot(&groups, 2 * poll))) {
-        if let Frame::Full(snapshot) | Frame::Partial(snapshot) = &mut frame {
-            snapshot.body.progress.as_mut().unwrap().interval_ms = 2000;
-        }
-        encoder.push(&frame).unwrap().iter().for_each(|piece| tape.append(piece, None));
-    }
-    for (selected, _) in groups {
-        let alone = OnTheirOwn::at(&[At(190_000)], &tape, &Monitor::default(), &|id| id.raw() == selected);
-        assert!(alone.is_some(), "{selected}");
-    }
+fn a_selected_group_is_judged_alone_and_as_among_all() {
+    let moments = &[At(1000 * (FAULT + 600))];
+    let dies = GROUPS[0];
+    let tape = &tape(&[dies, ("dies-too", dies.1)], true);
+    let monitor = &Monitor::default().judging_only(Arc::new(|id| id.raw() == "dies"));
+    let found = Query { tape, monitor, moments, progress: &|_| {} }.run_leaving_out(0);
+    let [group] = &found.views[0].groups[..] else { panic!("{:?}", found.views) };
+    assert_eq!(group.judgement.rank(), (judged(tape, moments, 0).0[0][0].1, Verdict::Stopped));
+    assert_eq!(found.last.groups_left_out().map(Name::raw).collect::<Vec<_>>(), ["dies-too"]);
 }
 
 #[test]
